@@ -1,0 +1,43 @@
+import type { ChangedFile } from '../../ports/forge.ts';
+import type { GitReader } from '../../ports/git-reader.ts';
+import { classifyGenerated, rankFiles } from '../../text/diff/rank.ts';
+import { createReadableFilter } from '../context/reviewed-paths.ts';
+import type { ToolContext } from '../context/tool-context.ts';
+import { detectLanguage, type Language } from './definitions.ts';
+import { type Hunk, leadsTo, parseHunks, splitLines } from './hunks.ts';
+
+/** A changed file of source code that existed before the change. */
+export interface ChangedSource {
+  readonly file: ChangedFile;
+  readonly language: Language;
+  readonly hunks: readonly Hunk[];
+  /** At the head. Absent if the file is removed or unreadable, or if its patch leads to other lines. */
+  readonly lines?: readonly string[];
+}
+
+const MAX_FILES = 200;
+
+/** Reads the most relevant changed files in one batch, and returns them in that order. @throws MeshError of `git` */
+export async function loadChangedSources(
+  files: readonly ChangedFile[],
+  toolContext: ToolContext,
+  git: GitReader,
+): Promise<ChangedSource[]> {
+  const { repository, ref, signal } = toolContext;
+  const isReadable = await createReadableFilter(toolContext);
+  const sources = rankFiles(files)
+    .filter(({ path, status }) => status !== 'added' && isReadable(path) && classifyGenerated(path) === undefined)
+    .flatMap((file) => {
+      const language = detectLanguage(file.path);
+      const hunks = language && file.patch !== undefined ? parseHunks(file.patch) : undefined;
+      return language && hunks ? [{ file, language, hunks }] : [];
+    })
+    .slice(0, MAX_FILES);
+  if (sources.length === 0) return [];
+  const texts = await git.readFiles({ repository, ref, paths: sources.map(({ file }) => file.path) }, signal);
+  return sources.map((source) => {
+    const text = texts.get(source.file.path);
+    const lines = text === undefined ? undefined : splitLines(text);
+    return lines && leadsTo(source.hunks, lines) ? { ...source, lines } : source;
+  });
+}

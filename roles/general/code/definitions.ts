@@ -1,0 +1,200 @@
+/** Recognises definitions by their first line and their extent by indentation, which needs no grammar to be loaded. */
+
+export interface Definition {
+  readonly name: string;
+  /** `value`: a constant or variable that other files can use. */
+  readonly kind: 'function' | 'type' | 'value';
+}
+
+export interface Language {
+  /** Of the files that can use each other's definitions. */
+  readonly extensions: readonly string[];
+  /** The first that matches a line counts; its group is the name. */
+  readonly forms: readonly (readonly [Definition['kind'], RegExp])[];
+  /** Matches the first line of a definition that other files cannot use. */
+  readonly local?: RegExp;
+}
+
+const LANGUAGES: readonly Language[] = [
+  {
+    extensions: ['ts', 'tsx', 'mts', 'cts', 'js', 'jsx', 'mjs', 'cjs', 'vue', 'svelte', 'es6'],
+    forms: [
+      ['function', /^\s*(?:(?:export|default|declare|async) )*function\b[ *]*([\w$]+)/],
+      ['type', /^\s*(?:(?:export|default|declare|abstract|const) )*(?:class|interface|enum) ([\w$]+)/],
+      ['type', /^(?:export )?type ([\w$]+)(?:<| =)/],
+      [
+        'function',
+        /^\s*(?:export )?(?:const|let|var) ([\w$]+)(?:: [^=]+)? = (?:async )?(?:function\b|(?:<[^(]*>)?\((?:\{?$|.*=>)|[\w$]+ =>)/,
+      ],
+      ['function', /^\s*(?:[\w$]+\.)*(?:exports|prototype)\.([\w$]+) = /],
+      ['value', /^(?:export )?(?:const|let|var) ([\w$]+)/],
+      ['function', /^\s+(?:(?:public|private|protected|static|override|async|get|set) )+\*?(#?[\w$]+)(?:<.*>)?\(/],
+      ['function', /^\s+\*?(#?[\w$]+)(?:<.*>)?\((?![^)]*\bfunction\b)(?:[^'"`]*| *\w+[^()]*)\)(?:: .+)? \{$/],
+      [
+        'function',
+        /^\s+(?:(?:public|private|protected|static|readonly) )*(#?[\w$]+)(?: =|:) (?:async )?(?:function\b|\(.*=> \{$)/,
+      ],
+    ],
+    local: /^\s*(?:private |(?:(?:static|async|readonly) )*#)|^\s+(?:const|let|var) /,
+  },
+  {
+    extensions: ['py', 'pyi'],
+    forms: [
+      ['function', /^\s*(?:async )?def (\w+)/],
+      ['type', /^\s*class (\w+)/],
+      ['value', /^([A-Za-z]\w*)(?:: [^=]+)? = /],
+    ],
+  },
+  {
+    extensions: ['go'],
+    forms: [
+      ['function', /^func (?:\([^)]*\) )?(\w+)/],
+      ['type', /^type (\w+)/],
+      ['value', /^(?:var|const) (\w+)/],
+    ],
+  },
+  {
+    extensions: ['rb', 'rake', 'erb', 'haml', 'slim'],
+    forms: [
+      ['function', /^\s*(?:(?:private|protected) )?def (?:self\.)?(\w+)/],
+      ['type', /^\s*(?:class|module) (?:\w+::)*([A-Z]\w*)/],
+      ['value', /^\s*([A-Z]\w*) = /],
+    ],
+  },
+  {
+    extensions: ['rs'],
+    forms: [
+      ['function', /^\s*(?:(?:pub(?:\([^)]*\))?|default|const|async|unsafe|extern(?: "\w+")?) )*fn (\w+)/],
+      ['type', /^\s*(?:pub(?:\([^)]*\))? )?(?:struct|enum|trait|union|type) (\w+)/],
+      ['value', /^\s*pub(?:\([^)]*\))? (?:const|static) (?:mut )?(\w+)/],
+    ],
+  },
+  ...[
+    ['java', 'kt', 'kts', 'scala', 'groovy'],
+    ['c', 'h', 'cc', 'cpp', 'cxx', 'hh', 'hpp', 'm', 'mm'],
+    ['cs'],
+    ['php'],
+    ['swift'],
+    ['dart'],
+  ].map(
+    (extensions): Language => ({
+      extensions,
+      forms: [
+        [
+          'type',
+          /^\s*(?:[a-z]+ )*(?:class|interface|enum|struct|record|trait|object|protocol) (\w+)(?: *$| *[{:<(]| (?:extends|implements|final)\b)/,
+        ],
+        ['function', /^\s*(?:[a-z]+ )*(?:fun|func|function|def) (?:<[^>]*> )?(?:\w+\.)?(\w+)/],
+        ['value', /^(?:#define |\s*public (?:static final|const) \S+ )(\w+)/],
+        // A type, a name and a parenthesis: a call has no type before it.
+        [
+          'function',
+          /^\s*(?!(?:return|new|throw|else|await|yield|case|goto|assert|delete|if|for|while)\b)(?:[\w<[][\w.:<>[\],?*&]* +|\? ){1,10}[*&]*(?:\w+::)*(\w+) ?\((?:[^;]*|.*\{.*\})$/,
+        ],
+        ['function', /^(?:\w+::)*([a-z_]\w*)\([^;]*$/],
+      ],
+      local: /^\s*private /,
+    }),
+  ),
+];
+
+/** Statements that look like the definition of a method. */
+const KEYWORDS: ReadonlySet<string> = new Set([
+  'if',
+  'for',
+  'foreach',
+  'while',
+  'switch',
+  'catch',
+  'with',
+  'function',
+  'return',
+  'synchronized',
+  'using',
+]);
+/** Longer lines are data, and would make the patterns slow. */
+const MAX_LINE_CHARS = 300;
+/** How far the start of a definition is looked for. */
+const MAX_SEARCH_LINES = 500;
+/** Blank lines, comments, directives and labels: their indentation means nothing. */
+const OUTSIDE_STRUCTURE = /^\s*(?:$|\/\/|\/\*|\*(?: |\/|$)|#(?: |$|if|el|endif))|^\w+:\s*$/;
+/** Continues what an earlier line with the same indentation began, such as a long list of parameters. */
+const CONTINUATION = /^\s*(?:[)\]{>]|\}.*[{(:,]\s*$|(?:where|rescue|ensure)\b)/;
+const CLOSING = /^\s*(?:[)\]}]|end\b)/;
+
+export function detectLanguage(path: string): Language | undefined {
+  const extension = path.slice(path.lastIndexOf('.') + 1);
+  return LANGUAGES.find(({ extensions }) => extensions.includes(extension));
+}
+
+export function parseDefinition(line: string, { forms }: Language): Definition | undefined {
+  const start = line.slice(0, MAX_LINE_CHARS).trimEnd();
+  for (const [kind, form] of forms) {
+    const name = form.exec(start)?.[1];
+    if (name !== undefined && !KEYWORDS.has(name)) return { name, kind };
+  }
+  return undefined;
+}
+
+export interface PlacedDefinition extends Definition {
+  /** Index of its first line. */
+  readonly start: number;
+  /** Whether the line that was asked about belongs to its parameters. */
+  readonly isInSignature: boolean;
+}
+
+/** Returns the definitions around a line that has, or had, the index `at`; the innermost first. */
+export function findEnclosing(
+  lines: readonly string[],
+  at: number,
+  text: string,
+  language: Language,
+): PlacedDefinition[] {
+  const found: PlacedDefinition[] = [];
+  const toLimit = (line: string) => measureIndent(line) + (CONTINUATION.test(line) ? 1 : 0);
+  let limit = toLimit(text) + (/^\s*(?:\}|end\b)/.test(text) ? 1 : 0);
+  // Whether only the parameters of a definition can lie between it and the line.
+  let isDirect = true;
+  for (let index = at - 1; index >= Math.max(0, at - MAX_SEARCH_LINES) && limit > 0; index -= 1) {
+    const line = lines[index] ?? '';
+    if (measureIndent(line) >= limit || OUTSIDE_STRUCTURE.test(line)) continue;
+    const definition = parseDefinition(line, language) ?? parseWrappedMethod(lines, index, language);
+    const isInSignature = isDirect && /(?:\(\{?|,)$/.test(line.trimEnd());
+    if (definition !== undefined)
+      found.push({ ...definition, start: index, isInSignature: isInSignature && definition.kind === 'function' });
+    limit = toLimit(line);
+    isDirect = false;
+  }
+  return found;
+}
+
+/** `name(` alone may begin a call or a method: the line that closes the parenthesis tells. */
+function parseWrappedMethod(lines: readonly string[], start: number, language: Language): Definition | undefined {
+  const first = (lines[start] ?? '').trimEnd();
+  if (!first.endsWith('(')) return undefined;
+  const closing = lines.slice(start + 1, start + 30).find((line) => measureIndent(line) <= measureIndent(first));
+  return closing === undefined ? undefined : parseDefinition(first + closing.trim(), language);
+}
+
+/** Returns the index of the last line of the definition at `start`; undefined if it lies beyond the index `limit`. */
+export function findEnd(lines: readonly string[], start: number, limit: number): number | undefined {
+  const indent = measureIndent(lines[start] ?? '');
+  let last = start;
+  for (let index = start + 1; index < lines.length && last <= limit; index += 1) {
+    const line = lines[index] ?? '';
+    if (OUTSIDE_STRUCTURE.test(line)) continue;
+    const isInside = measureIndent(line) > indent || CONTINUATION.test(line);
+    if (isInside || (measureIndent(line) === indent && CLOSING.test(line))) last = index;
+    if (!isInside) break;
+  }
+  return last <= limit ? last : undefined;
+}
+
+/** Whether a line is neither blank nor a comment. */
+export function isCode(line: string): boolean {
+  return !OUTSIDE_STRUCTURE.test(line);
+}
+
+function measureIndent(line: string): number {
+  return line.search(/[^ \t]|$/);
+}

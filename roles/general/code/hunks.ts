@@ -1,0 +1,94 @@
+/** A hunk of a unified diff. A side without lines starts at the line that follows it, unlike in its header. */
+export interface Hunk {
+  readonly oldStart: number;
+  readonly newStart: number;
+  /** What git writes after the second `@@`, with its space: usually the enclosing function. */
+  readonly heading: string;
+  /** With their signs. */
+  readonly lines: readonly string[];
+}
+
+const HEADER = /^@@ -(\d+)(?:,(\d+))? \+(\d+)(?:,(\d+))? @@(.*)$/s;
+
+/** Returns undefined unless every hunk has the lines that its header counts. */
+export function parseHunks(patch: string): readonly Hunk[] | undefined {
+  const hunks: Hunk[] = [];
+  for (const section of patch.replace(/\n$/, '').split(/\n(?=@@ )/)) {
+    const [header = '', ...lines] = section.split('\n');
+    const [, oldStart, oldCount = '1', newStart, newCount = '1', heading = ''] = HEADER.exec(header) ?? [];
+    const toStart = (start: string | undefined, count: string) => Number(start) + (count === '0' ? 1 : 0);
+    const hunk = { oldStart: toStart(oldStart, oldCount), newStart: toStart(newStart, newCount), heading, lines };
+    const isComplete =
+      listSide(hunk, '-').length === Number(oldCount) && listSide(hunk, '+').length === Number(newCount);
+    if (oldStart === undefined || !isComplete) return undefined;
+    hunks.push(hunk);
+  }
+  return hunks;
+}
+
+export function formatHunks(hunks: readonly Hunk[]): string {
+  const formatRange = (start: number, { length }: readonly string[]) => `${length === 0 ? start - 1 : start},${length}`;
+  const formatHeader = (hunk: Hunk) =>
+    `@@ -${formatRange(hunk.oldStart, listSide(hunk, '-'))} +${formatRange(hunk.newStart, listSide(hunk, '+'))} @@${hunk.heading}`;
+  return hunks.flatMap((hunk) => [formatHeader(hunk), ...hunk.lines]).join('\n');
+}
+
+/** Returns the lines of the old (`-`) or the new (`+`) version, without signs. */
+export function listSide({ lines }: Hunk, sign: '-' | '+'): string[] {
+  return lines.filter((line) => line.startsWith(sign) || line.startsWith(' ')).map((line) => line.slice(1));
+}
+
+/** Splits at LF only, as git does. */
+export function splitLines(text: string): string[] {
+  return text === '' ? [] : text.replace(/\n$/, '').split('\n');
+}
+
+/** Whether the hunks, in their order, lead to these lines. */
+export function leadsTo(hunks: readonly Hunk[], lines: readonly string[]): boolean {
+  let end = 0;
+  return hunks.every((hunk) => {
+    const side = listSide(hunk, '+');
+    const start = hunk.newStart - 1;
+    const isInOrder = start >= end;
+    end = start + side.length;
+    return isInOrder && end <= lines.length && side.every((line, index) => lines[start + index] === line);
+  });
+}
+
+/** Returns the lines before a patch from those after it; undefined if the patch does not lead to them. */
+export function revertPatch(patch: string, lines: readonly string[]): string[] | undefined {
+  const hunks = parseHunks(patch);
+  if (hunks === undefined || !leadsTo(hunks, lines)) return undefined;
+  const parts: (readonly string[])[] = [];
+  let end = 0;
+  for (const hunk of hunks) {
+    parts.push(lines.slice(end, hunk.newStart - 1), listSide(hunk, '-'));
+    end = hunk.newStart - 1 + listSide(hunk, '+').length;
+  }
+  return [...parts, lines.slice(end)].flat();
+}
+
+/** Consecutive removed and added lines. */
+export interface Edit {
+  /** Index in the new version of the first added line, or of the line after the removed ones. */
+  readonly at: number;
+  readonly removed: string[];
+  readonly added: string[];
+}
+
+export function listEdits({ newStart, lines }: Hunk): Edit[] {
+  const edits: Edit[] = [];
+  let at = newStart - 1;
+  let edit: Edit | undefined;
+  for (const line of lines) {
+    if (line.startsWith(' ')) edit = undefined;
+    else if (edit === undefined && !line.startsWith('\\')) {
+      edit = { at, removed: [], added: [] };
+      edits.push(edit);
+    }
+    if (line.startsWith('-')) edit?.removed.push(line.slice(1));
+    if (line.startsWith('+')) edit?.added.push(line.slice(1));
+    if (line.startsWith('+') || line.startsWith(' ')) at += 1;
+  }
+  return edits;
+}
