@@ -14,8 +14,19 @@ export const FindingSchema = z.object({
   where: z.string().optional(),
   /** Line in the new version of the file that `where` names. Only lines that the diff shows. */
   line: z.int().positive().optional(),
+  /** Last line of the range that begins at `line`. */
+  endLine: z.int().positive().optional(),
+  /** Code to put in place of the whole range. Empty: the range is deleted. */
+  replacement: z.string().optional(),
+  /** defect, the default: something is wrong · test: a wish for a test. */
+  kind: z.enum(['defect', 'test']).optional(),
 });
 export type Finding = z.infer<typeof FindingSchema>;
+
+/** A wish for a test blocks nothing, whatever its severity. */
+export function isWish({ kind }: Pick<Finding, 'kind'>): boolean {
+  return kind === 'test';
+}
 
 /** The part of a result that the model writes. Its JSON schema is sent to the model. */
 export const AnswerSchema = z.object({

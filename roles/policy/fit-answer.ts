@@ -1,5 +1,5 @@
 import { SEVERITIES } from '../../protocols/event-constants.ts';
-import type { Answer, Finding } from '../../protocols/result.ts';
+import { type Answer, type Finding, isWish } from '../../protocols/result.ts';
 import { clipMarkdown, truncateGraphemes } from '../text/markdown/clip-markdown.ts';
 
 /** Limits of an answer, in items and UTF-16 code units. */
@@ -25,8 +25,8 @@ const MAX_DATA_BYTES = 32 * 1024;
 const MAX_BYTES = 128 * 1024;
 
 /**
- * Truncates an answer until it fits a `done` record. The least severe findings lose their details first and are omitted
- * first; `omitted` counts those. The others keep their order.
+ * Truncates an answer until it fits a `done` record. Wishes for tests and the least severe findings lose their details
+ * first and are omitted first; `omitted` counts those. The others keep their order.
  */
 export function fitAnswer(answer: Answer): Answer {
   const base = fitWithoutFindings(answer);
@@ -58,7 +58,7 @@ function fitWithoutFindings({ summary, recommendations, confidence, data, settle
 function fitFindings(findings: readonly Finding[], maxBytes: number): Finding[] {
   const ranked = findings
     .map((finding, index) => ({ finding, index }))
-    .sort((a, b) => SEVERITIES.indexOf(b.finding.severity) - SEVERITIES.indexOf(a.finding.severity))
+    .sort((a, b) => rankFinding(b.finding) - rankFinding(a.finding))
     .slice(0, ANSWER_LIMITS.findings);
   const kept: { index: number; short: Finding; long: Finding }[] = [];
   let remainingBytes = maxBytes;
@@ -80,13 +80,23 @@ function fitFindings(findings: readonly Finding[], maxBytes: number): Finding[] 
     .map(({ finding }) => finding);
 }
 
-function truncateFinding({ severity, title, detail, where, line }: Finding, detailChars: number): Finding {
+/** Higher is more important: every defect ranks above every wish for a test. */
+export function rankFinding(finding: Pick<Finding, 'severity' | 'kind'>): number {
+  return SEVERITIES.indexOf(finding.severity) - (isWish(finding) ? SEVERITIES.length : 0);
+}
+
+/** A replacement is kept whole or not at all. */
+function truncateFinding(finding: Finding, detailChars: number): Finding {
+  const { severity, title, detail, where, line, endLine, replacement, kind } = finding;
   return {
     severity,
     title: clipMarkdown(title, ANSWER_LIMITS.line),
     detail: clipMarkdown(detail, detailChars),
     ...(where !== undefined && { where: truncate(where, ANSWER_LIMITS.line) }),
     ...(line !== undefined && { line }),
+    ...(endLine !== undefined && { endLine }),
+    ...(replacement !== undefined && replacement.length <= detailChars && { replacement }),
+    ...(kind !== undefined && { kind }),
   };
 }
 

@@ -1,10 +1,15 @@
 import * as z from 'zod';
 import { compileDataSchema } from '../../../protocols/answer-data.ts';
 import type { Manifest } from '../../../protocols/manifest.ts';
-import { type Answer, AnswerSchema } from '../../../protocols/result.ts';
+import { type Answer, AnswerSchema, FindingSchema } from '../../../protocols/result.ts';
 import type { OutputFormat } from '../../ports/model.ts';
 
-const BaseAnswerSchema = AnswerSchema.omit({ labels: true, data: true, settled: true, omitted: true });
+const { kind, endLine } = FindingSchema.shape;
+/** Servers that do not enforce the schema let the model invent kinds, which is no reason to lose a finding. */
+const LenientFindingSchema = FindingSchema.extend({ kind: kind.catch(undefined), endLine: endLine.catch(undefined) });
+const BaseAnswerSchema = AnswerSchema.omit({ labels: true, data: true, settled: true, omitted: true }).extend({
+  findings: z.array(LenientFindingSchema),
+});
 /** Servers that do not enforce the schema let the model omit an empty list. */
 const SettledSchema = z.preprocess((ids) => ids ?? [], z.array(z.string()));
 /**

@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { SEVERITIES } from '../../../protocols/event-constants.ts';
 import type { IncompleteCause } from '../../../protocols/incomplete.ts';
 import { type Answer, AnswerSchema, type Incomplete } from '../../../protocols/result.ts';
-import { fitAnswer } from '../../policy/fit-answer.ts';
+import { fitAnswer, rankFinding } from '../../policy/fit-answer.ts';
 import { findSkipReason, lacksPatch } from '../diff/changed-files.ts';
 import { locateFinding } from '../diff/locate.ts';
 import { CursorSchema, type DiffPage, listUnreadFiles } from '../diff/pages.ts';
@@ -110,7 +110,7 @@ function mergeAnswers(a: Answer, b: Answer): Answer {
  * Of two answers with serious findings the more confident one wins, so that doubt in one batch does not lift a block.
  */
 function computeWeight({ findings, confidence }: Answer): number {
-  const worst = Math.max(-1, ...findings.map(({ severity }) => SEVERITIES.indexOf(severity)));
+  const worst = Math.max(Number.NEGATIVE_INFINITY, ...findings.map(rankFinding));
   const high = SEVERITIES.indexOf('high');
   return worst >= high ? high + confidence : worst;
 }

@@ -1,12 +1,15 @@
 import type { CheckBody } from '../../../protocols/effect-bodies.ts';
 import { formatCause } from '../../../protocols/incomplete.ts';
+import { isWish } from '../../../protocols/result.ts';
+import { rankFinding } from '../../policy/fit-answer.ts';
+import type { Redact } from '../../text/secrets/redact.ts';
 import type { StepContext } from '../context/step-context.ts';
 import { formatIncompleteNotice, formatIncompleteReason, formatIncompleteTitle } from '../markdown/incomplete.ts';
 import { renderCode, renderInline } from '../markdown/outgoing.ts';
 import { formatAnswerBody, joinBlocks, RULES_FOOTER } from '../markdown/result-comment.ts';
 import type { Intent } from '../tools/tool.ts';
 import type { Analysis } from '../workflow/analysis.ts';
-import { hasBlockingFinding, hasFindingAtLeast } from './output.ts';
+import { hasBlockingFinding, hasDefectAtLeast } from './output.ts';
 
 /** An analysis with the findings that are still open from earlier ones. */
 export type CumulativeAnalysis = Analysis & {
@@ -14,27 +17,40 @@ export type CumulativeAnalysis = Analysis & {
   readonly isBlocked?: boolean;
 };
 
+interface CheckOptions {
+  readonly name: string;
+  readonly redact: Redact;
+  readonly isPullRequest: boolean;
+  readonly isReport?: boolean;
+}
+
 /** Returns the general's check of the commit. It passes only if the review is complete. */
 export function buildCheckIntent(
   analysis: CumulativeAnalysis,
   step: StepContext,
   { isReport = false } = {},
 ): Intent | undefined {
-  const { repository, sha, redact, by } = step.toolContext;
+  const { repository, sha, redact, by, isPullRequest } = step.toolContext;
   if (sha === undefined || repository === '') return undefined;
-  const { incomplete } = analysis;
+  const body = buildCheckBody(analysis, { name: by.general, redact, isPullRequest, isReport });
+  return { kind: 'check-run', target: { repository, sha }, body };
+}
+
+export function buildCheckBody(analysis: CumulativeAnalysis, options: CheckOptions): CheckBody {
+  const { name, redact, isReport = false } = options;
+  const { incomplete, answer } = analysis;
+  const findings = answer.findings.toSorted((a, b) => rankFinding(b) - rankFinding(a));
   const isFailed = !isReport && (analysis.isBlocked ?? hasBlockingFinding(analysis));
-  const isNeutral = isReport || incomplete !== undefined || hasFindingAtLeast(analysis, 'medium');
+  const isNeutral = isReport || incomplete !== undefined || hasDefectAtLeast(analysis, 'medium');
   const unfinished = incomplete?.retryAt === undefined ? 'given-up' : 'pending';
-  const body: CheckBody = {
-    name: by.general,
+  return {
+    name,
     conclusion: isFailed ? 'failure' : isNeutral ? 'neutral' : 'success',
-    title: renderInline(formatCheckTitle(analysis, isFailed), redact),
-    summary: formatCheckSummary(analysis, step),
+    title: renderInline(formatCheckTitle({ ...analysis, answer: { ...answer, findings } }, isFailed), redact),
+    summary: formatCheckSummary(analysis, options),
     // A metrics report is not a verdict, so no merge waits for it.
     ...(incomplete !== undefined && !isFailed && !isReport && { unfinished }),
   };
-  return { kind: 'check-run', target: { repository, sha }, body };
 }
 
 function formatCheckTitle({ answer, incomplete, degraded }: Analysis, isFailed: boolean): string {
@@ -44,14 +60,14 @@ function formatCheckTitle({ answer, incomplete, degraded }: Analysis, isFailed: 
   }
   const worst = answer.findings[0];
   if (worst === undefined) return degraded === undefined ? 'Nothing found' : 'Nothing found by fixed rules';
+  if (isWish(worst)) return 'No defects; tests are suggested';
   return worst.severity === 'info' ? 'For information' : `${worst.severity}: ${worst.title}`.slice(0, 200);
 }
 
 function formatCheckSummary(
   { answer, incomplete, degraded, skipped = [] }: Analysis,
-  { toolContext }: StepContext,
+  { redact, isPullRequest }: CheckOptions,
 ): string {
-  const { redact, isPullRequest } = toolContext;
   const hasFindings = answer.findings.length > 0;
   return joinBlocks([
     incomplete === undefined

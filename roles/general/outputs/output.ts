@@ -1,5 +1,6 @@
 import type { Severity } from '../../../protocols/event.ts';
 import { SEVERITIES } from '../../../protocols/event-constants.ts';
+import { isWish } from '../../../protocols/result.ts';
 import type { Effect } from '../../ports/effects.ts';
 import type { StepContext } from '../context/step-context.ts';
 import type { Signature } from '../markdown/result-comment.ts';
@@ -26,9 +27,14 @@ export function hasFindingAtLeast({ answer }: Pick<Analysis, 'answer'>, minSever
   return answer.findings.some(({ severity }) => SEVERITIES.indexOf(severity) >= SEVERITIES.indexOf(minSeverity));
 }
 
+export function hasDefectAtLeast({ answer }: Pick<Analysis, 'answer'>, minSeverity: Severity): boolean {
+  const findings = answer.findings.filter((finding) => !isWish(finding));
+  return hasFindingAtLeast({ answer: { ...answer, findings } }, minSeverity);
+}
+
 /** Whether a finding should block a merge: only if a model is confident of it. */
-export function hasBlockingFinding(analysis: Analysis): boolean {
-  return analysis.engine === 'model' && analysis.answer.confidence >= 0.5 && hasFindingAtLeast(analysis, 'high');
+export function hasBlockingFinding(analysis: Pick<Analysis, 'answer' | 'engine'>): boolean {
+  return analysis.engine === 'model' && analysis.answer.confidence >= 0.5 && hasDefectAtLeast(analysis, 'high');
 }
 
 export function createSignature({ manifest, toolContext }: StepContext): Signature {

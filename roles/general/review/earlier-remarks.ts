@@ -5,8 +5,8 @@ import type { ReviewThread } from '../../ports/review-threads.ts';
 import { hasId, type Remark } from './remarks.ts';
 
 /**
- * An earlier remark, as a reviewer needs to know it. settled: fixed by new commits · closed: people resolved its thread
- * · open: neither.
+ * An earlier remark, as a reviewer needs to know it. settled: fixed by new commits · closed: people resolved its thread,
+ * or it was withdrawn · open: neither.
  */
 export const EarlierRemarkSchema = z.object({
   id: z.string(),
@@ -24,6 +24,8 @@ export const EarlierRemarkSchema = z.object({
   isByRules: z.boolean(),
   /** Set if it should block a merge. */
   isGrave: z.literal(true).exactOptional(),
+  /** Set if it is a wish for a test. */
+  isWish: z.literal(true).exactOptional(),
   /** Set if people replied. */
   isAnswered: z.literal(true).exactOptional(),
   /** Set if the pull request changed its file then, and no longer does. That settles it. */
@@ -35,13 +37,15 @@ const MAX_DETAIL_CHARS = 500;
 /** Maximum number of remarks that a reviewer gets. */
 const MAX_EARLIER_REMARKS = 100;
 
+/** Leaves out rejected remarks: nobody has seen them, and a later commit may make them true. */
 export function toEarlierRemarks(
   remarks: readonly Remark[],
   threads: readonly ReviewThread[],
   general: string,
 ): EarlierRemark[] {
-  const all = remarks.map((remark): EarlierRemark => {
-    const { id, head, path, line, severity, title, detail, isSettled, isByRules, isBlocking, isOfChecks, by } = remark;
+  const known = remarks.filter(({ dismissal }) => dismissal !== 'rejected');
+  const all = known.map((remark): EarlierRemark => {
+    const { id, head, path, line, severity, title, detail, isByRules, isBlocking, isOfChecks, by } = remark;
     const thread = threads.find((each) => hasId(remark, each.remark));
     return {
       id,
@@ -55,12 +59,18 @@ export function toEarlierRemarks(
       ...(path !== undefined && { path }),
       ...(line !== undefined && { line }),
       ...(isBlocking && { isGrave: isBlocking }),
+      ...(remark.isWish && { isWish: true }),
       ...(thread?.isAnswered === true && { isAnswered: true }),
-      state: isSettled ? 'settled' : thread?.isResolved === true ? 'closed' : 'open',
+      state: deriveState(remark, thread),
     };
   });
   const kept = new Set(all.toSorted((a, b) => retentionRank(a) - retentionRank(b)).slice(-MAX_EARLIER_REMARKS));
   return all.filter((each) => kept.has(each));
+}
+
+function deriveState({ isSettled, dismissal }: Remark, thread: ReviewThread | undefined): EarlierRemark['state'] {
+  if (dismissal !== undefined) return 'closed';
+  return isSettled ? 'settled' : thread?.isResolved === true ? 'closed' : 'open';
 }
 
 /** A general's own open remarks decide its check, so they are dropped last. Among equals the newest stay. */
@@ -72,13 +82,17 @@ export function isOwnOpen({ isOwn, state }: EarlierRemark): boolean {
   return isOwn && state === 'open';
 }
 
+type FindingField = 'severity' | 'title' | 'detail' | 'path' | 'pathNow' | 'line' | 'isWish';
+
 /** Turns an earlier remark into a finding, for a check that covers everything still open. */
-export function toFinding({ severity, title, detail, path, pathNow = path, line }: EarlierRemark): Finding {
+export function toFinding(remark: Pick<EarlierRemark, FindingField>): Finding {
+  const { severity, title, detail, path, pathNow = path, line, isWish } = remark;
   return {
     severity,
     title,
     detail,
     ...(pathNow !== undefined && { where: pathNow }),
     ...(line !== undefined && { line }),
+    ...(isWish && { kind: 'test' }),
   };
 }

@@ -1,4 +1,4 @@
-import type { EffectKey, EffectRef } from '../../../protocols/effects.ts';
+import { type EffectKey, type EffectRef, effectKey } from '../../../protocols/effects.ts';
 import { buildSlotId, type EventId } from '../../../protocols/ids.ts';
 import type { Incomplete } from '../../../protocols/result.ts';
 import { parseReviewRetry } from '../../policy/review.ts';
@@ -8,6 +8,7 @@ import { getEventRow } from '../../replica/queries/subject-events.ts';
 import { type EventHistory, findLastFailure, type Task } from '../../replica/tables/event-history.ts';
 import { countEventRecords, listRecordPositions } from '../../replica/tables/record-positions.ts';
 import { getRow, rangeRows } from '../../replica/tables/rows.ts';
+import { RESULT_EFFECT } from '../outputs/repeated-findings.ts';
 import { titleOf } from '../prompts/prompt.ts';
 import type { Review } from './remarks.ts';
 
@@ -72,9 +73,17 @@ async function readFromLog(eventId: EventId, parts: EventHistoryParts): Promise<
   if (isSettled && listRecordPositions(eventId, parts.tables, { types: ['done', 'dead'] }).length === 0)
     return EMPTY_HISTORY;
   const history = await loadEventHistory(eventId, parts);
-  const reviews = extractReviews(history);
+  const reviews = extractReviews(history).map((each) => ({ ...each, review: markCheck(each.review, history) }));
   const written = reviews.length === 0 ? [] : await loadRecordedEffects(eventId, parts);
   return { reviews, written, ...(history.settled === undefined && { open: history }) };
+}
+
+function markCheck(review: Review, { tasks }: EventHistory): Review {
+  const resultKey = effectKey(review.eventId, review.slot, RESULT_EFFECT);
+  const hasCheck = tasks.some(({ effects }) =>
+    effects.some(({ kind, key }) => kind === 'check-run' && key === resultKey),
+  );
+  return hasCheck ? { ...review, hasCheck } : review;
 }
 
 function updateCache(tables: Tables, eventId: EventId, records: number, about: EventReviewHistory): void {

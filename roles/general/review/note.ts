@@ -1,9 +1,9 @@
 import type { Severity } from '../../../protocols/event.ts';
-import { SEVERITIES } from '../../../protocols/event-constants.ts';
 import type { OutputKind } from '../../../protocols/manifest.ts';
 import { MAX_HOPS } from '../../../protocols/marker.ts';
 import type { Answer, Finding, ReviewNote } from '../../../protocols/result.ts';
 import { allowedOutput } from '../../policy/allowed-tools.ts';
+import { rankFinding } from '../../policy/fit-answer.ts';
 import { isOwnWork } from '../../replica/tables/developed-pulls.ts';
 import type { StepContext } from '../context/step-context.ts';
 import { unlessRefused } from '../context/unless-refused.ts';
@@ -93,14 +93,14 @@ export async function withoutRemarked(answer: Answer, { task, toolContext, parts
   const { event, general } = task;
   const head = event.data.pullRequest?.head.sha;
   if (head === undefined || answer.findings.length === 0) return answer;
-  const { reviews } = await loadPullRecords(event.subject, parts, event.id);
-  const earlier = toEarlierRemarks(collectRemarks(reviews), [], general.name);
+  const { reviews, verdicts } = await loadPullRecords(event.subject, parts, event.id);
+  const earlier = toEarlierRemarks(collectRemarks(reviews, [], verdicts), [], general.name);
   const repeats = await findRepeats(answer, { head, earlier }, createFileReader(toolContext));
   return { ...answer, findings: answer.findings.filter((_, i) => repeats[i] === undefined) };
 }
 
 function bySeverityDesc(a: Finding, b: Finding): number {
-  return SEVERITIES.indexOf(b.severity) - SEVERITIES.indexOf(a.severity);
+  return rankFinding(b) - rankFinding(a);
 }
 
 /** Returns a memoized reader: each file at each commit is fetched once. */

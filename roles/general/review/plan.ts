@@ -1,6 +1,6 @@
 import { isAtLeast } from '../../../protocols/event-constants.ts';
 import type { RepositorySettings } from '../../../protocols/repository-settings.ts';
-import type { Remark } from './remarks.ts';
+import { isOpenRemark, type Remark } from './remarks.ts';
 
 /** A remark with its state at the forge. */
 export interface RemarkAtForge extends Remark {
@@ -41,7 +41,8 @@ export interface ReviewPlan {
   readonly blocking: readonly RemarkAtForge[];
   readonly open: readonly RemarkAtForge[];
   readonly settled: readonly RemarkAtForge[];
-  /** Threads of settled remarks. */
+  readonly withdrawn: readonly RemarkAtForge[];
+  /** Threads of settled and dismissed remarks. */
   readonly resolved: readonly RemarkAtForge[];
   /** Where the summary is written, if anywhere. */
   readonly summary: 'comment' | 'review' | 'check' | undefined;
@@ -63,8 +64,9 @@ export function planReview({
 }: ReviewPlanInput): ReviewPlan {
   const shown = remarks.filter(({ severity }) => settings.severity === 'low' || isAtLeast(severity, settings.severity));
   const settled = shown.filter(({ isSettled }) => isSettled);
-  const open = shown.filter((each) => !each.isSettled && !each.isClosed).sort(bySeverityDesc);
-  const unposted = allowed.review && !isReviewed ? open.filter(({ posted }) => posted === undefined) : [];
+  const open = shown.filter((each) => isOpenRemark(each) && !each.isClosed).sort(bySeverityDesc);
+  const unposted =
+    allowed.review && !isReviewed ? open.filter((each) => each.posted === undefined && !each.isWish) : [];
   const lines = unposted.filter((each) => settings.show !== 'summary' && each.isOnLine && each.lineNow !== undefined);
   const blocking = unposted.filter((each) => allowed.verdicts && each.isBlocking && !lines.includes(each));
   const hasContent = open.length > 0 || hasPublished;
@@ -73,7 +75,8 @@ export function planReview({
     blocking,
     open,
     settled,
-    resolved: settled.filter(({ thread }) => thread !== undefined),
+    withdrawn: shown.filter(({ dismissal }) => dismissal === 'withdrawn'),
+    resolved: shown.filter((each) => !isOpenRemark(each) && each.thread !== undefined),
     summary: chooseSummaryTarget({ settings, allowed, hasContent, hasNotice }),
   };
 }
@@ -92,6 +95,8 @@ function chooseSummaryTarget(
 
 const SEVERITY_ORDER = ['critical', 'high', 'medium', 'low', 'info'] as const;
 
-function bySeverityDesc(a: Remark, b: Remark): number {
+/** Defects come before wishes for tests. */
+export function bySeverityDesc(a: Remark, b: Remark): number {
+  if (a.isWish !== b.isWish) return a.isWish ? 1 : -1;
   return SEVERITY_ORDER.indexOf(a.severity) - SEVERITY_ORDER.indexOf(b.severity);
 }

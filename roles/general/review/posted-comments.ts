@@ -9,7 +9,7 @@ import type { RecordedEffect } from './history.ts';
 import { createFileReader } from './note.ts';
 import type { RemarkAtForge } from './plan.ts';
 import type { PullRecords } from './pull-records.ts';
-import { hasId, type Remark } from './remarks.ts';
+import { hasId, isOpenRemark, type Remark } from './remarks.ts';
 import { mapRemarkLine, type ReadFile } from './repeats.ts';
 
 export interface ForgeState {
@@ -51,9 +51,9 @@ export async function withForgeState(
       posted:
         findPosting(written, remark) ?? (thread && 'on its line') ?? (remark.isRestored ? 'in its text' : undefined),
       isInChange: remark.path !== undefined && files.has(remark.path),
-      isClosed: !remark.isSettled && thread?.isResolved === true,
+      isClosed: isOpenRemark(remark) && thread?.isResolved === true,
       thread: thread?.isResolved === false ? thread.id : undefined,
-      lineNow: remark.isSettled ? undefined : await findCommentLine(remark, files, pull.head.sha, read),
+      lineNow: isOpenRemark(remark) ? await findCommentLine(remark, files, pull.head.sha, read) : undefined,
     });
   }
   return result;

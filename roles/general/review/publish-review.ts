@@ -12,6 +12,7 @@ import type { Redact } from '../../text/secrets/redact.ts';
 import { unlessRefused } from '../context/unless-refused.ts';
 import { formatIncompleteNotice, formatIncompleteTitle } from '../markdown/incomplete.ts';
 import { loadRepositorySettings } from '../settings/repository-settings.ts';
+import { correctChecks } from './corrected-checks.ts';
 import { findReviewGaps, selectReviewsForHead } from './gaps.ts';
 import { SUMMARY_SLOT } from './history.ts';
 import { isLagging } from './lag.ts';
@@ -64,7 +65,7 @@ export async function publishReview(
   signal: AbortSignal,
 ): Promise<'lagging' | undefined> {
   const { forge, service, redact } = parts;
-  const { event, reviews, written } = recorded;
+  const { event, reviews, written, verdicts } = recorded;
   const allowed = {
     comment: service.serves('comment'),
     review: service.serves('review'),
@@ -85,7 +86,7 @@ export async function publishReview(
   const { reviews: settings } = await loadRepositorySettings(settingsSource);
   const published = await readPublished(at, event, parts.threads, signal);
   const { threads } = published;
-  const found = collectAllRemarks(reviews, published, { head, redact });
+  const found = collectAllRemarks(reviews, published, { head, redact, verdicts });
   const remarks = await withForgeState(found, recorded, { pull, threads, forge, signal });
   const key = deriveReviewKey(subject, head, event);
   const gaps = findReviewGaps(head, recorded, redact);
@@ -118,7 +119,10 @@ export async function publishReview(
   const isPosted = plan.summary === 'review' || (await writeReview(publication));
   await resolveThreads(publication);
   if (options.verdicts) await dismissReviews(publication, parts, signal);
-  if (allowed.check) await concludeAbandonedChecks(publication);
+  if (allowed.check) {
+    await concludeAbandonedChecks(publication);
+    await writeCorrectedChecks(publication, remarks, forge, signal);
+  }
   // The summary only lists remarks that are on lines by now.
   const lines = new Set(isPosted ? plan.lines : []);
   const open = plan.open.map((each): RemarkAtForge => (lines.has(each) ? { ...each, posted: 'on its line' } : each));
@@ -162,7 +166,7 @@ function buildReviewBody(text: string, sha: string, { lines, blocking }: ReviewP
   return { sha, verdict: isBlocking ? 'request-changes' : 'comment', text, comments };
 }
 
-/** Resolves the threads of settled remarks. */
+/** Resolves the threads of settled and dismissed remarks. */
 async function resolveThreads({ subject, at, plan, perform }: Publication): Promise<void> {
   for (const { id, thread = '' } of plan.resolved) {
     const key = sharedKey(subject, `resolved ${id}`);
@@ -171,20 +175,23 @@ async function resolveThreads({ subject, at, plan, perform }: Publication): Prom
   }
 }
 
-/** Dismisses the reviews that requested changes, once those are made. */
+/** Dismisses the reviews that requested changes, once those are made or no longer asked for. */
 async function dismissReviews(
   publication: Publication,
   { threads }: PublishReviewParts,
   signal: AbortSignal,
 ): Promise<void> {
   const { subject, at, plan, recorded, perform } = publication;
-  if (plan.open.some(({ isBlocking }) => isBlocking) || !plan.settled.some(({ isBlocking }) => isBlocking)) return;
+  const ended = [...plan.settled, ...plan.withdrawn].filter(({ isBlocking }) => isBlocking);
+  if (plan.open.some(({ isBlocking }) => isBlocking) || ended.length === 0) return;
   const ids = recorded.written.filter(({ kind }) => kind === 'review').map(({ ref }) => ref.id);
   // The records of the reviews with those remarks have expired.
-  if (plan.settled.some(({ isRestored }) => isRestored)) {
+  if ([...plan.settled, ...plan.withdrawn].some(({ isRestored }) => isRestored)) {
     ids.push(...((await unlessRefused(threads?.requestsForChanges(at, signal), signal)) ?? []));
   }
-  const message = 'The changes that this review requested are done.';
+  const message = ended.every(({ isSettled }) => isSettled)
+    ? 'The changes that this review requested are done.'
+    : 'This review requests no changes any more: a remark was withdrawn.';
   for (const id of new Set(ids)) {
     const key = sharedKey(subject, `dismissed ${id}`);
     const body = { review: id, message };
@@ -194,9 +201,9 @@ async function dismissReviews(
 
 /** Concludes the checks that dead-lettered tasks left in progress. A failed check stays failed. */
 async function concludeAbandonedChecks({ subject, at, head, facts, recorded, perform }: Publication): Promise<void> {
-  for (const { eventId, general, hasCheck, incomplete } of selectReviewsForHead(head, recorded.reviews)) {
+  for (const { eventId, general, hasCheck, isDead, incomplete } of selectReviewsForHead(head, recorded.reviews)) {
     const isBlocked = facts.open.some(({ by, isBlocking }) => isBlocking && by.includes(general));
-    if (hasCheck !== true || incomplete === undefined || isBlocked) continue;
+    if (hasCheck !== true || !isDead || incomplete === undefined || isBlocked) continue;
     const body: CheckBody = {
       name: general,
       conclusion: 'neutral',
@@ -207,6 +214,30 @@ async function concludeAbandonedChecks({ subject, at, head, facts, recorded, per
     const key = sharedKey(subject, `given up ${general} ${eventId}`);
     const target = { repository: at.repository, sha: head };
     await perform({ name: `given-up-${general}`, kind: 'check-run', target, body, key });
+  }
+}
+
+async function writeCorrectedChecks(
+  { subject, at, head, facts, recorded, perform }: Publication,
+  remarks: readonly RemarkAtForge[],
+  forge: Forge,
+  signal: AbortSignal,
+): Promise<void> {
+  const target = { repository: at.repository, sha: head };
+  const loadChecks = async () => (await unlessRefused(forge.checks(target, signal), signal))?.items ?? [];
+  const reviews = selectReviewsForHead(head, recorded.reviews);
+  for (const { review, body } of await correctChecks({ reviews, remarks, loadChecks, redact: facts.redact })) {
+    const key = sharedKey(subject, `corrected ${review.general} ${review.eventId}`);
+    const says = computeDigest([JSON.stringify(body)], 12);
+    await perform({
+      name: `corrected-${review.general}`,
+      kind: 'check-run',
+      target,
+      body,
+      key,
+      isStanding: true,
+      says,
+    });
   }
 }
 
@@ -226,7 +257,7 @@ async function writeSummary(publication: Publication): Promise<void> {
     const last = recorded.written.findLast(({ kind }) => kind === 'review');
     const key = hasNewRemarks || last === undefined ? publication.key : last.key;
     const body = buildReviewBody(text, head, plan, facts);
-    const all = [...facts.open, ...facts.settled];
+    const all = [...facts.open, ...facts.settled, ...plan.withdrawn];
     const isOnLine = ({ posted }: RemarkAtForge) => posted === 'on its line';
     const ids = encodeRemarks({ lines: all.filter(isOnLine), blocking: all.filter((each) => !isOnLine(each)) });
     await ignoreStaleHead(perform({ ...standing, kind: 'review', target: at, body, key, says: `${ids} =${says}` }));

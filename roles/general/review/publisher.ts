@@ -2,6 +2,7 @@ import { asMeshError } from '../../../protocols/errors.ts';
 import type { EventId, PeerId } from '../../../protocols/ids.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { HOUR_MS } from '../../../protocols/time.ts';
+import { JudgementSchema, REMARKS_JUDGED } from '../../../protocols/verdicts.ts';
 import { type Turn, TurnTaking } from '../../policy/turn-taking.ts';
 import type { CommittedRecord } from '../../ports/journal.ts';
 import type { Roster } from '../../ports/roster.ts';
@@ -110,13 +111,14 @@ export class ReviewPublisher {
   #onCommit(entries: readonly CommittedRecord[]): void {
     const records = entries.flatMap(({ decoded }) => (decoded.ok ? [decoded.record] : []));
     const events = new Set(records.flatMap(extractEventIds));
-    if (events.size === 0 || this.#turns.isStopped) return;
+    const withdrawn = records.flatMap(extractWithdrawalSubjects);
+    if (events.size + withdrawn.length === 0 || this.#turns.isStopped) return;
     const named = records.flatMap((record) => (record.type === 'done' ? (record.result.review?.subject ?? []) : []));
     const cancel = this.#parts.runtime.after(DEBOUNCE_MS, () => {
       this.#debounceTimers.delete(cancel);
       const { tables } = this.#parts;
       const affected = [...events].flatMap((id) => findAffectedPull(getEventRow(id, tables), tables) ?? []);
-      for (const subject of new Set([...affected, ...named])) this.#update(subject);
+      for (const subject of new Set([...affected, ...named, ...withdrawn])) this.#update(subject);
     });
     this.#debounceTimers.add(cancel);
   }
@@ -162,6 +164,14 @@ export class ReviewPublisher {
       .members()
       .some(({ live, presence }) => live && presence.load.some(({ name, rest }) => name === general && !rest));
   }
+}
+
+/** A check of findings needs no update: the node that made it goes on to publish. */
+function extractWithdrawalSubjects(record: MeshRecord): readonly string[] {
+  if (record.type !== 'action' || record.actionType !== REMARKS_JUDGED || record.conversationId === undefined)
+    return [];
+  const { verdicts = [] } = JudgementSchema.safeParse(record.payload).data ?? {};
+  return verdicts.some(({ outcome }) => outcome === 'withdrawn') ? [record.conversationId] : [];
 }
 
 /** Events with a finished review, and events that have ended. */

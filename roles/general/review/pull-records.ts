@@ -1,6 +1,8 @@
 import type { MeshEvent } from '../../../protocols/event.ts';
 import type { EventId } from '../../../protocols/ids.ts';
+import type { Verdict } from '../../../protocols/verdicts.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../replica/queries/event-histories.ts';
+import { loadJudgements, type RecordedJudgement } from '../../replica/queries/judgements.ts';
 import { loadDecidedEventIds } from '../../replica/queries/subject-events.ts';
 import type { EventHistory } from '../../replica/tables/event-history.ts';
 import { loadDetachedChecks } from './detached-checks.ts';
@@ -12,6 +14,7 @@ import {
   type RecordedReview,
 } from './history.ts';
 import type { Review } from './remarks.ts';
+import { selectVerdicts } from './verdicts.ts';
 
 /** What the records say about a pull request. */
 export interface PullRecords {
@@ -23,6 +26,9 @@ export interface PullRecords {
   readonly at: number;
   readonly open: readonly EventHistory[];
   readonly written: readonly RecordedEffect[];
+  readonly judgements: readonly RecordedJudgement[];
+  /** Those of the judgements that count. */
+  readonly verdicts: readonly Verdict[];
 }
 
 /** @param except an event that is being processed: its own results are not earlier ones */
@@ -55,7 +61,9 @@ export async function loadPullRecords(
   }
   const relevant = dropRedundantPasses(entries);
   const at = Math.max(0, ...relevant.map((each) => each.at));
-  return { reviews: relevant.map(({ review }) => review), ...(event && { event }), at, open, written };
+  const judgements = await loadJudgements(subject, parts.tables);
+  const judged = { judgements, verdicts: selectVerdicts(judgements) };
+  return { reviews: relevant.map(({ review }) => review), ...(event && { event }), at, open, written, ...judged };
 }
 
 /**

@@ -1,7 +1,15 @@
 import type { Severity } from '../../../protocols/event.ts';
 import { isAtLeast } from '../../../protocols/event-constants.ts';
 import { computeDigest, type EventId, type SlotId } from '../../../protocols/ids.ts';
-import type { Answer, Finding, Incomplete, Result, ReviewNote } from '../../../protocols/result.ts';
+import {
+  type Answer,
+  type Finding,
+  type Incomplete,
+  isWish,
+  type Result,
+  type ReviewNote,
+} from '../../../protocols/result.ts';
+import type { Verdict } from '../../../protocols/verdicts.ts';
 import { isSameProblem, normalizeText } from './same-problem.ts';
 
 /** The recorded result of one general about one head of a pull request. */
@@ -18,6 +26,7 @@ export interface Review {
   readonly degraded?: string | undefined;
   /** Set if it stands for a task that was given up without a result. `hasCheck`: that left a check in progress. */
   readonly isDead?: true;
+  /** Whether its task wrote a check. */
   readonly hasCheck?: boolean;
 }
 
@@ -32,17 +41,25 @@ export interface Remark {
   readonly path?: string;
   /** Line in the file at `head`. */
   readonly line?: number;
+  /** Code for the lines from `line` to `endLine`, as the model wrote it. */
+  readonly fix?: { readonly endLine: number; readonly replacement: string } | undefined;
   readonly severity: Severity;
   readonly title: string;
   readonly detail: string;
   /** Generals that found it, in order. */
   readonly by: readonly string[];
   readonly isSettled: boolean;
+  /** Set if it turned out to be wrong: before it was published, or after an objection. It is then not settled. */
+  readonly dismissal?: 'rejected' | 'withdrawn';
+  /** Set if it only asks for a test. */
+  readonly isWish?: true;
   /** Whether a model is confident of it and it should block a merge. */
   readonly isBlocking: boolean;
   /** Whether it may be shown on its line. */
   readonly isOnLine: boolean;
   readonly isByRules: boolean;
+  /** Set if both rules and a model found it. */
+  readonly isAlsoByRules?: true;
   /**
    * Whether it is a failed check of another tool, and not a general's judgement: `path` is then the name of the check.
    */
@@ -53,6 +70,20 @@ export interface Remark {
 
 export function hasId({ id, aliases }: Pick<Remark, 'id' | 'aliases'>, wanted: string): boolean {
   return id === wanted || aliases?.includes(wanted) === true;
+}
+
+/** Whether it is neither settled nor dismissed. People may still have closed its thread. */
+export function isOpenRemark({ isSettled, dismissal }: Remark): boolean {
+  return !isSettled && dismissal === undefined;
+}
+
+/** Returns the id that the remark of each finding has, or has as an alias. */
+export function listRemarkIds(review: Review): readonly string[] {
+  return review.answer.findings.map((finding, i) => review.note.repeats?.[i] ?? deriveRemarkId(finding, review));
+}
+
+export function isFoundIn(review: Review, remark: Remark): boolean {
+  return listRemarkIds(review).some((id) => hasId(remark, id));
 }
 
 /**
@@ -76,11 +107,18 @@ interface RemarkDraft {
   readonly settledBy: Set<string>;
 }
 
+/** How many lines apart models put one problem. */
+const MAX_LINE_DISTANCE = 2;
+
 /**
  * @param reviews oldest first
  * @param restored remarks that are older than all of them
  */
-export function collectRemarks(reviews: readonly Review[], restored: readonly Remark[] = []): readonly Remark[] {
+export function collectRemarks(
+  reviews: readonly Review[],
+  restored: readonly Remark[] = [],
+  verdicts: readonly Verdict[] = [],
+): readonly Remark[] {
   const drafts = new Map<string, RemarkDraft>(
     restored.map(({ by, isSettled: _, ...remark }) => [
       remark.id,
@@ -103,17 +141,47 @@ export function collectRemarks(reviews: readonly Review[], restored: readonly Re
       drafts.set(remark.id, { remark, finders, settledBy: known?.settledBy ?? new Set() });
     }
   }
-  return [...drafts.values()].map((draft) => ({
-    ...draft.remark,
-    by: [...draft.finders.keys()],
-    isSettled: isSettled(draft, reviews),
-  }));
+  for (const { remark, outcome, into = '' } of verdicts) {
+    if (outcome === 'merged') mergeDrafts(drafts, findDraft(remark), findDraft(into));
+  }
+  return [...drafts.values()].map((draft) =>
+    applyVerdicts({ ...draft.remark, by: [...draft.finders.keys()], isSettled: isSettled(draft, reviews) }, verdicts),
+  );
 }
 
-/** Whether a general found the same problem on the same line at the same time, in other words. */
+function mergeDrafts(drafts: Map<string, RemarkDraft>, from?: RemarkDraft, into?: RemarkDraft): void {
+  if (from === undefined || into === undefined || from === into) return;
+  drafts.delete(from.remark.id);
+  drafts.set(into.remark.id, {
+    remark: mergeRemarks(into.remark, from.remark),
+    finders: new Map([...into.finders, ...from.finders]),
+    settledBy: into.settledBy.union(from.settledBy),
+  });
+}
+
+function applyVerdicts(remark: Remark, verdicts: readonly Verdict[]): Remark {
+  const has = (wanted: Verdict['outcome']) =>
+    verdicts.some((each) => each.outcome === wanted && hasId(remark, each.remark));
+  if (has('withdrawn')) return { ...remark, isSettled: false, dismissal: 'withdrawn' };
+  if (has('rejected') && !isFact(remark)) return { ...remark, isSettled: false, dismissal: 'rejected' };
+  return has('wrong-fix') ? { ...remark, fix: undefined } : remark;
+}
+
+/** What rules found, or another tool's check, is not up to a model. */
+export function isFact({ isByRules, isAlsoByRules, isOfChecks }: RemarkDraft['remark']): boolean {
+  return isByRules || isAlsoByRules === true || isOfChecks === true;
+}
+
+/**
+ * Whether a general found the same problem at the same time: on the same line in other words, or under the same title
+ * on a neighbouring line. Rules report each line on purpose.
+ */
 function isDuplicate({ remark, settledBy }: RemarkDraft, found: RemarkDraft['remark']): boolean {
-  const isSameLocation = remark.head === found.head && remark.path === found.path && remark.line === found.line;
-  return found.line !== undefined && isSameLocation && settledBy.size === 0 && isSameProblem(remark, found);
+  if (remark.line === undefined || found.line === undefined || settledBy.size > 0) return false;
+  if (remark.head !== found.head || remark.path !== found.path || remark.isWish !== found.isWish) return false;
+  if (remark.line === found.line) return isSameProblem(remark, found);
+  const isNear = Math.abs(remark.line - found.line) <= MAX_LINE_DISTANCE && !isFact(remark) && !isFact(found);
+  return isNear && normalizeText(remark.title) === normalizeText(found.title);
 }
 
 function settlePassedChecks(drafts: ReadonlyMap<string, RemarkDraft>, review: Review): void {
@@ -123,33 +191,49 @@ function settlePassedChecks(drafts: ReadonlyMap<string, RemarkDraft>, review: Re
   }
 }
 
-function toRemarkFields(finding: Finding, { engine, answer, note }: Review) {
+function toRemarkFields(finding: Finding, { engine, answer, note }: Review): Omit<RemarkDraft['remark'], 'id'> {
   const { severity, title, detail, where, line } = finding;
+  const fix = toFix(finding);
   const isConfident = engine === 'model' && answer.confidence >= 0.5;
   return {
     head: note.head,
     ...(where !== undefined && where !== '' && { path: where, ...(line !== undefined && { line }) }),
+    ...(fix && { fix }),
     severity,
     title,
     detail,
-    isBlocking: isConfident && note.onLines && isAtLeast(severity, 'high'),
+    ...(isWish(finding) && { isWish: true }),
+    isBlocking: isConfident && note.onLines && !isWish(finding) && isAtLeast(severity, 'high'),
     isOnLine: note.onLines,
     isByRules: engine === 'offline-rules',
     ...(note.ofChecks === true && { isOfChecks: true }),
   };
 }
 
+/** Models write an empty text for a field that they have no use for, so only one with a range of its own deletes. */
+function toFix({ line, endLine, replacement }: Finding): Remark['fix'] {
+  if (line === undefined || replacement === undefined || (replacement === '' && endLine === undefined))
+    return undefined;
+  return (endLine ?? line) < line ? undefined : { endLine: endLine ?? line, replacement };
+}
+
 /** Keeps the most severe text of several findings, and the location of the first. */
 function mergeRemarks(known: RemarkDraft['remark'] | undefined, next: RemarkDraft['remark']): RemarkDraft['remark'] {
   if (known === undefined) return next;
+  // A defect takes the place of a wish with the same id.
+  if (known.isWish && !next.isWish) return { ...next, id: known.id, aliases: listAliases(known, next) };
+  if (next.isWish && !known.isWish) return { ...known, aliases: listAliases(known, next) };
   const isMoreSevere = known.severity !== next.severity && isAtLeast(next.severity, known.severity);
   const [{ severity, title, detail }, other] = isMoreSevere ? [next, known] : [known, next];
   const isAlias = !hasId(known, next.id);
-  // They were merged by text similarity alone, so the other title is kept in case they are distinct.
+  // The other title is kept in case they are distinct after all.
   const isReworded = isAlias && normalizeText(title) !== normalizeText(other.title);
+  const isSamePlace = known.head === next.head && known.path === next.path && known.line === next.line;
   return {
     ...known,
-    ...(isAlias && { aliases: [...(known.aliases ?? []), next.id] }),
+    ...(isAlias && { aliases: listAliases(known, next) }),
+    ...(known.fix === undefined && next.fix && isSamePlace && { fix: next.fix }),
+    ...(known.isByRules !== next.isByRules && { isAlsoByRules: true }),
     severity,
     title,
     detail: isReworded ? `${detail}\n\nAlso reported as: ${other.title}` : detail,
@@ -157,6 +241,11 @@ function mergeRemarks(known: RemarkDraft['remark'] | undefined, next: RemarkDraf
     isOnLine: known.isOnLine && next.isOnLine,
     isByRules: known.isByRules && next.isByRules,
   };
+}
+
+function listAliases(known: RemarkDraft['remark'], next: RemarkDraft['remark']): readonly string[] {
+  const ids = new Set([...(known.aliases ?? []), next.id, ...(next.aliases ?? [])]);
+  return [...ids].filter((id) => id !== known.id);
 }
 
 /** Whether a general that found the problem settled it, and none that found it left it open at a later head. */

@@ -2,6 +2,7 @@ import type { Severity } from '../../../protocols/event.ts';
 import { isAtLeast, SEVERITIES } from '../../../protocols/event-constants.ts';
 import { GENERALS } from '../../../protocols/generals.ts';
 import { computeDigest } from '../../../protocols/ids.ts';
+import type { Verdict } from '../../../protocols/verdicts.ts';
 import type { ReviewThread } from '../../ports/review-threads.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
 import { renderInline } from '../markdown/outgoing.ts';
@@ -14,6 +15,7 @@ export interface RestoreRemarksOptions {
   readonly head: string;
   /** General → title, besides those of the shipped generals and of the reviews. */
   readonly titles?: ReadonlyMap<string, string>;
+  readonly verdicts?: readonly Verdict[];
   readonly redact: Redact;
 }
 
@@ -34,7 +36,7 @@ export function collectAllRemarks(
   published: PublishedState,
   options: RestoreRemarksOptions,
 ): readonly Remark[] {
-  const recorded = collectRemarks(reviews);
+  const recorded = collectRemarks(reviews, [], options.verdicts);
   const names = new Map([
     ...GENERALS.map(({ name, title }) => [title, name] as const),
     ...reviews.map(({ general, note }) => [note.title, general] as const),
@@ -52,7 +54,7 @@ export function collectAllRemarks(
     ...listed.filter((item) => !isKnown(item)),
   ];
   const named = restored.map((each) => ({ ...each, by: each.by.map(toGeneralName) }));
-  return named.length === 0 ? recorded : collectRemarks(reviews, named);
+  return named.length === 0 ? recorded : collectRemarks(reviews, named, options.verdicts);
 }
 
 /** An item of the summary. Released builds did not mark items with the id of their remark. */

@@ -14,7 +14,7 @@ import { type EarlierRemark, EarlierRemarkSchema, isOwnOpen, toEarlierRemarks } 
 import { trackFileChanges } from './follow-file.ts';
 import { isLagging } from './lag.ts';
 import { readPublished } from './published.ts';
-import { loadPullRecords } from './pull-records.ts';
+import { loadPullRecords, type PullRecords } from './pull-records.ts';
 import type { Review } from './remarks.ts';
 import { collectAllRemarks } from './restore-remarks.ts';
 
@@ -72,14 +72,15 @@ export async function startReview(step: StepContext): Promise<ReviewStart | unde
     base: { ref: current.base.ref, sha: current.base.sha },
     ...(paths.length > 0 && { paths: computeDigest(paths, 12) }),
   };
-  const { reviews } = await loadPullRecords(event.subject, parts, assignment.eventId);
+  const recorded = await loadPullRecords(event.subject, parts, assignment.eventId);
+  const { reviews } = recorded;
   const own = reviews.filter((each) => each.general === general.name && !each.note.ofChecks && !each.isDead);
   const skip = findSkipCause(own, target, event);
   if (skip !== undefined) return { skip };
   const last = findLastCompleteReview(own, target, event);
   const since = last && { base: last.note.base?.sha ?? current.base.sha, head: last.note.head };
   const session = { ...target, ...(since && { since }), ...(pull === undefined && { isUnconfirmed: true as const }) };
-  return withEarlierRemarks(session, reviews, issueRef, pinToHead(step, target));
+  return withEarlierRemarks(session, recorded, issueRef, pinToHead(step, target));
 }
 
 /** Whether the pull request is still open at this head. If not, it gets no label and no check for it. */
@@ -145,14 +146,19 @@ function findLastCompleteReview(own: readonly Review[], target: ReviewTarget, ev
 
 async function withEarlierRemarks(
   session: Omit<ReviewSession, 'earlier' | 'news'>,
-  reviews: readonly Review[],
+  { reviews, verdicts }: PullRecords,
   issueRef: IssueRef,
   { task, toolContext, manifest, parts }: StepContext,
 ): Promise<ReviewStart> {
   const { event, general } = task;
   const published = await readPublished(issueRef, event, parts.threads, toolContext.signal);
   const titles = new Map([[general.name, manifest.title]]);
-  const remarks = collectAllRemarks(reviews, published, { head: session.head, titles, redact: toolContext.redact });
+  const remarks = collectAllRemarks(reviews, published, {
+    head: session.head,
+    titles,
+    verdicts,
+    redact: toolContext.redact,
+  });
   const known = toEarlierRemarks(remarks, published.threads, general.name);
   const scope =
     session.since !== undefined || known.length > 0 ? await loadReviewScope(toolContext, session.since) : undefined;

@@ -2,18 +2,24 @@ import { sharedKey } from '../../../protocols/effects.ts';
 import type { RecordedEffect } from './history.ts';
 import type { PullRecords } from './pull-records.ts';
 
-type Reviews = Pick<PullRecords, 'at' | 'reviews'>;
+type Reviews = Pick<PullRecords, 'at' | 'reviews'> & Partial<Pick<PullRecords, 'judgements'>>;
 
 export function summaryKey(subject: string) {
   return sharedKey(subject, 'summary');
 }
 
 /**
- * Encodes which reviews a summary covers, to be recorded with it: the time of the newest, and their number. The write
- * time is not enough, because reviews arrive while the request to GitHub is in flight.
+ * Encodes which reviews and verdicts a summary covers, to be recorded with it: the time of the newest, and their number.
+ * The write time is not enough, because reviews arrive while the request to GitHub is in flight.
  */
-export function encodeCoverage({ at, reviews }: Reviews): string {
-  return `@${at}/${reviews.length}`;
+export function encodeCoverage(recorded: Reviews): string {
+  const { at, count } = measureCoverage(recorded);
+  return `@${at}/${count}`;
+}
+
+function measureCoverage({ at, reviews, judgements = [] }: Reviews) {
+  const times = judgements.filter(({ verdicts }) => verdicts.length > 0).map((each) => each.at);
+  return { at: Math.max(at, ...times), count: reviews.length + times.length };
 }
 
 /** Whether a summary covers every review that this node knows. */
@@ -22,10 +28,11 @@ export function isUpToDate(subject: string, recorded: Reviews & Pick<PullRecords
   return recorded.reviews.length === 0 || recorded.written.some((each) => each.key === key && covers(each, recorded));
 }
 
-function covers(summary: RecordedEffect, { at, reviews }: Reviews): boolean {
+function covers(summary: RecordedEffect, recorded: Reviews): boolean {
+  const { at, count: known } = measureCoverage(recorded);
   const [, newest, count] = (/@([\d.]+)\/(\d+)$/.exec(summary.says) ?? []).map(Number);
   // Earlier versions record only when they wrote.
   if (newest === undefined || count === undefined) return summary.at >= at;
   // Its writer may know more than this node, which may also have dropped old reviews.
-  return newest > at || (newest === at && count >= reviews.length);
+  return newest > at || (newest === at && count >= known);
 }

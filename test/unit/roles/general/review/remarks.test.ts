@@ -21,8 +21,18 @@ const ONE: readonly { id: string; reviews: readonly Review[]; are: readonly stri
     are: ['Timing by code-review-general security-general'],
   },
   {
-    id: 'two lines are two faults',
-    reviews: [reviewOf('security', [FAULT, { ...FAULT, line: 3 }])],
+    id: 'one title on neighbouring lines is one fault',
+    reviews: [reviewOf('security', [FAULT]), reviewOf('code-review', [{ ...FAULT, line: 3 }])],
+    are: ['Compares with == by security-general code-review-general'],
+  },
+  {
+    id: 'rules report each line',
+    reviews: [reviewOf('security', [FAULT, { ...FAULT, line: 3 }], { engine: 'offline-rules' })],
+    are: ['Compares with == by security-general', 'Compares with == by security-general'],
+  },
+  {
+    id: 'lines far apart are two faults',
+    reviews: [reviewOf('security', [FAULT, { ...FAULT, line: 5 }])],
     are: ['Compares with == by security-general', 'Compares with == by security-general'],
   },
   {

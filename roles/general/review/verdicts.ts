@@ -1,0 +1,85 @@
+import { computeDigest, type EventId, type SlotId } from '../../../protocols/ids.ts';
+import { WIRE_VERSION } from '../../../protocols/names.ts';
+import { ACTION_PAYLOAD_BYTES } from '../../../protocols/records/agent-records.ts';
+import { timestamp } from '../../../protocols/time.ts';
+import { type Judgement, REMARKS_JUDGED, type Verdict } from '../../../protocols/verdicts.ts';
+import type { Journal } from '../../ports/journal.ts';
+import type { Runtime } from '../../ports/runtime.ts';
+import { JUDGEMENT_ID_PREFIX } from '../../replica/queries/judgements.ts';
+import { maskSecrets, type Redact } from '../../text/secrets/redact.ts';
+
+export interface VerdictParts {
+  readonly journal: Pick<Journal, 'append'>;
+  readonly runtime: Pick<Runtime, 'wall'>;
+  /** Default: masks what looks like a secret. */
+  readonly redact?: Redact | undefined;
+}
+
+/** The task that judges. */
+export interface Judge {
+  /** The pull request, as `owner/name#7`. */
+  readonly subject: string;
+  readonly eventId: EventId;
+  readonly slot: SlotId;
+  readonly general: string;
+  /** Login of the person whose action led to it. */
+  readonly actor: string;
+}
+
+const MAX_TEXT_CHARS = 500;
+
+/** Takes a remark back. The node that publishes then updates the pull request. A repeat changes nothing. */
+export function withdrawRemark(
+  { remark, title, reason, ...judge }: Judge & Pick<Verdict, 'remark' | 'title' | 'reason'>,
+  parts: VerdictParts,
+): Promise<void> {
+  const verdicts: Verdict[] = [{ remark, outcome: 'withdrawn', title, reason }];
+  return recordJudgement(judge, `withdrawn ${remark}`, { remarks: [], verdicts }, parts);
+}
+
+/** @param name of several judgements with one name at a pull request, the first counts */
+export async function recordJudgement(
+  { subject, eventId, slot, general, actor }: Judge,
+  name: string,
+  judgement: Judgement,
+  { journal, runtime, redact = maskSecrets }: VerdictParts,
+): Promise<void> {
+  await journal.append({
+    v: WIRE_VERSION,
+    at: timestamp(runtime),
+    type: 'action',
+    eventId,
+    slot,
+    actionId: `${JUDGEMENT_ID_PREFIX}${computeDigest([subject, name], 20)}`,
+    conversationId: subject,
+    agentType: general,
+    actionType: REMARKS_JUDGED,
+    payload: fitJudgement(judgement, redact),
+    actor,
+  });
+}
+
+/** Shortens texts, never a list. They are masked first, because half a secret is not recognised. */
+function fitJudgement(judgement: Judgement, redact: Redact): Judgement {
+  for (let chars = MAX_TEXT_CHARS; ; chars = Math.floor(chars / 2)) {
+    const shorten = (text: string) => redact(text).slice(0, chars).toWellFormed();
+    const verdicts = judgement.verdicts.map((each) => ({
+      ...each,
+      title: shorten(each.title),
+      reason: shorten(each.reason),
+    }));
+    const unchecked = judgement.unchecked && { ...judgement.unchecked, problem: shorten(judgement.unchecked.problem) };
+    const fitted = { ...judgement, verdicts, ...(unchecked && { unchecked }) };
+    if (chars === 0 || Buffer.byteLength(JSON.stringify(fitted)) <= ACTION_PAYLOAD_BYTES) return fitted;
+  }
+}
+
+/** Returns the verdicts that count, oldest first. If two nodes have checked a remark, the first check decides. */
+export function selectVerdicts(judgements: readonly Judgement[]): readonly Verdict[] {
+  const checked = new Set<string>();
+  return judgements.flatMap(({ remarks, verdicts }) => {
+    const counting = verdicts.filter(({ remark, outcome }) => outcome === 'withdrawn' || !checked.has(remark));
+    for (const id of remarks) checked.add(id);
+    return counting;
+  });
+}
