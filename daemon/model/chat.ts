@@ -1,6 +1,6 @@
 import type { ChatCompletionCreateParamsBase, ChatCompletionFunctionTool } from 'openai/resources/chat/completions';
 import * as z from 'zod';
-import type { OutputFormat, ToolSpec } from '../../roles/ports/model.ts';
+import type { Message, OutputFormat, ToolSpec } from '../../roles/ports/model.ts';
 import type { Completion, ModelCall, TokenCounts } from '../../roles/ports/model-provider.ts';
 import { readChatMessage, toMessageParam } from './chat-message.ts';
 import { ChatAssembler } from './chat-stream.ts';
@@ -30,7 +30,7 @@ function buildBody(original: ModelCall, terms: RequestTerms): Record<string, unk
   const effort = without.has('effort') ? (without.has('no effort') ? undefined : 'none') : call.effort;
   return {
     model,
-    messages: messages.map((message) => toMessageParam(message, without.has('reasoning'))),
+    messages: joinSharedMessage(messages).map((message) => toMessageParam(message, without.has('reasoning'))),
     ...(tools.length > 0 && {
       tools: tools.map(toToolParam),
       ...(toolChoice && !without.has('choice') && { tool_choice: toolChoice }),
@@ -55,6 +55,14 @@ function canCallTools({ toolChoice, messages }: ModelCall): boolean {
   const previous = messages.at(-2);
   const hasTried = previous?.role === 'assistant' && (previous.calls ?? []).length === 0;
   return toolChoice === 'required' || (toolChoice !== 'none' && !hasTried);
+}
+
+/** The chat templates of Mistral and Gemma refuse two user messages in a row. Such servers cache any common prefix. */
+function joinSharedMessage(messages: readonly Message[]): readonly Message[] {
+  const at = messages.findIndex((message) => message.role === 'user' && message.isShared === true);
+  const [shared, next] = [messages[at], messages[at + 1]];
+  if (shared === undefined || next?.role !== 'user') return messages;
+  return messages.toSpliced(at, 2, { role: 'user', text: `${shared.text}\n\n${next.text}` });
 }
 
 function toToolParam({ name, description, parameters }: ToolSpec): ChatCompletionFunctionTool {

@@ -35,7 +35,9 @@ function buildBody(original: ModelCall, { without }: RequestTerms): Record<strin
   const system = messages.flatMap(({ role, text }) =>
     role === 'system' && text !== '' ? [{ type: 'text', text }] : [],
   );
-  const turns = messages.filter(({ role }) => role !== 'system').map((each) => toTurn(each, without.has('reasoning')));
+  const turns = messages
+    .filter(({ role }) => role !== 'system')
+    .map((each) => toTurn(each, without.has('reasoning'), mark));
   // Another request follows only if the model can call tools.
   const continues = tools.length > 0 && toolChoice !== 'none';
   const output = {
@@ -63,12 +65,15 @@ function markLast(blocks: readonly Block[], mark: Block): readonly Block[] {
   return blocks.map((block, position) => (position === blocks.length - 1 ? { ...block, ...mark } : block));
 }
 
-function toTurn(message: Message, omitsReasoning: boolean): Turn {
+function toTurn(message: Message, omitsReasoning: boolean, mark: Block): Turn {
   if (message.role === 'tool') {
     const result = { type: 'tool_result', tool_use_id: message.callId, content: message.text };
     return { role: 'user', content: [result] };
   }
-  if (message.role !== 'assistant') return { role: 'user', content: [{ type: 'text', text: message.text }] };
+  if (message.role !== 'assistant') {
+    const isShared = message.role === 'user' && message.isShared === true;
+    return { role: 'user', content: [{ type: 'text', text: message.text, ...(isShared && mark) }] };
+  }
   const { text, calls = [], reasoning } = message;
   if (reasoning !== undefined && !omitsReasoning && !isChatReasoning(reasoning.items)) {
     return { role: 'assistant', content: reasoning.items.map(asObject).map(withObjectInput) };

@@ -25,7 +25,7 @@ function buildBody(original: ModelCall, { without }: RequestTerms): Record<strin
   const { model, maxTokens, temperature, effort, messages, tools = [], toolChoice, form } = call;
   return {
     model,
-    input: messages.flatMap((message) => toItems(message, without.has('reasoning'))),
+    input: messages.flatMap((message) => toItems(message, without)),
     store: false,
     // Returns the reasoning in encrypted form, so that it can be sent back:
     // https://developers.openai.com/api/docs/guides/reasoning
@@ -42,14 +42,19 @@ function buildBody(original: ModelCall, { without }: RequestTerms): Record<strin
   } satisfies ResponseCreateParamsBase;
 }
 
-function toItems(message: Message, omitsReasoning: boolean): ResponseInputItem[] {
+function toItems(message: Message, without: RequestTerms['without']): ResponseInputItem[] {
   if (message.role === 'tool') {
     return [{ type: 'function_call_output', call_id: message.callId, output: message.text }];
+  }
+  // From GPT-5.6 on, a prefix is cached only up to a breakpoint: https://developers.openai.com/api/docs/guides/prompt-caching
+  if (message.role === 'user' && message.isShared === true && !without.has('cache')) {
+    const part = { type: 'input_text', text: message.text, prompt_cache_breakpoint: { mode: 'explicit' } } as const;
+    return [{ role: 'user', content: [part] }];
   }
   if (message.role !== 'assistant') return [{ role: message.role, content: message.text }];
   const { text, calls = [], reasoning } = message;
   // All output items are sent back in their original order.
-  if (reasoning !== undefined && !omitsReasoning && !isChatReasoning(reasoning.items))
+  if (reasoning !== undefined && !without.has('reasoning') && !isChatReasoning(reasoning.items))
     return reasoning.items as ResponseInputItem[];
   const callItems = calls.map(({ id, name, arguments: args }): ResponseInputItem => {
     return { type: 'function_call', call_id: id, name, arguments: ensureObjectArguments(args) };

@@ -74,6 +74,9 @@ const REFUSAL_PATTERNS: readonly RefusalPattern[] = [
   // Others reject the fields that they sent, each with its own message.
   { part: 'reasoning', protocols: CHAT, message: /./ },
 
+  // Older models and other servers do not know cache breakpoints, and not all of them say so.
+  { part: 'cache', protocols: RESPONSES, message: /./ },
+
   // Not every gateway serves the protocol that was guessed.
   { part: 'protocol', protocols: RESPONSES, statuses: [400, 403, 404, 405, 501], message: /./ },
   { part: 'protocol', protocols: MESSAGES, statuses: [404, 405, 501], message: /./, unless: /\bmodel\b/ },

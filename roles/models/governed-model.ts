@@ -17,6 +17,7 @@ import type { Tables } from '../ports/tables.ts';
 import { type Accounts, openAccounts } from './accounts.ts';
 import { AnswerCache } from './answer-cache.ts';
 import type { Budgets } from './budget.ts';
+import { CacheWarmup } from './cache-warmup.ts';
 import { ContextWindows } from './context-windows.ts';
 import { FormatBreaker } from './format-breaker.ts';
 import { getEscalationChain, type ModelChoice, type ModelPlan, modelIdOf } from './model-plan.ts';
@@ -79,6 +80,7 @@ export class GovernedModel implements Model {
       calls,
       formatBreaker: new FormatBreaker(runtime),
       cache: new AnswerCache({ cache, meter }),
+      warmup: new CacheWarmup(runtime),
       runtime,
       meter,
     };

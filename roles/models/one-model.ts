@@ -3,6 +3,7 @@ import type { Message, TurnReply } from '../ports/model.ts';
 import type { UnusableReply, UsableReply } from '../ports/model-provider.ts';
 import type { Meter, Runtime } from '../ports/runtime.ts';
 import type { AnswerCache, CachedAnswer } from './answer-cache.ts';
+import type { CacheWarmup } from './cache-warmup.ts';
 import type { FormatBreaker } from './format-breaker.ts';
 import { type ModelChoice, modelIdOf } from './model-plan.ts';
 import type { PaidCall, PaidCalls, PaidCompletion } from './paid-calls.ts';
@@ -12,6 +13,7 @@ export interface OneModelParts {
   readonly calls: Pick<PaidCalls, 'call'>;
   readonly formatBreaker: FormatBreaker;
   readonly cache: AnswerCache;
+  readonly warmup: CacheWarmup;
   readonly runtime: Pick<Runtime, 'monotonic'>;
   readonly meter: Meter;
 }
@@ -29,7 +31,8 @@ export async function askModel<T>(call: PaidCall<T>, parts: OneModelParts): Prom
   if (cached !== undefined) return toTurnReply(paid, cached, true);
   const started = parts.runtime.monotonic();
   try {
-    const work = (signal: AbortSignal) => askWithRetry({ ...paid, request: { ...request, signal } }, parts);
+    const work = (signal: AbortSignal) =>
+      parts.warmup.run(choice, request, () => askWithRetry({ ...paid, request: { ...request, signal } }, parts));
     const answer = await untilAborted(work, { signal: request.signal, model: choice.model });
     await parts.cache.store(choice, request, answer);
     recordMetrics(choice, 'answered', started, parts);

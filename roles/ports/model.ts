@@ -14,7 +14,9 @@ export interface ToolCall {
 }
 
 export type Message =
-  | { readonly role: 'system' | 'user'; readonly text: string }
+  | { readonly role: 'system'; readonly text: string }
+  /** `isShared`: other conversations are the same up to the end of this message, so a provider should cache them. */
+  | { readonly role: 'user'; readonly text: string; readonly isShared?: true }
   | {
       readonly role: 'assistant';
       readonly text: string;
