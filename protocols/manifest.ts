@@ -60,6 +60,15 @@ export const ManifestSchema = z
     replicas: z.int().positive().default(1),
     /** What its prompts tell it to check. */
     looksAt: z.array(z.string().min(1)).min(1),
+    /** The changes that need its review. It passes others without a model. Default: all need it. */
+    appliesTo: z
+      .strictObject({
+        /** Patterns as in `reviews.paths`. */
+        paths: z.array(z.string().min(1).max(200)).max(200),
+        /** A change of this many files needs it, whatever their paths. */
+        minFiles: z.int().positive().exactOptional(),
+      })
+      .exactOptional(),
     /** Trust levels of the people whose events it processes. Default: all. */
     trust: z
       .array(TrustSchema)

@@ -64,13 +64,24 @@ const authors = patternListSchema(/^!?\s*@?[\w*-]+(?:\[bot\])?$/, 'is not a GitH
 const NEVER = /^(?:off|no|never|false)$/i;
 const isNever = (value: unknown) => value === false || (typeof value === 'string' && NEVER.test(value));
 
+const boundedPaths = paths.refine((all) => all.every((each) => countAlternatives(each) <= MAX_ALTERNATIVES), {
+  error: `has braces that expand to more than ${MAX_ALTERNATIVES} paths`,
+});
+
+/** A text alone is for all files. */
+const InstructionSchema = z.preprocess(
+  (value) => (typeof value === 'string' ? { text: value } : value),
+  z.strictObject({
+    paths: boundedPaths,
+    text: z.string().trim().min(1, 'must not be empty').max(4_000, 'is longer than 4000 characters'),
+  }),
+);
+
 const ReviewsSchema = z.strictObject({
   enabled: z.boolean().default(true),
   /** Base branches of pull requests. */
   branches,
-  paths: paths.refine((all) => all.every((each) => countAlternatives(each) <= MAX_ALTERNATIVES), {
-    error: `has braces that expand to more than ${MAX_ALTERNATIVES} paths`,
-  }),
+  paths: boundedPaths,
   labels,
   /** Logins. */
   authors,
@@ -80,6 +91,13 @@ const ReviewsSchema = z.strictObject({
   show: z.enum(['summary', 'lines', 'both']).default('both'),
   /** 0: never. */
   pauseAfterCommits: z.preprocess((value) => (isNever(value) ? 0 : value), z.int().nonnegative().default(0)),
+  instructions: listOf(InstructionSchema).prefault([]),
+  /** Of remarks. It stands in the prompt without a fence, so it has no room for a sentence. */
+  language: z
+    .string()
+    .trim()
+    .regex(/^\p{L}[\p{L}\p{M}\d ()_-]{1,29}$/u, 'is not a language like German or pt-BR')
+    .optional(),
 });
 
 const INVALID_FOLDER_MESSAGE = 'is not a folder of the repository, like web or services/api';

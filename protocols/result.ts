@@ -138,6 +138,8 @@ export const ResultSchema = z.object({
    * closed. Nothing was reviewed, so a new request is processed again.
    */
   leftOut: z.string().optional(),
+  /** Why no model was asked: the change is outside the field of the general. The result is complete. */
+  passed: z.string().optional(),
   /** Problems in the repository's settings. For operators of the mesh, not for the public. */
   notes: z.array(z.string()).optional(),
   usage: UsageSchema,

@@ -50,20 +50,24 @@ interface TemplateFile {
 export function loadTemplates({ dir = SHIPPED_DIR, own, runs }: TemplateSources = {}): LoadedTemplates {
   const handlebars = createStrictHandlebars();
   const manifests = new Map<string, Manifest>();
-  const rawManifests = new Map<string, object>();
+  const rawManifests = new Map<string, Record<string, unknown>>();
   const templates = new Map<string, HandlebarsTemplateDelegate>();
   const texts = new Map<string, string>();
   const names = new Set<string>();
+  const customFolders = new Set<string>();
   const added = [
     ...(own === undefined ? [] : listCustomGeneralFiles(own)),
     ...(runs === undefined ? [] : listCustomRunFiles(runs)),
   ];
+  const ownFolders = new Set(added.map(({ file }) => posix.dirname(file)));
   for (const source of [...listShippedFiles(dir), ...added]) {
-    const { file, path } = source;
+    const { file, path, isOwn } = source;
     const folder = posix.dirname(file);
     if (basename(file) === 'manifest.json') {
       const text = wrapTemplateError(source, () => readText(path));
       const json = { ...rawManifests.get(folder), ...wrapTemplateError(source, () => parseJsonObject(text)) };
+      // An org that changed a general may have given it another field.
+      if (!isOwn && ownFolders.has(folder)) delete json.appliesTo;
       rawManifests.set(folder, json);
       manifests.set(
         folder,
@@ -74,6 +78,7 @@ export function loadTemplates({ dir = SHIPPED_DIR, own, runs }: TemplateSources 
     const name = file.slice(0, -'.hbs'.length);
     const text = wrapTemplateError(source, () => readText(path));
     texts.set(name, text);
+    if (isOwn) customFolders.add(folder);
     const make = () => wrapTemplateError(source, () => compile(handlebars, text, file));
     const template = path.startsWith(SHIPPED_DIR) ? compileLazily(make) : make();
     if (basename(folder).startsWith('_')) handlebars.registerPartial(name, template);
@@ -84,6 +89,7 @@ export function loadTemplates({ dir = SHIPPED_DIR, own, runs }: TemplateSources 
     names: [...names],
     manifests,
     has: (name) => templates.has(name),
+    isCustom: (folder) => customFolders.has(folder),
     render: (name, context) => {
       const template = templates.get(name);
       if (template === undefined)

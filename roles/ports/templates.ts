@@ -4,6 +4,8 @@ export interface Templates {
   render(name: string, context: Readonly<Record<string, unknown>>): string;
   /** True if a template of that name exists. Absent: only the shipped templates exist. */
   has?(name: string): boolean;
+  /** True if the org has a template of its own in that folder. Absent: it has none. */
+  isCustom?(folder: string): boolean;
 }
 
 /** Facts that a prompt may contain without fences, because no stranger wrote any of them. */

@@ -10,7 +10,8 @@ import { testMesh } from './mesh.ts';
 
 const REPOSITORY = 'acme/app';
 const WAIT_MS = 60_000;
-const PATH = 'src/login.ts';
+/** In the field of architecture, too. */
+const PATH = 'src/api/login.ts';
 
 /** Each general sees its own fault on its own line, and all of them see the comparison. */
 const OWN = {
@@ -34,11 +35,11 @@ let asked = 0;
  * Answers like a model that reads the file and words everything differently each time. It is shown its own remarks with
  * their ids.
  */
-function answerTo(prompt: string, text: string): object {
+function answerTo(prompt: string): object {
   const general = GENERALS.find((name) => prompt.includes(`You are ${name}`));
   if (general === undefined) return { summary: 'Read.', findings: [], recommendations: [], confidence: 0.9 };
   asked += 1;
-  const [, open = '[]'] = /<<<OPEN \w+\n(.*?)\nOPEN \w+>>>/s.exec(text) ?? [];
+  const [, open = '[]'] = /<<<OPEN \w+\n(.*?)\nOPEN \w+>>>/s.exec(prompt) ?? [];
   const isMended = open !== '[]';
   const lines = (isMended ? SECOND : FIRST).split('\n');
   const at = (what: string) => ({ where: PATH, line: lines.findIndex((line) => line.includes(what)) + 1 });
@@ -76,7 +77,7 @@ describe('three generals and one review', () => {
       const [system, user] = ['system', 'user'].map((role) =>
         String(messages.find((each) => each.role === role)?.content),
       );
-      return { content: JSON.stringify(answerTo(system ?? '', user ?? '')) };
+      return { content: JSON.stringify(answerTo(`${system}\n${user}`)) };
     });
     await model.start();
     lab = await startGitHubLab({

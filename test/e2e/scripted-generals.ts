@@ -25,10 +25,8 @@ export async function scriptedGenerals(names: readonly string[] = []): Promise<L
     const finding = { severity: 'low', title, detail: 'Worth a look before it is merged.' };
     const answer = { ...SILENT, summary: 'A small change.', findings: [finding] };
     // There is nothing new to say about later events, e.g. of a review.
-    model.on(
-      { systemMessage: `You are ${general}`, userMessage: /^Event of kind pr_created/ },
-      { content: JSON.stringify(answer) },
-    );
+    const userMessage = new RegExp(`^Event of kind pr_created[^]*\nYou are ${general}`);
+    model.on({ userMessage }, { content: JSON.stringify(answer) });
   }
   // Generals that set labels are asked for labels.
   for (const systemMessage of ['You are triage-general', 'You are priority-general']) {

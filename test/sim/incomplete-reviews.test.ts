@@ -83,7 +83,7 @@ test('incomplete reviews / a refused key: the pull request says so, and is revie
   assert.match(summary(number), /^### 1 serious remark\n\n\*\*/);
   assert.equal(github.reviews.flatMap(({ said }) => said.comments ?? []).length, 1);
   assert.match(await why(number), /Code review: it has reviewed this commit/);
-  assert.equal(retries(), 5);
+  assert.equal(retries(), 3, 'architecture and deployment passed without a model');
   assert.deepEqual(mesh.troubles, []);
 });
 
@@ -204,7 +204,7 @@ test('incomplete reviews / the diff stays in the first prompt while the model ca
   const { answered, open } = await office(({ request }) => (request.messages.length < 8 ? 'call' : undefined));
   await open({ 'src/a.ts': filler('a', 40) });
   const { request } = answered.find(({ general }) => general === QA) ?? assert.fail();
-  assert.equal(request.messages.length, 8);
+  assert.equal(request.messages.length, 9);
   assert.match(
     request.messages[1]?.text ?? '',
     /<<<DIFF \w+\n=== src\/a\.ts\n.*40 \+export const aLine39 = 39;\nDIFF/s,
@@ -263,7 +263,8 @@ test('incomplete reviews / whatever fails at any step, a check passes only if ev
     });
     const files: Record<string, string> = {};
     const change = (round: number) => {
-      const path = `src/${chance.pick(['a', 'b', 'c'])}.ts`;
+      // In the field of every reviewer, so that none passes without a model.
+      const path = `src/api/${chance.pick(['a', 'b', 'c'])}.ts`;
       files[path] = (files[path] ?? '') + filler(`round${round}`, chance.whole(1, 250));
       return { [path]: files[path] };
     };

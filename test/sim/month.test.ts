@@ -14,7 +14,7 @@ import { chanceOf } from './whole/chance.ts';
 const EXPECTED = {
   events: 1_627,
   tasks: 909,
-  modelCalls: 1_076,
+  modelCalls: 808,
   comments: 66,
   edits: 18,
   reviews: 20,

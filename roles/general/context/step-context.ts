@@ -87,10 +87,12 @@ export async function isByStranger({ task, toolContext, allowed, parts }: StepCo
   const { association } = isPullRequest
     ? await forge.pullRequest(issueRef, signal)
     : await forge.issue(issueRef, signal);
-  return !TRUSTED_ASSOCIATIONS.has(association);
+  return !isTrustedAssociation(association);
 }
 
-const TRUSTED_ASSOCIATIONS: ReadonlySet<string> = new Set(['OWNER', 'MEMBER', 'COLLABORATOR']);
+export function isTrustedAssociation(association: string): boolean {
+  return ['OWNER', 'MEMBER', 'COLLABORATOR'].includes(association);
+}
 
 function isServed(tool: ToolName, { forge, search, effects }: AgentParts): boolean {
   switch (tool) {

@@ -1,13 +1,15 @@
 import type { ToolName } from '../../../protocols/manifest.ts';
+import { TOOL_ACCESS } from '../../policy/allowed-tools.ts';
 import type { Message, Model, ToolSpec } from '../../ports/model.ts';
 import { listCallableTools, type StepContext } from '../context/step-context.ts';
-import { formatDiffPage, MAX_FILE_LIST_CHARS } from '../diff/page-text.ts';
-import { type DiffPage, listHiddenFiles, nextPage } from '../diff/pages.ts';
+import { MAX_FILE_LIST_CHARS } from '../diff/page-text.ts';
+import type { DiffPage } from '../diff/pages.ts';
 import type { ReviewScope } from '../diff/scope.ts';
 import { fenceUntrusted } from '../prompts/fence.ts';
-import { renderCustomPrompts } from '../prompts/prompt.ts';
+import { type ReviewPrompts, renderCustomPrompts, renderReviewPrompts } from '../prompts/prompt.ts';
 import { toToolSpecs } from '../tools/tools.ts';
 import { ANSWER_TOKENS, BYTES_PER_TOKEN, countBytes } from './budget.ts';
+import { presentChange } from './change-text.ts';
 import { selectModelClass } from './model-class.ts';
 import type { Transcript } from './transcript.ts';
 
@@ -22,10 +24,6 @@ export interface TurnPrompt {
   readonly maxTokens: number;
 }
 
-/** Models overlook more in longer diffs, whatever their context holds. About 3 000 changed lines. */
-const MAX_PAGE_TOKENS = 50_000;
-/** The estimate is too high for most text, so a page of this size is tried even if it seems not to fit. */
-const MIN_PAGE_TOKENS = 400;
 /** In a smaller context, tools and their results would leave the diff hardly any room. */
 const MIN_TOKENS_FOR_TOOLS = 8_000;
 /** Share of the free context that is kept for the results of tools. */
@@ -50,16 +48,34 @@ export async function buildTurnPrompt(
   const hasTools = maxTokens >= MIN_TOKENS_FOR_TOOLS || transcript.messages.some(({ role }) => role === 'tool');
   const names = hasTools ? listCallableTools(step, transcript) : [];
   const tools = toToolSpecs(names);
-  const { system, user } = await renderPrompts(transcript, step, { names, maxTokens, hasDiff: scope !== undefined });
+  const prompts = await renderPrompts(step, { names, maxTokens, hasDiff: scope !== undefined });
   const countTokens = (messages: readonly Message[]) =>
     Math.ceil((countBytes(messages) + JSON.stringify(tools).length) / BYTES_PER_TOKEN) + FORM_TOKENS;
-  const fixed = countTokens([system, user]) + PAGE_FRAME_TOKENS;
+  const earlier = formatEarlier(transcript);
+  const fixed = countTokens(arrangeMessages(prompts, '', earlier)) + PAGE_FRAME_TOKENS;
   const free = (maxTokens - fixed) * (tools.length > 0 ? 1 - TOOL_SHARE : 1);
-  const page = scope && selectPage(scope, transcript, Math.min(free, remainingBudget(transcript, step) - fixed), step);
-  const first =
-    scope && page ? { ...user, text: `${user.text}\n\n${formatDiff(scope, page, transcript, step)}` } : user;
-  const messages = [system, first, ...transcript.messages];
-  return { messages, tools, ...(page && { page }), tokens: countTokens(messages), maxTokens };
+  const tokens = Math.min(free, remainingBudget(transcript, step) - fixed);
+  const canWrite = names.some((name) => TOOL_ACCESS[name] === 'write');
+  const change = scope && (await presentChange(scope, transcript, { tokens, canWrite }, step));
+  const messages = [...arrangeMessages(prompts, change?.text ?? '', earlier), ...transcript.messages];
+  return { messages, tools, ...(change && { page: change.page }), tokens: countTokens(messages), maxTokens };
+}
+
+/** @param earlier what this general said before, which is never part of the shared prefix */
+function arrangeMessages({ system, user, task }: ReviewPrompts, change: string, earlier: string): readonly Message[] {
+  const join = (...texts: readonly string[]) => texts.filter((text) => text !== '').join('\n\n');
+  const first = { role: 'system', text: system } as const;
+  if (task === undefined) return [first, { role: 'user', text: join(user, earlier, change) }];
+  return [
+    first,
+    { role: 'user', text: join(user, change), isShared: true },
+    { role: 'user', text: join(task, earlier) },
+  ];
+}
+
+function formatEarlier({ memory, reviewing }: Transcript): string {
+  if (memory === '') return reviewing?.news ?? '';
+  return `What you said before about the same subject. Do not repeat it; say only what is new:\n${fenceUntrusted('MEMORY', memory)}`;
 }
 
 interface PromptShape {
@@ -68,7 +84,7 @@ interface PromptShape {
   readonly hasDiff: boolean;
 }
 
-async function renderPrompts(transcript: Transcript, step: StepContext, { names, maxTokens, hasDiff }: PromptShape) {
+function renderPrompts(step: StepContext, { names, maxTokens, hasDiff }: PromptShape): Promise<ReviewPrompts> {
   const { task, manifest, options, parts } = step;
   const { templates, customisations, redact } = parts;
   const eventChars = maxTokens * EVENT_SHARE * BYTES_PER_TOKEN;
@@ -82,51 +98,10 @@ async function renderPrompts(transcript: Transcript, step: StepContext, { names,
     eventChars,
     hasDiff,
   };
-  const { system, user } = await renderCustomPrompts(task.general, task.event, promptOptions);
-  const earlier =
-    transcript.memory === ''
-      ? (transcript.reviewing?.news ?? '')
-      : `What you said before about the same subject. Do not repeat it; say only what is new:\n${fenceUntrusted('MEMORY', transcript.memory)}`;
-  return {
-    system: { role: 'system', text: system },
-    user: { role: 'user', text: earlier === '' ? user : `${user}\n\n${earlier}` },
-  } as const;
+  return (hasDiff ? renderReviewPrompts : renderCustomPrompts)(task.general, task.event, promptOptions);
 }
 
 /** As of the beginning of the conversation, so that all its turns get the same page. */
 function remainingBudget({ before }: Transcript, { manifest: { budget } }: StepContext): number {
   return budget.tokens - (budget.perBatch ? 0 : (before?.tokens ?? 0)) - 2 * ANSWER_TOKENS;
-}
-
-function selectPage(
-  { files }: ReviewScope,
-  { batches }: Transcript,
-  tokens: number,
-  { toolContext }: StepContext,
-): DiffPage {
-  const bytes = Math.max(MIN_PAGE_TOKENS, Math.min(MAX_PAGE_TOKENS, tokens)) * BYTES_PER_TOKEN;
-  return nextPage(files, batches?.cursor ?? {}, { bytes, redact: toolContext.redact });
-}
-
-function formatDiff(
-  { files, since }: ReviewScope,
-  page: DiffPage,
-  { batches }: Transcript,
-  { toolContext }: StepContext,
-): string {
-  const number = (batches?.count ?? 0) + 1;
-  const isBatch = number > 1 || !page.isLast;
-  const notes = [
-    since === undefined
-      ? 'This is the change, with the line numbers of the new version.'
-      : `You reviewed this pull request before, at commit ${since.slice(0, 7)}. Report only problems in what changed since; you have judged the rest. These are the changes, with the line numbers of the new version.`,
-    ...(isBatch
-      ? [
-          `It is too large for one prompt, and this is batch ${number}. Judge what it shows; other batches have the rest.`,
-        ]
-      : []),
-  ];
-  const others = isBatch ? files.map(({ path }) => path).filter((path) => !page.paths.includes(path)) : [];
-  const lists = { 'Other changed files': others, 'Not shown': listHiddenFiles(files) };
-  return formatDiffPage(since === undefined ? 'DIFF' : 'NEWS', page, { notes, lists, redact: toolContext.redact });
 }

@@ -12,6 +12,7 @@ import { toFallbackReason } from '../rules/offline-rules.ts';
 import type { Analysis } from '../workflow/analysis.ts';
 import { type ModelTurn, runTurn, type StopReason } from './ask.ts';
 import { assessCompleteness, buildFinalAnswer, MAX_BATCHES, MAX_REVIEW_BYTES, withBatch } from './batches.ts';
+import { passIfUnconcerned } from './pass.ts';
 import { markCheckPending } from './publish.ts';
 import { buildTurnPrompt, type TurnPrompt } from './question.ts';
 import { restartConversation, type Transcript } from './transcript.ts';
@@ -30,6 +31,8 @@ export async function think(transcript: Transcript, step: StepContext, model: Mo
   const scope = isReview ? await loadReviewScope(step.toolContext, transcript.reviewing?.since) : undefined;
   if (scope === undefined && transcript.batches !== undefined)
     return concludeReview(transcript, scope, DIFF_GONE, step);
+  const passed = scope && passIfUnconcerned(scope, transcript, step);
+  if (passed !== undefined) return { transcript, analysis: passed };
   const prompt = await buildTurnPrompt(transcript, scope, step, model);
   const { page } = prompt;
   const turn = await runTurnOrStop(transcript, prompt, step, model);

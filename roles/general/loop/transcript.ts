@@ -76,6 +76,7 @@ const TranscriptSchema = z.object({
     degraded: true,
     incomplete: true,
     skipped: true,
+    passed: true,
     usage: true,
   }).exactOptional(),
 });

@@ -53,12 +53,13 @@ export function buildCheckBody(analysis: CumulativeAnalysis, options: CheckOptio
   };
 }
 
-function formatCheckTitle({ answer, incomplete, degraded }: Analysis, isFailed: boolean): string {
+function formatCheckTitle({ answer, incomplete, degraded, passed }: Analysis, isFailed: boolean): string {
   if (incomplete !== undefined && !isFailed) {
     const pendingSuffix = incomplete.state === 'partial' ? ' so far' : ' yet';
     return `${formatIncompleteTitle(incomplete)}${incomplete.retryAt === undefined ? '' : pendingSuffix}: ${formatCause(incomplete)}`;
   }
   const worst = answer.findings[0];
+  if (worst === undefined && passed !== undefined) return `No review needed: ${passed}`;
   if (worst === undefined) return degraded === undefined ? 'Nothing found' : 'Nothing found by fixed rules';
   if (isWish(worst)) return 'No defects; tests are suggested';
   return worst.severity === 'info' ? 'For information' : `${worst.severity}: ${worst.title}`.slice(0, 200);

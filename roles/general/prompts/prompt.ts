@@ -15,6 +15,9 @@ export interface Prompts {
   readonly user: string;
 }
 
+/** `task`: what makes the general, if `system` and `user` are the same for all shipped reviewers. */
+export type ReviewPrompts = Prompts & { readonly task?: string };
+
 export interface PromptOptions {
   readonly self: Pick<NodeCard, 'org' | 'cluster'>;
   readonly templates: Templates;
@@ -64,6 +67,29 @@ export async function renderCustomPrompts(
   return { system: await applyCustomisations(system, { folder, facts, context }, { templates, own }), user };
 }
 
+/**
+ * Renders the prompts for a review of a diff. Those of shipped generals begin with the same text, so that providers
+ * cache it. An org's own templates and modules are written for the usual order, and keep it.
+ * @throws MeshError `template-failed`, `general-invalid`
+ */
+export async function renderReviewPrompts(
+  general: OfferedGeneral,
+  event: MeshEvent,
+  options: Parameters<typeof renderCustomPrompts>[2],
+): Promise<ReviewPrompts> {
+  const { templates, customisations } = options;
+  const folder = `generals/${general.name}`;
+  const isCustom = templates.isCustom?.(folder) === true || customisations?.has(general.name) === true;
+  if (isCustom || findGeneralKind(general.name) === undefined) return renderCustomPrompts(general, event, options);
+  const context = { ...buildPromptContext(general, event, options), shared: true };
+  const render = (name: string) => templates.render(name, context).trim();
+  return {
+    system: render('generals/_shared/reviewer'),
+    user: render('generals/_shared/event'),
+    task: `${render(`${folder}/system`)}\n\n${render(`${folder}/user`)}`,
+  };
+}
+
 /** Falls back to the general-purpose prompt if a general has none of its own. */
 function resolveTemplate(general: string, part: string, templates: Templates): string {
   const own = `generals/${general}/${part}`;
@@ -98,8 +124,9 @@ export function buildPromptContext(
     about: toTopicFlags(event),
     tools: tools.join(', '),
     diff: hasDiff,
+    shared: false,
     labels: manifest?.output === 'label' ? manifest.labels.join(', ') : '',
-    lines: manifest !== undefined && showsLines(manifest, event),
+    lines: manifest !== undefined && showsLines(manifest, event, hasDiff),
     data: manifest?.data === undefined ? '' : JSON.stringify(manifest.data),
     payload,
     boundary: computeDigest([event.id, payload], 16),
@@ -109,8 +136,9 @@ export function buildPromptContext(
 }
 
 /** Whether findings appear on their lines of a pull request. */
-function showsLines({ output }: Manifest, event: MeshEvent): boolean {
-  return output === 'review' || (classifyTopic(event) === 'change' && output !== 'label' && output !== 'release-note');
+function showsLines({ output }: Manifest, event: MeshEvent, hasDiff: boolean): boolean {
+  if (output === 'review') return true;
+  return classifyTopic(event) === 'change' && output !== 'label' && (hasDiff || output !== 'release-note');
 }
 
 /** Returns a general's title for people. An operator's own general has only its name. */

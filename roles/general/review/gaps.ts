@@ -31,13 +31,17 @@ export function selectReviewsForHead(head: string, reviews: readonly Review[]): 
   });
 }
 
+export function isFullyRead({ incomplete, passed }: Review): boolean {
+  return incomplete === undefined && passed === undefined;
+}
+
 export function findReviewGaps(
   head: string,
   { reviews, open }: Pick<PullRecords, 'reviews' | 'open'>,
   redact: Redact,
 ): ReviewGap[] {
   const counted = selectReviewsForHead(head, reviews);
-  const hasComplete = counted.some(({ incomplete }) => incomplete === undefined);
+  const hasComplete = counted.some(isFullyRead);
   const ended = counted.flatMap(({ general, note, incomplete }): ReviewGap[] => {
     if (incomplete === undefined) return [];
     const { state, cause, retryAt } = incomplete;

@@ -103,9 +103,11 @@ export function extractReviews(history: EventHistory): RecordedReview[] {
   const { eventId, tasks } = history;
   const done = tasks.flatMap(({ slot, done }): RecordedReview[] => {
     if (done?.result.review === undefined) return [];
-    const { general, engine, model, answer, review: note, degraded } = done.result;
+    const { general, engine, model, answer, review: note, degraded, passed } = done.result;
     const incomplete = done.result.incomplete ?? (note.unread === undefined ? undefined : PARTLY_READ);
-    return [{ at: done.at, review: { eventId, slot, general, engine, model, answer, note, incomplete, degraded } }];
+    return [
+      { at: done.at, review: { eventId, slot, general, engine, model, answer, note, incomplete, degraded, passed } },
+    ];
   });
   return [...done, ...filterReviewTasks(history).flatMap((task) => toDeadReview(task, history))];
 }

@@ -13,7 +13,7 @@ import { unlessRefused } from '../context/unless-refused.ts';
 import { formatIncompleteNotice, formatIncompleteTitle } from '../markdown/incomplete.ts';
 import { loadRepositorySettings } from '../settings/repository-settings.ts';
 import { correctChecks } from './corrected-checks.ts';
-import { findReviewGaps, selectReviewsForHead } from './gaps.ts';
+import { findReviewGaps, isFullyRead, selectReviewsForHead } from './gaps.ts';
 import { SUMMARY_SLOT } from './history.ts';
 import { isLagging } from './lag.ts';
 import { countOutcomes, type OutcomeParts } from './outcomes/count-outcomes.ts';
@@ -105,7 +105,7 @@ export async function publishReview(
     settled: plan.settled,
     head,
     gaps,
-    hasComplete: newest.some(({ incomplete }) => incomplete === undefined),
+    hasComplete: newest.some(isFullyRead),
     omitted: newest.reduce((sum, { answer }) => sum + (answer.omitted ?? 0), 0),
     titles: new Map([...SHIPPED_TITLES, ...reviews.map(({ general, note }) => [general, note.title] as const)]),
     repositoryUrl: pull.url.replace(/\/pull\/\d+$/, ''),

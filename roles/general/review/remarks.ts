@@ -24,6 +24,8 @@ export interface Review {
   readonly incomplete?: Incomplete | undefined;
   /** Set if rules answered. */
   readonly degraded?: string | undefined;
+  /** Set if the change is outside the general's field, so that it read nothing. */
+  readonly passed?: string | undefined;
   /** Set if it stands for a task that was given up without a result. `hasCheck`: that left a check in progress. */
   readonly isDead?: true;
   /** Whether its task wrote a check. */

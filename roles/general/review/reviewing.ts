@@ -12,6 +12,7 @@ import { loadReviewScope } from '../diff/scope.ts';
 import { fenceUntrusted } from '../prompts/fence.ts';
 import { type EarlierRemark, EarlierRemarkSchema, isOwnOpen, toEarlierRemarks } from './earlier-remarks.ts';
 import { trackFileChanges } from './follow-file.ts';
+import { isFullyRead } from './gaps.ts';
 import { isLagging } from './lag.ts';
 import { readPublished } from './published.ts';
 import { loadPullRecords, type PullRecords } from './pull-records.ts';
@@ -137,7 +138,7 @@ function isManualRerun(event: MeshEvent): boolean {
 function findLastCompleteReview(own: readonly Review[], target: ReviewTarget, event: MeshEvent): Review | undefined {
   const command = parseReviewCommand(event);
   if (isManualRerun(event) || (command?.name === 'review' && command.isFull)) return undefined;
-  const last = own.findLast(({ incomplete, degraded }) => incomplete === undefined && degraded === undefined);
+  const last = own.findLast((each) => isFullyRead(each) && each.degraded === undefined);
   if (last === undefined || last.note.paths !== target.paths) return undefined;
   if (last.note.base === undefined && event.data.facts?.oldBase !== undefined) return undefined;
   // A repeated request for a known commit asks for a review of the whole change.

@@ -12,6 +12,7 @@ export type Analysis = Pick<
   | 'incomplete'
   | 'skipped'
   | 'leftOut'
+  | 'passed'
   | 'notes'
   | 'usage'
   | 'review'

@@ -49,7 +49,8 @@ export function monthOf(seed: number, { pulls: ofPulls = 40, issues: ofIssues = 
 /** Every second pull request introduces a fault in its first commit. */
 function pullOf(at: number, fault: Fault | undefined, chance: Chance): PlannedPull {
   const name = `change-${String(at + 1).padStart(2, '0')}`;
-  const path = `src/${name}.js`;
+  // Architecture passes a small change outside its field, so what it alone can see lies in an interface.
+  const path = `src/${fault?.seenBy.join() === 'architecture' ? 'api/' : ''}${name}.js`;
   const later = chance.whole(0, 2);
   const heads = [
     { [path]: codeOf(name, fault) },

@@ -1,0 +1,105 @@
+import { computeDigest } from '../../../protocols/ids.ts';
+import type { ChangedFile, Forge } from '../../ports/forge.ts';
+import type { StepContext } from '../context/step-context.ts';
+import { findSkipReason } from '../diff/changed-files.ts';
+import type { PagedFile } from '../diff/pages.ts';
+import type { ReviewScope } from '../diff/scope.ts';
+import { type BriefingDocument, formatDocuments } from './document.ts';
+import { loadHouseRules } from './house-rules.ts';
+import { selectInstructions } from './instructions.ts';
+import { renderLanguageHints } from './language-hints.ts';
+import { loadLinkedIssues } from './linked-issues.ts';
+
+/** What a reviewer is told about a change besides its diff. It is the same for all generals. */
+export interface Briefing {
+  /** The most important first. */
+  readonly documents: readonly BriefingDocument[];
+  readonly hints: readonly string[];
+  /** `reviews.language` */
+  readonly language: string | undefined;
+  /** The files to read, with the functions around their hunks. */
+  readonly widened: readonly PagedFile[];
+}
+
+type Fetched = Pick<Briefing, 'documents' | 'widened'>;
+
+/** About 10 000 tokens. */
+const MAX_BRIEFING_CHARS = 30_000;
+/** Reviews that a node works on at one time. */
+const MAX_CACHED = 16;
+const CACHES = new WeakMap<Forge, Map<string, Promise<Fetched>>>();
+
+/**
+ * Reads the forge and the repository once for all generals and turns of one event.
+ * @throws MeshError while the forge is unavailable, `template-failed`
+ */
+export async function loadBriefing(scope: ReviewScope, step: StepContext): Promise<Briefing> {
+  const { toolContext, parts } = step;
+  const { forge, redact } = toolContext;
+  const files = scope.files.filter((file) => findSkipReason(file) === undefined);
+  const changed = listPaths(files);
+  const { instructions = [], language } = (await parts.settings?.(toolContext))?.settings.reviews ?? {};
+  const fetched = forge && (await fetchOnce(scope, changed, step, forge));
+  return {
+    documents: [...selectInstructions(instructions, changed, redact), ...(fetched?.documents ?? [])],
+    hints: renderLanguageHints(files, parts.templates),
+    language,
+    widened: fetched?.widened ?? scope.files,
+  };
+}
+
+export function formatBriefing({ documents, hints, language }: Briefing, maxChars = MAX_BRIEFING_CHARS): string {
+  const limit = Math.min(maxChars, MAX_BRIEFING_CHARS);
+  const fenced = formatDocuments(documents, limit);
+  // General advice gives way to what is known about this repository.
+  const hintText = hints.join('\n');
+  return [
+    fenced.length + hintText.length <= limit ? hintText : '',
+    fenced,
+    language === undefined ? '' : `Write everything that people will read in this language: ${language}.`,
+  ]
+    .filter((block) => block !== '')
+    .join('\n\n');
+}
+
+async function fetchOnce(
+  scope: ReviewScope,
+  changed: readonly string[],
+  step: StepContext,
+  forge: Forge,
+): Promise<Fetched> {
+  const { task, toolContext } = step;
+  const cache = CACHES.get(forge) ?? new Map<string, Promise<Fetched>>();
+  CACHES.set(forge, cache);
+  // New exclusions apply at once.
+  const paths = await toolContext.reviewedPaths?.();
+  // The forge may list other patches for the same commits, and `widened` is shown in their place.
+  const key = computeDigest([
+    JSON.stringify([task.event.id, toolContext.commits, toolContext.sha, scope.files, paths]),
+  ]);
+  // Another general's task may have been cancelled, which says nothing about this one.
+  const shared = cache.has(key) ? await cache.get(key)?.catch(() => undefined) : undefined;
+  if (shared !== undefined) return shared;
+  const fetching = fetchAll(scope, changed, step, forge);
+  cache.set(key, fetching);
+  for (const oldest of cache.keys().take(Math.max(0, cache.size - MAX_CACHED))) cache.delete(oldest);
+  return fetching;
+}
+
+async function fetchAll(
+  { files }: ReviewScope,
+  changed: readonly string[],
+  { task, toolContext }: StepContext,
+  forge: Forge,
+): Promise<Fetched> {
+  const { title = '', body = '' } = task.event.data.pullRequest ?? task.event.data.issue ?? {};
+  const [issues, rules] = await Promise.all([
+    loadLinkedIssues(`${title}\n\n${body}`, toolContext, forge),
+    loadHouseRules(changed, toolContext, forge),
+  ]);
+  return { documents: [...issues, ...rules], widened: files };
+}
+
+function listPaths(files: readonly ChangedFile[]): readonly string[] {
+  return files.flatMap(({ path, previousPath }) => (previousPath === undefined ? [path] : [path, previousPath]));
+}

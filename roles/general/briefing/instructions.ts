@@ -1,0 +1,23 @@
+import type { RepositorySettings } from '../../../protocols/repository-settings.ts';
+import { cleanPlain } from '../../text/markdown/untrusted.ts';
+import { isPathSelected } from '../../text/patterns/selection.ts';
+import type { Redact } from '../../text/secrets/redact.ts';
+import type { BriefingDocument } from './document.ts';
+
+const HEADING =
+  'What the maintainers want reviewers to check or to leave alone. Follow it for the paths that it names.';
+
+/** Returns the entries of `reviews.instructions` that apply to a changed file. */
+export function selectInstructions(
+  instructions: RepositorySettings['reviews']['instructions'],
+  changed: readonly string[],
+  redact: Redact,
+): readonly BriefingDocument[] {
+  return instructions
+    .filter(({ paths }) => changed.some((path) => isPathSelected(paths, path)))
+    .map(({ paths, text }) => ({
+      heading: HEADING,
+      label: 'INSTRUCTIONS',
+      text: redact(cleanPlain(`=== ${paths.join(' ') || 'all files'}\n${text}`).value),
+    }));
+}

@@ -1,0 +1,45 @@
+import type { Forge } from '../../ports/forge.ts';
+import { cleanMarkdown, cleanPlain } from '../../text/markdown/untrusted.ts';
+import { isTrustedAssociation } from '../context/step-context.ts';
+import type { ToolContext } from '../context/tool-context.ts';
+import { unlessRefused } from '../context/unless-refused.ts';
+import { type BriefingDocument, cutText } from './document.ts';
+
+const MAX_ISSUES = 3;
+const MAX_ISSUE_CHARS = 4_000;
+
+/** `#7`, `owner/name#7`, or the address of an issue, optionally after a keyword that closes it. */
+const REFERENCE =
+  /(?<closes>\b(?:close[sd]?|fix(?:e[sd])?|resolve[sd]?):? {1,3})?(?:https?:\/\/[^\s/]{1,100}\/(?<linked>[\w.-]{1,100}\/[\w.-]{1,100})\/issues\/|(?<![\w&/.-])(?<named>[\w.-]{1,100}\/[\w.-]{1,100})?#)(?<number>[1-9]\d{0,8})\b/gi;
+
+const HEADING = 'Issues that the description names. Judge whether the change does what they ask for.';
+
+/** Returns the numbers that a text names in this repository, those that it closes first. */
+export function findLinkedIssues(text: string, repository: string): readonly number[] {
+  const references = [...text.matchAll(REFERENCE)]
+    .map(({ groups = {} }) => groups)
+    .filter(({ linked, named = linked ?? repository }) => named.toLowerCase() === repository.toLowerCase())
+    .toSorted((a, b) => Number(b.closes !== undefined) - Number(a.closes !== undefined));
+  return [...new Set(references.map(({ number }) => Number(number)))];
+}
+
+/** Only issues of the same repository are read: the description must not pull private text into a public review. */
+export async function loadLinkedIssues(
+  description: string,
+  { repository, number: own, redact, signal }: ToolContext,
+  forge: Forge,
+): Promise<readonly BriefingDocument[]> {
+  const numbers = findLinkedIssues(cleanMarkdown(description).value, repository).filter((number) => number !== own);
+  const issues = await Promise.all(
+    numbers.slice(0, MAX_ISSUES).map((number) => unlessRefused(forge.issue({ repository, number }, signal), signal)),
+  );
+  const heading =
+    numbers.length > MAX_ISSUES ? `${HEADING} Only ${MAX_ISSUES} of ${numbers.length} were read.` : HEADING;
+  return issues.flatMap((issue) => {
+    if (issue === undefined || issue.isPullRequest) return [];
+    const { number, title, state, body, association } = issue;
+    const text = `=== #${number} (${state}): ${cleanPlain(title).value}\n${cleanMarkdown(body).value.trim()}`;
+    const isByStranger = !isTrustedAssociation(association);
+    return [{ heading, label: 'ISSUES', text: cutText(redact(text), MAX_ISSUE_CHARS), isByStranger }];
+  });
+}

@@ -1,0 +1,64 @@
+import { formatBriefing, loadBriefing } from '../briefing/briefing.ts';
+import type { StepContext } from '../context/step-context.ts';
+import { formatDiffPage } from '../diff/page-text.ts';
+import { type DiffPage, listHiddenFiles, nextPage } from '../diff/pages.ts';
+import type { ReviewScope } from '../diff/scope.ts';
+import { BYTES_PER_TOKEN } from './budget.ts';
+import type { Transcript } from './transcript.ts';
+
+/** Models overlook more in longer diffs, whatever their context holds. About 3 000 changed lines. */
+const MAX_PAGE_TOKENS = 50_000;
+/** The estimate is too high for most text, so a page of this size is tried even if it seems not to fit. */
+const MIN_PAGE_TOKENS = 400;
+/** Share of the room that the briefing may take from the diff. */
+const BRIEFING_SHARE = 0.25;
+
+interface Room {
+  readonly tokens: number;
+  /** Whether the agent has a tool that writes. */
+  readonly canWrite: boolean;
+}
+
+/** Returns the briefing and the next page of the diff, as the first prompt of a conversation has them. */
+export async function presentChange(
+  scope: ReviewScope,
+  transcript: Transcript,
+  { tokens, canWrite }: Room,
+  step: StepContext,
+): Promise<{ readonly text: string; readonly page: DiffPage }> {
+  const { redact } = step.toolContext;
+  const loaded = await loadBriefing(scope, step);
+  // An agent that may write gets no text of a stranger with its task (T6).
+  const documents = loaded.documents.filter(({ isByStranger }) => !(canWrite && isByStranger));
+  const briefing = formatBriefing({ ...loaded, documents }, tokens * BRIEFING_SHARE * BYTES_PER_TOKEN);
+  const left = tokens - Buffer.byteLength(briefing) / BYTES_PER_TOKEN;
+  const bytes = Math.max(MIN_PAGE_TOKENS, Math.min(MAX_PAGE_TOKENS, left)) * BYTES_PER_TOKEN;
+  const page = nextPage(scope.files, transcript.batches?.cursor ?? {}, { bytes, redact });
+  // More context is never worth a second batch.
+  const wide = page.isLast && !transcript.batches ? nextPage(loaded.widened, {}, { bytes, redact }) : undefined;
+  const diff = formatDiff(scope, wide?.isLast ? wide : page, transcript, step);
+  return { text: briefing === '' ? diff : `${briefing}\n\n${diff}`, page };
+}
+
+function formatDiff(
+  { files, since }: ReviewScope,
+  page: DiffPage,
+  { batches }: Transcript,
+  { toolContext }: StepContext,
+): string {
+  const number = (batches?.count ?? 0) + 1;
+  const isBatch = number > 1 || !page.isLast;
+  const notes = [
+    since === undefined
+      ? 'This is the change, with the line numbers of the new version.'
+      : `You reviewed this pull request before, at commit ${since.slice(0, 7)}. Report only problems in what changed since; you have judged the rest. These are the changes, with the line numbers of the new version.`,
+    ...(isBatch
+      ? [
+          `It is too large for one prompt, and this is batch ${number}. Judge what it shows; other batches have the rest.`,
+        ]
+      : []),
+  ];
+  const others = isBatch ? files.map(({ path }) => path).filter((path) => !page.paths.includes(path)) : [];
+  const lists = { 'Other changed files': others, 'Not shown': listHiddenFiles(files) };
+  return formatDiffPage(since === undefined ? 'DIFF' : 'NEWS', page, { notes, lists, redact: toolContext.redact });
+}
