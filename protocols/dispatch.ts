@@ -25,9 +25,10 @@ export type DevelopmentStep = z.infer<typeof DevelopmentStepSchema>;
 /**
  * What an event means for the reviews of a pull request. changed: there may be something new to review · asked: an
  * authorised person has requested a review by a comment · why: they ask why there is none · over: a review was
- * requested, but the pull request is closed · reply: a review has neither verdict nor text
+ * requested, but the pull request is closed · reply: a review has neither verdict nor text · question: a person
+ * replies in a thread, or comments `/mindmesh ask`
  */
-export const ReviewStepSchema = z.enum(['changed', 'asked', 'why', 'over', 'reply']);
+export const ReviewStepSchema = z.enum(['changed', 'asked', 'why', 'over', 'reply', 'question']);
 export type ReviewStep = z.infer<typeof ReviewStepSchema>;
 
 export const OfferSchema = z.object({

@@ -24,6 +24,9 @@ export const ThreadTargetSchema = z.object({
   since: z.string().optional(),
 });
 
+/** A review thread on a pull request, by the id of its first comment. The body of a reply is its text. */
+export const ReplyTargetSchema = ThreadTargetSchema.omit({ since: true }).extend({ comment: z.int().positive() });
+
 /** A comment on an issue or pull request (`thread`), or on a line of a diff (`line`). */
 export const ReactionTargetSchema = z.object({
   repository: RepositorySchema,

@@ -75,7 +75,16 @@ export const EventDataSchema = z.object({
   pullRequest: PullRequestSchema.optional(),
   issue: IssueSchema.optional(),
   comment: z
-    .object({ id: count, body: text, author: text, url: text, path: text.optional(), line: count.optional() })
+    .object({
+      id: count,
+      body: text,
+      author: text,
+      url: text,
+      path: text.optional(),
+      line: count.optional(),
+      /** Id of the first comment of its review thread, if it is a reply. */
+      inReplyTo: count.optional(),
+    })
     .optional(),
   review: z.object({ id: count, state: text, body: text, author: text, url: text }).optional(),
   push: z

@@ -45,6 +45,8 @@ export const NodeCardSchema = z.object({
   opensTexts: z.literal(true).optional(),
   /** The node can read the records that outlive the retention (L10). Absent: it runs an older build. */
   readsKept: z.literal(true).optional(),
+  /** Its generals can answer questions on pull requests. Absent: it writes no comments, or runs an older build. */
+  answersQuestions: z.literal(true).optional(),
   /** Version of the build. */
   version: z.string(),
   /** Commit of the build. Absent: an older build, or one without git. */

@@ -124,6 +124,7 @@ export const CommentSchema = z
     path: z.string().optional(),
     line: z.int().nullish(),
     pull_request_review_id: IdSchema.nullish(),
+    in_reply_to_id: IdSchema.nullish(),
   })
   .transform(
     ({ id, user, author_association: association, body, path, line, ...fields }): ForgeComment => ({
@@ -136,6 +137,7 @@ export const CommentSchema = z
       ...(fields.updated_at !== undefined &&
         fields.updated_at !== fields.created_at && { editedAt: fields.updated_at }),
       ...(fields.pull_request_review_id && { reviewId: String(fields.pull_request_review_id) }),
+      ...(fields.in_reply_to_id && { inReplyTo: String(fields.in_reply_to_id) }),
       ...(path !== undefined && { path }),
       ...(typeof line === 'number' && { line }),
     }),

@@ -73,6 +73,10 @@ export class GitHubReviewThreads implements ReviewThreads {
     this.#parts = parts;
   }
 
+  ownLogin(): Promise<string | undefined> {
+    return this.#parts.self();
+  }
+
   async ours({ repository, number }: IssueRef, signal: AbortSignal): Promise<readonly ReviewThread[]> {
     const { github, self } = this.#parts;
     const repoRef = splitRepository(repository);

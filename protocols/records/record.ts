@@ -156,6 +156,8 @@ const DistributionRecordSchema = z.object({
   review: z
     .object({ base: z.string(), head: z.string(), generals: z.array(z.string()), isFull: z.literal(true).optional() })
     .optional(),
+  /** The event is a question to answer. An older general would take it for a change to review, and gets no offer. */
+  isQuestion: z.literal(true).optional(),
   /** Reviewers without a slot, because they review this head for another event or have done so. */
   reviewedFor: z.array(z.object({ general: z.string(), rule: z.string(), eventId: EventIdSchema })).optional(),
 });

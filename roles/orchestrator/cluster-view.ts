@@ -3,6 +3,7 @@ import { type EventId, type PeerId, SlotIdSchema } from '../../protocols/ids.ts'
 import { borrowedName, parseRequestingOrg } from '../../protocols/lent-work.ts';
 import type { NodeCard, OfferedGeneral } from '../../protocols/presence.ts';
 import { DAY_MS } from '../../protocols/time.ts';
+import { canAnswerQuestions } from '../policy/question.ts';
 import type { Member, Roster } from '../ports/roster.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import { type Tables, tableKey } from '../ports/tables.ts';
@@ -97,9 +98,14 @@ export class ClusterView {
     }));
   }
 
-  /** Returns the nodes that can do the work on an event: older builds see no text in events of other orgs. */
-  eligibleOfferings(eventId: EventId, general: string): readonly Offering[] {
+  /**
+   * Returns the nodes that can do the work on an event: older builds see no text in events of other orgs, and
+   * would take a question for a change to review.
+   */
+  eligibleOfferings(eventId: EventId, general: string, isQuestion = false): readonly Offering[] {
     const all = this.offerings(general);
+    if (isQuestion && canAnswerQuestions(general))
+      return all.filter(({ answersQuestions }) => answersQuestions === true);
     return parseRequestingOrg(eventId) === undefined ? all : all.filter(({ opensTexts }) => opensTexts === true);
   }
 
@@ -227,7 +233,7 @@ export class ClusterView {
   }
 
   #staticFields(
-    { peer, name, cluster, region, org, opensTexts }: NodeCard,
+    { peer, name, cluster, region, org, opensTexts, answersQuestions }: NodeCard,
     { name: general, specialisations, own }: OfferedGeneral,
   ) {
     const status = getRow(this.#parts.tables, 'generals', tableKey(cluster, general))?.status ?? 'active';
@@ -240,17 +246,19 @@ export class ClusterView {
       specialisations,
       status,
       ...(opensTexts && { opensTexts }),
+      ...(answersQuestions && { answersQuestions }),
       ...(own && { own }),
     };
   }
 }
 
 /**
- * Marks older builds, so that a cluster's first node that can read what other orgs send counts as a change for their
- * events.
+ * Marks older builds, so that a cluster's first node that can read what other orgs send, or answer questions, counts as
+ * a change for such events.
  */
-function formatTarget({ cluster, opensTexts }: Offering): string {
-  return opensTexts === true ? cluster : `older builds in ${cluster}`;
+function formatTarget({ cluster, opensTexts, answersQuestions }: Offering): string {
+  if (opensTexts !== true) return `older builds in ${cluster}`;
+  return answersQuestions === true ? `${cluster} with answers` : cluster;
 }
 
 function isSlot(general: string, cluster: string): boolean {

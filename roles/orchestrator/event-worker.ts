@@ -212,19 +212,23 @@ export class EventWorker {
   #drive(event: OpenEvent, history: EventHistory): void {
     const { distribution } = history;
     if (distribution === undefined) return;
-    const { subject, number } = distribution;
+    const { subject, number, isQuestion } = distribution;
     const head = history.event && getPushHeadState(history.event);
     for (const task of history.tasks) {
       if (event.endings.get(task.slot)?.type === 'superseded') continue;
       const deadline = Math.max(distribution.deadline, (task.retried?.at ?? 0) + this.#options.deadlineMs);
       const isReview = distribution.review?.generals.some((general) => isSlotOfGeneral(task.plan, general)) === true;
-      this.#parts.scheduler.update({ eventId: event.id, subject, number, deadline }, task, {
-        ...(head && !isReview && { head }),
-        deadlines: () => ({
-          giveUpAt: this.#retryDeadline(event, task, history),
-          abandonAt: this.#abandonDeadline(history, task.retried?.at),
-        }),
-      });
+      this.#parts.scheduler.update(
+        { eventId: event.id, subject, number, deadline, ...(isQuestion && { isQuestion }) },
+        task,
+        {
+          ...(head && !isReview && { head }),
+          deadlines: () => ({
+            giveUpAt: this.#retryDeadline(event, task, history),
+            abandonAt: this.#abandonDeadline(history, task.retried?.at),
+          }),
+        },
+      );
     }
   }
 

@@ -11,6 +11,7 @@ import type { Journal } from '../ports/journal.ts';
 import { type Tables, tableKey } from '../ports/tables.ts';
 import { getConversation } from '../replica/queries/conversation.ts';
 import { loadEventHistory } from '../replica/queries/event-histories.ts';
+import { buildForgetRecord, getLessonRow } from '../replica/queries/lessons.ts';
 import {
   canActorApprove,
   findEarlyApproval,
@@ -85,8 +86,9 @@ export class PeopleCommands {
     const records: MeshRecord[] = [...this.#buildLapseRecords(event, at)];
     for (const command of this.parseCommands(event)) {
       // Commands about reviews are left to the planner.
-      if (command.name === 'review' || command.name === 'why') continue;
-      if (command.name === 'ok' || command.name === 'deny')
+      if (command.name === 'review' || command.name === 'why' || command.name === 'ask') continue;
+      if (command.name === 'forget') records.push(...this.#buildForgetRecords(event, command.id, at));
+      else if (command.name === 'ok' || command.name === 'deny')
         records.push(...(await this.#buildApprovalRecords(event, command, at)));
       else records.push(...(await this.#buildSessionOrders(event, command, at)));
     }
@@ -147,6 +149,11 @@ export class PeopleCommands {
     const reason = 'somebody without a say added to the issue before it was ready';
     const decision = { verdict: 'denied', lapsed: true, by: 'mindmesh', via: 'comment', eventId, reason } as const;
     return [{ v: WIRE_VERSION, type: 'approval', at, subject, textHash, ...decision }];
+  }
+
+  #buildForgetRecords(event: MeshEvent, id: string, at: number): MeshRecord[] {
+    const row = getLessonRow(event, id, this.#parts.tables);
+    return row === undefined || row.forgotten ? [] : [buildForgetRecord(row.lesson, { by: event.actor, at })];
   }
 
   async #buildApprovalRecords(
@@ -245,7 +252,7 @@ export class PeopleCommands {
   /** Applies a command to all open events of the subject except the comment's own. */
   async #buildSessionOrders(
     { id, subject, actor: by }: MeshEvent,
-    command: Exclude<CommentCommand, { name: 'ok' | 'deny' | 'review' | 'why' }>,
+    command: Exclude<CommentCommand, { name: 'ok' | 'deny' | 'review' | 'why' | 'ask' | 'forget' }>,
     at: number,
   ): Promise<MeshRecord[]> {
     const order = { order: command.name, by, at, ...(command.name === 'steer' && { text: command.text }) };

@@ -71,7 +71,8 @@ export class Planner {
     const textHash = this.#parts.people?.findDevelopment(event);
     if (textHash !== undefined) this.#parts.people?.markBegun(event, textHash);
     const { routing, ...reviews } = this.#dedupeReviews(event, this.#route(event, textHash, known), known);
-    const placement = planPlacement(routing.demands, event.subject, this.#buildOutlook(event));
+    const isQuestion = this.#hasQuestion(routing);
+    const placement = planPlacement(routing.demands, event.subject, this.#buildOutlook(event, isQuestion));
     this.#advanceCursors(placement);
     const at = timestamp(this.#parts.runtime);
     const waitsUntil = placement.waiting.length > 0 ? receivedAt + this.#options.waitingDeadlineMs : 0;
@@ -81,6 +82,7 @@ export class Planner {
       ...buildFirstDistribution({ event, routing, placement, number, at, deadline }),
       ...(textHash !== undefined && { development: { textHash } }),
       ...reviews,
+      ...(isQuestion && { isQuestion }),
     };
     this.#parts.reviews?.recordDecision(decision);
     return decision;
@@ -95,7 +97,7 @@ export class Planner {
 
   revise(previous: DistributionRecord, event: MeshEvent, taken: ReadonlySet<SlotId>): DistributionRecord | undefined {
     const demands = restoreDemands(previous, event, this.#options.rules);
-    const placement = planPlacement(demands, event.subject, this.#buildOutlook(event));
+    const placement = planPlacement(demands, event.subject, this.#buildOutlook(event, previous.isQuestion));
     const at = timestamp(this.#parts.runtime);
     const times = { at, deadline: at + this.#options.deadlineMs };
     const next = reviseDistribution(previous, placement, taken, times);
@@ -110,7 +112,11 @@ export class Planner {
   /** Dry run: returns what `decideFirst` would decide now, without changing any state. */
   test(event: MeshEvent): RouteTestView {
     const routing = this.#route(event, this.#parts.people?.findDevelopment(event));
-    const placement = planPlacement(routing.demands, event.subject, this.#buildOutlook(event));
+    const placement = planPlacement(
+      routing.demands,
+      event.subject,
+      this.#buildOutlook(event, this.#hasQuestion(routing)),
+    );
     return {
       kind: event.kind,
       subject: event.subject,
@@ -134,16 +140,32 @@ export class Planner {
     };
     const isReviewer = (general: string) => clusterView.isReviewer(general);
     const routing = routeEvent(event, rules, unrouted, standing, { isReviewer, pull });
-    return { ...routing, demands: this.#resolveOneOf(routing.demands) };
+    // Most replies are not for the mesh, so none waits for a general that no node offers.
+    const demands = routing.demands.filter(
+      (demand) => !this.#isQuestion(demand) || clusterView.eligibleOfferings(event.id, demand.general, true).length > 0,
+    );
+    return { ...routing, demands: this.#resolveOneOf(demands, event) };
+  }
+
+  #hasQuestion({ demands }: RoutingResult): boolean {
+    return demands.some((demand) => this.#isQuestion(demand));
+  }
+
+  /** Whether the general is asked for an answer, by a rule for nothing but questions. */
+  #isQuestion({ rule }: Demand): boolean {
+    const steps = [this.#options.rules.find(({ name }) => name === rule)?.match.review].flat();
+    return steps.every((step) => step === 'question');
   }
 
   /** Keeps one of the `oneOf` generals: an available one, preferably on a node that can write comments. */
-  #resolveOneOf(demands: readonly Demand[]): readonly Demand[] {
+  #resolveOneOf(demands: readonly Demand[], { id }: MeshEvent): readonly Demand[] {
     const alternatives = demands.filter(({ oneOf }) => oneOf);
     if (alternatives.length === 0) return demands;
     const { clusterView } = this.#parts;
-    const isAvailable = ({ general }: Demand) =>
-      clusterView.offerings(general).some((each) => clusterView.canTake(each));
+    const isAvailable = (demand: Demand) =>
+      clusterView
+        .eligibleOfferings(id, demand.general, this.#isQuestion(demand))
+        .some((each) => clusterView.canTake(each));
     const chosen =
       alternatives.find((demand) => isAvailable(demand) && clusterView.canComment(demand.general)) ??
       alternatives.find(isAvailable) ??
@@ -171,14 +193,14 @@ export class Planner {
     };
   }
 
-  #buildOutlook(event: MeshEvent): MeshView {
+  #buildOutlook(event: MeshEvent, isQuestion = false): MeshView {
     const { clusterView, isShared } = this.#parts;
     return {
       isShared: isShared && ((org, general) => isShared(org, general, event)),
       org: clusterView.org,
       region: clusterView.region,
       nearFirst: this.#options.nearFirst,
-      offerings: (general: string) => clusterView.eligibleOfferings(event.id, general),
+      offerings: (general: string) => clusterView.eligibleOfferings(event.id, general, isQuestion),
       cursor: (general: string) => this.#cursors.get(general) ?? 0,
     };
   }

@@ -14,6 +14,7 @@ import type { Runtime } from '../ports/runtime.ts';
 import { type Tables, tableKey } from '../ports/tables.ts';
 import { getConversation } from '../replica/queries/conversation.ts';
 import { loadEventHistory } from '../replica/queries/event-histories.ts';
+import { getLessonRow } from '../replica/queries/lessons.ts';
 import { canActorApprove, getNewCommentOrReview } from '../replica/queries/permissions.ts';
 import { rangeRows } from '../replica/tables/rows.ts';
 import { type CommandReply, chooseReply, OWN_ACCOUNT_REPLY } from './command-reply.ts';
@@ -121,8 +122,13 @@ export class CommandReplies {
       conversation?.status === 'ready_for_dev'
         ? (conversation.code ?? conversation.textHash).slice(0, CODE_DIGITS)
         : undefined;
+    const commands = parseCommands(statement.body);
+    const unforgotten = commands
+      .flatMap((command) => (command.name === 'forget' ? [command.id] : []))
+      .filter((id) => getLessonRow(event, id, tables)?.forgotten === undefined);
     return chooseReply({
-      commands: parseCommands(statement.body),
+      commands,
+      unforgotten,
       misspelt: findMisspeltCommand(statement.body),
       isDecisionRecorded,
       code,

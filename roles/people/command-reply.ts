@@ -9,11 +9,14 @@ export interface CommentCommands {
   readonly misspelt?: string | undefined;
   /** Whether the comment approved or denied a text. */
   readonly isDecisionRecorded: boolean;
+  /** Ids that it asks to forget, and that are not those of forgotten lessons. */
+  readonly unforgotten?: readonly string[];
   /** Code that approves the issue in its current form; absent if nothing can be approved. */
   readonly code?: string | undefined;
 }
 
-const COMMAND_LIST = '`ok CODE`, `deny`, `pause`, `resume`, `cancel`, `steer TEXT`, `review`, `review full`, `why`';
+const COMMAND_LIST =
+  '`ok CODE`, `deny`, `pause`, `resume`, `cancel`, `steer TEXT`, `review`, `review full`, `why`, `ask QUESTION`, `forget ID`';
 
 /** For somebody who runs the mesh with a token of their own account. */
 export const OWN_ACCOUNT_REPLY: CommandReply = {
@@ -24,14 +27,19 @@ export function chooseReply({
   commands,
   misspelt,
   isDecisionRecorded,
+  unforgotten = [],
   code,
 }: CommentCommands): CommandReply | undefined {
   if (misspelt !== undefined) return { say: `${quoteCommand(misspelt)} is not a command. Commands: ${COMMAND_LIST}.` };
   if (commands.length === 0) return undefined;
   const isApproval = commands.some(({ name }) => name === 'ok');
   if (isApproval && !isDecisionRecorded) return { say: `Nothing was approved. ${describeNextStep(code)}` };
+  if (unforgotten.length > 0) {
+    const ids = unforgotten.map((id) => `\`${id}\``).join(', ');
+    return { say: `Not forgotten: ${ids}. \`mindmesh lessons\` lists the ids of this repository’s lessons.` };
+  }
   // Answers to these follow later.
-  const isQuestion = commands.every(({ name }) => name === 'review' || name === 'why');
+  const isQuestion = commands.every(({ name }) => name === 'review' || name === 'why' || name === 'ask');
   return { react: isQuestion ? 'eyes' : '+1' };
 }
 

@@ -1,3 +1,4 @@
+import { LESSON_ID_DIGITS } from '../../protocols/records/lesson-record.ts';
 import { findCommandLines } from '../text/markdown/command-lines.ts';
 import { isHashPrefix, MIN_HASH_PREFIX } from './text-hash.ts';
 
@@ -10,13 +11,18 @@ export type CommentCommand =
   /** Asks for a review of what is new, or of the whole change. */
   | { readonly name: 'review'; readonly isFull: boolean }
   /** Asks why the pull request has no review. */
-  | { readonly name: 'why' };
+  | { readonly name: 'why' }
+  /** The question is the whole comment, so it may continue on the next lines. */
+  | { readonly name: 'ask' }
+  /** Ends a lesson of the repository. */
+  | { readonly name: 'forget'; readonly id: string };
 
 /** A comment with more commands than this is not meant for the mesh. */
 const MAX_COMMANDS = 5;
 const MAX_TEXT_CHARS = 4_000;
 
-const COMMAND = /^\/mindmesh[ \t]+(ok|deny|pause|resume|cancel|steer|review|why)(?:[ \t]+(\S.*?))?[ \t]*$/;
+const COMMAND = /^\/mindmesh[ \t]+(ok|deny|pause|resume|cancel|steer|review|why|ask|forget)(?:[ \t]+(\S.*?))?[ \t]*$/;
+const LESSON_ID = new RegExp(`^[0-9a-f]{${LESSON_ID_DIGITS}}$`, 'i');
 
 /**
  * Returns the commands of a comment in order. Only lines that GitHub renders as the author's own text count, and only
@@ -60,6 +66,10 @@ function parseCommand(line: string): CommentCommand | undefined {
       return args === '' ? undefined : { name, text: args.slice(0, MAX_TEXT_CHARS) };
     case 'review':
       return args === '' || args === 'full' ? { name, isFull: args === 'full' } : undefined;
+    case 'ask':
+      return args === '' ? undefined : { name };
+    case 'forget':
+      return LESSON_ID.test(args) ? { name, id: args.toLowerCase() } : undefined;
     default:
       return undefined;
   }

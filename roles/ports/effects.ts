@@ -31,6 +31,8 @@ export const EFFECT_CLASSES = {
   /** An account can add each reaction to a comment only once. */
   reaction: 'exact',
   comment: 'converging',
+  /** A comment in a review thread. */
+  reply: 'converging',
   review: 'converging',
   'check-run': 'converging',
   /** A Discord message. */

@@ -146,6 +146,8 @@ export interface ForgeComment {
   readonly editedAt?: string;
   /** The review that a review comment belongs to. */
   readonly reviewId?: string;
+  /** Id of the first comment of its review thread, if it is a reply. */
+  readonly inReplyTo?: string;
   /** Where the comment is. `line` is absent if that code has changed since. */
   readonly path?: string;
   readonly line?: number;

@@ -43,7 +43,7 @@ const MatchSchema = z
     review: listOf(ReviewStepSchema)
       .exactOptional()
       .describe(
-        'changed: a pull request has new commits or another base, was reopened or is ready for review. asked: an authorised person commented `/mindmesh review`. why: an authorised person commented `/mindmesh why`. over: a review is requested or written, but the pull request is closed. reply: a review has neither verdict nor text, as GitHub sends one for each reply in a thread.',
+        'changed: a pull request has new commits or another base, was reopened or is ready for review. asked: an authorised person commented `/mindmesh review`. why: an authorised person commented `/mindmesh why`. over: a review is requested or written, but the pull request is closed. reply: a review has neither verdict nor text, as GitHub sends one for each reply in a thread. question: a person replied in a thread or commented `/mindmesh ask`, which a shipped general may answer (docs/conversations.md).',
       ),
     readers: listOf(z.enum(READERS))
       .exactOptional()

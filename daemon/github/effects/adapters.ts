@@ -15,6 +15,7 @@ import { ReviewEffect } from './review.ts';
 import { ReviewDismissalEffect } from './review-dismissal.ts';
 import { ReviewThreadEffect } from './review-thread.ts';
 import { StatusEffect } from './status.ts';
+import { ThreadReplyEffect } from './thread-reply.ts';
 
 /** Returns adapters for the effects that the configuration allows. */
 export function createGitHubEffects(
@@ -24,7 +25,11 @@ export function createGitHubEffects(
   const check =
     app === undefined ? new CheckStatusEffect({ site: toSiteUrl(baseUrl) }, parts) : new CheckRunEffect(parts);
   return {
-    ...(effects.comments === 'on' && { comment: new CommentEffect(parts), reaction: new ReactionEffect(parts) }),
+    ...(effects.comments === 'on' && {
+      comment: new CommentEffect(parts),
+      reply: new ThreadReplyEffect(parts),
+      reaction: new ReactionEffect(parts),
+    }),
     ...(effects.reviews !== 'off' && {
       review: new ReviewEffect({ verdicts: effects.reviews === 'verdicts' }, parts),
       'resolved-thread': new ReviewThreadEffect(parts),

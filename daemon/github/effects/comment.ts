@@ -9,7 +9,7 @@ import { fetchAllPages } from '../pages.ts';
 import { byId, decodeInput, decodeReply, IdSchema, ifFound, toEffectRef, toIssueParameters } from '../reply.ts';
 import { truncateBody } from '../truncate.ts';
 
-const CommentSchema = z.object({
+export const CommentSchema = z.object({
   id: IdSchema,
   html_url: z.string().optional(),
   body: z.string().nullish(),

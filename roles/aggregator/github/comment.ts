@@ -7,12 +7,14 @@ import { getCount, getObject, getString } from '../json.ts';
 export function readComment(comment: JsonObject, clip: EventTruncator): NonNullable<EventData['comment']> {
   const path = getString(comment, 'path');
   const line = getCount(comment, 'line');
+  const inReplyTo = getCount(comment, 'in_reply_to_id');
   return {
     id: getCount(comment, 'id') ?? 0,
     author: clip.text(getString(getObject(comment, 'user'), 'login'), 'name', 'comment.author'),
     url: clip.text(getString(comment, 'html_url'), 'url', 'comment.url'),
     ...(path !== '' && { path: clip.text(path, 'url', 'comment.path') }),
     ...(line !== undefined && { line }),
+    ...(inReplyTo !== undefined && { inReplyTo }),
     body: clip.text(getString(comment, 'body'), 'body', 'comment.body'),
   };
 }

@@ -33,6 +33,7 @@ export async function requestWriteApproval(
 /** Agents do not write the other kinds, or those have approvals of their own. */
 const TOOL_BY_EFFECT_KIND: Partial<Readonly<Record<EffectKind, ToolName>>> = {
   comment: 'comment',
+  reply: 'comment',
   review: 'review',
   label: 'label',
   'check-run': 'check_run',

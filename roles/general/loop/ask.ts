@@ -3,7 +3,14 @@ import { buildSlotId } from '../../../protocols/ids.ts';
 import type { IncompleteCause } from '../../../protocols/incomplete.ts';
 import { orgUsageAccount } from '../../../protocols/lent-work.ts';
 import type { Answer } from '../../../protocols/result.ts';
-import { isContextOverflow, type Message, type Model, type Spender, type TurnReply } from '../../ports/model.ts';
+import {
+  isContextOverflow,
+  type Message,
+  type Model,
+  type OutputFormat,
+  type Spender,
+  type TurnReply,
+} from '../../ports/model.ts';
 import type { StepContext } from '../context/step-context.ts';
 import { hasOpenRemarks } from '../review/reviewing.ts';
 import { runWithTimeout } from '../workflow/analysis.ts';
@@ -25,9 +32,9 @@ export interface StopReason {
  * Result of one model turn. calls: they are the last message of the transcript · again: the prompt was too long, and a
  * new conversation has a shorter one.
  */
-export type ModelTurn =
+export type ModelTurn<T = Answer> =
   | { readonly next: 'calls' | 'again'; readonly transcript: Transcript }
-  | { readonly next: 'answer'; readonly transcript: Transcript; readonly answer: Answer; readonly model: string }
+  | { readonly next: 'answer'; readonly transcript: Transcript; readonly answer: T; readonly model: string }
   | ({ readonly next: 'stop' } & StopReason);
 
 /** Tools are not called unless the context has room for a result of this size. */
@@ -38,12 +45,23 @@ const SHRINK_FACTOR = 0.75;
 /**
  * @throws MeshError `model-unavailable`, `model-refused`, `model-nonsense`, `budget-exceeded`, `session-over-budget`
  */
-export async function runTurn(
+export function runTurn(
   transcript: Transcript,
   question: TurnPrompt,
   step: StepContext,
   model: Model,
 ): Promise<ModelTurn> {
+  const form = getAnswerForm(step.manifest, { settles: hasOpenRemarks(transcript) });
+  return runFormTurn(transcript, { ...question, form }, step, model);
+}
+
+/** Like `runTurn`, for an answer of another form. */
+export async function runFormTurn<T>(
+  transcript: Transcript,
+  question: TurnPrompt & { readonly form: OutputFormat<T> },
+  step: StepContext,
+  model: Model,
+): Promise<ModelTurn<T>> {
   const { task, manifest, parts } = step;
   const { runtime } = parts;
   const { budget } = manifest;
@@ -57,13 +75,13 @@ export async function runTurn(
     messages,
     // Also sent when the model must answer: servers require the tools that the transcript has called.
     ...(tools.length > 0 && { tools, ...(!canCallTools && { toolChoice: 'none' as const }) }),
-    form: getAnswerForm(manifest, { settles: hasOpenRemarks(transcript) }),
+    form: question.form,
     modelClass: selectModelClass(manifest, task.event),
     spender: resolveSpender(task),
     session: { limit: budget.tokens, used: computeSpent(transcript, budget).tokens },
   };
   const limits = { ms: Math.max(1, remainingMs), signal: task.signal, late: createUnavailableError };
-  let reply: TurnReply<Answer>;
+  let reply: TurnReply<T>;
   try {
     reply = await runWithTimeout((signal) => model.turn({ ...request, signal }), limits, runtime);
   } catch (error) {

@@ -18,7 +18,7 @@ export interface Output {
 }
 
 /** An output as it is recorded: JSON, so that a repeat does exactly the same. */
-export type PlannedEffect = Pick<Effect, 'name' | 'kind' | 'target' | 'body' | 'hops' | 'isStanding'> & {
+export type PlannedEffect = Pick<Effect, 'name' | 'kind' | 'target' | 'body' | 'hops' | 'isStanding' | 'key'> & {
   /** Another node writes it together with other findings; here it is only approved. */
   readonly isTold?: true;
 };

@@ -4,6 +4,7 @@ import type { EventId, SlotId } from '../../../protocols/ids.ts';
 import { isSlotOfGeneral } from '../../../protocols/lent-work.ts';
 import type { DistributionRecord } from '../../../protocols/records/record.ts';
 import type { ApproverOptions } from '../../policy/approvers.ts';
+import { parseQuestion } from '../../policy/question.ts';
 import {
   canRequestReview,
   getHeadToReview,
@@ -56,6 +57,8 @@ export class Reviews {
     if (hasReviewableChange(event)) return 'changed';
     if (isReviewOfClosedPull(event)) return 'over';
     if (isReply(event)) return 'reply';
+    // Whose thread it is, and who may ask there, is for the general to find out.
+    if (parseQuestion(event, this.#approvers) !== undefined) return 'question';
     const command = parseReviewCommand(event);
     if (command === undefined) return undefined;
     const permission = getPermissionLookup(event.id, this.#parts.tables)?.permission;

@@ -105,6 +105,15 @@ export const DEFAULT_ROUTES: readonly RouteRule[] = [
     strategy: 'load_balanced',
     priority: 'high',
   },
+  // Goes to nobody if no node can answer.
+  {
+    name: 'review-question',
+    match: { review: 'question' },
+    generals: ['code-review-general', 'quality-assurance-general', 'security-general', 'architecture-general'],
+    oneOf: true,
+    strategy: 'load_balanced',
+    priority: 'high',
+  },
   // Labels, assignees, milestones, merge queues, resolved threads, edited or deleted comments: none of it changes the
   // code.
   {

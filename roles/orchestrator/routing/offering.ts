@@ -27,6 +27,8 @@ export interface Offering {
   readonly isCircuitOpen?: boolean;
   /** The node can read what other orgs send. */
   readonly opensTexts?: boolean;
+  /** The node can answer questions on pull requests. */
+  readonly answersQuestions?: boolean;
   /** The general is of this org, although its name has the form of a partner's. */
   readonly own?: true;
   /** Median duration of its last tasks, milliseconds. */

@@ -17,6 +17,8 @@ export interface Assignment {
   readonly number: number;
   /** Wall-clock deadline for retries. */
   readonly deadline: number;
+  /** Only nodes that answer questions may get it. */
+  readonly isQuestion?: true | undefined;
 }
 
 /** A task to be offered. */

@@ -206,7 +206,7 @@ export class TaskScheduler {
     const gate = this.#resolveGate(entry);
     const only = pinnedPeer(gate);
     const offerings = clusterView
-      .eligibleOfferings(entry.assignment.eventId, state.general)
+      .eligibleOfferings(entry.assignment.eventId, state.general, entry.assignment.isQuestion)
       .filter((each) => each.org === clusterView.org && (cluster === undefined || each.cluster === cluster));
     const takers = offerings.filter((each) => clusterView.canTake(each));
     const isInTurn = gate !== 'wait' && !this.#isBehind(entry, takers);

@@ -39,6 +39,12 @@ export class Person {
     return Number((await this.request(route, { issue_number: number, body })).id);
   }
 
+  /** Replies in the thread that begins with a review comment. @returns the id of the reply */
+  async reply(number: number, first: number, body: string): Promise<number> {
+    const route = 'POST /repos/{owner}/{repo}/pulls/{pull_number}/comments/{comment_id}/replies';
+    return Number((await this.request(route, { pull_number: number, comment_id: first, body })).id);
+  }
+
   async label(number: number, ...labels: string[]): Promise<void> {
     await this.all('POST /repos/{owner}/{repo}/issues/{issue_number}/labels', { issue_number: number, labels });
   }

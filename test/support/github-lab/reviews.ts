@@ -108,19 +108,7 @@ export class Reviews {
         return ok((await this.#shownComments(this.#commentsOf(review)))[0], 201);
       },
       'POST /repos/{owner}/{repo}/pulls/{pull_number}/comments/{comment_id}/replies': async (ask) => {
-        const first = this.#comment(ask);
-        const id = ++this.#ids;
-        const by = accountOf(ask);
-        this.comments.push({
-          ...first,
-          id,
-          node_id: `PRRC_${id}`,
-          by,
-          body: textOf(ask.body.body),
-          in_reply_to_id: Number(first.id),
-          author_association: associationOf(by),
-        });
-        return ok((await this.#shownComments(this.comments.slice(-1)))[0], 201);
+        return ok((await this.#shownComments([await this.#reply(ask)]))[0], 201);
       },
       'GET /repos/{owner}/{repo}/pulls/comments/{comment_id}': async (ask) =>
         ok((await this.#shownComments([this.#comment(ask)]))[0]),
@@ -216,6 +204,25 @@ export class Reviews {
     return review;
   }
 
+  /**
+   * GitHub wraps a reply in a review of its own without text, and sends an event for each of the two. Replies to replies
+   * are not supported. https://docs.github.com/rest/pulls/comments#create-a-reply-for-a-review-comment
+   */
+  async #reply(ask: Ask): Promise<LabReviewComment> {
+    const first = this.#comment(ask);
+    if (first.in_reply_to_id !== undefined) throw unprocessable('Replies to replies are not supported');
+    const review = await this.#create({ ...ask, body: {} });
+    const place = {
+      path: first.path,
+      line: Number(first.line),
+      side: first.side ?? 'RIGHT',
+      body: textOf(ask.body.body),
+    };
+    const reply = this.#comments(review, place, { in_reply_to_id: Number(first.id) });
+    this.#submit(review, 'COMMENTED');
+    return reply;
+  }
+
   /** Authors cannot approve or reject their own pull requests. */
   async #refuseOwn({ by, repository, number }: LabReview, state: ReviewState): Promise<void> {
     if (state === 'COMMENTED') return;
@@ -224,11 +231,16 @@ export class Reviews {
     if (isOwn) throw unprocessable('Can not approve or request changes on your own pull request');
   }
 
-  #comments(review: LabReview, { path, line, side, body }: Place): void {
+  #comments(
+    review: LabReview,
+    { path, line, side, body }: Place,
+    more: { in_reply_to_id?: number } = {},
+  ): LabReviewComment {
     const { repository, number, by, commit_id, html_url, pull_request_url } = review;
     const id = ++this.#ids;
     const now = new Date().toISOString();
-    this.comments.push({
+    const comment: LabReviewComment = {
+      ...more,
       id,
       node_id: `PRRC_${id}`,
       repository,
@@ -248,7 +260,9 @@ export class Reviews {
       html_url: `${html_url.split('#')[0]}#discussion_r${id}`,
       pull_request_url,
       author_association: associationOf(by),
-    });
+    };
+    this.comments.push(comment);
+    return comment;
   }
 
   #submit(review: LabReview, state: ReviewState): void {

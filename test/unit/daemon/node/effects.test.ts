@@ -19,7 +19,7 @@ async function kindsOf(effects: string): Promise<string[]> {
 test('node / effects / each switch allows its own kinds of effects; by default none is allowed', async () => {
   const cases: [effects: string, kinds: string[]][] = [
     ['{}', []],
-    ['{comments: on}', ['comment', 'reaction']],
+    ['{comments: on}', ['comment', 'reaction', 'reply']],
     ['{reviews: on}', ['dismissal', 'resolved-thread', 'review']],
     ['{reviews: verdicts}', ['dismissal', 'resolved-thread', 'review']],
     ['{labels: on}', ['label']],

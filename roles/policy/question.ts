@@ -1,0 +1,44 @@
+import type { MeshEvent } from '../../protocols/event.ts';
+import { findGeneralKind } from '../../protocols/generals.ts';
+import { type ApproverOptions, isWrittenByPerson } from './approvers.ts';
+import { isAddressed, parseCommands } from './commands.ts';
+import { parseReviewCommand } from './review.ts';
+
+/** A comment on a pull request that the mesh may have to answer. */
+export interface Question {
+  readonly comment: NonNullable<MeshEvent['data']['comment']>;
+  /** True for `/mindmesh ask`. False for a reply in a thread, which may be anybody's: only the forge knows. */
+  readonly isCommand: boolean;
+}
+
+/** Words that ask nothing and teach nothing. A model judges the replies that have others. */
+const COURTESIES: ReadonlySet<string> = new Set(
+  'ack addressed agreed applied catch commit do done fixed good great in it lgtm nice now ok okay point resolved thank thanks thx ty updated will you'.split(
+    ' ',
+  ),
+);
+const SHA = /^[0-9a-f]{7,40}$/;
+
+/** Bots, texts with a marker of any mesh, the mesh's own account and edits ask nothing (T6). */
+export function parseQuestion(event: MeshEvent, { isOwn }: ApproverOptions = {}): Question | undefined {
+  const { comment, issue, pullRequest, readers } = event.data;
+  if ((event.kind !== 'pr_commented' && event.kind !== 'review_commented') || comment === undefined) return undefined;
+  if ((pullRequest === undefined && issue?.isPullRequest !== true) || readers === 'nobody') return undefined;
+  if (!isWrittenByPerson(event, comment) || isOwn?.(event.actor) === true) return undefined;
+  if (isAddressed(comment.body)) {
+    const isAsking = parseCommands(comment.body).some(({ name }) => name === 'ask');
+    return isAsking && parseReviewCommand(event) === undefined ? { comment, isCommand: true } : undefined;
+  }
+  return comment.inReplyTo === undefined || isCourtesy(comment.body) ? undefined : { comment, isCommand: false };
+}
+
+/** Custom generals get comments that are routed to them like any other event. */
+export function canAnswerQuestions(general: string): boolean {
+  return findGeneralKind(general) !== undefined;
+}
+
+function isCourtesy(text: string): boolean {
+  if (/[?？؟❓👎]/u.test(text)) return false;
+  const words = text.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? [];
+  return words.every((word) => COURTESIES.has(word) || SHA.test(word));
+}
