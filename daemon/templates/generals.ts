@@ -54,19 +54,19 @@ async function validateCustomTemplates(
   dir: string,
   { templates, manifests, customisations }: LoadedGenerals,
 ): Promise<void> {
-  const { tryTemplates } = await import('../../roles/general/eval/try-templates.ts');
-  for (const folder of listGeneralFolders(dir)) {
-    const manifest = manifests.get(folder);
-    const names = templates.names.filter((name) => name.startsWith(`generals/${folder}/`));
-    if (manifest === undefined) continue;
-    try {
-      tryTemplates({ manifest, names, own: customisations.get(folder) }, templates);
-    } catch (error) {
-      if (!hasCode(error, 'template-failed')) throw error;
-      const { template, problem } = error.facts;
-      const file = `${join(dir, ...String(template).split('/').slice(1))}.hbs`;
-      throw new MeshError('general-invalid', { file, problem: String(problem) }, { cause: error });
+  const { tryLanguageHints, tryTemplates } = await import('../../roles/general/eval/try-templates.ts');
+  try {
+    for (const folder of listGeneralFolders(dir)) {
+      const manifest = manifests.get(folder);
+      const names = templates.names.filter((name) => name.startsWith(`generals/${folder}/`));
+      if (manifest !== undefined) tryTemplates({ manifest, names, own: customisations.get(folder) }, templates);
     }
+    tryLanguageHints(templates);
+  } catch (error) {
+    if (!hasCode(error, 'template-failed')) throw error;
+    const { template, problem } = error.facts;
+    const file = `${join(dir, ...String(template).split('/').slice(1))}.hbs`;
+    throw new MeshError('general-invalid', { file, problem: String(problem) }, { cause: error });
   }
 }
 

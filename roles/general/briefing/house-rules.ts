@@ -14,6 +14,7 @@ const CONTRIBUTING_FILE = 'CONTRIBUTING.md';
 const ROOT_GUIDES = [`.github/${CONTRIBUTING_FILE}`, CONTRIBUTING_FILE, `docs/${CONTRIBUTING_FILE}`];
 
 const MAX_FILES = 8;
+const MAX_PROBES = 30;
 const MAX_AGENT_CHARS = 8_000;
 /** A guide for people is mostly about setup and process. */
 const MAX_GUIDE_CHARS = 4_000;
@@ -29,15 +30,20 @@ export async function loadHouseRules(
 ): Promise<readonly BriefingDocument[]> {
   const { repository, commits, branch, redact, signal } = toolContext;
   const ref = commits?.base ?? branch ?? 'HEAD';
+  const read = (path: string) => unlessRefused(forge.file({ repository, path, ref }, signal), signal);
   const tree = await unlessRefused(forge.paths({ repository, ref }, signal), signal);
-  const existing = new Set(tree?.items);
-  // A tree that is cut may lack even the files at its root.
-  const mayExist = (path: string) => existing.has(path) || (tree?.cut === true && !/^(?!\.github\/).*\//.test(path));
   const isReadable = await createReadableFilter(toolContext);
-  const paths = rankRuleFiles(changed, (path) => mayExist(path) && isReadable(path));
+  const candidates = listCandidates(changed).filter(isReadable);
+  const listed = new Set(tree?.items);
+  // A tree that is cut may lack even the files at its root.
+  const probed = tree?.cut ? candidates.slice(0, MAX_PROBES) : [];
+  const found = await Promise.all(probed.map((path) => read(path)));
+  const existing = candidates.filter((path) => listed.has(path) || found[probed.indexOf(path)] !== undefined);
+  const guide = ROOT_GUIDES.find((path) => existing.includes(path));
+  const paths = existing.filter((path) => path === guide || !ROOT_GUIDES.includes(path));
   const files = await Promise.all(
     paths.slice(0, MAX_FILES).map(async (path) => {
-      const file = await unlessRefused(forge.file({ repository, path, ref }, signal), signal);
+      const file = found[probed.indexOf(path)] ?? (await read(path));
       return { path, text: cleanMarkdown(file?.text ?? '').value.trim() };
     }),
   );
@@ -53,16 +59,16 @@ export async function loadHouseRules(
 }
 
 /** Files for agents come before guides for people; within each, those that cover most of the change come first. */
-function rankRuleFiles(changed: readonly string[], exists: (path: string) => boolean): readonly string[] {
+function listCandidates(changed: readonly string[]): readonly string[] {
   const counts = Map.groupBy(changed.flatMap(listFolders), (folder) => folder);
   const count = (folder: string) => counts.get(folder)?.length ?? 0;
   const folders = [...counts.keys()].sort((a, b) => count(b) - count(a) || b.length - a.length || compareText(a, b));
   return [
     ...new Set([
-      ...folders.flatMap((folder) => AGENT_FILES.map((name) => folder + name)).filter(exists),
-      ...[COPILOT_FILE].filter(exists),
-      ...folders.flatMap((folder) => (folder === '' ? [] : folder + CONTRIBUTING_FILE)).filter(exists),
-      ...ROOT_GUIDES.filter(exists).slice(0, 1),
+      ...folders.flatMap((folder) => AGENT_FILES.map((name) => folder + name)),
+      COPILOT_FILE,
+      ...folders.flatMap((folder) => (folder === '' ? [] : folder + CONTRIBUTING_FILE)),
+      ...ROOT_GUIDES,
     ]),
   ];
 }

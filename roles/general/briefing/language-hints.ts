@@ -3,7 +3,6 @@ import type { ChangedFile } from '../../ports/forge.ts';
 import type { Templates } from '../../ports/templates.ts';
 import { detectLanguage } from '../../text/diff/language.ts';
 
-export const LANGUAGE_HINTS_FOLDER = 'generals/_languages';
 const MAX_LANGUAGES = 4;
 
 /** Renders the hints for the languages with the most changed lines. */
@@ -15,13 +14,13 @@ export function renderLanguageHints(files: readonly ChangedFile[], templates: Te
   }
   return [...lines]
     .sort(([a, n], [b, m]) => m - n || compareText(a, b))
-    .map(([language]) => `${LANGUAGE_HINTS_FOLDER}/${toFileName(language)}`)
-    .filter((name) => templates.has?.(name) === true)
-    .map((name) => templates.render(name, {}).trim())
+    .map(([language]) => renderLanguageHint(language, templates))
     .filter((hint) => hint !== '')
     .slice(0, MAX_LANGUAGES);
 }
 
-function toFileName(language: string): string {
-  return language.toLowerCase().replace('++', 'pp').replace('#', 'sharp');
+/** Empty if there is none. */
+export function renderLanguageHint(language: string, templates: Templates): string {
+  const name = `generals/_languages/${language.toLowerCase().replace('++', 'pp').replace('#', 'sharp')}`;
+  return templates.has?.(name) === true ? templates.render(name, {}).trim() : '';
 }

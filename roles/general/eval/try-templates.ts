@@ -1,6 +1,8 @@
 import type { MeshEvent } from '../../../protocols/event.ts';
 import type { Manifest } from '../../../protocols/manifest.ts';
 import type { Customisation, Templates } from '../../ports/templates.ts';
+import { LANGUAGE_NAMES } from '../../text/diff/language.ts';
+import { renderLanguageHint } from '../briefing/language-hints.ts';
 import { buildPromptFacts } from '../prompts/customised.ts';
 import { buildPromptContext } from '../prompts/prompt.ts';
 import type { EventTopic } from '../prompts/subject.ts';
@@ -71,6 +73,11 @@ export function tryTemplates({ manifest, names, own }: GeneralTemplates, templat
     else if (hook === undefined) render(special);
     else if (special.length === 0 || !succeeds(() => render(special))) render(usual);
   }
+}
+
+/** @throws MeshError `template-failed` */
+export function tryLanguageHints(templates: Templates): void {
+  for (const language of LANGUAGE_NAMES) renderLanguageHint(language, templates);
 }
 
 function buildSampleContexts(manifest: Manifest): {

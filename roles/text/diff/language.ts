@@ -31,6 +31,8 @@ const LANGUAGES: Readonly<Record<string, string>> = {
   lua: 'Lua',
 };
 
+export const LANGUAGE_NAMES: ReadonlySet<string> = new Set(Object.values(LANGUAGES));
+
 export function detectLanguage(path: string): string | undefined {
   const dot = path.lastIndexOf('.');
   return dot === -1 ? undefined : LANGUAGES[path.slice(dot + 1).toLowerCase()];

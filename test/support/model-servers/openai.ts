@@ -61,6 +61,9 @@ async function respond(body: Json, mind: Mind): Promise<Json> {
   refuseTemperature(body);
   const items = listOf(body.input);
   checkItems(items);
+  // https://developers.openai.com/api/docs/guides/prompt-caching
+  if (JSON.stringify(items).includes('"prompt_cache_breakpoint"') && !/^gpt-(5\.6|6)/.test(String(body.model)))
+    throw refusal(400, 'input', 'Cache breakpoints are not supported on this model.');
   const format = (body.text as { readonly format?: Json } | undefined)?.format;
   const wrong = schemaProblem(format?.schema, STRICT);
   if (wrong !== undefined)
@@ -133,9 +136,13 @@ function checkItems(items: readonly Json[]): void {
   }
 }
 
+function textOf(content: unknown): string {
+  return Array.isArray(content) ? content.map(({ text }) => text).join('') : String(content ?? '');
+}
+
 function askedBy(items: readonly Json[], { tools }: Json, schema: Json | undefined): Asked {
   return {
-    text: items.map(({ content, output }) => String(content ?? output ?? '')).join('\n'),
+    text: items.map(({ content, output }) => textOf(content ?? output)).join('\n'),
     tools: listOf(tools).map(({ name }) => String(name)),
     schema,
     isToldResults: items.some(({ type }) => type === 'function_call_output'),

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { findCustomReviewers, loadGenerals } from '../../../../daemon/templates/generals.ts';
 import { hasCode } from '../../../../protocols/errors.ts';
-import { renderCustomPrompts } from '../../../../roles/general/prompts/prompt.ts';
+import { renderCustomPrompts, renderReviewPrompts } from '../../../../roles/general/prompts/prompt.ts';
 import { cardOf } from '../../../fakes/cards.ts';
 import { pullRequestEvent } from '../../../fakes/events.ts';
 
@@ -221,4 +221,47 @@ test('generals / own / generals that publish reviews or check runs judge each co
   const offered = ['billing-general', 'greeter-general', 'security-general'];
   assert.deepEqual([...findCustomReviewers(offered, { own })], ['billing-general']);
   assert.deepEqual([...findCustomReviewers(offered, {})], []);
+});
+
+test('generals / own / a reviewer with templates or a module of the org keeps its prompt in the system message', async (t) => {
+  const own = folderWith(t, {
+    'security-general/context.hbs': 'We keep keys in a vault.',
+    'architecture-general/general.mjs': 'export const customizePrompt = (base) => `BEFORE\\n${base}`;',
+    'quality-assurance-general/manifest.json': '{ "modelClass": "large" }',
+  });
+  const { templates, manifests, customisations } = await loadGenerals({ own });
+  const render = (name: string) => {
+    const options = { self: cardOf('node'), templates, manifest: manifests.get(name), customisations, hasDiff: true };
+    return renderReviewPrompts(
+      { name, specialisations: ['a'], concurrency: 1, capacity: 1 },
+      pullRequestEvent(),
+      options,
+    );
+  };
+  const [security, architecture] = [await render('security-general'), await render('architecture-general')];
+  assert.match(security.system, /^You are security-general.*How you answer.*in a vault\.\n$/s);
+  assert.match(architecture.system, /^BEFORE\nYou are architecture-general/);
+  assert.match(security.user, /^Event of kind pr_created.*Your task/s);
+  assert.deepEqual([security.task, architecture.task], [undefined, undefined]);
+  assert.match((await render('quality-assurance-general')).task ?? '', /^You are quality-assurance-general/);
+});
+
+test('generals / own / a general that the org changed reads every change, unless its own manifest names a field', async (t) => {
+  const own = folderWith(t, {
+    'architecture-general/context.hbs': 'Check our layers.',
+    'deployment-general/manifest.json': '{ "appliesTo": { "paths": ["ship/"] } }',
+  });
+  const { manifests } = await loadGenerals({ own });
+  assert.equal(manifests.get('architecture-general')?.appliesTo, undefined);
+  assert.deepEqual(manifests.get('deployment-general')?.appliesTo, { paths: ['ship/'] });
+  assert.ok(manifests.get('quality-assurance-general')?.appliesTo);
+});
+
+test('generals / own / hints for a language can be replaced, and a broken one is named at the start', async (t) => {
+  const { templates } = await loadGenerals({ own: folderWith(t, { '_languages/go.hbs': 'Wrap every error.' }) });
+  assert.equal(templates.render('generals/_languages/go', {}), 'Wrap every error.');
+  await assert.rejects(
+    loadGenerals({ own: folderWith(t, { '_languages/cpp.hbs': 'Use {{unknown}}.' }) }),
+    (error) => hasCode(error, 'general-invalid') && /_languages.cpp\.hbs/.test(error.message),
+  );
 });
