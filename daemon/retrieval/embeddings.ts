@@ -18,6 +18,15 @@ export interface EmbeddingsOptions {
 
 /** Texts per request: servers refuse more than a few hundred, and a batch must fit their context. */
 const BATCH_SIZE = 32;
+/**
+ * OpenAI and vLLM refuse input beyond the model's context with status 400, llama.cpp with 400 or 500. Only their
+ * message tells it from other errors.
+ */
+const TOO_LARGE = /too (large|long|many)|context (length|size)|batch size/i;
+/** Share of a refused text that is tried next. */
+const KEPT_SHARE = 0.7;
+/** Every model takes this much, so a refusal has another cause. */
+const MIN_CHARS = 32;
 
 const ResponseSchema = z.object({ data: z.array(z.object({ index: z.int(), embedding: z.array(z.number()).min(1) })) });
 
@@ -36,7 +45,24 @@ export class OpenAiEmbedder implements Embedder {
     return vectors;
   }
 
-  async #embedBatch(input: readonly string[]): Promise<Float32Array[]> {
+  /** No server tells its limits beforehand, nor which text of a batch exceeds them. */
+  async #embedBatch(texts: readonly string[]): Promise<Float32Array[]> {
+    const vectors = await this.#request(texts);
+    if (vectors !== 'too large') return vectors;
+    const [text = ''] = texts;
+    if (texts.length > 1) {
+      const single: Float32Array[] = [];
+      for (const each of texts) single.push(...(await this.#embedBatch([each])));
+      return single;
+    }
+    if (text.length > MIN_CHARS) return this.#embedBatch([text.slice(0, text.length * KEPT_SHARE)]);
+    const problem = `it refuses ${text.length} characters as too large`;
+    throw new MeshError('embeddings-unavailable', { model: this.#options.model, problem });
+  }
+
+  async #request(texts: readonly string[]): Promise<Float32Array[] | 'too large'> {
+    // A cut may leave half of a surrogate pair, which llama.cpp refuses as invalid JSON.
+    const input = texts.map((text) => text.toWellFormed());
     const { baseUrl, model, apiKey, timeoutMs } = this.#options;
     try {
       const response = await fetch(`${baseUrl.replace(/\/$/, '')}/embeddings`, {
@@ -49,8 +75,9 @@ export class OpenAiEmbedder implements Embedder {
         body: JSON.stringify({ model, input, encoding_format: 'float' }),
         signal: AbortSignal.timeout(timeoutMs),
       });
-      if (!response.ok) throw new MeshError('embeddings-unavailable', { model, problem: `status ${response.status}` });
-      return parseVectors(await response.json(), input.length, model);
+      if (response.ok) return parseVectors(await response.json(), input.length, model);
+      if (await isTooLarge(response)) return 'too large';
+      throw new MeshError('embeddings-unavailable', { model, problem: `status ${response.status}` });
     } catch (error) {
       if (error instanceof MeshError) throw error;
       // `fetch failed` says nothing; its cause does.
@@ -58,6 +85,11 @@ export class OpenAiEmbedder implements Embedder {
       throw new MeshError('embeddings-unavailable', { model, problem: errorMessage(reason) }, { cause: error });
     }
   }
+}
+
+async function isTooLarge(response: Response): Promise<boolean> {
+  const message = await response.text();
+  return response.status === 413 || ([400, 422, 500].includes(response.status) && TOO_LARGE.test(message));
 }
 
 /** Returns the vectors in the order of the texts, whatever the order of the response. */

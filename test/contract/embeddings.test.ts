@@ -1,9 +1,14 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { json } from 'node:stream/consumers';
+import { type TestContext, test } from 'node:test';
 import { LLMock } from '@copilotkit/aimock';
 import { composeEmbedder } from '../../daemon/node/repository-access.ts';
 import { collectSecrets } from '../../daemon/node/secrets.ts';
 import { CodeRetrieval } from '../../daemon/retrieval/code-retrieval.ts';
+import { OpenAiEmbedder } from '../../daemon/retrieval/embeddings.ts';
 import { Grammars } from '../../daemon/retrieval/grammars.ts';
 import type { IndexedFile } from '../../roles/ports/retrieval.ts';
 import { createRedactor, maskSecrets } from '../../roles/text/secrets/redact.ts';
@@ -77,4 +82,70 @@ test('embeddings / secrets / neither files nor questions bring one to the server
 test('embeddings / configuration / nothing is sent unless it is switched on, whatever key the model has', async () => {
   const { config } = await configOf({ yaml: 'model: { apiKey: { env: KEY } }\n', env: { KEY: 'secret-key' } });
   assert.equal(await composeEmbedder(config), undefined);
+});
+
+type Refusal = readonly [status: number, message: string];
+
+/** The habits of llama.cpp with all-MiniLM-L6-v2, which reads 512 tokens, of about three characters in code. */
+function refuseLikeLlama(input: readonly string[]): Refusal | undefined {
+  if (input.some((text) => !text.isWellFormed()))
+    return [400, '[json.exception.parse_error.101] parse error at line 1'];
+  const tokens = Math.ceil(Math.max(...input.map((text) => text.length)) / 3);
+  const message = `input (${tokens} tokens) is too large to process. increase the physical batch size (current batch size: 512)`;
+  return tokens > 512 ? [500, message] : undefined;
+}
+
+async function startLimitedServer(t: TestContext, refuse: (input: readonly string[]) => Refusal | undefined) {
+  const requests: (readonly string[])[] = [];
+  const embedded: string[] = [];
+  const server = createServer(async (request, response) => {
+    const { input } = (await json(request)) as { readonly input: readonly string[] };
+    requests.push(input);
+    const [status, message] = refuse(input) ?? [200];
+    if (status === 200) embedded.push(...input);
+    const data = input.map((text, index) => ({ index, embedding: /worker|toiling/.test(text) ? [1, 0] : [0, 1] }));
+    response.writeHead(status).end(JSON.stringify(status === 200 ? { data } : { error: { code: status, message } }));
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => server.close());
+  const baseUrl = `http://127.0.0.1:${(server.address() as AddressInfo).port}/v1`;
+  return { embedder: new OpenAiEmbedder({ baseUrl, model: 'small', timeoutMs: 60_000 }), requests, embedded };
+}
+
+test('embeddings / limits / a file longer than the context of the model is found by its beginning, and only it is cut', async (t) => {
+  const { embedder, embedded } = await startLimitedServer(t, refuseLikeLlama);
+  const embeddings = { embedder, redact: maskSecrets };
+  const retrieval = new CodeRetrieval({}, { grammars: new Grammars(), embeddings, onDegraded: assert.fail });
+  const fitting = 'export const queue = 1;\n'.repeat(62);
+  await retrieval.update('acme/app', [
+    file('queue.ts', fitting),
+    file('long.ts', 'export const worker = 2;\n'.repeat(200)),
+  ]);
+  assert.equal((await retrieval.search('acme/app', 'toiling', 1))[0]?.path, 'long.ts');
+  assert.ok(embedded.includes(`queue.ts\n${fitting}`));
+});
+
+test('embeddings / limits / a text that was cut within a character is embedded', async (t) => {
+  const { embedder } = await startLimitedServer(t, refuseLikeLlama);
+  assert.deepEqual(await embedder.embed(['worker 🎉'.slice(0, -1)]), [Float32Array.of(1, 0)]);
+});
+
+test('embeddings / limits / a server that takes smaller batches gets every text whole', async (t) => {
+  const { embedder, embedded } = await startLimitedServer(t, (input) => (input.length > 2 ? [413, ''] : undefined));
+  const texts = ['queue', 'worker', 'log'];
+  assert.deepEqual(await embedder.embed(texts), [Float32Array.of(0, 1), Float32Array.of(1, 0), Float32Array.of(0, 1)]);
+  assert.deepEqual(embedded, texts);
+});
+
+test('embeddings / limits / other errors are not tried again, and cutting has an end', async (t) => {
+  const texts = ['x'.repeat(2_000), 'y'];
+  for (const [refusal, count, message] of [
+    [[500, 'out of memory'], 1, /status 500/],
+    [[429, 'Too many requests'], 1, /status 429/],
+    [[413, ''], 14, /refuses 26 characters as too large/],
+  ] as const) {
+    const { embedder, requests } = await startLimitedServer(t, () => refusal);
+    await assert.rejects(embedder.embed(texts), { code: 'embeddings-unavailable', message });
+    assert.equal(requests.length, count);
+  }
 });
