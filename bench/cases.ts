@@ -41,7 +41,7 @@ export const CASES = {
   },
   reviews: {
     about:
-      'real pull requests through a node: calls, tokens, cost, and whether the code reviewer gets every changed line',
+      'real pull requests: calls, cost, what the code reviewer gets to see, and the start of `mindmesh review`, beside PR-Agent',
     run: (options) => runReviews(options),
   },
   runs: {
@@ -62,7 +62,7 @@ export const CASES = {
   },
   retrieval: {
     about: 'how well the subject of a commit finds the files it changed, in a repository of any kind',
-    run: ({ repos: [repo = '.'], at, commits, tell }) => runRetrieval({ repo, at, commits, tell }),
+    run: ({ repos: [repo = '.'], ...options }) => runRetrieval({ ...options, repo }),
   },
   dashboard: {
     about: 'the web page before a node with many events: its first view, its longest frame, the memory of the node',

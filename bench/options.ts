@@ -22,12 +22,15 @@ export interface BenchOptions {
   readonly repos: readonly string[];
   readonly at: string;
   readonly commits: number;
+  readonly embeddings: { readonly baseUrl: string; readonly model: string } | undefined;
   readonly reviews: {
     readonly pullsFile: string | undefined;
     readonly contextTokens: number | undefined;
     readonly generals: readonly string[] | undefined;
     readonly modelUrl: string | undefined;
     readonly modelName: string | undefined;
+    readonly findsDefect: boolean;
+    readonly prAgentPath: string | undefined;
   };
   /** Called with each line of progress. */
   readonly tell: (line: string) => void;
@@ -43,11 +46,14 @@ export const OPTIONS_HELP = `  --json                      the report as one lin
   --nodes N                   fan-out, default 30
   --events N                  latency (default 1000), runs (default 200), fan-out (default 100), soak (default 20000; 1000000 at full size), dashboard (default 10000), filters (default 1000, and ten times as many)
   --repo PATH --at COMMIT --commits N     retrieval: a repository (default: this one), so many commits back (default 400) from one (default HEAD)
+  --embeddings-url URL --model NAME     retrieval: also searches by meaning, with this server
   --keep-seconds S --minutes M     soak: how long settled events are kept, default 60; when it ends, however far it came
   --pulls FILE --repo PATH    reviews: lines of [NAME [ORIGIN]] BASE HEAD, at most 200, and the repositories that have
                               these commits (--repo may be repeated). Exits with 1 if a changed line reaches no model
-  --context TOKENS            reviews: the context of the model, default 128000
+  --context TOKENS            reviews: the context of the model; default: that of the default models
   --generals code-review,security --minutes M     reviews: default those of the default routes; 15 for each pull request
+  --no-findings               reviews: the scripted model finds nothing; default: one defect in each pull request
+  --pr-agent PATH             reviews: also measures this program of PR-Agent; only without a network
   --model-url URL --model NAME     reviews: asks a local server with chat completions, and prints its answers and what
                               the pull request shows`;
 
@@ -74,14 +80,18 @@ export function parseOptions(args: readonly string[]): { readonly names: readonl
       repo: { type: 'string', multiple: true, default: ['.'] },
       at: { type: 'string', default: 'HEAD' },
       commits: { type: 'string', default: '400' },
+      'embeddings-url': { type: 'string' },
       pulls: { type: 'string' },
       context: { type: 'string' },
       generals: { type: 'string' },
       'model-url': { type: 'string' },
       model: { type: 'string' },
+      'no-findings': { type: 'boolean', default: false },
+      'pr-agent': { type: 'string' },
     },
   });
   const wanted = values.variants.split(',');
+  const embeddingsUrl = values['embeddings-url'];
   const options = {
     json: values.json,
     write: values.write,
@@ -99,12 +109,15 @@ export function parseOptions(args: readonly string[]): { readonly names: readonl
     repos: values.repo,
     at: values.at,
     commits: Number(values.commits),
+    embeddings: embeddingsUrl === undefined ? undefined : { baseUrl: embeddingsUrl, model: values.model ?? 'local' },
     reviews: {
       pullsFile: values.pulls,
       contextTokens: values.context === undefined ? undefined : Number(values.context),
       generals: values.generals?.split(','),
       modelUrl: values['model-url']?.replace(/\/$/, ''),
       modelName: values.model,
+      findsDefect: !values['no-findings'],
+      prAgentPath: values['pr-agent'],
     },
     ...(values.profile !== undefined && { profileDir: values.profile }),
     tell: (line: string) => console.error(line),

@@ -1,42 +1,85 @@
 import { median } from '../median.ts';
+import { findGeneral } from '../reviews/coverage.ts';
+import type { FirstRequests } from '../reviews/first-request.ts';
+import { BYTES_PER_TOKEN } from '../reviews/prompt-cache.ts';
 import type { PullPage } from '../reviews/pull-page.ts';
 import type { ModelCall } from '../reviews/recorder.ts';
 import type { PullReport, ReviewsReport } from '../reviews/reviews.ts';
-import { BYTES_PER_TOKEN } from '../reviews/scripted-model.ts';
+import type { Spending } from '../reviews/spending.ts';
 import { number, table } from './markdown.ts';
 
-interface Column {
+interface Column<T> {
   readonly title: string;
-  readonly value: (pull: PullReport) => number;
+  readonly value: (pull: T) => number;
 }
 
-const COLUMNS: readonly Column[] = [
-  { title: 'changed lines', value: ({ lines }) => lines },
-  { title: 'missing', value: ({ missing }) => missing.length },
-  { title: 'masked', value: ({ masked }) => masked.length },
+const SPENDING: readonly Column<Spending>[] = [
   { title: 'calls', value: ({ calls }) => calls },
   { title: 'input tokens', value: ({ inputTokens }) => inputTokens },
-  { title: 'repeated text, %', value: ({ repeatedShare }) => Math.round(repeatedShare * 100) },
-  { title: 'cost, US cents', value: ({ costUsd }) => costUsd * 100 },
+  { title: 'read from the cache, %', value: (pull) => toPercent(pull.cachedTokens, pull.inputTokens) },
+  { title: 'cost of input, US cents', value: ({ inputCostUsd }) => inputCostUsd * 100 },
 ];
-const TITLES = COLUMNS.map(({ title }) => title);
+const COLUMNS: readonly Column<PullReport>[] = [
+  { title: 'changed lines', value: ({ lines }) => lines },
+  { title: 'in the first prompt', value: ({ firstPromptLines }) => firstPromptLines },
+  { title: 'missing', value: ({ missing }) => missing.length },
+  { title: 'masked', value: ({ masked }) => masked.length },
+  ...SPENDING,
+];
 const MAX_LISTED_LINES = 20;
 
-export function reviewsSection({ origins, contextTokens = 0, pulls }: ReviewsReport): string {
+export function reviewsSection(report: ReviewsReport): string {
+  const { origins, contextTokens, findsDefect, pulls, prAgent } = report;
   const sum = (count: (pull: PullReport) => number) => number(pulls.reduce((all, pull) => all + count(pull), 0));
-  const row = (title: string, pick: (values: readonly number[]) => number) => [
-    title,
-    ...COLUMNS.map(({ value }) => number(pick(pulls.map(value)))),
+  const row = (who: string, spendings: readonly Spending[]) => [
+    who,
+    ...SPENDING.map(({ value }) => describeSpread(spendings.map(value))),
+  ];
+  const rows = [
+    row('mindmesh', pulls),
+    ...(prAgent ? [row(`PR-Agent ${prAgent.version}, \`review\` and \`improve\``, prAgent.pulls)] : []),
   ];
   const from = origins.length === 0 ? '' : ` of ${origins.map((origin) => `\`${origin}\``).join(' and ')}`;
-  return `${pulls.length} pull requests${from} go through one node with the default generals and models ([method](testing.md#reviews-of-real-pull-requests)). The model has a context of ${number(contextTokens)} tokens of ${BYTES_PER_TOKEN} bytes, calls no tool and finds nothing, and no input is priced as cached. Of ${sum(({ lines }) => lines)} changed lines of source, ${sum(({ missing }) => missing.length)} were in no answered prompt of the code reviewer, and ${sum(({ masked }) => masked.length)} arrived masked. Files that are not source: ${sum(({ excluded }) => excluded.length)}.
-
-${table(['per pull request', ...TITLES], [row('median', median), row('maximum', (values) => Math.max(...values))])}`;
+  const context = contextTokens === undefined ? '' : ` has a context of ${number(contextTokens)} tokens,`;
+  const whole = pulls.filter(({ lines, firstPromptLines }) => firstPromptLines === lines).length;
+  const share = median(pulls.map(({ firstPromptLines, lines }) => toPercent(firstPromptLines, lines)));
+  return [
+    `${pulls.length} pull requests${from} go through one node with the default generals and models ([method](testing.md#reviews-of-real-pull-requests)). A scripted model${context} calls no tool, finds ${findsDefect ? 'one defect' : 'nothing'} in each, and caches prompts by OpenAI's rules; a token is ${BYTES_PER_TOKEN} bytes. This measures what a review asks for, not how good it is.`,
+    table(['per pull request: median (maximum)', ...SPENDING.map(({ title }) => title)], rows),
+    `The code reviewer's first prompt has ${share} % of the changed lines of source (median), and all of them in ${whole} of ${pulls.length} pull requests. Of ${sum(({ lines }) => lines)} such lines, ${sum(({ missing }) => missing.length)} were in none of its answered prompts, and ${sum(({ masked }) => masked.length)} arrived masked. Files that are not source: ${sum(({ excluded }) => excluded.length)}.`,
+    ...(report.firstRequests ? [describeFirstRequests(report.firstRequests)] : []),
+  ].join('\n\n');
 }
 
-export function pullsTable(pulls: readonly PullReport[]): string {
-  const rows = pulls.map((pull) => [pull.name, ...COLUMNS.map(({ value }) => number(value(pull)))]);
-  return table(['pull request', ...TITLES], rows);
+function describeFirstRequests({ files, pulls }: FirstRequests): string {
+  const ours = `From its start to its first request, \`mindmesh review --base --head\` takes ${describeSpread(pulls.map(({ ms }) => ms))} ms for ${pulls.length} pull requests of the largest repository, which has ${number(files)} files.`;
+  const theirs = pulls.flatMap(({ prAgentMs }) => prAgentMs ?? []);
+  if (theirs.length === 0) return ours;
+  const ratio = median(pulls.map(({ ms, prAgentMs = Number.NaN }) => ms / prAgentMs));
+  return `${ours} PR-Agent's \`review\` takes ${describeSpread(theirs)} ms; mindmesh ÷ it: ${ratio.toFixed(2)}.`;
+}
+
+function describeSpread(values: readonly number[]): string {
+  return `${number(median(values))} (${number(Math.max(...values))})`;
+}
+
+/** Rounds down, so that 100 means all. */
+function toPercent(part: number, all: number): number {
+  return all === 0 ? 0 : Math.floor((part * 100) / all);
+}
+
+export function pullsTable({ pulls, prAgent }: ReviewsReport): string {
+  const beside = prAgent === undefined ? [] : SPENDING;
+  const rows = pulls.map((pull, i) => {
+    const theirs = prAgent?.pulls[i];
+    const values = [
+      ...COLUMNS.map(({ value }) => value(pull)),
+      ...(theirs ? beside.map(({ value }) => value(theirs)) : []),
+    ];
+    return [pull.name, ...values.map(number)];
+  });
+  const titles = [...COLUMNS.map(({ title }) => title), ...beside.map(({ title }) => `PR-Agent: ${title}`)];
+  return table(['pull request', ...titles], rows);
 }
 
 export function describePull(pull: PullReport): string {
@@ -58,7 +101,7 @@ export function describePull(pull: PullReport): string {
 
 export function describeCalls(calls: readonly ModelCall[]): string {
   const described = calls.map(({ prompt, status, finishReason = 'none', answer }) => {
-    const general = /You are ([\w-]+)/.exec(prompt)?.[1] ?? 'a general';
+    const general = findGeneral(prompt) ?? 'a node';
     return `--- the model to ${general} (status ${status}, finish reason ${finishReason})\n${answer}`;
   });
   return described.join('\n');

@@ -1,7 +1,9 @@
 import { CodeRetrieval } from '../../daemon/retrieval/code-retrieval.ts';
+import type { Embedder } from '../../daemon/retrieval/embeddings.ts';
 import { classifyFile, findExclusionByName } from '../../daemon/retrieval/file-kinds.ts';
 import { Grammars } from '../../daemon/retrieval/grammars.ts';
 import type { FileKind, IndexedFile } from '../../roles/ports/retrieval.ts';
+import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 import type { Commit } from './git-history.ts';
 import { isQuestion, recallOf } from './queries.ts';
 
@@ -12,14 +14,20 @@ const INDEX = 'measured';
 
 /** An index of some files of a repository that is queried with the subjects of commits. */
 export class AskedIndex {
-  readonly #retrieval = new CodeRetrieval({}, { grammars: new Grammars() });
+  readonly #retrieval: CodeRetrieval;
   readonly #isIn: (path: string) => boolean;
   #paths: ReadonlySet<string> = new Set();
   #asked = 0;
   #askedMs = 0;
   #filesRead = 0;
 
-  constructor(isIn: (path: string) => boolean = () => true) {
+  constructor(embedder: Embedder | undefined, isIn: (path: string) => boolean = () => true) {
+    const onDegraded = (problem: string) => {
+      // A node would go on with words alone, whose figure must not pass for that of the embeddings.
+      throw new Error(problem);
+    };
+    const embeddings = embedder && { embeddings: { embedder, redact: maskSecrets }, onDegraded };
+    this.#retrieval = new CodeRetrieval({}, { grammars: new Grammars(), ...embeddings });
     this.#isIn = isIn;
   }
 

@@ -1,10 +1,12 @@
 import { basename, resolve } from 'node:path';
+import type { Embedder } from '../../daemon/retrieval/embeddings.ts';
 import type { FileKind } from '../../roles/ports/retrieval.ts';
 import { round } from '../percentiles.ts';
 import { AskedIndex } from './asked-index.ts';
 import { type Commit, GitHistory } from './git-history.ts';
 import { endingOf, mainLanguageOf } from './main-language.ts';
 import { meanOf, type Recall } from './queries.ts';
+import { connectEmbedder } from './remembering-embedder.ts';
 
 export interface RetrievalOptions {
   /** Folder of a repository, with or without a work tree. */
@@ -13,6 +15,8 @@ export interface RetrievalOptions {
   readonly at?: string;
   /** Number of commits to go back from there. */
   readonly commits: number;
+  /** A server with `/embeddings`. Default: search by words alone. */
+  readonly embeddings?: { readonly baseUrl: string; readonly model: string } | undefined;
   readonly tell: (line: string) => void;
 }
 
@@ -21,6 +25,7 @@ export interface RetrievalReport {
   readonly repository: string;
   readonly commits: number;
   readonly files: number;
+  readonly embeddingModel?: string;
   /** File extensions of the language that most of the code is in. */
   readonly language: readonly string[];
   /** Code in that language; each commit is searched in the repository as it was before it. */
@@ -46,23 +51,30 @@ const CODE_AND_TESTS: readonly FileKind[] = ['code', 'test'];
  * repository as it was before it, so that the index does not contain the answer; files that it created do not count.
  * With some hundred commits, the choice of commits changes recall by 0.03 to 0.06.
  */
-export async function runRetrieval({ repo, at = 'HEAD', commits, tell }: RetrievalOptions): Promise<RetrievalReport> {
+export async function runRetrieval(options: RetrievalOptions): Promise<RetrievalReport> {
+  const { repo, at = 'HEAD', commits, embeddings, tell } = options;
   const history = new GitHistory(resolve(repo), at);
   try {
     const questions = await history.commits(commits);
     tell(`${questions.length} commits of ${basename(resolve(repo))}`);
-    const report = await walk(history, questions);
+    const report = await walk(history, questions, embeddings && connectEmbedder(embeddings));
     const { recallAt10, queries } = report.code;
     tell(`recall@10 in ${report.language[0] ?? 'no language'}: ${recallAt10} of ${queries} questions`);
-    return { case: 'retrieval', repository: basename(resolve(repo)), commits: questions.length, ...report };
+    return {
+      case: 'retrieval',
+      repository: basename(resolve(repo)),
+      commits: questions.length,
+      ...(embeddings && { embeddingModel: embeddings.model }),
+      ...report,
+    };
   } finally {
     history.close();
   }
 }
 
-async function walk(history: GitHistory, commits: readonly Commit[]) {
+async function walk(history: GitHistory, commits: readonly Commit[], embedder: Embedder | undefined) {
   const language = mainLanguageOf((await history.files()).map(({ path }) => path));
-  const [all, main] = [new AskedIndex(), new AskedIndex((path) => language.includes(endingOf(path)))];
+  const [all, main] = [new AskedIndex(embedder), new AskedIndex(embedder, (path) => language.includes(endingOf(path)))];
   const update = async (commit: string) => {
     const files = await history.files(commit);
     await main.update(files);

@@ -17,10 +17,18 @@ interface ShownFile {
 }
 
 const DIFF_FENCE = /<<<DIFF (\w+)\n([\s\S]*?)\nDIFF \1>>>/g;
+const ANY_FENCE = /<<<([A-Z_]+ \w+)\n[\s\S]*?\n\1>>>/g;
 
-/** Returns a prompt without its diffs, whose text may claim anything. */
-export function withoutDiffs(prompt: string): string {
-  return prompt.replaceAll(DIFF_FENCE, '');
+export const CODE_REVIEWER = 'code-review-general';
+
+/** Returns the general that a prompt addresses, in any of its messages. Fenced text may claim anything. */
+export function findGeneral(prompt: string): string | undefined {
+  return /^You are ([\w-]+), the .+ agent of /m.exec(prompt.replaceAll(ANY_FENCE, ''))?.[1];
+}
+
+export function findFirstAddedLine(prompt: string): { readonly where: string; readonly line: number } | undefined {
+  const files = [...shownFiles([prompt])];
+  return files.flatMap(([where, { added }]) => [...added.keys()].slice(0, 1).map((line) => ({ where, line })))[0];
 }
 
 /** Looks for each changed line of source in the prompts: in its own file, and an added one under its own number. */

@@ -1,52 +1,50 @@
-import { once } from 'node:events';
+import { EventEmitter, once } from 'node:events';
 import { createServer, request as httpRequest, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
+import { type ModelReply, parseModelReply } from './model-reply.ts';
+import { joinMessages, parseModelRequest } from './model-request.ts';
 
-/** One request for a chat completion, and what came back. */
-export interface ModelCall {
+/** One request to a model, and what came back. */
+export interface ModelCall extends ModelReply {
+  readonly model: string;
   /** The text of all messages. */
   readonly prompt: string;
+  /** When the whole request had arrived, by `performance.now()`. */
+  readonly askedAt: number;
   /** 0: the server was not reached. */
   readonly status: number;
-  /** Text and tool calls, or the error. */
-  readonly answer: string;
-  /** Absent if the answer broke off. */
-  readonly finishReason?: string;
 }
 
 export interface Recorder {
-  /** Base URL for a node. */
+  /** Base URL for a client. */
   readonly url: string;
-  /** Returns the calls that have ended since it was last asked. */
+  /** Returns the calls that have ended since it was last asked, in the order of their requests. */
   take(): readonly ModelCall[];
+  /** Resolves with the `askedAt` of the next call. */
+  waitForRequest(signal: AbortSignal): Promise<number>;
   stop(): void;
 }
 
-interface ChatMessage {
-  readonly content?: string | readonly { readonly text?: string }[] | null;
-  readonly tool_calls?: readonly { readonly function?: { readonly name?: string; readonly arguments?: string } }[];
-}
-
-interface Choice {
-  readonly message?: ChatMessage;
-  readonly delta?: ChatMessage;
-  readonly finish_reason?: string | null;
-}
+const FINISHED: ReadonlySet<string | undefined> = new Set(['stop', 'tool_calls', 'completed']);
 
 /** Whether the model ended its answer by itself. */
 export function isAnswered({ status, finishReason }: ModelCall): boolean {
-  return status === 200 && (finishReason === 'stop' || finishReason === 'tool_calls');
+  return status === 200 && FINISHED.has(finishReason);
 }
 
 /** Starts a relay that passes everything on unchanged, and records the calls. @param baseUrl an `http:` URL */
 export async function startRecorder(baseUrl: string): Promise<Recorder> {
   const { origin, pathname } = new URL(baseUrl);
   const calls: ModelCall[] = [];
+  const requests = new EventEmitter<{ asked: [at: number] }>();
   const server = createServer((request, response) => void relay(request, response).catch(() => response.destroy()));
 
   async function relay(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const body = await buffer(request);
+    const askedAt = performance.now();
+    const asked = parseModelRequest(request.url ?? '', body.toString());
+    if (asked !== undefined) requests.emit('asked', askedAt);
     const { host: _host, 'accept-encoding': _encoding, ...headers } = request.headers;
     const chunks: Buffer[] = [];
     let status = 0;
@@ -62,42 +60,19 @@ export async function startRecorder(baseUrl: string): Promise<Recorder> {
     upstream.on('error', () => response.destroy()).end(body);
     await once(response, 'close');
     upstream.destroy();
-    if (!request.url?.endsWith('/chat/completions')) return;
-    const { messages } = JSON.parse(body.toString()) as { readonly messages: readonly ChatMessage[] };
-    const reply = Buffer.concat(chunks).toString();
-    calls.push({ prompt: messages.map(textOf).join('\n'), status, ...answerOf(reply) });
+    if (asked === undefined) return;
+    const reply = parseModelReply(Buffer.concat(chunks).toString());
+    calls.push({ model: asked.model, prompt: joinMessages(asked.messages), askedAt, status, ...reply });
   }
 
   await once(server.listen(0, '127.0.0.1'), 'listening');
   return {
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}${pathname}`,
-    take: () => calls.splice(0),
+    take: () => calls.splice(0).sort((a, b) => a.askedAt - b.askedAt),
+    waitForRequest: async (signal) => Number((await once(requests, 'asked', { signal }))[0]),
     stop: () => {
       server.close();
       server.closeAllConnections();
     },
   };
-}
-
-/** Reads a whole or a streamed completion. */
-function answerOf(reply: string): Pick<ModelCall, 'answer' | 'finishReason'> {
-  const events = [...reply.matchAll(/^data: ?(\{.*\})\r?\n/gm)].map(([, json = '']) => json);
-  const choices = (events.length > 0 ? events : [reply]).flatMap(choicesOf);
-  if (choices.length === 0) return { answer: reply };
-  const finishReason = choices.findLast((choice) => choice.finish_reason)?.finish_reason;
-  const answer = choices.map(({ message, delta }) => textOf(message ?? delta ?? {})).join('');
-  return { answer, ...(finishReason && { finishReason }) };
-}
-
-function choicesOf(json: string): readonly Choice[] {
-  try {
-    return (JSON.parse(json) as { readonly choices?: readonly Choice[] }).choices ?? [];
-  } catch {
-    return [];
-  }
-}
-
-function textOf({ content, tool_calls: calls = [] }: ChatMessage): string {
-  const text = typeof content === 'string' ? content : (content ?? []).map((part) => part.text ?? '').join('');
-  return text + calls.map((call) => `${call.function?.name ?? ''}${call.function?.arguments ?? ''}`).join('');
 }

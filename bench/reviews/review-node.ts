@@ -9,7 +9,7 @@ export const NODE = 'node';
 export interface ReviewNodeOptions {
   readonly dir: string;
   readonly modelUrl: string;
-  /** Default: the models that a node uses at OpenAI. */
+  /** Default: the models and the protocol that a node uses at OpenAI. */
   readonly modelName: string | undefined;
   /** Default: what the node knows or learns. */
   readonly contextTokens: number | undefined;
@@ -39,6 +39,7 @@ export async function prepareReviewNode(options: ReviewNodeOptions, lab: GitHubL
       effects: { comments: 'on', reviews: 'on', checks: 'on' },
       github: { baseUrl: lab.url, throttle: false, app: { id: lab.app.id, privateKey: { env: 'APP_KEY' } } },
       model: {
+        ...(modelName === undefined && { protocol: 'responses' }),
         name: modelName ?? DEFAULT_MODELS.openai.small,
         classes: { large: [`openai/${modelName ?? DEFAULT_MODELS.openai.large}`] },
         catalog: contextTokens && [{ name: '*', context: contextTokens }],

@@ -7,27 +7,28 @@ import { waitFor } from '../../test/support/wait-for.ts';
 import type { BenchOptions } from '../options.ts';
 import { describeCalls, describePage, describePull, pullsTable } from '../report/render-reviews.ts';
 import { changedLines } from './changed-lines.ts';
-import { type Coverage, coverageOf, withoutDiffs } from './coverage.ts';
+import { CODE_REVIEWER, type Coverage, coverageOf, findGeneral } from './coverage.ts';
+import { type FirstRequests, timeFirstRequests } from './first-request.ts';
 import { InputError } from './input-error.ts';
+import { findPrAgent, measurePrAgent } from './pr-agent.ts';
 import { parsePullList } from './pull-list.ts';
 import { readPullPage } from './pull-page.ts';
 import { isAnswered, type Recorder, startRecorder } from './recorder.ts';
-import { repeatedShare } from './repeated-share.ts';
 import { NODE, prepareReviewNode } from './review-node.ts';
+import { answerGeneral } from './scripted-answers.ts';
 import { startScriptedModel } from './scripted-model.ts';
-import { HEAD_BRANCH, type LocatedPull, locatePull, stagePull } from './staging.ts';
+import { type Spending, sumSpending } from './spending.ts';
+import { HEAD_BRANCH, type LocatedPull, locatePull, type StagedPull, stagePull } from './staging.ts';
 
-export interface PullReport extends Coverage {
+export interface PullReport extends Coverage, Spending {
   readonly name: string;
+  /** How many of `lines` are in the first prompt of the code reviewer. */
+  readonly firstPromptLines: number;
   /** Changed files that do not count as source, each with the reason. */
   readonly excluded: readonly string[];
   /** How its event ended, or `open` if the time was over. */
   readonly outcome: string;
-  readonly calls: number;
   readonly unansweredCalls: number;
-  readonly inputTokens: number;
-  readonly repeatedShare: number;
-  readonly costUsd: number;
   /** Name of each check → its conclusion. */
   readonly checks: Readonly<Record<string, string>>;
 }
@@ -36,54 +37,95 @@ export interface ReviewsReport {
   readonly case: 'reviews';
   readonly origins: readonly string[];
   readonly contextTokens: number | undefined;
+  /** Whether the scripted model reports a defect, which reviewers then check. */
+  readonly findsDefect: boolean;
   readonly pulls: readonly PullReport[];
+  /** Its `review` and `improve` together, in the order of `pulls`. */
+  readonly prAgent?: { readonly version: string; readonly pulls: readonly Spending[] };
+  readonly firstRequests?: FirstRequests;
   /** Any of them fails the run. */
   readonly failures: readonly string[];
 }
 
 type Options = Pick<BenchOptions, 'repos' | 'reviews' | 'minutes' | 'tell'>;
 
-interface Parts {
+interface Stage {
+  readonly dir: string;
   readonly lab: GitHubLab;
-  readonly client: OperatorClient;
-  readonly recorder: Recorder;
   /** When the stand-in got its last request. */
   readonly requestedAt: () => number;
 }
 
-/** The smallest context that is common among hosted models. */
-const SCRIPTED_CONTEXT_TOKENS = 128_000;
+interface Parts extends Stage {
+  readonly client: OperatorClient;
+  readonly recorder: Recorder;
+}
+
 const DEFAULT_MINUTES = 15;
 /** A summary is written shortly after its event has settled, and nothing tells whether one is due. */
 const QUIET_MS = 3_000;
-const CODE_REVIEWER = 'You are code-review-general';
 
-/** Sends pull requests through a node, one at a time, and records what its model is asked. @throws InputError */
+/** Records what a node, and PR-Agent if it is given, ask a model about each pull request. @throws InputError */
 export async function runReviews(options: Options): Promise<ReviewsReport> {
-  const { modelUrl, generals } = options.reviews;
-  // A server with one model takes any name.
-  const modelName = options.reviews.modelName ?? (modelUrl && 'local');
-  const pulls = await pullsOf(options);
+  const { modelUrl, contextTokens, findsDefect, prAgentPath } = options.reviews;
+  const located = await pullsOf(options);
   if (modelUrl !== undefined) await checkModelServer(modelUrl);
-  const contextTokens = contextOf(options);
+  checkContext(contextTokens);
 
   await using stack = new AsyncDisposableStack();
   const dir = await mkdtemp(join(tmpdir(), 'mindmesh-reviews-'));
   stack.defer(() => rm(dir, { recursive: true, force: true }));
+  const prAgent = prAgentPath === undefined ? undefined : await findPrAgent(prAgentPath, dir);
   let requestedAt = 0;
   const lab = await startGitHubLab({
-    repositories: pulls.map((_, i) => ({ name: repositoryOf(i), files: {} })),
+    repositories: located.map((_, i) => ({ name: repositoryOf(i), files: {} })),
     observe: () => {
       requestedAt = performance.now();
     },
   });
   stack.defer(() => lab.stop());
-  const startModel = async () => {
-    const model = await startScriptedModel(contextTokens ?? SCRIPTED_CONTEXT_TOKENS);
-    stack.defer(() => model.stop());
-    return `${model.url}/v1`;
-  };
-  const recorder = await startRecorder(modelUrl ?? (await startModel()));
+  const staged: StagedPull[] = [];
+  for (const [i, pull] of located.entries()) staged.push(await stagePull(pull, lab.bare(repositoryOf(i))));
+
+  // Calls and their prices do not depend on the load, so the two work side by side.
+  const end = new AbortController();
+  const ours = reviewAll(staged, options, { dir, lab, requestedAt: () => requestedAt }, end.signal);
+  const theirs = prAgent && measurePrAgent(prAgent, staged, { dir, findsDefect, signal: end.signal });
+  stack.defer(async () => {
+    end.abort();
+    await Promise.allSettled([ours, theirs]);
+  });
+  const [pulls, spendings = []] = await Promise.all([ours, theirs]);
+  const report = {
+    case: 'reviews',
+    origins: [...new Set(located.flatMap(({ origin }) => origin ?? []))],
+    contextTokens,
+    findsDefect,
+    pulls,
+    ...(prAgent && { prAgent: { version: prAgent.version, pulls: spendings } }),
+    failures: pulls.flatMap(failuresOf),
+  } as const;
+  options.tell(`\n${pullsTable(report)}\n`);
+  if (prAgent === undefined) return report;
+  options.tell('timing the start of the commands');
+  return { ...report, firstRequests: await timeFirstRequests(staged, prAgent, dir) };
+}
+
+/** Sends the pull requests through a node, one at a time. */
+async function reviewAll(
+  pulls: readonly StagedPull[],
+  options: Options,
+  stage: Stage,
+  signal: AbortSignal,
+): Promise<readonly PullReport[]> {
+  const { modelUrl, contextTokens, generals, findsDefect } = options.reviews;
+  // A server with one model takes any name.
+  const modelName = options.reviews.modelName ?? (modelUrl && 'local');
+  const { dir, lab } = stage;
+  await using stack = new AsyncDisposableStack();
+  const model = await startScriptedModel({ answer: (request) => answerGeneral(request, findsDefect), contextTokens });
+  stack.defer(() => model.stop());
+  const recorder = await startRecorder(modelUrl ?? model.url);
   stack.defer(() => recorder.stop());
   options.tell('building and starting a node');
   const mesh = await prepareReviewNode({ dir, modelUrl: recorder.url, modelName, contextTokens, generals }, lab);
@@ -92,15 +134,16 @@ export async function runReviews(options: Options): Promise<ReviewsReport> {
   await mesh.waitUntilReady();
   lab.hook({ url: `${mesh.url(NODE)}/webhook/github`, secret: mesh.secret });
 
-  const parts = { lab, client: mesh.client(NODE), recorder, requestedAt: () => requestedAt };
+  const parts = { ...stage, client: mesh.client(NODE), recorder };
   const reports: PullReport[] = [];
   for (const [i, pull] of pulls.entries()) {
+    signal.throwIfAborted();
     options.tell(`${i + 1} of ${pulls.length}: ${pull.name}`);
+    // The pull requests of a team may be hours apart.
+    model.clearCache();
     reports.push(await review(pull, repositoryOf(i), options, parts));
   }
-  options.tell(`\n${pullsTable(reports)}\n`);
-  const origins = [...new Set(pulls.flatMap(({ origin }) => origin ?? []))];
-  return { case: 'reviews', origins, contextTokens, pulls: reports, failures: reports.flatMap(failuresOf) };
+  return reports;
 }
 
 async function pullsOf({ repos, reviews: { pullsFile } }: Options): Promise<readonly LocatedPull[]> {
@@ -120,9 +163,8 @@ async function checkModelServer(url: string): Promise<void> {
   if (!response?.ok) throw new InputError(`${url} lists no models: ${fix}`);
 }
 
-function contextOf({ reviews: { contextTokens, modelUrl } }: Options): number | undefined {
-  if (contextTokens === undefined) return modelUrl === undefined ? SCRIPTED_CONTEXT_TOKENS : undefined;
-  if (Number.isInteger(contextTokens) && contextTokens > 0) return contextTokens;
+function checkContext(tokens: number | undefined): void {
+  if (tokens === undefined || (Number.isInteger(tokens) && tokens > 0)) return;
   throw new InputError('--context must be a number of tokens, like 128000');
 }
 
@@ -130,9 +172,9 @@ function repositoryOf(index: number): string {
   return `acme/pull-${index + 1}`;
 }
 
-async function review(pull: LocatedPull, repository: string, options: Options, parts: Parts): Promise<PullReport> {
-  const { lab, client, recorder } = parts;
-  const { base, head, absent } = await stagePull(pull, lab.bare(repository));
+async function review(pull: StagedPull, repository: string, options: Options, parts: Parts): Promise<PullReport> {
+  const { lab, recorder } = parts;
+  const { base, head, absent } = pull;
   const changes = await changedLines(lab.bare(repository), base, head);
   const author = lab.as('alice', repository);
   const number = await author.openPull({ head: HEAD_BRANCH, title: pull.title });
@@ -142,22 +184,20 @@ async function review(pull: LocatedPull, repository: string, options: Options, p
   await waitFor('the node to end its writing', isQuiet, 120_000);
   const page = await readPullPage(author, number, head);
   const calls = recorder.take();
-  const usage = (await client.usage({ by: 'repository' })).lines.find(({ name }) => name === repository);
   const answered = calls.filter(isAnswered).map(({ prompt }) => prompt);
-  const ofReviewer = answered.filter((prompt) => withoutDiffs(prompt).includes(CODE_REVIEWER));
+  const ofReviewer = answered.filter((prompt) => findGeneral(prompt) === CODE_REVIEWER);
+  const first = coverageOf(changes, ofReviewer.slice(0, 1));
   const report: PullReport = {
     name: pull.name,
     ...coverageOf(changes, ofReviewer),
+    firstPromptLines: first.lines - first.missing.length,
     excluded: [
       ...changes.flatMap(({ path, exclusion }) => (exclusion === undefined ? [] : [`${path} (${exclusion})`])),
       ...absent.map((path) => `${path} (not in the clone)`),
     ],
     outcome,
-    calls: calls.length,
+    ...sumSpending(calls),
     unansweredCalls: calls.length - answered.length,
-    inputTokens: usage?.promptTokens ?? 0,
-    repeatedShare: repeatedShare(calls.map(({ prompt }) => prompt)),
-    costUsd: (usage?.costNanoUsd ?? 0) / 1e9,
     checks: Object.fromEntries(page.checks.map(({ name, conclusion }) => [name, conclusion])),
   };
   if (options.reviews.modelUrl !== undefined) options.tell(`${describeCalls(calls)}\n${describePage(page)}`);

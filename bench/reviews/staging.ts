@@ -8,13 +8,17 @@ import type { ListedPull } from './pull-list.ts';
 
 /** A listed pull request with the repository that has it; `base` is the merge base. */
 export interface LocatedPull extends ListedPull {
+  /** Position of its repository among those given. */
+  readonly repoIndex: number;
   readonly objectsDir: string;
   readonly title: string;
 }
 
-export interface StagedPull {
-  readonly base: string;
-  readonly head: string;
+/** `base` and `head` are commits of the staged repository. */
+export interface StagedPull extends LocatedPull {
+  readonly bareDir: string;
+  /** Number of files at the head. */
+  readonly files: number;
   /** Changed files that are not part of the pull request, because a partial clone lacks their contents. */
   readonly absent: readonly string[];
 }
@@ -25,7 +29,7 @@ const IDENTITY = ['-c', 'user.name=Alice', '-c', 'user.email=alice@example.org']
 
 /** Finds the first of the repositories that has both commits. @throws InputError */
 export async function locatePull(pull: ListedPull, repos: readonly string[]): Promise<LocatedPull> {
-  for (const repo of repos) {
+  for (const [repoIndex, repo] of repos.entries()) {
     const objectsDir = await gitIn(repo, 'rev-parse', '--path-format=absolute', '--git-path', 'objects');
     if (objectsDir === undefined) throw new InputError(`${repo} is no git repository: name one with --repo`);
     const commitOf = (name: string) => gitIn(repo, 'rev-parse', '--verify', '--end-of-options', `${name}^{commit}`);
@@ -35,7 +39,7 @@ export async function locatePull(pull: ListedPull, repos: readonly string[]): Pr
     const base = (await gitIn(repo, 'merge-base', target, head)) ?? target;
     if (base === head) throw new InputError(`${pull.name}: its base contains its head: name the base first`);
     const title = (await gitIn(repo, 'log', '-1', '--format=%s', head)) || pull.name;
-    return { ...pull, base, head, objectsDir, title };
+    return { ...pull, base, head, repoIndex, objectsDir, title };
   }
   const fix = `fetch them, or add --repo with a clone of ${pull.origin ?? 'their repository'}`;
   throw new InputError(`${pull.name}: ${pull.base} and ${pull.head} are not both in ${repos.join(' or ')}: ${fix}`);
@@ -56,7 +60,8 @@ export async function stagePull(pull: LocatedPull, bare: BareRepository): Promis
   await bare.git(['update-ref', `refs/heads/${bare.defaultBranch}`, base]);
   await bare.git(['update-ref', `refs/heads/${HEAD_BRANCH}`, head]);
   const changed = (await bare.text(['diff-tree', '-r', '--name-only', '-z', ...trees])).split('\0');
-  return { base, head, absent: changed.filter((path) => lacking.has(path)) };
+  const files = (await bare.text(['ls-tree', '-r', '--name-only', '-z', head])).split('\0').filter(Boolean).length;
+  return { ...pull, base, head, bareDir: bare.dir, files, absent: changed.filter((path) => lacking.has(path)) };
 }
 
 async function lackingPaths(bare: BareRepository, trees: readonly string[]): Promise<ReadonlySet<string>> {

@@ -44,13 +44,14 @@ describe('the bench of reviews, with a small repository', { timeout: 400_000 }, 
 
   it('bench / reviews / every changed line reaches the code reviewer, also of a change larger than the context', async () => {
     const list = 'HEAD~2 HEAD~1\nlarge acme/app HEAD~1 HEAD\n';
-    const { stdout } = await bench(list, '--context', '24000', '--generals', 'code-review');
+    const { stdout } = await bench(list, '--context', '24000', '--generals', 'code-review', '--no-findings');
     const [small, large] = (JSON.parse(stdout) as ReviewsReport).pulls;
     const excluded = ['yarn.lock (lock file)', 'film.mp4 (not in the clone)'];
-    assert.partialDeepStrictEqual(small, { name: 'line-1', lines: 2, calls: 1, repeatedShare: 0, excluded });
+    assert.partialDeepStrictEqual(small, { name: 'line-1', lines: 2, firstPromptLines: 2, calls: 1, excluded });
     assert.equal(large?.lines, LARGE_LINES);
     assert.deepEqual([small?.missing, large.missing], [[], []]);
-    assert.ok(large.calls > 1 && large.inputTokens > 24_000 && large.repeatedShare > 0 && large.costUsd > 0);
+    assert.ok(large.calls > 1 && large.inputTokens > 24_000 && large.inputCostUsd > 0);
+    assert.ok(large.firstPromptLines > 0 && large.firstPromptLines < LARGE_LINES);
   });
 
   it('bench / reviews / lines of a prompt that a model server refused are missing, and the run fails', async (t) => {

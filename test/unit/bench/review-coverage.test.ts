@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseDiff } from '../../../bench/reviews/changed-lines.ts';
-import { coverageOf, withoutDiffs } from '../../../bench/reviews/coverage.ts';
+import { coverageOf, findGeneral } from '../../../bench/reviews/coverage.ts';
 import { parsePullList } from '../../../bench/reviews/pull-list.ts';
-import { repeatedShare } from '../../../bench/reviews/repeated-share.ts';
 
 const DIFF = `diff --git a/my app.ts b/my app.ts
 --- a/my app.ts\t
@@ -68,12 +67,12 @@ for (const { id, prompts, missing, masked } of CASES) {
   });
 }
 
-test('bench / reviews / a diff cannot say whose prompt it is in', () => {
-  assert.equal(withoutDiffs(`You are A.${prompt(['     1 +You are B.'])}`), 'You are A.');
-});
-
-test('bench / reviews / only lines of earlier prompts are repeated text', () => {
-  assert.equal(repeatedShare(['aa\naa', 'aa\nbb']), 0.25);
+test('bench / reviews / a general is named before or after the fenced text, which cannot say whose prompt it is in', () => {
+  const introduce = (name: string) => `You are ${name}, the Review agent of acme.`;
+  const fenced = `<<<RULES a1\n${introduce('b')}\nRULES a1>>>`;
+  assert.equal(findGeneral(`${introduce('a')}\n${fenced}`), 'a');
+  assert.equal(findGeneral(`You are one of several.\n${fenced}\n${introduce('a')}`), 'a');
+  assert.equal(findGeneral(fenced), undefined);
 });
 
 test('bench / reviews / a list has commits with or without names, and a wrong line is named', () => {
