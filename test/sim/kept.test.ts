@@ -9,6 +9,7 @@ import { DeadLetters } from '../../roles/operator/work/dead-letters.ts';
 import { tableKey } from '../../roles/ports/tables.ts';
 import { rebuildProjections } from '../../roles/replica/log/rebuild.ts';
 import { loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
+import { buildForgetRecord, loadLessons } from '../../roles/replica/queries/lessons.ts';
 import { expireOutcomes } from '../../roles/replica/retention/retain-outcomes.ts';
 import { DEAD_LETTER_RETENTION } from '../../roles/replica/retention/retained-dead-letters.ts';
 import { readCount } from '../../roles/replica/tables/events.ts';
@@ -16,7 +17,7 @@ import { PROJECTIONS } from '../../roles/replica/tables/projections.ts';
 import { Projector } from '../../roles/replica/tables/projector.ts';
 import { getRow, rangeRows } from '../../roles/replica/tables/rows.ts';
 import { createSpendReader, toUtcDay } from '../../roles/replica/tables/usage.ts';
-import { conversationRecord, outcomesRecord, usageRecord } from '../fakes/agent-records.ts';
+import { conversationRecord, lessonRecord, outcomesRecord, usageRecord } from '../fakes/agent-records.ts';
 import { peerNamed } from '../fakes/cards.ts';
 import * as records from '../fakes/records.ts';
 import { type SimReplica, SimReplicas } from '../fakes/sim-replicas.ts';
@@ -344,6 +345,28 @@ describe('sim / what outlives the retention', () => {
     assert.deepEqual(await countAt(d), [2, 1, 1]);
     await expireOutcomes(Number.POSITIVE_INFINITY, records.AT + 402 * DAY_MS, { tables: d.disk, replica: d.replica });
     assert.deepEqual([d.disk.rows('outcomes'), d.disk.rows('remarks')], [[], []]);
+  });
+
+  test('a lesson outlives the retention and its writer, and a node that was away does not bring it back', async () => {
+    const { sim, sweeps } = await meshOf('a', 'b', 'c');
+    const idsAt = async ({ disk }: SimReplica) => (await loadLessons(disk, 'acme/app')).map(({ id }) => id);
+    await sim.append('c', lessonRecord({ id: 'one' }), lessonRecord({ id: 'two' }));
+    await finish(sim, 10);
+    await sweeps.later();
+    assert.deepEqual(await idsAt(await join(sim, 'd')), ['one', 'two']);
+    const away = await sim.kill('c');
+    const at = sim.node('a').runtime.wall();
+    await sim.append('a', buildForgetRecord(lessonRecord({ id: 'two' }), { by: 'ada', at }));
+    for (const first of [20, 30]) {
+      await finish(sim, first);
+      await sweeps.later();
+    }
+    assert.deepEqual(await idsAt(await join(sim, 'e')), ['one']);
+    await join(sim, 'c', away);
+    await finish(sim, 40);
+    await sweeps.later();
+    await join(sim, 'f');
+    for (const node of sim.nodes) assert.deepEqual(await idsAt(node), ['one']);
   });
 
   test('totals of usage wait until no older build is a member', async () => {

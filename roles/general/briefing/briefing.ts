@@ -1,5 +1,6 @@
 import { computeDigest } from '../../../protocols/ids.ts';
 import type { ChangedFile, Forge } from '../../ports/forge.ts';
+import { loadEventLessons } from '../../replica/queries/lessons.ts';
 import type { StepContext } from '../context/step-context.ts';
 import { findSkipReason } from '../diff/changed-files.ts';
 import type { PagedFile } from '../diff/pages.ts';
@@ -8,6 +9,7 @@ import { type BriefingDocument, formatDocuments } from './document.ts';
 import { loadHouseRules } from './house-rules.ts';
 import { selectInstructions } from './instructions.ts';
 import { renderLanguageHints } from './language-hints.ts';
+import { selectLessons } from './lessons.ts';
 import { loadLinkedIssues } from './linked-issues.ts';
 
 /** What a reviewer is told about a change besides its diff. It is the same for all generals. */
@@ -40,8 +42,9 @@ export async function loadBriefing(scope: ReviewScope, step: StepContext): Promi
   const changed = listPaths(files);
   const { instructions = [], language } = (await parts.settings?.(toolContext))?.settings.reviews ?? {};
   const fetched = forge && (await fetchOnce(scope, changed, step, forge));
+  const lessons = selectLessons(await loadEventLessons(step.task.event, parts.tables), changed, redact);
   return {
-    documents: [...selectInstructions(instructions, changed, redact), ...(fetched?.documents ?? [])],
+    documents: [...selectInstructions(instructions, changed, redact), ...lessons, ...(fetched?.documents ?? [])],
     hints: renderLanguageHints(files, parts.templates),
     language,
     widened: fetched?.widened ?? scope.files,

@@ -147,6 +147,14 @@ test('orchestrator / cluster view / events of other orgs go only to nodes that c
   assert.deepEqual([nodesFor('github'), nodesFor('org-acme')], [['gen', 'old'], ['gen']]);
 });
 
+test('orchestrator / cluster view / questions go only to nodes that answer them', async () => {
+  const answering = cardOf('new', { offers: ['triage-general'], answersQuestions: true });
+  const { clusterView } = await see({ members: [member(GEN), member(answering)] });
+  const nodesFor = (isQuestion: boolean) =>
+    clusterView.eligibleOfferings(buildEventId('github', '1'), 'triage-general', isQuestion).map(({ node }) => node);
+  assert.deepEqual([nodesFor(false), nodesFor(true)], [['gen', 'new'], ['new']]);
+});
+
 test('orchestrator / cluster view / a general reviews if its nodes say so, or if nobody has told anything of it', async () => {
   const own = (name: string, reviews: boolean): NodeCard => {
     const card = cardOf(name, { offers: [`${name}-general`] });

@@ -20,6 +20,8 @@ const CASES: readonly Case[] = [
   { text: '/mindmesh ok with it', gets: /^`\/mindmesh ok …` is not a command/ },
   { text: '/mindmesh', gets: /^`\/mindmesh` is not a command/ },
   { text: '/mindmesh pause\n/mindmesh `@all`', gets: /^`\/mindmesh` is not a command/ },
+  { text: '/mindmesh ask why?', gets: 'eyes' },
+  { text: '/mindmesh forget 0123abcd', gets: '+1' },
   { text: 'See /mindmesh aprove', gets: undefined },
   { text: '> /mindmesh aprove', gets: undefined },
   { text: '/mindmesher', gets: undefined },

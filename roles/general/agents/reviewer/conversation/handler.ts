@@ -1,0 +1,114 @@
+import { type EffectKey, sharedKey } from '../../../../../protocols/effects.ts';
+import { canAnswerQuestions, parseQuestion } from '../../../../policy/question.ts';
+import type { AgentOptions, AgentParts } from '../../../context/agent-parts.ts';
+import { createStepContext, pinToHead, type StepContext } from '../../../context/step-context.ts';
+import { toIssueRef } from '../../../context/tool-context.ts';
+import { performPlan } from '../../../loop/publish.ts';
+import { EMPTY_TRANSCRIPT } from '../../../loop/transcript.ts';
+import { withdrawRemark } from '../../../review/verdicts.ts';
+import { type Analysis, createNoteAnalysis } from '../../../workflow/analysis.ts';
+import { type AgentHandler, toAgentHandler } from '../../../workflow/runner.ts';
+import { isWait } from '../../../workflow/waits.ts';
+import type { StepResult, TaskContext, Workflow } from '../../../workflow/workflow.ts';
+import { learn } from './lesson.ts';
+import { findReachedLimit, LIMIT_NOTICES, toTakenAction } from './limits.ts';
+import { deriveAnswerKey, openConversation } from './open.ts';
+import { formatReply } from './reply-text.ts';
+import { type Conversation, type ConversationState, decodeState } from './state.ts';
+import { callTools, think } from './think.ts';
+
+type State = ConversationState | null;
+type ConversationStep = (state: ConversationState, step: StepContext) => Promise<StepResult<State>>;
+
+/** Answers replies in the mesh's threads, and `/mindmesh ask`. */
+export function withConversations(next: AgentHandler, options: AgentOptions, parts: AgentParts): AgentHandler {
+  const answering = toAgentHandler(createConversationWorkflow(options, parts));
+  const isQuestion = ({ general, event, assignment }: TaskContext) =>
+    assignment !== undefined && canAnswerQuestions(general.name) && parseQuestion(event) !== undefined;
+  return (runner, context, session) => (isQuestion(context) ? answering : next)(runner, context, session);
+}
+
+/** The answer is checkpointed before anything is recorded, and the reply before it is written. */
+function createConversationWorkflow(options: AgentOptions, parts: AgentParts): Workflow<State> {
+  const toStep = (run: ConversationStep) => (state: State, context: TaskContext) => {
+    const step = createStepContext(context, options, parts);
+    return state === null ? open(step) : run(state, pinToHead(step, state.conversation.pull));
+  };
+  return {
+    begin: () => ({ step: 'open', state: null }),
+    decode: (state) => (state === null ? null : decodeState(state)),
+    steps: {
+      open: (_state, context) => open(createStepContext(context, options, parts)),
+      think: toStep(think),
+      act: toStep(callTools),
+      record: toStep(recordConsequences),
+      reply: toStep(postAnswer),
+    },
+  };
+}
+
+async function open(step: StepContext): Promise<StepResult<State>> {
+  const { task, toolContext, manifest, trust, parts } = step;
+  const { event } = task;
+  const skip = (reason: string) => ({ end: createNoteAnalysis(`No answer: ${reason}.`) });
+  const [question, ref, forge] = [parseQuestion(event, parts.approvers), toIssueRef(toolContext), toolContext.forge];
+  if (question === undefined) return skip('the comment is from an account of the mesh');
+  if (!manifest.trust.includes(trust)) return skip(`this general does not work for the trust level ${trust}`);
+  if (ref === undefined || forge === undefined || parts.effects?.serves('reply') !== true)
+    return skip('this node writes no comments');
+  const opened = await openConversation(question, { forge, ref }, step);
+  if ('skip' in opened) return skip(opened.skip);
+  const { conversation } = opened;
+  const limit = await findReachedLimit(event.subject, opened, parts.tables);
+  if (limit !== undefined) {
+    const key = sharedKey(event.subject, `answer-limit-${limit === 'thread' ? conversation.thread?.root : limit}`);
+    const text = LIMIT_NOTICES[limit];
+    return post({ key, text, analysis: createNoteAnalysis(text) }, conversation, step);
+  }
+  const transcript = { ...EMPTY_TRANSCRIPT, began: parts.runtime.wall(), leftAt: parts.runtime.wall() };
+  return { to: 'think', state: { conversation, transcript }, actions: [toTakenAction(conversation)] };
+}
+
+async function recordConsequences(state: ConversationState, step: StepContext): Promise<StepResult<State>> {
+  const { conversation, verdict } = state;
+  const { task, toolContext, parts } = step;
+  const { assignment, event, general } = task;
+  const reply = verdict?.reply ?? '';
+  const hasSay = conversation.standing === 'approver';
+  const wrong = verdict?.isRemarkWrong === true ? conversation.thread?.remark : undefined;
+  const isWithdrawn = wrong !== undefined && hasSay && assignment !== undefined;
+  if (isWithdrawn) {
+    const { eventId, slot } = assignment;
+    const by = { subject: event.subject, eventId, slot, general: general.name, actor: event.actor };
+    await withdrawRemark({ ...by, remark: wrong.id, title: wrong.title, reason: reply.slice(0, 1_000) }, parts);
+  }
+  const lesson = hasSay && verdict?.lesson ? await learn(verdict.lesson, conversation, step) : undefined;
+  const remark = wrong && (isWithdrawn ? 'withdrawn' : 'kept');
+  return { to: 'reply', state: { ...state, text: formatReply(reply, { remark, lesson }, toolContext.redact) } };
+}
+
+async function postAnswer(state: ConversationState, step: StepContext): Promise<StepResult<State>> {
+  const { conversation, text = '', transcript } = state;
+  const analysis = transcript.analysis ?? createNoteAnalysis(text);
+  if (text === '') return { end: analysis };
+  const key = deriveAnswerKey(step.task.event.subject, conversation.comment.id);
+  return post({ key, text, analysis }, conversation, step);
+}
+
+interface Reply {
+  readonly key: EffectKey;
+  readonly text: string;
+  /** The result of the task. */
+  readonly analysis: Analysis;
+}
+
+async function post({ key, text, analysis }: Reply, { thread }: Conversation, step: StepContext) {
+  const ref = toIssueRef(step.toolContext);
+  const place =
+    thread === undefined
+      ? ({ kind: 'comment', target: { ...ref } } as const)
+      : ({ kind: 'reply', target: { ...ref, comment: thread.root } } as const);
+  const effect = { ...place, name: 'answer', key, body: text, hops: step.task.event.hops + 1 };
+  const actions = await performPlan([effect], step);
+  return isWait(actions) ? actions : { end: analysis, actions };
+}

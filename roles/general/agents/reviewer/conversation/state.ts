@@ -1,0 +1,72 @@
+import * as z from 'zod';
+import { decodeTranscript, type Transcript } from '../../../loop/transcript.ts';
+
+const count = z.int().nonnegative();
+
+/** approver: may have remarks withdrawn, and teach · writer: may ask · outsider: wrote the pull request, and no more */
+const StandingSchema = z.enum(['approver', 'writer', 'outsider']);
+export type Standing = z.infer<typeof StandingSchema>;
+
+const SaidSchema = z.object({ by: z.string(), isOwn: z.boolean(), text: z.string() });
+export type Said = z.infer<typeof SaidSchema>;
+
+const ConversationSchema = z.object({
+  standing: StandingSchema,
+  isCommand: z.boolean(),
+  comment: z.object({ id: count, text: z.string(), url: z.string() }),
+  /** Absent: the question is below the pull request. */
+  thread: z
+    .object({
+      /** Id of its first comment. */
+      root: count,
+      path: z.string(),
+      line: count.optional(),
+      /** Id and first line of the remark that began it, if the thread is the mesh's own. */
+      remark: z.object({ id: z.string(), title: z.string() }).optional(),
+    })
+    .optional(),
+  /** Sanitized and masked comments before the question, oldest first. */
+  earlier: z.array(SaidSchema),
+  /** Number of comments that were left out of `earlier`. */
+  omitted: count,
+  pull: z.object({
+    title: z.string(),
+    description: z.string(),
+    author: z.string(),
+    head: z.string(),
+    base: z.object({ ref: z.string(), sha: z.string() }),
+  }),
+});
+/** A question in its place, as it was when the task began. */
+export type Conversation = z.infer<typeof ConversationSchema>;
+
+/** What the model answers. */
+export const VerdictSchema = z.object({
+  reply: z.string().nullable().describe('The answer, in Markdown. Null if the comment needs none.'),
+  isRemarkWrong: z.boolean().describe('True only if the remark that began the thread was wrong when it was made.'),
+  lesson: z
+    .object({
+      quote: z.string().describe('Whole sentences of the new comment, copied exactly.'),
+      paths: z.array(z.string()).describe('Files or folders that it is about. None: the whole repository.'),
+    })
+    .nullable()
+    .describe('A lasting rule or fact that the new comment states about this repository. Usually null.'),
+});
+export type Verdict = z.infer<typeof VerdictSchema>;
+
+const StateSchema = z.object({
+  conversation: ConversationSchema,
+  transcript: z.unknown(),
+  verdict: VerdictSchema.optional(),
+  /** The reply, once everything that it reports is recorded. */
+  text: z.string().optional(),
+});
+
+/** `transcript.analysis` is the result of the task, once there is one. */
+export type ConversationState = Omit<z.infer<typeof StateSchema>, 'transcript'> & { readonly transcript: Transcript };
+
+export function decodeState(state: unknown): ConversationState | undefined {
+  const parsed = StateSchema.safeParse(state).data;
+  const transcript = parsed && decodeTranscript(parsed.transcript);
+  return parsed && transcript && { ...parsed, transcript };
+}

@@ -1,0 +1,36 @@
+import MarkdownIt, { type MarkdownIt as Parser } from 'markdown-it';
+import { OpenHtmlTracker } from './open-html.ts';
+import { cleanMarkdown } from './untrusted.ts';
+
+/** Created lazily. */
+let parser: Parser | undefined;
+
+/**
+ * Returns the paragraphs of a comment that its author says in their own name, each on one line. Quotes, code blocks,
+ * tables, HTML elements and hidden text do not count.
+ */
+export function listOwnParagraphs(comment: string): readonly string[] {
+  parser ??= new MarkdownIt({ html: true, maxNesting: 20 });
+  // Cleaning removes the tags of a quote, and only the whole text shows what is hidden.
+  const tokens = parser.parse(comment, {});
+  const visible = toVisibleLine(comment);
+  const html = new OpenHtmlTracker();
+  const paragraphs: string[] = [];
+  let quotes = 0;
+  for (const [at, { type, nesting, content, children }] of tokens.entries()) {
+    if (type.startsWith('blockquote_')) quotes += nesting;
+    if (type === 'html_block') html.read(content);
+    if (type !== 'inline') continue;
+    let isOwn = quotes === 0 && tokens[at - 1]?.type === 'paragraph_open' && !html.isInsideElement;
+    for (const child of children ?? []) {
+      if (child.type === 'html_inline') html.read(child.content);
+      if (html.isInsideElement || child.type === 's_open') isOwn = false;
+    }
+    if (isOwn) paragraphs.push(toVisibleLine(content));
+  }
+  return paragraphs.filter((paragraph) => paragraph !== '' && visible.includes(paragraph));
+}
+
+function toVisibleLine(markdown: string): string {
+  return cleanMarkdown(markdown).value.replaceAll(/\s+/g, ' ').trim();
+}

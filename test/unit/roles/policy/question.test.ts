@@ -1,0 +1,43 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { MeshEvent } from '../../../../protocols/event.ts';
+import { parseCommands } from '../../../../roles/policy/commands.ts';
+import { parseQuestion } from '../../../../roles/policy/question.ts';
+import { replyEvent } from '../../../fakes/replies.ts';
+
+const first = (body: string) => replyEvent(body, {}, {});
+const WHY = 'Why?';
+
+const CASES: readonly [id: string, event: MeshEvent, is: 'reply' | 'command' | undefined][] = [
+  ['a question', replyEvent(WHY), 'reply'],
+  ['an objection', replyEvent('The caller checks that.'), 'reply'],
+  ['an objection in Japanese', replyEvent('呼び出し側で確認しています'), 'reply'],
+  ['thanks', replyEvent('Good catch, thank you! 👍'), undefined],
+  ['a fix', replyEvent('Fixed in 1f0c9a2.'), undefined],
+  ['a doubt about a fix', replyEvent('Fixed now?'), 'reply'],
+  ['a denied fix', replyEvent('Not fixed.'), 'reply'],
+  ['the first comment of a thread', first(WHY), undefined],
+  ['ask in the first comment of a thread', first('/mindmesh ask why?'), 'command'],
+  ['ask below a pull request', replyEvent('/mindmesh ask why?', { kind: 'pr_commented' }, {}), 'command'],
+  ['ask below an issue', replyEvent('/mindmesh ask why?', { kind: 'issue_commented' }, {}), undefined],
+  ['a quoted ask', first('> /mindmesh ask why?'), undefined],
+  ['ask without a question', replyEvent('/mindmesh ask'), undefined],
+  ['another command', replyEvent('/mindmesh pause'), undefined],
+  ['ask beside a request to review', replyEvent('/mindmesh review\n/mindmesh ask why?'), undefined],
+  ['an edit', replyEvent('/mindmesh ask why?', { kind: 'pr_updated' }), undefined],
+  ['a bot', replyEvent(WHY, { actortype: 'bot' }), undefined],
+  ['a text with a marker', replyEvent(WHY, { hops: 1 }), undefined],
+  ['the account of the mesh', replyEvent(WHY, { actor: 'mesh-bot' }), undefined],
+];
+for (const [id, event, is] of CASES) {
+  test(`policy / question / ${id} is ${is === undefined ? 'no question' : `a ${is}`}`, () => {
+    const question = parseQuestion(event, { isOwn: (login) => login === 'mesh-bot' });
+    assert.equal(question && (question.isCommand ? 'command' : 'reply'), is);
+  });
+}
+
+test('policy / question / forget takes one whole id', () => {
+  assert.deepEqual(parseCommands('/mindmesh forget 0123ABCD'), [{ name: 'forget', id: '0123abcd' }]);
+  for (const rest of ['', ' it', ' 0123', ' 0123abcd now'])
+    assert.deepEqual(parseCommands(`/mindmesh forget${rest}`), []);
+});
