@@ -10,6 +10,7 @@ import { streamBackup } from '../../../../../roles/replica/backup/backup.ts';
 import { BlobAssembler } from '../../../../../roles/replica/backup/blobs.ts';
 import { type LogPiece, restoreAll } from '../../../../../roles/replica/backup/restore.ts';
 import { decodeLogFrame } from '../../../../../roles/replica/sync/frames.ts';
+import { lessonRecord } from '../../../../fakes/agent-records.ts';
 import { peerNamed } from '../../../../fakes/cards.ts';
 import { fakeIdentity } from '../../../../fakes/fake-identity.ts';
 import { MemoryBlobs } from '../../../../fakes/memory-blobs.ts';
@@ -71,8 +72,10 @@ describe('a backup of a running node', () => {
   test('backup / replica / a restored node projects its logs at the next start', async () => {
     const { replica, disk } = await startedNode('a');
     await replica.append(eventRecord(1));
+    await replica.append(lessonRecord());
     const again = await startedNode('a', { disk: await restored(disk) });
     assert.deepEqual(again.disk.rows('ids'), disk.rows('ids'));
+    assert.equal(again.disk.rows('lessons').length, 1);
     assert.notEqual(again.replica.epoch, replica.epoch);
   });
 });
