@@ -115,7 +115,7 @@ export function buildNodeConfig(
       minFreeShare: 0,
       ...(self.role === 'aggregator' && applyToSources({ secrets: [{ file: shared.secretFile }] })),
     },
-    // Without a model, the sample still shows what a general's answer looks like.
+    // Without a model, an event that somebody sends still shows what a general's answer looks like.
     ...(self.role === 'general' && { generals: self.generals, effects: { offline: 'all' } }),
   };
   return deepMerge(config, shared.overrides ?? {});

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import type { ExplainView } from '../../protocols/api/operator.ts';
+import { formatFindings } from './findings.ts';
 import type { DevMesh } from './mesh.ts';
 
 /** Printed by `--json` on one line when the mesh is ready, for scripts. */
@@ -69,6 +70,7 @@ function formatSample(sample: ExplainView | undefined, command: string): string[
   const done = sample.tasks.filter(({ state }) => state === 'done').length;
   return [
     `A sample pull request went to ${sample.tasks.length} generals; ${done} have answered.`,
+    ...formatFindings(sample),
     `Try: ${command} explain ${sample.eventId}`,
     'Stop with ctrl-C.',
   ];

@@ -4,9 +4,10 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ExplainView } from '../../protocols/api/operator.ts';
 import { buildEventId, type EventId } from '../../protocols/ids.ts';
+import { loadSampleFiles, SAMPLE_PULL } from '../sample/sample-change.ts';
 import type { DevMesh } from './mesh.ts';
 
-const SAMPLE_FILE = join(import.meta.dirname, '../../templates/samples/pull-request-opened.json');
+const EXAMPLE_FILE = join(import.meta.dirname, '../../templates/samples/pull-request-opened.json');
 
 /** Timeout for the generals' answers. The addresses are then shown anyway, because a model may be slow. */
 const ANSWER_TIMEOUT_MS = 8_000;
@@ -14,12 +15,33 @@ const POLL_MS = 50;
 
 type Payload = Readonly<Record<string, unknown>>;
 
-/** Sends a pull request event as GitHub would: signed, with a new delivery id. @param transform modifies the payload */
-export async function sendSample(
-  mesh: DevMesh,
-  transform: (payload: Payload) => Payload = (payload) => payload,
-): Promise<EventId> {
-  const body = JSON.stringify(transform(JSON.parse(await readFile(SAMPLE_FILE, 'utf8'))));
+/** Opens the pull request whose diff and files the generals can read without a network. */
+export async function sendSample(mesh: DevMesh): Promise<EventId> {
+  const { repository, number, title, body, state, author, association, base, head, url } = SAMPLE_PULL;
+  const changes = (await loadSampleFiles()).flatMap(({ change }) => change ?? []);
+  const repo = { full_name: repository, default_branch: base.ref, private: false };
+  const user = { login: author, type: 'User' };
+  const pull = {
+    ...{ number, title, body, state, user, author_association: association, html_url: url },
+    base: { ...base, repo },
+    head: { ref: head.ref, sha: head.sha, repo },
+    updated_at: new Date().toISOString(),
+    commits: 1,
+    changed_files: changes.length,
+    additions: changes.reduce((sum, { additions }) => sum + additions, 0),
+    deletions: changes.reduce((sum, { deletions }) => sum + deletions, 0),
+  };
+  return sendPullRequestEvent(mesh, { action: 'opened', number, pull_request: pull, repository: repo, sender: user });
+}
+
+/** Returns a payload that GitHub sent, about a public repository. */
+export async function loadExamplePayload(): Promise<Payload> {
+  return JSON.parse(await readFile(EXAMPLE_FILE, 'utf8'));
+}
+
+/** Sends the payload as GitHub would: signed, with a new delivery id. */
+export async function sendPullRequestEvent(mesh: DevMesh, payload: Payload): Promise<EventId> {
+  const body = JSON.stringify(payload);
   const delivery = randomUUID();
   const signature = createHmac('sha256', mesh.secret).update(body).digest('hex');
   const response = await fetch(`${mesh.url('aggregator')}/webhook/github`, {

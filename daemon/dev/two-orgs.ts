@@ -9,7 +9,7 @@ import { createOrg, issueMemberFile, loadValidIssuer, replaceIssuer } from '../c
 import { DevMesh, type DevMeshOptions } from './mesh.ts';
 import { nodeFilePaths, ORGS } from './plan.ts';
 import { pickPort } from './ports.ts';
-import { followEvent, sendSample } from './sample.ts';
+import { followEvent, loadExamplePayload, sendPullRequestEvent } from './sample.ts';
 
 /** `acme` has no security general, and `globex` lends it one. */
 export interface TwoOrgs {
@@ -122,8 +122,9 @@ export interface OrgsDemoResult {
 
 /** Sends two events to acme: one that globex answers, and one that it refuses. */
 export async function runTwoOrgsDemo({ acme }: TwoOrgs): Promise<OrgsDemoResult> {
-  const opened = await sendSample(acme);
-  const closed = await sendSample(acme, (payload) => ({ ...payload, action: 'closed' }));
+  const payload = await loadExamplePayload();
+  const opened = await sendPullRequestEvent(acme, payload);
+  const closed = await sendPullRequestEvent(acme, { ...payload, action: 'closed' });
   const answer = await waitUntilSettled(acme, opened);
   const refusal = await waitUntilSettled(acme, closed);
   const lentBy = answer.tasks.map(({ result }) => result?.lentBy).find((each) => each !== undefined);

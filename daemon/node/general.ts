@@ -6,6 +6,8 @@ import type { PeopleOptions } from '../../roles/orchestrator/people.ts';
 import { canAccept } from '../../roles/policy/pressure.ts';
 import type { Model } from '../../roles/ports/model.ts';
 import type { Config } from '../config/config.ts';
+import { SAMPLE_PULL } from '../sample/sample-change.ts';
+import { createSampleForge } from '../sample/sample-forge.ts';
 import { loadGenerals } from '../templates/generals.ts';
 import { createCodeKeyLoader } from './approvers.ts';
 import type { Core } from './core.ts';
@@ -60,6 +62,7 @@ export async function composeGeneral(
       offline: config.effects.offline,
       effects: effects?.service,
       forge: platform.client?.forge,
+      sample: { repository: SAMPLE_PULL.repository, forge: createSampleForge() },
       addresses: platform.addresses,
       threads: await platform.client?.loadThreads(),
       ...(await composeRepositoryAccess(config, { platform, runtime, redact })),

@@ -37,11 +37,15 @@ export function createAgentHandlers(options: AgentOptions, baseParts: AgentParts
   const selectHandler = (general: string) => own.get(general) ?? (isDeploying(general) ? deploying : next);
   const lent = toAgentHandler(createToolLoop(options, withoutAccess(baseParts)));
   const inRun = toAgentHandler(createLentRun(options, baseParts));
+  const { sample } = baseParts;
+  const inSample =
+    sample && createAgentHandlers(options, { ...withoutAccess(baseParts), forge: sample.forge, offline: 'findings' });
   return (general) => {
     const own = withWhyCommand(selectHandler(general), options, parts);
     return (runner, context, session) => {
       const { event } = context;
-      if (!isFromOtherOrg(event)) return own(runner, context, session);
+      const isSample = inSample !== undefined && event.repository === sample?.repository;
+      if (!isFromOtherOrg(event)) return (isSample ? inSample(general) : own)(runner, context, session);
       const work = (opened: MeshEvent) => {
         const openedContext = { ...context, event: opened };
         // The session of a run holds no text.

@@ -53,6 +53,7 @@ const DEV = [
   'daemon/cli/client/client.ts',
   'daemon/cli/client/dev-pointer.ts',
   'daemon/mesh/identity.ts',
+  'daemon/sample/sample-change.ts',
   // Keys and credentials of two organisations.
   'daemon/credentials/',
 ];

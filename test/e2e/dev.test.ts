@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { after, before, describe, it } from 'node:test';
 import { OperatorClient } from '../../daemon/cli/client/client.ts';
+import { formatFindings } from '../../daemon/dev/findings.ts';
 import type { DevReport } from '../../daemon/dev/report.ts';
 import { GENERALS } from '../../protocols/generals.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';
@@ -61,6 +62,17 @@ describe('mindmesh dev --json', () => {
     assert.ok(slots.includes('code-review-general@prod-us') && slots.includes('code-review-general@dev'));
     const offered = new Set((await client.generals()).map(({ name }) => name));
     assert.deepEqual([...offered].sort(), GENERALS.map(({ name }) => name).sort());
+  });
+
+  it('e2e / dev / without a model, the rules find faults of the sample on their lines', async () => {
+    const story = await new OperatorClient(report.sockets.orchestrator ?? '').explain(report.sampleEventId ?? '');
+    assert.deepEqual(formatFindings(story), [
+      '  high      .github/workflows/test.yml:8  Words of others become part of a script',
+      '  medium    migrations/0002_search.sql:2  The column `coupon` is dropped',
+      '  medium    src/payments.js:6             Certificates are not checked here',
+      '  medium    test/orders.test.js:5         Only this test runs',
+      'Fixed rules found these. A model finds more: set OPENAI_API_KEY, or OPENAI_BASE_URL, and start again.',
+    ]);
   });
 
   it('e2e / dev / the orchestrator counts generals and distributions under their documented names', async () => {

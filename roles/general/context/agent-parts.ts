@@ -40,6 +40,8 @@ export interface AgentParts {
   readonly effects?: EffectService | undefined;
   /** Absent: a general sees nothing but the event. */
   readonly forge?: Forge | undefined;
+  /** A made-up repository that is read from a forge of its own, and nowhere else. */
+  readonly sample?: { readonly repository: string; readonly forge: Forge } | undefined;
   /** Absent: commits get an author address that belongs to no account. */
   readonly addresses?: Pick<ForgeAddresses, 'commitEmail'> | undefined;
   /** Reads review threads at pull requests. Absent: only the records show what became of remarks. */

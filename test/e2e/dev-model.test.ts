@@ -1,0 +1,45 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { LLMock } from '@copilotkit/aimock';
+import { formatFindings } from '../../daemon/dev/findings.ts';
+import type { DevNode } from '../../daemon/dev/plan.ts';
+import { followEvent, sendSample } from '../../daemon/dev/sample.ts';
+import { testMesh } from './mesh.ts';
+
+const PLANTED = [
+  'const offset = page * PAGE_SIZE;',
+  "SELECT * FROM orders WHERE customer = '",
+  'const cents = getTotal(order) + SHIPPING_CENTS;',
+];
+
+const ANSWER = {
+  summary: 'The search can be abused.',
+  findings: [{ severity: 'high', title: 'SQL injection', detail: 'Use a parameter.', where: 'src/orders.js', line: 6 }],
+  recommendations: [],
+  confidence: 0.9,
+};
+
+function node(role: DevNode['role'], generals: readonly string[] = []): DevNode {
+  return { name: role, role, cluster: 'test', region: 'test', generals, preferredPort: 0 };
+}
+
+test('e2e / dev / a model gets the planted lines of the sample, and reads its files, without GitHub', async (t) => {
+  const model = new LLMock({ port: 0 });
+  model.on({ hasToolResult: false }, { toolCalls: [{ name: 'read_file', arguments: '{"path":"README.md"}' }] });
+  model.on({ hasToolResult: true }, { content: JSON.stringify(ANSWER) });
+  await model.start();
+  t.after(() => model.stop());
+  const { mesh, end } = await testMesh({
+    nodes: [node('aggregator'), node('orchestrator'), node('general', ['code-review-general'])],
+    env: { GITHUB_TOKEN: '', OPENAI_API_KEY: 'key', OPENAI_BASE_URL: `${model.url}/v1` },
+    overrides: { routing: { defaults: false }, routes: [{ match: { kind: 'pr_created' }, generals: ['code-review'] }] },
+  });
+  t.after(end);
+  mesh.startAll();
+  await mesh.waitUntilReady();
+  const story = await followEvent(mesh, await sendSample(mesh), 60_000);
+  assert.deepEqual(formatFindings(story ?? assert.fail('no event')), ['  high      src/orders.js:6  SQL injection']);
+  const prompts = model.getRequests().map(({ body }) => JSON.stringify(body));
+  for (const line of PLANTED) assert.ok(prompts[0]?.includes(line), line);
+  assert.match(prompts.at(-1) ?? '', /Pages of a list are numbered from 1/);
+});
