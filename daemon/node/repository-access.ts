@@ -7,13 +7,12 @@ import type { Logger, Runtime } from '../../roles/ports/runtime.ts';
 import type { Redact } from '../../roles/text/secrets/redact.ts';
 import type { Config } from '../config/config.ts';
 import type { Embedder } from '../retrieval/embeddings.ts';
-import type { GitCredentialProvider } from '../workspace/git-workspaces.ts';
 import type { Sandbox } from '../workspace/sandbox.ts';
 
 /** Maps the values of `sandbox.packages`. */
 const PACKAGE_ACCESS = { on: 'all', npm: 'npm', off: 'none' } as const;
 
-export type RepositoryAccess = Pick<AgentParts, 'search' | 'retrieval' | 'workspaces' | 'syntax'>;
+export type RepositoryAccess = Pick<AgentParts, 'search' | 'git' | 'retrieval' | 'workspaces' | 'syntax'>;
 
 interface RepositoryAccessParts {
   readonly platform: Platform;
@@ -34,8 +33,9 @@ export async function composeRepositoryAccess(
   const { Grammars } = await import('../retrieval/grammars.ts');
   const { GrammarSyntax } = await import('../retrieval/syntax.ts');
   const { GitSources } = await import('../workspace/git-sources.ts');
+  const { CloneCache } = await import('../workspace/reader/clone-cache.ts');
+  const { CommitReader } = await import('../workspace/reader/commit-reader.ts');
   const baseUrl = addresses.siteUrl;
-  const credentials: GitCredentialProvider = (repository) => client.git.credentials(repository, 'write');
   const grammars = new Grammars();
   const embedder = await composeEmbedder(config);
   const onDegraded = (problem: string) =>
@@ -44,17 +44,21 @@ export async function composeRepositoryAccess(
     {},
     { grammars, ...(embedder && { embeddings: { embedder, redact }, onDegraded }) },
   );
-  const sources = new GitSources({ dir: join(config.node.dataDir, 'sources'), baseUrl }, { credentials });
-  const search = new IndexedCodeSearch({ sources, retrieval, runtime });
+  const clones = new CloneCache(
+    { dir: join(config.node.dataDir, 'sources'), baseUrl },
+    { credentials: (repository) => client.git.credentials(repository, 'read'), clock: runtime },
+  );
+  const search = new IndexedCodeSearch({ sources: new GitSources(clones), retrieval, runtime });
+  const git = new CommitReader(clones);
   const syntax = new GrammarSyntax({ grammars });
   const sandbox = await composeSandbox(config, runtime.log);
-  if (sandbox === undefined) return { search, syntax };
+  if (sandbox === undefined) return { search, git, syntax };
   const { GitWorkspaces } = await import('../workspace/git-workspaces.ts');
   const workspaces = new GitWorkspaces(
     { dir: join(config.node.dataDir, 'workspaces'), baseUrl, packages: PACKAGE_ACCESS[config.sandbox.packages] },
-    { sandbox, credentials },
+    { sandbox, credentials: (repository) => client.git.credentials(repository, 'write') },
   );
-  return { search, retrieval, syntax, workspaces };
+  return { search, git, retrieval, syntax, workspaces };
 }
 
 /**

@@ -27,12 +27,18 @@ export async function checkOut(
   const fetch = ['--quiet', '--depth=1', '--no-tags', '--no-recurse-submodules', url, `+${ref}:${BASE_REF}`];
   await git.run(['fetch', ...fetch], { credential, signal });
   const sha = (await git.run(['rev-parse', `${BASE_REF}^{commit}`], { signal })).trim();
-  assertWithinBounds(repository, await git.run(['ls-tree', '-r', '-l', '-z', sha], { signal }), bounds);
+  await assertWithinBounds(repository, { git, sha }, bounds);
   await git.run(['read-tree', '--reset', '-u', sha], { signal });
   return sha;
 }
 
-function assertWithinBounds(repository: string, tree: string, { files, treeBytes }: WorkspaceBounds): void {
+/** @throws MeshError `workspace-full` if a commit has too many files or bytes */
+export async function assertWithinBounds(
+  repository: string,
+  { git, sha }: { readonly git: Git; readonly sha: string },
+  { files, treeBytes }: WorkspaceBounds,
+): Promise<void> {
+  const tree = await git.run(['ls-tree', '-r', '-l', '-z', sha]);
   const sizes = tree.split('\0').map((line) => Number(/ (\d+)\t/.exec(line)?.[1] ?? 0));
   const bytes = sizes.reduce((sum, size) => sum + size, 0);
   if (sizes.length - 1 <= files && bytes <= treeBytes) return;

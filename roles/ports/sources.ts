@@ -3,8 +3,7 @@ import type { IndexedFile } from './retrieval.ts';
 /** Current files of repositories, to read and search. Nothing in them is trusted. */
 export interface Sources {
   /**
-   * Returns the files at the tip of a branch. Files that were read before are not fetched again. Allows one call at a
-   * time for each repository, because a call changes the files of the previous one.
+   * Returns the files at the tip of a branch. Files that were read before are not fetched again.
    * @throws MeshError `git-failed`, `workspace-full`
    */
   files(source: SourceRef, signal: AbortSignal): Promise<readonly IndexedFile[]>;

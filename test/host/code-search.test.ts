@@ -7,6 +7,7 @@ import { test } from 'node:test';
 import { CodeRetrieval } from '../../daemon/retrieval/code-retrieval.ts';
 import { Grammars } from '../../daemon/retrieval/grammars.ts';
 import { GitSources } from '../../daemon/workspace/git-sources.ts';
+import { CloneCache } from '../../daemon/workspace/reader/clone-cache.ts';
 import { hasCode } from '../../protocols/errors.ts';
 import { IndexedCodeSearch } from '../../roles/general/tools/code-search.ts';
 import { manualRuntime } from '../fakes/manual-runtime.ts';
@@ -22,17 +23,23 @@ const FILES = {
 };
 
 async function withSources(
-  body: (world: { bare: string; sourcesWith(options?: object): GitSources }) => Promise<void>,
+  body: (world: {
+    bare: string;
+    runtime: ReturnType<typeof manualRuntime>;
+    sourcesWith(options?: object): GitSources;
+  }) => Promise<void>,
 ): Promise<void> {
   needTool('git');
   const dir = await mkdtemp(join(tmpdir(), 'mindmesh-sources-'));
   const bare = makeBareRepository(dir, 'acme/app', FILES, { 'src/link.ts': '/etc/passwd' });
   const { url, close } = await startGitServer(dir, PASSWORD);
   const login = { username: 'x-access-token', password: PASSWORD };
+  const runtime = manualRuntime();
+  const parts = { credentials: async () => login, clock: runtime };
   const sourcesWith = (options: object = {}) =>
-    new GitSources({ dir: join(dir, 'sources'), baseUrl: url, ...options }, { credentials: async () => login });
+    new GitSources(new CloneCache({ dir: join(dir, 'sources'), baseUrl: url, ...options }, parts));
   try {
-    await body({ bare, sourcesWith });
+    await body({ bare, runtime, sourcesWith });
   } finally {
     await close();
     await rm(dir, { recursive: true });
@@ -53,8 +60,7 @@ function commit(bare: string, path: string, text: string): void {
 }
 
 test('host / code search / a repository is indexed on the first search, and after a commit only changed files are read', async () => {
-  await withSources(async ({ bare, sourcesWith }) => {
-    const runtime = manualRuntime();
+  await withSources(async ({ bare, runtime, sourcesWith }) => {
     const retrieval = new CodeRetrieval({}, { grammars: new Grammars() });
     const search = new IndexedCodeSearch({ sources: sourcesWith(), retrieval, runtime });
     const ask = async (query: string) => {

@@ -1,8 +1,9 @@
-import { mkdir, readdir, rm, stat } from 'node:fs/promises';
+import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { MeshError } from '../../../protocols/errors.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import { Git, type GitCredential } from '../git.ts';
+import { measureBytes } from '../measure-bytes.ts';
 
 export interface ScratchCloneOptions {
   /** Folder of the clone; what is there is deleted. */
@@ -76,11 +77,4 @@ export async function withScratchClone<T>(
     cancelDeadline();
     await clear();
   }
-}
-
-/** Git renames and deletes files meanwhile; those count as empty. */
-async function measureBytes(dir: string): Promise<number> {
-  const names = await readdir(dir, { recursive: true }).catch(() => []);
-  const stats = await Promise.all(names.map((name) => stat(join(dir, name)).catch(() => undefined)));
-  return stats.reduce((sum, each) => sum + (each?.isFile() ? each.size : 0), 0);
 }

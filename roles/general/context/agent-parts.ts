@@ -4,6 +4,7 @@ import type { ApproverOptions } from '../../policy/approvers.ts';
 import type { Blobs } from '../../ports/blobs.ts';
 import type { EffectService } from '../../ports/effects.ts';
 import type { Forge } from '../../ports/forge.ts';
+import type { GitReader } from '../../ports/git-reader.ts';
 import type { Journal } from '../../ports/journal.ts';
 import type { Model } from '../../ports/model.ts';
 import type { ForgeAddresses } from '../../ports/platform.ts';
@@ -48,6 +49,8 @@ export interface AgentParts {
   readonly threads?: ReviewThreads | undefined;
   /** Absent: this node cannot read repositories. */
   readonly search?: CodeSearch | undefined;
+  /** Absent: no exact search, no history of lines, no callers. */
+  readonly git?: GitReader | undefined;
   readonly retrieval?: Retrieval | undefined;
   readonly workspaces?: Workspaces | undefined;
   readonly syntax?: Syntax | undefined;

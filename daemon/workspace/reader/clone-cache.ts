@@ -1,0 +1,185 @@
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { hasCode, MeshError } from '../../../protocols/errors.ts';
+import type { Runtime } from '../../../roles/ports/runtime.ts';
+import type { GitCredentialProvider } from '../git-workspaces.ts';
+import { isSha, toBranchRef, validateRepository } from '../refs.ts';
+import { assertWithinBounds } from '../shallow-clone.ts';
+import { DEFAULT_WORKSPACE_BOUNDS, type WorkspaceBounds } from '../workspace-bounds.ts';
+import { Clone } from './clone.ts';
+import type { CommitRequest, GitDirectories, LocalCommit } from './git-directories.ts';
+import { SharedFetch } from './shared-fetch.ts';
+
+export interface CloneCacheOptions {
+  /** Parent of the clones, readable only by this user. What an earlier process left there is deleted. */
+  readonly dir: string;
+  /** Git server of the forge, e.g. `https://github.com`. */
+  readonly baseUrl: string;
+  /** `treeBytes` also limits one fetch, and is the size at which a clone is replaced. */
+  readonly bounds?: Partial<WorkspaceBounds>;
+  /** Number of clones to keep; the least recently used one goes first. Default: 8, as many as there are indexes. */
+  readonly clones?: number;
+}
+
+export interface CloneCacheParts {
+  readonly credentials: GitCredentialProvider;
+  readonly clock: Pick<Runtime, 'after' | 'monotonic'>;
+}
+
+interface Entry {
+  readonly clone: Clone;
+  /** By depth and ref. */
+  readonly fetches: Map<string, SharedFetch>;
+  /** Settles after the last fetch; never rejects. */
+  queue: Promise<unknown>;
+  users: number;
+}
+
+const DEFAULT_MAX_CLONES = 8;
+/** Each fetch adds a pack, and many packs slow git down. */
+const MAX_FETCHES = 200;
+const HISTORY_DEPTH = 200;
+/** A branch is fetched again after this time. */
+const BRANCH_TTL_MS = 60_000;
+/** What was too large is not downloaded again for each call. */
+const TOO_LARGE_TTL_MS = 60 * 60_000;
+
+/**
+ * Keeps one shallow clone for each recently used repository, and fetches commits into it on demand. A forge serves the
+ * head of a fork's pull request by its sha from the repository of that pull request.
+ */
+export class CloneCache implements GitDirectories {
+  readonly #options: CloneCacheOptions;
+  readonly #bounds: WorkspaceBounds;
+  readonly #parts: CloneCacheParts;
+  /** By repository, the most recently used last. */
+  readonly #entries = new Map<string, Entry>();
+  /** Replaced or evicted, and deleted once nobody reads them. */
+  readonly #retired = new Set<Entry>();
+  readonly #tooLarge = new Map<string, { readonly error: unknown; readonly until: number }>();
+  #cloneCount = 0;
+  #cleared: Promise<void> | undefined;
+
+  constructor(options: CloneCacheOptions, parts: CloneCacheParts) {
+    this.#options = options;
+    this.#bounds = { ...DEFAULT_WORKSPACE_BOUNDS, ...options.bounds };
+    this.#parts = parts;
+  }
+
+  async use<T>(request: CommitRequest, signal: AbortSignal, work: (commit: LocalCommit) => Promise<T>): Promise<T> {
+    const source = isSha(request.ref) || request.ref === 'HEAD' ? request.ref : toBranchRef(request.ref);
+    const entry = this.#touch(validateRepository(request.repository), source);
+    const fetch = (wanted: string, depth: number) =>
+      this.#share(entry, request.repository, wanted, depth).wait(signal, request.isPatient === true);
+    entry.users += 1;
+    try {
+      const sha = await fetch(source, 1);
+      // Without more history, the reader finds the clone shallow and says so.
+      if (request.wantsHistory) await fetch(sha, HISTORY_DEPTH).catch(() => signal.throwIfAborted());
+      return await work({ git: entry.clone.git, sha });
+    } finally {
+      entry.users -= 1;
+      this.#removeRetired();
+    }
+  }
+
+  /** Returns the repository's entry; a new one if the old one is full and lacks the commit. */
+  #touch(repository: string, source: string): Entry {
+    const known = this.#entries.get(repository);
+    const isFull =
+      known !== undefined && (known.clone.bytes > this.#bounds.treeBytes || known.clone.fetchCount >= MAX_FETCHES);
+    if (isFull && !(isSha(source) && known.fetches.has(toKey(source, 1)))) this.#retire(repository);
+    const entry = this.#entries.get(repository) ?? this.#open(repository);
+    this.#entries.delete(repository);
+    this.#entries.set(repository, entry);
+    const [oldest = ''] = this.#entries.keys();
+    if (this.#entries.size > (this.#options.clones ?? DEFAULT_MAX_CLONES)) this.#retire(oldest);
+    return entry;
+  }
+
+  #open(repository: string): Entry {
+    // Clones of an earlier process are not reused, because their state is unknown.
+    this.#cleared ??= rm(this.#options.dir, { recursive: true, force: true }).catch(() => undefined);
+    this.#cloneCount += 1;
+    const dir = join(this.#options.dir, String(this.#cloneCount));
+    const clone = new Clone(
+      { dir, repository, url: this.#toUrl(repository), fetchBytes: this.#bounds.treeBytes },
+      this.#parts.clock,
+    );
+    return { clone, fetches: new Map(), queue: this.#cleared, users: 0 };
+  }
+
+  #retire(repository: string): void {
+    const entry = this.#entries.get(repository);
+    if (entry !== undefined) this.#retired.add(entry);
+    this.#entries.delete(repository);
+  }
+
+  #removeRetired(): void {
+    for (const entry of [...this.#retired].filter(({ users }) => users === 0)) {
+      this.#retired.delete(entry);
+      // What cannot be deleted now is deleted by the next process.
+      entry.queue = entry.queue.then(() => entry.clone.remove()).catch(() => undefined);
+    }
+  }
+
+  /** Returns the fetch that is running or done, or queues one. */
+  #share(entry: Entry, repository: string, source: string, depth: number): SharedFetch {
+    const { clock } = this.#parts;
+    const key = toKey(source, depth);
+    const known = entry.fetches.get(key);
+    if (known?.isUsable(isSha(source) ? Number.POSITIVE_INFINITY : BRANCH_TTL_MS)) return known;
+    const previous = entry.queue;
+    const fetch: SharedFetch = new SharedFetch(clock, async (signal) => {
+      await previous;
+      const sha = await this.#unlessTooLarge(`${repository} ${key}`, () =>
+        this.#fetch(entry.clone, { repository, source, depth }, signal),
+      );
+      // A shallow fetch may cut the history of commits that were deepened before.
+      if (depth === 1) this.#forgetHistories(entry);
+      if (depth === 1) entry.fetches.set(toKey(sha, 1), fetch);
+      return sha;
+    });
+    entry.fetches.set(key, fetch);
+    entry.queue = fetch.settled;
+    return fetch;
+  }
+
+  #forgetHistories({ fetches }: Entry): void {
+    for (const key of [...fetches.keys()].filter((each) => each.startsWith(`${HISTORY_DEPTH} `))) fetches.delete(key);
+  }
+
+  async #fetch(
+    clone: Clone,
+    { repository, source, depth }: { readonly repository: string; readonly source: string; readonly depth: number },
+    signal: AbortSignal,
+  ): Promise<string> {
+    const login = await this.#parts.credentials(repository, signal);
+    const credential = login && { ...login, url: this.#toUrl(repository) };
+    const sha = await clone.fetch({ source, depth, credential }, signal);
+    await assertWithinBounds(repository, { git: clone.git, sha }, this.#bounds);
+    return sha;
+  }
+
+  async #unlessTooLarge(key: string, fetch: () => Promise<string>): Promise<string> {
+    const now = this.#parts.clock.monotonic();
+    for (const [each, { until }] of this.#tooLarge) if (until <= now) this.#tooLarge.delete(each);
+    const refusal = this.#tooLarge.get(key);
+    if (refusal !== undefined) throw refusal.error;
+    try {
+      return await fetch();
+    } catch (error) {
+      if (hasCode(error, 'workspace-full')) this.#tooLarge.set(key, { error, until: now + TOO_LARGE_TTL_MS });
+      // Such as a full disk: callers go on without the clone.
+      throw error instanceof MeshError ? error : new MeshError('git-failed', { what: 'fetch', problem: String(error) });
+    }
+  }
+
+  #toUrl(repository: string): string {
+    return `${this.#options.baseUrl.replace(/\/$/, '')}/${repository}.git`;
+  }
+}
+
+function toKey(source: string, depth: number): string {
+  return `${depth} ${source}`;
+}

@@ -1,0 +1,129 @@
+import { mkdir, readdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { MeshError } from '../../../protocols/errors.ts';
+import type { Runtime } from '../../../roles/ports/runtime.ts';
+import { Git, type GitCredential } from '../git.ts';
+import { measureBytes } from '../measure-bytes.ts';
+
+export interface CloneOptions {
+  readonly dir: string;
+  readonly repository: string;
+  readonly url: string;
+  /** What one fetch may add. */
+  readonly fetchBytes: number;
+}
+
+export interface CloneFetch {
+  /** A sha, `refs/heads/…` or `HEAD`. */
+  readonly source: string;
+  readonly depth: number;
+  readonly credential: GitCredential | undefined;
+}
+
+const FETCH_TIME_MS = 10 * 60_000;
+const DISK_POLL_MS = 500;
+const ENV = {
+  // A small pack can hold a huge file; git exits rather than unpack it.
+  GIT_ALLOC_LIMIT: '512m',
+};
+
+/** A shallow clone without files and index. It can be read while a fetch runs, but allows one fetch at a time. */
+export class Clone {
+  readonly git: Git;
+  /** Size after the last fetch. */
+  bytes = 0;
+  fetchCount = 0;
+  readonly #options: CloneOptions;
+  readonly #clock: Pick<Runtime, 'after'>;
+  #isCreated = false;
+
+  constructor(options: CloneOptions, clock: Pick<Runtime, 'after'>) {
+    const { dir, url } = options;
+    const protocol = url.startsWith('http://') ? 'http' : 'https';
+    this.git = new Git({
+      home: join(dir, 'home'),
+      workTree: join(dir, 'tree'),
+      gitDir: join(dir, 'git'),
+      protocol,
+      env: ENV,
+    });
+    this.#options = options;
+    this.#clock = clock;
+  }
+
+  /** Returns the sha of the commit. @throws MeshError `git-failed`, `workspace-full` */
+  async fetch({ source, depth, credential }: CloneFetch, signal: AbortSignal): Promise<string> {
+    await this.#create();
+    this.fetchCount += 1;
+    // With a ref for each fetch, the server sends only what is new.
+    const ref = `refs/mindmesh/${this.fetchCount}`;
+    const flags = [
+      '--quiet',
+      '--keep',
+      '--no-tags',
+      '--no-write-fetch-head',
+      '--no-recurse-submodules',
+      `--depth=${depth}`,
+    ];
+    try {
+      await this.#withinLimits(signal, (limited) =>
+        this.git.run(['fetch', ...flags, this.#options.url, `+${source}:${ref}`], { credential, signal: limited }),
+      );
+    } finally {
+      await this.#removeLeftovers();
+      this.bytes = await this.#measure();
+    }
+    return (await this.git.run(['rev-parse', '--verify', `${ref}^{commit}`])).trim();
+  }
+
+  remove(): Promise<void> {
+    return rm(this.#options.dir, { recursive: true, force: true, maxRetries: 3 });
+  }
+
+  async #create(): Promise<void> {
+    if (this.#isCreated) return;
+    for (const name of ['home', 'tree']) await mkdir(join(this.#options.dir, name), { recursive: true, mode: 0o700 });
+    await this.git.run(['init', '--quiet', '--template=']);
+    this.#isCreated = true;
+  }
+
+  async #withinLimits(signal: AbortSignal, work: (signal: AbortSignal) => Promise<unknown>): Promise<void> {
+    const { repository, fetchBytes } = this.#options;
+    const limit = new AbortController();
+    const abort = (problem: string) => limit.abort(new MeshError('workspace-full', { repository, problem }));
+    const checkDisk = async () => {
+      if ((await this.#measure()) - this.bytes > fetchBytes) abort(`a fetch needs more than ${fetchBytes} bytes`);
+    };
+    const poll = async () => {
+      await checkDisk();
+      if (!limit.signal.aborted) cancelPoll = this.#clock.after(DISK_POLL_MS, () => void poll());
+    };
+    let cancelPoll = this.#clock.after(DISK_POLL_MS, () => void poll());
+    const cancelDeadline = this.#clock.after(FETCH_TIME_MS, () =>
+      abort(`a fetch takes more than ${FETCH_TIME_MS / 1_000} s`),
+    );
+    try {
+      await work(AbortSignal.any([signal, limit.signal]));
+      await checkDisk();
+      limit.signal.throwIfAborted();
+    } catch (error) {
+      throw limit.signal.aborted ? limit.signal.reason : error;
+    } finally {
+      limit.abort();
+      cancelPoll();
+      cancelDeadline();
+    }
+  }
+
+  /** A fetch that is killed leaves half a pack, and a lock that would fail the next one. */
+  async #removeLeftovers(): Promise<void> {
+    const gitDir = join(this.#options.dir, 'git');
+    const packs = join(gitDir, 'objects', 'pack');
+    const partial = (await readdir(packs)).filter((name) => name.startsWith('tmp_')).map((name) => join(packs, name));
+    for (const path of [join(gitDir, 'shallow.lock'), ...partial]) await rm(path, { force: true });
+  }
+
+  #measure(): Promise<number> {
+    return measureBytes(join(this.#options.dir, 'git', 'objects'));
+  }
+}
