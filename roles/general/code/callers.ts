@@ -119,7 +119,7 @@ function groupByName(matches: readonly LineMatch[], names: readonly ChangedName[
 
 /** Returns undefined if the name is too common. */
 function selectUses(
-  { name, path, change, language, isLocal }: ChangedName,
+  { name, path, line, change, language, isLocal }: ChangedName,
   matches: readonly LineMatch[],
 ): LineMatch[] | undefined {
   const inReach = matches.filter((match) => (isLocal ? match.path === path : detectLanguage(match.path) === language));
@@ -131,7 +131,9 @@ function selectUses(
   const shadowed = new Set(
     namesakes.filter(({ text }) => /^(?!func \()\S/.test(text) && !text.includes('::')).map((match) => match.path),
   );
-  return inReach.filter((match) => (match.path === path ? !definitions.has(match) : !shadowed.has(match.path)));
+  return inReach.filter((match) =>
+    match.path === path ? match.line !== line && !definitions.has(match) : !shadowed.has(match.path),
+  );
 }
 
 function rankUses(matches: readonly LineMatch[]): LineMatch[] {

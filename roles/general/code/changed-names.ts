@@ -12,6 +12,8 @@ export interface ChangedName {
   readonly change: NameChange;
   /** The file that defines or defined it. */
   readonly path: string;
+  /** Its first line at the head, if the change lies below that. */
+  readonly line?: number;
   readonly language: Language;
   /** Whether only its own file can use it. */
   readonly isLocal: boolean;
@@ -92,7 +94,8 @@ function listNamesOf(source: ChangedSource, added: ReturnType<typeof listAddedDe
     const around = enclosing.findLast(({ kind }) => kind === 'function') ?? enclosing[0];
     // A method that comes or goes says nothing about the users of its class.
     if (around === undefined || (around.kind === 'type' && parseDefinition(first, language) !== undefined)) return [];
-    return [toName(around.name, around.isInSignature ? 'signature' : 'body', lines[around.start] ?? '')];
+    const changed = toName(around.name, around.isInSignature ? 'signature' : 'body', lines[around.start] ?? '');
+    return [{ ...changed, line: around.start + 1 }];
   };
   return hunks.flatMap(listEdits).flatMap((edit) => [...listRemoved(edit), ...listEnclosing(edit)]);
 }
