@@ -13,6 +13,8 @@ export const TOOL_NAMES = [
   'read_comments',
   'read_checks',
   'search_code',
+  'grep',
+  'line_history',
   'comment',
   'review',
   'label',

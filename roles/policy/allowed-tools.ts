@@ -13,6 +13,8 @@ export const TOOL_ACCESS: Readonly<Record<ToolName, 'read' | 'write'>> = {
   read_comments: 'read',
   read_checks: 'read',
   search_code: 'read',
+  grep: 'read',
+  line_history: 'read',
   comment: 'write',
   review: 'write',
   label: 'write',

@@ -25,13 +25,13 @@ export interface StepContext {
 
 export function createStepContext(context: TaskContext, options: AgentOptions, parts: AgentParts): StepContext {
   const { general, event, signal, assignment } = context;
-  const { forge, search, redact = maskSecrets, settings, tables } = parts;
+  const { forge, search, git, redact = maskSecrets, settings, tables } = parts;
   const trust = resolveTrust(event, tables);
   const manifest = resolveManifest(general, parts.manifests);
   const by = { general: general.name, cluster: options.self.cluster };
   const location = { ...locateEvent(event), forge, signal };
   const reviewedPaths = settings && (async () => requireReviewedPaths(await settings(location), location.repository));
-  const toolContext = { ...location, labels: manifest.labels, by, redact, search, reviewedPaths };
+  const toolContext = { ...location, labels: manifest.labels, by, redact, search, git, reviewedPaths };
   // A caller on a connection waits for a single answer, so there are no tools.
   const hasTools = assignment !== undefined && event.repository !== '';
   const tools = hasTools ? allowedTools(trust, manifest.tools) : [];
@@ -94,7 +94,7 @@ export function isTrustedAssociation(association: string): boolean {
   return ['OWNER', 'MEMBER', 'COLLABORATOR'].includes(association);
 }
 
-function isServed(tool: ToolName, { forge, search, effects }: AgentParts): boolean {
+function isServed(tool: ToolName, { forge, search, git, effects }: AgentParts): boolean {
   switch (tool) {
     case 'read_diff':
     case 'read_file':
@@ -105,6 +105,9 @@ function isServed(tool: ToolName, { forge, search, effects }: AgentParts): boole
       return forge !== undefined;
     case 'search_code':
       return search !== undefined;
+    case 'grep':
+    case 'line_history':
+      return git !== undefined;
     case 'comment':
     case 'review':
     case 'label':

@@ -14,6 +14,16 @@ export function resolveManifest({ name, specialisations }: OfferedGeneral, manif
     title: titleOf(name),
     specialisations: specialisations.length > 0 ? specialisations : ['general'],
     looksAt: ['What happened'],
-    tools: ['read_diff', 'read_file', 'list_paths', 'read_issue', 'read_comments', 'read_checks', 'search_code'],
+    tools: [
+      'read_diff',
+      'read_file',
+      'list_paths',
+      'read_issue',
+      'read_comments',
+      'read_checks',
+      'search_code',
+      'grep',
+      'line_history',
+    ],
   });
 }

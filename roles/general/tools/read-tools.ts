@@ -4,6 +4,7 @@ import type { Forge, ForgeCheck } from '../../ports/forge.ts';
 import type { SearchRefusal } from '../context/code-search.ts';
 import { createReadableFilter } from '../context/reviewed-paths.ts';
 import { type ToolContext, toIssueRef } from '../context/tool-context.ts';
+import { readBaseFile, readHeadFile } from './base-file.ts';
 import { defineTool, type TextResult, type Tool } from './tool.ts';
 import {
   countFitting,
@@ -22,13 +23,14 @@ export const PathSchema = z
   .refine((path) => path.split(/[\\/]/).every((part) => part !== '..' && part !== '.' && part !== ''), {
     message: 'is not a path below the repository’s root without . and ..',
   });
+export const LineSchema = z.int().min(1).max(1_000_000);
 
 /** Comments returned by one call; the newest matter most. */
 const MAX_COMMENTS = 50;
 const MAX_PATHS = 400;
 const MAX_LINES = 600;
 const INCOMPLETE_LIST_NOTE = 'The forge did not list all of them.';
-const EXCLUDED_NOTE = 'is excluded by the settings of the repository';
+export const EXCLUDED_NOTE = 'is excluded by the settings of the repository';
 
 export const NO_ISSUE_REFUSAL: SearchRefusal = { refusal: 'This event is not about an issue or pull request.' };
 
@@ -51,15 +53,16 @@ export function defineReadTool<A>(
 }
 
 export const READ_FILE = defineReadTool(
-  'Reads a file of the repository with the change of the event applied. Long files come in parts: give the line to start from.',
-  z.strictObject({ path: PathSchema, fromLine: z.int().min(1).max(1_000_000).optional() }),
-  async ({ path, fromLine = 1 }, toolContext, forge) => {
-    const { repository, ref, redact, signal } = toolContext;
-    if (!(await createReadableFilter(toolContext))(path)) return { refusal: `${path} ${EXCLUDED_NOTE}.` };
-    const file = await forge.file({ repository, path, ref }, signal);
-    if (file === undefined) return { refusal: `There is no file ${path}.` };
-    if (file.cut) return { refusal: `${path} is not a text file, or is larger than a megabyte.` };
-    return formatLinesResult(file.text, { from: fromLine, maxLines: MAX_LINES }, redact);
+  'Reads a file of the repository with the change of the event applied, or with base as it was before. Long files come in parts: give the line to start from.',
+  z.strictObject({ path: PathSchema, fromLine: LineSchema.optional(), base: z.boolean().optional() }),
+  async ({ path, fromLine = 1, base }, toolContext, forge) => {
+    const isReadable = await createReadableFilter(toolContext);
+    if (!isReadable(path)) return { refusal: `${path} ${EXCLUDED_NOTE}.` };
+    const file = await (base
+      ? readBaseFile(path, toolContext, { forge, isReadable })
+      : readHeadFile(path, toolContext, forge));
+    if ('refusal' in file) return file;
+    return formatLinesResult(file.text, { from: fromLine, maxLines: MAX_LINES }, toolContext.redact);
   },
 );
 
@@ -131,20 +134,3 @@ function rankCheck({ conclusion }: ForgeCheck): number {
   if (conclusion === undefined) return 1;
   return ['success', 'neutral', 'skipped'].includes(conclusion) ? 2 : 0;
 }
-
-export const SEARCH_CODE = defineTool({
-  access: 'read',
-  description:
-    'Searches the default branch of the repository for the code that a question is about. Returns paths and the functions that match best.',
-  arguments: z.strictObject({ query: z.string().min(2).max(500), limit: z.int().min(1).max(20).optional() }),
-  run: async ({ query, limit = 8 }, toolContext) => {
-    const { repository, branch, search, redact, signal } = toolContext;
-    if (search === undefined) return { refusal: 'This node cannot read repositories.' };
-    const isReadable = await createReadableFilter(toolContext);
-    const found = await search.search({ repository, branch, isReadable }, { query, limit }, signal);
-    if ('refusal' in found) return found;
-    // The index may be older than the settings.
-    const shown = found.filter(({ path }) => isReadable(path));
-    return { text: formatListResult('PLACES', shown, redact, { kept: 'best' }) };
-  },
-});

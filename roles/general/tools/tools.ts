@@ -1,7 +1,9 @@
 import type { ToolName } from '../../../protocols/manifest.ts';
 import type { ToolSpec } from '../../ports/model.ts';
+import { GREP, LINE_HISTORY } from './git-tools.ts';
 import { READ_DIFF } from './read-diff.ts';
-import { LIST_PATHS, READ_CHECKS, READ_COMMENTS, READ_FILE, READ_ISSUE, SEARCH_CODE } from './read-tools.ts';
+import { LIST_PATHS, READ_CHECKS, READ_COMMENTS, READ_FILE, READ_ISSUE } from './read-tools.ts';
+import { SEARCH_CODE } from './search-code.ts';
 import type { Tool } from './tool.ts';
 import { CHECK_RUN, COMMENT, LABEL, REVIEW } from './write-tools.ts';
 
@@ -14,6 +16,8 @@ export const TOOLS: Readonly<Record<ToolName, Tool>> = {
   read_comments: READ_COMMENTS,
   read_checks: READ_CHECKS,
   search_code: SEARCH_CODE,
+  grep: GREP,
+  line_history: LINE_HISTORY,
   comment: COMMENT,
   review: REVIEW,
   label: LABEL,

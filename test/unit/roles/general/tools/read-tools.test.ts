@@ -138,12 +138,15 @@ test('general / read tools / of too many checks, those that passed are left out'
   assert.ok(read.startsWith(`The first ${shown.length} of 501.\n`) && dataOf(read).length <= 24_000);
 });
 
-test('general / read tools / a search with long results keeps the best ones whole', async () => {
+test('general / read tools / a search with long results shows the first lines of each', async () => {
   const snippets = [{ from: 1, to: 500, text: 'step();\n'.repeat(500) }];
   const hits = Array.from({ length: 8 }, (_, i) => ({ path: `src/${i}.ts`, score: 8 - i, snippets }));
   const read = await said('search_code', { query: 'step' }, {}, { search: { search: async () => hits } });
-  assert.deepEqual(JSON.parse(dataOf(read)), hits.slice(0, 5));
-  assert.match(read, /^The best 5 of 8\.\n<<</);
+  const start = { from: 1, to: 150, text: 'step();\n'.repeat(150).trimEnd() };
+  assert.deepEqual(
+    JSON.parse(dataOf(read)),
+    hits.map(({ path }) => ({ path, snippets: [start] })),
+  );
 });
 
 test('general / read tools / lists the paths below a folder, not those of a folder with the same prefix', async () => {

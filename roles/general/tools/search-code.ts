@@ -1,0 +1,60 @@
+import * as z from 'zod';
+import type { SearchHit, Snippet } from '../../ports/retrieval.ts';
+import { createReadableFilter } from '../context/reviewed-paths.ts';
+import type { ToolContext } from '../context/tool-context.ts';
+import { unlessRefused } from '../context/unless-refused.ts';
+import { grepHead, NO_MATCH } from './git-tools.ts';
+import { defineTool } from './tool.ts';
+import { formatListResult } from './tool-result.ts';
+import { listAllChangedFiles } from './whole-change.ts';
+
+/** Enough to see whether a file is worth reading. */
+const MAX_HIT_CHARS = 1_200;
+/** `taxOf` or `tax_of`, but not `tax`. */
+const IDENTIFIER = /^(?=.*(?:[a-z][A-Z]|[A-Za-z]_[A-Za-z]))\w+$/;
+const OUTDATED_NOTE = 'The change modifies, moves or removes this file: use read_file.';
+
+export const SEARCH_CODE = defineTool({
+  access: 'read',
+  description:
+    'Finds code on the default branch by topic, when you do not know its name. Returns the start of the best functions. For a name or exact text use grep.',
+  arguments: z.strictObject({ query: z.string().min(2).max(500), limit: z.int().min(1).max(20).optional() }),
+  run: async ({ query, limit = 8 }, toolContext) => {
+    const { repository, branch, search, redact, signal } = toolContext;
+    if (search === undefined) return { refusal: 'This node cannot read repositories.' };
+    // Who asks for a name wants its uses, also those in the change, which the index lacks.
+    if (IDENTIFIER.test(query)) {
+      const exact = await grepHead({ pattern: query, syntax: 'fixed' }, 0, toolContext);
+      if ('text' in exact && exact.text !== NO_MATCH) return exact;
+    }
+    const isReadable = await createReadableFilter(toolContext);
+    const found = await search.search({ repository, branch, isReadable }, { query, limit }, signal);
+    if ('refusal' in found) return found;
+    const changed = await listChangedPaths(toolContext);
+    // The index may be older than the settings.
+    const hits = found.filter(({ path }) => isReadable(path));
+    const shown = hits.map((hit) =>
+      changed.has(hit.path) ? { path: hit.path, note: OUTDATED_NOTE } : shortenHit(hit),
+    );
+    const notes = toolContext.sha === undefined ? [] : ['From the default branch, without the change.'];
+    return { text: formatListResult('PLACES', shown, redact, { kept: 'best', notes }) };
+  },
+});
+
+async function listChangedPaths(toolContext: ToolContext): Promise<ReadonlySet<string>> {
+  const { forge, signal } = toolContext;
+  const files = await unlessRefused(forge && listAllChangedFiles(toolContext, forge), signal);
+  return new Set(files?.items.flatMap(({ path, previousPath }) => [path, previousPath ?? path]));
+}
+
+function shortenHit({ path, snippets }: SearchHit) {
+  return { path, snippets: snippets.map((snippet) => shortenSnippet(snippet, MAX_HIT_CHARS / snippets.length)) };
+}
+
+/** Cuts between lines only, because half a secret is no longer recognised. */
+function shortenSnippet(snippet: Snippet, maxChars: number): Snippet {
+  const { from, text } = snippet;
+  if (text.length <= maxChars) return snippet;
+  const shown = text.slice(0, Math.max(0, text.lastIndexOf('\n', maxChars)));
+  return { from, to: from + shown.split('\n').length - 1, text: shown };
+}

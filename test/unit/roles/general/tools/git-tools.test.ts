@@ -1,0 +1,172 @@
+import assert from 'node:assert/strict';
+import { generateKeyPairSync } from 'node:crypto';
+import { test } from 'node:test';
+import { CommitReader } from '../../../../../daemon/workspace/reader/commit-reader.ts';
+import { LocalDirectory } from '../../../../../daemon/workspace/reader/local-directory.ts';
+import type { ToolName } from '../../../../../protocols/manifest.ts';
+import type { ToolContext } from '../../../../../roles/general/context/tool-context.ts';
+import { TOOLS } from '../../../../../roles/general/tools/tools.ts';
+import { MemoryForge } from '../../../../fakes/memory-forge.ts';
+import { Checkout } from '../../../../support/checkout.ts';
+
+async function call(tool: ToolName, given: object, toolContext: ToolContext): Promise<string> {
+  const checked = TOOLS[tool].check(JSON.stringify(given));
+  if (!checked.ok) return `Invalid: ${checked.problem}`;
+  const outcome = await checked.run(toolContext);
+  return 'text' in outcome ? outcome.text : `Refused: ${'refusal' in outcome && outcome.refusal}`;
+}
+
+const unfence = (result: string) => /^<<<.*\n([\s\S]*)\n.*>>>$/m.exec(result)?.[1] ?? '';
+const repeat = (count: number, line: (number: number) => string) =>
+  Array.from({ length: count }, (_, index) => `${line(index + 1)}\n`).join('');
+const excluding = (...patterns: string[]) => ({ reviewedPaths: async () => patterns });
+
+test('general / git tools / all pages of a search together agree with git grep outside exclusions', async () => {
+  using checkout = new Checkout();
+  checkout.commit({
+    'a:1:b.ts': 'needle: 1\n',
+    ':(top)odd.ts': 'needle\n',
+    '-e.ts': '--needle\n',
+    'pages/[id] "x".tsx': 'a.needle(b)\n',
+    'größe/日本.py': 'NEEDLE Ärger\nneedle ärger\n',
+    'crlf.txt': 'one\r\nneedle two\r\n',
+    'logo.png': Buffer.from('needle\0needle\n'),
+    'late-nul.txt': `${'x '.repeat(5_000)}\nneedle\n\0\nneedle without end`,
+    'latin1.txt': Buffer.from('caf\xe9\nneedle\n', 'latin1'),
+    'many.ts': repeat(170, (line) => `needle(${line});`),
+    'private/plan.md': 'needle\n',
+  });
+  const toolContext = checkout.toToolContext(excluding('src/**', '!private/**'));
+  const searches: [object, string[], string?][] = [
+    [{ pattern: 'needle' }, ['-F', '-e', 'needle']],
+    [{ pattern: '--needle' }, ['-F', '-e', '--needle']],
+    [{ pattern: 'e(1' }, ['-F', '-e', 'e(1']],
+    [{ pattern: 'ÄRGER', ignoreCase: true }, ['-Fi', '-e', 'ÄRGER']],
+    [{ pattern: 'needle\\(\\d{2}\\)| .rger', regex: true }, ['-P', '-e', 'needle\\(\\d{2}\\)| .rger']],
+    [{ pattern: 'needle', path: './größe/' }, ['-e', 'needle'], 'größe'],
+    [{ pattern: 'needle', path: '*.txt' }, ['-e', 'needle'], '*.txt'],
+    [{ pattern: 'needle', path: ':(top)odd.ts' }, ['-e', 'needle'], ':(literal):(top)odd.ts'],
+    [{ pattern: 'needle', path: 'pages/[id] "x".tsx' }, ['-e', 'needle'], 'pages'],
+  ];
+  for (const [given, flags, path = '.'] of searches) {
+    const rows = checkout
+      .git(['grep', '-nIz', ...flags, '--', path, ':!private'])
+      .trimEnd()
+      .split('\n');
+    const expected = rows.map((row) => row.replace('\0', ':').replace('\0', ': ').trimEnd());
+    const found: string[] = [];
+    for (let skip = 0; skip >= 0; ) {
+      const page = await call('grep', { ...given, skip }, toolContext);
+      assert.match(page, new RegExp(`^Matches ${skip + 1} to \\d+ of ${expected.length};`), JSON.stringify(given));
+      found.push(...unfence(page).split('\n'));
+      skip = Number(/^Go on with grep and skip (\d+)\.$/m.exec(page)?.[1] ?? -1);
+    }
+    assert.deepEqual(found, expected);
+  }
+  assert.equal(await call('grep', { pattern: 'needle', path: 'private' }, toolContext), 'No line matches.');
+});
+
+test('general / git tools / a match stays one short line, whatever its path and length', async () => {
+  using checkout = new Checkout();
+  checkout.commit({ 'a\nb.js': `${'left '.repeat(20_000)}needle${' right'.repeat(20_000)}\n` });
+  const found = unfence(await call('grep', { pattern: 'needle' }, checkout.toToolContext()));
+  assert.match(found, /^a<U\+000A>b\.js:1: ….{100}needle.{94}…$/);
+});
+
+test('general / git tools / neither attributes nor the configuration of a checkout change a search', async () => {
+  using checkout = new Checkout();
+  checkout.commit({ '.gitattributes': '*.js binary\n', 'a.js': 'needle\n' });
+  for (const setting of ['color.ui always', 'grep.column true', 'grep.patternType perl'])
+    checkout.git(['config', ...setting.split(' ')]);
+  assert.equal(unfence(await call('grep', { pattern: 'needle' }, checkout.toToolContext())), 'a.js:1: needle');
+});
+
+test('general / git tools / a line within a private key is masked, and so is a password below its name', async () => {
+  using checkout = new Checkout();
+  const key = String(
+    generateKeyPairSync('rsa', { modulusLength: 2_048 }).privateKey.export({ type: 'pkcs8', format: 'pem' }),
+  );
+  checkout.commit({ 'key.pem': key, 'app.yaml': 'password:\n  "hunter2-Zq81x"\n' });
+  const toolContext = checkout.toToolContext();
+  const pattern = key.split('\n')[14]?.slice(0, 12);
+  assert.equal(unfence(await call('grep', { pattern }, toolContext)), 'key.pem:15: [a private key]');
+  assert.match(unfence(await call('grep', { pattern: 'hunter' }, toolContext)), /^app\.yaml:2: "\[[a-z ]+\]"$/);
+});
+
+test('general / git tools / a broken or catastrophic pattern is refused, and so is a search that is too slow', async () => {
+  using checkout = new Checkout();
+  checkout.commit({ 'a.txt': repeat(2_000, () => `${'a'.repeat(60)}!`) });
+  const git = new CommitReader(new LocalDirectory({ gitDir: checkout.gitDir }), { timeMs: 0 });
+  const toolContext = checkout.toToolContext();
+  assert.match(await call('grep', { pattern: 'a(', regex: true }, toolContext), /^Refused: .*parenthes/);
+  assert.match(await call('grep', { pattern: '^(a|aa)+$', regex: true }, toolContext), /^Refused: Nothing was read/);
+  assert.match(await call('grep', { pattern: 'a' }, { ...toolContext, git }), /^Refused: .*takes more than/);
+  assert.match(await call('grep', { pattern: 'a\nb' }, toolContext), /^Invalid: .*more than one line/);
+});
+
+test('general / git tools / a total that is not complete says so', async () => {
+  using checkout = new Checkout();
+  checkout.commit({ 'a.txt': repeat(2_000, () => 'a '.repeat(5_000)) });
+  const found = await call('grep', { pattern: 'a', skip: 1_999 }, checkout.toToolContext());
+  assert.match(found, /^Refused: There are at least 1\d{3} matches\. The search did not cover all files/);
+});
+
+test('general / git tools / the history of a line follows a rename, and says when it is cut', async () => {
+  using checkout = new Checkout();
+  const write = (limit: number, other = 0) =>
+    `limit = ${limit}\n${repeat(20, (line) => `row ${line}`)}other = ${other}\n`;
+  checkout.commit({ 'old.py': write(1) }, 'Add a limit');
+  checkout.commit({ 'old.py': write(2) }, 'Raise the limit\n\nOne was too few.');
+  checkout.commit({ 'old.py': null, 'a:new.py': write(2, 1) }, 'Rename');
+  const ask = (given: object, over = {}) =>
+    call('line_history', { path: 'a:new.py', ...given }, checkout.toToolContext(over));
+  const whole = await ask({ line: 1 });
+  assert.deepEqual(
+    JSON.parse(unfence(whole)).map(({ date, message }: Record<string, string>) => `${date} ${message}`),
+    ['2026-03-01 Raise the limit\n\nOne was too few.', '2026-03-01 Add a limit'],
+  );
+  assert.match(whole, /^<<<COMMITS/);
+  assert.match(await ask({ line: 99 }), /^Refused: .*only 22 lines/);
+  assert.match(await ask({ line: 1 }, excluding('!*.py')), /^Refused: .*excluded/);
+  checkout.git(['clone', '--quiet', '--bare', '--depth=2', `file://${checkout.dir}`, '../shallow']);
+  const git = new CommitReader(new LocalDirectory({ gitDir: `${checkout.root}/acme/shallow` }));
+  const shallow = await ask({ line: 1, toLine: 22 }, { git });
+  assert.match(shallow, /^The history is cut/);
+  assert.deepEqual(shallow.match(/"message": .*/g), ['"message": "Rename"']);
+});
+
+test('general / git tools / a file at the base is the one before the change, by its old or its new path', async () => {
+  using checkout = new Checkout();
+  const rows = repeat(40, (line) => `row ${line}`);
+  const other = repeat(30, (line) => `other ${line}`);
+  checkout.commit({ 'old.ts': `${rows}end`, 'gone.ts': 'gone\n', 'same.ts': 'same\n', 'private/a.ts': other });
+  const files = { 'new.ts': `top\n${rows.replace('row 20\n', '')}end\n`, 'added.ts': 'added\n', 'public.ts': other };
+  checkout.commit({ ...files, 'old.ts': null, 'gone.ts': null, 'private/a.ts': null });
+  const forge = new MemoryForge({ files: { ...files, 'same.ts': 'same\n' }, changed: checkout.listChanges() });
+  const toolContext = checkout.toToolContext({ forge, ...excluding('docs/**', '!private/**') });
+  const read = (path: string) => call('read_file', { path, base: true }, toolContext);
+  for (const path of ['old.ts', 'new.ts'])
+    assert.equal(unfence(await read(path)), `${repeat(40, (line) => `${line}: row ${line}`)}41: end`);
+  assert.equal(unfence(await read('gone.ts')), '1: gone');
+  assert.equal(unfence(await read('same.ts')), '1: same');
+  assert.equal(await read('added.ts'), 'Refused: The change adds added.ts.');
+  assert.match(await read('public.ts'), /^Refused: .*excluded/);
+  const moved = new MemoryForge({ files: { 'new.ts': 'pushed since\n' }, changed: checkout.listChanges() });
+  assert.match(await call('read_file', { path: 'new.ts', base: true }, { ...toolContext, forge: moved }), /not known/);
+});
+
+test('general / git tools / a search by words finds a new name and all its callers, and shows no outdated code', async () => {
+  using checkout = new Checkout();
+  const callers = Array.from({ length: 12 }, (_, index) => [`use${index}.js`, 'taxOf(1);\n']);
+  checkout.commit({ ...Object.fromEntries(callers), 'tax.js': 'function taxOf() { return 5; }\n' });
+  checkout.commit({ 'tax.js': 'function taxOf() { return 7; }\n', 'refund.js': 'function refundTwice() {}\n' });
+  const stale = { path: 'tax.js', score: 1, snippets: [{ from: 1, to: 1, text: 'function taxOf() { return 5; }' }] };
+  const forge = new MemoryForge({ changed: checkout.listChanges() });
+  const toolContext = checkout.toToolContext({ forge, search: { search: async () => [stale] } });
+  const search = (query: string) => call('search_code', { query }, toolContext);
+  assert.match(await search('refundTwice'), /^refund\.js:1: /m);
+  assert.equal((await search('taxOf')).match(/^use\d+\.js:1: /gm)?.length, 12);
+  const byTopic = await search('rate of tax');
+  assert.match(byTopic, /tax\.js.*use read_file/s);
+  assert.doesNotMatch(byTopic, /return 5/);
+});
