@@ -49,6 +49,8 @@ export type LabelBody = z.input<typeof LabelBodySchema>;
 const LineCommentSchema = z.object({
   path: z.string(),
   line: z.int().positive(),
+  /** First line of a range that ends at `line`, in the same hunk. */
+  startLine: z.int().positive().optional(),
   side: z.enum(['LEFT', 'RIGHT']).default('RIGHT'),
   text: z.string(),
   /** Short id by which later texts refer to the remark. */

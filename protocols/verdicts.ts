@@ -19,7 +19,7 @@ export const VerdictSchema = z.object({
 });
 export type Verdict = z.infer<typeof VerdictSchema>;
 
-/** The payload of such a record: a check of findings, or a withdrawal. */
+/** The payload of such a record: a check of findings, or a withdrawal. An empty one says that a check has begun. */
 export const JudgementSchema = z.object({
   /** Ids of the remarks that a check was asked about. Those without a verdict stand, and none is checked again. */
   remarks: z.array(z.string()),

@@ -1,7 +1,7 @@
 import { type AssembledEffects, assembleEffects } from '../../roles/effects/assemble.ts';
 import { withMasking } from '../../roles/effects/masking-adapters.ts';
 import { DevelopmentFailureNotifier } from '../../roles/general/agents/developer/failure-notifier.ts';
-import { ReviewPublisher } from '../../roles/general/review/publisher.ts';
+import { ReviewPublisher, type ReviewPublisherParts } from '../../roles/general/review/publisher.ts';
 import { SettingsChecks } from '../../roles/general/settings/settings-checks.ts';
 import { CommandReplies } from '../../roles/people/command-replies.ts';
 import type { ApproverOptions } from '../../roles/policy/approvers.ts';
@@ -18,6 +18,7 @@ export async function composeEffects(
   config: Config,
   core: Core,
   approvers: ApproverOptions,
+  reviewing: Pick<ReviewPublisherParts, 'model' | 'templates' | 'syntax'> = {},
 ): Promise<ComposedEffects | undefined> {
   const { card, replica, store, runtime, metrics, platform, roster, redact } = core;
   const { client } = platform;
@@ -36,7 +37,7 @@ export async function composeEffects(
   const settings = new SettingsChecks({ self: card.peer }, { ...parts, roster, service, forge });
   const publisher = new ReviewPublisher(
     { self: card.peer, verdicts: config.effects.reviews === 'verdicts' },
-    { ...parts, roster, service, redact, forge, threads: await client.loadThreads() },
+    { ...parts, ...reviewing, roster, service, redact, forge, threads: await client.loadThreads() },
   );
   return {
     service: service,

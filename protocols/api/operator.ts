@@ -6,6 +6,7 @@ import { ROLES } from '../names.ts';
 import { GeneralLoadSchema } from '../presence.ts';
 import { CandidateSchema } from '../records/record.ts';
 import { IncompleteSchema, ResultSchema } from '../result.ts';
+import { JudgementSchema } from '../verdicts.ts';
 import type { Endpoints } from './endpoint.ts';
 import { pageFields } from './page.ts';
 import { RunLineSchema } from './run.ts';
@@ -335,6 +336,8 @@ export const ExplainViewSchema = z.object({
   tasks: z.array(TaskViewSchema),
   /** Effects shared by all tasks, like the summary of a pull request. Absent when there are none. */
   effects: z.array(EffectViewSchema).optional(),
+  /** Checks of the findings, and withdrawals of remarks. Absent when there are none. */
+  judgements: z.array(JudgementSchema).optional(),
   settled: z.object({ at: z.int(), outcome: z.string(), by: z.string().optional() }).optional(),
   ...nameFields,
 });

@@ -11,6 +11,7 @@ import type { Roster } from '../ports/roster.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import { type Tables, tableKey } from '../ports/tables.ts';
 import { loadEventHistory } from '../replica/queries/event-histories.ts';
+import { loadEventJudgements } from '../replica/queries/judgements.ts';
 import { type EventHistory, isEnded } from '../replica/tables/event-history.ts';
 import { COUNTERS, readCount } from '../replica/tables/events.ts';
 import { eachRow, getRow, rangeRows } from '../replica/tables/rows.ts';
@@ -118,6 +119,7 @@ export class Queries {
       runs,
       circuitsOf,
       awaited,
+      judgements: history.event ? await loadEventJudgements(history.event, this.#parts.tables) : [],
       ...(owner !== undefined && { owner }),
     });
   }

@@ -3,6 +3,7 @@ import { after, before, describe, it } from 'node:test';
 import { LLMock } from '@copilotkit/aimock';
 import type { DevMesh } from '../../daemon/dev/mesh.ts';
 import type { DevNode } from '../../daemon/dev/plan.ts';
+import { scriptCheck } from '../fakes/findings-check.ts';
 import { APP } from '../support/github-lab/accounts.ts';
 import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
 import { waitFor } from '../support/wait-for.ts';
@@ -73,6 +74,7 @@ describe('three generals and one review', () => {
   let left = Number.POSITIVE_INFINITY;
 
   before(async () => {
+    scriptCheck(model);
     model.on({ userMessage: /./ }, ({ messages }) => {
       const [system, user] = ['system', 'user'].map((role) =>
         String(messages.find((each) => each.role === role)?.content),

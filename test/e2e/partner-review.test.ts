@@ -7,6 +7,7 @@ import { LLMock } from '@copilotkit/aimock';
 import { nodeFilePaths } from '../../daemon/dev/plan.ts';
 import { POLICY_FILE_NAME, prepareTwoOrgs, type TwoOrgs } from '../../daemon/dev/two-orgs.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';
+import { scriptCheck } from '../fakes/findings-check.ts';
 import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
 import { waitFor } from '../support/wait-for.ts';
 
@@ -25,6 +26,7 @@ describe('findings of a partner at a pull request', () => {
   let dir: string;
 
   before(async () => {
+    scriptCheck(model);
     model.on({ userMessage: /./ }, ({ messages }) => {
       const isPartner = String(messages[0]?.content).includes('You are security-general');
       const answer = { summary: 'Read.', findings: isPartner ? [FINDING] : [], recommendations: [], confidence: 0.9 };

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { LLMock } from '@copilotkit/aimock';
 import type { DevNode } from '../../daemon/dev/plan.ts';
+import { scriptCheck } from '../fakes/findings-check.ts';
 import { filler, flaw, flawReview } from '../fakes/flaw-finder.ts';
 import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
 import { waitFor } from '../support/wait-for.ts';
@@ -25,6 +26,7 @@ describe('histories of a pull request', () => {
   let stop: (() => Promise<void>) | undefined;
 
   before(async () => {
+    scriptCheck(model);
     model.on({ userMessage: /./ }, ({ messages }) => {
       prompts.push(String(messages.find(({ role }) => role === 'user')?.content));
       return { content: JSON.stringify(reword(flawReview(prompts.at(-1) ?? ''))) };
@@ -194,7 +196,7 @@ describe('histories of a pull request', () => {
     const number = await opened('two', { 'src/two.ts': flaw('one') });
     assert.deepEqual(places(number), ['src/two.ts:1', 'src/two.ts:1']);
     const bodies = remarks(number).map(({ body }) => body);
-    assert.ok(bodies.join().includes(`\`\`\`suggestion\n${code}\n\`\`\``));
-    assert.doesNotMatch(bodies.join(), /@bob/);
+    assert.ok(bodies.join().includes(`\`\`\`\n${code}\n\`\`\``));
+    assert.doesNotMatch(bodies.join(), /@bob|suggestion/);
   });
 });

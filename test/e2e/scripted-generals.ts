@@ -1,4 +1,5 @@
 import { LLMock } from '@copilotkit/aimock';
+import { scriptCheck } from '../fakes/findings-check.ts';
 import { ANSWER, changeFor, REVIEWS } from './issue-story.ts';
 
 /** Leads to no visible reaction. */
@@ -13,6 +14,7 @@ export const QUESTION = 'Which items get the discount?';
  */
 export async function scriptedGenerals(names: readonly string[] = []): Promise<LLMock> {
   const model = new LLMock({ port: 0 });
+  scriptCheck(model);
   for (const name of names) scriptDeveloper(model, name);
   const owner = 'You are a product owner analysing an issue';
   const clear = { needs_clarification: false, questions: [], refined_description: 'Totals get a discount of a tenth.' };

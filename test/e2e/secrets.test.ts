@@ -10,6 +10,7 @@ import { STORE_FOLDER } from '../../daemon/node/core.ts';
 import { type Database, SUBLEVELS } from '../../daemon/store/tables.ts';
 import { LIMITS } from '../../protocols/names.ts';
 import { decodeRecord } from '../../protocols/records/record.ts';
+import { scriptCheck } from '../fakes/findings-check.ts';
 import { BOT_TOKEN, type DiscordLab, startDiscordLab } from '../support/discord-lab.ts';
 import { ACCOUNTS } from '../support/github-lab/accounts.ts';
 import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
@@ -68,6 +69,7 @@ describe('people who paste secrets, and a model that repeats them', () => {
   let stop: (() => Promise<void>) | undefined;
 
   before(async () => {
+    scriptCheck(model);
     model.on(
       { hasToolResult: false },
       { toolCalls: [{ name: 'read_diff', arguments: JSON.stringify({ note: PASTED }) }] },

@@ -1,7 +1,7 @@
 import type { PeerId } from '../../protocols/ids.ts';
 import type { Finding } from '../../protocols/result.ts';
 import { assembleEffects } from '../../roles/effects/assemble.ts';
-import { ReviewPublisher } from '../../roles/general/review/publisher.ts';
+import { ReviewPublisher, type ReviewPublisherParts } from '../../roles/general/review/publisher.ts';
 import type { EffectAdapters, EffectKind } from '../../roles/ports/effects.ts';
 import type { ForgePullRequest } from '../../roles/ports/forge.ts';
 import type { ReviewThread, ReviewThreads } from '../../roles/ports/review-threads.ts';
@@ -72,6 +72,8 @@ export interface ReviewNodeOptions {
   readonly kinds?: readonly EffectKind[];
   /** Names of the nodes that may write. The first one writes, because weights follow the order of need. */
   readonly writers?: readonly string[];
+  /** Default: findings are published unchecked. */
+  readonly checking?: Pick<ReviewPublisherParts, 'model' | 'templates'>;
 }
 
 /** Starts a node that writes to pull requests, with the real log and the real effects. */
@@ -89,6 +91,7 @@ export async function reviewNode(name: string, options: ReviewNodeOptions) {
     { self: node.peer, verdicts: kinds.includes('dismissal') },
     {
       ...parts,
+      ...options.checking,
       service,
       forge: world.forge,
       redact: maskSecrets,

@@ -9,6 +9,7 @@ import { DevMesh } from '../../daemon/dev/mesh.ts';
 import { type DevNode, nodeFilePaths } from '../../daemon/dev/plan.ts';
 import { RunTaskSchema } from '../../protocols/run.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';
+import { scriptCheck } from '../fakes/findings-check.ts';
 import { type CompanyNetwork, NO_NETWORK_VARIABLES, startCompanyNetwork } from '../support/company-network.ts';
 import { type GitServer, makeBareRepository, startGitServer } from '../support/git-server.ts';
 import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
@@ -54,6 +55,7 @@ describe('a released mesh behind the proxy of a company', { timeout: 9 * LONG_MS
     const files = { 'src/tax.ts': 'export const salesTax = (net) => net * 0.19;\n' };
     lab = await startGitHubLab({ repositories: [{ name: 'acme/shop', files }] });
     git = await startGitServer(network.dir);
+    scriptCheck(model);
     model.on({ userMessage: 'What now?' }, { content: 'Add it up.' });
     const search = { name: 'search_code', arguments: '{"query":"salesTax"}' };
     model.on({ hasToolResult: false }, { toolCalls: [search, { name: 'read_diff', arguments: '{}' }] });

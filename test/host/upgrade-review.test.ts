@@ -8,6 +8,7 @@ import { DevMesh } from '../../daemon/dev/mesh.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';
 import { daemonOfRelease } from '../../scripts/surface/daemon-of-release.ts';
 import { RELEASES } from '../../scripts/surface/releases.ts';
+import { scriptCheck } from '../fakes/findings-check.ts';
 import { ACCOUNTS } from '../support/github-lab/accounts.ts';
 import { startGitHubLab } from '../support/github-lab/lab.ts';
 import { waitFor } from '../support/wait-for.ts';
@@ -32,6 +33,7 @@ for (const release of RELEASES) {
     const upgraded = Promise.withResolvers<void>();
     let isUpgraded = false;
     let isInSecondTurn = false;
+    scriptCheck(model);
     model.on({ predicate: () => isUpgraded }, { content: JSON.stringify(ANSWER) });
     model.on({ hasToolResult: false }, { toolCalls: [{ name: 'read_diff', arguments: '{}' }] });
     model.on({ hasToolResult: true }, async () => {
@@ -85,7 +87,8 @@ for (const release of RELEASES) {
     );
 
     assert.equal(outcome, 'done');
-    assert.match(JSON.stringify(model.getRequests().at(-1)?.body), /return a == b;/);
+    const asked = model.getRequests().map(({ body }) => JSON.stringify(body));
+    assert.match(asked.findLast((body) => !body.includes('<<<FINDINGS')) ?? '', /return a == b;/);
     // The review is published after its event has ended: first the remarks, then the summary.
     const comments = await waitFor(
       'the summary',

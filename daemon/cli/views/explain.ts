@@ -8,6 +8,7 @@ import type { Display, Rendering } from '../output/rendering.ts';
 import { sanitize } from '../output/sanitize.ts';
 import { nodeName } from './candidates.ts';
 import type { ExplainViewWithText } from './explain-text.ts';
+import { renderJudgement } from './judgement.ts';
 import { effectLine, renderTask } from './task.ts';
 import { renderWaiting } from './waiting.ts';
 
@@ -19,6 +20,7 @@ export const explainRendering: Rendering<ExplainViewWithText> = {
       renderEvent(view, display),
       renderDecision(view, display),
       ...view.tasks.map((task) => renderTask(view.askedBy ? withoutRule(task) : task, view.names ?? {}, display)),
+      ...(view.judgements ?? []).map((judgement) => renderJudgement(judgement, display)),
       renderSharedEffects(view, display),
       renderWaiting(view.waiting, display),
       renderOutcome(view, display),

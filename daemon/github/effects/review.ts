@@ -128,8 +128,9 @@ export class ReviewEffect implements ConvergingAdapter {
     body: ReviewBody,
     signal: AbortSignal,
   ): Promise<undefined> {
-    const comments = body.comments.map(({ text, remark, ...position }) => ({
+    const comments = body.comments.map(({ text, remark, startLine, ...position }) => ({
       ...position,
+      ...(startLine !== undefined && { start_line: startLine, start_side: position.side }),
       body: remark === undefined ? truncateBody(text) : withRemarkMarker(truncateBody(text), marker, remark),
     }));
     try {
@@ -226,9 +227,12 @@ function decodeTarget(target: EffectTarget): PullParameters {
 }
 
 function inlineLineComments({ text, comments }: ReviewBody): string {
-  const lines = comments.map(
-    ({ path, line, text: commentText }) => `- \`${path}:${line}\` ${commentText.replaceAll('\n', '\n  ')}`,
-  );
+  const lines = comments.map(({ path, line, startLine, text: commentText }) => {
+    // Away from its lines, a suggestion is only code.
+    const plain = commentText.replaceAll(/^(`{3,})suggestion$/gm, '$1');
+    const range = startLine === undefined ? line : `${startLine}-${line}`;
+    return `- \`${path}:${range}\` ${plain.replaceAll('\n', '\n  ')}`;
+  });
   return `${text.trimEnd()}\n\n${lines.join('\n')}`;
 }
 

@@ -48,6 +48,22 @@ export function renderCode(text: string, redact: Redact = maskSecrets): string {
   return renderSpan(splitLines(redact(text)).join(' '));
 }
 
+/** Renders lines as a plain code block. */
+export function renderCodeBlock(code: string, redact: Redact = maskSecrets): string {
+  return fenceCode(sanitizeBlock(`${splitLines(redact(code)).join('\n').replace(/\n$/, '')}\n`), '');
+}
+
+/**
+ * Renders lines as a block that the forge offers to commit; undefined unless they can go out unchanged. No other
+ * function here writes such a block.
+ */
+export function renderSuggestion(lines: readonly string[], redact: Redact = maskSecrets): string | undefined {
+  const code = lines.map((line) => `${line}\n`).join('');
+  const block = fenceCode(code, 'suggestion');
+  const isIntact = sanitizeBlock(code) === code && !code.includes('\r') && code.isWellFormed();
+  return isIntact && findMasks(code).length === 0 && redact(block) === block ? block : undefined;
+}
+
 /** Escapes a result of `renderInline` or `renderCode` for a table, where a pipe ends the cell even within code. */
 export function escapeCell(markdown: string): string {
   return markdown.replaceAll(/(?<!\\)\|/g, '\\|');
@@ -101,12 +117,18 @@ function unwrap(text: string): string {
     .join(' ');
 }
 
+/** A suggestion that a model wrote into its text has not been validated, so it becomes plain code. */
 function renderFence(block: CodeBlock): string {
-  // GitHub's parser counts a fence only up to 255 backticks.
-  const body = sanitizeCode(block.code).replaceAll(/`{200}/g, `$&${ZERO_WIDTH_SPACE}`);
-  const isIntact = block.isComplete && body === block.code && findMasks(body).length === 0;
   const isNamed = /^[\w+#.-]{1,32}$/.test(block.language) && !DIAGRAM_LANGUAGE.test(block.language);
-  const language = isNamed && (isIntact || !isSuggestion(block)) ? block.language : '';
+  return fenceCode(sanitizeBlock(block.code), isNamed && !isSuggestion(block) ? block.language : '');
+}
+
+function sanitizeBlock(code: string): string {
+  // GitHub's parser counts a fence only up to 255 backticks.
+  return sanitizeCode(code).replaceAll(/`{200}/g, `$&${ZERO_WIDTH_SPACE}`);
+}
+
+function fenceCode(body: string, language: string): string {
   const fence = '`'.repeat(Math.max(3, longestBackticks(body) + 1));
   return `${fence}${language}\n${body}${fence}`;
 }

@@ -1,11 +1,14 @@
 import { isAtLeast } from '../../../protocols/event-constants.ts';
 import type { RepositorySettings } from '../../../protocols/repository-settings.ts';
 import { isOpenRemark, type Remark } from './remarks.ts';
+import type { Suggestion } from './suggestion.ts';
 
 /** A remark with its state at the forge. */
 export interface RemarkAtForge extends Remark {
   /** Its line at the newest commit, where the diff shows it. */
   readonly lineNow?: number | undefined;
+  /** Its fix, if the forge can commit it. */
+  readonly suggestion?: Suggestion;
   /** Where a review contains it. */
   readonly posted?: 'on its line' | 'in its text' | undefined;
   /** Whether the pull request changes the file `path`. */

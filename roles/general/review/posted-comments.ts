@@ -3,6 +3,8 @@ import type { MeshEvent } from '../../../protocols/event.ts';
 import { parseReviewRetry } from '../../policy/review.ts';
 import type { ChangedFile, Forge, ForgePullRequest } from '../../ports/forge.ts';
 import type { ReviewThread } from '../../ports/review-threads.ts';
+import type { Syntax } from '../../ports/syntax.ts';
+import type { Redact } from '../../text/secrets/redact.ts';
 import { unlessRefused } from '../context/unless-refused.ts';
 import { findCommentableLines } from '../diff/lines.ts';
 import type { RecordedEffect } from './history.ts';
@@ -11,11 +13,14 @@ import type { RemarkAtForge } from './plan.ts';
 import type { PullRecords } from './pull-records.ts';
 import { hasId, isOpenRemark, type Remark } from './remarks.ts';
 import { mapRemarkLine, type ReadFile } from './repeats.ts';
+import { type SuggestionSource, validateSuggestion } from './suggestion.ts';
 
 export interface ForgeState {
   readonly pull: ForgePullRequest;
   readonly threads: readonly ReviewThread[];
   readonly forge: Forge;
+  readonly syntax?: Syntax | undefined;
+  readonly redact: Redact;
   readonly signal: AbortSignal;
 }
 
@@ -29,13 +34,13 @@ export function deriveReviewKey(subject: string, head: string, event: MeshEvent)
 }
 
 /**
- * Adds the current state to remarks: whether a review contains them, whether people closed them, and where their lines
- * are now.
+ * Adds the current state to remarks: whether a review contains them, whether people closed them, where their lines
+ * are now, and whether their fixes apply there.
  */
 export async function withForgeState(
   remarks: readonly Remark[],
   { written }: Pick<PullRecords, 'written'>,
-  { pull, threads, forge, signal }: ForgeState,
+  { pull, threads, forge, syntax, redact, signal }: ForgeState,
 ): Promise<readonly RemarkAtForge[]> {
   if (remarks.length === 0) return [];
   const commits = { base: pull.base.sha, head: pull.head.sha };
@@ -43,10 +48,11 @@ export async function withForgeState(
   const changed = await unlessRefused(forge.changedFiles({ ...pull, commits }, signal), signal);
   const files = new Map(changed?.items.map((file) => [file.path, file]));
   const read = createFileReader({ forge, repository: pull.repository, signal });
+  const source = { head: pull.head.sha, files: changed?.items ?? [], read, syntax, redact };
   const result: RemarkAtForge[] = [];
   for (const remark of remarks) {
     const thread = threads.find((each) => hasId(remark, each.remark));
-    result.push({
+    const current: RemarkAtForge = {
       ...remark,
       posted:
         findPosting(written, remark) ?? (thread && 'on its line') ?? (remark.isRestored ? 'in its text' : undefined),
@@ -54,9 +60,17 @@ export async function withForgeState(
       isClosed: isOpenRemark(remark) && thread?.isResolved === true,
       thread: thread?.isResolved === false ? thread.id : undefined,
       lineNow: isOpenRemark(remark) ? await findCommentLine(remark, files, pull.head.sha, read) : undefined,
-    });
+    };
+    result.push(await withSuggestion(current, source));
   }
   return result;
+}
+
+async function withSuggestion(remark: RemarkAtForge, source: SuggestionSource): Promise<RemarkAtForge> {
+  if (remark.fix === undefined || !isOpenRemark(remark) || remark.posted === 'on its line') return remark;
+  const suggestion = await validateSuggestion(remark, source);
+  if (suggestion === 'useless') return { ...remark, fix: undefined };
+  return suggestion === 'unverified' ? remark : { ...remark, suggestion };
 }
 
 /** Returns the line for a comment on a remark. GitHub refuses comments on lines outside the diff. */

@@ -8,10 +8,12 @@ import { formatCause } from '../../../protocols/incomplete.ts';
 import type { Effect, EffectResult, EffectService } from '../../ports/effects.ts';
 import type { Forge } from '../../ports/forge.ts';
 import type { ReviewThreads } from '../../ports/review-threads.ts';
+import type { Syntax } from '../../ports/syntax.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
 import { unlessRefused } from '../context/unless-refused.ts';
 import { formatIncompleteNotice, formatIncompleteTitle } from '../markdown/incomplete.ts';
-import { loadRepositorySettings } from '../settings/repository-settings.ts';
+import { loadSettingsWithProblems } from '../settings/repository-settings.ts';
+import { checkNewFindings, type RecordedCheckParts } from './check/recorded-check.ts';
 import { correctChecks } from './corrected-checks.ts';
 import { findReviewGaps, isFullyRead, selectReviewsForHead } from './gaps.ts';
 import { SUMMARY_SLOT } from './history.ts';
@@ -20,7 +22,7 @@ import { countOutcomes, type OutcomeParts } from './outcomes/count-outcomes.ts';
 import { planReview, type RemarkAtForge, type ReviewPlan } from './plan.ts';
 import { deriveReviewKey, encodeRemarks, withForgeState } from './posted-comments.ts';
 import { isOpening, readPublished } from './published.ts';
-import type { PullRecords } from './pull-records.ts';
+import { loadVerdicts, type PullRecords } from './pull-records.ts';
 import { collectRemarks } from './remarks.ts';
 import { collectAllRemarks } from './restore-remarks.ts';
 import {
@@ -39,7 +41,10 @@ export interface PublishReviewOptions {
   readonly waitsForLag?: boolean;
 }
 
-export interface PublishReviewParts extends OutcomeParts {
+export interface PublishReviewParts extends OutcomeParts, Pick<RecordedCheckParts, 'model' | 'templates'> {
+  readonly runtime: OutcomeParts['runtime'] & RecordedCheckParts['runtime'];
+  /** Absent: fixes of code are shown, but not suggested. */
+  readonly syntax?: Syntax | undefined;
   readonly service: EffectService;
   readonly forge: Forge;
   readonly threads?: ReviewThreads | undefined;
@@ -52,20 +57,20 @@ const CHECK_NAME = 'mindmesh';
 const SHIPPED_TITLES = GENERALS.map(({ name, title }) => [name, title] as const);
 
 /**
- * Updates a pull request from the records: one review of its newest commit with remarks on lines, resolved threads for
+ * Checks new findings, and updates a pull request from the records: one review of its newest commit with remarks on lines, resolved threads for
  * settled remarks, and the summary last. Each is an effect, so a node that is interrupted can start again without
  * duplicates. A closed or locked pull request gets nothing, and neither does one whose newest commit has no review yet.
  * @returns `lagging` if the forge does not show the reviewed commit yet
  */
 export async function publishReview(
   subject: string,
-  recorded: PullRecords & { readonly event: MeshEvent },
+  unchecked: PullRecords & { readonly event: MeshEvent },
   options: PublishReviewOptions,
   parts: PublishReviewParts,
   signal: AbortSignal,
 ): Promise<'lagging' | undefined> {
-  const { forge, service, redact } = parts;
-  const { event, reviews, written, verdicts } = recorded;
+  const { forge, service, syntax, redact } = parts;
+  const { event, reviews, written } = unchecked;
   const allowed = {
     comment: service.serves('comment'),
     review: service.serves('review'),
@@ -83,11 +88,28 @@ export async function publishReview(
   if (pull.state !== 'open' || isLocked || !reviews.some(({ note }) => note.head === head)) return undefined;
   const branch = event.data.defaultBranch;
   const settingsSource = { repository: at.repository, ...(branch !== undefined && { branch }), forge, signal };
-  const { reviews: settings } = await loadRepositorySettings(settingsSource);
+  const {
+    settings: { reviews: settings },
+    lacksExclusions,
+  } = await loadSettingsWithProblems(settingsSource);
   const published = await readPublished(at, event, parts.threads, signal);
   const { threads } = published;
-  const found = collectAllRemarks(reviews, published, { head, redact, verdicts });
-  const remarks = await withForgeState(found, recorded, { pull, threads, forge, signal });
+  const loadRemarks = ({ verdicts }: PullRecords) => {
+    const found = collectAllRemarks(reviews, published, { head, redact, verdicts });
+    return withForgeState(found, unchecked, { pull, threads, forge, syntax, redact, signal });
+  };
+  const all = await loadRemarks(unchecked);
+  const scope = {
+    ...at,
+    subject,
+    commits: { base: pull.base.sha, head },
+    paths: lacksExclusions ? undefined : settings.paths,
+  };
+  const isChecked = await checkNewFindings(scope, { ...unchecked, all }, parts, signal);
+  const recorded = isChecked ? { ...unchecked, ...(await loadVerdicts(subject, parts)) } : unchecked;
+  // The model took its time, in which the pull request may have been closed or have got another commit.
+  if (isChecked && parts.model !== undefined && !(await isStillAt(head, at, forge, signal))) return undefined;
+  const remarks = recorded.verdicts.length === unchecked.verdicts.length ? all : await loadRemarks(recorded);
   const key = deriveReviewKey(subject, head, event);
   const gaps = findReviewGaps(head, recorded, redact);
   const hasSummary = published.summary !== undefined || written.some((each) => each.key === summaryKey(subject));
@@ -103,6 +125,8 @@ export async function publishReview(
   const facts: SummaryFacts = {
     open: plan.open,
     settled: plan.settled,
+    withdrawn: plan.withdrawn.length,
+    reviews: newest,
     head,
     gaps,
     hasComplete: newest.some(isFullyRead),
@@ -134,6 +158,11 @@ export async function publishReview(
   return undefined;
 }
 
+async function isStillAt(head: string, at: Publication['at'], forge: Forge, signal: AbortSignal): Promise<boolean> {
+  const pull = await forge.pullRequest(at, signal);
+  return pull.state === 'open' && pull.head.sha === head;
+}
+
 interface Publication {
   readonly subject: string;
   readonly at: { readonly repository: string; readonly number: number };
@@ -158,10 +187,12 @@ async function writeReview({ key, at, head, facts, plan, perform }: Publication)
 function buildReviewBody(text: string, sha: string, { lines, blocking }: ReviewPlan, facts: SummaryFacts): ReviewBody {
   const isBlocking = [...lines, ...blocking].some((remark) => remark.isBlocking);
   const comments = lines.flatMap((remark) => {
-    const { id, path, lineNow } = remark;
-    return path === undefined || lineNow === undefined
-      ? []
-      : [{ path, line: lineNow, text: formatLineComment(remark, facts), remark: id }];
+    const { id, path, lineNow, suggestion } = remark;
+    if (path === undefined || lineNow === undefined) return [];
+    const { from = lineNow, to = lineNow } = suggestion ?? {};
+    return [
+      { path, line: to, ...(from < to && { startLine: from }), text: formatLineComment(remark, facts), remark: id },
+    ];
   });
   return { sha, verdict: isBlocking ? 'request-changes' : 'comment', text, comments };
 }
@@ -276,6 +307,7 @@ function buildCheckBody(facts: SummaryFacts, text: string): CheckBody {
     return { name: CHECK_NAME, conclusion: 'success', title: 'Nothing found', summary: '' };
   const check = { name: CHECK_NAME, title: formatHeadline(facts), summary: text };
   if (open.some(({ isBlocking }) => isBlocking)) return { ...check, conclusion: 'failure' };
+  if (gaps.length === 0 && open.every(({ isWish }) => isWish)) return { ...check, conclusion: 'success' };
   const unfinished = gaps.some(({ isPending }) => isPending) ? 'pending' : 'given-up';
   return { ...check, conclusion: 'neutral', ...(gaps.length > 0 && { unfinished }) };
 }

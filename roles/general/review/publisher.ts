@@ -8,6 +8,7 @@ import type { CommittedRecord } from '../../ports/journal.ts';
 import type { Roster } from '../../ports/roster.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import { getEventRow } from '../../replica/queries/subject-events.ts';
+import { computeCheckDeadline } from './check/recorded-check.ts';
 import { ClosedPullReader } from './outcomes/closed-pulls.ts';
 import { findAffectedPull, findOutdatedSubjects } from './outdated.ts';
 import { type PublishReviewOptions, type PublishReviewParts, publishReview } from './publish-review.ts';
@@ -143,6 +144,9 @@ export class ReviewPublisher {
         isOffered: (general) => this.#isOffered(general),
       });
       if (until > 0) return until - runtime.wall();
+      const checkingMs = isFirst ? 0 : computeCheckDeadline(recorded, TURN_MS) - runtime.wall();
+      // Looks again after a turn, because the check may end long before its deadline.
+      if (checkingMs > 0) return Math.min(checkingMs, TURN_MS);
       const age = runtime.wall() - recorded.at;
       const options = { ...this.#options, waitsForLag: age < MAX_LAG_MS };
       const outcome = await publishReview(subject, { ...recorded, event }, options, this.#parts, signal);

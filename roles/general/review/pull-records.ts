@@ -61,9 +61,13 @@ export async function loadPullRecords(
   }
   const relevant = dropRedundantPasses(entries);
   const at = Math.max(0, ...relevant.map((each) => each.at));
-  const judgements = await loadJudgements(subject, parts.tables);
-  const judged = { judgements, verdicts: selectVerdicts(judgements) };
+  const judged = await loadVerdicts(subject, parts);
   return { reviews: relevant.map(({ review }) => review), ...(event && { event }), at, open, written, ...judged };
+}
+
+export async function loadVerdicts(subject: string, { tables }: EventHistoryParts) {
+  const judgements = await loadJudgements(subject, tables);
+  return { judgements, verdicts: selectVerdicts(judgements) };
 }
 
 /**

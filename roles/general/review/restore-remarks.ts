@@ -8,7 +8,7 @@ import type { Redact } from '../../text/secrets/redact.ts';
 import { renderInline } from '../markdown/outgoing.ts';
 import type { PublishedState } from './published.ts';
 import { collectRemarks, hasId, type Remark, type Review } from './remarks.ts';
-import { RULES_SUFFIX } from './summary.ts';
+import { RULES_SUFFIX, WISH_PREFIX } from './summary.ts';
 
 export interface RestoreRemarksOptions {
   /** Fallback commit for a remark whose text names none. */
@@ -21,9 +21,11 @@ export interface RestoreRemarksOptions {
 
 /** The formats that `summary.ts` writes, and that released builds wrote. */
 const THREAD = /^\*\*(?<title>.*)\*\*\n\n(?<detail>[\s\S]*?)\n*<sub>(?<severity>\w+) · (?<who>.*)<\/sub>$/;
-const SECTION = /^\*\*(?<who>.+)\*\*(?<how> \(fixed rules.*)?$/;
-const ITEM = /^- \*\*(?<severity>info|low|medium|high|critical)\*\* (?<rest>.*)$/;
-const REMARK_MARKER = / <!-- remark=(?<id>[0-9a-f]{6})(?<blocking> blocking)? -->$/;
+/** Earlier builds listed remarks by general, and named the other finders with `ALSO_SUFFIX`. */
+const SECTION = /^\*\*(?!Verdict:)(?<who>.+)\*\*(?<how> \(fixed rules.*)?$/;
+const ITEM = new RegExp(`^- (?:\\*\\*(?<severity>${SEVERITIES.join('|')})\\*\\*|${WISH_PREFIX}) (?<rest>.*)$`);
+const REMARK_MARKER = / <!-- remark=(?<id>[0-9a-f]{6})(?:(?<blocking> blocking)| test=(?<wish>\w+))? -->$/;
+const FINDERS_SUFFIX = / <sub>(?<who>[^<]*)<\/sub>$/;
 const ALSO_SUFFIX = / · also (?<who>[^·]*)$/;
 const LOCATION_SUFFIX =
   / \(\[?(`+) ?(?<path>[^`]+?)(?::(?<line>\d+))? ?\1(?:\]\(\S*\/blob\/(?<head>[0-9a-f]+)\/\S*\))?\)$/;
@@ -115,11 +117,11 @@ interface Section {
   readonly head: string;
 }
 
-function parseItem(row: string, severity: Severity, { who, isByRules, head }: Section): SummaryItem {
+function parseItem(row: string, severity: Severity, section: Section): SummaryItem {
+  const { head } = section;
   const mark = REMARK_MARKER.exec(row)?.groups;
   const unmarked = row.replace(REMARK_MARKER, '');
-  const others = ALSO_SUFFIX.exec(unmarked)?.groups?.who?.split(', ') ?? [];
-  const withLocation = unmarked.replace(ALSO_SUFFIX, '');
+  const { by, isByRules, rest: withLocation } = parseFinders(unmarked, section);
   const location = LOCATION_SUFFIX.exec(withLocation)?.groups ?? {};
   const text = withLocation.replace(LOCATION_SUFFIX, '');
   const [title = '', ...detail] = text.split(': ');
@@ -128,10 +130,10 @@ function parseItem(row: string, severity: Severity, { who, isByRules, head }: Se
     head: location.head ?? head,
     ...(location.path !== undefined && { path: location.path }),
     ...(location.line !== undefined && Number(location.line) > 0 && { line: Number(location.line) }),
-    severity,
+    ...(mark?.wish === undefined ? { severity } : { severity: parseSeverity(mark.wish), isWish: true }),
     title,
     detail: detail.join(': '),
-    by: who === undefined ? others : [who, ...others],
+    by,
     isSettled: false,
     isBlocking: mark === undefined ? !isByRules && isAtLeast(severity, 'high') : mark.blocking !== undefined,
     isOnLine: false,
@@ -140,6 +142,16 @@ function parseItem(row: string, severity: Severity, { who, isByRules, head }: Se
     isMarked: mark !== undefined,
     text,
   };
+}
+
+function parseFinders(row: string, { who, isByRules }: Section) {
+  const named = FINDERS_SUFFIX.exec(row)?.groups?.who;
+  if (named !== undefined) {
+    const by = named.replace(RULES_SUFFIX, '').split(', ').filter(Boolean);
+    return { by, isByRules: named.endsWith(RULES_SUFFIX), rest: row.replace(FINDERS_SUFFIX, '') };
+  }
+  const others = ALSO_SUFFIX.exec(row)?.groups?.who?.split(', ') ?? [];
+  return { by: who === undefined ? others : [who, ...others], isByRules, rest: row.replace(ALSO_SUFFIX, '') };
 }
 
 function parseSeverity(text: string | undefined): Severity {

@@ -1,11 +1,22 @@
 import { isAtLeast } from '../../../protocols/event-constants.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
-import { renderBlocks, renderCode, renderIndented, renderInline, truncateMarkdown } from '../markdown/outgoing.ts';
+import {
+  renderBlocks,
+  renderCode,
+  renderCodeBlock,
+  renderIndented,
+  renderInline,
+  renderSuggestion,
+  truncateMarkdown,
+} from '../markdown/outgoing.ts';
 import { hasCodeBlock, joinBlocks } from '../markdown/result-comment.ts';
 import type { ReviewGap } from './gaps.ts';
-import type { RemarkAtForge, ReviewPlan } from './plan.ts';
+import { chooseOpeningSentence, type OpeningFacts } from './opening-sentence.ts';
+import { bySeverityDesc, type RemarkAtForge, type ReviewPlan } from './plan.ts';
 
-export interface SummaryFacts extends Pick<ReviewPlan, 'open' | 'settled'> {
+export interface SummaryFacts extends Pick<ReviewPlan, 'open' | 'settled'>, Pick<OpeningFacts, 'reviews'> {
+  /** Number of withdrawn remarks. */
+  readonly withdrawn?: number;
   /** Reviewed commit. */
   readonly head: string;
   /** General → title. */
@@ -22,33 +33,41 @@ export interface SummaryFacts extends Pick<ReviewPlan, 'open' | 'settled'> {
 
 /** Marks answers by rules, which must not pass for a model's. */
 export const RULES_SUFFIX = ' (fixed rules, without a model)';
-/** Remarks of one general that are shown at once. Further ones are folded. */
+/** Stands where a defect has its severity. */
+export const WISH_PREFIX = 'Test:';
+const MAX_SENTENCE_CHARS = 400;
+/** Defects that are shown at once. Further ones are folded. */
 const MAX_UNFOLDED = 10;
 /** GitHub accepts 65 535 bytes in a check, and the marker needs some. */
 const MAX_BYTES = 58_000;
 
 interface SummaryLimits {
   readonly detailChars: number;
-  /** Remarks of one general. */
   readonly remarks: number;
 }
 
 /** Tried in this order until the summary fits: details are dropped before remarks. */
 const TRUNCATION_LEVELS: readonly SummaryLimits[] = [
-  { detailChars: Number.POSITIVE_INFINITY, remarks: 100 },
-  { detailChars: 1_000, remarks: 100 },
-  { detailChars: 250, remarks: 100 },
+  { detailChars: Number.POSITIVE_INFINITY, remarks: 300 },
+  { detailChars: 1_000, remarks: 300 },
+  { detailChars: 250, remarks: 300 },
+  { detailChars: 0, remarks: 300 },
   { detailChars: 0, remarks: 100 },
   { detailChars: 0, remarks: 30 },
   { detailChars: 0, remarks: MAX_UNFOLDED },
 ];
 
-/** Returns a headline with the number of remarks, and whether the commit was fully reviewed. */
-export function formatHeadline(facts: Pick<SummaryFacts, 'open' | 'settled' | 'gaps' | 'hasComplete'>): string {
-  const { open, settled, gaps, hasComplete } = facts;
+/** Returns a headline with the number of remarks about defects, and whether the commit was fully reviewed. */
+export function formatHeadline(
+  facts: Pick<SummaryFacts, 'open' | 'settled' | 'withdrawn' | 'gaps' | 'hasComplete'>,
+): string {
+  const { settled, withdrawn = 0, gaps, hasComplete } = facts;
+  const open = facts.open.filter(({ isWish }) => !isWish);
   const isPartial = hasComplete || gaps.some((gap) => gap.isPartial);
   const gapLabel = gaps.length === 0 ? undefined : isPartial ? 'Partly reviewed' : 'Not reviewed';
-  if (open.length === 0) return gapLabel ?? (settled.length === 0 ? 'Nothing is open' : 'All remarks are settled');
+  if (open.length === 0 && facts.open.length > 0) return gapLabel ?? pluralize(facts.open.length, 'suggested test');
+  if (open.length === 0)
+    return gapLabel ?? (settled.length === 0 || withdrawn > 0 ? 'Nothing is open' : 'All remarks are settled');
   const serious = open.filter(({ severity }) => isAtLeast(severity, 'high')).length;
   const all = pluralize(open.length, open.length === serious ? 'serious remark' : 'remark');
   const remarks = serious === 0 || open.length === serious ? all : `${all}, ${serious} serious`;
@@ -69,62 +88,68 @@ export function formatReviewSummary(facts: SummaryFacts): string {
 }
 
 function renderWithin(facts: SummaryFacts, limits: SummaryLimits): string {
-  const { open, settled, head, gaps, omitted, redact } = facts;
-  const groups = Map.groupBy(open, ({ by }) => by[0] ?? '');
-  const omitsSettledCount = (open.length === 0 && gaps.length === 0) || settled.length === 0;
+  const { open, settled, withdrawn = 0, head, gaps, omitted, redact } = facts;
+  const omitsSettledCount = open.length + gaps.length + withdrawn === 0 || settled.length === 0;
   const gapNotes = [...Map.groupBy(gaps, ({ text }) => text)].map(
     ([text, same]) => `> ${same.map(({ title }) => renderInline(title, redact)).join(', ')}: ${text}`,
   );
+  const sorted = open.toSorted(bySeverityDesc);
+  const [defects, wishes] = [sorted.filter(({ isWish }) => !isWish), sorted.filter(({ isWish }) => isWish)];
+  const format = (remarks: readonly RemarkAtForge[]) => remarks.map((remark) => formatItem(remark, facts, limits));
+  const items = format(defects.slice(0, limits.remarks));
+  const folded = items.splice(MAX_UNFOLDED);
+  const wished = format(wishes.slice(0, Math.max(0, limits.remarks - defects.length)));
+  const cut = open.length - items.length - folded.length - wished.length;
   return joinBlocks([
     `### ${formatHeadline(facts)}`,
+    `**Verdict:** ${truncateMarkdown(renderInline(chooseOpeningSentence(facts), redact), MAX_SENTENCE_CHARS)}`,
     ...gapNotes,
-    ...[...groups].map(([general, remarks]) => formatSection(general, remarks, facts, limits)),
+    items.join('\n'),
+    fold(`${folded.length} less serious`, folded),
+    fold(pluralize(wished.length, 'suggested test'), wished),
+    cut > 0 ? `And ${cut} less serious, for which there is no room.` : '',
     omitted === 0 ? '' : `Less severe findings that were left out: ${omitted}.`,
     omitsSettledCount
       ? ''
       : `${pluralize(settled.length, 'earlier remark')} ${settled.length === 1 ? 'is' : 'are'} settled.`,
+    withdrawn === 0 ? '' : `${pluralize(withdrawn, 'remark')} ${withdrawn === 1 ? 'was' : 'were'} withdrawn.`,
     `<sub>Commit ${renderCode(head.slice(0, 7))}. Comment \`/mindmesh review\` for another review.</sub>`,
   ]);
 }
 
-function formatSection(
-  general: string,
-  remarks: readonly RemarkAtForge[],
-  facts: SummaryFacts,
-  limits: SummaryLimits,
-): string {
-  const { titles, redact } = facts;
-  const judged = remarks.filter(({ isOfChecks }) => isOfChecks !== true);
-  const engineSuffix = judged.length > 0 && judged.every(({ isByRules }) => isByRules) ? RULES_SUFFIX : '';
-  const lines = remarks.slice(0, limits.remarks).map((remark) => formatItem(remark, facts, limits));
-  const folded = lines.splice(MAX_UNFOLDED);
-  const cut = remarks.length - limits.remarks;
-  return joinBlocks([
-    [`**${renderInline(titles.get(general) ?? (general || 'Earlier'), redact)}**${engineSuffix}`, ...lines].join('\n'),
-    ...(folded.length === 0
-      ? []
-      : [`<details><summary>${folded.length} less serious</summary>`, folded.join('\n'), '</details>']),
-    cut > 0 ? `And ${cut} less serious, for which there is no room.` : '',
-  ]);
+function fold(label: string, items: readonly string[]): string {
+  return items.length === 0 ? '' : joinBlocks([`<details><summary>${label}</summary>`, items.join('\n'), '</details>']);
 }
 
-function formatItem(
-  remark: RemarkAtForge,
-  { titles, redact, repositoryUrl }: SummaryFacts,
-  { detailChars }: SummaryLimits,
-): string {
-  const { id, severity, title, by, posted, isBlocking, isOfChecks } = remark;
+function formatItem(remark: RemarkAtForge, facts: SummaryFacts, { detailChars }: SummaryLimits): string {
+  const { id, severity, title, posted, isBlocking, isOfChecks, isWish } = remark;
+  const { redact, repositoryUrl } = facts;
   const location = formatLocation(remark, repositoryUrl, redact);
-  const others = by.slice(1).map((general) => renderInline(titles.get(general) ?? general, redact));
-  const also = others.length === 0 ? '' : ` · also ${others.join(', ')}`;
-  const mark = isOfChecks === true ? '' : ` <!-- remark=${id}${isBlocking ? ' blocking' : ''} -->`;
+  const flag = isWish ? ` test=${severity}` : isBlocking ? ' blocking' : '';
+  const mark = isOfChecks === true ? '' : ` <sub>${formatFinders(remark, facts)}</sub> <!-- remark=${id}${flag} -->`;
   // The details are on the line.
-  const detail = posted === 'on its line' || detailChars === 0 ? '' : remark.detail;
+  const isBrief = posted === 'on its line' || detailChars === 0;
+  const withFix = joinBlocks([remark.detail, formatPlainFix(remark, redact)]);
+  const detail = isBrief ? '' : withFix.length <= detailChars ? withFix : remark.detail;
   const isBlock = hasCodeBlock(detail) && detail.length <= detailChars;
   const inlineDetail =
     detail === '' || isBlock ? '' : `: ${truncateMarkdown(renderInline(detail, redact), detailChars)}`;
   const below = isBlock ? `\n${renderIndented(detail, redact)}` : '';
-  return `- **${severity}** ${renderInline(title, redact)}${inlineDetail}${location}${also}${mark}${below}`;
+  return `- ${isWish ? WISH_PREFIX : `**${severity}**`} ${renderInline(title, redact)}${inlineDetail}${location}${mark}${below}`;
+}
+
+function formatFinders({ by, isByRules }: RemarkAtForge, { titles, redact }: Pick<SummaryFacts, 'titles' | 'redact'>) {
+  const who = by.map((general) => renderInline(titles.get(general) ?? general, redact)).join(', ');
+  return `${who}${isByRules ? RULES_SUFFIX : ''}`;
+}
+
+/** Formats a fix that people have to make by hand. Its lines are those of the commit that the remark is about. */
+function formatPlainFix({ line, fix, lineNow }: RemarkAtForge, redact: Redact): string {
+  if (line === undefined || fix === undefined) return '';
+  const from = lineNow ?? line;
+  const range = fix.endLine === line ? `line ${from}` : `lines ${from} to ${from + fix.endLine - line}`;
+  if (fix.replacement.trim() === '') return `Proposed: delete ${range}.`;
+  return `Proposed for ${range}:\n\n${renderCodeBlock(fix.replacement, redact)}`;
 }
 
 function formatLocation(
@@ -142,12 +167,20 @@ function formatLocation(
 }
 
 /** Formats a remark as a line comment. */
-export function formatLineComment(
-  { severity, title, detail, by, isByRules }: RemarkAtForge,
-  { titles, redact }: Pick<SummaryFacts, 'titles' | 'redact'>,
-) {
-  const who = by.map((general) => renderInline(titles.get(general) ?? general, redact)).join(', ');
-  return `**${renderInline(title, redact)}**\n\n${renderBlocks(detail, redact)}\n\n<sub>${severity} · ${who}${isByRules ? RULES_SUFFIX : ''}</sub>`;
+export function formatLineComment(remark: RemarkAtForge, facts: Pick<SummaryFacts, 'titles' | 'redact'>): string {
+  const { severity, title, detail, suggestion } = remark;
+  const { redact } = facts;
+  const format = (fix: string) =>
+    joinBlocks([
+      `**${renderInline(title, redact)}**`,
+      renderBlocks(detail, redact),
+      fix,
+      `<sub>${severity} · ${formatFinders(remark, facts)}</sub>`,
+    ]);
+  const block = suggestion && renderSuggestion(suggestion.lines, redact);
+  // The whole comment is masked once more on its way out.
+  const isIntact = block !== undefined && redact(format(block)).includes(block);
+  return format(isIntact ? block : formatPlainFix(remark, redact));
 }
 
 /** Formats the body of a review, which accompanies its line comments. */

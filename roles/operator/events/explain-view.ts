@@ -4,6 +4,7 @@ import type { MeshEvent } from '../../../protocols/event.ts';
 import type { PeerId, SlotId } from '../../../protocols/ids.ts';
 import { logKey, type Position } from '../../../protocols/ids.ts';
 import type { CircuitStatus } from '../../../protocols/presence.ts';
+import type { Judgement } from '../../../protocols/verdicts.ts';
 import { parseReviewCommand } from '../../policy/review.ts';
 import { getEventTitle } from '../../policy/title.ts';
 import { type EffectHistory, type EventHistory, getRetryTime, type Task } from '../../replica/tables/event-history.ts';
@@ -29,6 +30,8 @@ export interface ExplainFacts {
   readonly circuitsOf?: (general: string) => readonly (CircuitStatus | undefined)[];
   /** Tasks that wait for a person. */
   readonly awaited?: ReadonlyMap<SlotId, NonNullable<TaskView['awaits']>>;
+  /** What was decided about remarks for this event. */
+  readonly judgements?: readonly Judgement[];
   /** Current owner of the subject; absent if there is none, or this node does not know it. */
   readonly owner?: PeerId;
 }
@@ -57,6 +60,7 @@ export function buildExplainView(history: EventHistory, facts: ExplainFacts): Ex
     waiting: (history.distribution?.waiting ?? []).map((waiting) => ({ ...waiting })),
     tasks: history.tasks.map((task) => toTaskView(task, facts)),
     ...(history.effects && { effects: history.effects.map(toEffectView) }),
+    ...(facts.judgements?.length && { judgements: [...facts.judgements] }),
     ...(settled && { settled: { ...settled, ...(settledBy && { by: settledBy }) } }),
   };
   return { ...view, names: pickNames(view, facts.names) };

@@ -24,3 +24,14 @@ export async function loadJudgements(subject: string, tables: Tables): Promise<r
     return [{ ...judgement, at: row.created_at, ...(typeof by === 'object' && { eventId: by.eventId }) }];
   });
 }
+
+/** Returns the finished checks and the withdrawals that were recorded with one event. */
+export async function loadEventJudgements(
+  { id, subject }: { readonly id: EventId; readonly subject: string },
+  tables: Tables,
+): Promise<readonly Judgement[]> {
+  const all = await loadJudgements(subject, tables);
+  return all
+    .filter(({ eventId, remarks, verdicts }) => eventId === id && remarks.length + verdicts.length > 0)
+    .map(({ at: _at, eventId: _eventId, ...judgement }) => judgement);
+}

@@ -206,6 +206,8 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
         redact: maskSecrets,
         forge: office.forge,
         threads: office.generals.threads,
+        model: office.generals.model,
+        templates: office.generals.templates,
       },
     );
   const { branches } = github;

@@ -25,6 +25,7 @@ export interface LabReviewComment extends ReviewCommentShape {
   readonly repository: string;
   readonly number: number;
   readonly review: LabReview['id'];
+  readonly start_line?: number | null;
   readonly by: Account;
   body: string;
 }
@@ -32,6 +33,7 @@ export interface LabReviewComment extends ReviewCommentShape {
 export interface Place {
   readonly path: string;
   readonly line: number;
+  readonly start?: number | null;
   readonly side: 'LEFT' | 'RIGHT';
   readonly body: string;
 }
@@ -67,6 +69,10 @@ export async function placesOf(ask: Ask, filesOf: () => Promise<readonly DiffEnt
     const side = comment.side === 'LEFT' ? 'LEFT' : 'RIGHT';
     const line = Number(comment.line);
     if (!linesOf(file.patch ?? '')[side].has(line)) throw unprocessable('Line could not be resolved');
-    return { path: file.filename, line, side, body: textOf(comment.body) };
+    const start = comment.start_line === undefined ? null : Number(comment.start_line);
+    const hunk = file.patch?.split(/^(?=@@ )/m).find((each) => linesOf(each.trimEnd())[side].has(line)) ?? '';
+    if (start !== null && (start >= line || !linesOf(hunk)[side].has(start)))
+      throw unprocessable('The start line must precede the end line, and be part of the same hunk');
+    return { path: file.filename, line, start, side, body: textOf(comment.body) };
   });
 }

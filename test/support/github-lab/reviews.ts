@@ -233,7 +233,7 @@ export class Reviews {
 
   #comments(
     review: LabReview,
-    { path, line, side, body }: Place,
+    { path, line, start, side, body }: Place,
     more: { in_reply_to_id?: number } = {},
   ): LabReviewComment {
     const { repository, number, by, commit_id, html_url, pull_request_url } = review;
@@ -250,6 +250,7 @@ export class Reviews {
       pull_request_review_id: review.id,
       path,
       line,
+      start_line: start ?? null,
       side,
       body,
       commit_id: commit_id ?? '',

@@ -73,9 +73,9 @@ const WRITTEN = {
   'lines that end in CRLF': `~~~suggestion\n${BLOCK}~~~`.replaceAll('\n', '\r\n'),
 };
 for (const [id, text] of Object.entries(WRITTEN)) {
-  test(`general / outgoing / a suggestion stays byte for byte: ${id}`, () => {
+  test(`general / outgoing / a suggestion in a text becomes plain code, byte for byte: ${id}`, () => {
     assert.deepEqual(contentsOf(renderBlocks(text), 'fence'), [BLOCK]);
-    assert.equal(suggestionsIn(renderBlocks(text)), 1);
+    assert.equal(suggestionsIn(renderBlocks(text)), 0);
     assert.doesNotMatch(MARKDOWN.render(renderBlocks(text)), /@octocat|<code>Thanks/);
     assert.equal(renderBlocks(renderBlocks(text)), renderBlocks(text));
   });

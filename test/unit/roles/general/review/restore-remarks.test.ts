@@ -21,13 +21,16 @@ const NITS = Array.from({ length: 12 }, (_, i) => ({
   where: `n${i}.ts`,
 }));
 
+const WISH = { ...FAULT, kind: 'test', title: 'Nothing tests it', line: 3 } as const;
+const FIXED = { ...FAULT, severity: 'low', title: 'Odd', where: 'far.ts', replacement: 'f();\n\n\tg();' } as const;
+
 /** Reviews the first commit, and the second on a node that has none of the records of the first. */
 async function afterRetention(second: (ids: readonly string[]) => Said) {
   const [clock, world] = [new ManualClock(), new PullWorld()];
   const kinds = ['comment', 'review', 'resolved-thread', 'dismissal'] as const;
   const old = await reviewNode('a', { clock, world, kinds });
   await asks(old, 1, ['security']);
-  await says(old, 1, 'security', { findings: [FAULT, NO_LOGIN, ...NITS], note: SECURITY }, true);
+  await says(old, 1, 'security', { findings: [FAULT, NO_LOGIN, ...NITS, WISH, FIXED], note: SECURITY }, true);
   await clock.advance(1_000);
   await old.publisher.stop();
   const [before = ''] = world.texts('comment');
@@ -44,14 +47,14 @@ async function afterRetention(second: (ids: readonly string[]) => Said) {
 
 test('review / restored / open remarks outlive their records word for word, with and without a line, folded or not', async () => {
   const { world, before, after } = await afterRetention(() => ({}));
-  assert.match(before, /^### 14 remarks, 2 serious/);
+  assert.match(before, /^### 15 remarks, 2 serious/);
   assert.equal(after, before.replace('Commit `1111111`', 'Commit `2222222`'));
   assert.deepEqual([world.texts('review').length, world.dismissed.items], [1, []]);
 });
 
 test('review / restored / they can still be settled, which resolves their threads and lifts the block', async () => {
   const { world, after } = await afterRetention((settled) => ({ settled: [...settled] }));
-  assert.match(after, /^### 12 remarks\n.*2 earlier remarks are settled/s);
+  assert.match(after, /^### 13 remarks\n.*2 earlier remarks are settled/s);
   assert.deepEqual([world.resolved.items.length, world.dismissed.items.length], [1, 1]);
 });
 

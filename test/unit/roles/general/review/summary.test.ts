@@ -23,7 +23,7 @@ const FACTS: SummaryFacts = {
   omitted: 0,
 };
 
-test('review / summary / starts with the number of remarks, then lists them by general', () => {
+test('review / summary / starts with the number of remarks, and a verdict, then lists them by severity', () => {
   const whole = knownRemark({
     severity: 'medium',
     title: 'Two changes in one',
@@ -41,9 +41,9 @@ test('review / summary / starts with the number of remarks, then lists them by g
     text,
     [
       '### 2 remarks, 1 serious · partly reviewed',
+      '**Verdict:** Something serious needs a look before this is merged.',
       '> Code review: Not reviewed yet.',
-      `**Security**\n- **high** Compares with == ([\`src/login.ts:2\`](https://github.com/acme/app/blob/${HEADS[0]}/src/login.ts#L2)) · also Code review <!-- remark=aaaaaa -->`,
-      '**Code review**\n- **medium** Two changes in one: Split it. <!-- remark=aaaaaa -->',
+      `- **high** Compares with == ([\`src/login.ts:2\`](https://github.com/acme/app/blob/${HEADS[0]}/src/login.ts#L2)) <sub>Security, Code review</sub> <!-- remark=aaaaaa -->\n- **medium** Two changes in one: Split it. <sub>Code review</sub> <!-- remark=aaaaaa -->`,
       '1 earlier remark is settled.',
       '<sub>Commit `2222222`. Comment `/mindmesh review` for another review.</sub>',
     ].join('\n\n'),
@@ -53,20 +53,17 @@ test('review / summary / starts with the number of remarks, then lists them by g
 test('review / summary / says that all is settled, and marks answers by rules', () => {
   assert.match(
     formatReviewSummary({ ...FACTS, settled: [knownRemark({ isSettled: true })] }),
-    /^### All remarks are settled\n\n<sub>/,
+    /^### All remarks are settled\n\n.*\n\n<sub>/,
   );
   const byRules = formatReviewSummary({ ...FACTS, open: [knownRemark({ isByRules: true })] });
-  assert.match(byRules, /^\*\*Security\*\* \(fixed rules, without a model\)$/m);
+  assert.match(byRules, /<sub>Security \(fixed rules, without a model\)<\/sub>/);
 });
 
 test('review / summary / a failed check has no line in the change', () => {
   const failed = { title: '`unit` failed', detail: '2 of 9 tests', path: 'unit', severity: 'medium' } as const;
   const { line: _, ...remark } = knownRemark({ ...failed, isByRules: true, isOfChecks: true });
   const open = [remark];
-  assert.match(
-    formatReviewSummary({ ...FACTS, open }),
-    /^\*\*Security\*\*\n- \*\*medium\*\* `unit` failed: 2 of 9 tests$/m,
-  );
+  assert.match(formatReviewSummary({ ...FACTS, open }), /^- \*\*medium\*\* `unit` failed: 2 of 9 tests$/m);
 });
 
 test('review / summary / of many remarks the less serious are folded', () => {
@@ -83,7 +80,8 @@ test('review / summary / one that is too long loses details before remarks, and 
   const wordy = formatReviewSummary({ ...FACTS, open: remarks(50) });
   assert.equal(wordy.match(/Number \d+: 価格/g)?.length, 50);
   const many = formatReviewSummary({ ...FACTS, open: remarks(600) });
-  assert.equal(many.match(/^And 90 less serious/gm)?.length, 5);
+  assert.equal(many.match(/Number \d+/g)?.length, 300);
+  assert.match(many, /^And 300 less serious/m);
   for (const text of [wordy, many]) assert.ok(Buffer.byteLength(text) < 60_000);
 });
 

@@ -1,0 +1,147 @@
+import * as z from 'zod';
+import { errorMessage, MeshError } from '../../../../protocols/errors.ts';
+import { MINUTE_MS } from '../../../../protocols/time.ts';
+import type { Judgement, Verdict } from '../../../../protocols/verdicts.ts';
+import type { CommitRange, Forge, IssueRef } from '../../../ports/forge.ts';
+import type { Model, OutputFormat, Spender } from '../../../ports/model.ts';
+import type { Runtime } from '../../../ports/runtime.ts';
+import type { Templates } from '../../../ports/templates.ts';
+import { isPathSelected } from '../../../text/patterns/selection.ts';
+import type { Redact } from '../../../text/secrets/redact.ts';
+import { runWithTimeout } from '../../workflow/analysis.ts';
+import { createFileReader } from '../note.ts';
+import { bySeverityDesc } from '../plan.ts';
+import { isFact, type Remark } from '../remarks.ts';
+import { CONTEXT_LINES, type EvidenceSource, formatEvidence } from './evidence.ts';
+
+export interface CheckInput extends IssueRef {
+  readonly commits: CommitRange;
+  /** The remarks to judge. Facts among them are left alone. */
+  readonly remarks: readonly Remark[];
+  /** Remarks that stand or were withdrawn, of which a new one may be a duplicate. */
+  readonly earlier?: readonly Remark[];
+  /** `reviews.paths`; undefined if the repository's exclusions are unknown, so that nothing may be shown. */
+  readonly paths: readonly string[] | undefined;
+  readonly spender?: Spender;
+}
+
+export interface CheckParts {
+  readonly forge: Forge;
+  readonly model: Model;
+  readonly templates: Templates;
+  readonly redact: Redact;
+  readonly runtime: Pick<Runtime, 'after'>;
+}
+
+/** People wait for the review meanwhile. */
+export const CHECK_TIMEOUT_MS = 3 * MINUTE_MS;
+const TEMPLATE = 'generals/_shared/check-findings';
+/** The most important ones are judged. */
+const MAX_FINDINGS = 40;
+const MAX_EARLIER = 20;
+const MAX_PROMPT_TOKENS = 40_000;
+const BYTES_PER_TOKEN = 3;
+/** Room for the form, which some servers get as a part of the prompt. */
+const FORM_BYTES = 1_500;
+
+const CheckAnswerSchema = z.object({
+  verdicts: z.array(
+    z.object({
+      id: z.string(),
+      reason: z.string(),
+      verdict: z.enum(['stands', 'rejected', 'duplicate']),
+      duplicateOf: z.string().optional(),
+      isFixWrong: z.boolean().optional(),
+    }),
+  ),
+});
+type CheckAnswer = z.infer<typeof CheckAnswerSchema>;
+const FORM: OutputFormat<CheckAnswer> = { name: 'verdicts', schema: CheckAnswerSchema };
+
+/** Whether remarks are worth a check. Wishes for tests alone are not: they are folded away, and block nothing. */
+export function needsCheck(remarks: readonly Remark[]): boolean {
+  return remarks.some((remark) => !isFact(remark) && !remark.isWish);
+}
+
+/**
+ * Asks a model once which findings are one problem, and which the code does not bear out. `collectRemarks` applies the
+ * verdicts. If anything fails there are none, and `unchecked` says why.
+ * @throws the reason of the signal
+ */
+export async function checkFindings(input: CheckInput, parts: CheckParts, signal: AbortSignal): Promise<Judgement> {
+  const findings = input.remarks.filter((remark) => !isFact(remark)).sort(bySeverityDesc);
+  if (!needsCheck(findings)) return { remarks: [], verdicts: [] };
+  const remarks = findings.map(({ id }) => id);
+  const late = (problem: string) => new MeshError('model-unavailable', { model: 'of the check', problem });
+  try {
+    const judge = (within: AbortSignal) => judgeFindings({ ...input, remarks: findings }, parts, within);
+    return { remarks, ...(await runWithTimeout(judge, { ms: CHECK_TIMEOUT_MS, signal, late }, parts.runtime)) };
+  } catch (error) {
+    signal.throwIfAborted();
+    return { remarks, verdicts: [], unchecked: { count: remarks.length, problem: errorMessage(error) } };
+  }
+}
+
+async function judgeFindings(input: CheckInput, parts: CheckParts, signal: AbortSignal) {
+  const { repository, number, commits, remarks, paths, spender } = input;
+  const { forge, model, redact } = parts;
+  const skip = (count: number, problem: string) => (count === 0 ? {} : { unchecked: { count, problem } });
+  if (paths === undefined) return { verdicts: [], ...skip(remarks.length, 'the exclusions cannot be read') };
+  const exclusions = paths.filter((pattern) => pattern.startsWith('!'));
+  const isReadable = ({ path }: Remark) => path === undefined || isPathSelected(exclusions, path);
+  const { items: files } = await forge.changedFiles({ repository, number, commits }, signal);
+  const source = { head: commits.head, files, read: createFileReader({ forge, repository, signal }), redact };
+  const system = parts.templates.render(TEMPLATE, { repository });
+  const tokens = Math.min(MAX_PROMPT_TOKENS, model.promptTokens?.('large') ?? MAX_PROMPT_TOKENS);
+  const maxBytes = tokens * BYTES_PER_TOKEN - Buffer.byteLength(system) - FORM_BYTES;
+  const known = (input.earlier ?? []).filter((each) => !isFact(each) && isReadable(each));
+  const shown = await fitEvidence(remarks.filter(isReadable), known, maxBytes, source);
+  const left = skip(remarks.length - (shown?.findings.length ?? 0), 'there is no room for them, or they are excluded');
+  if (shown === undefined) return { verdicts: [], ...left };
+  const messages = [
+    { role: 'system', text: system },
+    { role: 'user', text: shown.text },
+  ] as const;
+  const reply = await model.turn({ messages, form: FORM, modelClass: 'large', ...(spender && { spender }), signal });
+  return { verdicts: toVerdicts(reply.value?.verdicts ?? [], shown), ...left, model: reply.model, usage: reply.usage };
+}
+
+interface Evidence {
+  readonly findings: readonly Remark[];
+  readonly earlier: readonly Remark[];
+  readonly text: string;
+}
+
+/** Shows less code first, and then fewer findings. */
+async function fitEvidence(all: readonly Remark[], known: readonly Remark[], maxBytes: number, source: EvidenceSource) {
+  for (let count = Math.min(all.length, MAX_FINDINGS); count > 0; count = Math.floor(count * 0.7)) {
+    const findings = all.slice(0, count);
+    const earlier = known.filter(({ path }) => findings.some((each) => each.path === path)).slice(-MAX_EARLIER);
+    for (const contextLines of CONTEXT_LINES) {
+      const text = await formatEvidence({ findings, earlier }, contextLines, source);
+      if (Buffer.byteLength(text) <= maxBytes) return { findings, earlier, text } satisfies Evidence;
+    }
+  }
+  return undefined;
+}
+
+/** A finding stands unless the answer has exactly one verdict on it, and one that makes sense. */
+function toVerdicts(answers: CheckAnswer['verdicts'], { findings, earlier }: Evidence): Verdict[] {
+  const getAnswer = (id: string) => {
+    const [answer, ...more] = answers.filter((each) => each.id === id);
+    return more.length === 0 ? answer : undefined;
+  };
+  const isRejected = (id: string) => getAnswer(id)?.verdict === 'rejected' && getAnswer(id)?.reason.trim() !== '';
+  return findings.flatMap(({ id, title, isWish, fix }): Verdict[] => {
+    const { verdict, reason = '', duplicateOf, isFixWrong } = getAnswer(id) ?? {};
+    const about = { remark: id, title, reason };
+    if (isRejected(id)) return [{ ...about, outcome: 'rejected' }];
+    const into =
+      verdict === 'duplicate' ? [...findings, ...earlier].find((each) => each.id === duplicateOf) : undefined;
+    const isMerged = into !== undefined && into.id !== id && into.isWish === isWish && !isRejected(into.id);
+    return [
+      ...(isMerged ? [{ ...about, outcome: 'merged', into: into.id } as const] : []),
+      ...(isFixWrong && fix ? [{ ...about, outcome: 'wrong-fix' } as const] : []),
+    ];
+  });
+}

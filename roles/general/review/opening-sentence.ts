@@ -1,0 +1,57 @@
+import { isAtLeast } from '../../../protocols/event-constants.ts';
+import { isWish } from '../../../protocols/result.ts';
+import type { ReviewGap } from './gaps.ts';
+import { hasId, isFoundIn, listRemarkIds, type Remark, type Review } from './remarks.ts';
+
+export interface OpeningFacts {
+  /** The reviews that count at the newest commit. */
+  readonly reviews?: readonly Review[];
+  readonly open: readonly Remark[];
+  readonly gaps: readonly ReviewGap[];
+}
+
+const CODE_REVIEWER = 'code-review-general';
+/** A model may praise a change in which it has found a serious defect. */
+const ALL_CLEAR =
+  /\b(lgtm|looks? (good|fine|correct)|all is well|(ready|safe|good|ok) to (merge|go|ship)|no (\w+ )?(issue|problem|defect|concern|bug)s?|nothing (\w+ )?(wrong|found))\b/i;
+
+/** Returns one sentence of verdict, as plain text: the code reviewer's if it still holds, else one from the facts. */
+export function chooseOpeningSentence(facts: OpeningFacts): string {
+  const defects = facts.open.filter((each) => !each.isWish);
+  const serious = defects.filter(({ severity }) => isAtLeast(severity, 'high'));
+  const own = facts.gaps.length === 0 ? findReviewerSentence(facts, defects, serious) : undefined;
+  if (own !== undefined) return own;
+  if (serious.some(({ isBlocking }) => isBlocking)) return 'This needs changes before it is merged.';
+  if (serious.length > 0) return 'Something serious needs a look before this is merged.';
+  if (facts.gaps.length > 0) return 'The review is incomplete, so defects may have gone unnoticed.';
+  return defects.length > 0 ? 'No serious remark is open.' : 'No remark about a defect is open.';
+}
+
+/** It holds if everything that its author found is open, and its author knew of everything serious. */
+function findReviewerSentence(
+  { reviews = [], open }: OpeningFacts,
+  defects: readonly Remark[],
+  serious: readonly Remark[],
+) {
+  const review = reviews.find(({ general, engine }) => general === CODE_REVIEWER && engine === 'model');
+  if (review === undefined || review.incomplete !== undefined) return undefined;
+  const { findings, summary } = review.answer;
+  const isShown = (id: string, i: number) =>
+    open.some((each) => hasId(each, id)) || !isAtLeast(findings[i]?.severity ?? 'info', review.note.least);
+  const found = findings.filter((each) => !isWish(each));
+  const knowsSerious =
+    serious.every((remark) => isFoundIn(review, remark)) &&
+    (serious.length === 0 || found.some(({ severity }) => isAtLeast(severity, 'high')));
+  const knowsDefects = defects.length === 0 || defects.some((remark) => isFoundIn(review, remark));
+  if (!listRemarkIds(review).every(isShown) || !knowsSerious || !knowsDefects) return undefined;
+  const sentence = takeFirstSentence(summary);
+  return sentence === '' || (serious.length > 0 && ALL_CLEAR.test(sentence)) ? undefined : sentence;
+}
+
+/** A full stop within code, or before a small letter, ends no sentence. */
+function takeFirstSentence(text: string): string {
+  const [paragraph = ''] = text.trim().split(/\n\s*\n/);
+  const prose = paragraph.replaceAll(/`[^`]*`/g, (span) => 'X'.repeat(span.length));
+  const end = prose.search(/[.!?](?=\s+\P{Ll})|[。！？]/u);
+  return end < 0 ? paragraph : paragraph.slice(0, end + 1);
+}

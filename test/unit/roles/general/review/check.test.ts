@@ -1,0 +1,181 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { loadTemplates } from '../../../../../daemon/templates/templates.ts';
+import { MeshError } from '../../../../../protocols/errors.ts';
+import type { Finding } from '../../../../../protocols/result.ts';
+import { CHECK_TIMEOUT_MS, checkFindings } from '../../../../../roles/general/review/check/check-findings.ts';
+import { computeCheckDeadline } from '../../../../../roles/general/review/check/recorded-check.ts';
+import { collectRemarks } from '../../../../../roles/general/review/remarks.ts';
+import type { Model, TurnRequest } from '../../../../../roles/ports/model.ts';
+import { loadJudgements } from '../../../../../roles/replica/queries/judgements.ts';
+import { maskSecrets } from '../../../../../roles/text/secrets/redact.ts';
+import { answerCheck, type Decide } from '../../../../fakes/findings-check.ts';
+import { ManualClock, manualRuntime } from '../../../../fakes/manual-runtime.ts';
+import { MemoryDisk } from '../../../../fakes/memory-disk.ts';
+import { MemoryForge } from '../../../../fakes/memory-forge.ts';
+import { asks, PullWorld, reviewNode, type Said, says } from '../../../../fakes/review-node.ts';
+import { FAULT, HEADS, reviewOf } from '../../../../fakes/reviews.ts';
+import { replyWith, ScriptedModel } from '../../../../fakes/scripted-model.ts';
+
+const GATHERED = 1_000;
+const TEMPLATES = loadTemplates();
+const OTHER: Finding = { ...FAULT, severity: 'medium', title: 'Logs the name', detail: 'It is private.', line: 3 };
+const REJECTED = { verdict: 'rejected', reason: 'Line 1 handles it.' };
+
+class CheckingModel implements Model {
+  readonly requests: TurnRequest[] = [];
+  readonly #decide: Decide | undefined;
+  promptTokens = () => Number.POSITIVE_INFINITY;
+
+  constructor(decide?: Decide) {
+    this.#decide = decide;
+  }
+
+  get prompt(): string {
+    return this.requests.at(-1)?.messages.at(-1)?.text ?? '';
+  }
+
+  async turn<T>(request: TurnRequest<T>) {
+    this.requests.push(request);
+    return replyWith(request, { value: answerCheck(this.prompt, this.#decide) });
+  }
+}
+
+async function publish(model: Model | undefined, said: Said) {
+  const options = { clock: new ManualClock(), world: new PullWorld(), disk: new MemoryDisk() };
+  const node = await reviewNode('a', { ...options, checking: { model, templates: TEMPLATES } });
+  await asks(node, 1, ['security']);
+  await says(node, 1, 'security', said, true);
+  await options.clock.advance(GATHERED);
+  const read = () => [...options.world.texts('review'), ...options.world.texts('comment')].join('\n');
+  return { ...options, node, read };
+}
+
+test('review / check / a rejected finding is shown nowhere, and the call is booked for the large class', async () => {
+  const model = new CheckingModel(({ title }) => (title === FAULT.title ? REJECTED : undefined));
+  const { read } = await publish(model, { findings: [FAULT, OTHER] });
+  assert.match(read(), /Logs the name/);
+  assert.doesNotMatch(read(), /Compares/);
+  assert.deepEqual(
+    model.requests.map(({ modelClass, spender }) => [modelClass, spender?.general, spender?.repository]),
+    [['large', 'pull-request-summary', 'acme/app']],
+  );
+});
+
+test('review / check / if all is rejected there is no comment, and a restart neither asks again nor flips', async () => {
+  const { node, read, ...options } = await publish(new CheckingModel(() => REJECTED), {});
+  await node.publisher.stop();
+  await node.replica.stop();
+  const model = new CheckingModel();
+  const again = await reviewNode('a', { ...options, checking: { model, templates: TEMPLATES } });
+  await asks(again, 2, ['code-review']);
+  await says(again, 2, 'code-review', { findings: [] }, true);
+  await options.clock.advance(GATHERED);
+  assert.deepEqual([read(), model.requests], ['', []]);
+});
+
+test('review / check / one problem in other words is one remark, and two on one line stay two', async () => {
+  const twin = { ...FAULT, title: 'Timing attack', detail: 'Others can measure it.', line: 1 };
+  const model = new CheckingModel(({ title }, [first]) =>
+    title === twin.title ? { verdict: 'duplicate', duplicateOf: first?.id } : undefined,
+  );
+  const { read } = await publish(model, { findings: [FAULT, twin, { ...OTHER, line: undefined }] });
+  assert.match(read(), /^1 remark on lines.*^### 2 remarks, 1 serious/ms);
+});
+
+const NOT_ASKED: Readonly<Record<string, Said>> = {
+  'no findings': { findings: [] },
+  'facts of rules': { engine: 'offline-rules' },
+  'wishes for tests alone': { findings: [{ ...FAULT, kind: 'test' }] },
+};
+for (const [id, said] of Object.entries(NOT_ASKED)) {
+  test(`review / check / asks no model about ${id}`, async () => {
+    const model = new CheckingModel();
+    await publish(model, said);
+    assert.deepEqual(model.requests, []);
+  });
+}
+
+const FAILING: Readonly<Record<string, () => Model | undefined>> = {
+  'is not there': () => undefined,
+  refuses: () => new ScriptedModel(new MeshError('model-refused', { model: 'm', problem: 'no quota' })),
+  'answers with a review': () => new ScriptedModel(),
+  'never answers': () => new ScriptedModel('hang deaf'),
+};
+for (const [id, create] of Object.entries(FAILING)) {
+  test(`review / check / findings are published unchecked if the model ${id}`, async () => {
+    const { clock, disk, read } = await publish(create(), {});
+    await clock.advance(CHECK_TIMEOUT_MS);
+    assert.match(read(), /Compares with ==/);
+    assert.equal((await loadJudgements('acme/app#7', disk)).find(({ unchecked }) => unchecked)?.unchecked?.count, 1);
+  });
+}
+
+const DOUBTS: Readonly<Record<string, Decide>> = {
+  'omits it': () => ({ id: 'ffffff', ...REJECTED }),
+  'gives no reason': () => ({ ...REJECTED, reason: ' ' }),
+  'merges it into nothing': () => ({ verdict: 'duplicate', duplicateOf: 'ffffff' }),
+  'merges it into a wish': ({ title }, all) =>
+    title === FAULT.title ? { verdict: 'duplicate', duplicateOf: all[1]?.id } : undefined,
+};
+for (const [id, decide] of Object.entries(DOUBTS)) {
+  test(`review / check / a finding stands if the answer ${id}`, async () => {
+    const { read } = await publish(new CheckingModel(decide), { findings: [FAULT, { ...OTHER, kind: 'test' }] });
+    assert.match(read(), /^### 1 serious remark.*1 suggested test/ms);
+  });
+}
+
+test('review / check / a standby waits for a check that has begun, but not for ever', () => {
+  const begun = { at: 1_000, remarks: [], verdicts: [] };
+  const ended = { at: 9_000, remarks: ['aaaaaa'], verdicts: [] };
+  assert.deepEqual(
+    [[], [begun], [begun, ended], [ended]].map((judgements) => computeCheckDeadline({ judgements }, 5)),
+    [0, 1_005 + CHECK_TIMEOUT_MS, 9_005, 0],
+  );
+});
+
+function check(findings: readonly Finding[], model: Model, paths: readonly string[] | undefined) {
+  const code = `const token = 'ghp_${'a'.repeat(36)}';\nreturn a == b;\nlog(name);\n`;
+  const modified = {
+    status: 'modified',
+    additions: 1,
+    deletions: 1,
+    patch: '@@ -2 +2 @@\n-old();\n+return a == b;',
+  } as const;
+  const forge = new MemoryForge({
+    files: { 'src/login.ts': code, 'private/key.ts': 'confidential' },
+    changed: ['src/login.ts', 'private/key.ts'].map((path) => ({ path, ...modified })),
+  });
+  const input = { repository: 'acme/app', number: 7, commits: { base: HEADS[1], head: HEADS[0] }, paths };
+  const parts = { forge, model, templates: TEMPLATES, redact: maskSecrets, runtime: manualRuntime() };
+  const remarks = collectRemarks([reviewOf('security', findings)]);
+  return checkFindings({ ...input, remarks }, parts, new AbortController().signal);
+}
+
+test('review / check / the model sees code and diff, fenced, masked and within the exclusions', async () => {
+  const model = new CheckingModel();
+  const { unchecked } = await check([FAULT, { ...OTHER, where: 'private/key.ts' }], model, ['!private']);
+  assert.match(model.prompt, /<<<CODE \w+\n.*\n3\tlog\(name\);.*\n\t-old\(\);\n2\t\+return a == b;\nCODE \w+>>>$/s);
+  assert.doesNotMatch(model.prompt, /ghp_|confidential|private/);
+  assert.equal(unchecked?.count, 1);
+});
+
+test('review / check / with unknown exclusions the model sees nothing', async () => {
+  const model = new CheckingModel();
+  assert.deepEqual([(await check([FAULT], model, undefined)).unchecked?.count, model.requests], [1, []]);
+});
+
+test('review / check / a small model gets the most severe findings, and the others are counted', async () => {
+  const model = new CheckingModel();
+  model.promptTokens = () => 2_500;
+  const nits = Array.from({ length: 30 }, (_, i) => ({
+    ...OTHER,
+    title: `Nit ${i}`,
+    detail: 'No. '.repeat(99),
+    line: 9 * i + 9,
+  }));
+  const { unchecked } = await check([...nits, FAULT], model, []);
+  assert.match(model.prompt, /Compares with ==/);
+  assert.equal(unchecked?.count, 30 - (model.prompt.match(/Nit \d/g)?.length ?? 0));
+  assert.ok(Buffer.byteLength(model.prompt) < 7_500);
+});
