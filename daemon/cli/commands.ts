@@ -3,17 +3,18 @@ import { AGENTS_COMMANDS } from './commands/generals/commands.ts';
 import { NODE_COMMANDS } from './commands/node/commands.ts';
 import { ORG_COMMANDS } from './commands/org/commands.ts';
 import { PEOPLE_COMMANDS } from './commands/people/commands.ts';
+import { REVIEW_COMMANDS } from './commands/review/commands.ts';
 import { RUNS_COMMANDS } from './commands/runs/commands.ts';
 import { UPKEEP_COMMANDS } from './commands/upkeep/commands.ts';
 import { WORK_COMMANDS } from './commands/work/commands.ts';
 
 /** `mindmesh --help` lists these above the topics. */
-export const FIRST_COMMANDS: readonly string[] = ['dev', 'ui', 'status', 'events', 'explain'];
+export const FIRST_COMMANDS: readonly string[] = ['review', 'dev', 'ui', 'status', 'events', 'explain'];
 
 export const TOPICS: readonly HelpTopic[] = [
   { title: 'Nodes', table: NODE_COMMANDS },
   { title: 'Events and tasks', table: WORK_COMMANDS },
-  { title: 'Generals', table: AGENTS_COMMANDS },
+  { title: 'Generals', table: [...REVIEW_COMMANDS, ...AGENTS_COMMANDS] },
   { title: 'Coding agents', table: RUNS_COMMANDS },
   { title: 'Supervision and access', table: PEOPLE_COMMANDS },
   { title: 'Organisation', table: ORG_COMMANDS },

@@ -1,3 +1,5 @@
+import { formatShortDuration } from './output/humanize.ts';
+import { sanitize } from './output/sanitize.ts';
 import type { Terminal } from './terminal.ts';
 
 /** Time between two updates: short enough to see progress. */
@@ -26,6 +28,31 @@ export function createProgress(
     },
     end: () => {
       if (updatedAt > Number.NEGATIVE_INFINITY) stderr.write('\r\u001b[K');
+    },
+  };
+}
+
+/** Steps of unknown number on standard error. Their texts may be untrusted. */
+export interface StepProgress {
+  step(text: string): void;
+  end(): void;
+}
+
+/** Writes a line for each step. A terminal also gets a running clock below them. */
+export function createStepProgress({ stderr, now }: Pick<Terminal, 'stderr' | 'now'>): StepProgress {
+  if (!stderr.isTTY) return { step: (text) => stderr.write(`${sanitize(text)}\n`), end: () => undefined };
+  const startedAt = now();
+  const clear = '\r\u001b[K';
+  const timer = setInterval(() => stderr.write(`${clear}… ${formatShortDuration(now() - startedAt)}`), 1_000);
+  let hasSteps = false;
+  return {
+    step: (text) => {
+      hasSteps = true;
+      stderr.write(`${clear}${sanitize(text)}\n`);
+    },
+    end: () => {
+      clearInterval(timer);
+      stderr.write(hasSteps ? `${clear}\n` : clear);
     },
   };
 }

@@ -24,7 +24,7 @@ function describeProgram(help: Argv): void {
     help.epilogue([`${title}:`, ...rows, ''].join('\n'));
   }
   help.epilogue('Run `$0 COMMAND --help` for subcommands, options and examples.');
-  help.epilogue('Exit codes: 0 ok, 1 failed, 2 usage, 3 not found, 4 not allowed, 5 daemon down.');
+  help.epilogue('Exit codes: 0 ok, 1 failed, 2 usage, 3 not found, 4 not allowed, 5 daemon down, 6 review incomplete.');
 }
 
 function describeCommand(help: Argv, node: CommandNode, options: readonly Option[]): void {

@@ -12,6 +12,9 @@ export interface ChangeBounds {
   readonly patchBytes: number;
 }
 
+/** Without `fetch`, it has both commits with their files already. */
+type DiffSource = Pick<ScratchClone, 'run'> & Partial<Pick<ScratchClone, 'fetch'>>;
+
 /** A file in one commit. */
 interface FileVersion {
   readonly mode: string;
@@ -37,11 +40,11 @@ const SOURCE_FILE =
 
 /** Compares two commits. Beyond the bounds, the most relevant files come first. @throws MeshError `git-failed` */
 export async function computeChanges(
-  clone: ScratchClone,
+  clone: DiffSource,
   { base, head, isWanted }: DiffRequest,
   bounds: ChangeBounds,
 ): Promise<Listing<ChangedFile>> {
-  await clone.fetch([base, head], '--depth=1', '--filter=blob:none');
+  await clone.fetch?.([base, head], '--depth=1', '--filter=blob:none');
   const all = parseRaw(await clone.run(['diff-tree', '-r', '-z', '--raw', '--find-renames', base, head]));
   const ranked = rankFiles(all).slice(0, bounds.files);
   const wanted = ranked.filter((change) => hasNewContent(change) && isWanted(change));
@@ -99,14 +102,19 @@ function getBlobIds({ before, after }: RawChange): string[] {
 }
 
 /** Fetches the texts of the files in one request. Returns their sizes by id. */
-async function fetchSizes(clone: ScratchClone, changes: readonly RawChange[]): Promise<ReadonlyMap<string, number>> {
+async function fetchSizes(clone: DiffSource, changes: readonly RawChange[]): Promise<ReadonlyMap<string, number>> {
+  const ids = [...new Set(changes.flatMap(getBlobIds))];
   const list = async () => {
-    const text = await clone.run(['cat-file', '--batch-all-objects', '--batch-check=%(objectname) %(objectsize)']);
+    const command = ['cat-file', '--batch-check=%(objectname) %(objectsize)'] as const;
+    // A partial clone would fetch each named object by itself, and a whole repository has too many to list.
+    const text = await (clone.fetch === undefined
+      ? clone.run(command, ids.map((id) => `${id}\n`).join(''))
+      : clone.run([...command, '--batch-all-objects']));
     return new Map(text.split('\n').map((line) => [line.split(' ')[0] ?? '', Number(line.split(' ')[1])]));
   };
   const sizes = await list();
-  const missing = [...new Set(changes.flatMap(getBlobIds))].filter((id) => !sizes.has(id));
-  if (missing.length === 0) return sizes;
+  const missing = ids.filter((id) => !sizes.has(id));
+  if (missing.length === 0 || clone.fetch === undefined) return sizes;
   await clone.fetch(missing, '--filter=blob:none');
   return list();
 }
@@ -136,7 +144,7 @@ function splitIntoBatches(
  * Returns git's output for each file. It compares two trees in which the files are named by their index, so that one
  * process does it for any number of files, and no path has to be passed to git or read from it.
  */
-async function runDiffBatch(clone: ScratchClone, changes: readonly RawChange[]): Promise<string[]> {
+async function runDiffBatch(clone: DiffSource, changes: readonly RawChange[]): Promise<string[]> {
   const writeTree = async (side: 'before' | 'after') => {
     const entries = changes.map(({ [side]: version }, i) =>
       version ? `${version.mode} ${version.mode === SUBMODULE_MODE ? 'commit' : 'blob'} ${version.id}\t${i}\n` : '',

@@ -27,7 +27,7 @@ interface DiffBounds extends ChangeBounds {
   readonly timeMs: number;
 }
 
-const DEFAULT_BOUNDS: DiffBounds = {
+export const DEFAULT_DIFF_BOUNDS: DiffBounds = {
   files: 20_000,
   fileBytes: 8 * 2 ** 20,
   patchBytes: 16 * 2 ** 20,
@@ -44,7 +44,7 @@ export class GitDiffs implements Diffs {
 
   constructor(options: GitDiffsOptions, parts: GitDiffsParts) {
     this.#options = options;
-    this.#bounds = { ...DEFAULT_BOUNDS, ...options.bounds };
+    this.#bounds = { ...DEFAULT_DIFF_BOUNDS, ...options.bounds };
     this.#parts = parts;
   }
 

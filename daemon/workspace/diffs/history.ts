@@ -29,7 +29,10 @@ async function hasShallowBoundary(clone: ScratchClone, shas: readonly string[]):
   return false;
 }
 
-async function listCommitsBetween(clone: ScratchClone, { base, head }: CommitRange): Promise<CommitHistory['commits']> {
+export async function listCommitsBetween(
+  clone: Pick<ScratchClone, 'run'>,
+  { base, head }: CommitRange,
+): Promise<CommitHistory['commits']> {
   const shas = (await clone.run(['rev-list', '--reverse', '--topo-order', head, `^${base}`])).split('\n').slice(0, -1);
   if (shas.length === 0) return { items: [], cut: false };
   const format = ['-z', '--no-walk=unsorted', '--no-mailmap', '--format=%H%n%an%n%B', '--stdin'];

@@ -1,0 +1,51 @@
+import packageJson from '../../../../package.json' with { type: 'json' };
+import type { ReviewView } from '../../../../protocols/api/review.ts';
+import { isAtLeast, SEVERITIES } from '../../../../protocols/event-constants.ts';
+import { getList, getString, isOn } from '../../args.ts';
+import type { CommandHandler } from '../../command.ts';
+import { EXIT, REVIEW_EXIT } from '../../exit-codes.ts';
+import { createDisplay, print } from '../../format.ts';
+import { useNetwork } from '../../network.ts';
+import { PLAIN } from '../../output/paint.ts';
+import { createStepProgress } from '../../progress.ts';
+import { formatOutcome, reviewRendering } from '../../views/review.ts';
+import { toSarif } from '../../views/review-sarif.ts';
+import { runReview } from './run-review.ts';
+
+export const run: CommandHandler = async (args, terminal) => {
+  useNetwork(terminal);
+  const request = {
+    cwd: terminal.cwd,
+    url: getString(args, 'url'),
+    base: getString(args, 'base'),
+    head: getString(args, 'head'),
+    generals: getList(args, 'general').flatMap((text) => text.split(',')),
+    post: isOn(args, 'post'),
+  };
+  const signal = terminal.interrupted();
+  const progress = createStepProgress(terminal);
+  let view: ReviewView;
+  try {
+    view = await runReview(request, args, terminal, { signal, onProgress: progress.step });
+  } catch (error) {
+    if (signal.aborted) return REVIEW_EXIT.interrupted;
+    throw error;
+  } finally {
+    progress.end();
+  }
+  if (getString(args, 'output') === 'sarif')
+    await print(toSarif(view, packageJson.version), { table: () => '', names: () => [] }, { output: 'json' }, terminal);
+  else await print(view, reviewRendering, args, terminal);
+  // The output is for a program, and its log should still tell what happened.
+  if (!['table', 'wide'].includes(getString(args, 'output') ?? 'table'))
+    terminal.stderr.write(formatOutcome(view, { ...createDisplay(terminal), paint: PLAIN, wide: false }));
+  return toExitCode(view, getString(args, 'fail-on'));
+};
+
+/** A defect decides even in an incomplete review: another run would not make it go away. */
+function toExitCode({ findings, state, posted }: ReviewView, failOn: string | undefined): number {
+  const least = SEVERITIES.find((each) => each === failOn);
+  if (least && findings.some(({ kind, severity }) => kind === 'defect' && isAtLeast(severity, least)))
+    return EXIT.failed;
+  return state === 'complete' && posted !== false ? EXIT.ok : REVIEW_EXIT.incomplete;
+}

@@ -1,0 +1,143 @@
+import type { GeneralReview, ReviewFinding, ReviewUsage, ReviewView } from '../../../protocols/api/review.ts';
+import { isAtLeast } from '../../../protocols/event-constants.ts';
+import { formatUnreadFiles } from '../../../protocols/incomplete.ts';
+import { formatElapsed, plural } from '../output/humanize.ts';
+import type { Paint } from '../output/paint.ts';
+import type { Display, Rendering } from '../output/rendering.ts';
+import { sanitize } from '../output/sanitize.ts';
+import { wrap, wrapHanging } from '../output/wrap.ts';
+
+/** Longer lines of prose are hard to read. */
+const MAX_WIDTH = 100;
+
+export const reviewRendering: Rendering<ReviewView> = {
+  table: (view, display) => {
+    const shown = view.findings.filter(({ kind }) => kind === 'defect' || display.wide);
+    const wishes = view.findings.filter((finding) => !shown.includes(finding));
+    return joinBlocks([
+      [formatVerdict(view, display.paint)],
+      ...shown.map((finding) => formatFinding(finding, view, display)),
+      [...formatWishes(wishes), ...formatFooter(view, display)],
+    ]);
+  },
+  names: ({ findings }) => findings.map((finding) => `${formatLocation(finding) || '.'}: ${finding.title}`),
+};
+
+/** Everything but the findings. */
+export function formatOutcome(view: ReviewView, display: Display): string {
+  return joinBlocks([[formatVerdict(view, display.paint), ...formatFooter(view, display)]]);
+}
+
+function joinBlocks(blocks: readonly (readonly string[])[]): string {
+  const texts = blocks.filter(({ length }) => length > 0).map((lines) => lines.join('\n'));
+  return `${texts.join('\n\n')}\n`;
+}
+
+function formatVerdict({ verdict, state, findings }: ReviewView, paint: Paint): string {
+  const isClean = state === 'complete' && findings.every(({ kind }) => kind === 'test');
+  return paint.bold(isClean ? paint.green(verdict) : verdict);
+}
+
+function formatFinding(finding: ReviewFinding, { generals }: ReviewView, display: Display): string[] {
+  const { paint } = display;
+  const { severity, kind, title, detail } = finding;
+  const colour = isAtLeast(severity, 'high') ? paint.red : severity === 'medium' ? paint.yellow : paint.dim;
+  const titles = finding.generals.map((name) => generals.find((each) => each.name === name)?.title ?? name);
+  const by = sanitize(`${titles.join(', ')}${finding.engine === 'model' ? '' : ' (fixed rules)'}`);
+  const origin = [sanitize(formatLocation(finding)), paint.dim(by)].filter(Boolean).join(' · ');
+  const body = [origin, ...formatCode(finding, paint), ...formatDetail(detail, widthOf(display) - 2)];
+  const mark = kind === 'test' ? paint.dim('test') : colour(severity);
+  return [`${mark}  ${paint.bold(sanitize(title))}`, ...body.map((line) => `  ${line}`.trimEnd())];
+}
+
+function formatLocation({ path = '', line, endLine = line }: ReviewFinding): string {
+  if (line === undefined) return path;
+  return `${path}:${line}${endLine === line ? '' : `-${endLine}`}`;
+}
+
+/** Marks the lines of the finding, as a diff if it has a replacement. */
+function formatCode({ code, line = 0, endLine = line, replacement }: ReviewFinding, paint: Paint): string[] {
+  if (code === undefined) return [];
+  const lastLine = code.firstLine + code.lines.length - 1;
+  const row = (mark: string, number: number | '', text: string) =>
+    `${mark} ${String(number).padStart(String(lastLine).length)} | ${toVisibleCode(text)}`.trimEnd();
+  const added = replacement ? replacement.replace(/\r?\n$/, '').split('\n') : [];
+  return code.lines.flatMap((text, i) => {
+    const number = code.firstLine + i;
+    if (number < line || number > endLine) return [paint.dim(row(' ', number, text))];
+    if (replacement === undefined) return [row('>', number, text)];
+    const after = number === Math.min(endLine, lastLine) ? added : [];
+    return [paint.red(row('-', number, text)), ...after.map((each) => paint.green(row('+', '', each)))];
+  });
+}
+
+function toVisibleCode(line: string): string {
+  return sanitize(line.replaceAll('\t', '    '));
+}
+
+/** Wraps prose, and leaves fenced code as it is. */
+function formatDetail(markdown: string, width: number): string[] {
+  let isCode = false;
+  return markdown.split('\n').flatMap((line) => {
+    if (/^\s*(```[^`]*|~~~.*)$/.test(line)) {
+      isCode = !isCode;
+      return [];
+    }
+    return isCode ? [`  ${toVisibleCode(line)}`] : wrap(sanitize(line), width);
+  });
+}
+
+function formatWishes(wishes: readonly ReviewFinding[]): string[] {
+  if (wishes.length === 0) return [];
+  return [`${plural(wishes.length, 'wish', 'wishes')} for tests, shown by -o wide.`];
+}
+
+function formatFooter(view: ReviewView, display: Display): string[] {
+  const { generals, notes, posted, change, usage, durationMs } = view;
+  const passed = generals.filter(({ state }) => state === 'passed');
+  const sentences = [
+    ...(passed.length > 0 ? [`Passed without a model: ${listTitles(passed)}.`] : []),
+    ...notes,
+    ...(posted === true ? [`${change.url} is up to date with this review.`] : []),
+  ];
+  return [
+    ...formatGaps(generals, display),
+    ...sentences.flatMap((text) => wrap(sanitize(text), widthOf(display))),
+    ...(generals.length > 0 ? [display.paint.dim(`${formatCost(usage)} · ${formatElapsed(durationMs)}`)] : []),
+  ];
+}
+
+/** Generals that failed for one reason share its lines. */
+function formatGaps(generals: readonly GeneralReview[], display: Display): string[] {
+  const incomplete = generals.filter(({ problem }) => problem !== undefined);
+  const groups = Map.groupBy(incomplete, ({ state, problem, unread }) => JSON.stringify([state, problem, unread]));
+  return [...groups.values()].flatMap((group) => {
+    const [{ state, problem = '', fix = '', unread } = {}] = group;
+    const field = (name: string, text: string) =>
+      text === '' ? [] : wrapHanging(`  ${name}: `, name.length + 4, sanitize(text), widthOf(display));
+    return [
+      display.paint.yellow(`${state === 'partial' ? 'Partly' : 'Not'} reviewed by ${sanitize(listTitles(group))}`),
+      ...field('why', problem),
+      ...field('unread', formatUnreadFiles({ unread })),
+      ...field('fix', fix),
+    ];
+  });
+}
+
+function listTitles(generals: readonly GeneralReview[]): string {
+  return generals.map(({ title }) => title).join(', ');
+}
+
+function formatCost({ calls, promptTokens, completionTokens, costUsd, models, unpriced }: ReviewUsage): string {
+  if (calls === 0) return 'Cost: $0';
+  const dollars = `$${costUsd.toFixed(costUsd < 0.1 ? 4 : 2)}`;
+  const lacking = `no price for ${unpriced.join(', ')}`;
+  const cost =
+    unpriced.length === 0 ? dollars : costUsd === 0 ? `unknown (${lacking})` : `over ${dollars} (${lacking})`;
+  const tokens = `${promptTokens} tokens in, ${completionTokens} out`;
+  return sanitize(`Cost: ${cost} · ${plural(calls, 'call')} to ${models.join(', ')} · ${tokens}`);
+}
+
+function widthOf({ width = MAX_WIDTH }: Display): number {
+  return Math.min(width, MAX_WIDTH);
+}

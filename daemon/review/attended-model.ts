@@ -1,0 +1,105 @@
+import { errorMessage, hasCode, MeshError } from '../../protocols/errors.ts';
+import type { ModelClass } from '../../protocols/records/agent-records.ts';
+import { GovernedModel, type GovernedModelParts } from '../../roles/models/governed-model.ts';
+import { MaskingModel } from '../../roles/models/masking-model.ts';
+import { detectOutage } from '../../roles/policy/failure.ts';
+import {
+  isModelFailure,
+  type Model,
+  type ToolCall,
+  type TurnReply,
+  type TurnRequest,
+} from '../../roles/ports/model.ts';
+import { pause } from '../../roles/ports/pause.ts';
+import type { Runtime } from '../../roles/ports/runtime.ts';
+import type { Redact } from '../../roles/text/secrets/redact.ts';
+import type { Config } from '../config/config.ts';
+import { openProviders } from '../node/model.ts';
+import { buildModelPlan, listConfiguredProviders, resolveBudgets } from '../node/model-plan.ts';
+
+interface AttendedModelParts {
+  readonly model: Model;
+  readonly runtime: Runtime;
+  readonly onStep: (general: string, step: string) => void;
+}
+
+/** Waits before the second and the third try. */
+const RETRY_DELAYS_MS = [1_000, 5_000];
+/** Rate limits of providers are per minute. */
+const MAX_WAIT_MS = 65_000;
+const MAX_ARGUMENT_CHARS = 80;
+
+/** Puts the configured models behind one interface, as a node does. Budgets apply to this review alone. */
+export function composeAttendedModel(
+  config: Config['model'],
+  parts: Omit<GovernedModelParts, 'providers'> & Pick<AttendedModelParts, 'onStep'> & { readonly redact: Redact },
+): AttendedModel {
+  const offered = listConfiguredProviders(config);
+  const governed = new GovernedModel(
+    { plan: buildModelPlan(config, offered), budgets: resolveBudgets(config) },
+    { ...parts, providers: openProviders(offered, parts) },
+  );
+  return new AttendedModel({ ...parts, model: new MaskingModel({ model: governed, redact: parts.redact }) });
+}
+
+/**
+ * A model that a person waits for: it tells what it does, and gives up on an outage after three tries. A node would
+ * wait for a day.
+ */
+class AttendedModel implements Model {
+  readonly #parts: AttendedModelParts;
+  readonly #failures = new Map<string, MeshError>();
+
+  constructor(parts: AttendedModelParts) {
+    this.#parts = parts;
+  }
+
+  /** Returns the error of a general's last turn, if that failed. */
+  getFailure(general: string): MeshError | undefined {
+    return this.#failures.get(general);
+  }
+
+  promptTokens(modelClass: ModelClass): number {
+    return this.#parts.model.promptTokens?.(modelClass) ?? Number.POSITIVE_INFINITY;
+  }
+
+  async turn<T>(request: TurnRequest<T>): Promise<TurnReply<T>> {
+    const general = request.spender?.general ?? '';
+    try {
+      const reply = await this.#turnWithRetries(general, request);
+      this.#failures.delete(general);
+      if (reply.calls.length > 0) this.#parts.onStep(general, reply.calls.map(describeCall).join(', '));
+      return reply;
+    } catch (error) {
+      if (request.signal.aborted || !isModelFailure(error)) throw error;
+      this.#failures.set(general, error);
+      if (!hasCode(error, 'model-unavailable')) throw error;
+      // After a refusal a review keeps the batches that were answered, instead of waiting.
+      const { model = '', problem = errorMessage(error) } = error.facts;
+      throw new MeshError('model-refused', { model, problem }, { cause: error });
+    }
+  }
+
+  async #turnWithRetries<T>(general: string, request: TurnRequest<T>): Promise<TurnReply<T>> {
+    const { model, runtime, onStep } = this.#parts;
+    for (const delayMs of RETRY_DELAYS_MS) {
+      try {
+        return await model.turn(request);
+      } catch (error) {
+        const outage = detectOutage(error);
+        const waitMs = Math.max(delayMs, (outage?.until ?? 0) - runtime.wall());
+        if (outage === undefined || waitMs > MAX_WAIT_MS || request.signal.aborted) throw error;
+        onStep(general, `the model is unavailable; trying again in ${Math.round(waitMs / 1_000)}s`);
+        await pause(runtime, waitMs, request.signal);
+        request.signal.throwIfAborted();
+      }
+    }
+    return model.turn(request);
+  }
+}
+
+/** Returns the tool with its first text, such as `read_file src/login.ts`. */
+function describeCall({ name, arguments: json }: ToolCall): string {
+  const text = /:\s*"((?:[^"\\]|\\.)+)"/.exec(json)?.[1];
+  return text === undefined || text.length > MAX_ARGUMENT_CHARS ? name : `${name} ${text}`;
+}

@@ -1,0 +1,31 @@
+import type { Forge } from '../../roles/ports/forge.ts';
+
+/** Asks a forge each question once, so that all generals read one state, and a small rate limit suffices. */
+export function withCache(forge: Forge): Forge {
+  const cache = <Q, T>(ask: (query: Q, signal: AbortSignal) => Promise<T>, toKey: (query: Q) => unknown = (q) => q) => {
+    const answers = new Map<string, Promise<T>>();
+    return (query: Q, signal: AbortSignal) =>
+      answers.getOrInsertComputed(JSON.stringify(toKey(query)), (key) => {
+        const answer = ask.call(forge, query, signal);
+        answer.catch(() => answers.delete(key));
+        return answer;
+      });
+  };
+  return {
+    pullRequest: cache(forge.pullRequest),
+    changedFiles: cache(forge.changedFiles, ({ number, commits }) => [number, commits?.base, commits?.head]),
+    commits: cache(forge.commits),
+    compare: cache(forge.compare),
+    pullRequestsOf: cache(forge.pullRequestsOf),
+    openPullRequest: cache(forge.openPullRequest),
+    file: cache(forge.file, ({ repository, ref, path }) => [repository, ref, path]),
+    paths: cache(forge.paths),
+    issue: cache(forge.issue),
+    comments: cache(forge.comments),
+    reviewComments: cache(forge.reviewComments),
+    reviews: cache(forge.reviews),
+    checks: cache(forge.checks),
+    permission: cache(forge.permission),
+    tip: cache(forge.tip),
+  };
+}

@@ -1,0 +1,126 @@
+import { MeshError } from '../../../protocols/errors.ts';
+import type {
+  ChangedFile,
+  CommitRange,
+  Comparison,
+  Forge,
+  ForgeCommit,
+  ForgeFile,
+  ForgeIssue,
+  ForgePullRequest,
+  IssueRef,
+  Listing,
+} from '../../../roles/ports/forge.ts';
+import { computeChanges } from '../../workspace/diffs/changes.ts';
+import { DEFAULT_DIFF_BOUNDS } from '../../workspace/diffs/git-diffs.ts';
+import { listCommitsBetween } from '../../workspace/diffs/history.ts';
+import { Git } from '../../workspace/git.ts';
+import type { Checkout } from './checkout.ts';
+
+const MAX_FILE_BYTES = 2 ** 20;
+const NONE = { items: [], cut: false } as const;
+
+interface TreeEntry {
+  readonly id: string;
+  readonly isFile: boolean;
+}
+
+/** Shows a change in a checkout as a pull request that nobody has commented on or checked. */
+export class CheckoutForge implements Forge {
+  readonly #checkout: Checkout;
+  readonly #pull: ForgePullRequest;
+  readonly #baseTip: string;
+  readonly #trees = new Map<string, Promise<ReadonlyMap<string, TreeEntry>>>();
+
+  /**
+   * @param pull its base is the commit that the head is compared with
+   * @param baseTip the commit that the name of the base stands for
+   */
+  constructor(checkout: Checkout, pull: ForgePullRequest, baseTip: string) {
+    this.#checkout = checkout;
+    this.#pull = pull;
+    this.#baseTip = baseTip;
+  }
+
+  async pullRequest(): Promise<ForgePullRequest> {
+    return this.#pull;
+  }
+
+  changedFiles({ commits }: { readonly commits?: CommitRange }, signal: AbortSignal): Promise<Listing<ChangedFile>> {
+    return this.#diff(commits ?? this.#range(), signal);
+  }
+
+  commits(): Promise<Listing<ForgeCommit>> {
+    return this.#listCommits(this.#range());
+  }
+
+  async compare(query: CommitRange, signal: AbortSignal): Promise<Comparison> {
+    const range = { base: this.#resolve(query.base), head: this.#resolve(query.head) };
+    const base = (await this.#checkout.query(['merge-base', range.base, range.head])) ?? range.base;
+    const files = await this.#diff({ base, head: range.head }, signal);
+    return { commits: await this.#listCommits(range), files, hasDiverged: base !== range.base };
+  }
+
+  async file({ path, ref }: { readonly path: string; readonly ref: string }): Promise<ForgeFile | undefined> {
+    const entry = (await this.#loadTree(ref)).get(path);
+    if (entry?.isFile !== true) return undefined;
+    const bytes = Number(await this.#checkout.run(['cat-file', '-s', entry.id]));
+    const text = bytes > MAX_FILE_BYTES ? undefined : await this.#checkout.run(['cat-file', 'blob', entry.id]);
+    return text === undefined || text.includes('\0') ? { text: '', cut: true } : { text, cut: false };
+  }
+
+  async paths({ ref }: { readonly ref: string }): Promise<Listing<string>> {
+    return { items: [...(await this.#loadTree(ref)).keys()], cut: false };
+  }
+
+  async issue({ number }: IssueRef): Promise<ForgeIssue> {
+    if (number === this.#pull.number) return { ...this.#pull, isPullRequest: true };
+    throw new MeshError('not-found', { what: 'issue in a checkout, such as', id: `#${number}` });
+  }
+
+  async tip({ branch }: { readonly branch: string }): Promise<string> {
+    return this.#resolve(branch);
+  }
+
+  readonly pullRequestsOf = async () => NONE;
+  readonly comments = async () => NONE;
+  readonly reviewComments = async () => NONE;
+  readonly reviews = async () => NONE;
+  readonly checks = async () => NONE;
+  readonly openPullRequest = async () => undefined;
+  readonly permission = async () => undefined;
+
+  #range(): CommitRange {
+    return { base: this.#pull.base.sha, head: this.#pull.head.sha };
+  }
+
+  /** Every name but that of the head means the base, so that a change cannot set its own rules. */
+  #resolve(ref: string): string {
+    const { base, head } = this.#pull;
+    if (ref === base.ref) return this.#baseTip;
+    if (ref === head.ref) return head.sha;
+    return /^[0-9a-f]{40,64}$/.test(ref) ? ref : this.#baseTip;
+  }
+
+  #loadTree(ref: string): Promise<ReadonlyMap<string, TreeEntry>> {
+    return this.#trees.getOrInsertComputed(this.#resolve(ref), async (sha) => {
+      const rows = await this.#checkout.run(['ls-tree', '-r', '-z', '--full-tree', sha]);
+      const blobs = rows.matchAll(/(\d+) (\w+) (\w+)\t([^\0]+)\0/g).filter(([, , type]) => type === 'blob');
+      return new Map(blobs.map(([, mode, , id = '', path = '']) => [path, { id, isFile: mode !== '120000' }]));
+    });
+  }
+
+  #listCommits(range: CommitRange): Promise<Listing<ForgeCommit>> {
+    return listCommitsBetween({ run: (args, input = '') => this.#checkout.run(args, { input }) }, range);
+  }
+
+  async #diff({ base, head }: CommitRange, signal: AbortSignal): Promise<Listing<ChangedFile>> {
+    // A partial clone fetches the changed files for this, into the scratch repository.
+    if (await this.#checkout.query(['config', '--get-regexp', '^(remote\\..*\\.promisor|extensions\\.partialclone)$']))
+      await this.#checkout.run(['diff-tree', '-r', '--shortstat', base, head]);
+    const git = new Git(this.#checkout.scratch);
+    const run = (args: readonly [string, ...string[]], input = '') => git.run(args, { input, signal });
+    const request = { repository: this.#pull.repository, base, head, isWanted: () => true };
+    return computeChanges({ run }, request, DEFAULT_DIFF_BOUNDS);
+  }
+}

@@ -1,0 +1,123 @@
+import { basename } from 'node:path';
+import type { ReviewRequest } from '../../../protocols/api/review.ts';
+import { MeshError } from '../../../protocols/errors.ts';
+import type { ForgePullRequest } from '../../../roles/ports/forge.ts';
+import { withCache } from '../cached-forge.ts';
+import type { ReviewTarget, TargetParts } from '../target.ts';
+import { Checkout } from './checkout.ts';
+import { CheckoutForge } from './checkout-forge.ts';
+import { commitEmptyTree, commitWorkingTree } from './snapshot.ts';
+
+interface CheckoutChange extends Pick<ForgePullRequest, 'base' | 'head' | 'title' | 'body'> {
+  readonly change: Omit<ReviewTarget['change'], 'repository'>;
+  readonly baseTip: string;
+  readonly notes: readonly string[];
+}
+
+/** The messages of this many commits, the newest, stand for the description of a pull request. */
+const MAX_MESSAGES = 30;
+const MAX_BODY_CHARS = 8_000;
+const MAX_NAMED_FILES = 5;
+
+/** @throws MeshError `not-found` for an unknown commit, `usage`, `git-failed` */
+export async function openCheckoutTarget(
+  { cwd, base, head = 'HEAD' }: ReviewRequest,
+  parts: TargetParts,
+): Promise<ReviewTarget> {
+  const checkout = await Checkout.open({ ...parts, cwd });
+  const [repository, { change, baseTip, notes, ...fields }] = await Promise.all([
+    findRepositoryName(checkout),
+    base === undefined ? readUncommitted(checkout) : readCommits(checkout, base, head),
+  ]);
+  const pull: ForgePullRequest = {
+    ...fields,
+    repository,
+    number: 1,
+    state: 'open',
+    draft: false,
+    merged: false,
+    author: 'author',
+    association: 'OWNER',
+    labels: [],
+    url: '',
+  };
+  const forge = withCache(new CheckoutForge(checkout, pull, baseTip));
+  return { change: { ...change, repository }, pull, forge, access: {}, root: checkout.root, notes };
+}
+
+async function readUncommitted(checkout: Checkout): Promise<CheckoutChange> {
+  const last = await checkout.query(['rev-parse', '--verify', '--quiet', 'HEAD^{commit}']);
+  const base = last ?? (await commitEmptyTree(checkout));
+  const { sha, leftOut } = await commitWorkingTree(checkout, base);
+  const more = leftOut.length > MAX_NAMED_FILES ? [`and ${leftOut.length - MAX_NAMED_FILES} more`] : [];
+  const names = [...leftOut.slice(0, MAX_NAMED_FILES), ...more].join(', ');
+  return {
+    change: { kind: 'uncommitted', name: 'uncommitted changes', ...(last !== undefined && { base: last }) },
+    title: 'Uncommitted changes',
+    body: '',
+    base: { ref: await findBranchName(checkout, 'HEAD'), sha: base },
+    head: { ref: 'working-tree', sha },
+    baseTip: base,
+    notes: names === '' ? [] : [`Left out as untracked and larger than 8 MiB, or another repository: ${names}.`],
+  };
+}
+
+async function readCommits(checkout: Checkout, baseName: string, headName: string): Promise<CheckoutChange> {
+  const baseTip = await resolveCommit(checkout, baseName);
+  const head = await resolveCommit(checkout, headName);
+  const [mergeBase, baseRef, headRef, log, status] = await Promise.all([
+    checkout.query(['merge-base', baseTip, head]),
+    findBranchName(checkout, baseName),
+    findBranchName(checkout, headName),
+    checkout.run(['rev-list', '--no-merges', `--max-count=${MAX_MESSAGES}`, '--format=%B%x00', head, `^${baseTip}`]),
+    headName === 'HEAD' ? checkout.query(['status', '--porcelain', '--untracked-files=no']) : undefined,
+  ]);
+  if (mergeBase === undefined && !checkout.isShallow) {
+    const problem = `${baseName} and ${headName} have no commit in common`;
+    throw new MeshError('usage', { problem }, { fix: 'Give --base the branch that the change began from.' });
+  }
+  const base = mergeBase ?? baseTip;
+  const messages = log
+    .split('\0')
+    .slice(0, -1)
+    .map((entry) => entry.replace(/^\s*commit \w+\n/, '').trim())
+    .toReversed();
+  const [title = headRef, ...rest] = messages.join('\n\n').split('\n');
+  const notes = [
+    mergeBase === undefined &&
+      `This shallow clone lacks the commit where ${headName} left ${baseName}, so what ${baseName} has gained since counts as removed. \`git fetch --unshallow\` fetches it.`,
+    Boolean(status) && 'Uncommitted changes are not included; `mindmesh review` without --base reviews them.',
+  ];
+  return {
+    change: { kind: 'commits', name: `${baseName}...${headName}`, base, head },
+    title,
+    body: rest.join('\n').trim().slice(0, MAX_BODY_CHARS),
+    base: { ref: baseRef, sha: base },
+    head: { ref: headRef, sha: head },
+    baseTip,
+    notes: notes.filter((note) => note !== false),
+  };
+}
+
+async function resolveCommit(checkout: Checkout, name: string): Promise<string> {
+  const sha = await checkout.query(['rev-parse', '--verify', '--quiet', '--end-of-options', `${name}^{commit}`]);
+  if (sha !== undefined && /^[0-9a-f]+$/.test(sha)) return sha;
+  const fetch = checkout.isShallow
+    ? 'This clone is shallow, and may lack it: fetch'
+    : 'If it is only at the remote, fetch';
+  const fix = `\`git branch --all\` lists the branches. ${fetch} it first.`;
+  throw new MeshError('not-found', { what: 'branch, tag or commit', id: name }, { fix });
+}
+
+/** Returns `main` for `origin/main` too, as routes name it. A name that is no branch is returned unchanged. */
+async function findBranchName(checkout: Checkout, name: string): Promise<string> {
+  const full = await checkout.query(['rev-parse', '--verify', '--quiet', '--symbolic-full-name', name]);
+  return /^refs\/(?:heads|remotes\/[^/]+)\/(.+)$/.exec(full ?? '')?.[1] ?? name;
+}
+
+/** Returns `owner/name` of the remote `origin`, for routes and budgets; without one, `local/FOLDER`. */
+async function findRepositoryName(checkout: Checkout): Promise<string> {
+  const url = (await checkout.query(['config', 'remote.origin.url'])) ?? '';
+  const name = /^[^/.].*[:/]([A-Za-z0-9][A-Za-z0-9-]*\/[\w.-]+?)(?:\.git)?\/?$/.exec(url)?.[1];
+  return name ?? `local/${basename(checkout.root).replaceAll(/[^\w-]/g, '-') || 'repository'}`;
+}

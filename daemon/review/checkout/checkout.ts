@@ -1,0 +1,125 @@
+import { execFile } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { copyFile, mkdir, writeFile } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
+import { MeshError } from '../../../protocols/errors.ts';
+import { Git, type GitOptions } from '../../workspace/git.ts';
+
+type GitArgs = readonly [what: string, ...string[]];
+type Environment = Readonly<Record<string, string | undefined>>;
+
+export interface CheckoutOptions {
+  readonly cwd: string;
+  readonly env: Environment;
+  /** An empty folder, which takes everything that git writes. */
+  readonly dir: string;
+  readonly signal: AbortSignal;
+}
+
+interface CheckoutCall {
+  readonly input?: string;
+  readonly env?: Environment;
+}
+
+/** These would run programs, or write beside the user's index. */
+const READ_ONLY_CONFIG = [
+  'core.hooksPath=/dev/null',
+  'core.fsmonitor=false',
+  'core.splitIndex=false',
+  'core.safecrlf=false',
+  'gc.auto=0',
+  'maintenance.auto=false',
+].flatMap((each) => ['-c', each]);
+const MAX_OUTPUT_BYTES = 256 * 2 ** 20;
+
+/**
+ * A user's git checkout, which is only read. New objects go into a scratch repository that borrows those of the
+ * checkout.
+ */
+export class Checkout {
+  readonly root: string;
+  readonly indexFile: string;
+  readonly isShallow: boolean;
+  /** Where the scratch repository is. No setting of the user and no `.gitattributes` applies there. */
+  readonly scratch: GitOptions;
+  readonly #options: CheckoutOptions;
+
+  /** @throws MeshError `usage` outside a checkout, `git-failed` */
+  static async open(options: CheckoutOptions): Promise<Checkout> {
+    const { cwd, dir, signal } = options;
+    if (!existsSync(cwd)) throw new MeshError('usage', { problem: `there is no folder ${cwd}` });
+    const paths = ['objects', 'index', 'shallow'].flatMap((name) => ['--git-path', name]);
+    const found = await runGit(['rev-parse', '--show-toplevel', '--show-object-format', ...paths], options);
+    if (found.code !== 0) {
+      const fix = 'Run it in a git checkout, or give the address of a pull request.';
+      throw new MeshError('usage', { problem: `cannot review ${cwd}: ${found.problem}` }, { fix });
+    }
+    const [root = '', format = '', ...relative] = found.stdout.split('\n');
+    const [objects = '', indexFile = '', shallow = ''] = relative.map((path) => resolve(cwd, path));
+    const checkout = new Checkout({ ...options, cwd: root }, indexFile, existsSync(shallow));
+    const { home, workTree, gitDir } = checkout.scratch;
+    for (const each of [dir, home, workTree]) await mkdir(each, { recursive: true });
+    await new Git(checkout.scratch).run(['init', '--quiet', '--template=', `--object-format=${format}`], { signal });
+    await writeFile(join(gitDir, 'objects', 'info', 'alternates'), `${objects}\n`);
+    if (checkout.isShallow) await copyFile(shallow, join(gitDir, 'shallow'));
+    return checkout;
+  }
+
+  private constructor(options: CheckoutOptions, indexFile: string, isShallow: boolean) {
+    const { cwd, dir } = options;
+    this.root = cwd;
+    this.indexFile = indexFile;
+    this.isShallow = isShallow;
+    this.scratch = {
+      home: join(dir, 'home'),
+      gitDir: join(dir, 'git'),
+      workTree: join(dir, 'tree'),
+      protocol: 'https',
+    };
+    this.#options = options;
+  }
+
+  /** Runs git with the user's settings, which say what is ignored and how lines end. @throws MeshError `git-failed` */
+  async run(args: GitArgs, call: CheckoutCall = {}): Promise<string> {
+    const { code, stdout, problem } = await this.#run(args, call);
+    if (code === 0) return stdout;
+    throw new MeshError('git-failed', { what: args[0], problem }, { fix: `Check \`git status\` in ${this.root}.` });
+  }
+
+  /** Returns the trimmed output; undefined if git says no. */
+  async query(args: GitArgs): Promise<string | undefined> {
+    const { code, stdout } = await this.#run(args, {});
+    return code === 0 ? stdout.trim() : undefined;
+  }
+
+  #run(args: GitArgs, { input, env }: CheckoutCall): Promise<GitOutcome> {
+    const objects = { GIT_OBJECT_DIRECTORY: join(this.scratch.gitDir, 'objects') };
+    return runGit(args, { ...this.#options, env: { ...this.#options.env, ...objects, ...env } }, input);
+  }
+}
+
+interface GitOutcome {
+  readonly code: number;
+  readonly stdout: string;
+  readonly problem: string;
+}
+
+function runGit(args: GitArgs, { cwd, env, signal }: CheckoutOptions, input = ''): Promise<GitOutcome> {
+  const fixed = { LC_ALL: 'C', GIT_OPTIONAL_LOCKS: '0', GIT_NO_REPLACE_OBJECTS: '1', GIT_TERMINAL_PROMPT: '0' };
+  const options = { cwd, env: { ...env, ...fixed }, signal, maxBuffer: MAX_OUTPUT_BYTES };
+  return new Promise((done, reject) => {
+    const child = execFile('git', [...READ_ONLY_CONFIG, ...args], options, (error, stdout, stderr) => {
+      const code = error === null ? 0 : error.code;
+      const problem = stderr
+        .trim()
+        .replace(/^fatal: /, '')
+        .replaceAll(/\s+/g, ' ')
+        .slice(0, 500);
+      if (typeof code === 'number') return done({ code, stdout, problem });
+      const facts = { what: args[0], problem: error?.message ?? '' };
+      reject(new MeshError('git-failed', facts, { fix: 'Check that git is installed and on the PATH.' }));
+    });
+    child.stdin?.on('error', () => {});
+    child.stdin?.end(input);
+  });
+}

@@ -1,0 +1,53 @@
+import { lstatSync } from 'node:fs';
+import { copyFile, stat, utimes } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Checkout } from './checkout.ts';
+
+/** A larger untracked file is data that nobody ignored yet. Copying it would hold up the review. */
+const MAX_UNTRACKED_BYTES = 8 * 2 ** 20;
+
+/** The same files always give the same commit. */
+const COMMIT_ENV = Object.fromEntries(
+  ['AUTHOR', 'COMMITTER'].flatMap((who) => [
+    [`GIT_${who}_NAME`, 'mindmesh'],
+    [`GIT_${who}_EMAIL`, 'mindmesh@localhost'],
+    [`GIT_${who}_DATE`, '2000-01-01T00:00:00Z'],
+  ]),
+);
+
+export interface Snapshot {
+  readonly sha: string;
+  /** Untracked paths that it lacks: large files and other repositories. */
+  readonly leftOut: readonly string[];
+}
+
+/** Commits the working tree to the scratch repository, through a copy of the index. */
+export async function commitWorkingTree(checkout: Checkout, parent: string): Promise<Snapshot> {
+  const env = { GIT_INDEX_FILE: join(checkout.scratch.home, 'index') };
+  const index = await stat(checkout.indexFile).catch(() => undefined);
+  if (index !== undefined) {
+    await copyFile(checkout.indexFile, env.GIT_INDEX_FILE);
+    // Git compares the content of files that are as new as the index, so a newer copy would hide their changes.
+    await utimes(env.GIT_INDEX_FILE, index.atime, Math.floor(index.mtimeMs / 1_000));
+  }
+  const untracked = (await checkout.run(['ls-files', '-z', '--others', '--exclude-standard'], { env })).split('\0');
+  const isLarge = (path: string) =>
+    (lstatSync(join(checkout.root, path), { throwIfNoEntry: false })?.size ?? 0) > MAX_UNTRACKED_BYTES;
+  const leftOut = untracked.filter((path) => path.endsWith('/') || (path !== '' && isLarge(path)));
+  const input = ['.', ...leftOut.map((path) => `:(exclude,literal)${path}`)].join('\0');
+  const isSparse = (await checkout.query(['config', '--bool', 'core.sparseCheckout'])) === 'true';
+  const paths = [...(isSparse ? ['--sparse'] : []), '--pathspec-from-file=-', '--pathspec-file-nul'];
+  await checkout.run(['add', '--all', ...paths], { env, input });
+  const tree = (await checkout.run(['write-tree'], { env })).trim();
+  return { sha: await commitTree(checkout, tree, ['-p', parent]), leftOut };
+}
+
+/** Returns a commit without files, as the base of a repository that has no commit. */
+export async function commitEmptyTree(checkout: Checkout): Promise<string> {
+  return commitTree(checkout, (await checkout.run(['mktree'])).trim(), []);
+}
+
+async function commitTree(checkout: Checkout, tree: string, parents: readonly string[]): Promise<string> {
+  const args = ['commit-tree', '--no-gpg-sign', '-m', 'Uncommitted changes', ...parents, tree] as const;
+  return (await checkout.run(args, { env: COMMIT_ENV })).trim();
+}

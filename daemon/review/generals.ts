@@ -1,0 +1,112 @@
+import { asMeshError, MeshError } from '../../protocols/errors.ts';
+import type { MeshEvent } from '../../protocols/event.ts';
+import { resolveGeneralName } from '../../protocols/generals.ts';
+import { buildSlotId } from '../../protocols/ids.ts';
+import type { Manifest } from '../../protocols/manifest.ts';
+import { WIRE_VERSION } from '../../protocols/names.ts';
+import type { NodeCard } from '../../protocols/presence.ts';
+import type { Result } from '../../protocols/result.ts';
+import { timestamp } from '../../protocols/time.ts';
+import type { AgentParts } from '../../roles/general/context/agent-parts.ts';
+import { createAgentHandlers } from '../../roles/general/handlers.ts';
+import { type Analysis, createNoteAnalysis } from '../../roles/general/workflow/analysis.ts';
+import { WorkflowRunner } from '../../roles/general/workflow/runner.ts';
+import { isWait } from '../../roles/general/workflow/waits.ts';
+import { mergeRoutes, routeEvent } from '../../roles/orchestrator/routing/routes.ts';
+import type { Config } from '../config/config.ts';
+
+/** What a general made of the change. */
+export interface GeneralOutcome {
+  readonly manifest: Manifest;
+  readonly result: Result;
+  /** What ended its work early. */
+  readonly error?: MeshError | undefined;
+}
+
+/**
+ * Returns the generals that were named, or else those of the routes.
+ * @throws MeshError `not-found`, `usage` if the routes name none
+ */
+export function selectGenerals(
+  named: readonly string[],
+  event: MeshEvent,
+  { routes, routing }: Pick<Config, 'routes' | 'routing'>,
+  manifests: ReadonlyMap<string, Manifest>,
+): readonly Manifest[] {
+  const route = () => routeEvent(event, mergeRoutes(routes, routing), routing.unrouted).demands;
+  const names = named.length > 0 ? named.map(resolveGeneralName) : route().map(({ general }) => general);
+  if (names.length === 0) {
+    const problem = 'the routes give this change to no general';
+    throw new MeshError('usage', { problem }, { fix: 'Name one with --general, e.g. --general code-review.' });
+  }
+  const found = names.map((name) => {
+    const manifest = manifests.get(name) ?? manifests.get(`${name}-general`);
+    if (manifest !== undefined) return manifest;
+    const fix = `Give --general some of these: ${[...manifests.keys()].join(', ')}.`;
+    throw new MeshError('not-found', { what: 'general', id: name }, { fix });
+  });
+  return [...new Set(found)];
+}
+
+export interface GeneralsRun {
+  readonly self: NodeCard;
+  readonly event: MeshEvent;
+  readonly manifests: readonly Manifest[];
+  readonly signal: AbortSignal;
+  readonly onDone: (outcome: GeneralOutcome) => void;
+}
+
+/** Runs the generals side by side, and writes the records that an orchestrator and their nodes would write. */
+export async function runGenerals(run: GeneralsRun, parts: AgentParts): Promise<readonly GeneralOutcome[]> {
+  const { self, event, manifests, signal, onDone } = run;
+  const { journal, runtime } = parts;
+  const header = () => ({ v: WIRE_VERSION, at: timestamp(runtime), eventId: event.id }) as const;
+  await journal.append({ v: WIRE_VERSION, at: timestamp(runtime), type: 'event', event });
+  const slots = manifests.map(({ name }) => ({ slot: buildSlotId(name), general: name, candidates: [] }));
+  const decision = { revision: 0, number: 0, rule: 'asked', strategy: 'round_robin', priority: 'high', deadline: 0 };
+  const { subject, kind } = event;
+  await journal.append({ ...header(), type: 'distribution', subject, kind, ...decision, slots, waiting: [] });
+  const handlerOf = createAgentHandlers({ self }, parts);
+  const runner = new WorkflowRunner(parts);
+  const runOne = async (manifest: Manifest): Promise<GeneralOutcome> => {
+    const { name, specialisations } = manifest;
+    const startedAt = runtime.monotonic();
+    const general = { name, specialisations, concurrency: 1, capacity: 1 };
+    const assignment = { eventId: event.id, slot: buildSlotId(name), attempt: 1, isRepeat: false };
+    const answer = async () => {
+      const analysis = await handlerOf(name)(runner, { general, event, assignment, signal });
+      if (!isWait(analysis)) return { analysis: withoutRetry(analysis), error: undefined };
+      const fix = 'Only a running mesh can ask for approval. Leave this general out with --general.';
+      throw new MeshError('approval-wanted', { what: `the answer of ${name}` }, { fix });
+    };
+    const { analysis, error } = await answer().catch((thrown: unknown) => {
+      signal.throwIfAborted();
+      return { analysis: toFailedAnalysis(manifest, event), error: asMeshError(thrown) };
+    });
+    const durationMs = Math.round(runtime.monotonic() - startedAt);
+    const result = { general: name, cluster: self.cluster, specialisations, ...analysis, durationMs };
+    const outcome = { manifest, result, error };
+    onDone(outcome);
+    return outcome;
+  };
+  const outcomes = await Promise.all(manifests.map(runOne));
+  for (const { result } of outcomes)
+    await journal.append({ ...header(), type: 'done', slot: buildSlotId(result.general), attempt: 1, result });
+  await journal.append({ ...header(), type: 'settled', outcome: 'done' });
+  return outcomes;
+}
+
+/** Nothing is left to try again once the command has ended. */
+function withoutRetry(analysis: Analysis): Analysis {
+  if (analysis.incomplete === undefined) return analysis;
+  const { retryAt: _, ...incomplete } = analysis.incomplete;
+  return { ...analysis, incomplete };
+}
+
+function toFailedAnalysis({ title }: Manifest, { data }: MeshEvent): Analysis {
+  return {
+    ...createNoteAnalysis('Not reviewed.'),
+    incomplete: { state: 'not-done', cause: 'failures' },
+    review: { title, head: data.pullRequest?.head.sha ?? '', least: 'low', onLines: false },
+  };
+}

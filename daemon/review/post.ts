@@ -1,0 +1,48 @@
+import type { MeshEvent } from '../../protocols/event.ts';
+import type { PeerId } from '../../protocols/ids.ts';
+import { assembleEffects } from '../../roles/effects/assemble.ts';
+import { withMasking } from '../../roles/effects/masking-adapters.ts';
+import type { AgentParts } from '../../roles/general/context/agent-parts.ts';
+import { deriveReviewKey } from '../../roles/general/review/posted-comments.ts';
+import { publishReview } from '../../roles/general/review/publish-review.ts';
+import type { PullRecords } from '../../roles/general/review/pull-records.ts';
+import type { ForgePullRequest } from '../../roles/ports/forge.ts';
+import type { Redact } from '../../roles/text/secrets/redact.ts';
+import type { ReviewDestination } from './target.ts';
+
+export interface PostOptions {
+  readonly self: PeerId;
+  readonly pull: ForgePullRequest;
+  readonly destination: ReviewDestination;
+  /** Reviews may ask for changes. */
+  readonly verdicts: boolean;
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Publishes as a node does, under the same keys.
+ * @returns false if the pull request has moved on since it was read
+ */
+export async function postReview(
+  recorded: PullRecords & { readonly event: MeshEvent },
+  { self, pull, destination, verdicts, signal }: PostOptions,
+  parts: AgentParts & { readonly redact: Redact },
+): Promise<boolean> {
+  const { forge, threads, adapters } = destination;
+  const { event } = recorded;
+  const at = { repository: pull.repository, number: pull.number };
+  const current = await forge.pullRequest(at, signal);
+  if (current.state !== 'open' || current.locked === true || current.head.sha !== pull.head.sha) return false;
+  // A node knows from its records that this commit has its review, and puts later remarks into the summary.
+  const key = deriveReviewKey(event.subject, pull.head.sha, event);
+  const earlier = (await adapters.review?.list(at, key, signal)) ?? [];
+  const written = earlier.map((ref) => ({ kind: 'review', key, at: 0, ref, says: '' }));
+  const { service, stop } = assembleEffects({ self }, { ...parts, adapters: withMasking(adapters, parts.redact) });
+  try {
+    const publishing = { ...parts, service, forge, threads };
+    await publishReview(event.subject, { ...recorded, written }, { verdicts }, publishing, signal);
+  } finally {
+    await stop();
+  }
+  return true;
+}

@@ -1,0 +1,92 @@
+import type { GeneralReview, ReviewFinding, ReviewUsage, ReviewView } from '../../protocols/api/review.ts';
+import type { ErrorCode, MeshError } from '../../protocols/errors.ts';
+import { SEVERITIES } from '../../protocols/event-constants.ts';
+import { formatCause, type IncompleteCause } from '../../protocols/incomplete.ts';
+import type { MeshRecord } from '../../protocols/records/record.ts';
+import type { ConfiguredProvider } from '../node/model-plan.ts';
+import type { GeneralOutcome } from './generals.ts';
+
+export const NO_MODEL_NOTE =
+  'No model was used, so only fixed rules looked at the change. For a full review set OPENAI_API_KEY, or AI_MODEL_PROVIDER=anthropic and AI_API_KEY.';
+
+const USE_OTHER_MODEL = 'Run it again, or choose a stronger model with --model.';
+
+/** The fixes of these errors tell what a node does next, which does not happen here. */
+const FIX_BY_CODE: Readonly<Partial<Record<ErrorCode, string>>> = {
+  'model-unavailable': 'Check the address (OPENAI_BASE_URL) and the provider’s status page, then run it again.',
+  'model-refused': 'Check the key (OPENAI_API_KEY), the model’s name (--model) and the account at the provider.',
+  'model-nonsense': USE_OTHER_MODEL,
+  'model-cut': 'Raise the limit of an answer (AI_MAX_TOKENS), or review fewer commits at a time.',
+  'budget-exceeded': 'Raise model.budgets in mindmesh.yaml.',
+  'budget-too-small': 'Raise model.budgets in mindmesh.yaml.',
+};
+
+const FIX_BY_CAUSE: Readonly<Record<string, string>> = {
+  model: USE_OTHER_MODEL,
+  answer: USE_OTHER_MODEL,
+  budget: 'Raise model.budgets in mindmesh.yaml.',
+  size: 'Review fewer commits at a time, or leave files out with reviews.paths in .mindmesh.yaml.',
+  diff: 'Leave files that are too large or not text out with reviews.paths in .mindmesh.yaml.',
+  settings: 'Correct .mindmesh.yaml in the base, and commit it.',
+  'no-model': 'Set OPENAI_API_KEY, or effects.offline: findings in mindmesh.yaml.',
+  failures: 'Run it again.',
+} satisfies Record<IncompleteCause, string>;
+
+/** @param failure of the general's last turn with the model */
+export function toGeneralReview(
+  { manifest, result, error }: GeneralOutcome,
+  failure: MeshError | undefined,
+): GeneralReview {
+  const { engine, model, answer, incomplete, degraded } = result;
+  const general = { name: manifest.name, title: manifest.title, engine, ...(model && { model }) };
+  if (incomplete === undefined) {
+    const isPassed = engine !== 'model' && degraded === undefined;
+    return { ...general, state: isPassed ? 'passed' : 'reviewed', summary: answer.summary };
+  }
+  const cause = error ?? failure;
+  const detail = incomplete.problem ?? degraded;
+  const problem = cause?.message ?? [formatCause(incomplete), detail].filter(Boolean).join(': ');
+  const fix = (cause && FIX_BY_CODE[cause.code]) ?? error?.fix ?? FIX_BY_CAUSE[incomplete.cause] ?? 'Run it again.';
+  const { state, unread } = incomplete;
+  return { ...general, state, summary: answer.summary, problem, fix, ...(unread && { unread }) };
+}
+
+/** Not done, if no general read anything that it should have. */
+export function combineStates(generals: readonly GeneralReview[]): ReviewView['state'] {
+  const concerned = generals.filter(({ state }) => state !== 'passed');
+  if (concerned.every(({ state }) => state === 'reviewed')) return 'complete';
+  return concerned.every(({ state }) => state === 'not-done') ? 'not-done' : 'partial';
+}
+
+export function formatVerdict(findings: readonly ReviewFinding[], generals: readonly GeneralReview[]): string {
+  const defects = findings.filter(({ kind }) => kind === 'defect');
+  const counts = SEVERITIES.toReversed().flatMap((severity) => {
+    const { length } = defects.filter((each) => each.severity === severity);
+    return length === 0 ? [] : [`${length} ${severity}`];
+  });
+  const count = `${defects.length} ${defects.length === 1 ? 'defect' : 'defects'}: ${counts.join(', ')}`;
+  const isByModel = generals.some(({ engine }) => engine === 'model');
+  const state = combineStates(generals);
+  if (state === 'not-done') return defects.length === 0 ? 'Not reviewed.' : `Not reviewed; fixed rules found ${count}.`;
+  if (state === 'partial') return `Partly reviewed, with ${defects.length === 0 ? 'no defect so far' : count}.`;
+  if (generals.every((each) => each.state === 'passed')) return 'Nothing in this change needs a review.';
+  if (!isByModel) return `Fixed rules found ${defects.length === 0 ? 'nothing' : count}; no model was used.`;
+  return defects.length === 0 ? 'No defects found.' : `Found ${count}.`;
+}
+
+/** Counts every call that was paid for, also those whose answer was of no use. */
+export function sumUsage(records: readonly MeshRecord[], providers: readonly ConfiguredProvider[]): ReviewUsage {
+  const calls = records.filter((record) => record.type === 'usage');
+  const sum = (field: 'promptTokens' | 'completionTokens' | 'costNanoUsd') =>
+    calls.reduce((total, call) => total + call[field], 0);
+  const models = [...new Set(calls.map(({ model }) => model))].sort();
+  const choices = providers.flatMap((provider) => provider.models);
+  return {
+    calls: calls.length,
+    promptTokens: sum('promptTokens'),
+    completionTokens: sum('completionTokens'),
+    costUsd: sum('costNanoUsd') / 1e9,
+    models,
+    unpriced: models.filter((name) => choices.some(({ model, isUnpriced }) => model === name && isUnpriced)),
+  };
+}

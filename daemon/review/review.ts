@@ -1,0 +1,152 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { ReviewProgress, ReviewRequest, ReviewView } from '../../protocols/api/review.ts';
+import { asMeshError } from '../../protocols/errors.ts';
+import { parsePeerId } from '../../protocols/ids.ts';
+import { loadPullRecords } from '../../roles/general/review/pull-records.ts';
+import { loadRepositorySettings } from '../../roles/general/settings/repository-settings.ts';
+import type { Logger } from '../../roles/ports/runtime.ts';
+import { OwnSecrets } from '../../roles/text/secrets/own-secrets.ts';
+import { createRedactor, redactJson } from '../../roles/text/secrets/redact.ts';
+import type { Config } from '../config/config.ts';
+import { listConfiguredProviders } from '../node/model-plan.ts';
+import { collectSecrets } from '../node/secrets.ts';
+import { createRuntime } from '../runtime.ts';
+import { loadGenerals } from '../templates/generals.ts';
+import { openCheckoutTarget } from './checkout/checkout-target.ts';
+import { createOpenedEvent, measureChange, toRequestedEvent } from './event.ts';
+import { listFindings } from './findings.ts';
+import { type GeneralOutcome, runGenerals, selectGenerals } from './generals.ts';
+import { MemoryLog } from './memory-log.ts';
+import { combineStates, formatVerdict, NO_MODEL_NOTE, sumUsage, toGeneralReview } from './report.ts';
+import { assertTrustedSettings } from './trusted-settings.ts';
+
+export interface ReviewOptions {
+  readonly config: Config;
+  /** The configuration file, if it was found in the working directory instead of being named. */
+  readonly foundFile?: string | undefined;
+  readonly env: Readonly<Record<string, string | undefined>>;
+  readonly signal: AbortSignal;
+  readonly onProgress: ReviewProgress;
+}
+
+/** Placeholder, because no record leaves the process. */
+const PEER = parsePeerId('12D3KooWReviewReviewReviewReviewReviewReviewReviewR');
+const ignore = () => undefined;
+const SILENT_LOG: Logger = { debug: ignore, info: ignore, warn: ignore, error: ignore, child: () => SILENT_LOG };
+const SILENT_METER = { count: ignore, observe: ignore };
+
+/**
+ * Reviews a change in this process, with the code of a node. It keeps nothing, and ends at once if the signal aborts.
+ * @throws MeshError `usage`, `not-found`, `git-failed`, `general-invalid`, or one of GitHub
+ */
+export async function reviewChange(request: ReviewRequest, options: ReviewOptions): Promise<ReviewView> {
+  options.signal.throwIfAborted();
+  const dir = mkdtempSync(join(tmpdir(), 'mindmesh-review-'));
+  const remove = () => rmSync(dir, { recursive: true, force: true, maxRetries: 5 });
+  // Also removes what a killed git wrote last.
+  process.once('exit', remove);
+  // The timers of a runtime do not keep the process alive.
+  const keepAlive = setInterval(ignore, 60_000);
+  const ended = new AbortController();
+  const signal = AbortSignal.any([options.signal, ended.signal]);
+  const aborted = new Promise<never>((_, reject) => signal.addEventListener('abort', () => reject(signal.reason)));
+  try {
+    const view = await Promise.race([reviewIn(dir, request, { ...options, signal }), aborted]);
+    process.off('exit', remove);
+    return view;
+  } finally {
+    ended.abort();
+    clearInterval(keepAlive);
+    remove();
+  }
+}
+
+async function reviewIn(dir: string, request: ReviewRequest, options: ReviewOptions): Promise<ReviewView> {
+  const { config, env, signal } = options;
+  const runtime = createRuntime(SILENT_LOG);
+  const startedAt = runtime.monotonic();
+  const secrets = new OwnSecrets(collectSecrets(config));
+  const redact = createRedactor(secrets);
+  const onProgress = (line: string) => signal.aborted || options.onProgress(redact(line));
+  const log = new MemoryLog(PEER, runtime.ulid(), redact);
+  const providers = listConfiguredProviders(config.model);
+  const targetParts = { config, env, dir, runtime, redact, learnSecret: secrets.learn, signal };
+  // The client of the model loads while git works.
+  const [target, models] = await Promise.all([
+    request.url === undefined
+      ? openCheckoutTarget(request, targetParts)
+      : import('./pull-target.ts').then((each) => each.openPullTarget(request.url ?? '', request.post, targetParts)),
+    providers.length > 0 ? import('./attended-model.ts') : undefined,
+  ]);
+  const { pull, forge, destination } = target;
+  const { repository, number, base, head } = pull;
+  const changed = await forge.changedFiles({ repository, number, commits: { base: base.sha, head: head.sha } }, signal);
+  const size = measureChange(changed.items);
+  const finish = (view: Omit<ReviewView, 'change' | 'usage' | 'durationMs'>): ReviewView => ({
+    ...view,
+    change: { ...target.change, ...size },
+    usage: sumUsage(log.records, providers),
+    durationMs: Math.round(runtime.monotonic() - startedAt),
+  });
+  if (size.files === 0) {
+    const hint = target.change.kind === 'uncommitted' ? ['To review commits, name their base: --base main.'] : [];
+    const notes = [...target.notes, ...hint];
+    return finish({ state: 'complete', verdict: 'No changes to review.', findings: [], generals: [], notes });
+  }
+
+  assertTrustedSettings(target, changed.items, options);
+  const folders = await loadGenerals({ own: config.node.generalsDir });
+  const opened = createOpenedEvent(pull, size, config.node.org, runtime);
+  const manifests = selectGenerals(request.generals, opened, config, folders.manifests);
+  const names = manifests.map(({ name }) => name);
+  const event = toRequestedEvent(opened, names);
+  const onStep = (general: string, step: string) =>
+    onProgress(`${folders.manifests.get(general)?.title ?? 'Check'}: ${step}`);
+  const stores = { journal: log, tables: log, runtime, meter: SILENT_METER, redact };
+  const model = models?.composeAttendedModel(config.model, { ...stores, onStep });
+  const { offline } = config.effects;
+  const parts = { ...stores, ...folders, ...target.access, model, offline, forge, threads: destination?.threads };
+  const { org, cluster, region } = config.node;
+  const self = { peer: PEER, name: 'review', org, cluster, region, roles: [], generals: [], version: '' };
+
+  const files = `${size.files} ${size.files === 1 ? 'file' : 'files'}, +${size.additions} -${size.deletions}`;
+  onProgress(`Reviewing ${target.change.name} (${files}): ${manifests.map(({ title }) => title).join(', ')}`);
+  const toReview = (outcome: GeneralOutcome) => toGeneralReview(outcome, model?.getFailure(outcome.manifest.name));
+  const onDone = (outcome: GeneralOutcome) => onStep(outcome.manifest.name, toReview(outcome).state.replace('-', ' '));
+  const outcomes = await runGenerals({ self, event, manifests, signal, onDone }, parts);
+  const generals = outcomes.map(toReview);
+
+  const { reviews: settings } = await loadRepositorySettings({ repository, branch: base.ref, forge, signal });
+  const recorded = { ...(await loadPullRecords(event.subject, parts)), event };
+  const findings = await listFindings(recorded, { target, event, settings, redact, signal });
+  const notes = [...(model === undefined ? [NO_MODEL_NOTE] : []), ...target.notes, ...listNotes(outcomes)];
+  const view = { state: combineStates(generals), verdict: formatVerdict(findings, generals), findings, generals };
+  if (destination === undefined) return finish({ ...view, ...maskTexts({ generals, notes }) });
+
+  onProgress(`Posting to ${pull.url}`);
+  const posting = { self: PEER, pull, destination, verdicts: config.effects.reviews === 'verdicts', signal };
+  // A review that was paid for is shown even if it cannot be posted.
+  const problem = await (await import('./post.ts')).postReview(recorded, posting, parts).then(
+    (isPosted) => (isPosted ? undefined : 'the pull request was changed or closed meanwhile. Run it again.'),
+    (error: unknown) => `${asMeshError(error).message}. ${asMeshError(error).fix}`,
+  );
+  if (problem !== undefined) notes.push(`Not posted: ${problem}`);
+  return finish({ ...view, ...maskTexts({ generals, notes }), posted: problem === undefined });
+
+  function maskTexts<T>(texts: T): T {
+    return redactJson(texts, redact) as T;
+  }
+}
+
+function listNotes(outcomes: readonly GeneralOutcome[]): readonly string[] {
+  const results = outcomes.map(({ result }) => result);
+  const skipped = [...new Set(results.flatMap((result) => result.skipped ?? []))];
+  const omitted = results.reduce((sum, { answer }) => sum + (answer.omitted ?? 0), 0);
+  return [
+    ...new Set(results.flatMap(({ notes = [], leftOut, answer }) => (leftOut ? [...notes, answer.summary] : notes))),
+    ...(skipped.length > 0 ? [`Not read, as generated, vendored or binary: ${skipped.join(', ')}.`] : []),
+    ...(omitted > 0 ? [`${omitted} less severe findings are left out.`] : []),
+  ];
+}

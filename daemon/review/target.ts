@@ -1,0 +1,40 @@
+import type { ReviewedChange } from '../../protocols/api/review.ts';
+import type { AgentParts } from '../../roles/general/context/agent-parts.ts';
+import type { EffectAdapters } from '../../roles/ports/effects.ts';
+import type { Forge, ForgePullRequest } from '../../roles/ports/forge.ts';
+import type { ReviewThreads } from '../../roles/ports/review-threads.ts';
+import type { Runtime } from '../../roles/ports/runtime.ts';
+import type { Redact } from '../../roles/text/secrets/redact.ts';
+import type { Config } from '../config/config.ts';
+
+/** A change to review, as the generals know it: a pull request at a forge. */
+export interface ReviewTarget {
+  readonly change: Omit<ReviewedChange, 'files' | 'additions' | 'deletions'>;
+  readonly pull: ForgePullRequest;
+  readonly forge: Forge;
+  /** What tools need besides the forge. */
+  readonly access: Pick<AgentParts, 'search' | 'syntax'>;
+  /** Root of the checkout, if the change is in one. */
+  readonly root?: string;
+  /** Set if the review is to be published. */
+  readonly destination?: ReviewDestination;
+  readonly notes: readonly string[];
+}
+
+export interface ReviewDestination {
+  /** Shows the pull request as it is at the moment. */
+  readonly forge: Forge;
+  readonly threads: ReviewThreads;
+  readonly adapters: EffectAdapters;
+}
+
+export interface TargetParts {
+  readonly config: Config;
+  readonly env: Readonly<Record<string, string | undefined>>;
+  /** An empty folder that is removed after the review. */
+  readonly dir: string;
+  readonly runtime: Runtime;
+  readonly redact: Redact;
+  readonly learnSecret: (secret: string) => string;
+  readonly signal: AbortSignal;
+}

@@ -1,0 +1,99 @@
+import type { Severity } from '../event.ts';
+import type { Incomplete } from '../result.ts';
+
+/** What `mindmesh review` reviews. Nothing set: the uncommitted changes of the checkout. */
+export interface ReviewRequest {
+  /** A folder of the checkout. */
+  readonly cwd: string;
+  /** Web address of a pull request. */
+  readonly url?: string | undefined;
+  readonly base?: string | undefined;
+  /** Default: `HEAD`. */
+  readonly head?: string | undefined;
+  /** Empty: those that the routes give a new pull request. */
+  readonly generals: readonly string[];
+  /** Publishes the review at the pull request. */
+  readonly post: boolean;
+}
+
+export interface ReviewedChange {
+  readonly kind: 'uncommitted' | 'commits' | 'pull-request';
+  /** For people, e.g. `main...HEAD`. */
+  readonly name: string;
+  readonly repository: string;
+  readonly url?: string;
+  /** Shas. Uncommitted changes have no head, and no base before the first commit. */
+  readonly base?: string;
+  readonly head?: string;
+  readonly files: number;
+  readonly additions: number;
+  readonly deletions: number;
+  /** The most relevant of the changed files that still exist. */
+  readonly mainPath?: string;
+}
+
+export interface ReviewFinding {
+  readonly id: string;
+  readonly severity: Severity;
+  readonly title: string;
+  /** Markdown. */
+  readonly detail: string;
+  /** From the root of the repository. */
+  readonly path?: string;
+  /** Whether `path` is one of the changed files. A model may also name another file, or no file at all. */
+  readonly isInChange: boolean;
+  /** First and last line at the head. */
+  readonly line?: number;
+  readonly endLine?: number;
+  /** Text for the lines `line` to `endLine`. It applies, and the file still parses. */
+  readonly replacement?: string;
+  /** The lines of the finding, with their neighbours. */
+  readonly code?: { readonly firstLine: number; readonly lines: readonly string[] };
+  /** test: a wish for tests, which never fails a review. */
+  readonly kind: 'defect' | 'test';
+  readonly generals: readonly string[];
+  readonly engine: 'model' | 'offline-rules';
+}
+
+export interface GeneralReview {
+  readonly name: string;
+  readonly title: string;
+  /** passed: the change does not concern it, so no model was asked. */
+  readonly state: 'reviewed' | 'passed' | Incomplete['state'];
+  readonly engine: 'model' | 'offline-rules';
+  readonly model?: string;
+  readonly summary: string;
+  /** Why it is `partial` or `not-done`, and what to do. */
+  readonly problem?: string;
+  readonly fix?: string;
+  readonly unread?: Incomplete['unread'];
+}
+
+export interface ReviewUsage {
+  readonly calls: number;
+  readonly promptTokens: number;
+  readonly completionTokens: number;
+  readonly costUsd: number;
+  readonly models: readonly string[];
+  /** Models whose calls `costUsd` lacks, because their prices are unknown. */
+  readonly unpriced: readonly string[];
+}
+
+export interface ReviewView {
+  readonly state: 'complete' | Incomplete['state'];
+  /** One sentence. */
+  readonly verdict: string;
+  readonly change: ReviewedChange;
+  /** Defects by severity, then wishes for tests. */
+  readonly findings: readonly ReviewFinding[];
+  readonly generals: readonly GeneralReview[];
+  /** What else the reader should know, such as files that were left out. */
+  readonly notes: readonly string[];
+  /** With `post`: whether the pull request shows this review. */
+  readonly posted?: boolean;
+  readonly usage: ReviewUsage;
+  readonly durationMs: number;
+}
+
+/** Receives one line for each step of a review. It may quote a model. */
+export type ReviewProgress = (line: string) => void;
