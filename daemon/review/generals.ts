@@ -15,6 +15,11 @@ import { isWait } from '../../roles/general/workflow/waits.ts';
 import { mergeRoutes, routeEvent } from '../../roles/orchestrator/routing/routes.ts';
 import type { Config } from '../config/config.ts';
 
+const FAILED_ANALYSIS: Analysis = {
+  ...createNoteAnalysis('Not reviewed.'),
+  incomplete: { state: 'not-done', cause: 'failures' },
+};
+
 /** What a general made of the change. */
 export interface GeneralOutcome {
   readonly manifest: Manifest;
@@ -48,6 +53,11 @@ export function selectGenerals(
   return [...new Set(found)];
 }
 
+/** An approval guards what is published, so it does not hold up a review that is only read. */
+export function withoutApprovals(manifests: ReadonlyMap<string, Manifest>): ReadonlyMap<string, Manifest> {
+  return new Map([...manifests].map(([name, manifest]) => [name, { ...manifest, approval: [] }]));
+}
+
 export interface GeneralsRun {
   readonly self: NodeCard;
   readonly event: MeshEvent;
@@ -62,7 +72,8 @@ export async function runGenerals(run: GeneralsRun, parts: AgentParts): Promise<
   const { journal, runtime } = parts;
   const header = () => ({ v: WIRE_VERSION, at: timestamp(runtime), eventId: event.id }) as const;
   await journal.append({ v: WIRE_VERSION, at: timestamp(runtime), type: 'event', event });
-  const slots = manifests.map(({ name }) => ({ slot: buildSlotId(name), general: name, candidates: [] }));
+  const candidates = [{ peer: self.peer, cluster: self.cluster, score: 1, rank: 0, reason: 'the only node' }];
+  const slots = manifests.map(({ name }) => ({ slot: buildSlotId(name), general: name, candidates }));
   const decision = { revision: 0, number: 0, rule: 'asked', strategy: 'round_robin', priority: 'high', deadline: 0 };
   const { subject, kind } = event;
   await journal.append({ ...header(), type: 'distribution', subject, kind, ...decision, slots, waiting: [] });
@@ -76,15 +87,23 @@ export async function runGenerals(run: GeneralsRun, parts: AgentParts): Promise<
     const answer = async () => {
       const analysis = await handlerOf(name)(runner, { general, event, assignment, signal });
       if (!isWait(analysis)) return { analysis: withoutRetry(analysis), error: undefined };
-      const fix = 'Only a running mesh can ask for approval. Leave this general out with --general.';
+      const fix =
+        'Only a running mesh can ask for approval. Leave out --post, or choose other generals with --general.';
       throw new MeshError('approval-wanted', { what: `the answer of ${name}` }, { fix });
     };
     const { analysis, error } = await answer().catch((thrown: unknown) => {
       signal.throwIfAborted();
-      return { analysis: toFailedAnalysis(manifest, event), error: asMeshError(thrown) };
+      return { analysis: FAILED_ANALYSIS, error: asMeshError(thrown) };
     });
     const durationMs = Math.round(runtime.monotonic() - startedAt);
-    const result = { general: name, cluster: self.cluster, specialisations, ...analysis, durationMs };
+    // Without this note the publisher would overlook a failure, or the answer of a general with its own workflow.
+    const review = {
+      title: manifest.title,
+      head: event.data.pullRequest?.head.sha ?? '',
+      least: 'low',
+      onLines: false,
+    } as const;
+    const result = { general: name, cluster: self.cluster, specialisations, review, ...analysis, durationMs };
     const outcome = { manifest, result, error };
     onDone(outcome);
     return outcome;
@@ -101,12 +120,4 @@ function withoutRetry(analysis: Analysis): Analysis {
   if (analysis.incomplete === undefined) return analysis;
   const { retryAt: _, ...incomplete } = analysis.incomplete;
   return { ...analysis, incomplete };
-}
-
-function toFailedAnalysis({ title }: Manifest, { data }: MeshEvent): Analysis {
-  return {
-    ...createNoteAnalysis('Not reviewed.'),
-    incomplete: { state: 'not-done', cause: 'failures' },
-    review: { title, head: data.pullRequest?.head.sha ?? '', least: 'low', onLines: false },
-  };
 }

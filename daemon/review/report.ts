@@ -41,7 +41,7 @@ export function toGeneralReview(
   const general = { name: manifest.name, title: manifest.title, engine, ...(model && { model }) };
   if (incomplete === undefined) {
     const isPassed = engine !== 'model' && degraded === undefined;
-    return { ...general, state: isPassed ? 'passed' : 'reviewed', summary: answer.summary };
+    return { ...general, state: isPassed ? 'passed' : 'reviewed', summary: result.passed ?? answer.summary };
   }
   const cause = error ?? failure;
   const detail = incomplete.problem ?? degraded;

@@ -17,7 +17,7 @@ import { loadGenerals } from '../templates/generals.ts';
 import { openCheckoutTarget } from './checkout/checkout-target.ts';
 import { createOpenedEvent, measureChange, toRequestedEvent } from './event.ts';
 import { listFindings } from './findings.ts';
-import { type GeneralOutcome, runGenerals, selectGenerals } from './generals.ts';
+import { type GeneralOutcome, runGenerals, selectGenerals, withoutApprovals } from './generals.ts';
 import { MemoryLog } from './memory-log.ts';
 import { combineStates, formatVerdict, NO_MODEL_NOTE, sumUsage, toGeneralReview } from './report.ts';
 import { assertTrustedSettings } from './trusted-settings.ts';
@@ -97,7 +97,8 @@ async function reviewIn(dir: string, request: ReviewRequest, options: ReviewOpti
   }
 
   assertTrustedSettings(target, changed.items, options);
-  const folders = await loadGenerals({ own: config.node.generalsDir });
+  const loaded = await loadGenerals({ own: config.node.generalsDir });
+  const folders = destination ? loaded : { ...loaded, manifests: withoutApprovals(loaded.manifests) };
   const opened = createOpenedEvent(pull, size, config.node.org, runtime);
   const manifests = selectGenerals(request.generals, opened, config, folders.manifests);
   const names = manifests.map(({ name }) => name);
