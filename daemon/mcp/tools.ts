@@ -96,7 +96,7 @@ export function createMcpServer(backend: McpBackend, version: string): McpServer
 }
 
 /** Errors become tool results, so that the model can read them and their fix. */
-async function toToolResult<T>(result: Promise<T>, format = (value: T) => [JSON.stringify(value)]) {
+export async function toToolResult<T>(result: Promise<T>, format = (value: T) => [JSON.stringify(value)]) {
   try {
     return { content: format(await result).map((text) => ({ type: 'text' as const, text })) };
   } catch (error) {

@@ -1,3 +1,6 @@
+import { resolve } from 'node:path';
+import { hasCode } from '../../../../protocols/errors.ts';
+import type { Reviewer } from '../../../mcp/review-tool.ts';
 import packageJson from '../../../../package.json' with { type: 'json' };
 import type { McpBackend } from '../../../mcp/tools.ts';
 import type { OperatorClient } from '../../client/client.ts';
@@ -7,28 +10,35 @@ import { EXIT } from '../../exit-codes.ts';
 
 /** Serves the Model Context Protocol on stdio until the parent process closes the pipe. */
 export const run: CommandHandler = async (args, terminal) => {
-  const client = await createClient(args, terminal);
+  const connecting = createClient(args, terminal);
+  // A review needs no node, so a service that this user may not ask fails only the other tools.
+  await connecting.catch((error: unknown) => {
+    if (!hasCode(error, 'not-allowed')) throw error;
+  });
+  const review: Reviewer = async ({ directory = '.', ...request }, control) => {
+    const { runReview } = await import('../review/run-review.ts');
+    return runReview({ ...request, cwd: resolve(terminal.cwd, directory), post: false }, args, terminal, control);
+  };
   // Loaded on demand: no other command needs it.
   const { serveMcpOnStdio } = await import('../../../mcp/stdio.ts');
-  const server = serveMcpOnStdio(createMcpBackend(client), packageJson.version);
+  const server = serveMcpOnStdio(createMcpBackend(connecting), review, packageJson.version);
   const signal = terminal.interrupted();
-  await new Promise<void>((resolve) => {
-    process.stdin.once('end', resolve);
-    signal.addEventListener('abort', () => resolve(), { once: true });
+  await new Promise<void>((end) => {
+    process.stdin.once('end', end);
+    signal.addEventListener('abort', () => end(), { once: true });
   });
   await server.close();
   return EXIT.ok;
 };
 
-function createMcpBackend(client: OperatorClient): McpBackend {
-  const { peers, routes, explain, schedule } = client;
+function createMcpBackend(client: Promise<OperatorClient>): McpBackend {
   return {
-    peers,
-    routes,
-    explain,
-    schedule,
-    events: (query) => client.page('events', query),
-    runs: (query) => client.page('runs', query),
-    approvals: (query) => client.page('approvals', query),
+    peers: async (query) => (await client).peers(query),
+    routes: async () => (await client).routes(),
+    explain: async (id) => (await client).explain(id),
+    schedule: async (task) => (await client).schedule(task),
+    events: async (query) => (await client).page('events', query),
+    runs: async (query) => (await client).page('runs', query),
+    approvals: async (query) => (await client).page('approvals', query),
   };
 }

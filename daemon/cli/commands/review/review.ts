@@ -5,7 +5,6 @@ import { getList, getString, isOn } from '../../args.ts';
 import type { CommandHandler } from '../../command.ts';
 import { EXIT, REVIEW_EXIT } from '../../exit-codes.ts';
 import { createDisplay, print } from '../../format.ts';
-import { useNetwork } from '../../network.ts';
 import { PLAIN } from '../../output/paint.ts';
 import { createStepProgress } from '../../progress.ts';
 import { formatOutcome, reviewRendering } from '../../views/review.ts';
@@ -13,7 +12,6 @@ import { toSarif } from '../../views/review-sarif.ts';
 import { runReview } from './run-review.ts';
 
 export const run: CommandHandler = async (args, terminal) => {
-  useNetwork(terminal);
   const request = {
     cwd: terminal.cwd,
     url: getString(args, 'url'),

@@ -1,6 +1,7 @@
 import type { ReviewProgress, ReviewRequest, ReviewView } from '../../../../protocols/api/review.ts';
 import { type Args, getString, usageError } from '../../args.ts';
 import { loadCliConfig } from '../../config-flags.ts';
+import { useNetwork } from '../../network.ts';
 import type { Terminal } from '../../terminal.ts';
 
 export interface ReviewControl {
@@ -19,6 +20,7 @@ export async function runReview(
   if (url !== undefined && base !== undefined) throw usageError('give either a pull request or --base, not both');
   if (head !== undefined && base === undefined) throw usageError('--head needs --base');
   if (post && url === undefined) throw usageError('--post needs the address of a pull request');
+  useNetwork(terminal);
   // The flag `general` of a node says what it offers.
   const { config, file } = await loadCliConfig({ ...args, general: undefined }, terminal);
   const isNamed = getString(args, 'config') !== undefined || Boolean(terminal.env.MINDMESH_CONFIG);
