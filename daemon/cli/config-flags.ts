@@ -18,7 +18,7 @@ export const loadCliSettings = (args: Args, environment: CliEnvironment) =>
   loadSettings(toLoadOptions(args, environment));
 export const loadCliConfig = (args: Args, environment: CliEnvironment) => loadConfig(toLoadOptions(args, environment));
 
-function toLoadOptions(args: Args, { env, cwd }: CliEnvironment): LoadOptions {
+export function toLoadOptions(args: Args, { env, cwd }: CliEnvironment): LoadOptions {
   const entries = FLAGS.flatMap(({ name, many }): [string, string | string[]][] => {
     const text = getString(args, name);
     return text === undefined ? [] : [[name, many ? getList(args, name) : text]];

@@ -1,7 +1,7 @@
 import { hostname } from 'node:os';
 import { basename, dirname, join, relative } from 'node:path';
 import { errorMessage, MeshError } from '../../protocols/errors.ts';
-import type { Source } from '../../protocols/names.ts';
+import { SOURCES, type Source } from '../../protocols/names.ts';
 import type { SettingsDocument } from '../../protocols/settings/document.ts';
 import { decodeText } from '../../protocols/settings/text.ts';
 import type { Config, Settings } from './config.ts';
@@ -54,6 +54,23 @@ const DISCOVERY_FILE = 'discovery.yml';
 export async function loadConfig(options: LoadOptions): Promise<LoadedConfig> {
   const loaded = await loadSettings(options);
   return { ...loaded, config: await readSecrets(loaded.settings, options) };
+}
+
+/** The same for a process that is no node. It does without the secrets of a node if it cannot read them all. */
+export async function loadClientConfig(options: LoadOptions): Promise<LoadedConfig> {
+  const loaded = await loadSettings(options);
+  const config = await readSecrets(loaded.settings, options).catch(() =>
+    readSecrets(withoutNodeSecrets(loaded.settings), options),
+  );
+  return { ...loaded, config };
+}
+
+function withoutNodeSecrets(settings: Settings): Settings {
+  const { secret: _secret, ...mesh } = settings.mesh;
+  const { apiKey: _apiKey, ...overlay } = settings.overlay;
+  const { token: _token, ...discord } = settings.discord;
+  const senders = Object.fromEntries(SOURCES.map((source) => [source, { ...settings.ingest[source], secrets: [] }]));
+  return { ...settings, mesh, overlay, discord, ingest: { ...settings.ingest, ...senders } };
 }
 
 /** Loads the configuration without its secrets, for commands that do not start a daemon. */

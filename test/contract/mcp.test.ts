@@ -22,10 +22,10 @@ async function connected(t: TestContext, transport: Parameters<Client['connect']
 }
 
 /** Asks what an agent of a project manager asks. */
-async function useTools(client: Client): Promise<void> {
+async function useTools(client: Client, local: readonly string[] = []): Promise<void> {
   const { tools } = await client.listTools();
   const names = tools.map(({ name }) => name).sort();
-  assert.deepEqual(names, ['approvals', 'events', 'explain', 'peers', 'routes', 'runs', 'schedule']);
+  assert.deepEqual(names, ['approvals', 'events', 'explain', 'peers', 'routes', 'runs', 'schedule', ...local].sort());
   const call = async (name: string, given: Record<string, unknown> = {}) => {
     const { content, isError = false } = await client.callTool({ name, arguments: given });
     const [part] = content as { text?: string }[];
@@ -72,11 +72,13 @@ test('mcp / http / a viewer asks, and schedules nothing', async (t) => {
   assert.match(JSON.stringify(content), /operator/);
 });
 
-test('mcp / stdio / the command line brings the same tools to the program that starts it', async (t) => {
+test('mcp / stdio / the command line brings the same tools, and review, to the program that starts it', async (t) => {
   const dir = await mkdtemp(join(tmpdir(), 'mindmesh-mcp-'));
   t.after(() => rm(dir, { recursive: true }));
   const socket = join(dir, 's');
   await serveRoutes(t, { address: { path: socket }, routes: [operatorRoutes(operatorApi())] });
   const args = [DAEMON, 'mcp', '--socket', socket];
-  await useTools(await connected(t, new StdioClientTransport({ command: process.execPath, args, stderr: 'inherit' })));
+  await useTools(await connected(t, new StdioClientTransport({ command: process.execPath, args, stderr: 'inherit' })), [
+    'review',
+  ]);
 });

@@ -1,7 +1,9 @@
+import { existsSync, realpathSync } from 'node:fs';
 import { basename } from 'node:path';
 import type { ReviewRequest } from '../../../protocols/api/review.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import type { ForgePullRequest } from '../../../roles/ports/forge.ts';
+import type { Config } from '../../config/config.ts';
 import { withCache } from '../cached-forge.ts';
 import type { ReviewTarget, TargetParts } from '../target.ts';
 import { Checkout } from './checkout.ts';
@@ -27,7 +29,7 @@ export async function openCheckoutTarget(
   const checkout = await Checkout.open({ ...parts, cwd });
   const [repository, { change, baseTip, notes, ...fields }] = await Promise.all([
     findRepositoryName(checkout),
-    base === undefined ? readUncommitted(checkout) : readCommits(checkout, base, head),
+    base === undefined ? readUncommitted(checkout, parts.config.node) : readCommits(checkout, base, head),
   ]);
   const pull: ForgePullRequest = {
     ...fields,
@@ -45,10 +47,12 @@ export async function openCheckoutTarget(
   return { change: { ...change, repository }, pull, forge, access: {}, root: checkout.root, notes };
 }
 
-async function readUncommitted(checkout: Checkout): Promise<CheckoutChange> {
+async function readUncommitted(checkout: Checkout, { dataDir, keyFile }: Config['node']): Promise<CheckoutChange> {
   const last = await checkout.query(['rev-parse', '--verify', '--quiet', 'HEAD^{commit}']);
   const base = last ?? (await commitEmptyTree(checkout));
-  const { sha, leftOut } = await commitWorkingTree(checkout, base);
+  // A node that runs in this folder has its keys there.
+  const isNodeHere = existsSync(keyFile) && existsSync(dataDir);
+  const { sha, leftOut } = await commitWorkingTree(checkout, base, isNodeHere ? realpathSync(dataDir) : undefined);
   const more = leftOut.length > MAX_NAMED_FILES ? [`and ${leftOut.length - MAX_NAMED_FILES} more`] : [];
   const names = [...leftOut.slice(0, MAX_NAMED_FILES), ...more].join(', ');
   return {
@@ -58,7 +62,7 @@ async function readUncommitted(checkout: Checkout): Promise<CheckoutChange> {
     base: { ref: await findBranchName(checkout, 'HEAD'), sha: base },
     head: { ref: 'working-tree', sha },
     baseTip: base,
-    notes: names === '' ? [] : [`Left out as untracked and larger than 8 MiB, or another repository: ${names}.`],
+    notes: names === '' ? [] : [`Left out as larger than 8 MiB, another repository or the data of a node: ${names}.`],
   };
 }
 

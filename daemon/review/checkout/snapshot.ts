@@ -1,6 +1,6 @@
 import { lstatSync } from 'node:fs';
 import { copyFile, stat, utimes } from 'node:fs/promises';
-import { join } from 'node:path';
+import { join, sep } from 'node:path';
 import type { Checkout } from './checkout.ts';
 
 /** A larger untracked file is data that nobody ignored yet. Copying it would hold up the review. */
@@ -17,12 +17,15 @@ const COMMIT_ENV = Object.fromEntries(
 
 export interface Snapshot {
   readonly sha: string;
-  /** Untracked paths that it lacks: large files and other repositories. */
+  /** Untracked paths that it lacks: large files, other repositories, and the private folder. */
   readonly leftOut: readonly string[];
 }
 
-/** Commits the working tree to the scratch repository, through a copy of the index. */
-export async function commitWorkingTree(checkout: Checkout, parent: string): Promise<Snapshot> {
+/**
+ * Commits the working tree to the scratch repository, through a copy of the index.
+ * @param privateDir its untracked files are left out
+ */
+export async function commitWorkingTree(checkout: Checkout, parent: string, privateDir?: string): Promise<Snapshot> {
   const env = { GIT_INDEX_FILE: join(checkout.scratch.home, 'index') };
   const index = await stat(checkout.indexFile).catch(() => undefined);
   if (index !== undefined) {
@@ -33,7 +36,9 @@ export async function commitWorkingTree(checkout: Checkout, parent: string): Pro
   const untracked = (await checkout.run(['ls-files', '-z', '--others', '--exclude-standard'], { env })).split('\0');
   const isLarge = (path: string) =>
     (lstatSync(join(checkout.root, path), { throwIfNoEntry: false })?.size ?? 0) > MAX_UNTRACKED_BYTES;
-  const leftOut = untracked.filter((path) => path.endsWith('/') || (path !== '' && isLarge(path)));
+  const isPrivate = (path: string) =>
+    privateDir !== undefined && join(checkout.root, path).startsWith(`${privateDir}${sep}`);
+  const leftOut = untracked.filter((path) => path !== '' && (path.endsWith('/') || isPrivate(path) || isLarge(path)));
   const input = ['.', ...leftOut.map((path) => `:(exclude,literal)${path}`)].join('\0');
   const isSparse = (await checkout.query(['config', '--bool', 'core.sparseCheckout'])) === 'true';
   const paths = [...(isSparse ? ['--sparse'] : []), '--pathspec-from-file=-', '--pathspec-file-nul'];

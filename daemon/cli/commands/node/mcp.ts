@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
+import packageJson from '../../../../package.json' with { type: 'json' };
 import { hasCode } from '../../../../protocols/errors.ts';
 import type { Reviewer } from '../../../mcp/review-tool.ts';
-import packageJson from '../../../../package.json' with { type: 'json' };
 import type { McpBackend } from '../../../mcp/tools.ts';
 import type { OperatorClient } from '../../client/client.ts';
 import { createClient } from '../../client/socket.ts';

@@ -1,6 +1,7 @@
 import type { ReviewProgress, ReviewRequest, ReviewView } from '../../../../protocols/api/review.ts';
+import { loadClientConfig } from '../../../config/load.ts';
 import { type Args, getString, usageError } from '../../args.ts';
-import { loadCliConfig } from '../../config-flags.ts';
+import { toLoadOptions } from '../../config-flags.ts';
 import { useNetwork } from '../../network.ts';
 import type { Terminal } from '../../terminal.ts';
 
@@ -22,7 +23,7 @@ export async function runReview(
   if (post && url === undefined) throw usageError('--post needs the address of a pull request');
   useNetwork(terminal);
   // The flag `general` of a node says what it offers.
-  const { config, file } = await loadCliConfig({ ...args, general: undefined }, terminal);
+  const { config, file } = await loadClientConfig(toLoadOptions({ ...args, general: undefined }, terminal));
   const isNamed = getString(args, 'config') !== undefined || Boolean(terminal.env.MINDMESH_CONFIG);
   const { reviewChange } = await import('../../../review/review.ts');
   return reviewChange(request, { config, foundFile: isNamed ? undefined : file, env: terminal.env, ...control });

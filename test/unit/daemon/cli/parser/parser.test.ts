@@ -122,7 +122,7 @@ test('cli / parser / the overview has one line for each top-level command, also 
   assert.ok('text' in result);
   const rows = result.text.split('\n').filter((line) => line.startsWith(' '));
   const names = rows.map((row) => row.split(' ')[2]);
-  assert.deepEqual(names.slice(0, 5), FIRST_COMMANDS);
+  assert.deepEqual(names.slice(0, FIRST_COMMANDS.length), FIRST_COMMANDS);
   assert.deepEqual(names.toSorted(), TOP_LEVEL.toSorted());
 });
 
