@@ -29,7 +29,7 @@ export async function listFindings(recorded: PullRecords, source: FindingsSource
   const { pull, forge, destination } = target;
   const published = await readPublished(pull, event, destination?.threads, signal);
   const found = collectAllRemarks(recorded.reviews, published, { head: pull.head.sha, redact });
-  const remarks = await withForgeState(found, recorded, { pull, threads: published.threads, forge, signal });
+  const remarks = await withForgeState(found, recorded, { pull, threads: published.threads, forge, redact, signal });
   const allowed = { comment: true, review: true, check: false, verdicts: false };
   const { open } = planReview({ remarks, settings, allowed, isReviewed: false, hasPublished: false });
   const read = createFileReader({ forge, repository: pull.repository, signal });
