@@ -1,10 +1,13 @@
 import { computeDigest } from '../../../protocols/ids.ts';
 import type { ChangedFile, Forge } from '../../ports/forge.ts';
 import { loadEventLessons } from '../../replica/queries/lessons.ts';
+import { findCallers } from '../code/callers.ts';
+import { widenPatches } from '../code/widen.ts';
 import type { StepContext } from '../context/step-context.ts';
 import { findSkipReason } from '../diff/changed-files.ts';
 import type { PagedFile } from '../diff/pages.ts';
 import type { ReviewScope } from '../diff/scope.ts';
+import { describeCallers } from './callers.ts';
 import { type BriefingDocument, formatDocuments } from './document.ts';
 import { loadHouseRules } from './house-rules.ts';
 import { selectInstructions } from './instructions.ts';
@@ -96,11 +99,13 @@ async function fetchAll(
   forge: Forge,
 ): Promise<Fetched> {
   const { title = '', body = '' } = task.event.data.pullRequest ?? task.event.data.issue ?? {};
-  const [issues, rules] = await Promise.all([
+  const [issues, rules, callers, widened] = await Promise.all([
     loadLinkedIssues(`${title}\n\n${body}`, toolContext, forge),
     loadHouseRules(changed, toolContext, forge),
+    toolContext.git && findCallers(files, toolContext),
+    widenPatches(files, toolContext),
   ]);
-  return { documents: [...issues, ...rules], widened: files };
+  return { documents: [...issues, ...rules, ...(callers ? describeCallers(callers) : [])], widened };
 }
 
 function listPaths(files: readonly ChangedFile[]): readonly string[] {
