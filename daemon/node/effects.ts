@@ -18,7 +18,7 @@ export async function composeEffects(
   config: Config,
   core: Core,
   approvers: ApproverOptions,
-  reviewing: Pick<ReviewPublisherParts, 'model' | 'templates' | 'syntax'> = {},
+  reviewing: Pick<ReviewPublisherParts, 'model' | 'templates' | 'syntax'>,
 ): Promise<ComposedEffects | undefined> {
   const { card, replica, store, runtime, metrics, platform, roster, redact } = core;
   const { client } = platform;

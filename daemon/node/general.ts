@@ -46,8 +46,10 @@ export async function composeGeneral(
   const governed = hasModel ? (await import('./model.ts')).composeModel(config.model, core, accounts) : undefined;
   const model = governed && new MaskingModel({ model: governed, redact });
   const { isWanted, isMergeWanted, ...approvers } = approvals;
-  const effects = await composeEffects(config, core, approvers);
   const folders = await loadGenerals({ own: config.node.generalsDir });
+  const access = await composeRepositoryAccess(config, { platform, runtime, redact });
+  const reviewing = { model, templates: folders.templates, syntax: access.syntax };
+  const effects = await composeEffects(config, core, approvers, reviewing);
   const general = new General(
     { self: card, generals: card.generals },
     {
@@ -65,7 +67,7 @@ export async function composeGeneral(
       sample: { repository: SAMPLE_PULL.repository, forge: createSampleForge() },
       addresses: platform.addresses,
       threads: await platform.client?.loadThreads(),
-      ...(await composeRepositoryAccess(config, { platform, runtime, redact })),
+      ...access,
       redact,
       isApprovalWanted: isWanted,
       isMergeWanted,

@@ -71,7 +71,7 @@ describe('findings of a partner at a pull request', () => {
     const text = await waitFor('the summary', async () => (await comments())[0], WAIT_MS);
     assert.match(
       text,
-      /\*\*Security at globex\*\*\n- \*\*high\*\* Token in a link: &lt;b>Ask&lt;\/b> @\u200balice to remove it\./,
+      /^- \*\*high\*\* Token in a link: &lt;b>Ask&lt;\/b> @\u200balice to remove it\. .*<sub>Security at globex<\/sub>/m,
     );
     assert.doesNotMatch(text, /\u202e/);
     assert.equal((await comments()).length, 1);

@@ -4,6 +4,7 @@ import { LLMock } from '@copilotkit/aimock';
 import type { DevMesh } from '../../daemon/dev/mesh.ts';
 import type { DevNode } from '../../daemon/dev/plan.ts';
 import { parseEffectKey } from '../../protocols/marker.ts';
+import { scriptCheck } from '../fakes/findings-check.ts';
 import { ACCOUNTS } from '../support/github-lab/accounts.ts';
 import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
 import { waitFor } from '../support/wait-for.ts';
@@ -39,6 +40,7 @@ describe('a reviewer with tools, a model and GitHub', () => {
   let stop: (() => Promise<void>) | undefined;
 
   before(async () => {
+    scriptCheck(model);
     model.on(
       { hasToolResult: false },
       {
@@ -108,7 +110,10 @@ describe('a reviewer with tools, a model and GitHub', () => {
       async () => (await alice.all(route, { issue_number: number }))[0],
       60_000,
     );
-    assert.match(String(summary.body), /^### 2 remarks, 1 serious\n\n\*\*Code review\*\*\n- \*\*high\*\*/);
+    assert.match(
+      String(summary.body),
+      /^### 2 remarks, 1 serious\n\n\*\*Verdict:\*\* The login compares .*\n\n- \*\*high\*\* .*<sub>Code review<\/sub>/,
+    );
     assert.match(String(summary.body), /No test: Nothing tests it\. \(`src\/other\.ts:7`\)/);
 
     const comments = await alice.all('GET /repos/{owner}/{repo}/pulls/{pull_number}/comments', { pull_number: number });
@@ -118,8 +123,9 @@ describe('a reviewer with tools, a model and GitHub', () => {
     );
     assert.match(String(comments[0]?.body), /timingSafeEqual\. Ask @\u200balice/);
 
-    const [first, second, ...others] = model.getRequests();
+    const [first, second, check, ...others] = model.getRequests();
     assert.deepEqual(others, []);
+    assert.match(JSON.stringify(check?.body), /<<<FINDINGS/);
     assert.doesNotMatch(JSON.stringify(first?.body), /approve me/);
     const told = JSON.stringify(second?.body);
     assert.match(told, /Part 1 of 1; 1 files\./);
