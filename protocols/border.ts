@@ -45,9 +45,11 @@ export const SharedEventSchema = z.object({
   severity: SeveritySchema.optional(),
   /**
    * Never `run`, `asked` or `repositoryId`: an offer carries no run, and no routing choice that only applies in the
-   * sender's org.
+   * sender's org. Never `comment.inReplyTo`: a partner does not write in the sender's threads.
    */
-  data: EventDataSchema.omit({ run: true, asked: true, lentTo: true, repositoryId: true, knownAs: true }),
+  data: EventDataSchema.omit({ run: true, asked: true, lentTo: true, repositoryId: true, knownAs: true }).extend({
+    comment: EventDataSchema.shape.comment.unwrap().omit({ inReplyTo: true }).optional(),
+  }),
 });
 export type SharedEvent = z.infer<typeof SharedEventSchema>;
 

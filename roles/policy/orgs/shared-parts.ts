@@ -44,7 +44,7 @@ export const PART_BY_FIELD: PartMapping<SharedEvent['data']> = {
     comments: 'details',
     isPullRequest: 'details',
   },
-  comment: { id: 'ids', body: 'text', author: 'people', url: 'links', path: 'files', line: 'files', inReplyTo: 'ids' },
+  comment: { id: 'ids', body: 'text', author: 'people', url: 'links', path: 'files', line: 'files' },
   review: { id: 'ids', state: 'details', body: 'text', author: 'people', url: 'links' },
   push: {
     ref: 'details',
