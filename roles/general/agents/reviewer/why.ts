@@ -120,12 +120,17 @@ async function wasReviewRequested({ task, parts }: StepContext): Promise<boolean
   return false;
 }
 
-function describeReview({ incomplete, degraded }: Review, redact: Redact): string {
+function describeReview({ incomplete, degraded, passed }: Review, redact: Redact): string {
   if (incomplete !== undefined)
     return formatIncompleteNotice(incomplete, redact).replace(/^./, (first) => first.toLowerCase());
+  if (passed !== undefined) return renderInline(describePass(passed), redact);
   return degraded === undefined
     ? 'it has reviewed this commit.'
     : 'fixed rules have checked this commit, without a model.';
+}
+
+function describePass(reason: string): string {
+  return `it passed without a model: ${reason}. \`/mindmesh review full\` has it read the change.`;
 }
 
 /** @param histories events that requested a review, newest first */
@@ -140,7 +145,11 @@ function describeTasks(
       .filter((task) => task.general === general)
       .map((task) => ({ task, eventId: history.eventId, history })),
   );
-  if (tasks.some(({ task, history }) => hasReviewedHead(head, task, history))) return 'it has reviewed this commit.';
+  const results = tasks
+    .filter(({ task, history }) => hasReviewedHead(head, task, history))
+    .map(({ task }) => task.done?.result);
+  if (results.some((result) => result?.passed === undefined)) return 'it has reviewed this commit.';
+  if (results[0]?.passed !== undefined) return describePass(results[0].passed);
   const open = tasks.find(({ task }) => !isEnded(task));
   if (open !== undefined) return describeOpenTask(open.task, open.eventId, step);
   if (histories.some(({ distribution }) => distribution?.waiting.some((each) => each.general === general))) {
@@ -152,9 +161,10 @@ function describeTasks(
   if (leftOut !== undefined) return `\`${leftOut}\` in \`${REPOSITORY_SETTINGS_FILE}\` excludes this pull request.`;
   if (last?.dead !== undefined) return 'it failed too often and was given up. `/mindmesh review` asks again.';
   const before = last?.done?.result.review?.head;
+  const verb = last?.done?.result.passed === undefined ? 'has reviewed' : 'passed without a model on';
   return before === undefined
     ? 'it was not asked to review this commit. `/mindmesh review` asks it.'
-    : `it has reviewed \`${before.slice(0, 7)}\`, and was not asked to review this commit. \`/mindmesh review\` asks it.`;
+    : `it ${verb} \`${before.slice(0, 7)}\`, and was not asked to review this commit. \`/mindmesh review\` asks it.`;
 }
 
 /** Older nodes do not record the head that they reviewed: it was the event's. */

@@ -19,6 +19,7 @@ import {
 
 /** As the forge and the event tell of it. */
 const HEAD = 'b'.repeat(40);
+const EARLIER = 'c'.repeat(40);
 const { data } = pullRequestEvent();
 const opened = eventRecord(1, {}, { data });
 
@@ -51,6 +52,8 @@ async function answerAfter(
 const review = { base: 'main', head: HEAD, generals: [SECURITY] };
 const asked = (self: typeof OWNER) => distributionRecord(1, [self], { review });
 const result = { ...doneRecord(1).result };
+const passed = 'no file is in its field';
+const noteOn = (head: string) => ({ title: 'Security', head, least: 'low', onLines: true }) as const;
 
 const CASES: readonly { id: string; records: (self: typeof OWNER) => readonly MeshRecord[]; says: RegExp }[] = [
   { id: 'nobody has heard of it', records: () => [], says: /^No general reviews `bbbbbbb`: no event that asks for it/ },
@@ -74,11 +77,28 @@ const CASES: readonly { id: string; records: (self: typeof OWNER) => readonly Me
   },
   {
     id: 'it looked at an earlier commit',
-    records: (self) => {
-      const note = { title: 'Security', head: 'c'.repeat(40), least: 'low', onLines: true } as const;
-      return [opened, asked(self), startedRecord(1), doneRecord(1, { result: { ...result, review: note } })];
-    },
+    records: (self) => [
+      opened,
+      asked(self),
+      startedRecord(1),
+      doneRecord(1, { result: { ...result, review: noteOn(EARLIER) } }),
+    ],
     says: /it has reviewed `ccccccc`, and was not asked to review this commit/,
+  },
+  {
+    id: 'it passed',
+    records: (self) => [opened, asked(self), doneRecord(1, { result: { ...result, passed, review: noteOn(HEAD) } })],
+    says: /- Security: it passed without a model: no file is in its field\. `\/mindmesh review full` has it read/,
+  },
+  {
+    id: 'it passed, and has nothing to publish',
+    records: (self) => [opened, asked(self), doneRecord(1, { result: { ...result, passed } })],
+    says: /- Security: it passed without a model: no file is in its field\./,
+  },
+  {
+    id: 'it passed on an earlier commit',
+    records: (self) => [opened, asked(self), doneRecord(1, { result: { ...result, passed, review: noteOn(EARLIER) } })],
+    says: /it passed without a model on `ccccccc`, and was not asked/,
   },
   {
     id: 'a setting leaves it out',
