@@ -351,6 +351,7 @@ async function buildCard(
     })),
     ...(client && { asksGitHub: true as const }),
     ...(writes.length > 0 && { writes }),
+    ...(writes.includes('comment') && { answersQuestions: true as const }),
     knowsCodes: true,
     opensTexts: true,
     readsKept: true,

@@ -5,6 +5,7 @@ import { maskSecrets, type Redact, redactJson } from '../text/secrets/redact.ts'
 import { createDeploymentHandler } from './agents/deployment/handler.ts';
 import { createDeveloperHandler } from './agents/developer/handler.ts';
 import { createProductOwnerHandler } from './agents/product-owner/handler.ts';
+import { withConversations } from './agents/reviewer/conversation/handler.ts';
 import { withWhyCommand } from './agents/reviewer/why.ts';
 import { withRepositorySettings } from './agents/reviewer/with-settings.ts';
 import type { AgentOptions, AgentParts } from './context/agent-parts.ts';
@@ -41,7 +42,7 @@ export function createAgentHandlers(options: AgentOptions, baseParts: AgentParts
   const inSample =
     sample && createAgentHandlers(options, { ...withoutAccess(baseParts), forge: sample.forge, offline: 'findings' });
   return (general) => {
-    const own = withWhyCommand(selectHandler(general), options, parts);
+    const own = withWhyCommand(withConversations(selectHandler(general), options, parts), options, parts);
     return (runner, context, session) => {
       const { event } = context;
       const isSample = inSample !== undefined && event.repository === sample?.repository;

@@ -60,6 +60,7 @@ export async function buildPrompt(
 function buildVariables(conversation: Conversation, tools: readonly ToolName[], step: StepContext) {
   const { standing, isCommand, comment, thread, earlier, omitted, pull } = conversation;
   const { task, manifest, options, toolContext } = step;
+  const { title, description, author } = pull;
   const fence = (label: string, value: unknown) => fenceUntrusted(label, JSON.stringify(value, null, 1));
   const file = thread && toolContext.redact(cleanPlain(thread.path).value);
   const comments = earlier.map(({ by, isOwn, text }) => (isOwn ? { isYours: true, text } : { by, text }));
@@ -70,7 +71,7 @@ function buildVariables(conversation: Conversation, tools: readonly ToolName[], 
     isCommand,
     hasRemark: thread?.remark !== undefined,
     mayTeach: standing === 'approver',
-    pull: fence('PULL', { title: pull.title, description: pull.description, author: pull.author }),
+    pull: fence('PULL', { repository: toolContext.repository, title, description, author }),
     thread: fence('THREAD', { file, line: thread?.line, ...(omitted > 0 && { omitted }), comments }),
     comment: fence('COMMENT', { by: task.event.actor, text: comment.text }),
   };
