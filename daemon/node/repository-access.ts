@@ -7,6 +7,7 @@ import type { Logger, Runtime } from '../../roles/ports/runtime.ts';
 import type { Redact } from '../../roles/text/secrets/redact.ts';
 import type { Config } from '../config/config.ts';
 import type { Embedder } from '../retrieval/embeddings.ts';
+import type { GitDirectories } from '../workspace/reader/git-directories.ts';
 import type { Sandbox } from '../workspace/sandbox.ts';
 
 /** Maps the values of `sandbox.packages`. */
@@ -29,28 +30,13 @@ export async function composeRepositoryAccess(
   { platform: { addresses, client }, runtime, redact }: RepositoryAccessParts,
 ): Promise<RepositoryAccess> {
   if (client === undefined) return {};
-  const { CodeRetrieval } = await import('../retrieval/code-retrieval.ts');
-  const { Grammars } = await import('../retrieval/grammars.ts');
-  const { GrammarSyntax } = await import('../retrieval/syntax.ts');
-  const { GitSources } = await import('../workspace/git-sources.ts');
   const { CloneCache } = await import('../workspace/reader/clone-cache.ts');
-  const { CommitReader } = await import('../workspace/reader/commit-reader.ts');
   const baseUrl = addresses.siteUrl;
-  const grammars = new Grammars();
-  const embedder = await composeEmbedder(config);
-  const onDegraded = (problem: string) =>
-    runtime.log.warn({ problem }, 'embeddings not available: searching code without them');
-  const retrieval = new CodeRetrieval(
-    {},
-    { grammars, ...(embedder && { embeddings: { embedder, redact }, onDegraded }) },
-  );
   const clones = new CloneCache(
     { dir: join(config.node.dataDir, 'sources'), baseUrl },
     { credentials: (repository) => client.git.credentials(repository, 'read'), clock: runtime },
   );
-  const search = new IndexedCodeSearch({ sources: new GitSources(clones), retrieval, runtime });
-  const git = new CommitReader(clones);
-  const syntax = new GrammarSyntax({ grammars });
+  const { search, git, retrieval, syntax } = await composeCodeReaders(config, clones, { runtime, redact });
   const sandbox = await composeSandbox(config, runtime.log);
   if (sandbox === undefined) return { search, git, syntax };
   const { GitWorkspaces } = await import('../workspace/git-workspaces.ts');
@@ -59,6 +45,29 @@ export async function composeRepositoryAccess(
     { sandbox, credentials: (repository) => client.git.credentials(repository, 'write') },
   );
   return { search, git, retrieval, syntax, workspaces };
+}
+
+/** Composes what reads and parses code. Nothing is fetched or indexed before it is asked for. */
+export async function composeCodeReaders(
+  config: Config,
+  directories: GitDirectories,
+  { runtime, redact }: Pick<RepositoryAccessParts, 'runtime' | 'redact'>,
+): Promise<Omit<RepositoryAccess, 'workspaces'>> {
+  const { CodeRetrieval } = await import('../retrieval/code-retrieval.ts');
+  const { Grammars } = await import('../retrieval/grammars.ts');
+  const { GrammarSyntax } = await import('../retrieval/syntax.ts');
+  const { GitSources } = await import('../workspace/git-sources.ts');
+  const { CommitReader } = await import('../workspace/reader/commit-reader.ts');
+  const grammars = new Grammars();
+  const embedder = await composeEmbedder(config);
+  const onDegraded = (problem: string) =>
+    runtime.log.warn({ problem }, 'embeddings not available: searching code without them');
+  const retrieval = new CodeRetrieval(
+    {},
+    { grammars, ...(embedder && { embeddings: { embedder, redact }, onDegraded }) },
+  );
+  const search = new IndexedCodeSearch({ sources: new GitSources(directories), retrieval, runtime });
+  return { search, git: new CommitReader(directories), retrieval, syntax: new GrammarSyntax({ grammars }) };
 }
 
 /**

@@ -51,7 +51,9 @@ export function createOpenedEvent(
 /**
  * Marks the event as a person's request, like a replay: settings that switch off automatic reviews do not apply, and
  * the pull request may have remarks already.
+ * @param chosen generals that the person named, which never pass without a model
  */
-export function toRequestedEvent(event: MeshEvent, generals: readonly string[]): MeshEvent {
-  return { ...event, causationid: event.id, data: { ...event.data, asked: { generals: [...generals] } } };
+export function toRequestedEvent(event: MeshEvent, chosen: readonly string[]): MeshEvent {
+  const asked = chosen.length > 0 ? { generals: [...chosen] } : {};
+  return { ...event, causationid: event.id, data: { ...event.data, asked } };
 }

@@ -1,57 +1,87 @@
 import type { ReviewFinding } from '../../protocols/api/review.ts';
 import type { MeshEvent } from '../../protocols/event.ts';
-import type { RepositorySettings } from '../../protocols/repository-settings.ts';
+import type { AgentParts } from '../../roles/general/context/agent-parts.ts';
+import { needsCheck } from '../../roles/general/review/check/check-findings.ts';
+import { checkNewFindings } from '../../roles/general/review/check/recorded-check.ts';
 import { createFileReader } from '../../roles/general/review/note.ts';
 import { planReview, type RemarkAtForge } from '../../roles/general/review/plan.ts';
 import { withForgeState } from '../../roles/general/review/posted-comments.ts';
 import { readPublished } from '../../roles/general/review/published.ts';
-import type { PullRecords } from '../../roles/general/review/pull-records.ts';
+import { loadPullRecords, type PullRecords } from '../../roles/general/review/pull-records.ts';
 import type { ReadFile } from '../../roles/general/review/repeats.ts';
 import { collectAllRemarks } from '../../roles/general/review/restore-remarks.ts';
+import { formatPlainFix } from '../../roles/general/review/summary.ts';
+import { loadSettingsWithProblems } from '../../roles/general/settings/repository-settings.ts';
+import type { Forge, ForgePullRequest } from '../../roles/ports/forge.ts';
 import type { Redact } from '../../roles/text/secrets/redact.ts';
-import type { ReviewTarget } from './target.ts';
 
 export interface FindingsSource {
-  readonly target: ReviewTarget;
+  readonly pull: ForgePullRequest;
   readonly event: MeshEvent;
-  readonly settings: RepositorySettings['reviews'];
-  readonly redact: Redact;
   readonly signal: AbortSignal;
+  /** Called before a model checks the findings. */
+  readonly onCheck: () => void;
+}
+
+export interface CollectedFindings {
+  /** The remarks that the publisher would list as open, most severe first. */
+  readonly findings: readonly ReviewFinding[];
+  /** They include the check, so the publisher does not repeat it. */
+  readonly recorded: PullRecords & { readonly event: MeshEvent };
 }
 
 const NEIGHBOUR_LINES = 1;
 const MAX_CODE_LINES = 40;
 const MAX_LINE_CHARS = 400;
 
-/** Returns the remarks that the publisher would list as open, most severe first. */
-export async function listFindings(recorded: PullRecords, source: FindingsSource): Promise<readonly ReviewFinding[]> {
-  const { target, event, settings, redact, signal } = source;
-  const { pull, forge, destination } = target;
-  const published = await readPublished(pull, event, destination?.threads, signal);
-  const found = collectAllRemarks(recorded.reviews, published, { head: pull.head.sha, redact });
-  const remarks = await withForgeState(found, recorded, { pull, threads: published.threads, forge, redact, signal });
+/** Merges and checks what the generals have recorded, and validates its fixes, as the publisher does. */
+export async function collectFindings(
+  { pull, event, signal, onCheck }: FindingsSource,
+  parts: AgentParts & { readonly forge: Forge; readonly redact: Redact },
+): Promise<CollectedFindings> {
+  const { forge, syntax, redact } = parts;
+  const { repository, number, base, head } = pull;
+  const { subject } = event;
+  const loaded = await loadSettingsWithProblems({ repository, branch: base.ref, forge, signal });
+  const settings = loaded.settings.reviews;
+  const published = await readPublished(pull, event, parts.threads, signal);
+  const state = { pull, threads: published.threads, forge, syntax, redact, signal };
+  const load = async () => {
+    const recorded = { ...(await loadPullRecords(subject, parts)), event };
+    const { reviews, verdicts } = recorded;
+    const found = collectAllRemarks(reviews, published, { head: head.sha, redact, verdicts });
+    return { recorded, remarks: await withForgeState(found, recorded, state) };
+  };
+  const unchecked = await load();
+  const paths = loaded.lacksExclusions ? undefined : settings.paths;
+  const scope = { repository, number, subject, commits: { base: base.sha, head: head.sha }, paths };
+  if (needsCheck(unchecked.remarks.filter(({ posted }) => posted === undefined))) onCheck();
+  const isChecked = await checkNewFindings(scope, { ...unchecked.recorded, all: unchecked.remarks }, parts, signal);
+  const { recorded, remarks } = isChecked ? await load() : unchecked;
   const allowed = { comment: true, review: true, check: false, verdicts: false };
   const { open } = planReview({ remarks, settings, allowed, isReviewed: false, hasPublished: false });
-  const read = createFileReader({ forge, repository: pull.repository, signal });
+  const read = createFileReader({ forge, repository, signal });
   const findings: ReviewFinding[] = [];
-  for (const remark of open) findings.push(await toFinding(remark, pull.head.sha, read, redact));
-  return findings;
+  for (const remark of open) findings.push(await toFinding(remark, head.sha, read, redact));
+  return { findings, recorded };
 }
 
 async function toFinding(remark: RemarkAtForge, head: string, read: ReadFile, redact: Redact): Promise<ReviewFinding> {
-  const { id, severity, title, detail, path, by, isByRules, isInChange } = remark;
-  const line = remark.lineNow ?? (remark.head === head ? remark.line : undefined);
+  const { id, severity, title, detail, path, by, isByRules, isInChange, suggestion } = remark;
+  const line = suggestion?.from ?? remark.lineNow ?? (remark.head === head ? remark.line : undefined);
   const text = path !== undefined && line !== undefined && isInChange ? await read({ path, ref: head }) : undefined;
-  const code = text !== undefined && line !== undefined ? quoteLines(redact(text), line, line) : undefined;
+  const code =
+    text !== undefined && line !== undefined ? quoteLines(redact(text), line, suggestion?.to ?? line) : undefined;
   return {
     id,
-    kind: 'defect',
+    kind: remark.isWish ? 'test' : 'defect',
     severity,
     title,
-    detail,
+    detail: suggestion ? detail : `${detail}\n\n${formatPlainFix(remark, redact)}`.trim(),
     ...(path !== undefined && { path }),
     isInChange,
     ...(line !== undefined && { line }),
+    ...(suggestion && { endLine: suggestion.to, replacement: suggestion.lines.join('\n') }),
     ...(code && { code }),
     generals: by,
     engine: isByRules ? 'offline-rules' : 'model',

@@ -8,6 +8,7 @@ import { createGitHubAddresses } from '../github/addresses.ts';
 import { createPlatformClient } from '../github/platform-client.ts';
 import { GitDiffs } from '../workspace/diffs/git-diffs.ts';
 import type { GitCredentialProvider } from '../workspace/git-workspaces.ts';
+import { CloneCache } from '../workspace/reader/clone-cache.ts';
 import { withCache } from './cached-forge.ts';
 import type { ReviewTarget, TargetParts } from './target.ts';
 
@@ -18,7 +19,8 @@ const SET_TOKEN = 'Set GITHUB_TOKEN, e.g. to the output of `gh auth token`';
 export async function openPullTarget(url: string, post: boolean, parts: TargetParts): Promise<ReviewTarget> {
   const { config, dir, runtime, learnSecret, signal } = parts;
   const { github } = config;
-  const at = parsePullUrl(url, createGitHubAddresses(github.baseUrl).siteUrl);
+  const { siteUrl } = createGitHubAddresses(github.baseUrl);
+  const at = parsePullUrl(url, siteUrl);
   const isAnonymous = github.token === undefined && github.app === undefined;
   if (post && isAnonymous)
     throw new MeshError(
@@ -56,12 +58,16 @@ export async function openPullTarget(url: string, post: boolean, parts: TargetPa
     threads: await client.loadThreads(),
     adapters: await client.loadEffects(),
   };
+  const clones = new CloneCache(
+    { dir: join(dir, 'sources'), baseUrl: siteUrl },
+    { credentials: loginWith(client.git), clock: runtime },
+  );
   const name = `${repository}#${number}`;
   return {
     change: { kind: 'pull-request', name, repository, url: pull.url, base: base.sha, head: head.sha },
     pull,
     forge,
-    access: {},
+    directories: clones,
     ...(destination && { destination }),
     notes: [],
   };

@@ -3,6 +3,7 @@ import type { ErrorCode, MeshError } from '../../protocols/errors.ts';
 import { SEVERITIES } from '../../protocols/event-constants.ts';
 import { formatCause, type IncompleteCause } from '../../protocols/incomplete.ts';
 import type { MeshRecord } from '../../protocols/records/record.ts';
+import type { PullRecords } from '../../roles/general/review/pull-records.ts';
 import type { ConfiguredProvider } from '../node/model-plan.ts';
 import type { GeneralOutcome } from './generals.ts';
 
@@ -72,6 +73,17 @@ export function formatVerdict(findings: readonly ReviewFinding[], generals: read
   if (generals.every((each) => each.state === 'passed')) return 'Nothing in this change needs a review.';
   if (!isByModel) return `Fixed rules found ${defects.length === 0 ? 'nothing' : count}; no model was used.`;
   return defects.length === 0 ? 'No defects found.' : `Found ${count}.`;
+}
+
+/** Says what the check of all findings dropped, and what it left unchecked. */
+export function listCheckNotes({ judgements, verdicts }: Pick<PullRecords, 'judgements' | 'verdicts'>): string[] {
+  const count = (n: number) => `${n} ${n === 1 ? 'finding' : 'findings'}`;
+  const rejected = verdicts.filter(({ outcome }) => outcome === 'rejected').map(({ title }) => title);
+  const unchecked = judgements.flatMap((each) => each.unchecked ?? []);
+  return [
+    ...(rejected.length > 0 ? [`The check rejected ${count(rejected.length)}: ${rejected.join('; ')}.`] : []),
+    ...unchecked.map((each) => `${count(each.count)} could not be checked against the code: ${each.problem}.`),
+  ];
 }
 
 /** Counts every call that was paid for, also those whose answer was of no use. */

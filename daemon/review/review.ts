@@ -4,22 +4,21 @@ import { join } from 'node:path';
 import type { ReviewProgress, ReviewRequest, ReviewView } from '../../protocols/api/review.ts';
 import { asMeshError } from '../../protocols/errors.ts';
 import { parsePeerId } from '../../protocols/ids.ts';
-import { loadPullRecords } from '../../roles/general/review/pull-records.ts';
-import { loadRepositorySettings } from '../../roles/general/settings/repository-settings.ts';
 import type { Logger } from '../../roles/ports/runtime.ts';
 import { OwnSecrets } from '../../roles/text/secrets/own-secrets.ts';
 import { createRedactor, redactJson } from '../../roles/text/secrets/redact.ts';
 import type { Config } from '../config/config.ts';
 import { listConfiguredProviders } from '../node/model-plan.ts';
+import { composeCodeReaders } from '../node/repository-access.ts';
 import { collectSecrets } from '../node/secrets.ts';
 import { createRuntime } from '../runtime.ts';
 import { loadGenerals } from '../templates/generals.ts';
 import { openCheckoutTarget } from './checkout/checkout-target.ts';
 import { createOpenedEvent, measureChange, toRequestedEvent } from './event.ts';
-import { listFindings } from './findings.ts';
+import { collectFindings } from './findings.ts';
 import { type GeneralOutcome, runGenerals, selectGenerals, withoutApprovals } from './generals.ts';
 import { MemoryLog } from './memory-log.ts';
-import { combineStates, formatVerdict, NO_MODEL_NOTE, sumUsage, toGeneralReview } from './report.ts';
+import { combineStates, formatVerdict, listCheckNotes, NO_MODEL_NOTE, sumUsage, toGeneralReview } from './report.ts';
 import { assertTrustedSettings } from './trusted-settings.ts';
 
 export interface ReviewOptions {
@@ -101,14 +100,14 @@ async function reviewIn(dir: string, request: ReviewRequest, options: ReviewOpti
   const folders = destination ? loaded : { ...loaded, manifests: withoutApprovals(loaded.manifests) };
   const opened = createOpenedEvent(pull, size, config.node.org, runtime);
   const manifests = selectGenerals(request.generals, opened, config, folders.manifests);
-  const names = manifests.map(({ name }) => name);
-  const event = toRequestedEvent(opened, names);
+  const event = toRequestedEvent(opened, request.generals.length > 0 ? manifests.map(({ name }) => name) : []);
   const onStep = (general: string, step: string) =>
     onProgress(`${folders.manifests.get(general)?.title ?? 'Check'}: ${step}`);
   const stores = { journal: log, tables: log, runtime, meter: SILENT_METER, redact };
   const model = models?.composeAttendedModel(config.model, { ...stores, onStep });
   const { offline } = config.effects;
-  const parts = { ...stores, ...folders, ...target.access, model, offline, forge, threads: destination?.threads };
+  const readers = await composeCodeReaders(config, target.directories, stores);
+  const parts = { ...stores, ...folders, ...readers, model, offline, forge, threads: destination?.threads };
   const { org, cluster, region } = config.node;
   const self = { peer: PEER, name: 'review', org, cluster, region, roles: [], generals: [], version: '' };
 
@@ -119,10 +118,10 @@ async function reviewIn(dir: string, request: ReviewRequest, options: ReviewOpti
   const outcomes = await runGenerals({ self, event, manifests, signal, onDone }, parts);
   const generals = outcomes.map(toReview);
 
-  const { reviews: settings } = await loadRepositorySettings({ repository, branch: base.ref, forge, signal });
-  const recorded = { ...(await loadPullRecords(event.subject, parts)), event };
-  const findings = await listFindings(recorded, { target, event, settings, redact, signal });
-  const notes = [...(model === undefined ? [NO_MODEL_NOTE] : []), ...target.notes, ...listNotes(outcomes)];
+  const onCheck = () => onProgress('Checking the findings against the code');
+  const { findings, recorded } = await collectFindings({ pull, event, signal, onCheck }, parts);
+  const notes = model === undefined ? [NO_MODEL_NOTE] : listCheckNotes(recorded);
+  notes.push(...target.notes, ...listNotes(outcomes));
   const view = { state: combineStates(generals), verdict: formatVerdict(findings, generals), findings, generals };
   if (destination === undefined) return finish({ ...view, ...maskTexts({ generals, notes }) });
 

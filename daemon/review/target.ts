@@ -1,19 +1,19 @@
 import type { ReviewedChange } from '../../protocols/api/review.ts';
-import type { AgentParts } from '../../roles/general/context/agent-parts.ts';
 import type { EffectAdapters } from '../../roles/ports/effects.ts';
 import type { Forge, ForgePullRequest } from '../../roles/ports/forge.ts';
 import type { ReviewThreads } from '../../roles/ports/review-threads.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { Redact } from '../../roles/text/secrets/redact.ts';
 import type { Config } from '../config/config.ts';
+import type { GitDirectories } from '../workspace/reader/git-directories.ts';
 
 /** A change to review, as the generals know it: a pull request at a forge. */
 export interface ReviewTarget {
   readonly change: Omit<ReviewedChange, 'files' | 'additions' | 'deletions'>;
   readonly pull: ForgePullRequest;
   readonly forge: Forge;
-  /** What tools need besides the forge. */
-  readonly access: Pick<AgentParts, 'search' | 'syntax'>;
+  /** Where git finds its commits. */
+  readonly directories: GitDirectories;
   /** Root of the checkout, if the change is in one. */
   readonly root?: string;
   /** Set if the review is to be published. */

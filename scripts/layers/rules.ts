@@ -80,6 +80,7 @@ export const LAYER_RULES: LayerRules = {
     { path: 'daemon/config/', imports: [OWN, 'protocols/', 'package.json'], pure: false },
     { path: 'daemon/node/', ...COMPOSITION },
     { path: 'daemon/offline/', ...COMPOSITION },
+    { path: 'daemon/review/', ...COMPOSITION, imports: [...COMPOSITION.imports, 'package.json'] },
     // Custom templates are tried out before a node uses them.
     { path: 'daemon/templates/', imports: [...ADAPTER, 'roles/general/eval/try-templates.ts'], pure: false },
     { path: 'daemon/dev/', imports: DEV, pure: false },
@@ -117,6 +118,7 @@ export const LAYER_RULES: LayerRules = {
       pure: false,
     },
     { path: 'daemon/cli/commands/node/mcp.ts', imports: [...COMMAND, 'daemon/mcp/'], pure: false },
+    { path: 'daemon/cli/commands/review/', imports: [...COMMAND, 'daemon/review/review.ts'], pure: false },
     { path: 'daemon/cli/commands/policy/', imports: [...COMMAND, 'daemon/orgs/'], pure: false },
     { path: 'daemon/cli/commands/generals/eval.ts', imports: [...COMMAND, 'daemon/offline/evaluate.ts'], pure: false },
     { path: 'daemon/cli/commands/backup-keys.ts', imports: [...COMMAND, 'daemon/backup/'], pure: false },

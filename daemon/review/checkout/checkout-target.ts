@@ -4,6 +4,8 @@ import type { ReviewRequest } from '../../../protocols/api/review.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import type { ForgePullRequest } from '../../../roles/ports/forge.ts';
 import type { Config } from '../../config/config.ts';
+import type { GitDirectories } from '../../workspace/reader/git-directories.ts';
+import { LocalDirectory } from '../../workspace/reader/local-directory.ts';
 import { withCache } from '../cached-forge.ts';
 import type { ReviewTarget, TargetParts } from '../target.ts';
 import { Checkout } from './checkout.ts';
@@ -43,8 +45,14 @@ export async function openCheckoutTarget(
     labels: [],
     url: '',
   };
-  const forge = withCache(new CheckoutForge(checkout, pull, baseTip));
-  return { change: { ...change, repository }, pull, forge, access: {}, root: checkout.root, notes };
+  const forge = new CheckoutForge(checkout, pull, baseTip);
+  const scratch = new LocalDirectory({ gitDir: checkout.scratch.gitDir });
+  // The scratch repository has the commits, but no branches.
+  const directories: GitDirectories = {
+    use: async (request, signal, work) =>
+      scratch.use({ ...request, ref: await forge.tip({ branch: request.ref }) }, signal, work),
+  };
+  return { change: { ...change, repository }, pull, forge: withCache(forge), directories, root: checkout.root, notes };
 }
 
 async function readUncommitted(checkout: Checkout, { dataDir, keyFile }: Config['node']): Promise<CheckoutChange> {

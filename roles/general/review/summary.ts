@@ -144,7 +144,7 @@ function formatFinders({ by, isByRules }: RemarkAtForge, { titles, redact }: Pic
 }
 
 /** Formats a fix that people have to make by hand. Its lines are those of the commit that the remark is about. */
-function formatPlainFix({ line, fix, lineNow }: RemarkAtForge, redact: Redact): string {
+export function formatPlainFix({ line, fix, lineNow }: RemarkAtForge, redact: Redact): string {
   if (line === undefined || fix === undefined) return '';
   const from = lineNow ?? line;
   const range = fix.endLine === line ? `line ${from}` : `lines ${from} to ${from + fix.endLine - line}`;
