@@ -1,0 +1,158 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Client } from '@modelcontextprotocol/client';
+import { StdioClientTransport } from '@modelcontextprotocol/client/stdio';
+import type { ReviewView } from '../../../protocols/api/review.ts';
+import { type Dialect, Refusal } from '../../support/model-servers/model-server.ts';
+import { openAi } from '../../support/model-servers/openai.ts';
+import { waitFor } from '../../support/wait-for.ts';
+import { DEFECT, finding, isAskedAs, isCheck, LOGIN, startRig } from './rig.ts';
+
+const FIXED = { ...DEFECT, endLine: 2, replacement: '  return a === b;' };
+const WISH = { ...DEFECT, title: 'Test the login', severity: 'critical', kind: 'test', line: 1 };
+const VAGUE = { severity: 'low', title: 'Two changes in one', detail: 'See [this](http://127.0.0.1/x).' };
+
+test('e2e / review command / shows the verdict, defects by severity with their fix, one line of wishes, and the cost', async (t) => {
+  const broken = { ...DEFECT, severity: 'medium', title: 'Not async', line: 1, replacement: 'export function ((( {' };
+  const rig = await startRig(t, finding(VAGUE, WISH, broken, FIXED));
+  rig.write({ 'src/login.ts': LOGIN });
+  const { code, out } = await rig.review(['--fail-on', 'critical']);
+  assert.equal(code, 0);
+  assert.match(
+    out,
+    /^Found 3 defects: 1 high, 1 medium, 1 low\.\n\nhigh {2}Loose comparison\n {2}src\/login\.ts:2 · Code review\n/,
+  );
+  assert.match(
+    out,
+    /- 2 \| {3}return a == b;\n {2}\+ {3}\| {3}return a === b;\n[\s\S]*medium {2}Not async[\s\S]*low {2}Two changes/,
+  );
+  assert.doesNotMatch(out, /\(\(\(|Test the login/);
+  assert.match(out, /^1 wish for tests/m);
+  assert.match(out, /^Passed without a model: .*Deployment/m);
+  assert.match(out, /\nCost: \$0\.\d+ · \d+ calls to .*\n$/);
+});
+
+test('e2e / review command / the check of all findings drops what the code does not bear out', async (t) => {
+  const rig = await startRig(t, (asked) => {
+    if (!isCheck(asked)) return finding(DEFECT)(asked);
+    const ids = asked.text.matchAll(/\b[0-9a-f]{6}\b/g);
+    return { value: { verdicts: [...ids].map(([id]) => ({ id, reason: 'Both are strings.', verdict: 'rejected' })) } };
+  });
+  rig.write({ 'src/login.ts': LOGIN });
+  const view = await rig.json(['--fail-on', 'low']);
+  assert.deepEqual([view.code, view.findings, rig.asked.filter(isCheck).length], [0, [], 1]);
+  assert.match(view.notes.join(), /check rejected 1 finding/);
+});
+
+test('e2e / review command / a check that fails is named, and a fix that no parser confirms is only proposed', async (t) => {
+  const found = finding({ ...FIXED, where: 'src/login.kt' });
+  const rig = await startRig(t, (asked) => (isCheck(asked) ? { value: 'No idea.' } : found(asked)));
+  rig.write({ 'src/login.kt': LOGIN });
+  const { findings, notes } = await rig.json(['--general', 'code-review']);
+  assert.deepEqual([findings.length, findings[0]?.replacement], [1, undefined]);
+  assert.match(findings[0]?.detail ?? '', /Proposed for line 2:[\s\S]*a === b/);
+  assert.match(notes.join(), /1 finding could not be checked/);
+});
+
+test('e2e / review command / no text of a model or a file controls the terminal, and no secret is shown', async (t) => {
+  const hostile = '\u001b]0;owned\u0007\u009b2J\u202e';
+  const calls = [{ name: 'read_file', arguments: `{"path":"\u009b2J"}` }];
+  const found = finding(
+    { ...DEFECT, title: `T${hostile}`, detail: `\`\`\`\n${hostile}\n\`\`\`` },
+    { ...VAGUE, where: hostile },
+  );
+  const rig = await startRig(t, (asked) =>
+    asked.isToldResults || asked.tools.length === 0 ? found(asked) : { calls },
+  );
+  rig.write({ 'src/login.ts': LOGIN.replace('b;', `b; // ${hostile} ${rig.env.OPENAI_API_KEY}`) });
+  for (const format of ['table', 'json', 'sarif', 'name']) {
+    const { out, err } = await rig.review(['-o', format, '--general', 'code-review']);
+    assert.match(out, /Two changes/);
+    assert.doesNotMatch(`${out}${err}`.replaceAll('\n', ''), /[\p{Cc}\u202e]|key-of-the-test/u);
+  }
+  assert.doesNotMatch(rig.prompts(), /key-of-the-test/);
+});
+
+test('e2e / review command / SARIF has what code scanning requires, also for a finding without a file', async (t) => {
+  const rig = await startRig(t, finding({ ...FIXED, where: 'src/log in.ts' }, VAGUE));
+  rig.write({ 'src/log in.ts': LOGIN });
+  const { version, runs } = JSON.parse((await rig.review(['-o', 'sarif'])).out);
+  const [{ tool, invocations, results }] = runs;
+  assert.deepEqual([version, tool.driver.name, invocations[0].executionSuccessful], ['2.1.0', 'mindmesh', true]);
+  const [first, second] = results;
+  for (const { ruleId, ruleIndex, locations } of results) {
+    assert.equal(tool.driver.rules[ruleIndex].id, ruleId);
+    assert.equal(locations[0].physicalLocation.artifactLocation.uri, 'src/log%20in.ts');
+  }
+  assert.deepEqual([first.level, first.locations[0].physicalLocation.region], ['error', { startLine: 2, endLine: 2 }]);
+  assert.equal(first.fixes[0].artifactChanges[0].replacements[0].insertedContent.text, FIXED.replacement);
+  assert.deepEqual([second.level, second.message.text.includes('](')], ['note', false]);
+});
+
+test('e2e / review command / without a key the rules answer, and say so', async (t) => {
+  const rig = await startRig(t);
+  rig.write({ 'src/a.test.ts': "it.only('works', () => {});\n" });
+  const { code, out } = await rig.review([], { env: rig.bare });
+  assert.equal(code, 0);
+  assert.match(
+    out,
+    /^Fixed rules found 1 defect: 1 medium; no model was used\.\n[\s\S]*> 1 \| it\.only[\s\S]*OPENAI_API_KEY/,
+  );
+});
+
+test('e2e / review command / a refused key, an outage and an unread file each exit with 6, and say why', async (t) => {
+  let refuse: (text: string) => number | undefined = () => 401;
+  const dialect: Dialect = async (request, mind) => {
+    const status = refuse(JSON.stringify(request.body));
+    if (status !== undefined) throw new Refusal(status, { error: { message: 'Not today' } });
+    return openAi(request, mind);
+  };
+  const rig = await startRig(t, finding(DEFECT), dialect);
+  rig.write({ 'src/login.ts': LOGIN });
+  const refused = await rig.review([]);
+  assert.equal(refused.code, 6);
+  assert.match(refused.out, /^Not reviewed\.\n[\s\S]*why: [\s\S]*401 Not today[\s\S]*fix: Check the key/);
+
+  refuse = (text) => (text.includes('You are security-general') ? 503 : undefined);
+  const down = await rig.json([]);
+  assert.deepEqual([down.code, down.state, down.findings.length], [6, 'partial', 1]);
+  assert.match(down.generals.find(({ state }) => state === 'not-done')?.problem ?? '', /is unavailable/);
+
+  refuse = () => undefined;
+  rig.write({ 'src/hidden.ts': 'run();\0\n' });
+  const unread = await rig.review(['--general', 'code-review']);
+  assert.equal(unread.code, 6);
+  assert.match(unread.out, /^Partly reviewed[\s\S]*unread: 1 of 2 files: src\/hidden\.ts\n {2}fix: /);
+});
+
+test('e2e / review command / ctrl-C ends it while the model is silent, and leaves nothing', async (t) => {
+  const rig = await startRig(t, () => new Promise(() => {}));
+  rig.write({ 'src/login.ts': LOGIN });
+  const { child, ended } = rig.start([]);
+  await waitFor('a request', () => rig.asked.some((asked) => isAskedAs(asked, 'code-review')), 60_000);
+  assert.equal(rig.leftovers().length, 1);
+  child.kill('SIGINT');
+  const { code, out } = await ended;
+  assert.deepEqual([code, out, rig.leftovers()], [130, '', []]);
+});
+
+test('e2e / review command / is a tool of mindmesh mcp, without a node', async (t) => {
+  const rig = await startRig(t);
+  rig.write({ 'src/login.ts': LOGIN });
+  const client = new Client({ name: 'coding-agent', version: '1.0.0' });
+  const { command, args } = rig.daemon;
+  await client.connect(new StdioClientTransport({ command, args: [...args, 'mcp'], cwd: rig.home, env: rig.env }));
+  t.after(() => client.close());
+  const steps: unknown[] = [];
+  const call = async (given: Record<string, unknown>) => {
+    const onprogress = ({ message }: { message?: string | undefined }) => void steps.push(message);
+    const { content, isError } = await client.callTool({ name: 'review', arguments: given }, { onprogress });
+    return { text: (content as { text: string }[])[0]?.text ?? '', isError };
+  };
+  const view = JSON.parse((await call({ directory: 'app' })).text) as ReviewView;
+  assert.deepEqual([view.state, view.findings[0]?.title], ['complete', DEFECT.title]);
+  assert.match(String(steps[0]), /^Reviewing uncommitted changes/);
+  const wrong = await call({ directory: 'app', base: 'nowhere' });
+  assert.deepEqual([wrong.isError, /no branch, tag or commit nowhere/.test(wrong.text)], [true, true]);
+  assert.deepEqual(rig.leftovers(), []);
+});

@@ -1,0 +1,86 @@
+import assert from 'node:assert/strict';
+import { after, before, describe, it, type TestContext } from 'node:test';
+import { ACCOUNTS } from '../../support/github-lab/accounts.ts';
+import { type GitHubLab, startGitHubLab } from '../../support/github-lab/lab.ts';
+import type { Mind } from '../../support/model-servers/model-server.ts';
+import { answerWith, DEFECT, finding, isAskedAs, isCheck, LOGIN, STRICT_LOGIN, startRig } from './rig.ts';
+
+describe('mindmesh review with the address of a pull request', () => {
+  let lab: GitHubLab;
+  const requests: { readonly login: string; readonly method: string }[] = [];
+  before(async () => {
+    const repositories = [
+      { name: 'acme/app', files: { 'src/login.ts': STRICT_LOGIN, 'src/use.ts': 'login(user, 4711);\n' } },
+    ];
+    lab = await startGitHubLab({ repositories, observe: (request) => requests.push(request) });
+  });
+  after(() => lab.stop());
+
+  async function openPull(t: TestContext, branch: string, mind?: Mind) {
+    const rig = await startRig(t, mind);
+    rig.write({ 'mindmesh.yaml': `github: {baseUrl: "${lab.url}", throttle: false}\n` }, rig.home);
+    const alice = lab.as('alice');
+    await alice.push({ branch, files: { 'src/login.ts': LOGIN } });
+    const number = await alice.openPull({ head: branch, title: 'Accept numbers' });
+    const readTexts = async (route: string) =>
+      (await alice.all(route, { issue_number: number, pull_number: number })).map(({ body }) => String(body));
+    const readWritten = async () => ({
+      reviews: lab.reviews.reviews.filter((each) => each.number === number).length,
+      lines: await readTexts('GET /repos/{owner}/{repo}/pulls/{pull_number}/comments'),
+      comments: await readTexts('GET /repos/{owner}/{repo}/issues/{issue_number}/comments'),
+    });
+    const withToken = { cwd: rig.home, env: { ...rig.env, GITHUB_TOKEN: ACCOUNTS['mesh-bot'].token } };
+    return { rig, alice, number, url: `${lab.url}/acme/app/pull/${number}`, readWritten, withToken };
+  }
+
+  it('e2e / review command / reads a public pull request without a token, even a closed one, and writes nothing', async (t) => {
+    const { rig, alice, number, url, withToken } = await openPull(t, 'public');
+    await alice.editPull(number, { state: 'closed' });
+    requests.length = 0;
+    const view = await rig.json([`${url}/files#diff`], { cwd: rig.home });
+    assert.deepEqual([view.state, view.findings[0]?.code?.lines[1]], ['complete', '  return a == b;']);
+    assert.match(rig.prompts(), /login\(user, 4711\)/, 'git found the caller');
+    assert.ok(requests.every(({ login, method }) => login === '' && method === 'GET'));
+    assert.ok(requests.length <= 15, `${requests.length} of the 60 requests of an hour`);
+    assert.match(
+      (await rig.review([url, '--post'], { cwd: rig.home })).err,
+      /--post needs a token\nfix: Set GITHUB_TOKEN/,
+    );
+    assert.match((await rig.review([url, '--post'], withToken)).err, /is closed, so nothing can be posted/);
+    assert.match((await rig.review([`${url}00`], { cwd: rig.home })).err, /404.*\nfix: Set GITHUB_TOKEN/);
+    const elsewhere = `${rig.server.url}/acme/app/pull/1`;
+    assert.match((await rig.review([elsewhere], withToken)).err, /is not at http.*\nfix: Set github\.baseUrl/);
+    assert.deepEqual(rig.leftovers(), []);
+  });
+
+  it('e2e / review command / --post writes one review and one summary, however often it runs', async (t) => {
+    let found: readonly object[] = [{ ...DEFECT, endLine: 2, replacement: '  return a === b;' }];
+    const { rig, url, readWritten, withToken } = await openPull(t, 'posted', (asked) => finding(...found)(asked));
+    assert.equal((await rig.json([url, '--post'], withToken)).posted, true);
+    const first = await readWritten();
+    assert.deepEqual([first.reviews, first.lines.length, first.comments.length], [1, 1, 1]);
+    assert.match(first.lines[0] ?? '', /Loose comparison[\s\S]*```suggestion\n {2}return a === b;\n```/);
+    assert.equal(rig.asked.filter(isCheck).length, 1);
+
+    assert.equal((await rig.json([url, '--post'], withToken)).findings.length, 1);
+    assert.deepEqual(await readWritten(), first);
+
+    found = [{ ...DEFECT, severity: 'low', title: 'Unclear names', detail: 'Call them given and stored.', line: 1 }];
+    const third = await rig.json([url, '--post', '--fail-on', 'high'], withToken);
+    assert.deepEqual([third.code, third.findings.length], [1, 2]);
+    const { reviews, lines, comments } = await readWritten();
+    assert.deepEqual([reviews, lines, comments.length], [1, first.lines, 1]);
+    assert.match(comments[0] ?? '', /Loose comparison[\s\S]*Call them given and stored/);
+  });
+
+  it('e2e / review command / a push during the review keeps it from being posted, and it is still shown', async (t) => {
+    const { rig, url, readWritten, withToken } = await openPull(t, 'moving', async (asked) => {
+      if (isCheck(asked) || !isAskedAs(asked, 'code-review')) return finding()(asked);
+      await lab.as('alice').push({ branch: 'moving', files: { 'src/more.ts': 'more();\n' } });
+      return answerWith([DEFECT]);
+    });
+    const view = await rig.json([url, '--post'], withToken);
+    assert.deepEqual([view.code, view.posted, view.findings.length], [6, false, 1]);
+    assert.deepEqual(await readWritten(), { reviews: 0, lines: [], comments: [] });
+  });
+});
