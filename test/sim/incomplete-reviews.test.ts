@@ -73,7 +73,7 @@ test('incomplete reviews / a refused key: the pull request says so, and is revie
   assert.equal(check(number), 'pending: Not reviewed yet: the model was not available');
   assert.match(
     summary(number),
-    /^### Not reviewed\n\n> .*Code review.*because the model was not available\. It will be/,
+    /^### Not reviewed\n\n.*The review is incomplete.*\n\n> .*Code review.*because the model was not available\. It will be/,
   );
   assert.match(await why(number), /Code review: not reviewed, because the model was not available/);
   assert.doesNotMatch(JSON.stringify([github.comments, github.checks]), /credit/);
@@ -97,7 +97,7 @@ test('incomplete reviews / after three retries it is given up, and a comment ask
   assert.equal(check(number), 'given-up: Not reviewed: the model gave no usable answer');
   assert.match(
     summary(number),
-    /^### Partly reviewed\n\n> Quality assurance: Not reviewed.*`\/mindmesh review` to ask/,
+    /^### Partly reviewed\n\n.*The review is incomplete.*\n\n> Quality assurance: Not reviewed.*`\/mindmesh review` to ask/,
   );
   state.habit = () => undefined;
   github.comment(number, 'ada', '/mindmesh review');
