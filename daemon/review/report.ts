@@ -15,7 +15,7 @@ const USE_OTHER_MODEL = 'Run it again, or choose a stronger model with --model.'
 /** The fixes of these errors tell what a node does next, which does not happen here. */
 const FIX_BY_CODE: Readonly<Partial<Record<ErrorCode, string>>> = {
   'model-unavailable': 'Check the address (OPENAI_BASE_URL) and the provider’s status page, then run it again.',
-  'model-refused': 'Check the key (OPENAI_API_KEY), the model’s name (--model) and the account at the provider.',
+  'model-refused': 'Check the key (OPENAI_API_KEY or AI_API_KEY), the model (--model) and the provider’s account.',
   'model-nonsense': USE_OTHER_MODEL,
   'model-cut': 'Raise the limit of an answer (AI_MAX_TOKENS), or review fewer commits at a time.',
   'budget-exceeded': 'Raise model.budgets in mindmesh.yaml.',

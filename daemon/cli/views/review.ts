@@ -138,6 +138,7 @@ function formatCost({ calls, promptTokens, completionTokens, costUsd, models, un
   return sanitize(`Cost: ${cost} · ${plural(calls, 'call')} to ${models.join(', ')} · ${tokens}`);
 }
 
-function widthOf({ width = MAX_WIDTH }: Display): number {
-  return Math.min(width, MAX_WIDTH);
+/** A terminal without a window, as in CI, reports no columns. */
+function widthOf({ width }: Display): number {
+  return Math.min(width || MAX_WIDTH, MAX_WIDTH);
 }
