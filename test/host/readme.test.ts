@@ -80,7 +80,7 @@ describe('README and getting started, in a fresh clone', () => {
     mesh = startTyped('npm', ['start'], somebody, clone);
     await mesh.says(/Stop with ctrl-C\./, FIRST_START_MS);
     assert.match(mesh.stderr(), /installing packages with npm ci \(first start\)/);
-    const [transcript = ''] = blocksOf(pages).transcripts;
+    const [, transcript = ''] = blocksOf(pages).transcripts;
     assert.match(transcript, /nodes are up/);
     assert.deepEqual(missingLines(transcript, `${mesh.stderr()}${mesh.stdout()}`), []);
   });
@@ -97,7 +97,7 @@ describe('README and getting started, in a fresh clone', () => {
     const [, line = ''] = /^Try: (.+)$/m.exec(mesh?.stdout() ?? '') ?? [];
     assert.ok(line.startsWith(`${MINDMESH} explain github:`), line);
     const story = await waitFor('the sample to settle', () => settledStory(typeWell(line)));
-    const [, transcript = ''] = blocksOf(pages).transcripts;
+    const [, , transcript = ''] = blocksOf(pages).transcripts;
     assert.match(transcript, /decided/);
     assert.deepEqual(missingLines(transcript, story), []);
   });
