@@ -133,6 +133,14 @@ describe('a review with fixes, a wish and a mistake', () => {
     assert.equal(runs.toSorted((a: { id: number }, b: { id: number }) => a.id - b.id).at(-1).conclusion, 'success');
   });
 
+  it('e2e / checked review / the rejected finding is counted', async () => {
+    const countPosted = async () => {
+      const { total } = await mesh.client('general').outcomes({ by: 'general' });
+      return total.posted === FINDINGS.length + 1 ? total : undefined;
+    };
+    assert.equal((await waitFor('the outcomes', countPosted, WAIT_MS)).rejected, 1);
+  });
+
   it('e2e / checked review / explain says what was rejected and why', async () => {
     const client = mesh.client('general');
     const { eventId } = (await client.events({ limit: 50 })).find(({ kind }) => kind === 'pr_created') ?? assert.fail();

@@ -22,6 +22,9 @@ export interface PullFacts {
   readonly threads: readonly ReviewThread[];
 }
 
+/** Only an objection leads to a withdrawal. */
+const WITHDRAWAL = ['objected', 'withdrawn'] as const;
+
 /**
  * Records the outcomes of remarks that are not counted yet. Failed checks of other tools are nobody's judgement, and
  * are left out.
@@ -37,10 +40,29 @@ export async function countOutcomes(facts: PullFacts, written: readonly Remark[]
     const known = counted.find(({ id }) => hasId(remark, id)) ?? describeRemark(remark, thread, facts, now);
     const isPosted =
       known.outcomes.includes('posted') || remark.posted !== undefined || written.some(({ id }) => id === remark.id);
-    const united = addOutcomes(known, isPosted ? ['posted', ...listOutcomes(remark), ...listFeedback(thread)] : []);
+    const united = addOutcomes(known, isPosted ? listPostedOutcomes(remark, thread) : listUnpostedOutcomes(remark));
     return united.outcomes.length > known.outcomes.length ? [united] : [];
   });
   await appendOutcomes(changed, now, parts.journal);
+}
+
+/**
+ * Records an objection to a remark that is counted as posted. The publisher cannot: only the general that answers knows
+ * what a reply says, and nothing is published at a closed pull request.
+ */
+export async function countObjection(
+  {
+    subject,
+    remark,
+    isWithdrawn,
+  }: { readonly subject: string; readonly remark: string; readonly isWithdrawn: boolean },
+  parts: OutcomeParts,
+): Promise<void> {
+  const known = (await loadRemarkOutcomes(subject, parts.tables)).find(({ id }) => id === remark);
+  if (known === undefined) return;
+  const united = addOutcomes(known, isWithdrawn ? WITHDRAWAL : ['objected']);
+  if (united.outcomes.length > known.outcomes.length)
+    await appendOutcomes([united], timestamp(parts.runtime), parts.journal);
 }
 
 export function addOutcomes(known: RemarkOutcomes, outcomes: readonly RemarkOutcome[]): RemarkOutcomes {
@@ -56,8 +78,17 @@ export function listFeedback(thread: ReviewThread | undefined): readonly RemarkO
   ];
 }
 
-function listOutcomes({ isSettled }: Remark): readonly RemarkOutcome[] {
-  return isSettled ? ['fixed'] : [];
+function listPostedOutcomes(remark: Remark, thread: ReviewThread | undefined): readonly RemarkOutcome[] {
+  return [
+    'posted',
+    ...(remark.isSettled ? (['fixed'] as const) : []),
+    ...(remark.dismissal === 'withdrawn' ? WITHDRAWAL : []),
+    ...listFeedback(thread),
+  ];
+}
+
+function listUnpostedOutcomes({ dismissal }: Remark): readonly RemarkOutcome[] {
+  return dismissal === 'rejected' ? ['rejected'] : [];
 }
 
 function describeRemark(

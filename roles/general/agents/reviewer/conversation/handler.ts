@@ -5,6 +5,7 @@ import { createStepContext, pinToHead, type StepContext } from '../../../context
 import { toIssueRef } from '../../../context/tool-context.ts';
 import { performPlan } from '../../../loop/publish.ts';
 import { EMPTY_TRANSCRIPT } from '../../../loop/transcript.ts';
+import { countObjection } from '../../../review/outcomes/count-outcomes.ts';
 import { withdrawRemark } from '../../../review/verdicts.ts';
 import { type Analysis, createNoteAnalysis } from '../../../workflow/analysis.ts';
 import { type AgentHandler, toAgentHandler } from '../../../workflow/runner.ts';
@@ -82,6 +83,8 @@ async function recordConsequences(state: ConversationState, step: StepContext): 
     const by = { subject: event.subject, eventId, slot, general: general.name, actor: event.actor };
     await withdrawRemark({ ...by, remark: wrong.id, title: wrong.title, reason: reply.slice(0, 1_000) }, parts);
   }
+  const disputed = verdict?.isObjection === true ? conversation.thread?.remark : wrong;
+  if (disputed !== undefined) await countObjection({ subject: event.subject, remark: disputed.id, isWithdrawn }, parts);
   const lesson = hasSay && verdict?.lesson ? await learn(verdict.lesson, conversation, step) : undefined;
   const remark = wrong && (isWithdrawn ? 'withdrawn' : 'kept');
   return { to: 'reply', state: { ...state, text: formatReply(reply, { remark, lesson }, toolContext.redact) } };

@@ -43,6 +43,7 @@ export type Conversation = z.infer<typeof ConversationSchema>;
 /** What the model answers. */
 export const VerdictSchema = z.object({
   reply: z.string().nullable().describe('The answer, in Markdown. Null if the comment needs none.'),
+  isObjection: z.boolean().optional().describe('True if the new comment disputes the remark, rightly or not.'),
   isRemarkWrong: z.boolean().describe('True only if the remark that began the thread was wrong when it was made.'),
   lesson: z
     .object({

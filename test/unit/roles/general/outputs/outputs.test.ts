@@ -7,7 +7,8 @@ import { withMarker } from '../../../../../protocols/marker.ts';
 import type { Answer } from '../../../../../protocols/result.ts';
 import { createStepContext } from '../../../../../roles/general/context/step-context.ts';
 import { planEffects } from '../../../../../roles/general/loop/publish.ts';
-import type { EarlierRemark } from '../../../../../roles/general/review/earlier-remarks.ts';
+import { type EarlierRemark, toEarlierRemarks } from '../../../../../roles/general/review/earlier-remarks.ts';
+import { collectRemarks } from '../../../../../roles/general/review/remarks.ts';
 import { isReview } from '../../../../../roles/general/review/reviewing.ts';
 import type { Analysis } from '../../../../../roles/general/workflow/analysis.ts';
 import type { EffectKind } from '../../../../../roles/ports/effects.ts';
@@ -21,6 +22,7 @@ import { countingMeter, manualRuntime } from '../../../../fakes/manual-runtime.t
 import { MemoryForge } from '../../../../fakes/memory-forge.ts';
 import { distributionRecord, eventId, SLOT } from '../../../../fakes/records.ts';
 import { startedNode } from '../../../../fakes/replica-node.ts';
+import { reviewOf } from '../../../../fakes/reviews.ts';
 import { ANSWER } from '../../../../fakes/scripted-model.ts';
 
 const ALL: readonly EffectKind[] = ['comment', 'review', 'label', 'check-run'];
@@ -85,6 +87,7 @@ async function shown({
 }
 
 const HIGH = { severity: 'high', title: 'A hole', detail: 'Here.', where: 'src/page.ts' } as const;
+const WISH = { ...HIGH, kind: 'test', title: 'Nothing tests it' } as const;
 const PULL = pullRequestEvent({ labels: [] });
 const MERGED = pullRequestEvent({ state: 'closed', merged: true }, { kind: 'pr_merged' });
 const short = (effects: Awaited<ReturnType<typeof shown>>) => effects.map(({ kind, name }) => `${kind} ${name}`);
@@ -234,6 +237,16 @@ const CONCLUSIONS: readonly { id: string; given: Omit<Case, 'output'>; is: strin
   { id: 'something grave, and not sure', given: { answer: { findings: [HIGH], confidence: 0.3 } }, is: 'neutral' },
   { id: 'something grave, by rules', given: { answer: { findings: [HIGH] }, engine: 'offline-rules' }, is: 'neutral' },
   { id: 'a medium thing', given: { answer: { findings: [{ ...HIGH, severity: 'medium' }] } }, is: 'neutral' },
+  { id: 'a critical wish', given: { answer: { findings: [{ ...WISH, severity: 'critical' }] } }, is: 'success' },
+  { id: 'a wish beside a grave defect', given: { answer: { findings: [WISH, HIGH] } }, is: 'failure' },
+  {
+    id: 'a wish that is still open',
+    given: {
+      answer: { findings: [] },
+      earlier: toEarlierRemarks(collectRemarks([reviewOf('any', [WISH])]), [], 'any-general'),
+    },
+    is: 'success',
+  },
 ];
 
 test('general / outputs / a report on a push stops nobody, whatever it found', async () => {

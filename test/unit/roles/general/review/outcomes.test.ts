@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { OutcomeGroup } from '../../../../../protocols/api/outcomes.ts';
+import { buildSlotId } from '../../../../../protocols/ids.ts';
+import { countObjection } from '../../../../../roles/general/review/outcomes/count-outcomes.ts';
+import { listRemarkIds } from '../../../../../roles/general/review/remarks.ts';
+import { recordJudgement, withdrawRemark } from '../../../../../roles/general/review/verdicts.ts';
 import { loadOutcomesView } from '../../../../../roles/operator/outcomes-view.ts';
 import type { ReviewThread } from '../../../../../roles/ports/review-threads.ts';
 import { COUNTERS } from '../../../../../roles/replica/tables/events.ts';
@@ -9,11 +13,13 @@ import { ManualClock } from '../../../../fakes/manual-runtime.ts';
 import { MemoryDisk } from '../../../../fakes/memory-disk.ts';
 import { eventId, eventRecord } from '../../../../fakes/records.ts';
 import { asks, PullWorld, type ReviewNode, reviewNode, type Said, says } from '../../../../fakes/review-node.ts';
-import { FAULT, HEADS } from '../../../../fakes/reviews.ts';
+import { FAULT, HEADS, reviewOf } from '../../../../fakes/reviews.ts';
 
 const [FIRST, SECOND] = HEADS;
 const WITHOUT_LINE = { ...FAULT, severity: 'low', title: 'Unused import', line: undefined, where: 'tool.py' } as const;
 const GATHERED = 1_000;
+const [SUBJECT, GENERAL] = ['acme/app#7', 'security-general'];
+const JUDGE = { subject: SUBJECT, eventId: eventId(1), slot: buildSlotId(GENERAL), general: GENERAL, actor: 'alice' };
 
 /** Returns a pull request that one general has reviewed. */
 async function reviewed(said: Said = {}, kinds?: Parameters<typeof reviewNode>[1]['kinds']) {
@@ -80,6 +86,44 @@ test('outcomes / a fix counts once, and publishing again records nothing', async
     records.push(disk.get('counters', COUNTERS.records('outcomes')));
   }
   assert.deepEqual(records, [3, 3]);
+});
+
+test('outcomes / a rejected finding counts once, and not as posted', async () => {
+  const { clock, world, node, count } = await reviewed({ findings: [] });
+  const [remark = ''] = listRemarkIds(reviewOf('security', [FAULT]));
+  const verdicts = [{ remark, outcome: 'rejected', title: FAULT.title, reason: 'Line 1 handles it.' } as const];
+  const parts = { journal: node.replica, runtime: node.runtime };
+  await recordJudgement(JUDGE, 'checked', { remarks: [remark], verdicts }, parts);
+  for (const number of [2, 3]) {
+    await asks(node, number, ['security']);
+    await says(node, number, 'security', { model: 'opus' }, true);
+    await clock.advance(GATHERED);
+    assert.deepEqual(await count('model'), [{ name: 'opus', rejected: 1 }]);
+  }
+  assert.deepEqual(world.texts('comment'), []);
+});
+
+test('outcomes / a withdrawn remark was objected to, and is neither fixed nor resolved by a person', async () => {
+  const { clock, node, remark, setThread, count } = await reviewed();
+  setThread({ isAnswered: true });
+  const withdrawal = { ...JUDGE, remark, title: FAULT.title, reason: 'The caller compares.' };
+  await withdrawRemark(withdrawal, { journal: node.replica, runtime: node.runtime });
+  await clock.advance(GATHERED);
+  assert.deepEqual(await count(), [{ name: GENERAL, posted: 1, objected: 1, withdrawn: 1 }]);
+});
+
+test('outcomes / objections count once for a remark, also after the merge, and not for an unknown one', async () => {
+  const { clock, disk, node, remark, count } = await reviewed();
+  await close(node, 2);
+  const object = async (id: string, isWithdrawn: boolean) => {
+    const parts = { journal: node.replica, tables: disk, runtime: node.runtime };
+    await countObjection({ subject: SUBJECT, remark: id, isWithdrawn }, parts);
+    await clock.advance(GATHERED);
+  };
+  for (const id of [remark, remark, '000000']) await object(id, false);
+  assert.deepEqual(await count(), [{ name: GENERAL, posted: 1, objected: 1 }]);
+  await object(remark, true);
+  assert.deepEqual(await count(), [{ name: GENERAL, posted: 1, objected: 1, withdrawn: 1 }]);
 });
 
 test('outcomes / threads are read once more at the merge, and not again after a restart', async () => {
