@@ -4,7 +4,7 @@ import { UsageSchema } from './result.ts';
 /** Type of the `action` records that judge remarks on a pull request after they were found. */
 export const REMARKS_JUDGED = 'remarks_judged';
 
-export const VerdictSchema = z.object({
+const VerdictSchema = z.object({
   /** Id of the remark. */
   remark: z.string(),
   /**

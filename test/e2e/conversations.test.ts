@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { LLMock } from '@copilotkit/aimock';
+import { runCli } from '../../daemon/cli/cli.ts';
 import type { DevMesh } from '../../daemon/dev/mesh.ts';
 import type { DevNode } from '../../daemon/dev/plan.ts';
 import { type AccountName, APP } from '../support/github-lab/accounts.ts';
 import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
 import { waitFor } from '../support/wait-for.ts';
+import { fakeTerminal } from '../unit/daemon/cli/fake-terminal.ts';
 import { testMesh } from './mesh.ts';
 
 const REPOSITORY = 'acme/app';
@@ -236,6 +238,21 @@ describe('conversations on pull requests', { timeout: 600_000 }, () => {
     await lab.as('alice').comment(thread.number, `/mindmesh forget ${lesson?.id}`);
     await waitFor('its end', async () => (await client().lessons()).length === 0, WAIT_MS);
     assert.equal(await isTaught(), false);
+  });
+
+  it('e2e / conversations / an operator lists and forgets a lesson at the command line', async () => {
+    const lessons = async (...argv: string[]) => {
+      const terminal = fakeTerminal({ env: { MINDMESH_SOCKET: mesh.sockets.orchestrator ?? '' } });
+      const code = await runCli(['lessons', ...argv], terminal);
+      return { code, out: terminal.out() };
+    };
+    await say('alice', await openReviewed(), `That is wrong. ${FACT}`);
+    const { id } = await waitFor('the lesson', async () => (await client().lessons())[0]);
+    assert.match((await lessons(REPOSITORY)).out, new RegExp(`^${id} .* acme/app +/src +alice +Every caller`, 'm'));
+    assert.equal((await lessons('acme/other', '-o', 'name')).out, '');
+    assert.equal((await lessons('forget', '00000000')).code, 3);
+    assert.equal((await lessons('forget', id)).out, `${id} of acme/app is forgotten: ${FACT}\n`);
+    assert.equal((await lessons('-o', 'name')).out, '');
   });
 
   it('e2e / conversations / `ask` is answered where it stands, and in fixed words if the model refuses', async () => {

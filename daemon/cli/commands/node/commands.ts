@@ -102,7 +102,7 @@ export const NODE_COMMANDS: CommandTable = [
   },
   {
     name: 'mcp',
-    summary: 'Run an MCP server to review changes, query the mesh and schedule tasks',
+    summary: 'Run an MCP server for reviews, queries and scheduled tasks',
     about:
       'Serves the Model Context Protocol on standard input and output, for the agent that starts it. Its tool review needs no daemon. Orchestrators serve the other tools over HTTP at /mcp, too.',
     options: DAEMON_OPTIONS,

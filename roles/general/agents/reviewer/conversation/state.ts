@@ -8,7 +8,6 @@ const StandingSchema = z.enum(['approver', 'writer', 'outsider']);
 export type Standing = z.infer<typeof StandingSchema>;
 
 const SaidSchema = z.object({ by: z.string(), isOwn: z.boolean(), text: z.string() });
-export type Said = z.infer<typeof SaidSchema>;
 
 const ConversationSchema = z.object({
   standing: StandingSchema,
