@@ -6,7 +6,7 @@ import { OPERATOR_API } from '../../protocols/api/operator-api.ts';
 import { NEXT_CURSOR } from '../../protocols/api/page.ts';
 import { buildSlotId } from '../../protocols/ids.ts';
 import type { MeshRecord } from '../../protocols/records/record.ts';
-import { actionRecord, approvalAskedRecord, conversationRecord } from '../fakes/agent-records.ts';
+import { actionRecord, approvalAskedRecord, conversationRecord, lessonRecord } from '../fakes/agent-records.ts';
 import {
   AT,
   deadRecord,
@@ -38,6 +38,7 @@ function recordsOf(number: number, { peer }: ReplicaNode): MeshRecord[] {
     runRequestedRecord(number, { at }),
     approvalAskedRecord(number, { at, subject }),
     conversationRecord(number, { at, conversationId: subject }),
+    lessonRecord({ id: String(number).padStart(8, '0') }),
   ];
 }
 
@@ -55,7 +56,7 @@ test('lists / http / every list with a limit is read whole by its links, and the
   const limited = endpoints.filter(
     ({ method, request }) => method === 'GET' && 'limit' in Object(Object(request).shape),
   );
-  assert.equal(limited.length, 9);
+  assert.equal(limited.length, 10);
   for (const { path } of limited) {
     const whole = await fetch(url + path, { headers: BEARER });
     assert.equal(whole.headers.get(NEXT_CURSOR), null, path);
