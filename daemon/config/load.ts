@@ -42,7 +42,7 @@ export interface LoadedConfig extends LoadedSettings {
   readonly config: Config;
 }
 
-const CONFIG_FILE = 'mindmesh.yaml';
+export const CONFIG_FILE = 'mindmesh.yaml';
 /** A file shared with other programs; only its key `git` is read. */
 const DISCOVERY_FILE = 'discovery.yml';
 

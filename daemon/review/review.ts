@@ -19,12 +19,9 @@ import { collectFindings } from './findings.ts';
 import { type GeneralOutcome, runGenerals, selectGenerals, withoutApprovals } from './generals.ts';
 import { MemoryLog } from './memory-log.ts';
 import { combineStates, formatVerdict, listCheckNotes, NO_MODEL_NOTE, sumUsage, toGeneralReview } from './report.ts';
-import { assertTrustedSettings } from './trusted-settings.ts';
 
 export interface ReviewOptions {
   readonly config: Config;
-  /** The configuration file, if it was found in the working directory instead of being named. */
-  readonly foundFile?: string | undefined;
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly signal: AbortSignal;
   readonly onProgress: ReviewProgress;
@@ -95,7 +92,6 @@ async function reviewIn(dir: string, request: ReviewRequest, options: ReviewOpti
     return finish({ state: 'complete', verdict: 'No changes to review.', findings: [], generals: [], notes });
   }
 
-  assertTrustedSettings(target, changed.items, options);
   const loaded = await loadGenerals({ own: config.node.generalsDir });
   const folders = destination ? loaded : { ...loaded, manifests: withoutApprovals(loaded.manifests) };
   const opened = createOpenedEvent(pull, size, config.node.org, runtime);

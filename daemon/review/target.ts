@@ -14,8 +14,6 @@ export interface ReviewTarget {
   readonly forge: Forge;
   /** Where git finds its commits. */
   readonly directories: GitDirectories;
-  /** Root of the checkout, if the change is in one. */
-  readonly root?: string;
   /** Set if the review is to be published. */
   readonly destination?: ReviewDestination;
   readonly notes: readonly string[];

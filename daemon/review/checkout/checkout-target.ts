@@ -52,7 +52,7 @@ export async function openCheckoutTarget(
     use: async (request, signal, work) =>
       scratch.use({ ...request, ref: await forge.tip({ branch: request.ref }) }, signal, work),
   };
-  return { change: { ...change, repository }, pull, forge: withCache(forge), directories, root: checkout.root, notes };
+  return { change: { ...change, repository }, pull, forge: withCache(forge), directories, notes };
 }
 
 async function readUncommitted(checkout: Checkout, { dataDir, keyFile }: Config['node']): Promise<CheckoutChange> {

@@ -5,6 +5,8 @@ import type { Checkout } from './checkout.ts';
 
 /** A larger untracked file is data that nobody ignored yet. Copying it would hold up the review. */
 const MAX_UNTRACKED_BYTES = 8 * 2 ** 20;
+/** A node without a configuration keeps its keys there. */
+const DEFAULT_DATA_DIR = /(^|\/)\.mindmesh\//;
 
 /** The same files always give the same commit. */
 const COMMIT_ENV = Object.fromEntries(
@@ -37,7 +39,8 @@ export async function commitWorkingTree(checkout: Checkout, parent: string, priv
   const isLarge = (path: string) =>
     (lstatSync(join(checkout.root, path), { throwIfNoEntry: false })?.size ?? 0) > MAX_UNTRACKED_BYTES;
   const isPrivate = (path: string) =>
-    privateDir !== undefined && join(checkout.root, path).startsWith(`${privateDir}${sep}`);
+    DEFAULT_DATA_DIR.test(path) ||
+    (privateDir !== undefined && join(checkout.root, path).startsWith(`${privateDir}${sep}`));
   const leftOut = untracked.filter((path) => path !== '' && (path.endsWith('/') || isPrivate(path) || isLarge(path)));
   const input = ['.', ...leftOut.map((path) => `:(exclude,literal)${path}`)].join('\0');
   const isSparse = (await checkout.query(['config', '--bool', 'core.sparseCheckout'])) === 'true';

@@ -116,7 +116,7 @@ test('e2e / review command / tools read the working tree and its history, and pr
   assert.match(rig.asked[0]?.text ?? '', /login\(user, 815\)/, 'callers are in the first prompt');
 });
 
-test('e2e / review command / routes and generals of mindmesh.yaml apply, unless the commits under review change it', async (t) => {
+test('e2e / review command / routes and generals of mindmesh.yaml apply only if it is named', async (t) => {
   const rig = await startRig(t, (asked) =>
     isAskedAs(asked, 'security') && !isCheck(asked) ? answerWith([DEFECT]) : finding()(asked),
   );
@@ -130,9 +130,11 @@ routes: [{match: {kind: pr_created, branch: main}, generals: [security]}]
 `,
     'generals/security-general/system.hbs': 'You are security-general, of our house.\n',
   });
-  const refused = await rig.review(['--base', 'main']);
-  assert.deepEqual([refused.code, rig.asked.length], [2, 0]);
-  assert.match(refused.err, /configures their own review\nfix: .*--config/);
+  for (const args of [['--base', 'main'], [], [`${rig.server.url}/acme/app/pull/1`]]) {
+    const refused = await rig.review(args);
+    assert.deepEqual([refused.code, rig.asked.length], [2, 0]);
+    assert.match(refused.err, /only if you name it\nfix: .*--config/);
+  }
 
   const view = await rig.json(['--base', 'main', '--config', 'mindmesh.yaml']);
   assert.deepEqual(
@@ -142,6 +144,16 @@ routes: [{match: {kind: pr_created, branch: main}, generals: [security]}]
   assert.match(rig.prompts(), /of our house/);
   assert.equal(rig.git('status', '--porcelain', '--ignored'), '');
   assert.equal((await rig.json(['--base', 'main', '--config', '/dev/null'])).generals.length, 5);
+});
+
+test('e2e / review command / the data directory in a checkout configures nothing, and its keys are not shown', async (t) => {
+  const rig = await startRig(t);
+  rig.commit({ '.mindmesh/org/joined.yaml': 'routes: [{match: {kind: pr_created}, generals: [triage]}]\n' });
+  rig.write({ 'src/login.ts': LOGIN, '.mindmesh/node.key': 'nodeLine\n' });
+  const { generals, notes } = await rig.json([]);
+  assert.equal(generals.length, 5);
+  assert.match(notes.join(), /Left out .*\.mindmesh\/node\.key/);
+  assert.doesNotMatch(rig.prompts(), /nodeLine/);
 });
 
 test('e2e / review command / wrong input is named, with its fix', async (t) => {

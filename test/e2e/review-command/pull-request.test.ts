@@ -29,25 +29,23 @@ describe('mindmesh review with the address of a pull request', () => {
       lines: await readTexts('GET /repos/{owner}/{repo}/pulls/{pull_number}/comments'),
       comments: await readTexts('GET /repos/{owner}/{repo}/issues/{issue_number}/comments'),
     });
-    const withToken = { cwd: rig.home, env: { ...rig.env, GITHUB_TOKEN: ACCOUNTS['mesh-bot'].token } };
-    return { rig, alice, number, url: `${lab.url}/acme/app/pull/${number}`, readWritten, withToken };
+    const anonymous = { cwd: rig.home, env: { ...rig.env, MINDMESH_CONFIG: 'mindmesh.yaml' } };
+    const withToken = { ...anonymous, env: { ...anonymous.env, GITHUB_TOKEN: ACCOUNTS['mesh-bot'].token } };
+    return { rig, alice, number, url: `${lab.url}/acme/app/pull/${number}`, readWritten, anonymous, withToken };
   }
 
   it('e2e / review command / reads a public pull request without a token, even a closed one, and writes nothing', async (t) => {
-    const { rig, alice, number, url, withToken } = await openPull(t, 'public');
+    const { rig, alice, number, url, anonymous, withToken } = await openPull(t, 'public');
     await alice.editPull(number, { state: 'closed' });
     requests.length = 0;
-    const view = await rig.json([`${url}/files#diff`], { cwd: rig.home });
+    const view = await rig.json([`${url}/files#diff`], anonymous);
     assert.deepEqual([view.state, view.findings[0]?.code?.lines[1]], ['complete', '  return a == b;']);
     assert.match(rig.prompts(), /login\(user, 4711\)/, 'git found the caller');
     assert.ok(requests.every(({ login, method }) => login === '' && method === 'GET'));
     assert.ok(requests.length <= 15, `${requests.length} of the 60 requests of an hour`);
-    assert.match(
-      (await rig.review([url, '--post'], { cwd: rig.home })).err,
-      /--post needs a token\nfix: Set GITHUB_TOKEN/,
-    );
+    assert.match((await rig.review([url, '--post'], anonymous)).err, /--post needs a token\nfix: Set GITHUB_TOKEN/);
     assert.match((await rig.review([url, '--post'], withToken)).err, /is closed, so nothing can be posted/);
-    assert.match((await rig.review([`${url}00`], { cwd: rig.home })).err, /404.*\nfix: Set GITHUB_TOKEN/);
+    assert.match((await rig.review([`${url}00`], anonymous)).err, /404.*\nfix: Set GITHUB_TOKEN/);
     const elsewhere = `${rig.server.url}/acme/app/pull/1`;
     assert.match((await rig.review([elsewhere], withToken)).err, /is not at http.*\nfix: Set github\.baseUrl/);
     assert.deepEqual(rig.leftovers(), []);

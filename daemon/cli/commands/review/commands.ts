@@ -1,7 +1,6 @@
 import { SEVERITIES } from '../../../../protocols/event-constants.ts';
 import type { CommandTable } from '../../command.ts';
 import { FORMATS } from '../../output/rendering.ts';
-import { CONFIG_FILE } from '../options.ts';
 
 export const REVIEW_COMMANDS: CommandTable = [
   {
@@ -38,7 +37,7 @@ export const REVIEW_COMMANDS: CommandTable = [
         help: 'output format',
         fallback: 'table',
       },
-      CONFIG_FILE,
+      { name: 'config', type: 'text', value: 'FILE', help: 'configuration file', fallback: 'none' },
     ],
     examples: [
       ['mindmesh review', 'Review what is not committed yet'],

@@ -1,5 +1,9 @@
+import { existsSync } from 'node:fs';
+import { devNull } from 'node:os';
+import { join } from 'node:path';
 import type { ReviewProgress, ReviewRequest, ReviewView } from '../../../../protocols/api/review.ts';
-import { loadClientConfig } from '../../../config/load.ts';
+import { MeshError } from '../../../../protocols/errors.ts';
+import { CONFIG_FILE, loadClientConfig } from '../../../config/load.ts';
 import { type Args, getString, usageError } from '../../args.ts';
 import { toLoadOptions } from '../../config-flags.ts';
 import { useNetwork } from '../../network.ts';
@@ -23,8 +27,22 @@ export async function runReview(
   if (post && url === undefined) throw usageError('--post needs the address of a pull request');
   useNetwork(terminal);
   // The flag `general` of a node says what it offers.
-  const { config, file } = await loadClientConfig(toLoadOptions({ ...args, general: undefined }, terminal));
-  const isNamed = getString(args, 'config') !== undefined || Boolean(terminal.env.MINDMESH_CONFIG);
+  const flags = { ...args, general: undefined, config: chooseConfigFile(args, terminal) };
+  const { config } = await loadClientConfig(toLoadOptions(flags, terminal));
   const { reviewChange } = await import('../../../review/review.ts');
-  return reviewChange(request, { config, foundFile: isNamed ? undefined : file, env: terminal.env, ...control });
+  return reviewChange(request, { config, env: terminal.env, ...control });
+}
+
+/**
+ * The working directory may be a stranger's, whose configuration could send the key elsewhere or run code. So nothing
+ * there is read unless it is named.
+ * @throws MeshError `usage` rather than ignore a file that may keep code away from the default provider
+ */
+function chooseConfigFile(args: Args, { env, cwd }: Terminal): string {
+  const named = getString(args, 'config') ?? (env.MINDMESH_CONFIG || undefined);
+  if (named !== undefined) return named;
+  if (!existsSync(join(cwd, CONFIG_FILE))) return devNull;
+  const problem = `this folder has a ${CONFIG_FILE}, which a review reads only if you name it`;
+  const fix = `If you trust it, add --config ${CONFIG_FILE}. Otherwise add --config ${devNull}.`;
+  throw new MeshError('usage', { problem }, { fix });
 }
