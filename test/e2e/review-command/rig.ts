@@ -7,6 +7,7 @@ import { text } from 'node:stream/consumers';
 import type { TestContext } from 'node:test';
 import type { ReviewView } from '../../../protocols/api/review.ts';
 import { releasedDaemon } from '../../../scripts/released-daemon.ts';
+import { answerCheck } from '../../fakes/findings-check.ts';
 import { type Asked, type Dialect, type Mind, startModelServer } from '../../support/model-servers/model-server.ts';
 import { openAi } from '../../support/model-servers/openai.ts';
 
@@ -38,7 +39,7 @@ export function answerWith(findings: readonly object[]) {
 /** The code reviewer finds these, the others nothing, and the check lets all stand. */
 export function finding(...findings: readonly object[]): Mind {
   return (asked) =>
-    isCheck(asked) ? { value: { verdicts: [] } } : answerWith(isAskedAs(asked, 'code-review') ? findings : []);
+    isCheck(asked) ? { value: answerCheck(asked.text) } : answerWith(isAskedAs(asked, 'code-review') ? findings : []);
 }
 
 /** A machine with git, the bundled program and a model server, and nothing else. */

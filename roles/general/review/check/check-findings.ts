@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { errorMessage, MeshError } from '../../../../protocols/errors.ts';
 import { MINUTE_MS } from '../../../../protocols/time.ts';
 import type { Judgement, Verdict } from '../../../../protocols/verdicts.ts';
-import type { CommitRange, Forge, IssueRef } from '../../../ports/forge.ts';
+import type { ChangedFile, CommitRange, Forge, IssueRef } from '../../../ports/forge.ts';
 import type { Model, OutputFormat, Spender } from '../../../ports/model.ts';
 import type { Runtime } from '../../../ports/runtime.ts';
 import type { Templates } from '../../../ports/templates.ts';
@@ -43,6 +43,7 @@ const MAX_PROMPT_TOKENS = 40_000;
 const BYTES_PER_TOKEN = 3;
 /** Room for the form, which some servers get as a part of the prompt. */
 const FORM_BYTES = 1_500;
+const NOT_SHOWN = 'there is no room for them, or they are excluded';
 
 const CheckAnswerSchema = z.object({
   verdicts: z.array(
@@ -56,6 +57,7 @@ const CheckAnswerSchema = z.object({
   ),
 });
 type CheckAnswer = z.infer<typeof CheckAnswerSchema>;
+type FindingAnswer = CheckAnswer['verdicts'][number];
 const FORM: OutputFormat<CheckAnswer> = { name: 'verdicts', schema: CheckAnswerSchema };
 
 /** Whether remarks are worth a check. Wishes for tests alone are not: they are folded away, and block nothing. */
@@ -96,14 +98,19 @@ async function judgeFindings(input: CheckInput, parts: CheckParts, signal: Abort
   const maxBytes = tokens * BYTES_PER_TOKEN - Buffer.byteLength(system) - FORM_BYTES;
   const known = (input.earlier ?? []).filter((each) => !isFact(each) && isReadable(each));
   const shown = await fitEvidence(remarks.filter(isReadable), known, maxBytes, source);
-  const left = skip(remarks.length - (shown?.findings.length ?? 0), 'there is no room for them, or they are excluded');
-  if (shown === undefined) return { verdicts: [], ...left };
+  if (shown === undefined) return { verdicts: [], ...skip(remarks.length, NOT_SHOWN) };
   const messages = [
     { role: 'system', text: system },
     { role: 'user', text: shown.text },
   ] as const;
   const reply = await model.turn({ messages, form: FORM, modelClass: 'large', ...(spender && { spender }), signal });
-  return { verdicts: toVerdicts(reply.value?.verdicts ?? [], shown), ...left, model: reply.model, usage: reply.usage };
+  const answers = selectAnswers(reply.value?.verdicts ?? [], shown.findings, files);
+  const problems = [
+    ...(shown.findings.length < remarks.length ? [NOT_SHOWN] : []),
+    ...(answers.size < shown.findings.length ? ['the model gave no usable verdict'] : []),
+  ];
+  const left = skip(remarks.length - answers.size, problems.join('; '));
+  return { verdicts: toVerdicts(answers, shown), ...left, model: reply.model, usage: reply.usage };
 }
 
 interface Evidence {
@@ -125,15 +132,28 @@ async function fitEvidence(all: readonly Remark[], known: readonly Remark[], max
   return undefined;
 }
 
-/** A finding stands unless the answer has exactly one verdict on it, and one that makes sense. */
-function toVerdicts(answers: CheckAnswer['verdicts'], { findings, earlier }: Evidence): Verdict[] {
-  const getAnswer = (id: string) => {
-    const [answer, ...more] = answers.filter((each) => each.id === id);
-    return more.length === 0 ? answer : undefined;
-  };
-  const isRejected = (id: string) => getAnswer(id)?.verdict === 'rejected' && getAnswer(id)?.reason.trim() !== '';
+/** Keeps answers that are the only one on their finding. A rejection needs a reason, and code that the model saw. */
+function selectAnswers(
+  answers: readonly FindingAnswer[],
+  findings: readonly Remark[],
+  files: readonly ChangedFile[],
+): ReadonlyMap<string, FindingAnswer> {
+  const byId = Map.groupBy(answers, ({ id }) => id);
+  return new Map(
+    findings.flatMap(({ id, path }) => {
+      const [answer, ...more] = byId.get(id) ?? [];
+      if (answer === undefined || more.length > 0) return [];
+      const isFounded = answer.reason.trim() !== '' && files.some((file) => file.path === path);
+      return answer.verdict === 'rejected' && !isFounded ? [] : [[id, answer] as const];
+    }),
+  );
+}
+
+/** A finding stands unless its answer makes sense. */
+function toVerdicts(answers: ReadonlyMap<string, FindingAnswer>, { findings, earlier }: Evidence): Verdict[] {
+  const isRejected = (id: string) => answers.get(id)?.verdict === 'rejected';
   return findings.flatMap(({ id, title, isWish, fix }): Verdict[] => {
-    const { verdict, reason = '', duplicateOf, isFixWrong } = getAnswer(id) ?? {};
+    const { verdict, reason = '', duplicateOf, isFixWrong } = answers.get(id) ?? {};
     const about = { remark: id, title, reason };
     if (isRejected(id)) return [{ ...about, outcome: 'rejected' }];
     const into =

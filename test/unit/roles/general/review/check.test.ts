@@ -160,6 +160,18 @@ test('review / check / the model sees code and diff, fenced, masked and within t
   assert.equal(unchecked?.count, 1);
 });
 
+test('review / check / a finding that the answer omits counts as unchecked', async () => {
+  const model = new CheckingModel(({ title }) => (title === OTHER.title ? { id: 'ffffff' } : undefined));
+  const { unchecked } = await check([FAULT, OTHER], model, []);
+  assert.deepEqual(unchecked, { count: 1, problem: 'the model gave no usable verdict' });
+});
+
+test('review / check / a finding is not rejected by a model that saw none of its code', async () => {
+  const caller = { ...OTHER, where: 'src/caller.ts' };
+  const { verdicts, unchecked } = await check([FAULT, caller], new CheckingModel(() => REJECTED), []);
+  assert.deepEqual([verdicts.map(({ title }) => title), unchecked?.count], [[FAULT.title], 1]);
+});
+
 test('review / check / with unknown exclusions the model sees nothing', async () => {
   const model = new CheckingModel();
   assert.deepEqual([(await check([FAULT], model, undefined)).unchecked?.count, model.requests], [1, []]);
