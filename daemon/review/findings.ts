@@ -8,6 +8,7 @@ import { planReview, type RemarkAtForge } from '../../roles/general/review/plan.
 import { withForgeState } from '../../roles/general/review/posted-comments.ts';
 import { readPublished } from '../../roles/general/review/published.ts';
 import { loadPullRecords, type PullRecords } from '../../roles/general/review/pull-records.ts';
+import { isOpenRemark } from '../../roles/general/review/remarks.ts';
 import type { ReadFile } from '../../roles/general/review/repeats.ts';
 import { collectAllRemarks } from '../../roles/general/review/restore-remarks.ts';
 import { formatPlainFix } from '../../roles/general/review/summary.ts';
@@ -26,6 +27,8 @@ export interface FindingsSource {
 export interface CollectedFindings {
   /** The remarks that the publisher would list as open, most severe first. */
   readonly findings: readonly ReviewFinding[];
+  /** Number of open remarks that `reviews.severity` hides. */
+  readonly hidden: number;
   /** They include the check, so the publisher does not repeat it. */
   readonly recorded: PullRecords & { readonly event: MeshEvent };
 }
@@ -63,7 +66,8 @@ export async function collectFindings(
   const read = createFileReader({ forge, repository, signal });
   const findings: ReviewFinding[] = [];
   for (const remark of open) findings.push(await toFinding(remark, head.sha, read, redact));
-  return { findings, recorded };
+  const hidden = remarks.filter((each) => isOpenRemark(each) && !each.isClosed).length - open.length;
+  return { findings, hidden, recorded };
 }
 
 async function toFinding(remark: RemarkAtForge, head: string, read: ReadFile, redact: Redact): Promise<ReviewFinding> {

@@ -59,7 +59,11 @@ export function combineStates(generals: readonly GeneralReview[]): ReviewView['s
   return concerned.every(({ state }) => state === 'not-done') ? 'not-done' : 'partial';
 }
 
-export function formatVerdict(findings: readonly ReviewFinding[], generals: readonly GeneralReview[]): string {
+export function formatVerdict(
+  findings: readonly ReviewFinding[],
+  generals: readonly GeneralReview[],
+  hidden: number,
+): string {
   const defects = findings.filter(({ kind }) => kind === 'defect');
   const counts = SEVERITIES.toReversed().flatMap((severity) => {
     const { length } = defects.filter((each) => each.severity === severity);
@@ -71,6 +75,7 @@ export function formatVerdict(findings: readonly ReviewFinding[], generals: read
   if (state === 'not-done') return defects.length === 0 ? 'Not reviewed.' : `Not reviewed; fixed rules found ${count}.`;
   if (state === 'partial') return `Partly reviewed, with ${defects.length === 0 ? 'no defect so far' : count}.`;
   if (generals.every((each) => each.state === 'passed')) return 'Nothing in this change needs a review.';
+  if (defects.length === 0 && hidden > 0) return 'No defect reaches the severity that this repository shows.';
   if (!isByModel) return `Fixed rules found ${defects.length === 0 ? 'nothing' : count}; no model was used.`;
   return defects.length === 0 ? 'No defects found.' : `Found ${count}.`;
 }

@@ -115,10 +115,12 @@ async function reviewIn(dir: string, request: ReviewRequest, options: ReviewOpti
   const generals = outcomes.map(toReview);
 
   const onCheck = () => onProgress('Checking the findings against the code');
-  const { findings, recorded } = await collectFindings({ pull, event, signal, onCheck }, parts);
+  const { findings, hidden, recorded } = await collectFindings({ pull, event, signal, onCheck }, parts);
   const notes = model === undefined ? [NO_MODEL_NOTE] : listCheckNotes(recorded);
   notes.push(...target.notes, ...listNotes(outcomes));
-  const view = { state: combineStates(generals), verdict: formatVerdict(findings, generals), findings, generals };
+  if (hidden > 0) notes.push(`Findings that reviews.severity in .mindmesh.yaml hides, also from --fail-on: ${hidden}.`);
+  const verdict = formatVerdict(findings, generals, hidden);
+  const view = { state: combineStates(generals), verdict, findings, generals };
   if (destination === undefined) return finish({ ...view, ...maskTexts({ generals, notes }) });
 
   onProgress(`Posting to ${pull.url}`);

@@ -11,7 +11,7 @@ export interface OpeningFacts {
 }
 
 const CODE_REVIEWER = 'code-review-general';
-/** A model may praise a change in which it has found a serious defect. */
+/** A model may praise a change in which it has found a defect. */
 const ALL_CLEAR =
   /\b(lgtm|looks? (good|fine|correct)|all is well|(ready|safe|good|ok) to (merge|go|ship)|no (\w+ )?(issue|problem|defect|concern|bug)s?|nothing (\w+ )?(wrong|found))\b/i;
 
@@ -45,7 +45,7 @@ function findReviewerSentence(
   const knowsDefects = defects.length === 0 || defects.some((remark) => isFoundIn(review, remark));
   if (!listRemarkIds(review).every(isShown) || !knowsSerious || !knowsDefects) return undefined;
   const sentence = takeFirstSentence(summary);
-  return sentence === '' || (serious.length > 0 && ALL_CLEAR.test(sentence)) ? undefined : sentence;
+  return sentence === '' || (defects.length > 0 && ALL_CLEAR.test(sentence)) ? undefined : sentence;
 }
 
 /** A full stop within code, or before a small letter, ends no sentence. */

@@ -44,6 +44,15 @@ test('e2e / review command / the check of all findings drops what the code does 
   assert.match(view.notes.join(), /check rejected 1 finding/);
 });
 
+test('e2e / review command / findings that the repository hides are counted, and not denied', async (t) => {
+  const rig = await startRig(t);
+  rig.commit({ '.mindmesh.yaml': 'reviews: {severity: critical}\n' });
+  rig.write({ 'src/login.ts': LOGIN });
+  const { verdict, notes, findings } = await rig.json([]);
+  assert.deepEqual([verdict, findings], ['No defect reaches the severity that this repository shows.', []]);
+  assert.match(notes.join(), /reviews\.severity .*: 1\./);
+});
+
 test('e2e / review command / a check that fails is named, and a fix that no parser confirms is only proposed', async (t) => {
   const found = finding({ ...FIXED, where: 'src/login.kt' });
   const rig = await startRig(t, (asked) => (isCheck(asked) ? { value: 'No idea.' } : found(asked)));

@@ -21,6 +21,10 @@ const FOUND = saying(`${OWN} More follows.`, reviewOf('code-review', [FAULT, NIT
 const CASES: Readonly<Record<string, readonly [OpeningFacts, string]>> = {
   'the first sentence of the code reviewer': [factsOf(FOUND), OWN],
   'not if it praises what it blocks': [factsOf(saying('Looks good to me.', FOUND)), BLOCKED],
+  'not if it denies a lesser defect': [
+    factsOf(saying('No issues found.', reviewOf('code-review', [NIT]))),
+    'No serious remark is open.',
+  ],
   'not if it missed what blocks': [factsOf(reviewOf('code-review', [NIT]), reviewOf('security', [FAULT])), BLOCKED],
   'not if one of its findings is gone': [{ ...factsOf(FOUND), open: factsOf(FOUND).open.slice(0, 1) }, BLOCKED],
   'not that of an earlier commit': [{ ...factsOf(FOUND), reviews: [] }, BLOCKED],
