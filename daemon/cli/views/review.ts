@@ -89,7 +89,7 @@ function formatDetail(markdown: string, width: number): string[] {
 
 function formatWishes(wishes: readonly ReviewFinding[]): string[] {
   if (wishes.length === 0) return [];
-  return [`${plural(wishes.length, 'wish', 'wishes')} for tests, shown by -o wide.`];
+  return [`${plural(wishes.length, 'suggested test')}, shown by -o wide.`];
 }
 
 function formatFooter(view: ReviewView, display: Display): string[] {

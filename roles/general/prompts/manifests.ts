@@ -1,5 +1,6 @@
-import { type Manifest, ManifestSchema } from '../../../protocols/manifest.ts';
+import { type Manifest, ManifestSchema, TOOL_NAMES } from '../../../protocols/manifest.ts';
 import type { OfferedGeneral } from '../../../protocols/presence.ts';
+import { TOOL_ACCESS } from '../../policy/allowed-tools.ts';
 import { titleOf } from './prompt.ts';
 
 /** Manifests by the name of their general. */
@@ -14,16 +15,6 @@ export function resolveManifest({ name, specialisations }: OfferedGeneral, manif
     title: titleOf(name),
     specialisations: specialisations.length > 0 ? specialisations : ['general'],
     looksAt: ['What happened'],
-    tools: [
-      'read_diff',
-      'read_file',
-      'list_paths',
-      'read_issue',
-      'read_comments',
-      'read_checks',
-      'search_code',
-      'grep',
-      'line_history',
-    ],
+    tools: TOOL_NAMES.filter((tool) => TOOL_ACCESS[tool] === 'read'),
   });
 }

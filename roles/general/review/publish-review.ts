@@ -57,9 +57,10 @@ const CHECK_NAME = 'mindmesh';
 const SHIPPED_TITLES = GENERALS.map(({ name, title }) => [name, title] as const);
 
 /**
- * Checks new findings, and updates a pull request from the records: one review of its newest commit with remarks on lines, resolved threads for
- * settled remarks, and the summary last. Each is an effect, so a node that is interrupted can start again without
- * duplicates. A closed or locked pull request gets nothing, and neither does one whose newest commit has no review yet.
+ * Checks new findings, and updates a pull request from the records: one review of its newest commit with remarks on
+ * lines, resolved threads for settled remarks, and the summary last. Each is an effect, so a node that is interrupted
+ * can start again without duplicates. A closed or locked pull request gets nothing, and neither does one whose newest
+ * commit has no review yet.
  * @returns `lagging` if the forge does not show the reviewed commit yet
  */
 export async function publishReview(

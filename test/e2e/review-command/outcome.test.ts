@@ -27,7 +27,7 @@ test('e2e / review command / shows the verdict, defects by severity with their f
     /- 2 \| {3}return a == b;\n {2}\+ {3}\| {3}return a === b;\n[\s\S]*medium {2}Not async[\s\S]*low {2}Two changes/,
   );
   assert.doesNotMatch(out, /\(\(\(|Test the login/);
-  assert.match(out, /^1 wish for tests/m);
+  assert.match(out, /^1 suggested test/m);
   assert.match(out, /^Passed without a model: .*Deployment/m);
   assert.match(out, /\nCost: \$0\.\d+ · \d+ calls to .*\n$/);
 });
