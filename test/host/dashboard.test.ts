@@ -8,6 +8,7 @@ import { QUESTION } from '../e2e/scripted-generals.ts';
 import { StoryMesh } from '../e2e/story-mesh.ts';
 import { openBrowser } from '../support/browser.ts';
 import { exampleWebhooks, postWebhook, type Webhook } from '../support/github.ts';
+import { waitFor } from '../support/wait-for.ts';
 import { DashboardPage } from './dashboard-page.ts';
 import { needTool } from './need.ts';
 
@@ -297,6 +298,38 @@ describe('the dashboard', () => {
     await viewer.context.close();
   });
 
+  it('host / dashboard / an event that arrives while the list loads is shown', { timeout: LONG_MS }, async () => {
+    await view.show('Mesh');
+    const [fetched, released] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+    await view.page.route('**/v1/events?*', async (route) => {
+      const response = await route.fetch();
+      fetched.resolve();
+      await released.promise;
+      await route.fulfill({ response });
+    });
+    await view.show('Events');
+    await fetched.promise;
+
+    const release = exampleWebhooks().find(
+      ({ event, payload }) => event === 'release' && Object(payload).action === 'published',
+    ) as Webhook;
+    const payload = { ...Object(release.payload), release: { ...Object(release.payload).release, id: 4 } };
+    const menuEntry = view.page.getByRole('link', { name: /^Waiting for you/ });
+    const [before, postedAt] = [await menuEntry.innerText(), Date.now()];
+    await postWebhook(story.mesh.url('aggregator'), story.mesh.secret, { event: 'release', payload });
+    // Once its task is given up, no later update can bring the event into the list.
+    const event = await waitFor('the dead letter', async () => {
+      const [newest] = await client().events({ kind: 'release_published', limit: 1 });
+      return newest?.state === 'dead' && newest.at >= postedAt ? newest : undefined;
+    });
+    await waitFor('the page to count it', async () => (await menuEntry.innerText()) !== before);
+    released.resolve();
+
+    await view.page.locator(`a.row[href$="${encodeURIComponent(event.eventId)}"]`).waitFor();
+    await view.page.unrouteAll();
+    view.checkProblems();
+  });
+
   it('host / dashboard / eight tabs go on when the node was restarted', { timeout: 2 * LONG_MS }, async () => {
     const tabs = [];
     for (let i = 0; i < 8; i += 1) {
@@ -314,6 +347,8 @@ describe('the dashboard', () => {
     await story.mesh.waitUntilReady();
     const issue = await story.lab.as('alice').openIssue({ title: 'After the restart' });
     assert.ok(issue > 0);
+    const findEvent = async () => (await client().events({})).find(({ title }) => title === 'After the restart');
+    await waitFor('the node to list the event', findEvent, LONG_MS);
     await Promise.all(tabs.map((tab) => tab.getByText('After the restart').first().waitFor({ timeout: LONG_MS })));
   });
 });

@@ -23,26 +23,39 @@ const PAGE_SIZE = 200;
 export function useEvents({ kind, repository, state }: EventFilter): EventListState & { readonly more?: () => void } {
   const [loaded, setLoaded] = useState<EventListState>({});
   const isLoading = useRef(false);
+  /** The newest request, with the updates that came since it was sent: its response may be older than they are. */
+  const pending = useRef<Map<string, EventLine> | undefined>(undefined);
+  const isWanted = useCallback(
+    (line: EventLine) =>
+      (kind === '' || line.kind === kind) &&
+      (state === '' || line.state === state) &&
+      (repository === '' || line.repository === repository),
+    [kind, repository, state],
+  );
   const load = useCallback(
     async (cursor?: string) => {
       isLoading.current = true;
+      const updates = new Map<string, EventLine>();
+      pending.current = updates;
       const params = { kind, repository, state, limit: PAGE_SIZE, cursor };
       const query = Object.fromEntries(Object.entries(params).filter(([, value]) => value !== ''));
       try {
         const { answer: page, ...rest } = await read('events', query);
-        setLoaded(({ lines = [] }) => ({ lines: cursor === undefined ? page : [...lines, ...page], ...rest }));
+        if (pending.current !== updates) return;
+        setLoaded(({ lines = [] }) => ({
+          lines: mergeUpdates(cursor === undefined ? page : [...lines, ...page], updates, isWanted),
+          ...rest,
+        }));
       } catch (problem) {
+        if (pending.current !== updates) return;
         setLoaded((previous) => ({ ...previous, problem: problem as Error }));
       }
+      pending.current = undefined;
     },
     [kind, repository, state],
   );
   useEffect(() => {
     void load();
-    const isWanted = (line: EventLine) =>
-      (kind === '' || line.kind === kind) &&
-      (state === '' || line.state === state) &&
-      (repository === '' || line.repository === repository);
     const buffered = new Map<string, EventLine>();
     let frame = 0;
     const merge = () => {
@@ -55,6 +68,7 @@ export function useEvents({ kind, repository, state }: EventFilter): EventListSt
       if (message.type === 'gap') void load();
       if (message.type !== 'event') return;
       buffered.set(message.event.eventId, message.event);
+      pending.current?.set(message.event.eventId, message.event);
       // Batches updates per frame: each would otherwise render the list again.
       frame ||= requestAnimationFrame(merge);
     });
