@@ -8,7 +8,10 @@ const FAILURE_THRESHOLD = 3;
 /** Length of the pause. After it, one answer shows whether the model works again. */
 const PAUSE_MS = 300_000;
 
-/** Circuit breaker for models that answer but never in the requested format, because every such answer costs money. */
+/**
+ * Circuit breaker for models that answer but never in the requested format, because every such answer costs money.
+ * Counts each form apart: a model that fails at one can still be asked for the others.
+ */
 export class FormatBreaker {
   readonly #runtime: Pick<Runtime, 'monotonic'>;
   readonly #models = new Map<string, { readonly count: number; readonly until: number; readonly problem: string }>();
@@ -18,15 +21,15 @@ export class FormatBreaker {
   }
 
   /** @throws MeshError `model-nonsense` while the model is paused */
-  check(choice: ModelChoice): void {
-    const entry = this.#models.get(modelIdOf(choice));
+  check(choice: ModelChoice, form: string): void {
+    const entry = this.#models.get(toKey(choice, form));
     if (entry === undefined || this.#runtime.monotonic() >= entry.until) return;
     const problem = `${entry.problem}. The last ${entry.count} answers in a row were unusable, so the model is paused for a few minutes`;
     throw new MeshError('model-nonsense', { model: choice.model, problem });
   }
 
-  note(choice: ModelChoice, reading: ParsedReply<unknown>): void {
-    const name = modelIdOf(choice);
+  note(choice: ModelChoice, form: string, reading: ParsedReply<unknown>): void {
+    const name = toKey(choice, form);
     if (reading.ok || reading.isCut) {
       this.#models.delete(name);
       return;
@@ -35,4 +38,8 @@ export class FormatBreaker {
     const until = count < FAILURE_THRESHOLD ? 0 : this.#runtime.monotonic() + PAUSE_MS;
     this.#models.set(name, { count, until, problem: reading.problem });
   }
+}
+
+function toKey(choice: ModelChoice, form: string): string {
+  return `${form} ${modelIdOf(choice)}`;
 }

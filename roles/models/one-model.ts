@@ -75,9 +75,10 @@ async function retryWithHigherLimit<T>(
 }
 
 async function ask<T>(paid: PaidCall<T>, { calls, formatBreaker }: OneModelParts): Promise<PaidCompletion<T>> {
-  formatBreaker.check(paid.choice);
+  const form = paid.request.form?.name ?? '';
+  formatBreaker.check(paid.choice, form);
   const completion = await calls.call(paid);
-  formatBreaker.note(paid.choice, completion.reading);
+  formatBreaker.note(paid.choice, form, completion.reading);
   return completion;
 }
 

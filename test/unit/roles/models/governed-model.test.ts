@@ -153,6 +153,17 @@ describe('models / repair', () => {
     assert.equal(log.records.length, 2);
   });
 
+  test('models / repair / a model that keeps failing at one form is paused for that form alone', async () => {
+    let isAble = false;
+    const provider = new FakeProvider(() => (isAble ? saying(sure) : talk()));
+    const { model } = governed({ small: [a], providers: { a: provider } });
+    await assert.rejects(model.turn(asked), /not JSON/);
+    await assert.rejects(model.turn(asked), /is paused/);
+    isAble = true;
+    assert.deepEqual((await model.turn({ ...asked, form: { ...form, name: 'other' } })).value, sure);
+    await assert.rejects(model.turn(asked), /is paused/);
+  });
+
   test('models / repair / two unusable answers are model-nonsense', async () => {
     const provider = new FakeProvider(talk);
     const { model, meter } = governed({ small: [a], providers: { a: provider } });
