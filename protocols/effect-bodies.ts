@@ -114,18 +114,40 @@ const CommittedFileSchema = z.object({
 });
 export type CommittedFile = z.input<typeof CommittedFileSchema>;
 
-/** One commit on a parent. Author and date are explicit, so that a retry creates the same commit. `at`: RFC 3339. */
-const CommitBodySchema = z.object({
+/**
+ * A commit on a parent. `author` and `at` (RFC 3339) do not count where the forge signs commits: it then names the
+ * mesh's account and the present time.
+ */
+const CommitHeaderSchema = z.object({
   parent: ShaSchema,
   message: z.string().min(1),
   author: z.object({ name: z.string().min(1), email: z.string().min(1) }),
   at: z.iso.datetime({ offset: true }),
-  files: z.array(CommittedFileSchema).min(1),
+  /** Adds the trailer `Signed-off-by` with the author of the commit. */
+  signOff: z.boolean().optional(),
+});
+
+/** An entry of a tree whose object the repository has already, such as a binary file or a link. */
+const CommittedObjectSchema = z.object({
+  path: z.string().min(1),
+  sha: ShaSchema,
+  mode: z.enum(['100644', '100755', '120000', '160000']),
+});
+export type CommittedObject = z.input<typeof CommittedObjectSchema>;
+
+/** Its tree is that of `parent`, with `objects` and `files` written over it. */
+const CommitBodySchema = CommitHeaderSchema.extend({
+  /** The second parent of a merge commit. */
+  merged: ShaSchema.optional(),
+  files: z.array(CommittedFileSchema),
+  objects: z.array(CommittedObjectSchema).optional(),
+}).refine(({ merged, files, objects = [] }) => merged !== undefined || files.length + objects.length > 0, {
+  error: 'changes nothing',
 });
 export type CommitBody = z.input<typeof CommitBodySchema>;
 
 /** A commit that reverts another one, file by file. Refused if a file has changed since. */
-const RevertSchema = CommitBodySchema.omit({ files: true }).extend({ commit: ShaSchema });
+const RevertSchema = CommitHeaderSchema.extend({ commit: ShaSchema });
 
 /**
  * Sets a branch to an existing commit (`sha`), to a new one (`commit`), or to one that reverts another (`revert`).
@@ -149,6 +171,8 @@ export const PullRequestBodySchema = z.object({
   title: z.string().min(1),
   text: z.string(),
   draft: z.boolean().default(false),
+  /** Logins that are asked for a review. One that the forge does not accept is left out. */
+  reviewers: z.array(z.string().min(1)).max(15).optional(),
 });
 export type PullRequestBody = z.input<typeof PullRequestBodySchema>;
 

@@ -49,9 +49,15 @@ export function withTrailer(message: string, { hops, key }: Marker): string {
   const text = escapeMarkers(stripHtmlComments(message))
     .replaceAll(/^(?=Mindmesh: )/gm, ' ')
     .trimEnd();
+  return appendTrailer(text, `${TRAILER_START}${hops} key=${key}`);
+}
+
+/** Adds a line to the trailers of a commit message, which are its last paragraph. */
+export function appendTrailer(message: string, trailer: string): string {
+  const text = message.trimEnd();
   const paragraphs = text.split(/\n{2,}/);
   const hasTrailers = paragraphs.length > 1 && /^(?:[\w-]+: .*(?:\n|$))+$/.test(paragraphs.at(-1) ?? '');
-  return `${text}${hasTrailers ? '\n' : '\n\n'}${TRAILER_START}${hops} key=${key}`;
+  return `${text}${hasTrailers ? '\n' : '\n\n'}${trailer}`;
 }
 
 /** Returns the key from the last line, where only `withMarker` and `withTrailer` write one. */

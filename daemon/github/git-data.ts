@@ -1,7 +1,8 @@
 import * as z from 'zod';
-import type { CommitBody, CommittedFile } from '../../protocols/effect-bodies.ts';
+import type { CommittedFile, CommittedObject } from '../../protocols/effect-bodies.ts';
 import { hasCode } from '../../protocols/errors.ts';
 import type { GitHub, GitHubParameters } from './client.ts';
+import { fetchAllPages } from './pages.ts';
 import { decodeReply, ifFound } from './reply.ts';
 import { WORKFLOWS_DIR, workflowsPermissionError } from './workflows.ts';
 
@@ -14,6 +15,13 @@ export interface TreeEntry {
   readonly sha?: string | null;
 }
 
+export interface NewCommit {
+  readonly message: string;
+  readonly tree: string;
+  readonly parents: readonly string[];
+  readonly author?: { readonly name: string; readonly email: string; readonly date: string } | undefined;
+}
+
 interface RepoRef {
   readonly owner: string;
   readonly repo: string;
@@ -21,6 +29,14 @@ interface RepoRef {
 
 const ShaSchema = z.object({ sha: z.string() });
 const CommitSchema = z.object({ sha: z.string(), tree: ShaSchema, parents: z.array(ShaSchema) });
+const CreatedCommitSchema = z.object({ sha: z.string(), author: z.object({ name: z.string(), email: z.string() }) });
+const ListedCommitSchema = z.object({
+  sha: z.string(),
+  commit: z.object({ message: z.string(), tree: ShaSchema }),
+  parents: z.array(ShaSchema),
+});
+export type ListedCommit = z.infer<typeof ListedCommitSchema>;
+const MAX_LISTED_COMMITS = 1_000;
 const RefSchema = z.object({ object: ShaSchema });
 const ComparisonSchema = z.object({ status: z.string() });
 const TreeSchema = z.object({
@@ -29,8 +45,7 @@ const TreeSchema = z.object({
 });
 
 /**
- * Reads and writes git objects over REST. Their content determines their sha, so writing the same object again returns
- * the same sha.
+ * Reads and writes git objects over REST.
  * https://docs.github.com/rest/git
  */
 export class GitData {
@@ -56,17 +71,32 @@ export class GitData {
     return new Map(listing.tree.filter(({ type }) => type !== 'tree').map((entry) => [entry.path, entry]));
   }
 
-  /** Creates a commit with these changes. @returns its sha */
-  async write(
-    { parent, message, author: { name, email }, at }: Omit<CommitBody, 'files'>,
-    entries: readonly TreeEntry[],
-  ): Promise<string> {
+  /** Returns the sha of the tree of a commit with these changes. */
+  async writeTree(parent: string, entries: readonly TreeEntry[]): Promise<string> {
     const { tree: base } = await this.commit(parent);
-    const tree = await this.#createTree(base.sha, entries);
-    // Both dates must be set, or every attempt would create a different commit.
-    const author = { name, email, date: new Date(at).toISOString() };
-    const commit = { message, tree: tree.sha, parents: [parent], author, committer: author };
-    return (await this.#request('POST /repos/{owner}/{repo}/git/commits', commit, ShaSchema)).sha;
+    // GitHub refuses an empty list of entries.
+    return entries.length === 0 ? base.sha : (await this.#createTree(base.sha, entries)).sha;
+  }
+
+  /**
+   * Creates a commit. Without an author GitHub names the caller, and signs the commit if that is an App.
+   * https://docs.github.com/authentication/managing-commit-signature-verification/about-commit-signature-verification#signature-verification-for-bots
+   */
+  writeCommit({ author, ...commit }: NewCommit): Promise<z.infer<typeof CreatedCommitSchema>> {
+    const parameters = { ...commit, ...(author && { author, committer: author }) };
+    return this.#request('POST /repos/{owner}/{repo}/git/commits', parameters, CreatedCommitSchema);
+  }
+
+  /**
+   * Lists the commits that `tip` has and `base` lacks, oldest first.
+   * https://docs.github.com/rest/commits/commits#compare-two-commits
+   */
+  async listCommitsSince(base: string, tip: string): Promise<readonly ListedCommit[]> {
+    const route = 'GET /repos/{owner}/{repo}/compare/{basehead}';
+    const parameters = { ...this.#repoRef, basehead: `${base}...${tip}` };
+    const query = { route, parameters, schema: ListedCommitSchema, listField: 'commits', limit: MAX_LISTED_COMMITS };
+    // Branches without a common ancestor have no comparison.
+    return (await ifFound(fetchAllPages(this.#github, query, this.#signal)))?.items ?? [];
   }
 
   async #createTree(base: string, entries: readonly TreeEntry[]): Promise<z.infer<typeof ShaSchema>> {
@@ -119,4 +149,9 @@ export class GitData {
 export function toTreeEntry({ path, text, executable = false }: CommittedFile): TreeEntry {
   const entry = { path, mode: executable ? '100755' : '100644', type: 'blob' };
   return text === null ? { ...entry, sha: null } : { ...entry, content: text };
+}
+
+export function toObjectEntry(object: CommittedObject): TreeEntry {
+  // A submodule is a commit of another repository.
+  return { ...object, type: object.mode === '160000' ? 'commit' : 'blob' };
 }

@@ -1,5 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { BranchBodySchema } from '../../protocols/effect-bodies.ts';
+import { appendTrailer } from '../../protocols/marker.ts';
 import type { ExactAdapter } from '../../roles/ports/effects.ts';
 
 /** Writes branches of a local bare repository as a forge's API does: the same commit made again has the same sha. */
@@ -9,7 +10,7 @@ export function bareBranchEffect(dir: string): ExactAdapter {
     create: async ({ branch }, _marker, given) => {
       const body = BranchBodySchema.parse(given);
       if (!('commit' in body)) throw new Error('only new commits are made here');
-      const { parent, message, author, at, files } = body.commit;
+      const { parent, merged, message, author, at, files, objects = [], signOff } = body.commit;
       const env = {
         ...process.env,
 
@@ -24,6 +25,8 @@ export function bareBranchEffect(dir: string): ExactAdapter {
       const git = (args: readonly string[], input = '') =>
         execFileSync('git', ['-C', dir, ...args], { encoding: 'utf8', env, input }).trim();
       git(['read-tree', parent]);
+      for (const { mode, sha, path } of objects)
+        git(['update-index', '--add', '--cacheinfo', `${mode},${sha},${path}`]);
       for (const { path, text, executable } of files) {
         if (text === null) git(['update-index', '--force-remove', path]);
         else
@@ -34,7 +37,9 @@ export function bareBranchEffect(dir: string): ExactAdapter {
             `${executable ? '100755' : '100644'},${git(['hash-object', '-w', '--stdin'], text)},${path}`,
           ]);
       }
-      const sha = git(['commit-tree', git(['write-tree']), '-p', parent], message);
+      const parents = [parent, ...(merged === undefined ? [] : [merged])].flatMap((each) => ['-p', each]);
+      const text = signOff ? appendTrailer(message, `Signed-off-by: ${author.name} <${author.email}>`) : message;
+      const sha = git(['commit-tree', git(['write-tree']), ...parents], text);
       const tip = git(['for-each-ref', '--format=%(objectname)', `refs/heads/${branch}`]);
       if (tip === sha) return { outcome: 'exists', ref: { id: sha } };
       if (tip !== (body.expected ?? '')) return { outcome: 'conflict', problem: `it is at ${tip}` };

@@ -38,7 +38,7 @@ export function createGitHubEffects(
     ...(effects.labels === 'on' && { label: new LabelEffect(parts) }),
     ...(effects.checks === 'on' && { 'check-run': check, status: new StatusEffect(parts) }),
     ...(effects.pullRequests === 'on' && {
-      branch: new BranchEffect(parts),
+      branch: new BranchEffect(parts, { isSigned: app !== undefined }),
       'pull-request': new PullRequestEffect(parts),
       'ready-for-review': new ReadyEffect(parts),
     }),

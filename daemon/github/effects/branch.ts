@@ -1,76 +1,60 @@
-import type * as z from 'zod';
 import { BranchBodySchema, BranchTargetSchema } from '../../../protocols/effect-bodies.ts';
 import type { EffectTarget } from '../../../protocols/effects.ts';
 import { hasCode } from '../../../protocols/errors.ts';
-import { type Marker, withTrailer } from '../../../protocols/marker.ts';
+import type { Marker } from '../../../protocols/marker.ts';
 import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects.ts';
 import type { GitHub } from '../client.ts';
-import { GitData, toTreeEntry } from '../git-data.ts';
+import { GitData } from '../git-data.ts';
+import { prepareTip } from '../new-tip.ts';
 import { decodeInput, splitRepository } from '../reply.ts';
-import { buildRevertEntries } from '../revert-entries.ts';
 
-type BranchBody = z.infer<typeof BranchBodySchema>;
+export interface BranchEffectOptions {
+  /** True for an App, whose commits GitHub signs. */
+  readonly isSigned?: boolean;
+}
 
 /**
- * Creates or moves a branch, together with its commit (E1). The commit has the same sha whichever node creates it, and
- * the ref is created, or moved from the expected tip, only once: if the branch is already there, the effect is done.
- * REST cannot compare the old sha, but it moves a ref only forwards, and new commits are always based on the expected
- * tip, so no one's commits are lost.
+ * Creates or moves a branch, together with its commit (E1). The ref is created, or moved from the expected tip, only
+ * once: if the branch has the commit already, the effect is done. REST cannot compare the old sha, but it moves a ref
+ * only forwards, and new commits are always based on the expected tip, so no one's commits are lost, and of two nodes
+ * that each made the commit only one succeeds.
  * https://docs.github.com/rest/git/refs
  */
 export class BranchEffect implements ExactAdapter {
   readonly class = 'exact';
   readonly #github: GitHub;
+  readonly #isSigned: boolean;
 
-  constructor({ github }: { readonly github: GitHub }) {
+  constructor({ github }: { readonly github: GitHub }, { isSigned = false }: BranchEffectOptions = {}) {
     this.#github = github;
+    this.#isSigned = isSigned;
   }
 
   async create(target: EffectTarget, marker: Marker, body: unknown, signal: AbortSignal): Promise<CreationOutcome> {
     const { repository, branch } = decodeInput('branch', BranchTargetSchema, target);
     const spec = decodeInput('branch', BranchBodySchema, body);
     const git = new GitData({ place: splitRepository(repository), signal }, { github: this.#github });
-    const commit = await writeCommit(git, spec, marker);
-    if ('problem' in commit) return { outcome: 'conflict', problem: commit.problem };
-    const ref = { id: commit.sha };
-    const tip = await git.tip(branch);
-    if (tip === commit.sha) return { outcome: 'exists', ref };
-    if ((tip ?? null) !== spec.expected) {
-      // The effect is done, and further commits have been added since.
-      if (tip !== undefined && (await git.isAncestor(commit.sha, tip))) return { outcome: 'exists', ref };
+    const wanted = await prepareTip(spec, { marker, isSigned: this.#isSigned }, git);
+    if ('problem' in wanted) return { outcome: 'conflict', problem: wanted.problem };
+    const explain = async (tip: string | undefined): Promise<CreationOutcome> => {
+      const id = tip === undefined ? undefined : await wanted.findIn(tip);
+      if (id !== undefined) return { outcome: 'exists', ref: { id } };
       return { outcome: 'conflict', problem: describeTip(branch, tip, spec.expected) };
-    }
+    };
+    const tip = await git.tip(branch);
+    if ((tip ?? null) !== spec.expected) return explain(tip);
+    const sha = await wanted.write();
+    if (sha === tip) return { outcome: 'exists', ref: { id: sha } };
     try {
-      await (tip === undefined ? git.createBranch(branch, commit.sha) : git.moveBranch(branch, commit.sha));
-      return { outcome: 'created', ref };
+      await (tip === undefined ? git.createBranch(branch, sha) : git.moveBranch(branch, sha));
+      return { outcome: 'created', ref: { id: sha } };
     } catch (error) {
       if (!hasCode(error, 'github-refused')) throw error;
       // The branch changed between the read and the write.
       const currentTip = await git.tip(branch);
-      if (currentTip === commit.sha) return { outcome: 'exists', ref };
-      return currentTip === tip
-        ? Promise.reject(error)
-        : { outcome: 'conflict', problem: describeTip(branch, currentTip, spec.expected) };
+      return currentTip === tip ? Promise.reject(error) : explain(currentTip);
     }
   }
-}
-
-async function writeCommit(
-  git: GitData,
-  body: BranchBody,
-  marker: Marker,
-): Promise<{ sha: string } | { problem: string }> {
-  if ('sha' in body) return { sha: body.sha };
-  if ('commit' in body) {
-    const { files, ...commit } = body.commit;
-    return {
-      sha: await git.write({ ...commit, message: withTrailer(commit.message, marker) }, files.map(toTreeEntry)),
-    };
-  }
-  const { commit, ...revert } = body.revert;
-  const reverted = await buildRevertEntries(git, commit, revert.parent);
-  if ('problem' in reverted) return reverted;
-  return { sha: await git.write({ ...revert, message: withTrailer(revert.message, marker) }, reverted.entries) };
 }
 
 function describeTip(branch: string, tip: string | undefined, expected: string | null): string {

@@ -1,9 +1,10 @@
 import * as z from 'zod';
 import { PullRequestBodySchema, PullRequestTargetSchema } from '../../../protocols/effect-bodies.ts';
 import type { EffectTarget } from '../../../protocols/effects.ts';
-import { hasCode } from '../../../protocols/errors.ts';
+import { asMeshError, hasCode } from '../../../protocols/errors.ts';
 import { type Marker, parseEffectKey, withMarker } from '../../../protocols/marker.ts';
 import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects.ts';
+import type { GitHubParameters } from '../client.ts';
 import { isSameLogin, type OwnParts } from '../own-login.ts';
 import { fetchAllPages } from '../pages.ts';
 import { decodeInput, decodeReply, splitRepository, toEffectRef } from '../reply.ts';
@@ -16,6 +17,8 @@ const PullSchema = z.object({
   body: z.string().nullish(),
   user: z.object({ login: z.string() }).nullish(),
 });
+
+const ReviewSchema = PullSchema.pick({ user: true });
 
 const PULLS_PATH = '/repos/{owner}/{repo}/pulls';
 const MAX_TITLE_CHARS = 256;
@@ -38,7 +41,47 @@ export class PullRequestEffect implements ExactAdapter {
 
   async create(target: EffectTarget, marker: Marker, body: unknown, signal: AbortSignal): Promise<CreationOutcome> {
     const pullTarget = decodeInput('pull-request', PullRequestTargetSchema, target);
-    const { title, text, draft } = decodeInput('pull-request', PullRequestBodySchema, body);
+    const { reviewers = [], ...pull } = decodeInput('pull-request', PullRequestBodySchema, body);
+    const opened = await this.#open(pullTarget, marker, pull, signal);
+    if (opened.outcome === 'conflict' || reviewers.length === 0) return opened;
+    const number = Number(opened.ref.id);
+    await this.#requestReviews({ ...splitRepository(pullTarget.repository), pull_number: number }, reviewers, signal);
+    return opened;
+  }
+
+  /**
+   * Asking twice changes nothing, unless the person has reviewed meanwhile.
+   * https://docs.github.com/rest/pulls/review-requests
+   */
+  async #requestReviews(pull: GitHubParameters, logins: readonly string[], signal: AbortSignal): Promise<void> {
+    const { github } = this.#parts;
+    const route = `GET ${PULLS_PATH}/{pull_number}/reviews`;
+    const reviews = await fetchAllPages(
+      github,
+      { route, parameters: pull, schema: ReviewSchema, limit: 1_000 },
+      signal,
+    );
+    for (const login of logins) {
+      if (reviews.items.some(({ user }) => isSameLogin(user?.login, login))) continue;
+      try {
+        await github.request(
+          `POST ${PULLS_PATH}/{pull_number}/requested_reviewers`,
+          { ...pull, reviewers: [login] },
+          signal,
+        );
+      } catch (error) {
+        // GitHub refuses the author and whoever is no collaborator. The pull request is open all the same.
+        if (signal.aborted || asMeshError(error).retryable) throw error;
+      }
+    }
+  }
+
+  async #open(
+    pullTarget: z.infer<typeof PullRequestTargetSchema>,
+    marker: Marker,
+    { title, text, draft }: z.infer<typeof PullRequestBodySchema>,
+    signal: AbortSignal,
+  ): Promise<CreationOutcome> {
     const existing = await this.#findExisting(pullTarget, marker, signal);
     if (existing !== undefined) return existing;
     const fields = {

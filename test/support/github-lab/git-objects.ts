@@ -58,6 +58,15 @@ export function objectRoutes({ url, repository }: LabParts): Routes {
   };
 }
 
+const WEB_FLOW = { name: 'GitHub', email: 'noreply@github.com' };
+const SIGNATURE_START = '-----BEGIN PGP SIGNATURE-----';
+
+/** Whether GitHub would show the commit as verified. */
+export async function isVerified(of: BareRepository, sha: string): Promise<boolean> {
+  const [headers = ''] = (await of.text(['cat-file', 'commit', sha])).split('\n\n');
+  return headers.includes(`\ngpgsig ${SIGNATURE_START}`);
+}
+
 export async function readCommit(of: BareRepository, url: string, sha: string): Promise<CommitShape> {
   if ((await of.type(sha)) !== 'commit') notFound();
   const format = ['%H', '%T', '%P', '%an', '%ae', '%aI', '%cn', '%ce', '%cI', '%B'].join('%x00');
@@ -98,11 +107,12 @@ async function writeTree(of: BareRepository, body: Json): Promise<string> {
   const index = join(of.dir, `index-${randomUUID()}`);
   const env = { GIT_INDEX_FILE: index };
   const lines: string[] = [];
+  if (!Array.isArray(body.tree) || body.tree.length === 0) throw new LabProblem(422, 'Invalid tree info');
   for (const entry of Array.isArray(body.tree) ? body.tree.filter(isJson) : []) {
     const { path, mode, content } = entry;
     const written =
       typeof content === 'string' ? await of.text(['hash-object', '-w', '--stdin'], { input: content }) : entry.sha;
-    if (written !== null && (await of.type(textOf(written))) === undefined)
+    if (written !== null && entry.type !== 'commit' && (await of.type(textOf(written))) === undefined)
       throw new LabProblem(422, 'tree.sha is not a valid object');
     lines.push(written === null ? `0 ${'0'.repeat(40)}\t${path}` : `${textOf(mode)} ${textOf(written)}\t${path}`);
   }
@@ -119,7 +129,11 @@ async function writeTree(of: BareRepository, body: Json): Promise<string> {
   }
 }
 
-/** Writes a commit as git does: the same body gives the same sha, if both dates are given. */
+/**
+ * Writes a commit as git does: the same body gives the same sha, if both dates are given. The commit of an App that
+ * names no author, committer or signature is signed, and so has another sha each time.
+ * https://docs.github.com/authentication/managing-commit-signature-verification/about-commit-signature-verification#signature-verification-for-bots
+ */
 async function writeCommit(of: BareRepository, body: Json, by: Account): Promise<string> {
   const { message, tree, parents } = body;
   if ((await of.type(textOf(tree))) !== 'tree') throw new LabProblem(422, 'Tree SHA does not exist');
@@ -129,9 +143,12 @@ async function writeCommit(of: BareRepository, body: Json, by: Account): Promise
       throw new LabProblem(422, 'Parent SHA does not exist or is not a commit object');
   }
   const author = lineOf(body.author, by);
-  const committer = isJson(body.committer) ? lineOf(body.committer, by) : author;
+  const isSigned = by.isApp && [body.author, body.committer, body.signature].every((each) => each === undefined);
+  const given = isSigned ? WEB_FLOW : body.committer;
+  const committer = isJson(given) ? lineOf(given, by) : author;
+  const signature = isSigned ? `gpgsig ${SIGNATURE_START}\n \n ${randomUUID()}\n -----END PGP SIGNATURE-----\n` : '';
   const parentLines = known.map((parent) => `parent ${parent}\n`).join('');
-  const input = `tree ${textOf(tree)}\n${parentLines}author ${author}\ncommitter ${committer}\n\n${textOf(message)}`;
+  const input = `tree ${textOf(tree)}\n${parentLines}author ${author}\ncommitter ${committer}\n${signature}\n${textOf(message)}`;
   return of.text(['hash-object', '-t', 'commit', '-w', '--stdin'], { input });
 }
 

@@ -1,0 +1,71 @@
+import type * as z from 'zod';
+import type { BranchBodySchema } from '../../protocols/effect-bodies.ts';
+import { appendTrailer, type Marker, parseEffectKey, withTrailer } from '../../protocols/marker.ts';
+import { type GitData, type ListedCommit, type TreeEntry, toObjectEntry, toTreeEntry } from './git-data.ts';
+import { buildRevertEntries } from './revert-entries.ts';
+
+type BranchBody = z.infer<typeof BranchBodySchema>;
+type CommitHeader = Omit<Extract<BranchBody, { commit: unknown }>['commit'], 'files'>;
+
+/** The commit that a branch is to get. */
+export interface NewTip {
+  /** Creates the commit, on no branch. @returns its sha */
+  write(): Promise<string>;
+  /** Returns the sha of the commit if an earlier attempt has put it into the history of this tip. */
+  findIn(tip: string): Promise<string | undefined>;
+}
+
+interface Signing {
+  readonly marker: Marker;
+  readonly isSigned: boolean;
+}
+
+export async function prepareTip(
+  body: BranchBody,
+  signing: Signing,
+  git: GitData,
+): Promise<NewTip | { readonly problem: string }> {
+  if ('sha' in body) {
+    const { sha } = body;
+    return {
+      write: async () => sha,
+      findIn: async (tip) => (tip === sha || (await git.isAncestor(sha, tip)) ? sha : undefined),
+    };
+  }
+  if ('commit' in body) {
+    const { files, objects = [] } = body.commit;
+    const entries = new Map(
+      [...objects.map(toObjectEntry), ...files.map(toTreeEntry)].map((each) => [each.path, each]),
+    );
+    return prepareCommit(body.commit, [...entries.values()], signing, git);
+  }
+  const reverted = await buildRevertEntries(git, body.revert.commit, body.revert.parent);
+  return 'problem' in reverted ? reverted : prepareCommit(body.revert, reverted.entries, signing, git);
+}
+
+/** A signed commit has another sha each time, so a commit is recognised by its key, its parents and its tree. */
+async function prepareCommit(
+  { parent, merged, message, author, at, signOff }: CommitHeader,
+  entries: readonly TreeEntry[],
+  { marker, isSigned }: Signing,
+  git: GitData,
+): Promise<NewTip> {
+  const tree = await git.writeTree(parent, entries);
+  const parents = merged === undefined ? [parent] : [parent, merged];
+  const named = isSigned ? undefined : { ...author, date: new Date(at).toISOString() };
+  const create = (text: string) =>
+    git.writeCommit({ message: withTrailer(text, marker), tree, parents, author: named });
+  const isOurs = (listed: ListedCommit) =>
+    parseEffectKey(listed.commit.message) === marker.key &&
+    listed.commit.tree.sha === tree &&
+    listed.parents.map(({ sha }) => sha).join() === parents.join();
+  return {
+    write: async () => {
+      if (signOff !== true) return (await create(message)).sha;
+      // Checks compare the sign-off with the author, and only a commit shows the address that GitHub gives an App.
+      const { name, email } = named ?? (await create(message)).author;
+      return (await create(appendTrailer(message, `Signed-off-by: ${name} <${email}>`))).sha;
+    },
+    findIn: async (tip) => (await git.listCommitsSince(parent, tip)).find(isOurs)?.sha,
+  };
+}
