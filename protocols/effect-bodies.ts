@@ -127,23 +127,11 @@ const CommitHeaderSchema = z.object({
   signOff: z.boolean().optional(),
 });
 
-/** An entry of a tree whose object the repository has already, such as a binary file or a link. */
-const CommittedObjectSchema = z.object({
-  path: z.string().min(1),
-  sha: ShaSchema,
-  mode: z.enum(['100644', '100755', '120000', '160000']),
-});
-export type CommittedObject = z.input<typeof CommittedObjectSchema>;
-
-/** Its tree is that of `parent`, with `objects` and `files` written over it. */
 const CommitBodySchema = CommitHeaderSchema.extend({
-  /** The second parent of a merge commit. */
+  /** The second parent of a merge commit. `files` then apply to its tree instead of that of `parent`. */
   merged: ShaSchema.optional(),
   files: z.array(CommittedFileSchema),
-  objects: z.array(CommittedObjectSchema).optional(),
-}).refine(({ merged, files, objects = [] }) => merged !== undefined || files.length + objects.length > 0, {
-  error: 'changes nothing',
-});
+}).refine(({ merged, files }) => merged !== undefined || files.length > 0, { error: 'changes nothing' });
 export type CommitBody = z.input<typeof CommitBodySchema>;
 
 /** A commit that reverts another one, file by file. Refused if a file has changed since. */

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { CommittedFile, CommittedObject } from '../../protocols/effect-bodies.ts';
+import type { CommittedFile } from '../../protocols/effect-bodies.ts';
 import { hasCode } from '../../protocols/errors.ts';
 import type { GitHub, GitHubParameters } from './client.ts';
 import { fetchAllPages } from './pages.ts';
@@ -149,9 +149,4 @@ export class GitData {
 export function toTreeEntry({ path, text, executable = false }: CommittedFile): TreeEntry {
   const entry = { path, mode: executable ? '100755' : '100644', type: 'blob' };
   return text === null ? { ...entry, sha: null } : { ...entry, content: text };
-}
-
-export function toObjectEntry(object: CommittedObject): TreeEntry {
-  // A submodule is a commit of another repository.
-  return { ...object, type: object.mode === '160000' ? 'commit' : 'blob' };
 }

@@ -1,7 +1,7 @@
 import type * as z from 'zod';
 import type { BranchBodySchema } from '../../protocols/effect-bodies.ts';
 import { appendTrailer, type Marker, parseEffectKey, withTrailer } from '../../protocols/marker.ts';
-import { type GitData, type ListedCommit, type TreeEntry, toObjectEntry, toTreeEntry } from './git-data.ts';
+import { type GitData, type ListedCommit, type TreeEntry, toTreeEntry } from './git-data.ts';
 import { buildRevertEntries } from './revert-entries.ts';
 
 type BranchBody = z.infer<typeof BranchBodySchema>;
@@ -32,13 +32,7 @@ export async function prepareTip(
       findIn: async (tip) => (tip === sha || (await git.isAncestor(sha, tip)) ? sha : undefined),
     };
   }
-  if ('commit' in body) {
-    const { files, objects = [] } = body.commit;
-    const entries = new Map(
-      [...objects.map(toObjectEntry), ...files.map(toTreeEntry)].map((each) => [each.path, each]),
-    );
-    return prepareCommit(body.commit, [...entries.values()], signing, git);
-  }
+  if ('commit' in body) return prepareCommit(body.commit, body.commit.files.map(toTreeEntry), signing, git);
   const reverted = await buildRevertEntries(git, body.revert.commit, body.revert.parent);
   return 'problem' in reverted ? reverted : prepareCommit(body.revert, reverted.entries, signing, git);
 }
@@ -50,7 +44,7 @@ async function prepareCommit(
   { marker, isSigned }: Signing,
   git: GitData,
 ): Promise<NewTip> {
-  const tree = await git.writeTree(parent, entries);
+  const tree = await git.writeTree(merged ?? parent, entries);
   const parents = merged === undefined ? [parent] : [parent, merged];
   const named = isSigned ? undefined : { ...author, date: new Date(at).toISOString() };
   const create = (text: string) =>

@@ -81,14 +81,13 @@ describe('effects / commits and review requests at GitHub', () => {
     }
   });
 
-  test('a merge commit has two parents, takes objects that exist, and may change nothing', async () => {
+  test('a merge commit has two parents, and the tree of the second with its files, if any', async () => {
     const merged = await lab.as('bob').push({ branch: 'main', files: { 'new.txt': 'new\n' } });
-    const sha = await lab.bare().text(['rev-parse', `${merged}:new.txt`]);
-    for (const objects of [[{ path: 'new.txt', sha, mode: '100644' as const }], []]) {
-      const { parent, target, body } = await prepare({ merged, files: [], objects });
+    for (const files of [[{ path: 'b.txt', text: 'b\n' }], []]) {
+      const { parent, target, body } = await prepare({ merged, files });
       const { id } = refOf(await asApp().create(target, MARKER, body, SIGNAL));
       assert.equal(await show('%P', id), `${parent} ${merged}`);
-      assert.equal(await lab.bare().textOf(id, 'new.txt'), 'new\n');
+      assert.equal(await lab.bare().text(['diff', '--name-only', merged, id]), files[0]?.path ?? '');
       assert.deepEqual(await asApp().create(target, MARKER, body, SIGNAL), { outcome: 'exists', ref: { id } });
     }
   });

@@ -10,7 +10,7 @@ export function bareBranchEffect(dir: string): ExactAdapter {
     create: async ({ branch }, _marker, given) => {
       const body = BranchBodySchema.parse(given);
       if (!('commit' in body)) throw new Error('only new commits are made here');
-      const { parent, merged, message, author, at, files, objects = [], signOff } = body.commit;
+      const { parent, merged, message, author, at, files, signOff } = body.commit;
       const env = {
         ...process.env,
 
@@ -24,9 +24,7 @@ export function bareBranchEffect(dir: string): ExactAdapter {
       };
       const git = (args: readonly string[], input = '') =>
         execFileSync('git', ['-C', dir, ...args], { encoding: 'utf8', env, input }).trim();
-      git(['read-tree', parent]);
-      for (const { mode, sha, path } of objects)
-        git(['update-index', '--add', '--cacheinfo', `${mode},${sha},${path}`]);
+      git(['read-tree', merged ?? parent]);
       for (const { path, text, executable } of files) {
         if (text === null) git(['update-index', '--force-remove', path]);
         else

@@ -112,7 +112,7 @@ async function writeTree(of: BareRepository, body: Json): Promise<string> {
     const { path, mode, content } = entry;
     const written =
       typeof content === 'string' ? await of.text(['hash-object', '-w', '--stdin'], { input: content }) : entry.sha;
-    if (written !== null && entry.type !== 'commit' && (await of.type(textOf(written))) === undefined)
+    if (written !== null && (await of.type(textOf(written))) === undefined)
       throw new LabProblem(422, 'tree.sha is not a valid object');
     lines.push(written === null ? `0 ${'0'.repeat(40)}\t${path}` : `${textOf(mode)} ${textOf(written)}\t${path}`);
   }
