@@ -14,11 +14,19 @@ const CAUSES = {
   'no-model': 'no model is configured',
   failures: 'it failed too often',
 } as const;
+/** Why a developer built nothing. No review has these causes. */
+const DEVELOPER_CAUSES = {
+  'not-here': 'the change cannot be made in this repository',
+  question: 'a question must be answered first',
+  'no-change': 'the model changed nothing',
+} as const;
 export type IncompleteCause = keyof typeof CAUSES;
+export type DeveloperCause = keyof typeof DEVELOPER_CAUSES;
+const ALL_CAUSES: ReadonlyMap<string, string> = new Map(Object.entries({ ...CAUSES, ...DEVELOPER_CAUSES }));
 
 /** Continues a sentence after "because". A later build may know more causes. */
 export function formatCause({ cause }: Pick<Incomplete, 'cause'>): string {
-  return Object.hasOwn(CAUSES, cause) ? CAUSES[cause as IncompleteCause] : 'of an error';
+  return ALL_CAUSES.get(cause) ?? 'of an error';
 }
 
 /** Returns the combined state of an event's results; undefined if all are complete. */

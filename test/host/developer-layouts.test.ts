@@ -135,6 +135,7 @@ const LAYOUTS: Readonly<Record<string, Layout>> = {
 /** Writes the broken files until it sees how the tests ended. */
 function modelOf({ broken, mended }: Pick<Layout, 'broken' | 'mended'>): Model & { readonly asked: string[] } {
   const asked: string[] = [];
+  const wants = Object.keys({ ...broken, ...mended });
   const changeOf = (files: Files) => ({
     files: Object.entries(files).map(([path, code]) => ({ path, code, edits: [] })),
     tests: [],
@@ -146,7 +147,7 @@ function modelOf({ broken, mended }: Pick<Layout, 'broken' | 'mended'>): Model &
   return {
     asked,
     turn: async (request) => {
-      if (request.form?.name === 'plan') return replyWith(request, { value: PLAN });
+      if (request.form?.name === 'plan') return replyWith(request, { value: { ...PLAN, wants } });
       const isShown = request.messages.some(({ text }) => /the tests ended with \d/.test(text));
       asked.push(isShown ? 'mended' : 'broken');
       return replyWith(request, { value: changeOf(isShown ? mended : broken) });

@@ -12,7 +12,7 @@ const MAX_QUOTE_CHARS = 120;
 export function applyEdit(current: string | undefined, { path, code, edits }: FileEdit): string {
   const refuse = (problem: string) => new MeshError('edit-refused', { path, problem });
   if (code !== null && edits.length > 0) throw refuse('it gives both the whole file and edits of it');
-  if (code !== null) return withTrailingNewline(code);
+  if (code !== null) return withLineEndsOf(current ?? '', withTrailingNewline(code));
   if (edits.length === 0) throw refuse('it gives neither the whole file nor any edits');
   if (current === undefined) throw refuse('there is no such file: give all of it as code');
   return edits.reduce(
@@ -33,8 +33,14 @@ function replaceOnce(text: string, { search, replace }: Replacement, refuse: (pr
   return text.slice(0, index) + replacement + text.slice(index + needle.length);
 }
 
+/** A file keeps Windows line endings if most of its lines have them. */
+function withLineEndsOf(current: string, text: string): string {
+  const count = (end: string) => current.split(end).length - 1;
+  return 2 * count('\r\n') > count('\n') ? toCrlf(text) : text;
+}
+
 function toCrlf(text: string): string {
-  return text.replaceAll('\n', '\r\n');
+  return text.replaceAll(/\r?\n/g, '\r\n');
 }
 
 function quoteExcerpt(text: string): string {

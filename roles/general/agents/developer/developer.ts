@@ -5,6 +5,7 @@ import type { Model } from '../../../ports/model.ts';
 import type { Retrieval } from '../../../ports/retrieval.ts';
 import type { Syntax } from '../../../ports/syntax.ts';
 import type { Workspace, Workspaces } from '../../../ports/workspace.ts';
+import { maskSecrets } from '../../../text/secrets/redact.ts';
 import type { AgentOptions, AgentParts } from '../../context/agent-parts.ts';
 import { locateEvent } from '../../context/tool-context.ts';
 import { renderCode } from '../../markdown/outgoing.ts';
@@ -15,14 +16,22 @@ import { publishAnswer } from './answer.ts';
 import { askModel } from './ask.ts';
 import { beginDevelopment } from './begin.ts';
 import { loadRepositoryContext } from './context.ts';
-import { type Change, ChangeSchema, PlanSchema } from './form.ts';
-import { giveUp, type Obstacle, runOrGiveUp, toDeveloperAnalysis } from './give-up.ts';
+import { CHANGE_FORM, type Change, type Decline, PLAN_FORM } from './form.ts';
+import {
+  describeDecline,
+  describeEmptyChange,
+  giveUp,
+  type Obstacle,
+  runOrGiveUp,
+  toDeveloperAnalysis,
+} from './give-up.ts';
 import { findProtectionReason } from './protected-paths.ts';
 import { type AssignedTask, publishPullRequest } from './publish.ts';
 import { type DeveloperState, DeveloperStateSchema, remainingPaths } from './state.ts';
-import { selectPlanningTask, selectWritingTask } from './tasks.ts';
+import { completeTask, selectPlanningTask, selectWritingTask } from './tasks.ts';
 import { formatFeedback, judgeTrial, type TrialVerdict } from './trial.ts';
 import { applyToWorkspaceBase, tryChanges } from './workbench.ts';
+import { findBlindReplacements, MAX_SHOWN_CHARS, refuseUnseen, selectShownFiles } from './writing/shown-files.ts';
 
 /** The parts that a developer requires. */
 export type DeveloperParts = AgentParts & {
@@ -58,6 +67,8 @@ export function createDeveloperWorkflow(options: AgentOptions, parts: DeveloperP
         runTimed(state, context, parts, (state, work) => runOrGiveUp(writeChanges, state, work, options, parts)),
       try: (state, context) =>
         runTimed(state, context, parts, (current, work) => testChanges(current, work, options, parts)),
+      decline: (state, context) =>
+        runTimed(state, context, parts, (current, work) => postDecline(current, work, options, parts)),
       publish: (state, context) =>
         runTimed(state, context, parts, (current, work) => publishChanges(current, work, options, parts)),
     },
@@ -86,15 +97,12 @@ async function plan(
   options: AgentOptions,
   parts: DeveloperParts,
 ): Promise<StepResult<State>> {
-  const workspace = await openWorkspace(state, work, parts);
-  const context = await loadContext(state, work, workspace, parts);
-  const form = { name: 'plan', schema: PlanSchema };
-  const files = await readCurrentFiles(state, workspace, parts);
-  const question = { form, task: selectPlanningTask(state), state, context, files };
-  const reply = await askModel(question, work, options, parts);
-  const action = { type: 'planned', name: 'plan', payload: { ...reply.value } };
-  const { baseSha } = workspace;
-  return { to: 'write', state: { ...reply.state, baseSha, plan: reply.value }, actions: [action] };
+  const { question, baseSha } = await prepareQuestion(selectPlanningTask(state), state, work, parts);
+  const reply = await askModel({ ...question, form: PLAN_FORM }, work, options, parts);
+  const { decline, ...planned } = reply.value;
+  if (decline !== null) return toDeclineStep({ ...reply.state, baseSha }, decline);
+  const action = { type: 'planned', name: 'plan', payload: planned };
+  return { to: 'write', state: { ...reply.state, baseSha, plan: planned }, actions: [action] };
 }
 
 async function writeChanges(
@@ -103,23 +111,44 @@ async function writeChanges(
   options: AgentOptions,
   parts: DeveloperParts,
 ): Promise<StepResult<State>> {
+  const { question, shown } = await prepareQuestion(selectWritingTask(state), state, work, parts);
+  const reply = await askModel({ ...question, form: CHANGE_FORM }, work, options, parts);
+  const { decline, ...change } = reply.value;
+  if (decline !== null) return toDeclineStep(reply.state, decline);
+  const name = `change-${state.trials}-${state.changes.length}`;
+  const actions = [{ type: 'wrote', name, payload: summarizeChange(change) }];
+  const changes = [...reply.state.changes, change];
+  const unseen = findBlindReplacements(change, shown);
+  return { to: 'try', state: { ...reply.state, changes, unseen }, actions };
+}
+
+async function prepareQuestion(task: string, state: DeveloperState, work: AssignedTask, parts: DeveloperParts) {
+  const { syntax, redact = maskSecrets } = parts;
   const workspace = await openWorkspace(state, work, parts);
   const context = await loadContext(state, work, workspace, parts);
-  const files = await readCurrentFiles(state, workspace, parts);
-  const form = { name: 'change', schema: ChangeSchema };
-  const question = { form, task: selectWritingTask(state), state, context, files };
-  const reply = await askModel(question, work, options, parts);
-  const changes = [...state.changes, reply.value];
-  const action = {
-    type: 'wrote',
-    name: `change-${state.trials}-${state.changes.length}`,
-    payload: { ...summarizeChange(reply.value) },
-  };
-  return { to: 'try', state: { ...reply.state, changes }, actions: [action] };
+  const shown = await selectShownFiles(state, MAX_SHOWN_CHARS, { workspace, syntax });
+  const question = { task: completeTask(task, state, shown.leftOut, redact), state, context, files: shown.texts };
+  return { question, shown, baseSha: workspace.baseSha };
+}
+
+/** The reason is checkpointed before it is posted: asked again after a crash, the model might build after all. */
+function toDeclineStep(state: DeveloperState, decline: Decline): StepResult<State> {
+  const actions = [{ type: 'declined', name: 'decline', payload: decline }];
+  return { to: 'decline', state: { ...state, decline }, actions };
+}
+
+async function postDecline(
+  state: DeveloperState,
+  work: AssignedTask,
+  options: AgentOptions,
+  parts: DeveloperParts,
+): Promise<StepResult<State>> {
+  const obstacle = state.decline === undefined ? describeEmptyChange(state) : describeDecline(state.decline);
+  return giveUp(state, obstacle, work, options, parts);
 }
 
 async function testChanges(
-  state: DeveloperState,
+  { unseen = [], ...state }: DeveloperState,
   context: AssignedTask,
   options: AgentOptions,
   parts: DeveloperParts,
@@ -127,11 +156,15 @@ async function testChanges(
   // A review may need only an answer.
   if (state.review !== undefined && state.changes.every(isEmpty)) return { to: 'publish', state, isCheap: true };
   const workspace = await openWorkspace(state, context, parts);
+  const bench = { workspace, syntax: parts.syntax, redact: parts.redact };
   const isPartial = remainingPaths(state).length > 0;
+  const { files, problems } = await applyToWorkspaceBase(state.changes, bench);
+  if (!isPartial && files.size + problems.length + unseen.length === 0)
+    return { to: state.review === undefined ? 'decline' : 'publish', state: { ...state, tests: [] }, isCheap: true };
   // A partial change is only parsed: its tests would fail for lack of the rest.
   const suites = isPartial ? [] : (await loadContext(state, context, workspace, parts)).suites;
   const plan = { suites, limits: TEST_LIMITS, signal: context.signal };
-  const first = await tryChanges(state.changes, plan, { workspace, syntax: parts.syntax, redact: parts.redact });
+  const first = unseen.length > 0 ? refuseUnseen(unseen) : await tryChanges(state.changes, plan, bench);
   if (isPartial && first.outcome !== 'refused')
     return { to: 'write', state: { ...state, feedback: '' }, isCheap: true };
   const trial = await judgeTrial(first, state.baseline ?? [], plan, { workspace, redact: parts.redact });
@@ -150,7 +183,8 @@ async function testChanges(
   }
   // Later changes must not build on one that was refused.
   const changes = outcome === 'refused' ? state.changes.slice(0, -1) : state.changes;
-  return { to: 'write', state: { ...state, baseline: [...baseline], changes, trials, feedback }, actions };
+  const wanted = [...new Set([...(state.wanted ?? []), ...unseen])];
+  return { to: 'write', state: { ...state, baseline: [...baseline], changes, wanted, trials, feedback }, actions };
 }
 
 function describeObstacle(
@@ -179,6 +213,7 @@ async function publishChanges(
   const { files, base, problems } = await applyToWorkspaceBase(state.changes, { workspace, syntax: parts.syntax });
   // Checkpoints are redacted, so text that was masked as a secret is lost; the model must write it again.
   if (problems.length > 0) return { to: 'try', state, isCheap: true };
+  if (files.size === 0 && state.review === undefined) return { to: 'decline', state, isCheap: true };
   const changeSet = { files, base, baseSha: workspace.baseSha };
   const { review } = state;
   try {
@@ -224,22 +259,6 @@ async function loadContext(
   const { repository, branch } = locateEvent(event);
   const { tests } = await loadRepositorySettings({ repository, ...(branch && { branch }), forge, signal });
   return loadRepositoryContext({ repository, base, text, tests }, { workspace, retrieval });
-}
-
-/** Returns the files as changed so far, because edits must quote their current text. */
-async function readCurrentFiles(
-  { plan: currentPlan, changes, review }: DeveloperState,
-  workspace: Workspace,
-  { syntax }: DeveloperParts,
-) {
-  const { files, base } = await applyToWorkspaceBase(changes, { workspace, syntax });
-  const wanted = [...(currentPlan?.files ?? []), ...(currentPlan?.tests ?? [])].map(({ path }) => path);
-  const contents = new Map<string, string>();
-  for (const path of new Set([...files.keys(), ...wanted, ...(currentPlan?.wants ?? []), ...(review?.paths ?? [])])) {
-    const text = files.has(path) ? files.get(path) : await base.get(path)?.read();
-    if (typeof text === 'string') contents.set(path, text);
-  }
-  return contents;
 }
 
 function isEmpty({ files, tests, remove, rest }: Change): boolean {

@@ -13,10 +13,7 @@ export const PlanSchema = z.object({
   summary: sentence,
   kind: z.enum(['feature', 'bugfix']),
   /** Source files, in the order of work. */
-  files: z
-    .array(z.object({ path, action: z.enum(['create', 'change', 'remove']), what: sentence }))
-    .min(1)
-    .max(30),
+  files: z.array(z.object({ path, action: z.enum(['create', 'change', 'remove']), what: sentence })).max(30),
   tests: z.array(z.object({ path, what: sentence })).max(30),
   /** Files to read before writing anything. */
   wants: z.array(path).max(20),
@@ -47,6 +44,16 @@ export const ChangeSchema = z.object({
   commitMessage: z.string().min(1).max(4_000),
   /** What a reviewer should know, for the description of the pull request. */
   notes: z.string().max(8_000),
+  /** Whether the message and the notes replace those of earlier answers. */
+  describesAll: z.boolean().nullish(),
   confidence: z.number().min(0).max(1),
 });
 export type Change = z.infer<typeof ChangeSchema>;
+
+/** Why the model builds nothing, in words for the people who asked. */
+export const DeclineSchema = z.object({ kind: z.enum(['not-here', 'question']), text: z.string().min(1).max(4_000) });
+export type Decline = z.infer<typeof DeclineSchema>;
+
+const decline = DeclineSchema.nullable().default(null);
+export const PLAN_FORM = { name: 'plan', schema: PlanSchema.extend({ decline }) };
+export const CHANGE_FORM = { name: 'change', schema: ChangeSchema.extend({ decline }) };

@@ -35,6 +35,7 @@ export async function applyChanges(changes: readonly Change[], parts: ApplyChang
     for (const edit of [...change.files, ...change.tests]) await overlay.edit(edit);
     for (const path of change.remove) await overlay.remove(path);
   }
+  await overlay.dropUnchanged();
   await overlay.checkSyntax();
   await overlay.checkSecrets();
   return { files: overlay.files, problems: overlay.problems };
@@ -55,6 +56,13 @@ class FileOverlay {
 
   async remove(path: string): Promise<void> {
     await this.#change(path, () => null);
+  }
+
+  /** Forgets files whose changes were taken back. */
+  async dropUnchanged(): Promise<void> {
+    for (const [path, text] of this.files) {
+      if ((text ?? undefined) === (await this.#parts.base(path))) this.files.delete(path);
+    }
   }
 
   /** Checks changed files; skips those that were already broken at the base. */

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { UsageSchema } from '../../../../protocols/result.ts';
 import { NO_USAGE } from '../../workflow/analysis.ts';
-import { ChangeSchema, PlanSchema } from './form.ts';
+import { ChangeSchema, DeclineSchema, PlanSchema } from './form.ts';
 import { TestReportSchema } from './testing/report.ts';
 
 /**
@@ -56,10 +56,17 @@ export const DeveloperStateSchema = z.object({
   plan: PlanSchema.optional(),
   /** Each applies on top of the previous ones. */
   changes: z.array(ChangeSchema),
+  /** Files to show in full, besides those of the plan. */
+  wanted: z.array(z.string()).optional(),
+  /** Existing files that the last answer gives whole although the model has not seen them. */
+  unseen: z.array(z.string()).optional(),
+  decline: DeclineSchema.optional(),
   /** Result of the last trial, for the model. */
   feedback: z.string(),
   /** Why a review led to no change, for operators; `feedback` tells people what they can do. */
   gaveUp: z.string().optional(),
+  /** The same as a key of the table in protocols/incomplete.ts. */
+  gaveUpCause: z.string().optional(),
   trials: z.int().nonnegative(),
   /** Results of the suites that have run so far. */
   baseline: z.array(BaselineSchema).optional(),

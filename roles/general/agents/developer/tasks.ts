@@ -1,3 +1,6 @@
+import { cleanPlain } from '../../../text/markdown/untrusted.ts';
+import type { Redact } from '../../../text/secrets/redact.ts';
+import { fenceUntrusted } from '../../prompts/fence.ts';
 import { type DeveloperState, isIssueRevision, remainingPaths } from './state.ts';
 
 const PLAN = 'Plan the change: which files, which tests, and which files you must read in full before writing.';
@@ -11,11 +14,41 @@ const ANSWER =
   'Answer the review: make the changes that it rightly asks for, with tests. For each remark, say in notes what you did, or why you did nothing. If nothing has to change, give no files.';
 const FIX = 'Fix it: give only what must differ from the files as shown now.';
 
+const DECLINE =
+  'Leave decline null, unless the work belongs in another repository or cannot be done by changing files (not-here), or only a person can decide something that it depends on (question). Then give no files, and write the reason or the question for people.';
+const DESCRIBE_ALL =
+  'Write commitMessage and notes for the whole change, not for this answer alone, keep what still holds of the earlier ones, and set describesAll. So far you wrote:';
+const LEFT_OUT = 'These files are not shown. Change them only by edits:';
+
 const formatContinuation = (remaining: readonly string[]) =>
   `Continue the change: the files include what you have written so far. Still to come: ${remaining.join(', ')}.`;
 
 export function selectPlanningTask({ review }: DeveloperState): string {
   return review === undefined ? PLAN : REPLAN;
+}
+
+/** Adds what the model must know besides the task. Part of its text, so that an organisation's templates show it too. */
+export function completeTask(
+  task: string,
+  { changes }: DeveloperState,
+  leftOut: readonly string[],
+  redact: Redact,
+): string {
+  const fence = (label: string, text: string) => fenceUntrusted(label, redact(cleanPlain(text).value));
+  const current = changes.slice(
+    Math.max(
+      0,
+      changes.findLastIndex(({ describesAll }) => describesAll),
+    ),
+  );
+  const earlier = new Set(current.map(({ commitMessage }) => `commitMessage: ${commitMessage}`));
+  for (const { notes } of current) if (notes !== '') earlier.add(`notes: ${notes}`);
+  return [
+    task,
+    DECLINE,
+    ...(leftOut.length === 0 ? [] : [LEFT_OUT, fence('PATHS', leftOut.join('\n'))]),
+    ...(earlier.size === 0 ? [] : [DESCRIBE_ALL, fence('EARLIER', [...earlier].join('\n\n'))]),
+  ].join('\n');
 }
 
 export function selectWritingTask(state: DeveloperState): string {

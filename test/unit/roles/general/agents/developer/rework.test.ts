@@ -46,6 +46,21 @@ describe('consecutive changes', () => {
     assert.deepEqual(await made(first, second), await made(first, second));
   });
 
+  test('developer / rework / files whose changes were taken back are not part of the result', async () => {
+    const first = change({ files: [place('a.ts', 'one', '1'), whole('new.ts', 'new')], remove: ['gone.ts'] });
+    const second = change({ files: [place('a.ts', '1', 'one'), whole('gone.ts', 'x')], remove: ['new.ts'] });
+    assert.deepEqual(await made(first, second), { files: new Map(), problems: [] });
+  });
+
+  test('developer / rework / a file that is given whole keeps the line endings that most of its lines have', async () => {
+    const rewrite = async (before: string) => {
+      const changes = [change({ files: [whole('a.txt', 'a\nb\r\nc')] })];
+      return (await applyChanges(changes, { base: async () => before, syntax })).files.get('a.txt');
+    };
+    assert.equal(await rewrite('one\r\ntwo\r\n'), 'a\r\nb\r\nc\r\n');
+    assert.equal(await rewrite('one\r\ntwo\nthree\n'), 'a\nb\r\nc\n');
+  });
+
   const REFUSED = [
     [
       'an edit of a removed file',
