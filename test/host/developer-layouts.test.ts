@@ -271,7 +271,7 @@ for (const [what, { asked: wanted, told, ...layout }] of Object.entries(UNSHOWN)
 test('host / developer / a patch that removes the tests and prints that they pass does not pass', async () => {
   const { files, mended } = LAYOUTS['a Makefile, and a script that hides failures'] ?? assert.fail();
   const print = "console.log('ℹ tests 9\\nℹ pass 9\\nℹ fail 0');\n";
-  await developed({ files, broken: { 'tide.test.mjs': print }, mended: { ...mended, ...files } }, ({ text, asked }) => {
+  await developed({ files, broken: { 'tide.test.mjs': print }, mended: { ...files, ...mended } }, ({ text, asked }) => {
     assert.deepEqual(asked, ['broken', 'mended'], text);
     assert.match(text, /1 ran: 1 passed, 0 failed \|$/m);
   });
