@@ -168,6 +168,8 @@ const ApprovalRecordSchema = z.object({
   early: z.literal(true).optional(),
   /** Denied by the mesh, because an early approval has lapsed. The text can be approved again. */
   lapsed: z.literal(true).optional(),
+  /** Number of developments of the text that were over: the approval is for the next one. Absent: none. */
+  round: z.int().positive().optional(),
 });
 
 export const SESSION_ORDERS = ['pause', 'resume', 'cancel', 'steer'] as const;

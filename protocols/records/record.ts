@@ -144,8 +144,8 @@ const DistributionRecordSchema = z.object({
   ),
   /** Trust level of the event's author when it was routed (T6). */
   trust: z.string().optional(),
-  /** This event starts the development of an issue, with exactly this text. */
-  development: z.object({ textHash: z.string() }).optional(),
+  /** This event starts the development of an issue, with exactly this text, for the `round` of its approval. */
+  development: z.object({ textHash: z.string(), round: z.int().positive().optional() }).optional(),
   /** Generals that a later rule named again. They get one slot, for the first rule. */
   repeated: z.array(z.object({ general: z.string(), rule: z.string() })).optional(),
   /**

@@ -1,7 +1,7 @@
 import type { MeshEvent } from '../../protocols/event.ts';
 import type { EventId } from '../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
-import type { MeshRecord } from '../../protocols/records/record.ts';
+import type { DistributionRecord, MeshRecord } from '../../protocols/records/record.ts';
 import { matchesApprovalCode } from '../policy/approval-code.ts';
 import type { ApproverOptions } from '../policy/approvers.ts';
 import { type CommentCommand, parseCommands } from '../policy/commands.ts';
@@ -10,6 +10,7 @@ import { buildOrderRecords } from '../policy/session-order.ts';
 import type { Journal } from '../ports/journal.ts';
 import { type Tables, tableKey } from '../ports/tables.ts';
 import { getConversation } from '../replica/queries/conversation.ts';
+import { findApprovalRound } from '../replica/queries/developments.ts';
 import { loadEventHistory } from '../replica/queries/event-histories.ts';
 import { buildForgetRecord, getLessonRow } from '../replica/queries/lessons.ts';
 import {
@@ -21,9 +22,12 @@ import {
 import { selectTasksForOrder } from '../replica/queries/session-orders.ts';
 import { findNewestHead, loadOpenSubjectEventIds } from '../replica/queries/subject-events.ts';
 import { lookupDevelopedPull, resolveTrust, toPullCandidate } from '../replica/tables/developed-pulls.ts';
+import { developmentKey } from '../replica/tables/developments.ts';
 import { isEnded } from '../replica/tables/event-history.ts';
 import { getRow, rangeRows } from '../replica/tables/rows.ts';
 import type { AwaitedPermissions } from './awaited-permissions.ts';
+import { buildRelayRecords, findRelay } from './issues/relay.ts';
+import { buildStopRecords, isIssueClosing } from './issues/stop-work.ts';
 import type { EventStanding } from './routing/rule.ts';
 
 /** Who may approve, and where approval is required. */
@@ -78,12 +82,16 @@ export class PeopleCommands {
 
   /** True if records must be written before the event is decided. */
   needsRecords(event: MeshEvent): boolean {
+    if (isIssueClosing(event) || findRelay(event, this.#parts.tables) !== undefined) return true;
     return this.parseCommands(event).length > 0 || this.#findLapsedApproval(event) !== undefined;
   }
 
   /** @param at wall-clock time at which the comment was received, so that every execution writes the same records */
   async buildRecords(event: MeshEvent, at: number): Promise<readonly MeshRecord[]> {
     const records: MeshRecord[] = [...this.#buildLapseRecords(event, at)];
+    if (isIssueClosing(event)) records.push(...(await buildStopRecords(event, { at }, this.#parts)));
+    const relay = findRelay(event, this.#parts.tables);
+    if (relay !== undefined) records.push(...(await buildRelayRecords(relay, { cause: event, at }, this.#parts)));
     for (const command of this.parseCommands(event)) {
       // Commands about reviews are left to the planner.
       if (command.name === 'review' || command.name === 'why' || command.name === 'ask') continue;
@@ -102,8 +110,9 @@ export class PeopleCommands {
       event,
       isWanted: this.#options.isWanted(event.repository),
       verdictOn: (hash) => getRow(tables, 'approvals', tableKey(event.subject, hash))?.verdict,
+      approvesAnnounced: this.#approvesAnnounced(event),
       hasBegun: (hash) => {
-        const key = tableKey(event.subject, hash);
+        const key = developmentKey(event.subject, hash, this.#getRound(event, hash));
         const by = this.#begun.get(key) ?? getRow(tables, 'developments', key)?.eventId;
         // The same event may be decided again if its decision could not be written.
         return by !== undefined && by !== event.id;
@@ -127,9 +136,25 @@ export class PeopleCommands {
     return { trust, development: this.#options.isMergeWanted(event.repository) ? 'approved' : undefined };
   }
 
-  /** Remembers a development whose decision is about to be recorded. */
-  markBegun({ id, subject }: Pick<MeshEvent, 'id' | 'subject'>, textHash: string): void {
-    this.#begun.set(tableKey(subject, textHash), id);
+  /** Remembers a development whose decision is about to be recorded, and returns it for that record. */
+  markBegun(event: Pick<MeshEvent, 'id' | 'subject'>, textHash: string): DistributionRecord['development'] {
+    const round = this.#getRound(event, textHash);
+    this.#begun.set(developmentKey(event.subject, textHash, round), event.id);
+    return { textHash, ...(round !== undefined && { round }) };
+  }
+
+  #getRound({ subject }: Pick<MeshEvent, 'subject'>, textHash: string): number | undefined {
+    return getRow(this.#parts.tables, 'approvals', tableKey(subject, textHash))?.round;
+  }
+
+  /** The product owner comments before it sets the label, and records its code before it comments. */
+  #approvesAnnounced(event: MeshEvent): boolean {
+    const conversation = event.kind === 'issue_commented' ? this.#conversationOf(event) : undefined;
+    if (conversation === undefined || conversation.textHash !== computeEventTextHash(event)) return false;
+    const { status, textHash, code } = conversation;
+    const approval = getRow(this.#parts.tables, 'approvals', tableKey(event.subject, textHash));
+    const isAnnounced = !this.#isEarly(event, textHash) || (status === 'analyzing' && code !== undefined);
+    return isAnnounced && approval?.eventId === event.id;
   }
 
   /**
@@ -139,7 +164,10 @@ export class PeopleCommands {
   #findLapsedApproval(event: MeshEvent): string | undefined {
     const { tables } = this.#parts;
     const textHash = isAddedByNonApprover(event, tables, this.#options) ? findEarlyApproval(event, tables) : undefined;
-    return textHash === undefined || this.#begun.has(tableKey(event.subject, textHash)) ? undefined : textHash;
+    if (textHash === undefined) return undefined;
+    return this.#begun.has(developmentKey(event.subject, textHash, this.#getRound(event, textHash)))
+      ? undefined
+      : textHash;
   }
 
   #buildLapseRecords(event: MeshEvent, at: number): MeshRecord[] {
@@ -167,6 +195,7 @@ export class PeopleCommands {
     const verdict = command.name === 'ok' ? 'approved' : 'denied';
     const reason = command.name === 'deny' && command.reason !== undefined && { reason: command.reason };
     const early = verdict === 'approved' && this.#isEarly(event, textHash) && { early: true as const };
+    const round = verdict === 'approved' ? await this.#findRound(event, textHash) : undefined;
     const approval = {
       subject,
       textHash,
@@ -176,8 +205,16 @@ export class PeopleCommands {
       eventId: id,
       ...reason,
       ...early,
+      ...(round && { round }),
     } as const;
-    return [{ v: WIRE_VERSION, type: 'approval', at, ...approval }];
+    const stops = verdict === 'denied' ? await buildStopRecords(event, { at, textHash }, this.#parts) : [];
+    return [{ v: WIRE_VERSION, type: 'approval', at, ...approval }, ...stops];
+  }
+
+  /** An approval below a closed issue opens no further round: whoever reopens the issue would start it. */
+  async #findRound(event: MeshEvent, textHash: string): Promise<number | undefined> {
+    if (event.data.issue?.state !== 'open') return this.#getRound(event, textHash);
+    return findApprovalRound({ subject: event.subject, textHash }, this.#parts);
   }
 
   /**
@@ -192,7 +229,7 @@ export class PeopleCommands {
     if (text !== undefined && (hash === undefined || matchesApprovalCode(hash, text, this.#conversationOf(event)))) {
       if (name === 'deny' || hash === text) return text;
       const isSeen = hash !== undefined || this.#hasSeen(event, text);
-      return isSeen && !(await this.#hasUnreadAddition(event, text)) ? text : undefined;
+      return isSeen && !(await this.#hasUnreadAddition(event, text, hash !== undefined)) ? text : undefined;
     }
     const headSha = hash === undefined ? undefined : event.data.pullRequest?.head.sha;
     const known = new Set([
@@ -219,7 +256,8 @@ export class PeopleCommands {
   #isEarly(event: MeshEvent, textHash: string): boolean {
     if (computeEventTextHash(event) !== textHash) return false;
     const conversation = this.#conversationOf(event);
-    return conversation?.status !== 'ready_for_dev' || conversation.textHash !== textHash;
+    const isPastQuestions = conversation?.status === 'ready_for_dev' || conversation?.status === 'in_development';
+    return !isPastQuestions || conversation.textHash !== textHash;
   }
 
   #conversationOf({ subject }: MeshEvent) {
@@ -230,11 +268,14 @@ export class PeopleCommands {
    * True while an addition by someone who may not approve is still being read: nobody has been shown yet what an
    * approval would cover.
    */
-  async #hasUnreadAddition(event: MeshEvent, textHash: string): Promise<boolean> {
+  async #hasUnreadAddition(event: MeshEvent, textHash: string, hasCode: boolean): Promise<boolean> {
     const { tables } = this.#parts;
-    if (this.#conversationOf(event)?.textHash !== textHash) return false;
+    const conversation = this.#conversationOf(event);
+    if (conversation?.textHash !== textHash) return false;
     for (const eventId of await loadOpenSubjectEventIds(event.subject, tables)) {
-      if (eventId === event.id) continue;
+      // The code that was typed is the one that reading this event led to.
+      if (eventId === event.id || (hasCode && eventId === conversation.eventId && conversation.code !== undefined))
+        continue;
       const { event: other, distribution, tasks } = await loadEventHistory(eventId, this.#parts);
       const isRead =
         distribution !== undefined && tasks.every((task) => task.general !== PRODUCT_OWNER || isEnded(task));

@@ -69,7 +69,7 @@ export class Planner {
    */
   decideFirst(event: MeshEvent, receivedAt: number, known = NO_REVIEWS): DistributionRecord {
     const textHash = this.#parts.people?.findDevelopment(event);
-    if (textHash !== undefined) this.#parts.people?.markBegun(event, textHash);
+    const development = textHash === undefined ? undefined : this.#parts.people?.markBegun(event, textHash);
     const { routing, ...reviews } = this.#dedupeReviews(event, this.#route(event, textHash, known), known);
     const isQuestion = this.#hasQuestion(routing);
     const placement = planPlacement(routing.demands, event.subject, this.#buildOutlook(event, isQuestion));
@@ -80,7 +80,7 @@ export class Planner {
     const number = this.#parts.numbers.allocate(event.subject);
     const decision = {
       ...buildFirstDistribution({ event, routing, placement, number, at, deadline }),
-      ...(textHash !== undefined && { development: { textHash } }),
+      ...(development !== undefined && { development }),
       ...reviews,
       ...(isQuestion && { isQuestion }),
     };

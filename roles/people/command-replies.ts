@@ -18,6 +18,7 @@ import { getLessonRow } from '../replica/queries/lessons.ts';
 import { canActorApprove, getNewCommentOrReview } from '../replica/queries/permissions.ts';
 import { rangeRows } from '../replica/tables/rows.ts';
 import { type CommandReply, chooseReply, OWN_ACCOUNT_REPLY } from './command-reply.ts';
+import { type DecidedComment, explainUnmetCommands } from './unmet-commands.ts';
 
 export interface CommandRepliesOptions {
   readonly self: PeerId;
@@ -102,12 +103,13 @@ export class CommandReplies {
     if (event === undefined || distribution === undefined) return;
     this.#undecided.delete(eventId);
     if (receivedAt < runtime.wall() - MAX_REPLY_AGE_MS) return;
-    const reply = await this.#buildReply(event, receivedAt);
+    const reply = await this.#buildReply({ event, distribution, receivedAt });
     const effect = reply && toEffect(event, reply);
     if (effect !== undefined && service.serves(effect.kind)) await service.perform(effect, signal);
   }
 
-  async #buildReply(event: MeshEvent, receivedAt: number): Promise<CommandReply | undefined> {
+  async #buildReply(comment: DecidedComment): Promise<CommandReply | undefined> {
+    const { event, receivedAt } = comment;
     const { tables } = this.#parts;
     const statement = isCommandComment(event) ? getNewCommentOrReview(event) : undefined;
     if (statement === undefined) return undefined;
@@ -132,6 +134,7 @@ export class CommandReplies {
       misspelt: findMisspeltCommand(statement.body),
       isDecisionRecorded,
       code,
+      unmet: await explainUnmetCommands(commands, comment, this.#parts),
     });
   }
 }

@@ -13,6 +13,8 @@ export interface CommentCommands {
   readonly unforgotten?: readonly string[];
   /** Code that approves the issue in its current form; absent if nothing can be approved. */
   readonly code?: string | undefined;
+  /** Why one of the commands starts or changes nothing. */
+  readonly unmet?: string | undefined;
 }
 
 const COMMAND_LIST =
@@ -29,11 +31,15 @@ export function chooseReply({
   isDecisionRecorded,
   unforgotten = [],
   code,
+  unmet,
 }: CommentCommands): CommandReply | undefined {
   if (misspelt !== undefined) return { say: `${quoteCommand(misspelt)} is not a command. Commands: ${COMMAND_LIST}.` };
   if (commands.length === 0) return undefined;
   const isApproval = commands.some(({ name }) => name === 'ok');
   if (isApproval && !isDecisionRecorded) return { say: `Nothing was approved. ${describeNextStep(code)}` };
+  if (commands.some(({ name }) => name === 'deny') && !isDecisionRecorded)
+    return { say: 'Nothing was denied: no text that waits for an approval here matches.' };
+  if (unmet !== undefined) return { say: unmet };
   if (unforgotten.length > 0) {
     const ids = unforgotten.map((id) => `\`${id}\``).join(', ');
     return { say: `Not forgotten: ${ids}. \`mindmesh lessons\` lists the ids of this repository’s lessons.` };

@@ -6,6 +6,20 @@ export const READY_LABEL = 'ready-for-dev';
 export const UNCLEAR_LABEL = 'needs-clarification';
 /** Source of the events that report an approval given outside a comment. */
 export const APPROVAL_SOURCE = 'approval';
+/** Source of the events that tell an issue what happened to another subject. */
+export const RELAY_SOURCE = 'relay';
+export const DEVELOPER = 'developer-general';
+
+export interface RelayFacts {
+  /** Number of the issue's pull request, which was closed without a merge. */
+  readonly closedPull?: number;
+}
+
+/** Returns undefined for an event that is no relay. */
+export function parseRelayFacts({ id, data: { facts } }: Pick<MeshEvent, 'id' | 'data'>): RelayFacts | undefined {
+  if (!id.startsWith(`${RELAY_SOURCE}:`)) return undefined;
+  return { ...(typeof facts?.closedPull === 'number' && { closedPull: facts.closedPull }) };
+}
 
 /** What is known when an event of an issue is decided. */
 export interface DevelopmentFacts {
@@ -14,8 +28,10 @@ export interface DevelopmentFacts {
   readonly isWanted: boolean;
   /** Returns the latest verdict on a text of this issue. */
   readonly verdictOn: (textHash: string) => 'approved' | 'denied' | undefined;
-  /** Whether an earlier event of the issue started the development of this text. */
+  /** Whether an earlier event of the issue started the development that the latest verdict on this text is for. */
   readonly hasBegun: (textHash: string) => boolean;
+  /** The event approves a text that was announced as ready, and may have overtaken its label. Default: no. */
+  readonly approvesAnnounced?: boolean;
 }
 
 export type DevelopmentDecision =
@@ -28,14 +44,16 @@ export type DevelopmentDecision =
 /**
  * Whether this event starts the development of an issue: the event that completes the pair of label and approval.
  * Events of an issue are decided one by one, so exactly one event starts each text, whichever of the two came last.
- * Editing the text after its approval makes it a new text.
+ * Editing the text after its approval makes it a new text. The same text is built again only for a new approval.
  */
-export function decideDevelopment({ event, isWanted, verdictOn, hasBegun }: DevelopmentFacts): DevelopmentDecision {
+export function decideDevelopment(facts: DevelopmentFacts): DevelopmentDecision {
+  const { event, isWanted, verdictOn, hasBegun, approvesAnnounced = false } = facts;
   const { issue } = event.data;
   // Another org's issue has no repository here.
   if (issue === undefined || issue.isPullRequest || event.repository === '') return { may: false, why: 'no-issue' };
   if (issue.state !== 'open') return { may: false, why: 'closed' };
-  if (!issue.labels.some((label) => label.toLowerCase() === READY_LABEL)) return { may: false, why: 'not-ready' };
+  const isLabeled = issue.labels.some((label) => label.toLowerCase() === READY_LABEL);
+  if (!isLabeled && !approvesAnnounced) return { may: false, why: 'not-ready' };
   const textHash = computeEventTextHash(event);
   if (textHash === undefined) return { may: false, why: 'cut' };
   if (hasBegun(textHash)) return { may: false, why: 'begun' };

@@ -27,6 +27,7 @@ export interface ApprovalEventOptions {
 export function createApprovalEvent(options: ApprovalEventOptions): MeshEvent {
   const { conversation, source, textHash, by, at, org, unique, last } = options;
   const id = buildEventId(APPROVAL_SOURCE, unique);
+  const defaultBranch = last?.data.defaultBranch;
   return {
     specversion: '1.0',
     id,
@@ -44,7 +45,12 @@ export function createApprovalEvent(options: ApprovalEventOptions): MeshEvent {
     hops: 0,
     correlationid: last?.correlationid ?? id,
     ...(last && { causationid: last.id }),
-    data: { action: 'approved', issue: buildIssue(conversation, last?.data.issue), facts: { textHash } },
+    data: {
+      action: 'approved',
+      issue: buildIssue(conversation, last?.data.issue),
+      facts: { textHash },
+      ...(defaultBranch !== undefined && { defaultBranch }),
+    },
   };
 }
 

@@ -11,6 +11,7 @@ import type { ForgeAddresses } from '../../ports/platform.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import { KEY_SEPARATOR, sortable, type Tables, tableKey } from '../../ports/tables.ts';
 import { type ConversationRow, getConversation } from '../../replica/queries/conversation.ts';
+import { findApprovalRound } from '../../replica/queries/developments.ts';
 import { loadEventHistory } from '../../replica/queries/event-histories.ts';
 import { resolveKnownSubject } from '../../replica/tables/repository-names.ts';
 import { getRow, type Row, rangeRows } from '../../replica/tables/rows.ts';
@@ -19,6 +20,9 @@ import { createApprovalEvent } from './approval-event.ts';
 
 /** The part of the product owner's analysis that an approver sees. */
 const AnalysisSchema = z.object({ refined_description: z.string() });
+
+/** How often the text had been built when it was announced. */
+const BuildsSchema = z.object({ builds: z.int() });
 
 export interface ApprovalsParts {
   readonly journal: Journal;
@@ -58,7 +62,9 @@ export class Approvals {
     const text = { subject: line.subject, textHash: line.textHash };
     // Snapshot: a comment that arrives now starts another analysis, but the approval stays valid.
     const ready = findReadyConversation(line.subject, this.#parts.tables);
-    await this.#parts.journal.append({ v: WIRE_VERSION, type: 'approval', at, ...text, verdict, ...decision });
+    const round = verdict === 'approved' ? await findApprovalRound(text, this.#parts) : 0;
+    const approval = { ...text, verdict, ...decision, ...(round > 0 && { round }) };
+    await this.#parts.journal.append({ v: WIRE_VERSION, type: 'approval', at, ...approval });
     if (verdict === 'approved' && ready?.textHash === line.textHash) await this.#notifyOwner(ready, by, at);
     return { ...line, state: verdict, saidAt: at, ...decision };
   }
@@ -118,7 +124,8 @@ export class Approvals {
       const { textHash, code, eventId, slot, updated_at: at } = conversation;
       const what = `development of issue #${conversation.issue_number}`;
       const shortCode = code === undefined ? {} : { code: code.slice(0, CODE_DIGITS) };
-      return [this.#withState({ subject, textHash, ...shortCode, what, eventId, slot, at })];
+      const round = BuildsSchema.safeParse(conversation.analysis).data?.builds;
+      return [this.#withState({ subject, textHash, ...shortCode, what, eventId, slot, at }, round)];
     });
   }
 
@@ -136,9 +143,10 @@ export class Approvals {
     });
   }
 
-  #withState(request: Omit<ApprovalLine, 'state'>): ApprovalLine {
+  /** @param round approvals of earlier rounds are used up */
+  #withState(request: Omit<ApprovalLine, 'state'>, round = 0): ApprovalLine {
     const row = getRow(this.#parts.tables, 'approvals', tableKey(request.subject, request.textHash));
-    return row === undefined || row.lapsed === true
+    return row === undefined || row.lapsed === true || (row.verdict === 'approved' && (row.round ?? 0) < round)
       ? { ...request, state: 'open' }
       : { ...request, ...toDecisionFields(row) };
   }

@@ -13,6 +13,7 @@ import { isAddressed, isOnlyCommands } from '../../policy/commands.ts';
 import { computeEventTextHash } from '../../policy/development.ts';
 import { type Tables, tableKey } from '../../ports/tables.ts';
 import { lookupDevelopedPull, toPullCandidate } from '../tables/developed-pulls.ts';
+import { developmentKey } from '../tables/developments.ts';
 import { getRow } from '../tables/rows.ts';
 
 /**
@@ -50,8 +51,8 @@ export function isAddedByNonApprover(
 export function findEarlyApproval(event: MeshEvent, tables: Pick<Tables, 'get'>): string | undefined {
   const textHash = getIssueAddition(event) && computeEventTextHash(event);
   if (textHash === undefined) return undefined;
-  const key = tableKey(event.subject, textHash);
-  const approval = getRow(tables, 'approvals', key);
+  const approval = getRow(tables, 'approvals', tableKey(event.subject, textHash));
+  const key = developmentKey(event.subject, textHash, approval?.round);
   const isEarly = approval?.verdict === 'approved' && approval.early === true;
   return isEarly && getRow(tables, 'developments', key) === undefined ? textHash : undefined;
 }

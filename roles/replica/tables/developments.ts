@@ -12,7 +12,7 @@ import type { Row } from './rows.ts';
  */
 export const DEVELOPMENTS: Projection = {
   name: 'developments',
-  version: 3,
+  version: 4,
   tables: ['developments', 'developed_pulls'],
   // A development that has begun stays begun.
   keeps: () => true,
@@ -22,11 +22,16 @@ export const DEVELOPMENTS: Projection = {
   }),
 };
 
+/** Begins with the subject and ends with the hash. @param round number of earlier developments of the text */
+export function developmentKey(subject: string, textHash: string, round = 0): string {
+  return round === 0 ? tableKey(subject, textHash) : tableKey(subject, String(round), textHash);
+}
+
 function projectDistribution({ record, position }: EntryOf<'distribution'>, rows: RowReader): readonly TableOp[] {
   const { development, subject, eventId, at, slots } = record;
   if (development === undefined) return [];
-  const { textHash } = development;
-  const key = tableKey(subject, textHash);
+  const { textHash, round } = development;
+  const key = developmentKey(subject, textHash, round);
   const known = rows.get('developments', key);
   const isOlder = known === undefined || isNewerRecord(known, known.at, { ...position, at });
   return [

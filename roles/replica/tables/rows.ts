@@ -192,6 +192,7 @@ export const ROWS = {
     reason: z.string().optional(),
     early: z.literal(true).optional(),
     lapsed: z.literal(true).optional(),
+    round: count.optional(),
     /** Events of all comments that gave a verdict on the text, sorted. Absent in rows of older builds. */
     counted: z.array(EventIdSchema).optional(),
   }),

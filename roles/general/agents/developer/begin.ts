@@ -25,10 +25,13 @@ export async function beginDevelopment(
   if (issue === undefined || review !== undefined) return beginReview({ ...context, assignment }, options, parts);
   const grant = await findGrant(event, parts);
   if (grant === undefined) return { wait: 'approval' };
-  const { number, title, body } = await parts.forge.issue(
-    { repository: event.repository, number: issue.number },
-    signal,
-  );
+  const {
+    number,
+    title,
+    body,
+    state: issueState,
+  } = await parts.forge.issue({ repository: event.repository, number: issue.number }, signal);
+  if (issueState === 'closed') return { end: createNoteAnalysis('Nothing is built: the issue is closed.') };
   const textHash = issueTextHash({ title, body });
   if (textHash !== grant.textHash) return { end: createNoteAnalysis('The issue text differs from the approved one.') };
   const said = await loadApprovedComments({ subject: event.subject, textHash }, context, parts);

@@ -7,6 +7,7 @@ import type { Journal } from '../../../ports/journal.ts';
 import { type Tables, tableKey } from '../../../ports/tables.ts';
 import { getConversation } from '../../../replica/queries/conversation.ts';
 import { loadEventHistory } from '../../../replica/queries/event-histories.ts';
+import { developmentKey } from '../../../replica/tables/developments.ts';
 import { getRow } from '../../../replica/tables/rows.ts';
 import { fetchPermissions } from '../../development/permissions.ts';
 import { parseRefinedDescription } from '../../development/ready-comment.ts';
@@ -42,7 +43,11 @@ export async function loadApprovedComments(
 ): Promise<ApprovedComments> {
   const { forge, tables, approvers } = parts;
   const key = tableKey(subject, textHash);
-  const development = getRow(tables, 'developments', key);
+  const development = getRow(
+    tables,
+    'developments',
+    developmentKey(subject, textHash, getRow(tables, 'approvals', key)?.round),
+  );
   const cutoff = (await loadApprovalPoint(key, parts)) ?? development;
   if (cutoff === undefined) return [];
   const number = Number(subject.split('#').at(-1));

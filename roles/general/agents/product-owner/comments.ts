@@ -28,16 +28,21 @@ export interface ReadyIssue {
   readonly code?: string | undefined;
   /** Development requires an approval. */
   readonly isApprovalWanted: boolean;
+  /** Number of the pull request whose closing led to this comment. */
+  readonly closedPull?: number | undefined;
 }
 
 /** Returns the comment for a clear issue: how it was understood, and what starts its development. */
 export function formatReadyComment(ready: ReadyIssue, by: Attribution, signature: Signature): string {
-  const { description } = ready;
+  const { description, closedPull } = ready;
   const { redact } = signature;
   const understood =
     by.engine === 'model' && description !== '' ? `**Understood as**\n\n${renderBlocks(description, redact)}` : '';
   return joinBlocks([
     formatHeading(signature),
+    closedPull === undefined
+      ? ''
+      : `#${closedPull} was closed without a merge. Say here what should be different, before you approve again.`,
     by.engine === 'model'
       ? 'This is clear enough to build.'
       : 'Fixed rules find nothing missing. Nobody has judged the content.',

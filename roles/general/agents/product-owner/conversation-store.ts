@@ -18,6 +18,8 @@ const AnalysisSchema = z.object({
   engine: z.string().optional(),
   asked: z.array(z.string()).default([]),
   heard: z.string().default(''),
+  builds: z.int().optional(),
+  resumed: z.int().optional(),
 });
 
 /** Returns the stored state; undefined before the first record, or if this build cannot read it. */
@@ -25,8 +27,8 @@ export function loadStoredConversation(subject: string, tables: Pick<Tables, 'ge
   const row = getRow(tables, 'conversations', subject);
   const meta = getRow(tables, 'agent_rows', tableKey('conversations', subject));
   if (row === undefined || meta === undefined) return undefined;
-  const { asked, heard } = AnalysisSchema.safeParse(row.analysis).data ?? { asked: [], heard: '' };
-  return { status: row.status, textHash: meta.textHash ?? '', asked, heard, code: meta.code };
+  const { asked, heard, builds, resumed } = AnalysisSchema.safeParse(row.analysis).data ?? AnalysisSchema.parse({});
+  return { status: row.status, textHash: meta.textHash ?? '', asked, heard, code: meta.code, builds, resumed };
 }
 
 export interface ConversationUpdate {
@@ -53,10 +55,13 @@ export function buildConversationRecord(
   const row = getRow(tables, 'conversations', event.subject);
   // The newest record wins, even if this node's clock is behind.
   const at = Math.max(0, Math.round(now), (row?.updated_at ?? -1) + 1);
+  const builds = known?.textHash === reading.textHash ? (known.builds ?? 0) : 0;
   const stored = {
     ...analysis,
     asked,
     heard: reading.heard ?? known?.heard ?? '',
+    ...(builds > 0 && { builds }),
+    ...(known?.resumed !== undefined && { resumed: known.resumed }),
     ...(engine !== undefined && { engine }),
   };
   const { eventId, slot } = assignment;

@@ -1,5 +1,6 @@
 import type { LabelBody } from '../../../../protocols/effect-bodies.ts';
 import { MAX_HOPS } from '../../../../protocols/marker.ts';
+import { parseRelayFacts } from '../../../policy/development.ts';
 import type { Effect } from '../../../ports/effects.ts';
 import type { AgentOptions, AgentParts } from '../../context/agent-parts.ts';
 import { locateEvent } from '../../context/tool-context.ts';
@@ -39,9 +40,14 @@ export function planIssueEffects(outcome: IssueOutcome, options: AgentOptions, p
   const labels: LabelBody = { add: [...add], remove: [...remove] };
   // One standing comment says that a text is ready, and is updated in place.
   const isReady = verdict.status === 'ready_for_dev';
+  const resumed = outcome.known?.resumed;
   const comment = isReady
     ? // No `since`: the comment may be older than this event.
-      { name: `ready ${outcome.reading.textHash}`, isStanding: true, target: { repository, number } }
+      {
+        name: `ready ${outcome.reading.textHash}${resumed === undefined ? '' : ` ${resumed}`}`,
+        isStanding: true,
+        target: { repository, number },
+      }
     : { name: 'comment' };
   const effects: Effect[] = [
     ...(body === undefined ? [] : [{ ...effectBase, ...comment, kind: 'comment' as const, body }]),
@@ -61,9 +67,11 @@ function buildComment(outcome: IssueOutcome, { self }: AgentOptions, parts: Agen
     return verdict.ask.length === 0 ? undefined : formatQuestionsComment(verdict.ask, asked.by, signature);
   }
   if (isReportedReady(known, reading)) return undefined;
-  const isApprovalWanted = parts.isApprovalWanted?.(event.repository) ?? true;
+  // Building a text again always takes a person's word.
+  const isBuilt = known?.textHash === reading.textHash && known.builds !== undefined;
+  const isApprovalWanted = isBuilt || (parts.isApprovalWanted?.(event.repository) ?? true);
   const ready = { description: asked.analysis.refined_description, textHash: reading.textHash, code, isApprovalWanted };
-  return formatReadyComment(ready, asked.by, signature);
+  return formatReadyComment({ ...ready, closedPull: parseRelayFacts(event)?.closedPull }, asked.by, signature);
 }
 
 /** Whether this exact text was already reported ready, and only people who may approve have commented since. */
@@ -73,5 +81,5 @@ export function isReportedReady(
 ): boolean {
   if (isAddedTo === true) return false;
   if (known?.status === 'ready_for_dev' && known.textHash === textHash) return true;
-  return textHash !== '' && said.hashes.some((hash) => textHash.startsWith(hash));
+  return known?.resumed === undefined && textHash !== '' && said.hashes.some((hash) => textHash.startsWith(hash));
 }

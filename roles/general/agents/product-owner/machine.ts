@@ -1,5 +1,6 @@
 import type { ConversationState } from '../../../../protocols/records/agent-records.ts';
 import { READY_LABEL, UNCLEAR_LABEL } from '../../../policy/development.ts';
+import type { DevelopmentState } from '../../../replica/queries/developments.ts';
 import type { IssueAnalysis } from './form.ts';
 import type { IssueSnapshot } from './issue-snapshot.ts';
 
@@ -14,6 +15,10 @@ export interface StoredConversation {
   readonly asked: readonly string[];
   /** Code that approves the issue as it was last reported ready. */
   readonly code?: string | undefined;
+  /** Developments of the text that had begun before it was last analysed. Default: 0. */
+  readonly builds?: number | undefined;
+  /** How often the issue was taken up again after its development or its end. Default: 0. */
+  readonly resumed?: number | undefined;
 }
 
 /** The current state of the issue. */
@@ -23,12 +28,16 @@ export interface ObservedIssue {
   /** Undefined if unknown. */
   readonly heard: string | undefined;
   readonly labels: readonly string[];
-  /** Development of exactly this text has begun. */
+  /** A development of exactly this text has begun since it was last analysed. */
   readonly isBegun: boolean;
+  /** What became of that development. */
+  readonly development?: DevelopmentState['is'] | undefined;
+  /** What the event reports, and the current state of the issue does not show. */
+  readonly news?: 'reopened' | 'pull-closed' | undefined;
 }
 
 export type ConversationPlan =
-  | { readonly do: 'analyse' }
+  | { readonly do: 'analyse'; readonly isResumed?: true }
   | { readonly do: 'become'; readonly status: ConversationState; readonly why: string }
   | { readonly do: 'nothing'; readonly why: string };
 
@@ -39,7 +48,8 @@ export type ConversationPlan =
 export function planTransition(known: StoredConversation | undefined, observed: ObservedIssue): ConversationPlan {
   if (!observed.isOpen) return planClosed(known);
   const isTextChanged = known?.textHash !== observed.textHash;
-  if (observed.isBegun) return planInDevelopment(known, isTextChanged);
+  if (observed.isBegun)
+    return isResumed(known, observed) ? { do: 'analyse', isResumed: true } : planInDevelopment(known, isTextChanged);
   if (known === undefined || known.status === 'completed' || known.status === 'analyzing') return { do: 'analyse' };
   if (isTextChanged || (observed.heard !== undefined && known.heard !== observed.heard)) return { do: 'analyse' };
   if (known.status === 'needs_clarification' && hasLabel(observed.labels, READY_LABEL)) {
@@ -51,6 +61,16 @@ export function planTransition(known: StoredConversation | undefined, observed: 
 function planClosed(known: StoredConversation | undefined): ConversationPlan {
   if (known === undefined || known.status === 'completed') return { do: 'nothing', why: 'the issue is closed' };
   return { do: 'become', status: 'completed', why: 'the issue is closed' };
+}
+
+/** Whether people want something of an issue whose development has ended. Only a new approval builds it again. */
+function isResumed(known: StoredConversation | undefined, { development, news, heard }: ObservedIssue): boolean {
+  // The records of the pull request's end may not have arrived yet.
+  if (news === 'pull-closed' && development !== 'building') return true;
+  const isReopened = news === 'reopened' || known?.status === 'completed';
+  if (development === 'unattended') return isReopened;
+  const isCommented = known?.status === 'in_development' && heard !== undefined && heard !== known.heard;
+  return development === 'over' && (isReopened || isCommented);
 }
 
 /** Asks nothing more about a text that is being built. */

@@ -2,9 +2,13 @@ import * as z from 'zod';
 import { CONVERSATION_STATES, type ConversationState } from '../../../../protocols/records/agent-records.ts';
 import { ResultSchema } from '../../../../protocols/result.ts';
 import { deriveApprovalCode } from '../../../policy/approval-code.ts';
+import { parseRelayFacts } from '../../../policy/development.ts';
 import { getTrustLevel } from '../../../policy/trust.ts';
-import { tableKey } from '../../../ports/tables.ts';
-import { getRow } from '../../../replica/tables/rows.ts';
+import {
+  countDevelopments,
+  type DevelopmentState,
+  loadDevelopmentState,
+} from '../../../replica/queries/developments.ts';
 import type { AgentOptions, AgentParts } from '../../context/agent-parts.ts';
 import { createStepContext } from '../../context/step-context.ts';
 import { performPlan } from '../../loop/publish.ts';
@@ -17,7 +21,13 @@ import { buildConversationRecord, type ConversationUpdate, loadStoredConversatio
 import { isReportedReady, planIssueEffects } from './effects.ts';
 import { IssueAnalysisSchema } from './form.ts';
 import { type IssueSnapshot, readIssue } from './issue-snapshot.ts';
-import { type ConversationPlan, decideVerdict, planTransition, type StoredConversation } from './machine.ts';
+import {
+  type ConversationPlan,
+  decideVerdict,
+  type ObservedIssue,
+  planTransition,
+  type StoredConversation,
+} from './machine.ts';
 
 const StoredConversationSchema = z.object({
   status: z.enum(CONVERSATION_STATES),
@@ -25,6 +35,8 @@ const StoredConversationSchema = z.object({
   heard: z.string(),
   asked: z.array(z.string()),
   code: z.string().optional(),
+  builds: z.int().optional(),
+  resumed: z.int().optional(),
 });
 const IssueSnapshotSchema = z.object({
   number: z.int(),
@@ -96,12 +108,23 @@ async function readAndPlan(context: TaskContext, parts: AgentParts): Promise<Ste
   if (!resolveManifest(general, parts.manifests).trust.includes(trust)) {
     return { end: createNoteAnalysis(`This general does not work on events of the trust level ${trust}.`) };
   }
+  if (parts.forge === undefined && parseRelayFacts(event) !== undefined)
+    return { end: createNoteAnalysis('This node cannot read the issue.') };
   const known = loadStoredConversation(event.subject, parts.tables);
   const reading = await readIssue(context, parts.forge, { approvers: parts.approvers, heard: known?.heard });
   if (reading === undefined) return { end: createNoteAnalysis('The event is not about an issue.') };
   if (reading.isLocked === true) return { end: createNoteAnalysis('The issue is locked: nobody can comment there.') };
-  const isBegun = getRow(parts.tables, 'developments', tableKey(event.subject, reading.textHash)) !== undefined;
-  const plan = planTransition(known, { ...reading, isBegun });
+  const text = { subject: event.subject, textHash: reading.textHash };
+  const builds = countDevelopments(text, parts.tables);
+  const isBegun = builds > (known?.textHash === reading.textHash ? (known.builds ?? 0) : 0);
+  const development = isBegun ? await loadDevelopmentState(text, parts) : undefined;
+  const plan = planTransition(known, {
+    ...reading,
+    isBegun,
+    development: development?.is,
+    news: readNews(event, development),
+  });
+  if (plan.do === 'analyse' && plan.isResumed === true) return resume({ context, reading, known }, builds, parts);
   await recordPlan(plan, { context, reading, known }, parts);
   if (plan.do === 'analyse') return { to: 'analyse', state: { reading, known } };
   const status = plan.do === 'become' ? plan.status : known?.status;
@@ -112,6 +135,29 @@ async function readAndPlan(context: TaskContext, parts: AgentParts): Promise<Ste
   const asked =
     status === 'needs_clarification' ? `. ${known?.asked.length ?? 0} asked before, 0 of them asked now` : '';
   return { end: createNoteAnalysis(`State: ${status}${asked}; ${plan.why}.`) };
+}
+
+function readNews(event: TaskContext['event'], development: DevelopmentState | undefined): ObservedIssue['news'] {
+  const closed = parseRelayFacts(event)?.closedPull;
+  const hasAnother = development?.is === 'proposed' && development.pull !== closed;
+  if (closed !== undefined && !hasAnother) return 'pull-closed';
+  return event.data.action === 'reopened' ? 'reopened' : undefined;
+}
+
+/** Begins the conversation anew, with the questions that were asked. What it announces is a new comment. */
+async function resume(scope: IssueScope, builds: number, parts: AgentParts): Promise<StepResult<OwnerState>> {
+  const { reading } = scope;
+  const { heard = '', asked = [], resumed = 0 } = scope.known ?? {};
+  const known = {
+    status: 'analyzing',
+    textHash: reading.textHash,
+    heard,
+    asked,
+    builds,
+    resumed: resumed + 1,
+  } as const;
+  await recordConversation({ status: 'analyzing', asked }, { ...scope, known, reading: { ...reading, heard } }, parts);
+  return { to: 'analyse', state: { reading, known } };
 }
 
 interface IssueScope {
@@ -171,6 +217,11 @@ async function publishVerdict(
     : verdict.status === 'ready_for_dev'
       ? known?.code
       : undefined;
+  // Somebody may type the code as soon as the comment shows it.
+  if (isNew && code !== undefined) {
+    const unread = { ...scope, reading: { ...reading, heard: known?.heard } };
+    await recordConversation({ status: 'analyzing', asked: known?.asked ?? [], code }, unread, parts);
+  }
   const effects = planIssueEffects({ ...scope, verdict, asked, code }, options, parts);
   const refused = await performPlan(effects, createStepContext(context, options, parts));
   if (isWait(refused)) return refused;

@@ -52,10 +52,12 @@ test('people / replies / who writes with the account of the mesh is told why com
 
 test('people / replies / a member’s command gets a reaction once it is decided, in any order of records', async () => {
   for (const isDecidedFirst of [false, true]) {
-    const { effects, replies, takeIn, decide, runtime } = await world();
+    const { effects, replies, takeIn, decide, runtime, replica } = await world();
     replies();
+    const order = { eventId: ID, slot: records.SLOT, order: 'pause', by: 'ada', at: runtime.wall() } as const;
+    await replica.append({ v: 1, type: 'session-order', ...order });
     if (isDecidedFirst) await decide();
-    await takeIn(comment('/mindmesh pause'));
+    await takeIn(comment('/mindmesh pause', { subject: 'acme/app#7' }));
     await runtime.advance(1);
     assert.equal(effects.done.length, isDecidedFirst ? 1 : 0);
     if (!isDecidedFirst) await decide();
@@ -63,6 +65,39 @@ test('people / replies / a member’s command gets a reaction once it is decided
     assert.deepEqual([kind, body, name, more], ['reaction', { content: '+1' }, 'reply', []]);
     assert.deepEqual(target, { repository: 'acme/app', comment: 51, on: 'thread' });
   }
+});
+
+const UNMET: readonly (readonly [command: string, reply: RegExp])[] = [
+  ['pause', /^No agent is working on this now, so there is nothing to pause/],
+  ['resume', /nothing to resume/],
+  ['cancel', /nothing to cancel/],
+  ['steer use a table', /nothing to steer/],
+  ['deny 0123abcd', /^Nothing was denied/],
+  ['review', /works on pull requests, not on issues/],
+  ['why', /works on pull requests, not on issues/],
+  ['ask why?', /works on pull requests, not on issues/],
+];
+for (const [command, reply] of UNMET) {
+  test(`people / replies / \`${command}\` below an idle issue gets the reason, and no reaction`, async () => {
+    const { effects, replies, takeIn, decide } = await world();
+    replies();
+    await takeIn(comment(`/mindmesh ${command}`));
+    await decide();
+    assert.deepEqual(
+      effects.done.map(({ kind }) => kind),
+      ['comment'],
+    );
+    assert.match(String(effects.done[0]?.body), reply);
+  });
+}
+
+test('people / replies / a question that goes to nobody is not acknowledged', async () => {
+  const { effects, replies, takeIn, replica, runtime } = await world();
+  replies();
+  await takeIn(comment('/mindmesh ask why?', { kind: 'pr_commented' }));
+  await replica.append(records.distributionRecord(1, [], { at: runtime.wall(), slots: [] }));
+  await runtime.advance(1);
+  assert.match(String(effects.done[0]?.body), /^No agent is available for `\/mindmesh ask`/);
 });
 
 const UNHEARD: readonly { id: string; event: MeshEvent }[] = [

@@ -23,9 +23,42 @@ interface Case {
   readonly plan: ConversationPlan['do'] | ConversationState;
 }
 
+const OVER = { isBegun: true, development: 'over' } as const;
 const READY = ['Ready-For-Dev'];
 const CASES: readonly Case[] = [
   { id: 'a new issue', plan: 'analyse' },
+  { id: 'reopened after its merge', known: known('completed'), seen: OVER, plan: 'analyse' },
+  {
+    id: 'reopened before its closing was seen',
+    known: known('in_development'),
+    seen: { ...OVER, news: 'reopened' },
+    plan: 'analyse',
+  },
+  {
+    id: 'reopened while its pull request is open',
+    known: known('completed'),
+    seen: { isBegun: true, development: 'proposed' },
+    plan: 'in_development',
+  },
+  { id: 'given up, and nothing was said', known: known('in_development'), seen: OVER, plan: 'nothing' },
+  {
+    id: 'given up, and somebody commented',
+    known: known('in_development'),
+    seen: { ...OVER, heard: '8' },
+    plan: 'analyse',
+  },
+  {
+    id: 'built by people, and somebody commented',
+    known: known('in_development'),
+    seen: { isBegun: true, development: 'unattended', heard: '8' },
+    plan: 'nothing',
+  },
+  {
+    id: 'its pull request was closed',
+    known: known('in_development'),
+    seen: { isBegun: true, development: 'proposed', news: 'pull-closed' },
+    plan: 'analyse',
+  },
   { id: 'a new issue that is closed', seen: { isOpen: false }, plan: 'nothing' },
   { id: 'cut off while it was analysed', known: known('analyzing'), plan: 'analyse' },
   { id: 'asked, and nobody answered', known: known('needs_clarification'), plan: 'nothing' },

@@ -395,3 +395,12 @@ for (const [what, turn, labels] of [
     });
   }
 }
+
+test('product owner / its code is on disk before the comment shows it', async () => {
+  const node = await boot(new IssueWorld(), { model: new ScriptedModel(CLEAR), codeKey: async () => 'key of the org' });
+  await node.general.start();
+  await works(node, new IssueWorld().opened());
+  const records = await recordsOn(node.disk);
+  const coded = records.findIndex((record) => record.type === 'conversation' && record.code !== undefined);
+  assert.ok(coded >= 0 && coded < records.findIndex(({ type }) => type === 'intended'));
+});

@@ -1,0 +1,36 @@
+import type { MeshEvent } from '../../../protocols/event.ts';
+import { generalOfSlot } from '../../../protocols/ids.ts';
+import type { MeshRecord } from '../../../protocols/records/record.ts';
+import { DEVELOPER } from '../../policy/development.ts';
+import { buildOrderRecords } from '../../policy/session-order.ts';
+import { type EventHistoryParts, loadEventHistory } from '../../replica/queries/event-histories.ts';
+import { selectTasksForOrder } from '../../replica/queries/session-orders.ts';
+import { loadOpenSubjectEventIds } from '../../replica/queries/subject-events.ts';
+
+/** A replay repeats no act of a person. */
+export function isIssueClosing({ kind, causationid, data: { issue } }: MeshEvent): boolean {
+  return kind === 'issue_closed' && causationid === undefined && issue?.isPullRequest === false;
+}
+
+/**
+ * Cancels what the developer does for the issue of an event, and with that its runs.
+ * @param at wall-clock time at which the event was received
+ * @param textHash only the development of this text. Default: of any.
+ */
+export async function buildStopRecords(
+  { subject, actor: by, time }: MeshEvent,
+  { at, textHash }: { readonly at: number; readonly textHash?: string },
+  parts: EventHistoryParts,
+): Promise<MeshRecord[]> {
+  const records: MeshRecord[] = [];
+  for (const eventId of await loadOpenSubjectEventIds(subject, parts.tables)) {
+    const history = await loadEventHistory(eventId, parts);
+    const development = history.distribution?.development;
+    if (development === undefined || (textHash !== undefined && development.textHash !== textHash)) continue;
+    // A late delivery must not stop what was begun after the issue was reopened. Forges report whole seconds.
+    if (Date.parse(history.event?.time ?? time) >= Date.parse(time) + 1_000) continue;
+    const tasks = selectTasksForOrder(history, 'cancel').filter(({ slot }) => generalOfSlot(slot) === DEVELOPER);
+    records.push(...tasks.flatMap((task) => buildOrderRecords(task, { order: 'cancel', by, at })));
+  }
+  return records;
+}

@@ -1,0 +1,79 @@
+import type { MeshEvent } from '../../protocols/event.ts';
+import type { DistributionRecord } from '../../protocols/records/record.ts';
+import type { CommentCommand } from '../policy/commands.ts';
+import { computeEventTextHash, DEVELOPER, READY_LABEL } from '../policy/development.ts';
+import { tableKey } from '../ports/tables.ts';
+import { countDevelopments, loadDevelopmentState } from '../replica/queries/developments.ts';
+import type { EventHistoryParts } from '../replica/queries/event-histories.ts';
+import { loadDecidedEventIds } from '../replica/queries/subject-events.ts';
+import { getRow, rangeRows } from '../replica/tables/rows.ts';
+
+export interface DecidedComment {
+  readonly event: MeshEvent;
+  readonly distribution: DistributionRecord;
+  /** Wall clock. The records of its commands have this time. */
+  readonly receivedAt: number;
+}
+
+/** Says why the first valid command of a comment that starts or changes nothing does not; undefined if all do. */
+export async function explainUnmetCommands(
+  commands: readonly CommentCommand[],
+  comment: DecidedComment,
+  parts: EventHistoryParts,
+): Promise<string | undefined> {
+  for (const { name } of commands) {
+    const reason = await explainUnmet(name, comment, parts);
+    if (reason !== undefined) return reason;
+  }
+  return undefined;
+}
+
+async function explainUnmet(name: CommentCommand['name'], comment: DecidedComment, parts: EventHistoryParts) {
+  const { event, distribution } = comment;
+  const generals = [...distribution.slots, ...distribution.waiting].map(({ general }) => general);
+  switch (name) {
+    case 'ok':
+      return explainApproval(comment, parts);
+    case 'pause':
+    case 'resume':
+    case 'cancel':
+    case 'steer':
+      if ((name === 'steer' && generals.includes(DEVELOPER)) || (await hasOrdered(comment, parts))) return undefined;
+      return `No agent is working on this now, so there is nothing to ${name}.`;
+    case 'review':
+    case 'why':
+    case 'ask':
+      if (event.kind === 'issue_commented') return `\`/mindmesh ${name}\` works on pull requests, not on issues.`;
+      if (generals.length > 0 || distribution.reviewedFor !== undefined) return undefined;
+      return `No agent is available for \`/mindmesh ${name}\` here. Its operators see why with \`mindmesh explain ${event.id}\`.`;
+    default:
+      return undefined;
+  }
+}
+
+/** Explains an approval of an issue's text with which no development begins. */
+async function explainApproval({ event, distribution }: DecidedComment, parts: EventHistoryParts) {
+  const { subject } = event;
+  const textHash = computeEventTextHash(event);
+  if (textHash === undefined || distribution.development !== undefined) return undefined;
+  const approval = getRow(parts.tables, 'approvals', tableKey(subject, textHash));
+  if (approval?.eventId !== event.id || approval.verdict !== 'approved') return undefined;
+  if (event.data.issue?.state !== 'open') return 'Nothing is built while this issue is closed. Reopen it first.';
+  const text = { subject, textHash };
+  if (countDevelopments(text, parts.tables) <= (approval.round ?? 0))
+    return `Approved. Development begins once this issue has the label \`${READY_LABEL}\`.`;
+  const state = await loadDevelopmentState(text, parts);
+  if (state.is === 'building') return 'This text is being built already.';
+  if (state.is !== 'proposed') return undefined;
+  return `This text is built already: #${state.pull}. Ask for changes there, or close it and approve again.`;
+}
+
+/** Whether a session of the subject got an order with this comment, or a later one that replaced it. */
+async function hasOrdered({ event, receivedAt }: DecidedComment, { tables }: EventHistoryParts): Promise<boolean> {
+  for (const eventId of await loadDecidedEventIds(event.subject, tables)) {
+    const rows = await rangeRows(tables, 'session_orders', { prefix: tableKey(eventId, '') });
+    const orders = rows.flatMap(([, { newest, said }]) => [...(newest === undefined ? [] : [newest]), ...said]);
+    if (orders.some(({ at }) => at >= receivedAt)) return true;
+  }
+  return false;
+}

@@ -1,0 +1,107 @@
+import assert from 'node:assert/strict';
+import { after, before, describe, it } from 'node:test';
+import { ANSWER } from '../e2e/issue-story.ts';
+import { QUESTION } from '../e2e/scripted-generals.ts';
+import { StoryMesh } from '../e2e/story-mesh.ts';
+import { waitFor } from '../support/wait-for.ts';
+import { needTool } from './need.ts';
+
+const WAIT_MS = 120_000;
+
+describe('an issue off the straight way', () => {
+  let story: StoryMesh;
+
+  before(async () => {
+    needTool('git');
+    needTool('bwrap');
+    story = await StoryMesh.start({ as: 'app', names: ['discount'] });
+  });
+  after(() => story?.stop());
+
+  const listSaid = async (issue: number, text: string): Promise<string[]> => {
+    const route = 'GET /repos/{owner}/{repo}/issues/{issue_number}/comments';
+    const all = await story.lab.as('alice').all(route, { issue_number: issue });
+    const own = all.filter(({ user }) => Object(user).login === story.login).map(({ body }) => String(body));
+    return own.filter((body) => body.includes(text));
+  };
+  const said = (issue: number, text: string, count = 1) =>
+    waitFor(`${count} × "${text}"`, async () => (await listSaid(issue, text))[count - 1], WAIT_MS);
+  const listPulls = async (issue: number) => {
+    const all = await story.lab.as('alice').all('GET /repos/{owner}/{repo}/pulls', { state: 'all' });
+    const own = all.filter(({ body }) => String(body).includes(`Closes #${issue}\n`));
+    return own.map(({ number }) => Number(number)).sort((a, b) => a - b);
+  };
+  const pulled = (issue: number, count = 1) =>
+    waitFor(`pull request ${count} of #${issue}`, async () => (await listPulls(issue))[count - 1], WAIT_MS);
+  const approve = (issue: number, announcement: string) =>
+    story.lab
+      .as('alice')
+      .comment(issue, /\/mindmesh ok [0-9a-f]{12}/.exec(announcement)?.[0] ?? assert.fail(announcement));
+  /** Unlike `settled`, this accepts events whose work was cancelled. */
+  const ended = () =>
+    waitFor(
+      'all events to end',
+      async () => {
+        await story.lab.deliveries.idle();
+        const client = story.mesh.client('orchestrator');
+        const lines = await client.events({ limit: 1_000 });
+        const stories = await Promise.all(lines.map(({ eventId }) => client.explain(eventId)));
+        return stories.every(({ settled }) => settled !== undefined) ? stories : undefined;
+      },
+      WAIT_MS,
+    );
+
+  it('host / issue / is stopped by closing, read again after reopening and after a closed pull request, and built once for each approval', {
+    timeout: 400_000,
+  }, async () => {
+    const alice = story.lab.as('alice');
+    const [asked, release] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+    let isHeld = true;
+    story.model.prependFixture({
+      match: { systemMessage: 'You write code and its tests for an issue', predicate: () => isHeld },
+      response: async () => {
+        asked.resolve();
+        await release.promise;
+        return { content: '{}' };
+      },
+    });
+    const issue = await alice.openIssue({ title: 'A discount for totals', body: 'There should be one.' });
+    await said(issue, QUESTION);
+    await alice.comment(issue, ANSWER);
+    await approve(issue, await said(issue, '/mindmesh ok '));
+    await asked.promise;
+    await alice.comment(issue, '/mindmesh ok');
+    await said(issue, 'This text is being built already.');
+
+    await alice.editIssue(issue, { state: 'closed' });
+    const tasks = (await ended())
+      .flatMap((each) => each.tasks)
+      .filter(({ general }) => general === 'developer-general');
+    assert.match(JSON.stringify(tasks), /cancelled by alice/);
+    isHeld = false;
+    release.resolve();
+
+    await story.killing('general', () => alice.editIssue(issue, { state: 'open' }));
+    const again = await said(issue, '/mindmesh ok ', 2);
+    await ended();
+    assert.deepEqual(await listPulls(issue), [], 'reopening approves nothing');
+    const lines = await story.mesh.client('orchestrator').approvals();
+    assert.deepEqual(
+      lines.map(({ subject }) => subject),
+      [`acme/shop#${issue}`],
+    );
+    await approve(issue, again);
+    const first = await pulled(issue);
+    await ended();
+    await alice.comment(issue, '/mindmesh ok');
+    await said(issue, `This text is built already: #${first}.`);
+
+    await story.killing('orchestrator', () => alice.editPull(first, { state: 'closed' }));
+    const last = await said(issue, `#${first} was closed without a merge.`);
+    await story.killing('orchestrator', async () => void (await approve(issue, last)));
+    await pulled(issue, 2);
+    await ended();
+    assert.equal((await listPulls(issue)).length, 2);
+    assert.equal((await listSaid(issue, '/mindmesh ok ')).length, 3);
+  });
+});
