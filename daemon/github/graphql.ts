@@ -5,6 +5,7 @@ import { decodeReply } from './reply.ts';
 
 /** GraphQL mutations without a REST equivalent, with the types of their input. */
 const MUTATION_INPUT_TYPES = {
+  enqueuePullRequest: 'EnqueuePullRequestInput',
   markPullRequestReadyForReview: 'MarkPullRequestReadyForReviewInput',
   minimizeComment: 'MinimizeCommentInput',
   resolveReviewThread: 'ResolveReviewThreadInput',

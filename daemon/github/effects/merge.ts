@@ -5,9 +5,11 @@ import { hasCode } from '../../../protocols/errors.ts';
 import { type Marker, stripHtmlComments } from '../../../protocols/marker.ts';
 import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects.ts';
 import type { GitHub, GitHubParameters } from '../client.ts';
+import { enqueue, isQueueRequired } from '../merge-queue.ts';
 import { decodeInput, decodeReply, toPullParameters } from '../reply.ts';
 
 const PullSchema = z.object({
+  node_id: z.string().default(''),
   state: z.string(),
   merged: z.boolean(),
   merge_commit_sha: z.string().nullish(),
@@ -48,7 +50,7 @@ const CONFLICT_STATUSES: readonly unknown[] = [405, 409];
 
 /**
  * Merges a pull request if its head is still the approved one (E1). The id of the effect is the commit on the base
- * branch.
+ * branch. Where the branch has a merge queue, the pull request joins that instead.
  */
 export class MergeEffect implements ExactAdapter {
   readonly class = 'exact';
@@ -73,6 +75,7 @@ export class MergeEffect implements ExactAdapter {
     try {
       return await this.#merge({ ...pullRef, ...mergeParameters }, attempts, signal);
     } catch (error) {
+      if (isQueueRequired(error)) return enqueue(this.#github, { ...pullRef, id: pull.node_id, sha }, signal);
       if (!hasCode(error, 'github-refused') || !CONFLICT_STATUSES.includes(error.facts.status)) throw error;
       const current = findClosedOutcome(await this.#readPull(pullRef, signal), pullRef.pull_number, sha);
       return current ?? { outcome: 'conflict', problem: String(error.facts.problem) };

@@ -80,7 +80,11 @@ async function compare(
   const isPaged = query.has('per_page') || query.has('page');
   const shown = isPaged ? ahead.slice((page - 1) * size, page * size) : ahead.slice(-250);
   const commits = await Promise.all(shown.map((sha) => listedCommit(of, url, sha)));
-  const more = { merge_base_commit: await listedCommit(of, url, merge), commits };
+  const more = {
+    base_commit: await listedCommit(of, url, base),
+    merge_base_commit: await listedCommit(of, url, merge),
+    commits,
+  };
   const counts = { status, ahead_by: ahead.length, behind_by: behind, total_commits: ahead.length } as const;
   const files = diffs.apply((await changedFiles(of, url, merge, head)).slice(0, MAX_COMPARED_FILES));
   return ok({ ...more, ...counts, ...(page === 1 && { files }) } satisfies CompareShape);

@@ -1,3 +1,4 @@
+import type { Mergeability } from './mergeability.ts';
 import type { LabParts } from './proxy.ts';
 import type { Pulls } from './pulls.ts';
 import type { LabReactions } from './reactions.ts';
@@ -9,10 +10,17 @@ import { type Ask, accountOf, isJson, type Json, LabProblem, ok, type Routes, te
  * https://docs.github.com/graphql/reference/mutations#markpullrequestreadyforreview · #convertpullrequesttodraft ·
  * #minimizecomment · #resolvereviewthread
  */
-export function graphqlRoutes(lab: LabParts, pulls: Pulls, reviews: Reviews, reactions: LabReactions): Routes {
+export function graphqlRoutes(
+  lab: LabParts,
+  pulls: Pulls,
+  reviews: Reviews,
+  reactions: LabReactions,
+  mergeability: Mergeability,
+): Routes {
   const mutations: Readonly<Record<string, (ask: Ask, input: Json) => unknown>> = {
     markPullRequestReadyForReview: (ask, input) => draft(ask, textOf(input.pullRequestId), false),
     convertPullRequestToDraft: (ask, input) => draft(ask, textOf(input.pullRequestId), true),
+    enqueuePullRequest: (_ask, input) => mergeability.enqueue(input),
     minimizeComment: (_ask, input) => {
       reviews.minimize(textOf(input.subjectId));
       return { minimizedComment: { isMinimized: true } };
@@ -56,6 +64,8 @@ export function graphqlRoutes(lab: LabParts, pulls: Pulls, reviews: Reviews, rea
       const [, first] = /reviewThreads\(first: (\d+)/.exec(query) ?? [];
       if (first !== undefined)
         return ok(threads(isJson(ask.body.variables) ? ask.body.variables : {}, Number(first), query));
+      if (query.includes('isInMergeQueue'))
+        return ok({ data: { node: { isInMergeQueue: mergeability.isQueued(textOf(Object(ask.body.variables).id)) } } });
       const [name, mutation] = Object.entries(mutations).find(([each]) => query.includes(`${each}(`)) ?? [];
       const { variables } = ask.body;
       const input = isJson(variables) && isJson(variables.input) ? variables.input : {};
@@ -65,7 +75,8 @@ export function graphqlRoutes(lab: LabParts, pulls: Pulls, reviews: Reviews, rea
         return ok({ data: { [name]: await mutation(ask, input) } });
       } catch (error) {
         if (!(error instanceof LabProblem)) throw error;
-        return ok({ data: { [name]: null }, errors: [{ type: 'NOT_FOUND', path: [name], message: error.message }] });
+        const type = error.status === 422 ? 'UNPROCESSABLE' : 'NOT_FOUND';
+        return ok({ data: { [name]: null }, errors: [{ type, path: [name], message: error.message }] });
       }
     },
   };

@@ -18,7 +18,9 @@ import { corrected, sendMoved } from './events.ts';
 import { gitPathOf, serveGit } from './git-http.ts';
 import { objectRoutes, personOf } from './git-objects.ts';
 import { graphqlRoutes } from './graphql.ts';
+import { JobLogs } from './job-logs.ts';
 import { mergeRoutes } from './merge.ts';
+import { Mergeability } from './mergeability.ts';
 import { LabPermissions } from './permissions.ts';
 import { Person } from './person.ts';
 import { Emulated, type LabParts } from './proxy.ts';
@@ -129,19 +131,22 @@ export async function startGitHubLab({ repositories, webhook, observe, host = '1
   const reviews = new Reviews(lab, pulls);
   const permissions = new LabPermissions();
   const reactions = new LabReactions();
+  const mergeability = new Mergeability(lab, pulls);
+  const jobLogs = new JobLogs();
   const routes = readRoutes({
     ...permissions.routes(),
     ...reactions.routes(),
     ...new CheckRuns(lab, pulls).routes(),
     ...statusRoutes(lab),
-    ...mergeRoutes(lab, pulls),
+    ...mergeRoutes(lab, pulls, mergeability),
+    ...jobLogs.routes(url),
     ...reviews.routes(),
-    ...pulls.routes(),
+    ...pulls.routes((ask, answer) => mergeability.complete(ask, answer)),
     ...refRoutes(lab),
     ...objectRoutes(lab),
     ...commitRoutes(lab),
     ...deploymentRoutes(lab),
-    ...graphqlRoutes(lab, pulls, reviews, reactions),
+    ...graphqlRoutes(lab, pulls, reviews, reactions, mergeability),
     ...deliveries.routes(),
   });
 
@@ -279,6 +284,9 @@ export async function startGitHubLab({ repositories, webhook, observe, host = '1
     /** Permissions of people in the repositories. */
     permissions,
     reactions,
+    /** Rules of base branches, and the merge queue. */
+    mergeability,
+    jobLogs,
     /** Reviews and their comments, including pending ones. */
     reviews,
     stop: async () => {
@@ -291,7 +299,7 @@ export async function startGitHubLab({ repositories, webhook, observe, host = '1
   };
 }
 
-function send(response: ServerResponse, { status, json, headers }: Answer): void {
-  const body = json === undefined ? '' : JSON.stringify(json);
+function send(response: ServerResponse, { status, json, text = '', headers }: Answer): void {
+  const body = json === undefined ? text : JSON.stringify(json);
   response.writeHead(status, { 'content-type': 'application/json; charset=utf-8', ...headers }).end(body);
 }

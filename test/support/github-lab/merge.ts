@@ -1,5 +1,6 @@
 import { ACCOUNTS } from './accounts.ts';
 import { personOf } from './git-objects.ts';
+import type { Mergeability } from './mergeability.ts';
 import type { LabParts } from './proxy.ts';
 import { numberOf, type Pulls, type Shas } from './pulls.ts';
 import { type Answer, type Ask, isJson, LabProblem, ok, type Routes, textOf, writerOf } from './router.ts';
@@ -13,9 +14,10 @@ const CLOSES = /\b(?:close[sd]?|fix(?:e[sd])?|resolve[sd]?):?\s+#(\d+)/gi;
  * https://docs.github.com/rest/pulls/pulls#merge-a-pull-request: 405 if it cannot be merged, 409 if the head has
  * changed.
  */
-export function mergeRoutes(lab: LabParts, pulls: Pulls): Routes {
+export function mergeRoutes(lab: LabParts, pulls: Pulls, mergeability: Mergeability): Routes {
   return {
     'PUT /repos/{owner}/{repo}/pulls/{pull_number}/merge': (ask) => {
+      mergeability.refuseMerge();
       const merging = lab.repository(ask.repository).exclusively(() => merge(lab, pulls, ask));
       lab.deliveries.hold(merging);
       return merging;

@@ -146,10 +146,13 @@ export class Person {
   }
 
   /** Reports a check as an App: `lab.as('ci').check(…)`. @returns its id */
-  async check(sha: string, check: { name: string; conclusion?: string; summary?: string }): Promise<number> {
-    const { name, conclusion, summary = '' } = check;
+  async check(
+    sha: string,
+    check: { name: string; conclusion?: string; summary?: string; annotations?: readonly Json[] },
+  ): Promise<number> {
+    const { name, conclusion, summary = '', annotations } = check;
     const ended = conclusion === undefined ? { status: 'in_progress' } : { status: 'completed', conclusion };
-    const run = { name, head_sha: sha, ...ended, output: { title: conclusion ?? 'running', summary } };
+    const run = { name, head_sha: sha, ...ended, output: { title: conclusion ?? 'running', summary, annotations } };
     return Number((await this.request('POST /repos/{owner}/{repo}/check-runs', run)).id);
   }
 

@@ -47,11 +47,12 @@ export class Pulls {
     this.#lab = lab;
   }
 
-  routes(): Routes {
+  /** @param complete adds what only a single pull request has */
+  routes(complete: (ask: Ask, answer: Answer) => Promise<Answer>): Routes {
     return {
       'GET /repos/{owner}/{repo}/pulls': async (ask) => this.#each(ask, await ask.pass()),
       'POST /repos/{owner}/{repo}/pulls': (ask) => this.#open(ask),
-      'GET /repos/{owner}/{repo}/pulls/{pull_number}': (ask) => this.#get(ask),
+      'GET /repos/{owner}/{repo}/pulls/{pull_number}': async (ask) => complete(ask, await this.#get(ask)),
       'PATCH /repos/{owner}/{repo}/pulls/{pull_number}': (ask) => this.#change(ask),
       'GET /repos/{owner}/{repo}/pulls/{pull_number}/files': async (ask) => {
         const { stale } = this.of(ask.repository, numberOf(ask));

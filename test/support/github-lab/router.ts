@@ -22,6 +22,8 @@ export interface Ask {
 export interface Answer {
   readonly status: number;
   readonly json?: unknown;
+  /** A body that is not JSON. */
+  readonly text?: string;
   readonly headers?: Readonly<Record<string, string>>;
 }
 
