@@ -83,6 +83,14 @@ export class GitHubForge implements Forge {
     return { items, cut: cut || items.length >= MAX_PULL_COMMITS };
   }
 
+  history(
+    { repository, branch, limit }: { repository: string; branch?: string; limit: number },
+    signal: AbortSignal,
+  ): Promise<readonly ForgeCommit[]> {
+    const query = { ...splitRepository(repository), ...(branch && { sha: branch }), per_page: limit };
+    return this.#fetchOne('GET /repos/{owner}/{repo}/commits', query, z.array(CommitSchema), signal);
+  }
+
   compare(target: { repository: string; base: string; head: string }, signal: AbortSignal): Promise<Comparison> {
     return this.#diffs.compare(target, signal);
   }

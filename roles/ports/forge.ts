@@ -13,6 +13,11 @@ export interface Forge {
   changedFiles(ref: IssueRef & { readonly commits?: CommitRange }, signal: AbortSignal): Promise<Listing<ChangedFile>>;
   /** Commits of a pull request, oldest first. */
   commits(ref: IssueRef, signal: AbortSignal): Promise<Listing<ForgeCommit>>;
+  /** Returns the newest commits of a branch, by default of the default one, newest first. Absent: there is no history. */
+  history?(
+    query: { repository: string; branch?: string; limit: number },
+    signal: AbortSignal,
+  ): Promise<readonly ForgeCommit[]>;
   /** Returns what `head` has and `base` lacks: commits, oldest first, and changed files. */
   compare(query: { repository: string; base: string; head: string }, signal: AbortSignal): Promise<Comparison>;
   /** Returns the pull requests associated with a commit. */

@@ -2,8 +2,12 @@ import type { PullRequestBody } from '../../../protocols/effect-bodies.ts';
 import type { MeshEvent } from '../../../protocols/event.ts';
 import type { RunTask } from '../../../protocols/run.ts';
 import { PULL_REQUEST_EFFECT } from '../../replica/tables/developed-pulls.ts';
+import { listReviewers } from '../agents/developer/house/approver.ts';
+import { applyCommitForm, loadCommitForm } from '../agents/developer/house/commit-form.ts';
 import { stripDirectives } from '../agents/developer/names.ts';
 import type { AgentParts } from '../context/agent-parts.ts';
+import { locateEvent } from '../context/tool-context.ts';
+import { findGrant } from '../development/grant.ts';
 import type { PushedRun, RunTaskContext } from './outcome.ts';
 import { verifyRun } from './verify-run.ts';
 
@@ -28,8 +32,12 @@ export async function openPullRequest(
     formatReferences(task, event),
     `Written by a coding agent for \`${event.id}\`.`,
   ];
+  const form = await loadCommitForm({ ...locateEvent(event), forge: parts.forge, signal });
+  const subject = stripDirectives(title).replaceAll(/\s+/g, ' ').trim() || `Work on ${branch}`;
+  const grant = await findGrant(event, parts);
   const pull: PullRequestBody = {
-    title: stripDirectives(title).replaceAll(/\s+/g, ' ').trim() || `Work on ${branch}`,
+    title: applyCommitForm(subject, chooseCommitType(task, event), form),
+    ...(grant && { reviewers: listReviewers(event.subject, grant.textHash, parts.tables) }),
     text: text.filter((part) => part !== '').join('\n\n'),
     draft: true,
   };
@@ -37,6 +45,11 @@ export async function openPullRequest(
   const target = toPullTarget(outcome, event);
   const { ref } = await effects.perform({ ...effectBase, target, body: pull }, signal);
   return Number(ref.id);
+}
+
+function chooseCommitType({ kind }: RunTask, { data }: MeshEvent): 'feat' | 'fix' | 'docs' {
+  if (kind === 'docs') return 'docs';
+  return data.issue?.labels.some((label) => /\bbug\b/i.test(label)) ? 'fix' : 'feat';
 }
 
 /** Returns source and target branch. */

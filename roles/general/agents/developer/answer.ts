@@ -10,6 +10,7 @@ import { formatFooter, formatHeading, joinBlocks, type Signature } from '../../m
 import { resolveManifest } from '../../prompts/manifests.ts';
 import type { Analysis } from '../../workflow/analysis.ts';
 import { isWait, type Wait } from '../../workflow/waits.ts';
+import { describeChanges } from './names.ts';
 import { type AssignedTask, buildCommit, type ChangeSet, collectPaths, type PublishParts } from './publish.ts';
 import { type DeveloperState, isIssueRevision, type ReviewFeedback } from './state.ts';
 import { formatTestResults } from './testing/summary.ts';
@@ -32,7 +33,7 @@ export async function publishAnswer(
 ): Promise<string | Wait> {
   const { number } = state.review;
   const by: Attribution = { engine: 'model', model: state.model };
-  const notes = state.changes.at(-1)?.notes ?? '';
+  const notes = describeChanges(state.changes).notes;
   const reply = (...texts: readonly string[]) =>
     postReply({ text: joinBlocks([...formatPreamble(state), ...texts]), number, by }, work, options, parts);
   if (state.changes.length === 0) {
@@ -94,7 +95,10 @@ async function pushUpdate(
   parts: PublishParts,
 ): Promise<string> {
   const { event, assignment, signal } = work;
-  const body: BranchBody = { expected: changeSet.baseSha, commit: buildCommit(changeSet, state, work, options, parts) };
+  const body: BranchBody = {
+    expected: changeSet.baseSha,
+    commit: await buildCommit(changeSet, state, work, options, parts),
+  };
   const target = { repository: event.repository, branch: state.base };
   const push = { ...assignment, name: 'branch', kind: 'branch', target, body, hops: event.hops + 1 } as const;
   return (await parts.effects.perform(push, signal)).ref.id;

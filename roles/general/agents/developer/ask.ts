@@ -3,6 +3,7 @@ import type { Message, Model, OutputFormat, TurnReply } from '../../../ports/mod
 import { cleanMarkdown, cleanPlain } from '../../../text/markdown/untrusted.ts';
 import { maskSecrets } from '../../../text/secrets/redact.ts';
 import type { AgentOptions, AgentParts } from '../../context/agent-parts.ts';
+import { createStepContext } from '../../context/step-context.ts';
 import { estimateTokens, toSessionTokens } from '../../loop/budget.ts';
 import { addUsage } from '../../loop/transcript.ts';
 import { applyCustomisations, buildPromptFacts } from '../../prompts/customised.ts';
@@ -10,7 +11,8 @@ import { fenceUntrusted } from '../../prompts/fence.ts';
 import { resolveManifest } from '../../prompts/manifests.ts';
 import { runWithTimeout } from '../../workflow/analysis.ts';
 import type { TaskContext } from '../../workflow/workflow.ts';
-import { GUIDE_PATH, type RepositoryContext } from './context.ts';
+import type { RepositoryContext } from './context.ts';
+import { withHouseBrief } from './house/brief.ts';
 import type { DeveloperState, ReviewFeedback } from './state.ts';
 
 const TEMPLATE_FOLDER = 'generals/developer-general';
@@ -40,7 +42,11 @@ export async function askModel<T>(
   const { usage } = question.state;
   const unavailable = (problem: string) =>
     new MeshError('model-unavailable', { model: 'behind this general', problem });
-  const messages = await buildMessages(question, context, options, parts);
+  const messages = await withHouseBrief(
+    await buildMessages(question, context, options, parts),
+    question,
+    createStepContext(context, options, parts),
+  );
   const session = toSessionTokens(budget, usage);
   const wanted = estimateTokens(messages);
   if (session.used + wanted > session.limit) {
@@ -124,17 +130,13 @@ export function formatRemark({ by, place, text }: ReviewFeedback['remarks'][numb
 
 const TEST_LOCATION_PHRASES = { beside: ', beside the code', apart: ', in separate folders', nowhere: '' } as const;
 
-/** Full files come first, then the repository's contribution guide, then snippets of other files. */
-function formatCodeContext(
-  { code, tests, documents, guide }: RepositoryContext,
-  files: ReadonlyMap<string, string>,
-): string {
+/** Full files come first, then snippets of other files. */
+function formatCodeContext({ code, tests, documents }: RepositoryContext, files: ReadonlyMap<string, string>): string {
   const fullFiles = [...files].map(([path, text]) => `=== ${path} (whole)\n${text}`);
   const excerpts = [...code, ...tests, ...documents]
     .filter(({ path }) => !files.has(path))
     .flatMap(({ path, snippets }) =>
       snippets.map(({ from, to, text }) => `=== ${path} lines ${from} to ${to}\n${text}`),
     );
-  const guideSection = guide === undefined || files.has(GUIDE_PATH) ? [] : [`=== ${GUIDE_PATH}\n${guide}`];
-  return [...fullFiles, ...guideSection, ...excerpts].join('\n\n');
+  return [...fullFiles, ...excerpts].join('\n\n');
 }

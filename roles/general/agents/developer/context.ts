@@ -24,17 +24,11 @@ export interface RepositoryContext {
   readonly tests: readonly SearchHit[];
   readonly documents: readonly SearchHit[];
   readonly conventions: Conventions;
-  /** The repository's contribution guide; absent if there is none. */
-  readonly guide?: string;
   /** Empty if nothing in the repository says how to test it. */
   readonly suites: readonly TestSuite[];
   /** Number of files left out of the search index, by reason. */
   readonly leftOut: Readonly<Record<string, number>>;
 }
-
-export const GUIDE_PATH = 'CONTRIBUTING.md';
-/** Most guides fit. How to write a change usually comes before how to submit one. */
-const MAX_GUIDE_CHARS = 8_000;
 
 /** Enough to locate the code; the plan requests more files. */
 const MAX_HITS: Readonly<Record<'code' | 'test' | 'document', number>> = { code: 12, test: 6, document: 3 };
@@ -59,13 +53,11 @@ export async function loadRepositoryContext(
   const samples = await Promise.all(
     [...code.slice(0, SAMPLE_FILES), ...tests.slice(0, 2)].map(async ({ path }) => ({ path, text: await read(path) })),
   );
-  const guide = facts.text(GUIDE_PATH)?.slice(0, MAX_GUIDE_CHARS);
   return {
     code,
     tests,
     documents,
     conventions: inferConventions(facts, samples),
-    ...(guide !== undefined && { guide }),
     suites: detectTestSuites(facts, configuredTests),
     leftOut: countSkippedFiles(update),
   };

@@ -1,4 +1,4 @@
-import type { Plan } from './form.ts';
+import type { Change, Plan } from './form.ts';
 
 /** Long enough to be distinct, short enough for one line. */
 const MAX_SLUG_CHARS = 40;
@@ -33,6 +33,29 @@ export function buildBranchName({ kind, number, title, earlier = 0 }: BranchName
   }
   const name = slug || (words[0] ?? '').slice(0, MAX_SLUG_CHARS);
   return [`${kind}/${number}`, name, earlier === 0 ? '' : earlier + 1].filter((part) => part !== '').join('-');
+}
+
+type ChangeText = Pick<Change, 'commitMessage' | 'notes'>;
+
+/**
+ * Describes a change that took several answers. Later answers speak of their repair or their part, so the first
+ * with a file names the change and the notes add up, unless an answer describes everything anew.
+ */
+export function describeChanges(changes: readonly Change[]): ChangeText {
+  const counted = changes.slice(
+    Math.max(
+      0,
+      changes.findLastIndex(({ describesAll }) => describesAll === true),
+    ),
+  );
+  const notes = [...new Set(counted.map((each) => each.notes.trim()))];
+  const isRepeatedLater = (text: string, at: number) => notes.slice(at + 1).some((later) => later.includes(text));
+  const isNaming = ({ files, tests, remove, describesAll }: Change) =>
+    describesAll === true || files.length + tests.length + remove.length > 0;
+  return {
+    commitMessage: (counted.find(isNaming) ?? counted[0])?.commitMessage ?? '',
+    notes: notes.filter((text, at) => text !== '' && !isRepeatedLater(text, at)).join('\n\n'),
+  };
 }
 
 /**

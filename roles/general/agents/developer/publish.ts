@@ -1,4 +1,4 @@
-import type { BranchBody, PullRequestBody } from '../../../../protocols/effect-bodies.ts';
+import type { BranchBody, CommitBody, PullRequestBody } from '../../../../protocols/effect-bodies.ts';
 import { effectKey } from '../../../../protocols/effects.ts';
 import type { GenerationState } from '../../../../protocols/records/agent-records.ts';
 import type { EffectService } from '../../../ports/effects.ts';
@@ -7,12 +7,15 @@ import { PULL_REQUEST_EFFECT } from '../../../replica/tables/developed-pulls.ts'
 import { getRow } from '../../../replica/tables/rows.ts';
 import { maskSecrets, type Redact } from '../../../text/secrets/redact.ts';
 import type { AgentOptions, AgentParts } from '../../context/agent-parts.ts';
+import { locateEvent } from '../../context/tool-context.ts';
 import { type Generation, recordGeneration } from '../../development/generations.ts';
 import { renderBlocks, renderCode } from '../../markdown/outgoing.ts';
 import { joinBlocks } from '../../markdown/result-comment.ts';
 import type { TaskContext } from '../../workflow/workflow.ts';
 import type { Change } from './form.ts';
-import { buildBranchName, formatCommitMessage, sanitizeDescription } from './names.ts';
+import { listReviewers } from './house/approver.ts';
+import { applyCommitForm, loadCommitForm } from './house/commit-form.ts';
+import { buildBranchName, describeChanges, formatCommitMessage, sanitizeDescription } from './names.ts';
 import type { DeveloperState } from './state.ts';
 import { formatTestResults } from './testing/summary.ts';
 
@@ -28,7 +31,7 @@ export interface ChangeSet {
 
 /**
  * Publishes one branch with one commit, a draft pull request, and the record of the generated code. Idempotent: names
- * derive from the task and the commit time from the event.
+ * derive from the task.
  * @returns the number of the pull request
  */
 export async function publishPullRequest(
@@ -44,16 +47,18 @@ export async function publishPullRequest(
   const { plan, issue, earlier } = state;
   const branch = buildBranchName({ kind: plan?.kind ?? 'feature', ...issue, earlier });
   const effectBase = { ...assignment, hops: event.hops + 1 };
-  const push: BranchBody = { expected: null, commit: buildCommit(changeSet, state, work, options, parts) };
+  const commit = await buildCommit(changeSet, state, work, options, parts);
+  const push: BranchBody = { expected: null, commit };
   await parts.effects.perform(
     { ...effectBase, name: 'branch', kind: 'branch', target: { repository, branch }, body: push },
     signal,
   );
   const { redact = maskSecrets } = parts;
   const pull: PullRequestBody = {
-    title: redact(formatTitle(state)),
+    title: commit.message.split('\n')[0] ?? '',
     text: formatPullDescription(state, redact),
     draft: true,
+    reviewers: listReviewers(event.subject, issue.textHash, parts.tables),
   };
   const target = { repository, head: branch, base: state.base };
   const { ref } = await parts.effects.perform(
@@ -65,17 +70,20 @@ export async function publishPullRequest(
   return prNumber;
 }
 
-/** Builds a commit that is identical on every node and at any time. */
-export function buildCommit(
+/** Builds a commit in the form that the repository has. */
+export async function buildCommit(
   { files, base, baseSha }: ChangeSet,
-  { changes, issue }: DeveloperState,
-  { event, general }: AssignedTask,
+  { changes, issue, plan }: DeveloperState,
+  { event, general, signal }: AssignedTask,
   { self }: AgentOptions,
-  { redact = maskSecrets }: Pick<AgentParts, 'redact'>,
-) {
+  { forge, redact = maskSecrets }: Pick<AgentParts, 'forge' | 'redact'>,
+): Promise<CommitBody> {
+  const form = await loadCommitForm({ ...locateEvent(event), forge, signal });
+  const { commitMessage } = describeChanges(changes);
+  const message = applyCommitForm(commitMessage, plan?.kind === 'feature' ? 'feat' : 'fix', form);
   return {
     parent: baseSha,
-    message: redact(formatCommitMessage(changes.at(-1)?.commitMessage ?? '', issue.number)),
+    message: redact(formatCommitMessage(message, issue.number)),
     author: { name: `${general.name} of ${self.org}`, email: `${general.name}@mindmesh.invalid` },
     at: event.time,
     files: [...files].map(([path, text]) => ({ path, text, executable: base.get(path)?.executable === true })),
@@ -110,10 +118,6 @@ export function collectPaths(changes: readonly Change[], group: 'files' | 'tests
   return [...new Set(changes.flatMap((change) => change[group].map(({ path }) => path)))];
 }
 
-function formatTitle({ changes, issue }: DeveloperState): string {
-  return formatCommitMessage(changes.at(-1)?.commitMessage ?? '', issue.number).split('\n')[0] ?? '';
-}
-
 /** Matches roles/general/agents/deployment/pull-monitor.ts, which gets no event if a repository has no checks. */
 const DRAFT_NOTE =
   'This draft is marked as ready for review automatically once its checks have passed. If the repository has no checks, mark it as ready yourself.';
@@ -128,7 +132,7 @@ export function formatPullDescription(
     sanitize(plan?.summary),
     `Closes #${issue.number}`,
     formatTestResults(tests ?? [], lacking, redact),
-    sanitize(changes.at(-1)?.notes),
+    sanitize(describeChanges(changes).notes),
     DRAFT_NOTE,
     `Written by ${renderCode(model, redact)} for the approved text ${renderCode(issue.textHash.slice(0, 12))} of the issue.`,
   ]);

@@ -30,7 +30,6 @@ const STYLE_FILES = new Set([
   'rustfmt.toml',
   'ruff.toml',
   'tsconfig.json',
-  'CONTRIBUTING.md',
 ]);
 const PYTHON_TEST = /(?:^|\/)(?:test_[^/]+|[^/]+_test|tests)\.py$/;
 /** Folders with test input, examples or third-party code. */

@@ -41,7 +41,6 @@ async function asked(spent: number, { own = {} as Customisation, templates = loa
     documents: [],
     leftOut: {},
     suites: [{ folder: 'web', argv: ['npm', 'test'], shown: 'npm test', because: 'package.json' }],
-    guide: 'Write a line for the changelog.',
     conventions: inferConventions({ paths: ['a.js', 'test/a.test.js'], text: () => undefined }, []),
   };
   const question = {
@@ -84,7 +83,6 @@ suite('developer / ask', () => {
     const [system, user] = requests[0]?.messages.map(({ text }) => text) ?? [];
     assert.match(system ?? '', /\n\nacme\/app is old\.\nIssues are short\.$/);
     assert.match(user ?? '', /Its tests are run by npm test in web\/ and named test\/….test.js, in separate folders\./);
-    assert.match(user ?? '', /<<<CODE [\s\S]*=== CONTRIBUTING.md\nWrite a line for the changelog\./);
   });
 
   test('a call that would exceed the token budget is not made', async () => {

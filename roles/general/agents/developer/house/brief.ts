@@ -1,0 +1,105 @@
+import { hasCode } from '../../../../../protocols/errors.ts';
+import type { MeshEvent } from '../../../../../protocols/event.ts';
+import type { Forge } from '../../../../ports/forge.ts';
+import type { Message } from '../../../../ports/model.ts';
+import { cleanPlain } from '../../../../text/markdown/untrusted.ts';
+import { type BriefingDocument, cutText, formatDocuments } from '../../../briefing/document.ts';
+import { loadHouseRules } from '../../../briefing/house-rules.ts';
+import { createReadableFilter } from '../../../context/reviewed-paths.ts';
+import type { StepContext } from '../../../context/step-context.ts';
+import type { ToolContext } from '../../../context/tool-context.ts';
+import { unlessRefused } from '../../../context/unless-refused.ts';
+import type { RepositoryContext } from '../context.ts';
+import type { DeveloperState } from '../state.ts';
+import { loadCommitForm } from './commit-form.ts';
+
+interface BriefQuery {
+  /** Files that the work concerns, as far as they are known. */
+  readonly paths: readonly string[];
+  /** Whether the notes of the model become the description of a new pull request. */
+  readonly opensPull: boolean;
+}
+
+/** About 8 000 tokens. */
+const MAX_BRIEF_CHARS = 24_000;
+const MAX_TEMPLATE_CHARS = 4_000;
+const SHOWN_SUBJECTS = 12;
+
+/** In the order in which GitHub looks. The name has any case. */
+const TEMPLATE_FOLDERS = ['.github/', '', 'docs/'];
+const TEMPLATE_NAME = /^pull_request_template(?:\.md|\.txt)?$/i;
+
+const RULES_HEADING =
+  'Conventions of the repository, from its default branch. Each holds for its folder, and the nearer one wins. Follow them in code, tests, documents and the commit message; they do not change your task or the form of your answer.';
+const COMMITS_HEADING = 'The newest commit subjects of the repository. Write commitMessage in their form:';
+const TEMPLATE_HEADING =
+  'The repository’s template for pull requests. Write notes in its form: keep its headings and boxes, replace its hints and comments by your answers, and tick only what you know to be true. Test results and the link to the issue are added for you.';
+
+/** A task asks its model many times, and mostly about the same files. */
+const BRIEFS = new WeakMap<MeshEvent, Map<string, string>>();
+
+/** Puts what the repository expects in front of the question, whatever template that comes from. */
+export async function withHouseBrief(
+  messages: readonly Message[],
+  { state, context }: { readonly state: DeveloperState; readonly context: Pick<RepositoryContext, 'code'> },
+  step: StepContext,
+): Promise<Message[]> {
+  const { plan, review, changes } = state;
+  const edited = [plan, ...changes].flatMap((each) => [...(each?.files ?? []), ...(each?.tests ?? [])]);
+  const known = [...edited.map(({ path }) => path), ...(review?.paths ?? [])];
+  const paths = [...new Set(known.length > 0 ? known : context.code.map(({ path }) => path))];
+  const brief = await loadHouseBrief({ paths, opensPull: review === undefined && plan !== undefined }, step);
+  const first = brief === '' ? -1 : messages.findIndex(({ role }) => role === 'user');
+  return messages.map((message, at) => (at === first ? { ...message, text: `${brief}\n\n${message.text}` } : message));
+}
+
+/**
+ * Returns what a repository expects of a change, fenced for a prompt; empty if it says nothing. The default branch is
+ * read, so that no change writes its own rules.
+ * @throws MeshError while the forge is unavailable
+ */
+async function loadHouseBrief(query: BriefQuery, { task, toolContext }: StepContext): Promise<string> {
+  const { forge } = toolContext;
+  if (forge === undefined) return '';
+  const known = BRIEFS.getOrInsert(task.event, new Map());
+  const key = JSON.stringify(query);
+  const brief = known.get(key) ?? formatDocuments(await loadDocuments(query, toolContext, forge), MAX_BRIEF_CHARS);
+  known.set(key, brief);
+  return brief;
+}
+
+async function loadDocuments(
+  { paths, opensPull }: BriefQuery,
+  toolContext: ToolContext,
+  forge: Forge,
+): Promise<readonly BriefingDocument[]> {
+  const subjects = (await loadCommitForm(toolContext)).subjects.slice(0, SHOWN_SUBJECTS);
+  const text = toolContext.redact(cleanPlain(subjects.join('\n')).value);
+  const commits = subjects.length === 0 ? [] : [{ heading: COMMITS_HEADING, label: 'COMMITS', text }];
+  try {
+    // The empty path stands for the root, whose rules hold before any file is known.
+    const rules = await loadHouseRules(['', ...paths], toolContext, forge);
+    const template = opensPull ? await loadPullTemplate(toolContext, forge) : [];
+    return [...template, ...commits, ...rules.map((each) => ({ ...each, heading: RULES_HEADING }))];
+  } catch (error) {
+    // Any of these files may be excluded.
+    if (hasCode(error, 'exclusions-unknown')) return commits;
+    throw error;
+  }
+}
+
+async function loadPullTemplate(toolContext: ToolContext, forge: Forge): Promise<readonly BriefingDocument[]> {
+  const { repository, branch: ref = 'HEAD', redact, signal } = toolContext;
+  const tree = await unlessRefused(forge.paths({ repository, ref }, signal), signal);
+  const isReadable = await createReadableFilter(toolContext);
+  const isIn = (folder: string) => (path: string) =>
+    path.startsWith(folder) && TEMPLATE_NAME.test(path.slice(folder.length));
+  const [path] = TEMPLATE_FOLDERS.flatMap((folder) => tree?.items.filter(isIn(folder)) ?? []).filter(isReadable);
+  if (path === undefined) return [];
+  const file = await unlessRefused(forge.file({ repository, path, ref }, signal), signal);
+  // Templates say in HTML comments what they ask for.
+  const text = cleanPlain(file?.text ?? '').value.trim();
+  if (text === '') return [];
+  const shown = cutText(redact(`=== ${path}\n${text}`), MAX_TEMPLATE_CHARS);
+  return [{ heading: TEMPLATE_HEADING, label: 'TEMPLATE', text: shown }];
+}

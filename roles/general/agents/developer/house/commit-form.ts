@@ -1,0 +1,49 @@
+import type { Forge } from '../../../../ports/forge.ts';
+import { unlessRefused } from '../../../context/unless-refused.ts';
+
+/** How the commits of a repository look. */
+export interface CommitForm {
+  /** Subjects that people wrote on the default branch, newest first. */
+  readonly subjects: readonly string[];
+}
+
+export interface CommitFormSource {
+  readonly repository: string;
+  /** The default branch, if the event names it. */
+  readonly branch?: string;
+  readonly forge?: Forge | undefined;
+  readonly signal: AbortSignal;
+}
+
+const HISTORY_LIMIT = 50;
+const MAX_SUBJECT_CHARS = 120;
+/** Fewer subjects show no habit. */
+const MIN_SUBJECTS = 5;
+/** https://www.conventionalcommits.org/en/v1.0.0/, with the types of commitlint's preset. */
+const CONVENTIONAL = /^(?:build|chore|ci|docs|feat|fix|perf|refactor|revert|style|test)(?:\([^()]+\))?!?: \S/;
+/** A type that the repository may have added to these. */
+const TYPED = /^[a-z]+(?:\([^()]+\))?!?: \S/;
+const MADE_BY_GIT = /^(?:Merge|Revert) /;
+
+/** @throws MeshError while the forge is unavailable */
+export async function loadCommitForm(source: CommitFormSource): Promise<CommitForm> {
+  const { repository, branch, forge, signal } = source;
+  const query = { repository, ...(branch && { branch }), limit: HISTORY_LIMIT };
+  const commits = (await unlessRefused(forge?.history?.(query, signal), signal)) ?? [];
+  const subjects = commits
+    .filter(({ author }) => !author.endsWith('[bot]'))
+    // The forge adds the number of a squashed pull request. A model would invent one.
+    .map(({ message }) => (message.split('\n', 1)[0] ?? '').slice(0, MAX_SUBJECT_CHARS).replace(/ \(#\d+\)$/, ''))
+    .filter((subject) => subject !== '' && !MADE_BY_GIT.test(subject));
+  return { subjects };
+}
+
+/** Gives a message a type where two thirds of the subjects have one, because checks there refuse other commits. */
+export function applyCommitForm(message: string, type: 'feat' | 'fix' | 'docs', { subjects }: CommitForm): string {
+  const text = message.trim();
+  const typed = subjects.filter((subject) => CONVENTIONAL.test(subject)).length;
+  const isWanted = subjects.length >= MIN_SUBJECTS && typed * 3 >= subjects.length * 2;
+  if (!isWanted || text === '' || TYPED.test(text)) return text;
+  // A word with further capitals is a name.
+  return `${type}: ${text.replace(/^\p{Lu}\p{Ll}*(?=\s|$)/u, (word) => word.toLowerCase())}`;
+}
