@@ -106,6 +106,9 @@ const SWITCH_VALUE = /^(?:on|off|yes|no|none|never|auto)$/i;
 const NOT_A_COMMAND_MESSAGE =
   'is not a command: tests cannot be switched on or off; without this key they are detected';
 
+const MAX_SETUP_COMMANDS = 10;
+const CommandSchema = z.string().trim().min(1, 'must not be empty').max(2_000, 'is longer than 2000 characters');
+
 /** A command without a folder is for the whole repository. */
 const TestSchema = z.preprocess(
   (value) => {
@@ -126,12 +129,7 @@ const TestSchema = z.preprocess(
             .join('/') || '.',
       )
       .default('.'),
-    command: z
-      .string()
-      .trim()
-      .min(1, 'must not be empty')
-      .max(2_000, 'is longer than 2000 characters')
-      .refine((text) => !SWITCH_VALUE.test(text), NOT_A_COMMAND_MESSAGE),
+    command: CommandSchema.refine((text) => !SWITCH_VALUE.test(text), NOT_A_COMMAND_MESSAGE),
   }),
 );
 
@@ -148,6 +146,10 @@ function asTests(value: unknown): unknown {
 /** Settings that a repository's maintainers choose for the mesh. */
 export const RepositorySettingsSchema = z.strictObject({
   reviews: z.preprocess((value) => (isNever(value) ? { enabled: false } : value), ReviewsSchema.prefault({})),
+  /** Shell commands that run before the tests. */
+  setup: listOf(CommandSchema)
+    .refine((all) => all.length <= MAX_SETUP_COMMANDS, `has more than ${MAX_SETUP_COMMANDS} commands`)
+    .prefault([]),
   tests: z.preprocess(asTests, listOf(TestSchema).prefault([])),
 });
 export type RepositorySettings = z.infer<typeof RepositorySettingsSchema>;

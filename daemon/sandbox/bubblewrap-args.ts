@@ -30,6 +30,8 @@ export interface SandboxPaths {
   readonly roots: readonly { readonly path: string; readonly linksTo?: string }[];
   /** Folders that must stay invisible even below a mounted one: the node's data. */
   readonly hidden: readonly string[];
+  /** Further entries of /etc, without which a program in /usr does not start. Default: none. */
+  readonly etc?: readonly string[];
   /** Toolchains that /usr/bin lacks. Default: none. */
   readonly toolchains?: readonly Toolchain[];
 }
@@ -61,6 +63,9 @@ const ETC_ENTRIES = [
   'ca-certificates',
   'localtime',
   'nsswitch.conf',
+  // Not Maven's settings.xml, which may hold passwords.
+  'maven/m2.conf',
+  'maven/logging',
 ];
 const NETWORK_ETC_ENTRIES = ['resolv.conf', 'hosts', 'services', 'protocols'];
 const UID = '1000';
@@ -82,7 +87,7 @@ const READY = 'ready';
 export const GO = 'go';
 export const PASSWD = `agent:x:${UID}:${UID}::${SANDBOX_HOME}:/bin/sh\n`;
 /** Lets tests reach their servers as `localhost`. With a network, the machine's own /etc/hosts is mounted instead. */
-export const HOSTS = '127.0.0.1 localhost\n::1 localhost\n';
+export const HOSTS = '127.0.0.1 localhost sandbox\n::1 localhost\n';
 export const GROUP = `agent:x:${UID}:\n`;
 
 /**
@@ -90,7 +95,7 @@ export const GROUP = `agent:x:${UID}:\n`;
  * command sees no other processes, gets only the given environment and cannot create namespaces.
  */
 export function buildBubblewrapArgs({ places, hostname, network, mounts, workDir, env = {} }: SandboxRoot): string[] {
-  const etc = network === 'none' ? ETC_ENTRIES : [...ETC_ENTRIES, ...NETWORK_ETC_ENTRIES];
+  const etc = [...ETC_ENTRIES, ...(places.etc ?? []), ...(network === 'none' ? [] : NETWORK_ETC_ENTRIES)];
   const baseEnv = { HOME: SANDBOX_HOME, TMPDIR: '/tmp', LANG: 'C.UTF-8', CI: 'true' };
   const { toolchains = [] } = places;
   // A detected toolchain comes before the system's, which may be older.

@@ -13,7 +13,9 @@ export async function resolveSandboxPaths(hidden: readonly string[]): Promise<Sa
     else if (stats?.isDirectory() === true) roots.push({ path });
   }
   const real = await Promise.all(hidden.map((path) => realpath(path).catch(() => path)));
-  return { node: await realpath(process.execPath), roots, hidden: real };
+  // Distributions keep the settings of each JDK there.
+  const etc = (await readdir('/etc').catch(() => [])).filter((name) => /^java(?:-\d+-openjdk)?$/.test(name));
+  return { node: await realpath(process.execPath), roots, etc, hidden: real };
 }
 
 /** Returns the memory that a copy takes: whole pages for each file, and one page for each name. */

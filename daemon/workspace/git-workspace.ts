@@ -1,12 +1,20 @@
 import { rm } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { MeshError } from '../../protocols/errors.ts';
-import type { BaseFile, CommitSpec, SandboxCommand, SandboxResult, Workspace } from '../../roles/ports/workspace.ts';
+import type {
+  AddedPackages,
+  BaseFile,
+  CommitSpec,
+  SandboxCommand,
+  SandboxResult,
+  Workspace,
+} from '../../roles/ports/workspace.ts';
 import type { Git, GitCredential } from './git.ts';
-import { installPackages, type PackageKinds } from './packages.ts';
+import type { Installer, WorkspaceState } from './packages/installer.ts';
 import { toBranchRef, validateSha } from './refs.ts';
-import type { Sandbox } from './sandbox.ts';
 import { listCommitFiles } from './shallow-clone.ts';
+import { Snapshots } from './snapshots.ts';
+import { fetchSubmodules } from './submodules.ts';
 import { Tree } from './tree.ts';
 import type { WorkspaceBounds } from './workspace-bounds.ts';
 
@@ -16,13 +24,11 @@ export interface GitWorkspaceOptions {
   readonly repository: string;
   readonly baseSha: string;
   readonly bounds: WorkspaceBounds;
-  /** Languages whose packages are installed for the tests. */
-  readonly packages: PackageKinds;
 }
 
 export interface GitWorkspaceParts {
   readonly git: Git;
-  readonly sandbox: Sandbox;
+  readonly installer: Installer;
   credential(signal: AbortSignal): Promise<GitCredential | undefined>;
 }
 
@@ -31,11 +37,14 @@ export class GitWorkspace implements Workspace {
   readonly #options: GitWorkspaceOptions;
   readonly #parts: GitWorkspaceParts;
   readonly #tree: Tree;
+  readonly #snapshots: Snapshots;
+  #queue: Promise<unknown> = Promise.resolve();
 
   constructor(options: GitWorkspaceOptions, parts: GitWorkspaceParts) {
     this.baseSha = options.baseSha;
     this.#options = options;
     this.#parts = parts;
+    this.#snapshots = new Snapshots(options.dir, parts.git);
     this.#tree = new Tree({ dir: join(options.dir, 'tree'), repository: options.repository, bounds: options.bounds });
   }
 
@@ -68,14 +77,40 @@ export class GitWorkspace implements Workspace {
     await this.#parts.git.run(['clean', '-f', '-f', '-d', '-x', '--quiet']);
   }
 
-  async run(command: SandboxCommand, signal: AbortSignal): Promise<SandboxResult> {
-    const { dir, packages } = this.#options;
-    const { sandbox } = this.#parts;
-    const context = { dir, shared: dirname(dir), path: await sandbox.path(), signal };
-    const { lacking = [], problem, ...installed } = await installPackages(await this.baseFiles(), packages, context);
-    const result = await sandbox.run(join(dir, 'tree'), command, signal, installed);
-    const output = problem === undefined ? result.output : `${problem}\n\n${result.output}`;
-    return { ...result, output, ...(lacking.length > 0 && { lacking }) };
+  run(command: SandboxCommand, signal: AbortSignal): Promise<SandboxResult> {
+    return this.#withState(signal, async (state) => {
+      const { run, ...missing } = await this.#parts.installer.prepare(state);
+      const result = (await run?.(command)) ?? { exitCode: 1, timedOut: false, output: '' };
+      const { installProblem } = missing;
+      if (installProblem === undefined) return { ...result, ...missing };
+      return { ...result, ...missing, output: `${result.output}\n${installProblem}\n`.trimStart() };
+    });
+  }
+
+  install(signal: AbortSignal): Promise<AddedPackages> {
+    return this.#withState(signal, async (state) => {
+      const result = await this.#parts.installer.renew(state);
+      const { fileBytes } = this.#options.bounds;
+      const large = result.lockFiles.find(({ text }) => Buffer.byteLength(text) > fileBytes);
+      if (large !== undefined)
+        return {
+          ...result,
+          lockFiles: [],
+          problem: `${large.path} cannot be renewed: it has more than ${fileBytes} bytes.`,
+        };
+      for (const { path, text } of result.lockFiles) await this.write(path, text);
+      return result;
+    });
+  }
+
+  /** Runs one at a time, because installations replace one another's files. */
+  #withState<T>(signal: AbortSignal, work: (state: WorkspaceState) => Promise<T>): Promise<T> {
+    const result = this.#queue.then(async () => {
+      const submodules = await fetchSubmodules({ ...this.#options, git: this.#parts.git, sha: this.baseSha }, signal);
+      return work({ ...(await this.#snapshots.take(this.baseSha)), submodules, signal });
+    });
+    this.#queue = result.catch(() => {});
+    return result;
   }
 
   async diff(): Promise<string> {

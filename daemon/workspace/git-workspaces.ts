@@ -5,7 +5,8 @@ import * as z from 'zod';
 import type { WorkspaceSpec, Workspaces } from '../../roles/ports/workspace.ts';
 import { Git, type GitCredential } from './git.ts';
 import { GitWorkspace } from './git-workspace.ts';
-import type { PackageKinds } from './packages.ts';
+import { Installer, type PackageKinds } from './packages/installer.ts';
+import { PackageCache } from './packages/package-cache.ts';
 import { toBranchRef, validateRepository, validateSha } from './refs.ts';
 import type { Sandbox } from './sandbox.ts';
 import { checkOut } from './shallow-clone.ts';
@@ -38,18 +39,20 @@ export interface WorkspacesParts {
 const StateSchema = z.object({ repository: z.string(), base: z.string(), baseSha: z.string() });
 
 /**
- * Keeps shallow clones below one folder: `<digest of the key>/{tree,git,packages,state.json}`. The files of a
- * repository are kept apart from its git directory.
+ * Keeps shallow clones below one folder: `<digest of the key>/{tree,git,installed,state.json}`. The files of a
+ * repository are kept apart from its git directory. The folder `cache` keeps packages between tasks.
  */
 export class GitWorkspaces implements Workspaces {
   readonly #options: WorkspacesOptions;
   readonly #bounds: WorkspaceBounds;
   readonly #parts: WorkspacesParts;
+  readonly #cache: PackageCache;
 
   constructor(options: WorkspacesOptions, parts: WorkspacesParts) {
     this.#options = options;
     this.#bounds = { ...DEFAULT_WORKSPACE_BOUNDS, ...options.bounds };
     this.#parts = parts;
+    this.#cache = new PackageCache(join(options.dir, 'cache'));
   }
 
   async open(spec: WorkspaceSpec, signal: AbortSignal): Promise<GitWorkspace> {
@@ -63,10 +66,14 @@ export class GitWorkspaces implements Workspaces {
     const baseSha = isReusable ? state.baseSha : await this.#clone({ spec, url, ref, dir, git }, signal);
     const credential = (callSignal: AbortSignal) => this.#credential(spec.repository, url, callSignal);
     const { sandbox } = this.#parts;
-    const { packages = 'none' } = this.#options;
+    const { packages: kinds = 'none' } = this.#options;
+    const installer = new Installer(
+      { dir: join(dir, 'installed'), scope: `${url} ${spec.base}`, kinds, setup: spec.setup ?? [] },
+      { sandbox, cache: this.#cache },
+    );
     return new GitWorkspace(
-      { dir, url, baseSha, repository: spec.repository, bounds: this.#bounds, packages },
-      { git, sandbox, credential },
+      { dir, url, baseSha, repository: spec.repository, bounds: this.#bounds },
+      { git, installer, credential },
     );
   }
 
@@ -80,7 +87,7 @@ export class GitWorkspaces implements Workspaces {
 
   async #clone({ spec, url, ref, dir, git }: CloneRequest, signal: AbortSignal): Promise<string> {
     // Left by a process that was killed during the clone, or by work on another base.
-    for (const part of ['state.json', 'git', 'tree', 'packages', 'python.json', 'go-modules.json'])
+    for (const part of ['state.json', 'git', 'tree', 'installed', 'submodules'])
       await rm(join(dir, part), { recursive: true, force: true });
     await mkdir(join(dir, 'tree'), { mode: 0o700 });
     await git.run(['init', '--quiet'], { signal });

@@ -34,10 +34,10 @@ const START_MARKER = '/tmp/.begun';
 /** File timestamps advance in steps of milliseconds, and a report written in the same step would not be newer. */
 const WAIT_FOR_NEXT_TICK = `until : > /tmp/.tick && [ -n "$(find /tmp/.tick -newer ${START_MARKER})" ]; do :; done`;
 /**
- * Unpacks the files of the repository from a tar archive, because the user inside cannot enter the folders that hold
+ * Unpacks the files of the repository from concatenated tar archives, because the user inside cannot enter the folders that hold
  * them.
  */
-const UNPACK = `tar -x -f - -C / <&${INPUT_FD} && : > ${START_MARKER} && ${WAIT_FOR_NEXT_TICK}`;
+const UNPACK = `tar -x -i -f - -C / <&${INPUT_FD} && : > ${START_MARKER} && ${WAIT_FOR_NEXT_TICK}`;
 export const MAX_REPORT_BYTES = 8 * 2 ** 20;
 const COLLECT_REPORTS = `find ${WORK_DIR} /tmp -type f -name 'TEST-*.xml' -cnewer ${START_MARKER} -exec cat {} + | head -c ${MAX_REPORT_BYTES}`;
 const HOME_BYTES = 64 * 2 ** 20;
@@ -47,6 +47,10 @@ export interface SandboxPlan {
   readonly treeBytes: number;
   /** Size of the packages that are copied to `PACKAGES_DIR`. */
   readonly packageBytes?: number;
+  /** Room for new files in each folder. `limits.diskBytes` is the minimum. */
+  readonly roomBytes?: number | undefined;
+  /** Path inside → Unix socket of the node. */
+  readonly sockets?: Readonly<Record<string, string>> | undefined;
   readonly env?: Readonly<Record<string, string>>;
   readonly limits: SandboxLimits;
   readonly places: SandboxPaths;
@@ -56,13 +60,22 @@ export interface SandboxPlan {
 const ENV = { GOCACHE: '/tmp/go-cache', GOTOOLCHAIN: 'local', GOPROXY: 'off' };
 
 /** Returns the arguments of bubblewrap: an empty home, a folder for the copy of the repository, and no network. */
-export function buildSandboxArgs({ treeBytes, packageBytes, env = {}, limits, places }: SandboxPlan): string[] {
-  const { diskBytes } = limits;
+export function buildSandboxArgs({
+  treeBytes,
+  packageBytes,
+  roomBytes = 0,
+  sockets = {},
+  env = {},
+  limits,
+  places,
+}: SandboxPlan): string[] {
+  const diskBytes = Math.max(limits.diskBytes, roomBytes);
   const mounts = [
     ...tmpfsArgs('/tmp', diskBytes),
     ...tmpfsArgs(SANDBOX_HOME, HOME_BYTES),
     ...tmpfsArgs(WORK_DIR, treeBytes + diskBytes),
     ...(packageBytes === undefined ? [] : tmpfsArgs(PACKAGES_DIR, packageBytes + diskBytes)),
+    ...Object.entries(sockets).flatMap(([inside, outside]) => ['--ro-bind', outside, inside]),
   ];
   return buildBubblewrapArgs({
     places,
@@ -79,6 +92,7 @@ export function buildSandboxCommand(
   { argv, folder, timeoutMs }: Pick<SandboxCommand, 'argv' | 'folder'> & { readonly timeoutMs: number },
   user: number | undefined,
   rootOnlyDirs: readonly string[] = [],
+  after = COLLECT_REPORTS,
 ): string[] {
   const seconds = Math.ceil(timeoutMs / 1_000) + 1;
   const bounds = [`--nproc=${limits.processes}`, `--cpu=${seconds}`];
@@ -89,7 +103,7 @@ export function buildSandboxCommand(
     user,
     rootOnlyDirs,
     before: UNPACK,
-    after: COLLECT_REPORTS,
+    after,
     argv: argvInFolder,
   });
 }

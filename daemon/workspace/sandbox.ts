@@ -1,8 +1,9 @@
 import { spawn } from 'node:child_process';
+import { createReadStream } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
-import type { Readable } from 'node:stream';
+import { join } from 'node:path';
+import { Readable } from 'node:stream';
 import { MeshError } from '../../protocols/errors.ts';
 import type { SandboxCommand, SandboxResult } from '../../roles/ports/workspace.ts';
 import { Bubblewrap } from '../sandbox/bubblewrap.ts';
@@ -16,7 +17,6 @@ import {
   buildSandboxCommand,
   DEFAULT_SANDBOX_LIMITS,
   MAX_REPORT_BYTES,
-  PACKAGES_DIR,
   type SandboxLimits,
   WORK_DIR,
 } from './sandbox-args.ts';
@@ -31,13 +31,32 @@ export interface SandboxOptions {
   readonly programs?: string;
 }
 
-/** Packages that were installed for the tests of a repository. */
-export interface InstalledPackages {
-  /** Folders whose content is copied among the repository's files, which take precedence. */
-  readonly inTree?: readonly string[];
-  /** Folders that are copied to `PACKAGES`, each under its own name. */
-  readonly packages?: readonly string[];
+/** A tar archive that an earlier sandbox left, and the memory that it takes among the repository's files and beside them. */
+export interface SandboxArchive {
+  readonly file: string;
+  readonly treeBytes: number;
+  readonly packageBytes: number;
+}
+
+/** What a sandbox has beside the repository's files, which take precedence. */
+export interface SandboxContent {
+  readonly archives?: readonly SandboxArchive[];
+  /** Their content is copied among the repository's files. */
+  readonly folders?: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
+  readonly installation?: InstallationAccess;
+}
+
+/** What only a sandbox that installs packages has. */
+interface InstallationAccess {
+  /** Path inside → Unix socket of the node. */
+  readonly sockets: Readonly<Record<string, string>>;
+  /** Lets the user of the sandbox use the sockets, if it is not this process's. */
+  grant(user: number): Promise<void>;
+  readonly roomBytes: number;
+  /** `sh` command that runs last. Its output goes to `onArchive`. */
+  readonly pack: string;
+  onArchive(chunk: Buffer): void;
 }
 
 /** Above the ids that systems assign to users (65 535) and to containers (systemd: up to 1 879 048 191). */
@@ -89,36 +108,48 @@ export class Sandbox {
    * @throws MeshError `sandbox-missing`, `path-outside` for a folder outside the tree
    */
   async run(
-    tree: string,
+    tree: string | undefined,
     command: SandboxCommand,
     signal: AbortSignal,
-    { inTree = [], packages = [], env = {} }: InstalledPackages = {},
+    { archives = [], folders = [], env = {}, installation }: SandboxContent = {},
   ): Promise<SandboxResult> {
     const folder = command.folder === undefined ? undefined : splitSafePath(command.folder).join('/');
     const limits = this.#limits;
     const timeoutMs = Math.min(command.timeoutMs ?? limits.timeMs, limits.timeMs);
     const places = await this.#getPaths();
-    const treeBytes = await sumFolderBytes([...inTree, tree]);
-    const packageBytes = packages.length === 0 ? undefined : await sumFolderBytes(packages);
-    const layers = [...inTree, tree].map((from) => ({ from, to: WORK_DIR }));
-    const packageLayers = packages.map((from) => ({ from, to: `${PACKAGES_DIR}/${basename(from)}` }));
+    const layers = tree === undefined ? folders : [...folders, tree];
+    const treeBytes = archives.reduce((sum, each) => sum + each.treeBytes, await sumFolderBytes(layers));
+    const packageBytes = archives.reduce((sum, each) => sum + each.packageBytes, 0);
+    const hasPackages = archives.length > 0 || installation !== undefined;
+    const { sockets, roomBytes, pack, onArchive } = installation ?? {};
+    const user = this.#nextUser();
+    if (user !== undefined) await installation?.grant(user);
     const [tail, reports] = [new Tail(command.keepBytes ?? DEFAULT_OUTPUT_TAIL_BYTES), new Tail(MAX_REPORT_BYTES)];
     const bubblewrap = new Bubblewrap(
       {
-        args: buildSandboxArgs({ treeBytes, ...(packageBytes && { packageBytes }), env, limits, places }),
+        args: buildSandboxArgs({
+          treeBytes,
+          ...(hasPackages && { packageBytes }),
+          roomBytes,
+          sockets,
+          env,
+          limits,
+          places,
+        }),
         command: buildSandboxCommand(
           limits,
           { argv: command.argv, ...(folder && { folder }), timeoutMs },
-          this.#nextUser(),
+          user,
           listRootOnlyDirs(places.toolchains),
+          pack,
         ),
         limits,
         programs: this.#programs,
       },
       {
         onOutput: (chunk) => tail.add(chunk),
-        onReport: (chunk) => reports.add(chunk),
-        input: () => createTarStream([...layers, ...packageLayers]),
+        onReport: onArchive ?? ((chunk) => reports.add(chunk)),
+        input: () => Readable.from(streamFiles(archives, layers)),
       },
     );
     let timedOut = false;
@@ -167,18 +198,18 @@ async function sumFolderBytes(folders: readonly string[]): Promise<number> {
   return (await Promise.all(folders.map(estimateTmpfsBytes))).reduce((sum, size) => sum + size, 0);
 }
 
-interface TarLayer {
-  readonly from: string;
-  readonly to: string;
+async function* streamFiles(archives: readonly SandboxArchive[], folders: readonly string[]): AsyncGenerator<Buffer> {
+  for (const { file } of archives) yield* createReadStream(file, { highWaterMark: 2 ** 20 });
+  if (folders.length > 0) yield* createTarStream(folders);
 }
 
 /**
  * Packs folders into one tar archive; files of later folders replace those of earlier ones. Files keep their times, so
  * that builds know what is outdated, and links keep their targets.
  */
-function createTarStream(layers: readonly TarLayer[]): Readable {
-  const transforms = layers.map(({ from, to }) => `--transform=s|^${escapeTarPattern(from.slice(1))}|${to.slice(1)}|S`);
-  const folders = layers.map(({ from }) => from.slice(1));
+function createTarStream(layers: readonly string[]): Readable {
+  const folders = layers.map((from) => from.slice(1));
+  const transforms = folders.map((from) => `--transform=s|^${escapeTarPattern(from)}|${WORK_DIR.slice(1)}|S`);
   return spawn('tar', ['-c', '-f', '-', '-C', '/', ...transforms, '--', ...folders], {
     stdio: ['ignore', 'pipe', 'ignore'],
   }).stdout;

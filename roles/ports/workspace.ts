@@ -17,6 +17,8 @@ export interface WorkspaceSpec {
   readonly base: string;
   /** Commit of the base branch to start from. Default: the newest. */
   readonly baseSha?: string | undefined;
+  /** Shell commands from the repository's settings that prepare the folder for `Workspace.run`. */
+  readonly setup?: readonly string[];
 }
 
 export interface Workspace {
@@ -40,10 +42,16 @@ export interface Workspace {
   /**
    * Runs a command on a copy of the folder, without network, with its own home folder and without the node's
    * environment. Whatever the command writes is discarded. This runs code of the repository, so the caller must make
-   * sure that no stranger wrote it (T6).
+   * sure that no stranger wrote it (T6). The packages that the folder's manifests name are installed first.
    * @throws MeshError `sandbox-missing`
    */
   run(command: SandboxCommand, signal: AbortSignal): Promise<SandboxResult>;
+  /**
+   * Installs the dependencies in which the folder's manifests differ from the base, from registries only, and writes the
+   * renewed lock files to the folder. Like `run`, this runs code of the repository.
+   * @throws MeshError `sandbox-missing`
+   */
+  install(signal: AbortSignal): Promise<AddedPackages>;
   /** Returns a unified diff against the base commit. */
   diff(): Promise<string>;
   /**
@@ -54,6 +62,15 @@ export interface Workspace {
   push(commit: CommitSpec, signal: AbortSignal): Promise<{ readonly sha: string }>;
   /** Removes the folder. */
   close(): Promise<void>;
+}
+
+export interface AddedPackages {
+  /** Those that this call changed. */
+  readonly lockFiles: readonly { readonly path: string; readonly text: string }[];
+  /** Names of the packages that the manifests require and those of the base do not. */
+  readonly added: readonly string[];
+  /** Why the installation failed, in the words of the package manager. */
+  readonly problem?: string;
 }
 
 export interface BaseFile extends IndexedFile {
@@ -85,6 +102,8 @@ export interface SandboxResult {
   readonly reports?: string;
   /** Packages that the repository names and that could not be installed. */
   readonly lacking?: readonly string[];
+  /** What went wrong with packages, submodules or `setup`. The output ends with it, too. */
+  readonly installProblem?: string;
 }
 
 export interface CommitSpec {

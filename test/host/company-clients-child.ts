@@ -7,17 +7,25 @@ import * as z from 'zod';
 import { Secret } from '../../daemon/config/secret.ts';
 import { applyNetwork } from '../../daemon/network/process-wide.ts';
 import { Git } from '../../daemon/workspace/git.ts';
-import { runInstaller } from '../../daemon/workspace/install.ts';
+import {
+  type RegistryAccess,
+  readGoAccess,
+  readNpmAccess,
+  readPythonAccess,
+} from '../../daemon/workspace/registries/registries.ts';
+import { runSession } from '../../daemon/workspace/registries/run-session.ts';
+import { Sandbox } from '../../daemon/workspace/sandbox.ts';
 import { errorMessage } from '../../protocols/errors.ts';
 
 const signal = AbortSignal.timeout(120_000);
 const token = new Secret('made-up-token', 'the test');
 
-async function install(program: string, args: readonly string[], env: Record<string, string> = {}) {
-  const cwd = await mkdtemp(join(process.cwd(), 'install-'));
-  const call = { cwd, home: join(cwd, 'home'), path: process.env.PATH ?? '', passed: [], env, signal };
-  const { ok, output } = await runInstaller(program, args, call);
-  if (!ok) throw new Error(output);
+async function install(argv: readonly string[], access: RegistryAccess) {
+  const tree = await mkdtemp(join(process.cwd(), 'install-'));
+  const plan = { tree, content: {}, access: [access], archive: `${tree}.tar`, signal };
+  const result = await runSession(new Sandbox({ hidden: [] }), plan, (session) => session.run(argv));
+  if ('problem' in result) throw new Error(result.problem);
+  if (!result.value.ok) throw new Error(result.value.output);
 }
 
 const CLIENTS = {
@@ -54,21 +62,26 @@ const CLIENTS = {
     await git.run(['fetch', '--quiet', `${url}/acme/app.git`, '+main:refs/base'], { signal });
     await git.run(['push', '--quiet', `${url}/acme/app.git`, `refs/base:refs/heads/of-${process.pid}`], { signal });
   },
-  npm: (url: string) => install('npm', ['ping', `--registry=${url}`, '--fetch-retries=0', '--no-update-notifier']),
+  npm: (url: string) =>
+    install(['npm', 'ping', '--fetch-retries=0', '--no-update-notifier'], readNpmAccess({ npm_config_registry: url })),
   pip: (url: string) =>
-    install('python3', [
-      ...['-m', 'pip', 'download', '--isolated', '--no-index', '--retries=0', '--disable-pip-version-check'],
-      `${url}/halves-1.0.0-py3-none-any.whl`,
-    ]),
+    install(
+      [
+        'python3',
+        '-m',
+        'pip',
+        'download',
+        '--no-index',
+        '--retries=0',
+        '--disable-pip-version-check',
+        `${url}/halves-1.0.0-py3-none-any.whl`,
+      ],
+      readPythonAccess({ PIP_INDEX_URL: url }),
+    ),
   go: (url: string) =>
-    install('go', ['mod', 'download', 'example.com/half@v1.0.0'], {
-      GOPROXY: url,
-      GOSUMDB: 'off',
-      GOFLAGS: '-modcacherw',
-      GOTOOLCHAIN: 'local',
-    }),
+    install(['go', 'mod', 'download', 'example.com/half@v1.0.0'], readGoAccess({ GOPROXY: url, GOSUMDB: 'off' })),
   /** Prints the proxy, as package managers do in their errors. */
-  chatty: () => install('sh', ['-c', 'echo "cannot use $https_proxy" >&2; exit 1']),
+  chatty: () => install(['sh', '-c', 'echo "cannot use $https_proxy" >&2; exit 1'], readNpmAccess({})),
 };
 export type ClientName = keyof typeof CLIENTS;
 

@@ -7,7 +7,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { after, before, beforeEach, describe, it } from 'node:test';
 import { promisify } from 'node:util';
-import { type CompanyNetwork, LOCAL_NAME, PROXY_PASSWORD, startCompanyNetwork } from '../support/company-network.ts';
+import { type CompanyNetwork, LOCAL_NAME, startCompanyNetwork } from '../support/company-network.ts';
 import { type GitServer, makeBareRepository, startGitServer } from '../support/git-server.ts';
 import type { ClientName } from './company-clients-child.ts';
 import { needRoot, needTool } from './need.ts';
@@ -119,18 +119,13 @@ describe('the clients of a node in the network of a company', { timeout: 900_000
     await assertAll(/the proxy 127\.0\.0\.1:\d+.* HTTPS_PROXY/, outside, env);
   });
 
-  it('host / company / npm, pip and go install through the proxy, and their output does not have its password', async () => {
+  it('host / company / npm, pip and go install through the proxy, and never learn its password', async () => {
     needTool('python3');
     needTool('go');
     makeWheel(join(network.dir, 'files'));
     makeGoProxy(join(network.dir, 'files'));
     const calls = (['npm', 'pip', 'go', 'chatty'] as const).map((name) => [name, 'https://api.company.test'] as const);
     const results = await call(calls, { HTTPS_PROXY: proxy, NODE_EXTRA_CA_CERTS: network.caFile });
-    assert.deepEqual(results, [
-      'ok',
-      'ok',
-      'ok',
-      `cannot use ${proxy.replace(encodeURIComponent(PROXY_PASSWORD), '…')}`,
-    ]);
+    assert.deepEqual(results, ['ok', 'ok', 'ok', 'cannot use http://127.0.0.1:3128']);
   });
 });

@@ -116,7 +116,7 @@ const LAYOUTS: Readonly<Record<string, Layout>> = {
       'packages/sail/area.js':
         "import { length } from 'rope/length.js';\n\nexport const area = (n) => n * length(n);\n",
     },
-    rows: [`| \`npm test\` in \`packages/sail\` | ${ran(1)} | ${ran(1)} |`],
+    rows: [`| \`pnpm test\` in \`packages/sail\` | ${ran(1)} | ${ran(1)} |`],
     own: [],
   },
   'a Makefile, and a script that hides failures': {
@@ -197,8 +197,7 @@ for (const [what, layout] of Object.entries(LAYOUTS)) {
             text.split('\n').filter((line) => line.startsWith('| `')),
             layout.rows,
           );
-          // Reuses the compiled standard library.
-          const go = { GOCACHE: join(dir, 'work/go-builds'), GOMODCACHE: join(dir, 'modules'), GOFLAGS: '-modcacherw' };
+          const go = { GOMODCACHE: join(dir, 'modules'), GOFLAGS: '-modcacherw' };
           for (const [folder, program = '', ...args] of layout.own) {
             const options = { cwd: join(clone, folder), encoding: 'utf8', env: { ...process.env, ...go } } as const;
             const { status, stdout, stderr } = spawnSync(program, args, options);

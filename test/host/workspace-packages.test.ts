@@ -8,13 +8,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { GitWorkspaces } from '../../daemon/workspace/git-workspaces.ts';
-import { installGoModules } from '../../daemon/workspace/go-modules.ts';
 import { Sandbox } from '../../daemon/workspace/sandbox.ts';
 import { makeBareRepository, startGitServer } from '../support/git-server.ts';
+import { waitFor } from '../support/wait-for.ts';
+import { never, reportTests, withBuilds } from './build-world.ts';
 import { needTool } from './need.ts';
 import { makeWheel, startEmptyIndex, withEnv } from './package-sources.ts';
 
-const never = new AbortController().signal;
 const TEST = "import { half } from 'half';\nimport { test } from 'node:test';\ntest('half', () => half(4));\n";
 const manifest = (dependencies: object) =>
   JSON.stringify({ name: 'app', type: 'module', scripts: { test: 'halves && node --test' }, dependencies });
@@ -35,8 +35,10 @@ async function startRegistry(dir: string, marker: string) {
   await writeFile(join(dir, 'package/bin.js'), "#!/usr/bin/env node\nconsole.log('it has a program');\n");
   execFileSync('tar', ['-czf', join(dir, 'half.tgz'), '-C', dir, 'package']);
   const asked: string[] = [];
+  const logins = new Set<string | undefined>();
   const server = createServer((request, response) => {
     asked.push(request.url ?? '');
+    logins.add(request.headers.authorization);
     const { port } = server.address() as AddressInfo;
     const dist = { tarball: `http://127.0.0.1:${port}/half.tgz` };
     const packument = { name: 'half', 'dist-tags': { latest: '1.0.0' }, versions: { '1.0.0': { ...half, dist } } };
@@ -46,7 +48,7 @@ async function startRegistry(dir: string, marker: string) {
   });
   await new Promise<void>((done) => server.listen(0, '127.0.0.1', done));
   const close = () => new Promise((done) => server.close(done));
-  return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, asked, close };
+  return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, asked, logins, close };
 }
 
 test('host / workspace / tests have the packages that the branch requires, fetched once, and none of their scripts has run', async () => {
@@ -74,18 +76,17 @@ test('host / workspace / tests have the packages that the branch requires, fetch
     const first = await app.run({ argv: ['npm', 'test'] }, never);
     assert.equal(first.exitCode, 0, first.output);
     assert.match(first.output, /it has a program[\s\S]*pass 1/);
-    assert.match(first.output, /^These packages are missing, [^\n]*: git, told\n/);
+    assert.match(first.output, /^These packages are missing, [^\n]*: git, told$/m);
     assert.deepEqual(registry.asked, ['/half', '/half.tgz']);
     const asked = registry.asked.length;
-    // Changes that an agent makes there are ignored and reported to no registry.
-    await app.write('package.json', manifest({ half: '^1.0.0', 'a-secret-in-a-name': '1.0.0' }));
+    await app.write('a.test.js', `${TEST}\n`);
     assert.equal((await app.run({ argv: ['npm', 'test'] }, never)).exitCode, 0);
     assert.equal(registry.asked.length, asked);
     assert.deepEqual(await app.files(), ['a.test.js', 'package.json'], 'nothing of it is committed');
     assert.equal(existsSync(marker), false);
     const lost = await (await open('acme/lost')).run({ argv: ['npm', 'test'] }, never);
     assert.notEqual(lost.exitCode, 0);
-    assert.match(lost.output, /^npm cannot fetch the packages: [\s\S]*nowhere/);
+    assert.match(lost.output, /^npm install failed: .*404.*nowhere/m);
   } finally {
     if (before === undefined) delete process.env.npm_config_registry;
     else process.env.npm_config_registry = before;
@@ -137,22 +138,150 @@ test('host / workspace / Python tests have the wheels that the branch requires a
   }
 });
 
-test('host / workspace / go leaves no process behind that still writes to its home, which is removed after each call', async () => {
-  needTool('go');
-  const dir = await mkdtemp(join(tmpdir(), 'mindmesh-packages-'));
-  const written = join(dir, 'written');
-  const real = execFileSync('sh', ['-c', 'command -v go'], { encoding: 'utf8' }).trim();
+/** Runs `body` with a registry of the node that has the package `half` and asks for a login. */
+async function withRegistry(body: (registry: Awaited<ReturnType<typeof startRegistry>>) => Promise<void>) {
+  const dir = await mkdtemp(join(tmpdir(), 'mindmesh-registry-'));
+  const registry = await startRegistry(dir, join(dir, 'a-script-ran'));
   try {
-    // Instead of building anything, it only shows what the real go writes.
-    const program = `#!/bin/sh\n${real} env GOVERSION\nfind "$HOME" -type f ! -name authorities.pem -printf '%P\\n' >> ${written}\n`;
-    await mkdir(join(dir, 'bin'));
-    await writeFile(join(dir, 'bin/go'), program, { mode: 0o755 });
-    await mkdir(join(dir, 'own/tree'), { recursive: true });
-    const base = [{ path: 'go.mod', executable: false, hash: 'a', read: async () => 'module example.org/a\n' }];
-    const site = { dir: join(dir, 'own'), shared: join(dir, 'shared'), path: `${dir}/bin:${process.env.PATH}` };
-    await installGoModules(base, { ...site, signal: never });
-    assert.deepEqual([...new Set(readFileSync(written, 'utf8').trim().split('\n'))], ['.config/go/telemetry/mode']);
+    await withEnv({ npm_config_registry: registry.url.replace('//', '//node:word-of-the-node@') }, () =>
+      body(registry),
+    );
   } finally {
+    await registry.close();
     await rm(dir, { recursive: true });
   }
+}
+
+const APP = { 'package.json': manifest({ half: '^1.0.0' }), 'a.test.js': TEST };
+
+test('host / workspace / later tasks of the same repository reuse the packages, which no test can change', async () => {
+  await withRegistry(({ asked }) =>
+    withBuilds(APP, async ({ dir, open }) => {
+      const first = await open();
+      assert.equal((await first.run({ argv: ['rm', '-r', 'node_modules/half'] }, never)).exitCode, 0);
+      await first.close();
+      assert.equal((await (await open()).run({ argv: ['npm', 'test'] }, never)).exitCode, 0);
+      assert.deepEqual(asked, ['/half', '/half.tgz']);
+      makeBareRepository(dir, 'acme/other', APP);
+      await (await open({ repository: 'acme/other' })).run({ argv: ['true'] }, never);
+      assert.equal(asked.length, 4, 'another repository has a cache of its own');
+    }),
+  );
+});
+
+test('host / workspace / an interrupted installation is repeated', async () => {
+  await withRegistry((registry) =>
+    withBuilds(APP, async ({ open }) => {
+      const stop = new AbortController();
+      const interrupted = (await open({ key: 'same' })).run({ argv: ['true'] }, stop.signal);
+      await waitFor('the first request', () => registry.asked.length > 0, 100_000);
+      stop.abort();
+      await interrupted;
+      const { exitCode, output } = await (await open({ key: 'same' })).run({ argv: ['npm', 'test'] }, never);
+      assert.equal(exitCode, 0, output);
+    }),
+  );
+});
+
+test('host / workspace / an added package gets into the lock file without the address of the node’s registry, and a missing one says why', async () => {
+  const files = {
+    'package.json': manifest({}),
+    'package-lock.json': '{"lockfileVersion":3,"packages":{}}',
+    'a.test.js': TEST,
+  };
+  await withRegistry(() =>
+    withBuilds(files, async ({ open }) => {
+      const app = await open();
+      assert.deepEqual(await app.install(never), { lockFiles: [], added: [] });
+      await app.write('package.json', APP['package.json']);
+      const { added, lockFiles } = await app.install(never);
+      assert.deepEqual(
+        [added, lockFiles],
+        [['half'], [{ path: 'package-lock.json', text: await app.read('package-lock.json') }]],
+      );
+      assert.match(lockFiles[0]?.text ?? '', /"resolved": "https:\/\/registry\.npmjs\.org\/half\.tgz"/);
+      assert.deepEqual(await app.install(never), { lockFiles: [], added: ['half'] });
+      assert.equal((await app.run({ argv: ['npm', 'test'] }, never)).exitCode, 0);
+      await app.write('package.json', manifest({ half: 'acme/half' }));
+      assert.match((await app.install(never)).problem ?? '', /only from the registry: half$/);
+      const text = await reportTests(app, { 'package.json': manifest({ nowhere: '1.0.0' }) });
+      assert.match(text, /^- `.*npm install failed: .*404.*nowhere/m);
+    }),
+  );
+});
+
+test('host / workspace / setup downloads from the registries and can do nothing else there, or anywhere', async () => {
+  const other = await startEmptyIndex();
+  const script = `import { request } from 'node:http';
+const ask = (method, path, port = 3128) =>
+  new Promise((done) => request({ host: '127.0.0.1', port, method, path, headers: { authorization: 'own' }, agent: false }, (answer) => done(answer.resume().statusCode)).on('error', ({ code }) => done(code)).end());
+const [registry, other] = process.argv.slice(2);
+console.log(await ask('GET', registry + '/half'), await ask('PUT', registry + '/half'), await ask('GET', other), await ask('GET', '/', new URL(other).port));
+`;
+  await withRegistry(({ url, asked, logins }) =>
+    withBuilds({ 'ask.mjs': script }, async ({ open }) => {
+      const app = await open({ setup: [`node ask.mjs ${url} ${other.url} > answers`, 'env > variables'] });
+      const { output } = await app.run({ argv: ['cat', 'answers', 'variables'] }, never);
+      assert.match(output, /^200 405 403 ECONNREFUSED\n/);
+      assert.doesNotMatch(output, /word-of-the-node/);
+      assert.deepEqual([asked, [...logins], other.asked], [['/half'], [`Basic ${btoa('node:word-of-the-node')}`], []]);
+      const offline = await app.run({ argv: ['node', 'ask.mjs', url, other.url] }, never);
+      assert.match(offline.output, /^(?:ECONNREFUSED\s){4}$/);
+    }),
+  ).finally(() => other.close());
+});
+
+test('host / workspace / setup runs again for a change, and no test runs after it has failed', async () => {
+  const files = {
+    'package.json': JSON.stringify({ type: 'module', scripts: { test: 'node --test' } }),
+    'fee.txt': 'export const fee = 2;\n',
+    'fee.test.js':
+      "import assert from 'node:assert';\nimport { test } from 'node:test';\nimport { fee } from './made.js';\n\ntest('fee', () => assert.equal(fee, 2));\n",
+  };
+  await withBuilds(files, async ({ open }) => {
+    const app = await open({ setup: ['grep export fee.txt > made.js || ls no-fee'] });
+    assert.match(
+      await reportTests(app, { 'fee.txt': 'export const fee = 3;\n' }),
+      /\| 1 ran: 1 passed, 0 failed \| \*\*1 ran: 0 passed, 1 failed\*\* \|$/,
+    );
+    assert.match(
+      await reportTests(app, { 'fee.txt': 'nothing\n' }),
+      /^\*\*Tests fail[\s\S]*could not start[\s\S]*^- `setup \(grep .* failed: .*no-fee/m,
+    );
+  });
+});
+
+test('host / workspace / tests have the submodules of the same forge, and others are named as left out', async () => {
+  await withBuilds({ 'a.txt': 'a\n' }, async ({ dir, open }) => {
+    const cases = makeBareRepository(dir, 'acme/cases', { 'one.txt': 'a case\n' });
+    const git = (bare: string, args: readonly string[], input = '') =>
+      execFileSync('git', ['-C', bare, '-c', 'user.name=a', '-c', 'user.email=a@example.org', ...args], {
+        input,
+        encoding: 'utf8',
+      }).trim();
+    const bare = join(dir, 'acme/app.git');
+    const addresses = Object.entries({
+      cases: '../cases.git',
+      far: 'https://git.invalid/acme/cases.git',
+      gone: '../gone',
+    });
+    const settings = addresses
+      .map(([path, url]) => `[submodule "${path}"]\n\tpath = ${path}\n\turl = ${url}\n`)
+      .join('');
+    const links = addresses.map(([path]) => `160000 commit ${git(cases, ['rev-parse', 'main'])}\t${path}\n`).join('');
+    const tree = git(
+      bare,
+      ['mktree'],
+      `100644 blob ${git(bare, ['hash-object', '-w', '--stdin'], settings)}\t.gitmodules\n${links}`,
+    );
+    git(bare, ['update-ref', 'refs/heads/main', git(bare, ['commit-tree', tree], 'Add cases')]);
+    const app = await open();
+    const { output, installProblem } = await app.run({ argv: ['cat', 'cases/one.txt'] }, never);
+    assert.match(output, /^a case\n/);
+    assert.match(
+      installProblem ?? '',
+      /^The submodule far is left out: it is not on 127\.0\.0\.1.*\nThe submodule gone is left out: .*$/,
+    );
+    assert.equal(await app.diff(), '');
+  });
 });

@@ -14,9 +14,9 @@ const schema = z
       .enum(['on', 'npm', 'off'])
       .default('on')
       .describe(
-        'on installs the npm, Python and Go packages that the branch names before its tests run, without running their scripts. npm installs only those of `package.json`. off installs nothing, so only tests without packages can pass.',
+        'on installs the JavaScript, Python, Go, Rust and Java packages that a repository names before its tests run, in a sandbox that reaches only registries. npm installs only those of `package.json`. off installs nothing, so only tests without packages can pass.',
       ),
-    time: duration('10m').describe('Timeout of one command.'),
+    time: duration('10m').describe('Timeout of one command, and of one installation of packages.'),
     memory: size('2GiB').describe('Memory limit for all processes of one command together.'),
     disk: size('512MiB').describe(
       'Maximum amount of data that a command may write on top of its copy of the repository, and the same amount in /tmp. It is kept in memory.',
@@ -28,7 +28,7 @@ const schema = z
 export const sandboxSection = {
   name: 'sandbox',
   about:
-    'Sandbox for the tests of repositories that a general changes: no network, and no access to this node. docs/developer.md lists what it prevents.',
+    'Sandbox for the tests of repositories that a general changes: no network, and no access to this node. docs/developer-tests.md lists what it prevents.',
   schema,
   variables: [],
   flags: [],

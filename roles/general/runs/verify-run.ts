@@ -1,5 +1,6 @@
 import { errorMessage } from '../../../protocols/errors.ts';
-import type { BaseFile, Workspace, Workspaces } from '../../ports/workspace.ts';
+import type { RepositorySettings } from '../../../protocols/repository-settings.ts';
+import type { BaseFile, Workspace, WorkspaceSpec } from '../../ports/workspace.ts';
 import { loadRepositoryFacts } from '../agents/developer/context.ts';
 import { selectFactFiles } from '../agents/developer/testing/facts.ts';
 import {
@@ -11,6 +12,7 @@ import {
 import { formatTestResults } from '../agents/developer/testing/summary.ts';
 import {
   compareWithBaseline,
+  leaveOut,
   markRedefined,
   runBaseline,
   runSuitesOnBase,
@@ -39,15 +41,22 @@ export async function verifyRun(outcome: PushedRun, context: RunTaskContext, par
   const key = `${context.assignment.eventId} ${context.assignment.slot}`;
   const { repository } = context.event;
   const opened: Workspace[] = [];
-  const open = async (spec: Pick<Parameters<Workspaces['open']>[0], 'key' | 'base' | 'baseSha'>) => {
+  const open = async (spec: Omit<WorkspaceSpec, 'repository'>) => {
     const workspace = await workspaces.open({ ...spec, repository }, context.signal);
     opened.push(workspace);
     return workspace;
   };
   try {
-    const before = await open({ key: `${key} before`, base: lastPr.base });
-    const after = await open({ key: `${key} after`, base: branch, baseSha: lastPr.sha });
-    return await testAndCompare(before, after, context, parts);
+    const { branch: defaultBranch } = locateEvent(context.event);
+    const { setup, tests } = await loadRepositorySettings({
+      repository,
+      ...(defaultBranch && { branch: defaultBranch }),
+      forge: parts.forge,
+      signal: context.signal,
+    });
+    const before = await open({ key: `${key} before`, base: lastPr.base, setup });
+    const after = await open({ key: `${key} after`, base: branch, baseSha: lastPr.sha, setup });
+    return await testAndCompare(before, after, tests, context, parts);
   } catch (error) {
     context.signal.throwIfAborted();
     parts.runtime.log.warn({ repository, problem: errorMessage(error) }, 'cannot run the tests of a run');
@@ -60,16 +69,16 @@ export async function verifyRun(outcome: PushedRun, context: RunTaskContext, par
 async function testAndCompare(
   before: Workspace,
   after: Workspace,
-  { event, signal }: RunTaskContext,
-  { forge, redact }: AgentParts,
+  tests: RepositorySettings['tests'],
+  { signal }: RunTaskContext,
+  { redact }: AgentParts,
 ): Promise<string> {
   const [old, files] = [await before.baseFiles(), await after.baseFiles()];
-  const { repository, branch } = locateEvent(event);
-  const { tests } = await loadRepositorySettings({ repository, ...(branch && { branch }), forge, signal });
   const baseSuites = detectTestSuites(await loadRepositoryFacts(old), tests);
   const all = baseSuites.length > 0 ? baseSuites : detectTestSuites(await loadRepositoryFacts(files), tests);
   const changed = diffPaths(old, files);
-  const suites = selectAffectedSuites(all, changed).slice(0, MAX_SUITES);
+  const affected = selectAffectedSuites(all, changed);
+  const suites = affected.slice(0, MAX_SUITES);
   const manifests = await readTexts(selectFactFiles(changed), files);
   const plan = { limits: TEST_LIMITS, signal };
   const baseline = await runBaseline(suites, plan, { workspace: before, redact });
@@ -78,6 +87,7 @@ async function testAndCompare(
     const read = async (path: string) => old.find((file) => file.path === path)?.read();
     runs.push(markRedefined(run, await findEditedDefinition(run.suite, manifests, read)));
   }
+  runs.push(...affected.slice(MAX_SUITES).map(leaveOut));
   const { worse, tests: testSummary } = compareWithBaseline(runs, baseline);
   return formatTestResults(testSummary, [...new Set(runs.flatMap(({ lacking }) => lacking))], redact, worse.length > 0);
 }

@@ -16,12 +16,15 @@ interface Case {
   readonly text: string;
   readonly reviews?: Partial<RepositorySettings['reviews']>;
   readonly tests?: RepositorySettings['tests'];
+  readonly setup?: RepositorySettings['setup'];
   readonly problems?: readonly string[];
   readonly lacksExclusions?: true;
 }
 
 const CASES: readonly Case[] = [
   { id: 'an empty file', text: '' },
+  { id: 'one command of setup, with a comma', text: 'setup: pip install a,b', setup: ['pip install a,b'] },
+  { id: 'commands of setup', text: 'setup:\n  - make\n  - "! grep a b"', setup: ['make', '! grep a b'] },
   { id: 'a key without values', text: 'reviews:\n' },
   {
     id: 'every key',
@@ -201,13 +204,13 @@ const CASES: readonly Case[] = [
   },
 ];
 
-for (const { id, text, reviews = {}, tests = [], problems = [], lacksExclusions } of CASES) {
+for (const { id, text, reviews = {}, tests = [], setup = [], problems = [], lacksExclusions } of CASES) {
   test(`repository settings / ${id}`, () => {
     const read = readRepositorySettings(text);
     assert.deepEqual(read.problems, problems);
     assert.equal(read.lacksExclusions, lacksExclusions);
     const { reviews: defaults } = DEFAULT_REPOSITORY_SETTINGS;
-    assert.deepEqual(read.settings, { reviews: { ...defaults, ...reviews }, tests });
+    assert.deepEqual(read.settings, { reviews: { ...defaults, ...reviews }, setup, tests });
   });
 }
 

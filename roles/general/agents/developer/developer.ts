@@ -240,13 +240,15 @@ async function hasBranchMoved(
   return (await forge.tip({ repository: event.repository, branch: base }, signal)) !== baseSha;
 }
 
-function openWorkspace(
+async function openWorkspace(
   { base, baseSha }: DeveloperState,
   { event, assignment, signal }: AssignedTask,
-  { workspaces }: DeveloperParts,
+  { workspaces, forge }: DeveloperParts,
 ): Promise<Workspace> {
   const key = `${assignment.eventId} ${assignment.slot}`;
-  return workspaces.open({ key, repository: event.repository, base, baseSha }, signal);
+  const { repository, branch } = locateEvent(event);
+  const { setup } = await loadRepositorySettings({ repository, ...(branch && { branch }), forge, signal });
+  return workspaces.open({ key, repository: event.repository, base, baseSha, setup }, signal);
 }
 
 async function loadContext(

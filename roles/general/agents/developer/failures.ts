@@ -1,8 +1,11 @@
+import { TASK_PREFIX } from './testing/runner-summaries.ts';
+
 /**
  * How test runners start the line of a failed test: TAP, node, mocha, jest, vitest, go, cargo, pytest, unittest,
- * phpunit, rspec.
+ * phpunit, rspec, Maven, Gradle.
  */
-const FAILURE_LINE = /^(?:not ok\b|[✖✗✘×✕●]|--- FAIL|FAIL(?:ED)?\b(?! \()|ERROR:?\s|1\) |rspec )|\.\.\. FAILED$/;
+const FAILURE_LINE =
+  /^(?:not ok\b|[✖✗✘×✕●]|--- FAIL|FAIL(?:ED)?\b(?! \()|ERROR:?\s|1\) |rspec )|\.\.\. FAILED$|<<< (?:FAILURE|ERROR)!$| > .* FAILED$/;
 /** Bounds the size of a checkpoint. */
 const MAX_LINES = 200;
 const MAX_LINE_CHARS = 200;
@@ -14,7 +17,7 @@ const MAX_LINE_CHARS = 200;
  */
 export function extractFailures(output: string): string[] {
   const lines = output.split('\n').map(normalizeLine);
-  const failed = lines.filter((line) => FAILURE_LINE.test(line));
+  const failed = lines.filter((line) => FAILURE_LINE.test(line) && !line.includes('Tests run: '));
   const relevant = failed.length > 0 ? failed : lines.filter((line) => line !== '');
   return [...new Set(relevant)].slice(0, MAX_LINES);
 }
@@ -25,11 +28,16 @@ export function findNewFailures(output: string, before: readonly string[]): read
 }
 
 const ANSI_COLOR = /\p{Cc}\[[\d;]*m/gu;
-const DURATION = /\(?\b\d+(?:[.,]\d+)?\s?(?:ms|µs|s)\b\)?/g;
+const DURATION = /\(?\b\d+(?:[.,]\d+)?\s?(?:ms|µs|s|sec)\b\)?/g;
 const FOLDER = /(^|[\s('"])\/(?:[^\s/]+\/)+/g;
 
 function normalizeLine(line: string): string {
-  const stable = line.replaceAll(ANSI_COLOR, '').replaceAll(DURATION, '').replaceAll(FOLDER, '$1').trim();
+  const stable = line
+    .replaceAll(ANSI_COLOR, '')
+    .replace(TASK_PREFIX, '')
+    .replaceAll(DURATION, '')
+    .replaceAll(FOLDER, '$1')
+    .trim();
   return stable
     .replace(/^not ok \d+/, 'not ok')
     .replace(/^\d+\) /, '1) ')

@@ -58,9 +58,14 @@ export async function tryChanges(changes: readonly Change[], plan: TestPlan, par
   for (const [index, suite] of selectAffectedSuites(plan.suites, files.keys()).entries()) {
     const edited = await findEditedDefinition(suite, files, async (path) => base.get(path)?.read());
     if (index < MAX_SUITES) runs.push(markRedefined(await runSuite(suite, plan, parts), edited));
-    else runs.push({ suite, report: { end: 'left' }, output: '', why: '', lacking: [] });
+    else runs.push(leaveOut(suite));
   }
   return { outcome: 'ran', runs };
+}
+
+/** Lists a suite as not run. */
+export function leaveOut(suite: TestSuite): SuiteRun {
+  return { suite, report: NOT_RUN, output: '', why: '', lacking: [] };
 }
 
 /** A change that edits its own test command can show any result it likes. */

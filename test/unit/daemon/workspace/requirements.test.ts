@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { collectRequirements, parsePackageName } from '../../../../daemon/workspace/requirements.ts';
+import { collectRequirements, parsePackageName } from '../../../../daemon/workspace/packages/requirements.ts';
 
 const wantedOf = (path: string, text: string) => collectRequirements([{ path, text }]).wanted;
 

@@ -13,6 +13,7 @@ const MANIFESTS = new Set([
   'Makefile',
   'Cargo.toml',
   'go.mod',
+  'pom.xml',
   'pyproject.toml',
   'setup.cfg',
   'setup.py',
@@ -32,6 +33,7 @@ const STYLE_FILES = new Set([
   'tsconfig.json',
 ]);
 const PYTHON_TEST = /(?:^|\/)(?:test_[^/]+|[^/]+_test|tests)\.py$/;
+const SCRIPT_TEST = /(?:[._](?:test|spec)|(?:^|\/)(?:tests?|__tests__)\/[^/]+)\.[cm]?[jt]sx?$/;
 /** Folders with test input, examples or third-party code. */
 const IGNORED_FOLDER =
   /(?:^|\/)(?:\.[^/]+|node_modules|vendor|third[_-]party|testdata|__?fixtures__?|fixtures|examples?|dist|build|target)\//;
@@ -47,13 +49,17 @@ export function isPythonTest(path: string): boolean {
   return PYTHON_TEST.test(path);
 }
 
+export function isScriptTest(path: string): boolean {
+  return SCRIPT_TEST.test(path);
+}
+
 export function isRequirements(path: string): boolean {
   return REQUIREMENTS.test(fileNameOf(path));
 }
 
 /**
- * Selects the files whose texts the rules need: manifests, those closest to the root first, and a few Python tests,
- * which show the runner they were written for.
+ * Selects the files whose texts the rules need: manifests, those closest to the root first, and a few tests, which
+ * show the runner they were written for and whether they need a build.
  */
 export function selectFactFiles(paths: readonly string[]): ReadonlySet<string> {
   const own = paths.filter((path) => !isInIgnoredFolder(path));
@@ -63,6 +69,7 @@ export function selectFactFiles(paths: readonly string[]): ReadonlySet<string> {
     ...paths.filter((path) => STYLE_FILES.has(path)),
     ...byDepth.slice(0, MAX_MANIFESTS),
     ...own.filter(isPythonTest).slice(0, MAX_SAMPLES),
+    ...own.filter(isScriptTest).slice(0, MAX_SAMPLES),
   ]);
 }
 

@@ -42,6 +42,8 @@ export const TestReportSchema = z.object({
   exitCode: z.int().nullable().optional(),
   /** What is missing, or the line that says why the tests could not start. */
   detail: z.string().optional(),
+  /** What went wrong with packages, submodules or `setup`. */
+  installProblem: z.string().optional(),
 });
 export type TestReport = z.infer<typeof TestReportSchema>;
 
@@ -55,6 +57,8 @@ const ZERO_COUNTS: TestCounts = { passed: 0, failed: 0, skipped: 0 };
 const MAX_DETAIL_CHARS = 160;
 /** Marker that the sandbox inserts where it truncates (daemon/sandbox/tail.ts). */
 const TRUNCATION_MARKER = /^\[\d+ bytes before this are left out\]\n/;
+/** Colours and other sequences for terminals (ECMA-48), which many runners print wherever `CI` is set. */
+const TERMINAL_CODE = /(?![\t\n\r])\p{Cc}\[[\d;?]*[A-Za-z]/gu;
 const NO_TESTS =
   /^(?:No tests? files? found|No tests found|Error: No test files found|.*\bno tests ran\b|NO TESTS RAN|No tests executed!)/im;
 
@@ -62,7 +66,7 @@ const NO_TESTS =
 export function evaluateTestRun(result: SandboxResult, redact: Redact = maskSecrets): SuiteOutcome {
   const go = parseGoOutput(result.output);
   // Redact before truncating: a partial secret is not recognised.
-  const output = redact(go?.text ?? result.output);
+  const output = redact((go?.text ?? result.output).replaceAll(TERMINAL_CODE, ''));
   const counts = parseJunitCounts(result.reports ?? '') ?? go?.counts ?? parseTestCounts(output);
   const { passed, failed, skipped } = counts ?? ZERO_COUNTS;
   const report = {
@@ -70,6 +74,7 @@ export function evaluateTestRun(result: SandboxResult, redact: Redact = maskSecr
     ...(counts !== undefined && passed + failed + skipped > 0 && { counts: { passed, failed, skipped } }),
     ...(TRUNCATION_MARKER.test(result.output) && !result.reports && { isPartial: true }),
     exitCode: result.exitCode,
+    ...(result.installProblem !== undefined && { installProblem: redact(result.installProblem) }),
   };
   return { report, output };
 }

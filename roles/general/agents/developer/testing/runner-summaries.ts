@@ -125,7 +125,7 @@ interface RunSummary {
 export function parseTestCounts(output: string): TestTotals | undefined {
   const runs: RunSummary[] = [];
   let files = 0;
-  for (const line of output.split('\n')) {
+  for (const line of separateTasks(output)) {
     const text = line.length > MAX_LINE_CHARS ? '' : line.trimEnd();
     if (text === '') continue;
     if (FILE_AS_TEST.test(text)) files += 1;
@@ -142,6 +142,15 @@ export function parseTestCounts(output: string): TestTotals | undefined {
     runs.push({ runner, counts });
   }
   return runs.length === 0 ? undefined : sumRuns(runs);
+}
+
+/** How pnpm, Turborepo and Yarn mark the lines of scripts that run side by side. */
+export const TASK_PREFIX = /^(?:[\w@./-]+ (?:pre|post)?test[\w:-]*: |[\w@./-]+:test[\w:-]*: |\[[a-z@][\w@./-]*\]: )/;
+
+/** Returns the lines of each script together, without their prefix. */
+function separateTasks(output: string): string[] {
+  const byTask = Map.groupBy(output.split('\n'), (line) => TASK_PREFIX.exec(line.slice(0, MAX_LINE_CHARS))?.[0] ?? '');
+  return [...byTask].flatMap(([prefix, lines]) => lines.map((line) => line.slice(prefix.length)));
 }
 
 function subtractFileTests(counts: RunSummary['counts'], files: number): 0 {

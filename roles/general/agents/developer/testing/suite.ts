@@ -7,6 +7,10 @@ export interface TestSuite {
   readonly shown: string;
   /** The file that this command was derived from. */
   readonly because: string;
+  /** Folders of the other modules of the repository that it requires, directly or not. */
+  readonly needs?: readonly string[];
+  /** Folders of modules that it can use without saying so. */
+  readonly mayNeed?: readonly string[];
 }
 
 /** The sandbox returns report files with names like this. */

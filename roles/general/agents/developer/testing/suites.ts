@@ -1,4 +1,5 @@
 import type { RepositorySettings } from '../../../../../protocols/repository-settings.ts';
+import { addDependencies } from './dependants.ts';
 import {
   findFoldersWith,
   folderOf,
@@ -10,6 +11,7 @@ import {
 } from './facts.ts';
 import { parseManifestFields } from './manifest-fields.ts';
 import { detectPythonSuites } from './python-suites.ts';
+import { buildScriptCommand } from './script-command.ts';
 import { type TestSuite, withCountOptions } from './suite.ts';
 
 type SuiteDetector = (facts: RepositoryFacts) => readonly TestSuite[];
@@ -25,21 +27,31 @@ export function detectTestSuites(
   facts: RepositoryFacts,
   configured: RepositorySettings['tests'] = [],
 ): readonly TestSuite[] {
-  if (configured.length > 0) return configured.map(toConfiguredSuite);
   const own: RepositoryFacts = { ...facts, paths: facts.paths.filter((path) => !isInIgnoredFolder(path)) };
+  if (configured.length > 0) return addDependencies(configured.map(toConfiguredSuite), own);
   const found = DETECTORS.flatMap((detect) => detect(own));
   // A Makefile mostly calls what was already found.
   const fromMake = detectMakeSuites(own).filter(
     ({ folder }) => !found.some((each) => isAtOrBelow(each.folder, folder)),
   );
-  return [...found, ...fromMake].sort((a, b) => (a.folder < b.folder ? -1 : a.folder > b.folder ? 1 : 0));
+  const sorted = [...found, ...fromMake].sort((a, b) => (a.folder < b.folder ? -1 : a.folder > b.folder ? 1 : 0));
+  return addDependencies(sorted, own);
 }
 
-/** Selects the suites whose folder contains a changed file; all suites if there is none. */
+/**
+ * Selects the suites whose folder contains a changed file, then those that depend on such a folder; all suites if there
+ * is none.
+ */
 export function selectAffectedSuites(suites: readonly TestSuite[], changed: Iterable<string>): readonly TestSuite[] {
   const paths = [...changed];
   const touched = suites.filter(({ folder }) => paths.some((path) => isWithin(path, folder)));
-  return touched.length > 0 ? touched : suites;
+  const folders = new Set(suites.flatMap(({ folder, needs = [], mayNeed = [] }) => [folder, ...needs, ...mayNeed]));
+  // A file belongs to the nearest module above it.
+  const modules = paths.map((path) => listAncestors(folderOf(path)).find((folder) => folders.has(folder)));
+  const select = (kind: 'needs' | 'mayNeed') =>
+    suites.filter((suite) => suite[kind]?.some((each) => modules.includes(each)));
+  const affected = new Set([...touched, ...select('needs'), ...select('mayNeed')]);
+  return affected.size > 0 ? [...affected] : suites;
 }
 
 /** Files that define what a test command does: all of the file, or one field of it. */
@@ -87,10 +99,7 @@ function isAtOrBelow(folder: string, other: string): boolean {
   return folder === other || isWithin(folder, other);
 }
 
-/**
- * A test script takes precedence over Node's own test runner. npm runs it whichever package manager wrote the lock
- * file, because the packages are already installed.
- */
+/** A test script takes precedence over Node's own test runner. */
 function detectScriptSuites(facts: RepositoryFacts): readonly TestSuite[] {
   const folders = findFoldersWith(facts, /^(?:package\.json|deno\.jsonc?|pnpm-workspace\.yaml|lerna\.json)$/);
   const readManifest = (folder: string) => parseManifestFields(facts.text(joinPath(folder, 'package.json')));
@@ -109,7 +118,12 @@ function detectScriptSuites(facts: RepositoryFacts): readonly TestSuite[] {
     // The workspace root runs the tests of its members.
     if (listAncestors(folder).slice(1).some(isWorkspaceRoot)) return [];
     const suite = (shown: string, because: string) => [createSuite(folder, shown.split(' '), because)];
-    if (hasScript(folder)) return suite('npm test', 'package.json');
+    if (hasScript(folder)) {
+      const shown = buildScriptCommand(folder, facts);
+      return [
+        { folder, argv: shown.includes('&&') ? ['sh', '-c', shown] : shown.split(' '), shown, because: 'package.json' },
+      ];
+    }
     const deno = names.find((name) => name.startsWith('deno.'));
     if (deno !== undefined) return suite('deno test --cached-only', deno);
     return scriptless.has(folder) && names.includes('package.json') ? suite('node --test', 'package.json') : [];
@@ -139,7 +153,8 @@ function detectCargoSuites(facts: RepositoryFacts): readonly TestSuite[] {
     .filter((folder) => !listAncestors(folder).slice(1).some(isWorkspace))
     .map((folder) => {
       const argv = ['cargo', 'test', '--offline', ...(isWorkspace(folder) ? ['--workspace'] : [])];
-      return createSuite(folder, argv, 'Cargo.toml');
+      // Otherwise the first target with a failure hides all later ones.
+      return { ...createSuite(folder, argv, 'Cargo.toml'), argv: [...argv, '--no-fail-fast'] };
     });
 }
 

@@ -16,6 +16,7 @@ const NO_TESTS_NOTE =
 const PASSED_HEADLINE = 'These tests pass:';
 const AS_BEFORE_HEADLINE = '**Some tests fail.** All of them failed before this change too.';
 const WORSE_HEADLINE = '**Tests fail with this change.**';
+const PARTIAL_HEADLINE = '**Not everything that this change affects was tested.** The tests that ran pass:';
 const INCONCLUSIVE_HEADLINE = '**Nothing shows that the tests pass.** Results by command:';
 
 /**
@@ -32,14 +33,27 @@ export function formatTestResults(
   const ends = runs.map(({ after }) => after.end);
   const isKnown = ends.every((end) => end === 'passed' || end === 'failed');
   const failureHeadline = isWorse ? WORSE_HEADLINE : isKnown ? AS_BEFORE_HEADLINE : INCONCLUSIVE_HEADLINE;
-  const headline = ends.every((end) => end === 'passed') ? PASSED_HEADLINE : failureHeadline;
+  const isPartial =
+    !isWorse && ends.includes('passed') && ends.every((end) => end === 'passed' || end === 'left' || end === 'none');
+  const headline = ends.every((end) => end === 'passed')
+    ? PASSED_HEADLINE
+    : isPartial
+      ? PARTIAL_HEADLINE
+      : failureHeadline;
   const rows = runs.map(({ folder, command, before, after }) => {
     const where = folder === '' ? '' : ` in ${escapeCell(renderCode(folder, redact))}`;
     return `| ${escapeCell(renderCode(command, redact))}${where} | ${formatTestReport(before, redact)} | ${formatTestReport(after, redact)} |`;
   });
   const table = ['| Tests | Before | With this change |', '|---|---|---|', ...rows].join('\n');
   const absent = lacking.map((name) => renderCode(name, redact)).join(', ');
-  return [headline, table, ...(absent === '' ? [] : [`Packages that could not be installed: ${absent}.`])].join('\n\n');
+  const problems = new Set(runs.flatMap(({ after }) => after.installProblem?.split('\n') ?? []));
+  const reasons = [...problems].map((problem) => `- ${renderCode(problem, redact)}`).join('\n');
+  return [
+    headline,
+    table,
+    ...(reasons === '' ? [] : [`Problems before the tests:\n\n${reasons}`]),
+    ...(absent === '' ? [] : [`Packages that could not be installed: ${absent}.`]),
+  ].join('\n\n');
 }
 
 export function formatTestReport({ end, counts, exitCode, detail, isPartial }: TestReport, redact?: Redact): string {

@@ -236,6 +236,22 @@ suite('developer / test results in a pull request', () => {
     });
   }
 
+  test('names the commands that were left out, without denying that the others pass', () => {
+    const text = formatTestResults([run, { ...run, folder: 'b', before: { end: 'left' }, after: { end: 'left' } }]);
+    assert.match(text, /^\*\*Not everything .* was tested\.\*\*[\s\S]*in `b` \| \*\*not run/);
+  });
+
+  test('counts coloured results of members whose lines are mixed', () => {
+    const lines = [
+      'a test: ℹ tests 2',
+      'b test: ℹ tests 3',
+      'a test: ℹ pass 2',
+      'b test: ℹ pass 3',
+      'c test: \u001b[2m Tests \u001b[22m \u001b[32m4 passed\u001b[39m (4)',
+    ];
+    assert.deepEqual(evaluateTestRun(resultOf(0, lines.join('\n'))).report, { ...passed(9), exitCode: 0 });
+  });
+
   test('without a test command, says so and how to set one', () => {
     assert.match(formatTestResults([]), /^\*\*No tests were run\*\*: .*`\.mindmesh\.yaml`/);
   });

@@ -23,7 +23,30 @@ const UNITTEST = 'import unittest\n\n\nclass B(unittest.TestCase):\n    def test
 
 const LAYOUTS: readonly (readonly [what: string, files: Files, ...commands: string[]])[] = [
   ['npm', { 'package.json': packageJson('node --test') }, 'npm test'],
-  ['pnpm', { 'package.json': packageJson('vitest'), 'pnpm-lock.yaml': '' }, 'npm test'],
+  ['pnpm', { 'package.json': packageJson('vitest'), 'pnpm-lock.yaml': '' }, 'pnpm test'],
+  ['a named package manager', { 'package.json': packageJson('jest', { packageManager: 'yarn@4.9.1' }) }, 'yarn test'],
+  [
+    'tests of built files',
+    {
+      'package.json': JSON.stringify({ scripts: { build: 'tsc', test: 'node --test' } }),
+      'test/a.js': "import '../dist/a.js';",
+    },
+    'npm run build && npm test',
+  ],
+  [
+    'tests of sources, beside a build',
+    {
+      'package.json': JSON.stringify({ main: 'dist/a.js', scripts: { build: 'tsc', test: 'vitest' } }),
+      'src/a.ts': '',
+      'test/a.ts': "import '../src/a.js';",
+    },
+    'npm test',
+  ],
+  [
+    'tests that build first',
+    { 'package.json': JSON.stringify({ scripts: { build: 'tsc', pretest: 'npm run build', test: 'mocha dist/' } }) },
+    'npm test',
+  ],
   [
     'the test script of npm init is ignored',
     { 'package.json': packageJson('echo "Error: no test specified" && exit 1'), 'go.mod': '' },
@@ -50,8 +73,8 @@ const LAYOUTS: readonly (readonly [what: string, files: Files, ...commands: stri
       'p/b/package.json': packageJson('y'),
       'p/c/package.json': '{}',
     },
-    'p/a: npm test',
-    'p/b: npm test',
+    'p/a: pnpm test',
+    'p/b: pnpm test',
   ],
   ['pytest by its settings', { 'pyproject.toml': '[tool.pytest.ini_options]' }, 'python3 -m pytest'],
   ['pytest by conftest', { 'tests/conftest.py': '', 'tests/test_a.py': '' }, 'python3 -m pytest'],
@@ -143,6 +166,22 @@ suite('developer / test commands', () => {
     assert.equal(await edited(npm, 'a/package.json', packageJson('node --test', { version: '2' })), undefined);
     assert.equal(await edited(npm, 'Makefile', 'test:\n\ttrue\n'), undefined);
     assert.equal(await edited(set, 'Makefile', 'test:\n\ttrue\n'), 'Makefile');
+  });
+
+  test('also runs the suites that depend on a changed module, directly or not', () => {
+    const suites = detectTestSuites(
+      factsOf({
+        'a/go.mod': 'module x.org/a\nrequire x.org/b v1.0.0\n',
+        'b/go.mod': 'module x.org/b\nrequire x.org/c v1.0.0\n',
+        'c/go.mod': 'module x.org/c\n',
+        'd/go.mod': 'module x.org/d\nrequire x.org/c/v2 v2.0.0\n',
+        'lib/package.json': JSON.stringify({ name: '@x/lib' }),
+        'web/package.json': packageJson('jest', { devDependencies: { '@x/lib': '*' } }),
+      }),
+    );
+    const foldersFor = (...paths: string[]) => selectAffectedSuites(suites, paths).map(({ folder }) => folder);
+    assert.deepEqual(foldersFor('c/c.go'), ['c', 'a', 'b']);
+    assert.deepEqual(foldersFor('a/a.go', 'lib/src/a.js'), ['a', 'web']);
   });
 
   test('runs the suites whose folder a change touches, or all if there are none', () => {

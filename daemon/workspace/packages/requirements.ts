@@ -1,6 +1,5 @@
 import { posix } from 'node:path';
-import { parse } from 'smol-toml';
-import type { ManifestText } from './install.ts';
+import { type ManifestText, parseToml } from './ecosystem.ts';
 
 export interface Requirements {
   /** Requirements for pip, with their versions. */
@@ -10,7 +9,7 @@ export interface Requirements {
 }
 
 /** Usual names of groups and extras that tests need. */
-const TEST_GROUP = /^(?:tests?|testing|dev|develop|development|all)$/i;
+export const TEST_GROUP = /^(?:tests?|testing|dev|develop|development|all)$/i;
 const NAME = String.raw`[A-Za-z0-9](?:[\w.-]*[A-Za-z0-9])?`;
 const VERSION = String.raw`(?:===?|[<>~!]=|[<>])\s*[\w.*+!-]+`;
 /**
@@ -22,11 +21,11 @@ const REQUIREMENT = new RegExp(
 );
 const MAX_LINE_CHARS = 500;
 
-/** Returns what the manifests of a repository require, including packages for tests. */
-export function collectRequirements(manifests: readonly ManifestText[]): Requirements {
+/** Returns what the manifests of a repository require, including the groups and extras with these names. */
+export function collectRequirements(manifests: readonly ManifestText[], groups = TEST_GROUP): Requirements {
   const lines = manifests.flatMap(({ path, text }) => {
     const name = posix.basename(path);
-    if (name === 'pyproject.toml') return parsePyproject(text);
+    if (name === 'pyproject.toml') return parsePyproject(text, groups);
     return name === 'tox.ini' ? parseToxDeps(text) : parseRequirementsFile(text);
   });
   const clean = [
@@ -58,25 +57,25 @@ function parseToxDeps(text: string): string[] {
   return parseRequirementsFile(deps).filter((line) => !/[{}]/.test(line));
 }
 
-function parsePyproject(text: string): string[] {
-  const file = tryParseToml(text);
+function parsePyproject(text: string, wantedGroups: RegExp): string[] {
+  const file = parseToml(text);
   const project = asFields(file.project);
   const groups = { ...asFields(project['optional-dependencies']), ...asFields(file['dependency-groups']) };
   const testRequirements = Object.entries(groups).flatMap(([name, wanted]) =>
-    TEST_GROUP.test(name) ? asStrings(wanted) : [],
+    wantedGroups.test(name) ? asStrings(wanted) : [],
   );
   return [
     ...asStrings(project.dependencies),
     ...testRequirements,
-    ...parsePoetryDeps(asFields(asFields(file.tool).poetry)),
+    ...parsePoetryDeps(asFields(asFields(file.tool).poetry), wantedGroups),
   ];
 }
 
 /**
  * Returns names without versions: Poetry has its own version syntax (`^1.2`), and for tests the names are close enough.
  */
-function parsePoetryDeps(poetry: Fields): string[] {
-  const groups = Object.entries(asFields(poetry.group)).filter(([name]) => TEST_GROUP.test(name));
+function parsePoetryDeps(poetry: Fields, wantedGroups: RegExp): string[] {
+  const groups = Object.entries(asFields(poetry.group)).filter(([name]) => wantedGroups.test(name));
   const tables = [poetry, ...groups.map(([, group]) => asFields(group))].map(({ dependencies }) => dependencies);
   const names = [...tables, poetry['dev-dependencies']].flatMap((table) => Object.entries(asFields(table)));
   return names.flatMap(([name, wanted]) => {
@@ -88,15 +87,6 @@ function parsePoetryDeps(poetry: Fields): string[] {
 }
 
 type Fields = Readonly<Record<string, unknown>>;
-
-function tryParseToml(text: string): Fields {
-  try {
-    return parse(text);
-  } catch {
-    // The repository's tests will report the invalid file.
-    return {};
-  }
-}
 
 function asFields(value: unknown): Fields {
   return typeof value === 'object' && value !== null && !Array.isArray(value) ? { ...value } : {};

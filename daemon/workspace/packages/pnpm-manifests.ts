@@ -1,5 +1,5 @@
 import { parse } from 'yaml';
-import type { ManifestText } from './install.ts';
+import type { ManifestText } from './ecosystem.ts';
 import { parseFields } from './registry-only.ts';
 
 type Fields = Readonly<Record<string, unknown>>;

@@ -1,0 +1,55 @@
+import { MAX_PACKAGE_BYTES, runSession, type SessionPlan } from '../registries/run-session.ts';
+import type { InstallSession } from '../registries/session.ts';
+import type { Sandbox, SandboxArchive } from '../sandbox.ts';
+import { PACKAGES_DIR, WORK_DIR } from '../sandbox-args.ts';
+import type { InstallOutcome } from './ecosystem.ts';
+import { type Installation, removeInstallation, writeInstallation } from './package-cache.ts';
+
+export interface ArchivePlan extends Omit<SessionPlan, 'archive'> {
+  /** What is done, for a reader. */
+  readonly what: string;
+  readonly key: string;
+  /** Of the two files of the installation, without their endings. */
+  readonly path: string;
+  /** Which files in the repository's folder the archive gets. */
+  readonly keeps: 'all' | 'new' | 'none';
+}
+
+const LIST_FILES = 'find . -mindepth 1 -depth -print0 > /tmp/.files';
+const REMOVE_FILES = {
+  all: ':',
+  new: 'xargs -0 rm -df < /tmp/.files',
+  none: 'chmod -R u+w .; find . -mindepth 1 -delete',
+};
+
+/** Runs an installation in a sandbox and stores its result, also a failure. An aborted one leaves nothing. */
+export async function createInstallation(
+  sandbox: Sandbox,
+  { what, key, path, keeps, ...plan }: ArchivePlan,
+  install: (session: InstallSession) => Promise<InstallOutcome>,
+): Promise<Installation> {
+  await removeInstallation(path);
+  const result = await runSession(sandbox, { ...plan, archive: `${path}.tar` }, async (session) => {
+    if (keeps === 'new') await session.run(['sh', '-c', LIST_FILES]);
+    const { lacking = [], problems = [], envByFolder = {} } = await install(session);
+    await session.run(['sh', '-c', REMOVE_FILES[keeps]]);
+    const size = { treeBytes: await measure(session, WORK_DIR), packageBytes: await measure(session, PACKAGES_DIR) };
+    return { key, size, lacking: [...lacking], problems: [...problems], envByFolder };
+  });
+  const installation =
+    'value' in result
+      ? result.value
+      : { key, lacking: [], problems: [`${what} was stopped: ${result.problem}`], envByFolder: {} };
+  if (!('value' in result)) await removeInstallation(path);
+  if (!plan.signal.aborted) await writeInstallation(path, installation);
+  return installation;
+}
+
+export function toArchives({ size }: Installation, path: string): SandboxArchive[] {
+  return size === undefined ? [] : [{ file: `${path}.tar`, ...size }];
+}
+
+async function measure(session: InstallSession, dir: string): Promise<number> {
+  const { output } = await session.run(['du', '-sk', dir]);
+  return Math.min(Number(/^(\d+)\t/m.exec(output)?.[1] ?? 0) * 1_024, 2 * MAX_PACKAGE_BYTES);
+}

@@ -1,0 +1,133 @@
+import { posix } from 'node:path';
+import { parse } from 'smol-toml';
+import type { JsonObject } from '../../../protocols/json.ts';
+import type { Environment } from '../../network/settings.ts';
+import type { RegistryAccess } from '../registries/registries.ts';
+import type { InstallSession, StepResult } from '../registries/session.ts';
+
+export interface ManifestText {
+  readonly path: string;
+  readonly text: string;
+}
+
+/** The files of a repository, as one ecosystem sees them. */
+export interface Project {
+  readonly paths: readonly string[];
+  /** Those that match `Ecosystem.manifest`. */
+  readonly manifests: readonly ManifestText[];
+  has(path: string): boolean;
+  /** Undefined for a file that is no manifest. */
+  text(path: string): string | undefined;
+}
+
+export interface InstallOutcome {
+  /** Names of required packages that are missing. */
+  readonly lacking?: readonly string[];
+  /** Why something is missing, or differs from the lock file. */
+  readonly problems?: readonly string[];
+  /** Folder of the repository → variables for commands at or below it. The nearest one counts. */
+  readonly envByFolder?: Readonly<Record<string, Readonly<Record<string, string>>>>;
+}
+
+/** How the packages of one language are installed. */
+export interface Ecosystem {
+  readonly name: string;
+  /** Files that say what to install. */
+  readonly manifest: RegExp;
+  /** Files that an installation may renew. */
+  readonly lockFile?: RegExp;
+  /** For installations and tests. A `PATH` is searched before the sandbox's. */
+  readonly env: Readonly<Record<string, string>>;
+  /** For tests alone. */
+  readonly offlineEnv?: Readonly<Record<string, string>>;
+  /**
+   * - cache: only downloads, so an installation can continue from an earlier one
+   * - tree: also new files among those of the repository
+   */
+  readonly keeps: 'cache' | 'tree';
+  readAccess(env: Environment): RegistryAccess;
+  isUsed(project: Project): boolean;
+  /** Selects other files that an installation copies or compiles: it is outdated when they change. */
+  listSources?(project: Project): readonly string[];
+  /** Returns what the manifests require: the name of each package, and a text that changes with its version. */
+  listDependencies(project: Project): readonly Dependency[];
+  /** Makes a sandbox ready for the package manager. */
+  prepare?(session: InstallSession): Promise<void>;
+  /** @param changed dependencies for which lock files must be renewed; absent if they must stay */
+  install(session: InstallSession, project: Project, changed?: readonly Dependency[]): Promise<InstallOutcome>;
+  /** Removes from a renewed lock file what is true only on this node. */
+  cleanLock?(renewed: string, previous: string): string;
+}
+
+export type Dependency = readonly [name: string, version: string];
+
+/** Maximum number of folders that get their own packages. */
+const MAX_FOLDERS = 8;
+const MAX_REASON_CHARS = 600;
+const ERROR_LINE = /error|ERR_|fail|cannot|could not|not found|unable|^go: (?!downloading)|[×╰]|^mindmesh: /i;
+/** Advice and places of logs, which say nothing about the cause. */
+const NOISE_LINE =
+  /complete log of this run|^\W*(?:npm error|ERROR)?\W*$|\[Help \d\]$|re-run Maven|^\s+at |^Picked up /i;
+
+/** Says why a step failed: its output from the first error on, and what the gate refused. */
+export function describeFailure(command: string, folder: string, { output }: Pick<StepResult, 'output'>): string {
+  const lines = output
+    .split('\n')
+    .slice(-200)
+    .filter((line) => !NOISE_LINE.test(line.slice(0, 500)));
+  const notes = lines.filter((line) => line.startsWith('mindmesh: '));
+  const own = lines.filter((line) => !notes.includes(line));
+  const first = own.findIndex((line) => ERROR_LINE.test(line) && !/^\W*(?:npm )?warn/i.test(line));
+  const reason = [...notes.map((note) => note.replace('mindmesh: ', '')), ...own.slice(first === -1 ? -5 : first)]
+    .join(' ')
+    .replaceAll(/\s+/g, ' ');
+  const clipped = reason.length > MAX_REASON_CHARS ? `${reason.slice(0, MAX_REASON_CHARS)}…` : reason;
+  return `${command} failed${folder === '' ? '' : ` in ${folder}`}: ${clipped}`;
+}
+
+/** Keeps the folders nearest to the root, and names the others. */
+export function limitFolders(folders: readonly string[]): {
+  readonly kept: readonly string[];
+  readonly problems: string[];
+} {
+  const sorted = folders.toSorted((a, b) => a.split('/').length - b.split('/').length);
+  const left = sorted.slice(MAX_FOLDERS).join(', ').slice(0, MAX_REASON_CHARS);
+  return {
+    kept: sorted.slice(0, MAX_FOLDERS),
+    problems: left === '' ? [] : [`Only ${MAX_FOLDERS} folders get packages, so these have none: ${left}`],
+  };
+}
+
+/** The root is the empty string. */
+export function folderOf(path: string): string {
+  return path.slice(0, Math.max(0, path.lastIndexOf('/')));
+}
+
+export function isAtOrBelow(path: string, folder: string): boolean {
+  return folder === '' || `${path}/`.startsWith(`${folder}/`);
+}
+
+/** Returns the folders with a file of this name, without those of test input, examples and third-party code. */
+export function findFolders({ paths }: Project, name: RegExp): string[] {
+  const own = paths.filter((path) => name.test(posix.basename(path)) && !IGNORED_DIRS.test(path));
+  return [...new Set(own.map(folderOf))];
+}
+
+const IGNORED_DIRS = /(?:^|\/)(?:\.[^/]+|node_modules|vendor|testdata|fixtures|__fixtures__|examples?|docs?)\//;
+
+/** Returns the files in the folders that a manifest names by the first group of `pattern`. */
+export function listLinkedFiles({ paths, manifests }: Project, pattern: RegExp): string[] {
+  const folders = manifests.flatMap(({ path, text }) =>
+    [...text.matchAll(pattern)].map(([, target = '']) => posix.join(folderOf(path), target).replace(/^\.$|\/$/, '')),
+  );
+  return paths.filter((path) => folders.some((folder) => isAtOrBelow(path, folder)));
+}
+
+/** Returns no fields for an invalid file: its package manager will report that. */
+export function parseToml(text = ''): JsonObject {
+  try {
+    return parse(text);
+  } catch {
+    return {};
+  }
+}

@@ -1,0 +1,106 @@
+import { link, mkdir, readdir, readFile, rename, rm, stat, utimes, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import * as z from 'zod';
+import { parseJson } from '../../../protocols/json.ts';
+
+/** Describes the archive of one installation. */
+const InstallationSchema = z.object({
+  /** Digest of the repository, the branch and all that the installation depends on. */
+  key: z.string(),
+  /** Absent if there is no archive. Memory that it takes among the repository's files, and beside them. */
+  size: z.object({ treeBytes: z.number(), packageBytes: z.number() }).optional(),
+  lacking: z.array(z.string()),
+  problems: z.array(z.string()),
+  envByFolder: z.record(z.string(), z.record(z.string(), z.string())),
+  /** Its lock files were renewed. */
+  isRenewed: z.boolean().optional(),
+});
+export type Installation = z.infer<typeof InstallationSchema>;
+
+/** @param path of its two files, without their endings */
+export async function readInstallation(path: string): Promise<Installation | undefined> {
+  return InstallationSchema.safeParse(parseJson(await readFile(`${path}.json`, 'utf8').catch(() => ''))).data;
+}
+
+/** Written after the archive, so that an interrupted installation is repeated. */
+export async function writeInstallation(path: string, installation: Installation): Promise<void> {
+  await writeFile(`${path}.new`, JSON.stringify(installation));
+  await rename(`${path}.new`, `${path}.json`);
+}
+
+export async function removeInstallation(path: string): Promise<void> {
+  for (const ending of ['json', 'tar']) await rm(`${path}.${ending}`, { force: true });
+}
+
+export interface CacheBounds {
+  readonly bytes: number;
+  /** Versions that no lock file fixes are looked up again after this time. */
+  readonly ageMs: number;
+}
+
+const DEFAULT_BOUNDS: CacheBounds = { bytes: 4 * 2 ** 30, ageMs: 7 * 86_400_000 };
+
+/** Keeps installations between tasks. Workspaces hold hard links, so that removing an entry disturbs no task. */
+export class PackageCache {
+  readonly #dir: string;
+  readonly #bounds: CacheBounds;
+  #queue: Promise<unknown> = Promise.resolve();
+
+  constructor(dir: string, bounds: CacheBounds = DEFAULT_BOUNDS) {
+    this.#dir = dir;
+    this.#bounds = bounds;
+  }
+
+  /** Links the installation with this key to `path`. */
+  restore(key: string, path: string): Promise<Installation | undefined> {
+    return this.#enqueue(async () => {
+      await this.#prune();
+      const entry = join(this.#dir, key);
+      const installation = await readInstallation(entry);
+      if (installation === undefined) return undefined;
+      await link(`${entry}.tar`, `${path}.tar`);
+      await utimes(`${entry}.json`, new Date(), new Date());
+      await writeInstallation(path, installation);
+      return installation;
+    });
+  }
+
+  async store(installation: Installation, path: string): Promise<void> {
+    await this.#enqueue(async () => {
+      const entry = join(this.#dir, installation.key);
+      await mkdir(this.#dir, { recursive: true, mode: 0o700 });
+      await removeInstallation(entry);
+      await link(`${path}.tar`, `${entry}.tar`);
+      await writeInstallation(entry, installation);
+      await this.#prune();
+    });
+  }
+
+  /** Removes what is old or half written, and then what was not used for the longest time. */
+  async #prune(): Promise<void> {
+    const keys = new Set((await readdir(this.#dir)).map((name) => name.replace(/\.\w+$/, '')));
+    const entries = await Promise.all(
+      [...keys].map(async (key) => {
+        const path = join(this.#dir, key);
+        const [archive, record] = await Promise.all(
+          ['tar', 'json'].map((ending) => stat(`${path}.${ending}`).catch(() => undefined)),
+        );
+        const isValid =
+          archive !== undefined && record !== undefined && Date.now() - archive.mtimeMs < this.#bounds.ageMs;
+        return { path, bytes: isValid ? archive.size : Number.POSITIVE_INFINITY, usedAt: record?.mtimeMs ?? 0 };
+      }),
+    );
+    let room = this.#bounds.bytes;
+    for (const { path, bytes } of entries.sort((a, b) => b.usedAt - a.usedAt)) {
+      if (bytes <= room) room -= bytes;
+      else await removeInstallation(path);
+    }
+  }
+
+  /** A cache that cannot be read or written only costs time. */
+  #enqueue<T>(work: () => Promise<T>): Promise<T | undefined> {
+    const result = this.#queue.then(work).catch(() => undefined);
+    this.#queue = result;
+    return result;
+  }
+}

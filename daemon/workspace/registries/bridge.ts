@@ -1,0 +1,44 @@
+/** Where a sandbox that installs packages has its sockets to the node. */
+export const GATE_SOCKET = '/run/gate';
+export const CONTROL_SOCKET = '/run/control';
+export const PROXY_PORT = 3128;
+/** Of the end of a command's output, and of a file that is read. */
+export const MAX_REPLY_CHARS = 4 * 2 ** 20;
+
+/**
+ * The program inside that sandbox, for any Node that it may have. It leads a port to the gate, because package managers
+ * know no proxy on a Unix socket, and runs the commands that the node sends: one line of JSON each, and one as the reply.
+ */
+export const BRIDGE_SCRIPT = `
+const net = require('node:net');
+const { spawn } = require('node:child_process');
+const proxy = net.createServer((client) => {
+  const gate = net.connect('${GATE_SOCKET}');
+  client.on('error', () => gate.destroy()).pipe(gate).on('error', () => client.destroy()).pipe(client);
+});
+proxy.listen(${PROXY_PORT}, '127.0.0.1', () => {
+  const control = net.connect('${CONTROL_SOCKET}');
+  const lines = require('node:readline').createInterface({ input: control });
+  lines.on('close', () => process.exit(0));
+  lines.on('line', (line) => {
+    const { argv, cwd, env, input } = JSON.parse(line);
+    const child = spawn('/bin/sh', ['-c', 'exec 2>&1; cd -- "$0" && exec "$@"', cwd, ...argv], {
+      env: { ...process.env, ...env, PATH: [env.PATH, process.env.PATH].filter(Boolean).join(':') },
+      stdio: ['pipe', 'pipe', 'ignore'],
+    });
+    let output = '';
+    child.stdout.setEncoding('utf8').on('data', (text) => {
+      output += text;
+      if (output.length > 2 * ${MAX_REPLY_CHARS}) output = output.slice(-${MAX_REPLY_CHARS});
+    });
+    child.stdin.on('error', () => {}).end(input);
+    // A process that stays in the background keeps the pipe open.
+    let timer;
+    child.on('exit', () => { timer = setTimeout(() => child.stdout.destroy(), 2000); });
+    child.on('close', (code) => {
+      clearTimeout(timer);
+      control.write(JSON.stringify({ ok: code === 0, output: output.slice(-${MAX_REPLY_CHARS}) }) + '\\n');
+    });
+  });
+});
+`;

@@ -1,0 +1,112 @@
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import type { Duplex } from 'node:stream';
+import { pipeline } from 'node:stream/promises';
+import { createSecureContext, type SecureContext, TLSSocket } from 'node:tls';
+import { errorMessage } from '../../../protocols/errors.ts';
+import { getProcessNetwork, hideProxySecrets } from '../../network/settings.ts';
+import { createServerIdentity } from './certificate.ts';
+import { Downloader } from './download.ts';
+import type { Registry } from './registries.ts';
+
+const MAX_CONNECTIONS = 256;
+const MAX_NOTES = 3;
+const MAX_NOTE_CHARS = 250;
+
+/**
+ * The HTTP proxy of a sandbox that installs packages, and its only way out. It ends TLS itself, with an authority that
+ * only this sandbox trusts, so that it can allow downloads and nothing else: a plain tunnel to a registry would let the
+ * repository's code publish there, or reach any other site of the same CDN.
+ */
+export class RegistryGate {
+  /** Certificate in PEM that the sandbox must trust. */
+  readonly authority: string;
+  /** Not listening yet. */
+  readonly server: Server;
+  readonly #registries: readonly Registry[];
+  readonly #context: SecureContext;
+  readonly #downloader = new Downloader();
+  readonly #origins = new WeakMap<Duplex, string>();
+  readonly #sockets = new Set<Duplex>();
+  readonly #notes = new Set<string>();
+
+  constructor(registries: readonly Registry[]) {
+    this.#registries = registries.toSorted((a, b) => b.prefix.length - a.prefix.length);
+    const hosts = new Set(['localhost', ...registries.map(({ prefix }) => new URL(prefix).hostname)]);
+    const { authority, ...identity } = createServerIdentity([...hosts]);
+    this.authority = authority;
+    this.#context = createSecureContext(identity);
+    this.server = createServer((request, response) => void this.#answer(request, response));
+    this.server.maxConnections = MAX_CONNECTIONS;
+    this.server.keepAliveTimeout = 0;
+    this.server.on('connect', (request, socket) => this.#openTunnel(request, socket));
+    this.server.on('connection', (socket) => {
+      this.#sockets.add(socket);
+      socket.on('error', () => {}).once('close', () => this.#sockets.delete(socket));
+    });
+  }
+
+  /** Returns what was refused or could not be reached since the last call, which package managers rarely pass on. */
+  takeNotes(): readonly string[] {
+    const notes = [...this.#notes];
+    this.#notes.clear();
+    return notes;
+  }
+
+  close(): void {
+    this.server.close();
+    for (const socket of this.#sockets) socket.destroy();
+    this.#downloader.close();
+  }
+
+  #openTunnel({ url = '' }: IncomingMessage, socket: Duplex): void {
+    const origins = ['https', 'http'].map((scheme) => URL.parse(`${scheme}://${url}`)?.origin);
+    const origin = origins.find((each) => this.#registries.some(({ prefix }) => prefix.startsWith(`${each}/`)));
+    if (origin === undefined || this.#origins.has(socket)) {
+      this.#note(`${url.replace(/:443$/, '')} is not a registry of this node.`);
+      socket.end('HTTP/1.1 403 Forbidden\r\ncontent-length: 0\r\n\r\n');
+      return;
+    }
+    socket.write('HTTP/1.1 200 Connection Established\r\n\r\n');
+    // Some clients also tunnel plain HTTP.
+    const inner = origin.startsWith('https:')
+      ? new TLSSocket(socket, { isServer: true, secureContext: this.#context })
+      : socket;
+    this.#origins.set(inner, origin);
+    this.server.emit('connection', inner);
+  }
+
+  async #answer(
+    { url: target = '', method = '', headers, socket }: IncomingMessage,
+    response: ServerResponse,
+  ): Promise<void> {
+    const url = URL.parse(target, this.#origins.get(socket));
+    const address = url === null ? '' : `${url.origin}${url.pathname}`;
+    const registry = this.#registries.find(({ prefix }) => address.startsWith(prefix));
+    if (url === null || registry === undefined || hasHiddenParent(url.pathname)) {
+      this.#note(`${address} is not in a registry of this node.`);
+      return void response.writeHead(403).end();
+    }
+    if (method !== 'GET' && method !== 'HEAD') return void response.writeHead(405).end();
+    const closed = new AbortController();
+    response.once('close', () => response.writableFinished || closed.abort());
+    try {
+      const path = `${address.slice(registry.prefix.length)}${url.search}`;
+      const found = await this.#downloader.download(registry, path, { method, headers, signal: closed.signal });
+      await pipeline(found.body, response.writeHead(found.status, found.headers));
+    } catch (error) {
+      if (!closed.signal.aborted)
+        this.#note(`The node cannot read ${url.host}: ${hideProxySecrets(errorMessage(error), getProcessNetwork())}`);
+      if (!response.headersSent) response.writeHead(502).end();
+    }
+  }
+
+  #note(text: string): void {
+    if (this.#notes.size < MAX_NOTES) this.#notes.add(text.slice(0, MAX_NOTE_CHARS));
+  }
+}
+
+/** Finds a `..` that URL parsers leave alone and some servers follow. */
+function hasHiddenParent(path: string): boolean {
+  const decoded = path.replaceAll(/%(?:25)*2e/gi, '.').replaceAll(/%(?:25)*(?:2f|5c|3b)|;/gi, '/');
+  return decoded.split('/').includes('..');
+}

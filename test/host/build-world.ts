@@ -1,0 +1,66 @@
+import assert from 'node:assert/strict';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Grammars } from '../../daemon/retrieval/grammars.ts';
+import { GrammarSyntax } from '../../daemon/retrieval/syntax.ts';
+import { GitWorkspaces } from '../../daemon/workspace/git-workspaces.ts';
+import { Sandbox } from '../../daemon/workspace/sandbox.ts';
+import { loadRepositoryFacts } from '../../roles/general/agents/developer/context.ts';
+import { detectTestSuites } from '../../roles/general/agents/developer/testing/suites.ts';
+import { formatTestResults } from '../../roles/general/agents/developer/testing/summary.ts';
+import { judgeTrial } from '../../roles/general/agents/developer/trial.ts';
+import { tryChanges } from '../../roles/general/agents/developer/workbench.ts';
+import type { Workspace, WorkspaceSpec } from '../../roles/ports/workspace.ts';
+import { makeBareRepository, startGitServer } from '../support/git-server.ts';
+import { needTool } from './need.ts';
+
+export type Files = Readonly<Record<string, string>>;
+
+export const never = new AbortController().signal;
+
+export interface BuildWorld {
+  /** Has the bare repositories. */
+  readonly dir: string;
+  /** Opens a workspace for a new task; by default of `acme/app`. */
+  open(spec?: Partial<WorkspaceSpec>): Promise<Workspace>;
+}
+
+/** Serves the repository `acme/app` to workspaces that install packages in real sandboxes. */
+export async function withBuilds(files: Files, body: (world: BuildWorld) => Promise<void>): Promise<void> {
+  needTool('git');
+  needTool('bwrap');
+  const dir = await mkdtemp(join(tmpdir(), 'mindmesh-builds-'));
+  makeBareRepository(dir, 'acme/app', files);
+  const server = await startGitServer(dir);
+  const workspaces = new GitWorkspaces(
+    { dir: join(dir, 'workspaces'), baseUrl: server.url, packages: 'all' },
+    { sandbox: new Sandbox({ hidden: [] }), credentials: async () => undefined },
+  );
+  let tasks = 0;
+  const open: BuildWorld['open'] = (spec) =>
+    workspaces.open({ key: `task ${tasks++}`, repository: 'acme/app', base: 'main', ...spec }, never);
+  try {
+    await body({ dir, open });
+  } finally {
+    await server.close();
+    await rm(dir, { recursive: true });
+  }
+}
+
+/** Returns what a pull request with these files would say about the tests. */
+export async function reportTests(workspace: Workspace, changed: Files): Promise<string> {
+  const files = Object.entries(changed).map(([path, code]) => ({ path, code, edits: [] }));
+  const change = { files, tests: [], remove: [], rest: [], commitMessage: 'Change it', notes: '', confidence: 1 };
+  const suites = detectTestSuites(await loadRepositoryFacts(await workspace.baseFiles()));
+  const plan = { suites, limits: { keepBytes: 65_536 }, signal: never };
+  const parts = { workspace, syntax: new GrammarSyntax({ grammars: new Grammars() }) };
+  const { tests, lacking, worse, problems } = await judgeTrial(
+    await tryChanges([change], plan, parts),
+    [],
+    plan,
+    parts,
+  );
+  assert.deepEqual(problems, []);
+  return formatTestResults(tests, lacking, undefined, worse.length > 0);
+}
