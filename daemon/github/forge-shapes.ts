@@ -123,6 +123,7 @@ export const CommentSchema = z
     updated_at: z.string().optional(),
     path: z.string().optional(),
     line: z.int().nullish(),
+    start_line: z.int().nullish(),
     pull_request_review_id: IdSchema.nullish(),
     in_reply_to_id: IdSchema.nullish(),
   })
@@ -140,6 +141,7 @@ export const CommentSchema = z
       ...(fields.in_reply_to_id && { inReplyTo: String(fields.in_reply_to_id) }),
       ...(path !== undefined && { path }),
       ...(typeof line === 'number' && { line }),
+      ...(typeof fields.start_line === 'number' && { startLine: fields.start_line }),
     }),
   );
 

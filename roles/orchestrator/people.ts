@@ -6,6 +6,7 @@ import { matchesApprovalCode } from '../policy/approval-code.ts';
 import type { ApproverOptions } from '../policy/approvers.ts';
 import { type CommentCommand, parseCommands } from '../policy/commands.ts';
 import { computeEventTextHash, decideDevelopment } from '../policy/development.ts';
+import { isForDeveloper } from '../policy/pull-feedback.ts';
 import { buildOrderRecords } from '../policy/session-order.ts';
 import type { Journal } from '../ports/journal.ts';
 import { type Tables, tableKey } from '../ports/tables.ts';
@@ -21,7 +22,7 @@ import {
 } from '../replica/queries/permissions.ts';
 import { selectTasksForOrder } from '../replica/queries/session-orders.ts';
 import { findNewestHead, loadOpenSubjectEventIds } from '../replica/queries/subject-events.ts';
-import { lookupDevelopedPull, resolveTrust, toPullCandidate } from '../replica/tables/developed-pulls.ts';
+import { lookupEventPull, resolveTrust } from '../replica/tables/developed-pulls.ts';
 import { developmentKey } from '../replica/tables/developments.ts';
 import { isEnded } from '../replica/tables/event-history.ts';
 import { getRow, rangeRows } from '../replica/tables/rows.ts';
@@ -127,11 +128,15 @@ export class PeopleCommands {
   resolveStanding(event: MeshEvent): EventStanding {
     const { tables } = this.#parts;
     const trust = resolveTrust(event, tables);
-    const pull = toPullCandidate(event);
-    const { review } = event.data;
-    if (event.kind !== 'review_submitted' || review === undefined || pull === undefined) return { trust };
-    if (!canActorApprove(event, review, tables, this.#options) || lookupDevelopedPull(pull, tables) === undefined)
-      return { trust };
+    const { review, issue } = event.data;
+    // Comments on lines arrive once more, with their review.
+    const statement = event.kind === 'review_commented' ? undefined : getNewCommentOrReview(event);
+    if (statement === undefined || lookupEventPull(event, tables) === undefined) return { trust };
+    if (!canActorApprove(event, statement, tables, this.#options)) return { trust };
+    if (review === undefined) {
+      const isAsked = issue?.state === 'open' && isForDeveloper(statement.body, issue.author);
+      return { trust, development: isAsked ? 'reviewed' : undefined };
+    }
     if (review.state !== 'approved') return { trust, development: 'reviewed' };
     return { trust, development: this.#options.isMergeWanted(event.repository) ? 'approved' : undefined };
   }

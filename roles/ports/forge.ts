@@ -156,6 +156,8 @@ export interface ForgeComment {
   /** Where the comment is. `line` is absent if that code has changed since. */
   readonly path?: string;
   readonly line?: number;
+  /** First line of a range that ends at `line`. */
+  readonly startLine?: number;
 }
 
 export interface ForgeReview {

@@ -284,7 +284,9 @@ export class IssueStory {
 
   #reviews(): string[] {
     const all = this.#parts.lab.reviews.reviews.filter(
-      ({ number, by }) => number === this.#pull && by.login === this.#login,
+      // A reply in a thread comes in a review without text.
+      ({ number, by, body, state }) =>
+        number === this.#pull && by.login === this.#login && (body !== '' || state === 'PENDING'),
     );
     return all.map(({ body, state }) => (state === 'PENDING' ? 'pending' : body));
   }

@@ -106,6 +106,12 @@ export class StoryMesh {
       await waitFor('the act to be told', () => lab.deliveries.tries.length > known, WAIT_MS);
       kill();
     }
+    await this.restart(victim, child);
+  }
+
+  /** Waits until the process of a daemon has ended, and starts another. */
+  async restart(victim: Victim, child: ReturnType<DevMesh['child']>): Promise<void> {
+    const { lab, mesh } = this;
     await waitFor(`${victim} to be killed`, () => mesh.child(victim) !== child, WAIT_MS);
     this.onRequest = () => {};
     await lab.deliveries.idle();

@@ -2,13 +2,13 @@ import type { LastPr } from '../../../protocols/run.ts';
 import { deriveRunBranch } from '../../policy/run-branch.ts';
 import type { Row } from '../../replica/tables/rows.ts';
 import type { AgentOptions, AgentParts } from '../context/agent-parts.ts';
-import { resolveEffectiveTrust } from '../development/grant.ts';
 import { createNoteAnalysis } from '../workflow/analysis.ts';
 import { isWait, type Wait } from '../workflow/waits.ts';
 import type { Workflow } from '../workflow/workflow.ts';
 import { createRunWorkflow, type RequestedRun, type RunContext, readRecord } from './awaited-run.ts';
 import type { FindTask } from './coding-task.ts';
 import { publishRun } from './publish-run.ts';
+import { resolveRunTrust } from './run-trust.ts';
 
 /** Delegates work on a repository of this org to a coding agent, and publishes what it pushed. */
 export function createCodingRun(findTask: FindTask, options: AgentOptions, parts: AgentParts): Workflow<number> {
@@ -39,7 +39,7 @@ async function buildRunRequest(
   const { repository, time } = event;
   const cluster = parts.homeOf?.(repository) ?? self.cluster;
   const branches = [deriveRunBranch(task, time)];
-  return { kind: task.kind, repository, branches, task, trust: await resolveEffectiveTrust(event, parts), cluster };
+  return { kind: task.kind, repository, branches, task, trust: await resolveRunTrust(event, parts), cluster };
 }
 
 async function publishOutcome(

@@ -14,20 +14,23 @@ import { buildDocumentationTask } from './documentation-task.ts';
 export type FindTask = (context: TaskContext) => Promise<RunTask | string | Wait>;
 
 /** Undefined if the event is not one for coding agents: the general then processes it itself. */
-export function selectTaskFinder(
-  { event, general, assignment }: TaskContext,
+export async function selectTaskFinder(
+  { event, general, assignment, signal }: TaskContext,
   options: AgentOptions,
   parts: AgentParts,
-): FindTask | undefined {
+): Promise<FindTask | undefined> {
   if (assignment === undefined) return undefined;
   if (event.data.run !== undefined) return findAppliedTask;
   const { repository, data, kind } = event;
   if (general.name === 'developer-general') {
     const terms = parts.runTerms?.(repository, 'issues');
+    if (terms === undefined || !hasReviewParts(parts) || !isDevelopment({ event, assignment }, parts)) return undefined;
+    const { issue } = data;
+    const pull = issue?.isPullRequest
+      ? await parts.forge.pullRequest({ repository, number: issue.number }, signal)
+      : data.pullRequest;
     // A developer that worked without a run also answers the reviews, because the branch is its own.
-    const isRunBranch = data.review === undefined || isRunBranchName('issue', data.pullRequest?.head.ref ?? '');
-    if (terms === undefined || !isRunBranch || !hasReviewParts(parts) || !isDevelopment({ event, assignment }, parts))
-      return undefined;
+    if (pull !== undefined && !isRunBranchName('issue', pull.head.ref)) return undefined;
     return (context) => buildDevelopmentTask(terms, context, options, parts);
   }
   const terms = general.name === 'documentation-general' ? parts.runTerms?.(repository, 'merges') : undefined;

@@ -5,8 +5,8 @@ import { selectTaskFinder } from './coding-task.ts';
 
 /** Delegates events that are configured for coding agents. The general processes all others itself. */
 export function withCodingRun(options: AgentOptions, parts: AgentParts, next: AgentHandler): AgentHandler {
-  return (runner, context, session) => {
-    const findTask = selectTaskFinder(context, options, parts);
+  return async (runner, context, session) => {
+    const findTask = await selectTaskFinder(context, options, parts);
     const run = findTask === undefined ? next : toAgentHandler(createCodingRun(findTask, options, parts));
     return run(runner, context, session);
   };

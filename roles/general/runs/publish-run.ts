@@ -1,11 +1,11 @@
 import { effectKey } from '../../../protocols/effects.ts';
 import { parseEffectKey } from '../../../protocols/marker.ts';
 import { PULL_REQUEST_EFFECT, type PullCandidate, toPullCandidate } from '../../replica/tables/developed-pulls.ts';
-import { postReply } from '../agents/developer/answer.ts';
+import { postAnswer } from '../agents/developer/answer.ts';
 import { findPriorWork } from '../agents/developer/prior-work.ts';
+import { loadAskedPlaces } from '../agents/developer/pull/rounds.ts';
 import type { AgentOptions, AgentParts } from '../context/agent-parts.ts';
 import { renderCode } from '../markdown/outgoing.ts';
-import { joinBlocks } from '../markdown/result-comment.ts';
 import type { Wait } from '../workflow/waits.ts';
 import { recordBuild, recordUpdate } from './generation.ts';
 import type { PushedRun, RunTaskContext } from './outcome.ts';
@@ -45,8 +45,10 @@ async function findExistingPull(
   { forge, tables }: AgentParts,
 ): Promise<PullCandidate | undefined> {
   const { branch, task } = outcome;
-  if (context.event.data.review !== undefined) return toPullCandidate(context.event);
+  const { repository, data } = context.event;
+  if (task.kind === 'code' && data.pullRequest !== undefined) return toPullCandidate(context.event);
   if (forge === undefined) return undefined;
+  if (data.issue?.isPullRequest) return forge.pullRequest({ repository, number: data.issue.number }, context.signal);
   if (task.kind === 'code' && task.spec.issue !== undefined) {
     const { open } = await findPriorWork(context, { tables, forge });
     if (open?.head.ref === branch) return open;
@@ -70,13 +72,13 @@ async function replyOnPull(
   if (isNew) await recordUpdate(pull, outcome, context, parts);
   const { effects } = parts;
   if (effects !== undefined) {
-    const details = joinBlocks([body, isNew ? await verifyRun(outcome, context, parts) : '']);
-    const text = isNew
-      ? joinBlocks([`In ${renderCode(sha.slice(0, 7))}:`, details])
-      : details || 'Nothing has to change.';
+    const answer = isNew
+      ? { lead: `In ${renderCode(sha.slice(0, 7))}:`, notes: body, details: await verifyRun(outcome, context, parts) }
+      : { lead: body === '' ? 'Nothing has to change.' : 'No changes were made.', notes: body };
+    const places = await loadAskedPlaces(context.event, parts.tables);
     const { agent, model = 'unknown' } = outcome.lastPr;
     const by = { engine: 'model', model: agent === undefined ? 'of a coding agent' : `${model} (${agent})` } as const;
-    const wait = await postReply({ text, number, by }, context, options, { ...parts, effects });
+    const wait = await postAnswer({ ...answer, number, by }, places, context, options, { ...parts, effects });
     if (wait !== undefined) return wait;
   }
   return `#${number} is answered${isNew ? ` by ${sha.slice(0, 7)}` : ', and nothing changed'}.`;

@@ -16,6 +16,7 @@ import {
 import { getReviewHeadState } from '../../policy/supersede.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../replica/queries/event-histories.ts';
 import { getPermissionLookup } from '../../replica/queries/permissions.ts';
+import { lookupEventPull } from '../../replica/tables/developed-pulls.ts';
 import type { EventHistory, Task } from '../../replica/tables/event-history.ts';
 import { pickNewestHead } from '../../replica/tables/reviews.ts';
 import { getRow, type Row } from '../../replica/tables/rows.ts';
@@ -58,7 +59,11 @@ export class Reviews {
     if (isReviewOfClosedPull(event)) return 'over';
     if (isReply(event)) return 'reply';
     // Whose thread it is, and who may ask there, is for the general to find out.
-    if (parseQuestion(event, this.#approvers) !== undefined) return 'question';
+    const question = parseQuestion(event, this.#approvers);
+    if (question?.isCommand === true) return 'question';
+    // On its own pull request, the developer answers replies.
+    if (question !== undefined)
+      return lookupEventPull(event, this.#parts.tables) === undefined ? 'question' : undefined;
     const command = parseReviewCommand(event);
     if (command === undefined) return undefined;
     const permission = getPermissionLookup(event.id, this.#parts.tables)?.permission;

@@ -297,6 +297,13 @@ export const DEFAULT_ROUTES: readonly RouteRule[] = [
     strategy: 'round_robin',
     priority: 'high',
   },
+  {
+    name: 'development-commented',
+    match: { kind: 'pr_commented', development: 'reviewed' },
+    generals: ['developer-general'],
+    strategy: 'round_robin',
+    priority: 'high',
+  },
   // Merges only where `approvals.autoMerge` lists the repository.
   {
     name: 'development-approved',

@@ -12,7 +12,7 @@ import { type ApproverOptions, canApprove, isWrittenByPerson } from '../../polic
 import { isAddressed, isOnlyCommands } from '../../policy/commands.ts';
 import { computeEventTextHash } from '../../policy/development.ts';
 import { type Tables, tableKey } from '../../ports/tables.ts';
-import { lookupDevelopedPull, toPullCandidate } from '../tables/developed-pulls.ts';
+import { lookupEventPull } from '../tables/developed-pulls.ts';
 import { developmentKey } from '../tables/developments.ts';
 import { getRow } from '../tables/rows.ts';
 
@@ -66,14 +66,14 @@ export function needsPermissionLookup(
   const comment = getNewCommentOrReview(event) ?? getIssueAddition(event);
   if (comment === undefined || event.repository === '' || !isWrittenByPerson(event, comment)) return false;
   if (approvers.isOwn?.(event.actor) === true || approvers.isAlways?.(event.actor) === true) return false;
+  if (event.kind === 'pr_commented' && lookupEventPull(event, tables) !== undefined) return true;
   if (event.kind !== 'review_submitted') {
     return (
       (getNewCommentOrReview(event) !== undefined && isAddressed(comment.body)) ||
       findEarlyApproval(event, tables) !== undefined
     );
   }
-  const pull = toPullCandidate(event);
-  return pull !== undefined && lookupDevelopedPull(pull, tables) !== undefined;
+  return lookupEventPull(event, tables) !== undefined;
 }
 
 export function getPermissionLookup(eventId: EventId, tables: Pick<Tables, 'get'>): PermissionLookup | undefined {

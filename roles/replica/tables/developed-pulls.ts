@@ -40,6 +40,21 @@ export function lookupDevelopedPull(pull: PullCandidate, tables: Pick<Tables, 'g
   return isCopy ? undefined : { ...developed, generationId, number: pull.number, generation };
 }
 
+/**
+ * Like `lookupDevelopedPull`, for an event. A comment below a pull request does not say where its branch is, so there
+ * the number must have been recorded.
+ */
+export function lookupEventPull(
+  event: Pick<MeshEvent, 'repository' | 'data'>,
+  tables: Pick<Tables, 'get'>,
+): DevelopedPull | undefined {
+  const { repository, data } = event;
+  const pull = toPullCandidate(event);
+  if (pull !== undefined || data.issue?.isPullRequest !== true) return pull && lookupDevelopedPull(pull, tables);
+  const developed = lookupDevelopedPull({ ...data.issue, repository, head: { repository } }, tables);
+  return developed?.generation?.pr_number === data.issue.number ? developed : undefined;
+}
+
 /** Returns the pull request of an event in the form that `lookupDevelopedPull` takes. */
 export function toPullCandidate({
   repository,

@@ -1,4 +1,6 @@
 import type { BranchBody } from '../../../../protocols/effect-bodies.ts';
+import type { EffectKey } from '../../../../protocols/effects.ts';
+import { hasCategory } from '../../../../protocols/errors.ts';
 import { getRow } from '../../../replica/tables/rows.ts';
 import type { AgentOptions } from '../../context/agent-parts.ts';
 import { createStepContext } from '../../context/step-context.ts';
@@ -12,6 +14,7 @@ import type { Analysis } from '../../workflow/analysis.ts';
 import { isWait, type Wait } from '../../workflow/waits.ts';
 import { describeChanges } from './names.ts';
 import { type AssignedTask, buildCommit, type ChangeSet, collectPaths, type PublishParts } from './publish.ts';
+import { type AskedPlaces, type PullAnswer, placeAnswer, toAskedPlaces } from './pull/places.ts';
 import { type DeveloperState, isIssueRevision, type ReviewFeedback } from './state.ts';
 import { formatTestResults } from './testing/summary.ts';
 
@@ -21,7 +24,7 @@ export const RULES_ATTRIBUTION: Attribution = { engine: 'offline-rules' };
 
 /**
  * Publishes the outcome of a review, or of a newly approved issue text: another commit on the branch if anything
- * changed, and one comment about it.
+ * changed, and an answer.
  * @returns a summary of the outcome
  */
 export async function publishAnswer(
@@ -34,8 +37,10 @@ export async function publishAnswer(
   const { number } = state.review;
   const by: Attribution = { engine: 'model', model: state.model };
   const notes = describeChanges(state.changes).notes;
-  const reply = (...texts: readonly string[]) =>
-    postReply({ text: joinBlocks([...formatPreamble(state), ...texts]), number, by }, work, options, parts);
+  const reply = (lead: string, more: Partial<PullAnswer> = {}) => {
+    const answer = { lead: joinBlocks([...formatPreamble(state), lead]), ...more, number, by };
+    return postAnswer(answer, toAskedPlaces(state.review), work, options, parts);
+  };
   if (state.changes.length === 0) {
     const wait = await reply(`No changes were made:  ${state.feedback}`);
     return wait ?? `Nothing is changed in #${number}: ${state.gaveUp ?? state.feedback}`;
@@ -43,14 +48,11 @@ export async function publishAnswer(
   const sha = changeSet.files.size === 0 ? undefined : await pushUpdate(changeSet, state, work, options, parts);
   await recordChanges(state, work, parts);
   if (sha === undefined) {
-    const wait = await reply(notes || 'No changes are needed.');
+    const wait = await reply(notes === '' ? 'No changes are needed.' : 'No changes were made.', { notes });
     return wait ?? `#${number} is answered, and nothing changed.`;
   }
-  const wait = await reply(
-    `In ${renderCode(sha.slice(0, 7))}:`,
-    notes,
-    formatTestResults(state.tests ?? [], state.lacking, parts.redact),
-  );
+  const details = formatTestResults(state.tests ?? [], state.lacking, parts.redact);
+  const wait = await reply(`In ${renderCode(sha.slice(0, 7))}:`, { notes, details });
   return wait ?? `#${number} is answered by ${sha.slice(0, 7)}.`;
 }
 
@@ -65,11 +67,43 @@ export interface DeveloperReply {
   /** The pull request, or the issue if there is none. */
   readonly number: number;
   readonly by: Attribution;
+  /** Set for a notice that several tasks may give, and that is written once. */
+  readonly key?: EffectKey;
+}
+
+/** Answers where it was asked: once in each thread, and once below the pull request. */
+export async function postAnswer(
+  { number, by, ...answer }: PullAnswer & Pick<DeveloperReply, 'number' | 'by'>,
+  asked: AskedPlaces,
+  work: AssignedTask,
+  options: AgentOptions,
+  parts: PublishParts,
+): Promise<Wait | undefined> {
+  const { event } = work;
+  const below: string[] = [];
+  for (const { thread, text } of placeAnswer(answer, parts.effects.serves('reply') ? asked : { threads: [] })) {
+    if (thread === undefined) {
+      below.push(text);
+      continue;
+    }
+    const target = { repository: event.repository, number, comment: thread };
+    const body = renderBlocks(text, parts.redact);
+    const reply = { name: `reply-${thread}`, kind: 'reply', target, body, hops: event.hops + 1 } as const;
+    try {
+      const refused = await performPlan([reply], createStepContext(work, options, parts));
+      if (isWait(refused)) return refused;
+    } catch (error) {
+      // The thread was deleted meanwhile.
+      if (!hasCategory(error, 'not-found')) throw error;
+      below.push(text);
+    }
+  }
+  return below.length === 0 ? undefined : postReply({ text: joinBlocks(below), number, by }, work, options, parts);
 }
 
 /** Posts one comment per task. Returns a wait while it lacks an approval that the manifest requires. */
 export async function postReply(
-  { text, number, by }: DeveloperReply,
+  { text, number, by, key }: DeveloperReply,
   work: AssignedTask,
   options: AgentOptions,
   parts: PublishParts,
@@ -80,8 +114,12 @@ export async function postReply(
   const { title } = resolveManifest(general, manifests);
   const signature: Signature = { general: general.name, cluster: options.self.cluster, title, redact };
   const body = joinBlocks([formatHeading(signature), renderBlocks(text, redact), formatFooter(by, signature)]);
-  const target = { repository: event.repository, number, since: locateEvent(event).since };
-  const comment = { name: 'answer', kind: 'comment', target, body, hops: event.hops + 1 } as const;
+  const target = {
+    repository: event.repository,
+    number,
+    ...(key === undefined && { since: locateEvent(event).since }),
+  };
+  const comment = { name: 'answer', kind: 'comment', target, body, hops: event.hops + 1, ...(key && { key }) } as const;
   const refused = await performPlan([comment], createStepContext(work, options, parts));
   return isWait(refused) ? refused : undefined;
 }

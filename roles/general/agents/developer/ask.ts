@@ -13,7 +13,8 @@ import { runWithTimeout } from '../../workflow/analysis.ts';
 import type { TaskContext } from '../../workflow/workflow.ts';
 import type { RepositoryContext } from './context.ts';
 import { withHouseBrief } from './house/brief.ts';
-import type { DeveloperState, ReviewFeedback } from './state.ts';
+import { formatPullFeedback, formatRemark } from './pull/prompt.ts';
+import type { DeveloperState } from './state.ts';
 
 const TEMPLATE_FOLDER = 'generals/developer-general';
 
@@ -102,7 +103,7 @@ async function buildMessages<T>(
     issue: fenceUntrusted('ISSUE', redact(`${cleanPlain(issue.title).value}\n\n${cleanMarkdown(issue.body).value}`)),
     said: issue.said?.length ? fenceUntrusted('ANSWERS', redact(issue.said.map(formatRemark).join('\n\n'))) : '',
     code: fenceUntrusted('CODE', sanitize(formatCodeContext(context, files))),
-    review: review === undefined ? '' : fenceUntrusted('REVIEW', redact(review.remarks.map(formatRemark).join('\n\n'))),
+    review: review === undefined ? '' : formatPullFeedback(review, redact),
     plan: plan === undefined ? '' : fenceUntrusted('PLAN', sanitize(JSON.stringify(plan, null, 1))),
     feedback: feedback === '' ? '' : fenceUntrusted('OUTPUT', sanitize(feedback)),
     task,
@@ -121,11 +122,6 @@ async function buildMessages<T>(
 function formatTestCommands(suites: RepositoryContext['suites']): string {
   const commands = suites.map(({ folder, shown }) => (folder === '' ? shown : `${shown} in ${folder}/`));
   return commands.join(', ') || 'an unknown command';
-}
-
-/** Formats a remark with its author and location. */
-export function formatRemark({ by, place, text }: ReviewFeedback['remarks'][number]): string {
-  return `${by}${place === undefined ? '' : ` on ${cleanPlain(place).value}`}: ${cleanMarkdown(text).value}`;
 }
 
 const TEST_LOCATION_PHRASES = { beside: ', beside the code', apart: ', in separate folders', nowhere: '' } as const;

@@ -22,7 +22,8 @@ export async function beginDevelopment(
   const { issue, defaultBranch, review } = event.data;
   if (assignment === undefined || (review === undefined && issue === undefined) || event.hops + 1 > MAX_HOPS)
     return { end: createNoteAnalysis('The event exceeds the hop limit or is not about an issue.') };
-  if (issue === undefined || review !== undefined) return beginReview({ ...context, assignment }, options, parts);
+  if (issue === undefined || issue.isPullRequest || review !== undefined)
+    return beginReview({ ...context, assignment }, options, parts);
   const grant = await findGrant(event, parts);
   if (grant === undefined) return { wait: 'approval' };
   const {

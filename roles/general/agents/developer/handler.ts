@@ -1,5 +1,5 @@
 import { MeshError } from '../../../../protocols/errors.ts';
-import { lookupDevelopedPull, toPullCandidate } from '../../../replica/tables/developed-pulls.ts';
+import { lookupEventPull } from '../../../replica/tables/developed-pulls.ts';
 import type { AgentOptions, AgentParts } from '../../context/agent-parts.ts';
 import { createToolLoop } from '../../loop/tool-loop.ts';
 import { type AgentHandler, toAgentHandler } from '../../workflow/runner.ts';
@@ -29,7 +29,7 @@ function createUnequippedHandler(parts: AgentParts): AgentHandler {
     Promise.reject(new MeshError('developer-unequipped', { subject, missing }));
 }
 
-/** Whether a development starts here, or a person reviewed the result of one. */
+/** Whether a development starts here, or a person reviewed the result of one or commented on it. */
 export function isDevelopment(
   context: Pick<TaskContext, 'event' | 'assignment'>,
   parts: Pick<AgentParts, 'tables'>,
@@ -41,13 +41,8 @@ function isReviewOfDevelopedPull(
   { event, assignment }: Pick<TaskContext, 'event' | 'assignment'>,
   { tables }: Pick<AgentParts, 'tables'>,
 ): boolean {
-  const pull = toPullCandidate(event);
-  return (
-    assignment !== undefined &&
-    event.kind === 'review_submitted' &&
-    pull !== undefined &&
-    !!lookupDevelopedPull(pull, tables)
-  );
+  const isFeedback = event.kind === 'review_submitted' || event.kind === 'pr_commented';
+  return assignment !== undefined && isFeedback && lookupEventPull(event, tables) !== undefined;
 }
 
 function isDevelopmentTrigger({ event, assignment }: Pick<TaskContext, 'event' | 'assignment'>): boolean {

@@ -2,21 +2,10 @@ import * as z from 'zod';
 import { UsageSchema } from '../../../../protocols/result.ts';
 import { NO_USAGE } from '../../workflow/analysis.ts';
 import { ChangeSchema, DeclineSchema, PlanSchema } from './form.ts';
+import { type ReviewFeedback, ReviewSchema } from './pull/feedback.ts';
 import { TestReportSchema } from './testing/report.ts';
 
-/**
- * What to answer on an open pull request of the developer: a person's remarks, or a newly approved text of its issue.
- */
-const ReviewSchema = z.object({
-  /** Number of the pull request. */
-  number: z.int(),
-  generationId: z.string(),
-  /** The reviewer's remarks, then those of the generals on the same commit. Empty if the reason is a new issue text. */
-  remarks: z.array(z.object({ by: z.string(), text: z.string(), place: z.string().optional() })),
-  /** Files that the pull request changes. */
-  paths: z.array(z.string()),
-});
-export type ReviewFeedback = z.infer<typeof ReviewSchema>;
+export type { ReviewFeedback };
 
 export function isIssueRevision({ remarks }: ReviewFeedback): boolean {
   return remarks.length === 0;

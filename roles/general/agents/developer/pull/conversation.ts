@@ -1,0 +1,115 @@
+import type { MeshEvent } from '../../../../../protocols/event.ts';
+import { parseEffectKey, parseHops } from '../../../../../protocols/marker.ts';
+import { canCommentApprove } from '../../../../policy/approvers.ts';
+import { isAddressed, isOnlyCommands } from '../../../../policy/commands.ts';
+import { isForDeveloper } from '../../../../policy/pull-feedback.ts';
+import { isReply } from '../../../../policy/review.ts';
+import type { Forge, ForgeComment, ForgePullRequest, ForgeReview } from '../../../../ports/forge.ts';
+import type { AgentParts } from '../../../context/agent-parts.ts';
+import { fetchPermissions } from '../../../development/permissions.ts';
+import { fitComments } from '../../../prompts/fit-comments.ts';
+import type { Remark, ReviewFeedback } from './feedback.ts';
+
+export type PullConversation = Pick<ReviewFeedback, 'remarks' | 'talk' | 'omissions' | 'isInThreads'>;
+type ConversationParts = Pick<AgentParts, 'approvers' | 'redact'> & { readonly forge: Forge };
+type Statement = ForgeComment | ForgeReview;
+
+const MAX_REMARKS = 50;
+const MAX_REMARKS_CHARS = 60_000;
+const MAX_TALK_CHARS = 24_000;
+
+/**
+ * Reads from the forge what the comment or review of an event asks for, and what was said before it. Words of people
+ * without a say and of other bots are left out (T6). There are no remarks if the event asks for nothing.
+ */
+export async function loadConversation(
+  pull: ForgePullRequest,
+  event: MeshEvent,
+  parts: ConversationParts,
+  signal: AbortSignal,
+): Promise<PullConversation> {
+  const { forge } = parts;
+  const below = (await forge.comments(pull, signal)).items;
+  const reviews = (await forge.reviews(pull, signal)).items;
+  const onLines = (await forge.reviewComments(pull, signal)).items;
+  const { comment, review } = event.data;
+  const general = [
+    ...below.filter(({ id, body }) => id === `${comment?.id}` && isForDeveloper(body, pull.author)),
+    ...reviews.filter(({ id, body }) => id === `${review?.id}` && hasText({ body })),
+  ];
+  // Whatever a review with a text or a verdict contains is meant for the author, unless it is a command.
+  const isMeant = ({ body }: Statement) =>
+    isReply(event) || isAddressed(body) ? isForDeveloper(body, pull.author) : hasText({ body });
+  const inThreads = onLines.filter((each) => review !== undefined && each.reviewId === `${review.id}` && isMeant(each));
+  const isOwn = ({ author, body }: Statement) => author === pull.author && parseEffectKey(body) !== undefined;
+  const ownReviews = reviews.filter(
+    ({ author, body, sha }) => author === pull.author && sha === pull.head.sha && parseHops(body) > 0,
+  );
+  const findings = ownReviews.flatMap((each) => [each, ...onLines.filter(({ reviewId }) => reviewId === each.id)]);
+  const asked = [...general, ...inThreads];
+  // A single comment is about one thing, but a review asks for the whole to be right.
+  const shown = [...asked, ...(review === undefined || isReply(event) || asked.length === 0 ? [] : findings)];
+  const remarks = fit(shown.slice(0, MAX_REMARKS), MAX_REMARKS_CHARS, (each) => Number(asked.includes(each)), parts);
+  const threads = new Set(inThreads.map(findThread));
+  const isInAskedThread = (each: Statement) => threads.has(findThread(each));
+  // What came later has a task of its own.
+  const isLater = (each: Statement) =>
+    !isOwn(each) && 'createdAt' in each && Date.parse(each.createdAt) > Date.parse(event.time);
+  const before = [
+    ...reviews,
+    ...[...below, ...onLines].sort((a, b) => Date.parse(a.createdAt) - Date.parse(b.createdAt)),
+  ]
+    .filter((each) => !shown.includes(each) && hasText(each) && !isLater(each))
+    .filter(({ body }) => !isOnlyCommands(body) || isForDeveloper(body, pull.author));
+  const permissions = await fetchPermissions(before, pull.repository, forge, signal);
+  const heard = before.filter(
+    (each) => isOwn(each) || canCommentApprove(each, parts.approvers, permissions.get(each.author)),
+  );
+  const rank = (each: Statement) => (isInAskedThread(each) ? 2 : Number(findThread(each) === undefined));
+  const talk = fit(heard, MAX_TALK_CHARS, rank, parts);
+  const toRemark = ([each, text]: readonly [Statement, string], isAnswered: boolean): Remark => ({
+    by: isOwn(each) ? `${each.author} (this mesh)` : each.author,
+    text,
+    ...formatPlace(each),
+    ...(isAnswered && { thread: findThread(each) }),
+  });
+  const omissions = [
+    [shown.length - remarks.length, 'further remarks are left out for lack of room: say so in your answer'],
+    [heard.length - talk.length, 'earlier comments are left out for lack of room'],
+    [before.length - heard.length, 'comments of bots and of people without a say are left out'],
+  ] as const;
+  return {
+    remarks: remarks.map((each) => toRemark(each, asked.includes(each[0]) && isInAskedThread(each[0]))),
+    talk: talk.map((each) => toRemark(each, isInAskedThread(each[0]))),
+    omissions: omissions.flatMap(([count, what]) => (count === 0 ? [] : [`${count} ${what}.`])),
+    isInThreads: general.length === 0 && inThreads.length > 0,
+  };
+}
+
+/** Returns the statements that there is room for, each with its text. */
+function fit(
+  statements: readonly Statement[],
+  maxChars: number,
+  rank: (each: Statement) => number,
+  { redact }: ConversationParts,
+): readonly (readonly [Statement, string])[] {
+  const ranked = statements.map((each) => ({ text: each.body, rank: rank(each) }));
+  const texts = fitComments(ranked, maxChars, redact);
+  return statements.flatMap((each, i) => (texts[i] === undefined ? [] : [[each, texts[i]] as const]));
+}
+
+function hasText({ body }: Pick<Statement, 'body'>): boolean {
+  return body.trim() !== '';
+}
+
+function findThread(statement: Statement): number | undefined {
+  return 'path' in statement ? Number(statement.inReplyTo ?? statement.id) : undefined;
+}
+
+/** A suggestion replaces all lines of its range. */
+function formatPlace(statement: Statement): Pick<Remark, 'place'> {
+  if (!('path' in statement) || statement.path === undefined) return {};
+  const { path, line, startLine = line } = statement;
+  if (line === undefined) return { place: path };
+  return { place: startLine === line ? `${path}:${line}` : `${path}:${startLine}-${line}` };
+}

@@ -1,0 +1,57 @@
+import { joinBlocks } from '../../../markdown/result-comment.ts';
+import { listThreads, type ReviewFeedback } from './feedback.ts';
+
+/** An answer before it is divided among the places where it was asked for. */
+export interface PullAnswer {
+  /** Says what was done, such as the commit. Every place gets it. */
+  readonly lead: string;
+  /** The model's words. */
+  readonly notes?: string;
+  /** Shown once, such as the results of the tests. */
+  readonly details?: string;
+}
+
+export interface PlacedText {
+  /** Absent: below the pull request. */
+  readonly thread?: number;
+  readonly text: string;
+}
+
+export interface AskedPlaces extends Pick<ReviewFeedback, 'isInThreads'> {
+  readonly threads: readonly number[];
+}
+
+/** Models decorate the label, and may answer several threads at once. */
+const THREAD_LABEL =
+  /^[ \t]*(?:[-*#]+ +)?[*[]*Threads? (\d+(?:(?:,| and|, and) \d+)*)(?: \([^)\n]*\))?(?:\]\**:?|\**:\**)[ \t]*/gim;
+const POINTER = 'The answer is in a comment below the pull request.';
+
+export function toAskedPlaces(feedback: Pick<ReviewFeedback, 'remarks' | 'isInThreads'>): AskedPlaces {
+  return { threads: listThreads(feedback), isInThreads: feedback.isInThreads };
+}
+
+/** Gives each thread the model's words about it. The rest goes below the pull request. */
+export function placeAnswer({ lead, notes = '', details = '' }: PullAnswer, asked: AskedPlaces): readonly PlacedText[] {
+  const { threads } = asked;
+  const [only] = threads;
+  if (only === undefined) return [{ text: joinBlocks([lead, notes, details]) }];
+  // Splitting yields the text before the first label, then numbers and text in turn.
+  const [first = '', ...labelled] = notes.split(THREAD_LABEL).map((each) => each.trim());
+  const answers = labelled.flatMap((numbers, i) => {
+    const about = i % 2 === 0 ? (numbers.match(/\d+/g) ?? []).flatMap((n) => threads[Number(n) - 1] ?? []) : undefined;
+    return about === undefined ? [] : [{ about, text: labelled[i + 1] ?? '' }];
+  });
+  if (asked.isInThreads === true && threads.length === 1)
+    return [{ thread: only, text: joinBlocks([lead, first, ...answers.map(({ text }) => text), details]) }];
+  const general = joinBlocks([first, ...answers.filter(({ about }) => about.length === 0).map(({ text }) => text)]);
+  const fallback = general !== '' ? POINTER : notes === '' ? '' : 'I have no answer to this remark.';
+  const replies = threads.map((thread) => {
+    const own = joinBlocks(answers.filter(({ about }) => about.includes(thread)).map(({ text }) => text));
+    return { thread, text: joinBlocks([lead, own || fallback]) };
+  });
+  if (asked.isInThreads === true && general === '' && details === '') return replies;
+  return [
+    ...replies,
+    { text: joinBlocks([lead, general || (notes === '' ? '' : 'The answers are in the threads.'), details]) },
+  ];
+}

@@ -1,0 +1,55 @@
+import { cleanMarkdown, cleanPlain } from '../../../../text/markdown/untrusted.ts';
+import type { Redact } from '../../../../text/secrets/redact.ts';
+import { fenceUntrusted } from '../../../prompts/fence.ts';
+import { listThreads, type Remark, type ReviewFeedback } from './feedback.ts';
+
+const TALK_HEADING =
+  'What was said on the pull request before. It explains the remarks above, and asks for nothing itself:';
+const THREADS_NOTE =
+  'In your notes, answer each numbered thread in a paragraph that begins like "Thread 1:". It is posted in that thread. A suggestion block replaces all lines that its remark names.';
+
+/**
+ * Formats what the model must answer, and its background.
+ * @param maxChars the background is shortened first, then the remarks; fences stay closed
+ */
+export function formatPullFeedback(
+  review: ReviewFeedback,
+  redact: Redact,
+  maxChars = Number.POSITIVE_INFINITY,
+): string {
+  const { remarks, talk = [], omissions = [] } = review;
+  const threads = listThreads(review);
+  const label = ({ thread }: Remark) =>
+    threads.includes(thread ?? 0) ? `[Thread ${threads.indexOf(thread ?? 0) + 1}] ` : '';
+  const join = (all: readonly Remark[]) =>
+    redact(all.map((each) => `${label(each)}${formatRemark(each)}`).join('\n\n'));
+  const notes = [...omissions, ...(threads.length === 0 ? [] : [THREADS_NOTE])].join(' ');
+  let room = maxChars - notes.length - FRAME_CHARS;
+  const take = (text: string, keeps: 'start' | 'end') => {
+    const kept = shorten(text, Math.max(0, room), keeps);
+    room -= kept.length;
+    return kept;
+  };
+  const blocks = [
+    fenceUntrusted('REVIEW', take(join(remarks), 'start')),
+    talk.length === 0 ? '' : `${TALK_HEADING}\n${fenceUntrusted('CONVERSATION', take(join(talk), 'end'))}`,
+    notes,
+  ];
+  return blocks.filter((block) => block !== '').join('\n\n');
+}
+
+/** For the headings, the fences and the notes on what is cut. */
+const FRAME_CHARS = 1_000;
+
+function shorten(text: string, maxChars: number, keeps: 'start' | 'end'): string {
+  if (text.length <= maxChars) return text;
+  const note = `[${text.length - maxChars} characters are left out]`;
+  const kept =
+    keeps === 'start' ? `${text.slice(0, maxChars)}\n${note}` : `${note}\n${text.slice(text.length - maxChars)}`;
+  return kept.toWellFormed();
+}
+
+/** Formats a remark with its author and location. */
+export function formatRemark({ by, place, text }: Remark): string {
+  return `${by}${place === undefined ? '' : ` on ${cleanPlain(place).value}`}: ${cleanMarkdown(text).value}`;
+}

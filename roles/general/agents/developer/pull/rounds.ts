@@ -1,0 +1,30 @@
+import * as z from 'zod';
+import type { MeshEvent } from '../../../../../protocols/event.ts';
+import type { Tables } from '../../../../ports/tables.ts';
+import { loadSubjectActions } from '../../../../replica/queries/subject-actions.ts';
+import type { AuditedAction } from '../../../workflow/workflow.ts';
+import type { AskedPlaces } from './places.ts';
+
+/** Ends a loop with a program that looks like a person with a say. */
+export const MAX_ROUNDS = 30;
+
+/** A comment or review of a person that the developer has taken up. */
+const ROUND = {
+  type: 'feedback-taken',
+  schema: z.object({ eventId: z.string(), threads: z.array(z.int()), isInThreads: z.boolean().optional() }),
+};
+
+/** Recorded before a model is asked, so that a comment counts even if its answer is deleted. */
+export function toRoundAction({ id }: MeshEvent, places: AskedPlaces): AuditedAction {
+  return { type: ROUND.type, name: 'round', payload: { eventId: id, ...places } };
+}
+
+/** Counts the rounds of a pull request, apart from that of the event. */
+export async function countRounds({ id, subject }: MeshEvent, tables: Tables): Promise<number> {
+  return (await loadSubjectActions(subject, ROUND, tables)).filter(({ eventId }) => eventId !== id).length;
+}
+
+/** Returns where the event asked, for work that keeps no state. */
+export async function loadAskedPlaces({ id, subject }: MeshEvent, tables: Tables): Promise<AskedPlaces> {
+  return (await loadSubjectActions(subject, ROUND, tables)).find(({ eventId }) => eventId === id) ?? { threads: [] };
+}

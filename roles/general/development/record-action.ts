@@ -1,0 +1,14 @@
+import { maskSecrets } from '../../text/secrets/redact.ts';
+import type { AgentParts } from '../context/agent-parts.ts';
+import { buildActionRecord } from '../workflow/actions.ts';
+import type { AuditedAction, TaskContext } from '../workflow/workflow.ts';
+
+/** Records an action at once, for decisions that later tasks count on. A repeat changes nothing. */
+export async function recordAction(
+  action: AuditedAction,
+  context: TaskContext,
+  { journal, runtime, redact = maskSecrets }: Pick<AgentParts, 'journal' | 'runtime' | 'redact'>,
+): Promise<void> {
+  const record = buildActionRecord(action, context, { at: runtime.wall(), redact });
+  if (record !== undefined) await journal.append(record);
+}

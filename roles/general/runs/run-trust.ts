@@ -1,0 +1,15 @@
+import type { MeshEvent, Trust } from '../../../protocols/event.ts';
+import { canAgentWrite } from '../../policy/allowed-tools.ts';
+import { canActorApprove, getNewCommentOrReview } from '../../replica/queries/permissions.ts';
+import { lookupEventPull } from '../../replica/tables/developed-pulls.ts';
+import type { AgentParts } from '../context/agent-parts.ts';
+import { resolveEffectiveTrust } from '../development/grant.ts';
+
+/** At a developer's pull request, whoever may approve counts as a member: events do not show a private membership. */
+export async function resolveRunTrust(event: MeshEvent, parts: AgentParts): Promise<Trust> {
+  const trust = await resolveEffectiveTrust(event, parts);
+  const statement = getNewCommentOrReview(event);
+  if (canAgentWrite(trust) || statement === undefined || lookupEventPull(event, parts.tables) === undefined)
+    return trust;
+  return canActorApprove(event, statement, parts.tables, parts.approvers) ? 'member' : trust;
+}

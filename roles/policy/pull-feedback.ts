@@ -1,0 +1,32 @@
+import { isAddressed, parseCommands } from './commands.ts';
+
+/** Words that ask for nothing. "ok" and "do it" are missing: they may answer a question of the developer. */
+const COURTESIES: ReadonlySet<string> = new Set(
+  'a good great job lgtm looks lot me much nice perfect thank thanks thx to ty very work you'.split(' '),
+);
+const MENTION = /(?<![\w`/])@([a-z0-9][\w-]*(?:\/[\w-]+)?)(?:\[bot\])?/gi;
+
+/**
+ * Whether the developer answers a comment on its pull request, if its author has a say. Of the commands that is only
+ * `steer`: the others have answers of their own.
+ * @param login the account that opened the pull request
+ */
+export function isForDeveloper(body: string, login: string): boolean {
+  if (isAddressed(body)) {
+    const names = new Set<string>(parseCommands(body).map(({ name }) => name));
+    return names.has('steer') && !['ask', 'why', 'fix'].some((name) => names.has(name));
+  }
+  const text = body.replaceAll(/^ {0,3}>.*$/gm, '').trim();
+  const own = login.replace(/\[bot\]$/, '').toLowerCase();
+  const isMentioned = [...text.matchAll(MENTION)].some(([, name]) => name?.toLowerCase() === own);
+  // It is for another person, or a command for another bot.
+  if (/^(?:@[a-z0-9]|\/[a-z-]+(?:\s|$))/i.test(text) && !isMentioned) return false;
+  const words =
+    text
+      .replaceAll(MENTION, '')
+      .toLowerCase()
+      .match(/[\p{L}\p{N}]+/gu) ?? [];
+  // A mention alone asks for what was said before it.
+  if (words.length === 0) return isMentioned;
+  return /[?？؟]/u.test(text) || !words.every((word) => COURTESIES.has(word));
+}
