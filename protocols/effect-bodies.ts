@@ -24,6 +24,12 @@ export const ThreadTargetSchema = z.object({
   since: z.string().optional(),
 });
 
+/** The repository of a new issue. `since`: RFC 3339, no copy of the issue is older. */
+export const IssueTargetSchema = z.object({ repository: RepositorySchema, since: z.string() });
+export const IssueBodySchema = z.object({ title: z.string().min(1).max(256), text: z.string() });
+/** The issue that becomes a sub-issue of the target. */
+export const SubIssueBodySchema = z.object({ number: z.int().positive() });
+
 /** A review thread on a pull request, by the id of its first comment. The body of a reply is its text. */
 export const ReplyTargetSchema = ThreadTargetSchema.omit({ since: true }).extend({ comment: z.int().positive() });
 

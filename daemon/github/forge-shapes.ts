@@ -62,10 +62,19 @@ export function toPullRequest(pull: z.infer<typeof PullRequestSchema>): ForgePul
 }
 
 /** https://docs.github.com/rest/issues/issues */
-export const IssueSchema = z.object({ ...Thread, pull_request: z.unknown().optional() });
+export const IssueSchema = z.object({
+  ...Thread,
+  pull_request: z.unknown().optional(),
+  state_reason: z.string().nullish(),
+});
 
 export function toIssue(repository: string, issue: z.infer<typeof IssueSchema>): ForgeIssue {
-  return { ...toThreadFields(repository, issue), isPullRequest: issue.pull_request !== undefined };
+  const isDiscarded = issue.state_reason === 'not_planned' || issue.state_reason === 'duplicate';
+  return {
+    ...toThreadFields(repository, issue),
+    isPullRequest: issue.pull_request !== undefined,
+    ...(isDiscarded && { isDiscarded }),
+  };
 }
 
 function toThreadFields(repository: string, thread: z.infer<z.ZodObject<typeof Thread>>) {

@@ -89,7 +89,16 @@ function parsePullUrl(text: string, siteUrl: string): IssueRef {
 /** `--post` allows a review and its summary, and nothing else that a node may write. */
 function allowReviews({ effects }: Config): Config['effects'] {
   const reviews = effects.reviews === 'off' ? 'on' : effects.reviews;
-  return { ...effects, comments: 'on', reviews, labels: 'off', checks: 'off', pullRequests: 'off', merges: 'off' };
+  return {
+    ...effects,
+    comments: 'on',
+    reviews,
+    labels: 'off',
+    issues: 'off',
+    checks: 'off',
+    pullRequests: 'off',
+    merges: 'off',
+  };
 }
 
 function suggestToken(error: unknown): unknown {

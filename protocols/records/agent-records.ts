@@ -170,6 +170,8 @@ const ApprovalRecordSchema = z.object({
   lapsed: z.literal(true).optional(),
   /** Number of developments of the text that were over: the approval is for the next one. Absent: none. */
   round: z.int().positive().optional(),
+  /** Hash of a plan: the approval is for its parts, and not for building the text as a whole. */
+  plan: z.string().optional(),
 });
 
 export const SESSION_ORDERS = ['pause', 'resume', 'cancel', 'steer'] as const;

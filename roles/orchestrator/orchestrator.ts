@@ -23,6 +23,7 @@ import { DecisionWaits } from './decision-waits.ts';
 import { EventFlow } from './event-flow.ts';
 import { EventReopener } from './event-reopener.ts';
 import { EventWorker } from './event-worker.ts';
+import { PartStarter } from './issues/part-starter.ts';
 import { OpenEvents } from './open-events.ts';
 import { findOwner } from './ownership.ts';
 import { PeopleCommands, type PeopleOptions } from './people.ts';
@@ -98,6 +99,7 @@ export class Orchestrator {
   readonly #waits: DecisionWaits;
   readonly #reopener: EventReopener;
   readonly #owedReviews: OwedReviews;
+  readonly #partStarter: PartStarter;
 
   /** Subscribes to journal and roster at once, but acts only after `start`. */
   constructor(options: OrchestratorOptions, parts: OrchestratorParts) {
@@ -156,6 +158,7 @@ export class Orchestrator {
     const isOwner = (subject: string) => this.ownerOf(subject) === self.peer;
     this.#reopener = new EventReopener({ graceMs }, { journal, tables, runtime, isOwner });
     this.#owedReviews = new OwedReviews({ journal, tables, runtime, isOwner });
+    this.#partStarter = new PartStarter({ journal, tables, runtime });
     journal.beforeCommit?.((entries) => this.#flow.recordsAhead(entries));
     journal.onCommit((entries) => this.#onCommit(entries));
     roster.onChange(() => this.#refresh());
@@ -167,13 +170,14 @@ export class Orchestrator {
     this.#flow.start();
     this.#reopener.start();
     await this.#owedReviews.start();
+    await this.#partStarter.start();
   }
 
   /** Resolves once all writes have finished. Open events stay open; their next owner resumes them. */
   async stop(): Promise<void> {
     this.#scheduler.stop();
     this.#reopener.stop();
-    await Promise.all([this.#flow.stop(), this.#owedReviews.stop()]);
+    await Promise.all([this.#flow.stop(), this.#owedReviews.stop(), this.#partStarter.stop()]);
   }
 
   /** Handles a note that an executor sent on the dispatch stream. */
@@ -265,6 +269,7 @@ export class Orchestrator {
     this.#detectRivalOwner(entries);
     const ended = this.#flow.closeSettled(listSettledIds(entries));
     for (const entry of entries) this.#owedReviews.onCommit(entry);
+    for (const entry of entries) this.#partStarter.onCommit(entry);
     for (const { position, decoded } of entries) {
       if (!decoded.ok) continue;
       const { record } = decoded;

@@ -6,6 +6,7 @@ import { matchesApprovalCode } from '../policy/approval-code.ts';
 import type { ApproverOptions } from '../policy/approvers.ts';
 import { type CommentCommand, parseCommands } from '../policy/commands.ts';
 import { computeEventTextHash, decideDevelopment } from '../policy/development.ts';
+import { computePlanHash, parseSplit } from '../policy/issue-plan.ts';
 import { isForDeveloper } from '../policy/pull-feedback.ts';
 import { buildOrderRecords } from '../policy/session-order.ts';
 import type { Journal } from '../ports/journal.ts';
@@ -27,7 +28,7 @@ import { developmentKey } from '../replica/tables/developments.ts';
 import { isEnded } from '../replica/tables/event-history.ts';
 import { getRow, rangeRows } from '../replica/tables/rows.ts';
 import type { AwaitedPermissions } from './awaited-permissions.ts';
-import { buildRelayRecords, findRelay } from './issues/relay.ts';
+import { buildRelayRecords, findRelays } from './issues/relay.ts';
 import { buildStopRecords, isIssueClosing } from './issues/stop-work.ts';
 import type { EventStanding } from './routing/rule.ts';
 
@@ -83,7 +84,7 @@ export class PeopleCommands {
 
   /** True if records must be written before the event is decided. */
   needsRecords(event: MeshEvent): boolean {
-    if (isIssueClosing(event) || findRelay(event, this.#parts.tables) !== undefined) return true;
+    if (isIssueClosing(event) || findRelays(event, this.#parts.tables).length > 0) return true;
     return this.parseCommands(event).length > 0 || this.#findLapsedApproval(event) !== undefined;
   }
 
@@ -91,8 +92,8 @@ export class PeopleCommands {
   async buildRecords(event: MeshEvent, at: number): Promise<readonly MeshRecord[]> {
     const records: MeshRecord[] = [...this.#buildLapseRecords(event, at)];
     if (isIssueClosing(event)) records.push(...(await buildStopRecords(event, { at }, this.#parts)));
-    const relay = findRelay(event, this.#parts.tables);
-    if (relay !== undefined) records.push(...(await buildRelayRecords(relay, { cause: event, at }, this.#parts)));
+    for (const relay of findRelays(event, this.#parts.tables))
+      records.push(...(await buildRelayRecords(relay, { cause: event, at }, this.#parts)));
     for (const command of this.parseCommands(event)) {
       // Commands about reviews are left to the planner.
       if (command.name === 'review' || command.name === 'why' || command.name === 'ask') continue;
@@ -110,7 +111,11 @@ export class PeopleCommands {
     const answer = decideDevelopment({
       event,
       isWanted: this.#options.isWanted(event.repository),
-      verdictOn: (hash) => getRow(tables, 'approvals', tableKey(event.subject, hash))?.verdict,
+      verdictOn: (hash) => {
+        const approval = getRow(tables, 'approvals', tableKey(event.subject, hash));
+        // Who approves a plan does not want the issue built as a whole.
+        return approval?.plan === undefined ? approval?.verdict : 'denied';
+      },
       approvesAnnounced: this.#approvesAnnounced(event),
       hasBegun: (hash) => {
         const key = developmentKey(event.subject, hash, this.#getRound(event, hash));
@@ -194,12 +199,18 @@ export class PeopleCommands {
     command: CommentCommand & { name: 'ok' | 'deny' },
     at: number,
   ): Promise<MeshRecord[]> {
+    // Read together with the code that is matched: the product owner may announce something else at any moment.
+    const announced = this.#conversationOf(event);
     const textHash = await this.#resolveTextHash(event, command);
     if (textHash === undefined) return [];
+    const { plan } = announced?.textHash === textHash ? parseSplit(announced) : {};
+    const isForPlan = plan !== undefined && plan.isDone !== true && command.name === 'ok' && command.hash !== textHash;
+    // A comment of anybody may have changed the plan in its place: only the code shows which one was read.
+    if (isForPlan && (command.hash === undefined || announced?.code?.startsWith(command.hash) !== true)) return [];
     const { subject, actor, id } = event;
     const verdict = command.name === 'ok' ? 'approved' : 'denied';
     const reason = command.name === 'deny' && command.reason !== undefined && { reason: command.reason };
-    const early = verdict === 'approved' && this.#isEarly(event, textHash) && { early: true as const };
+    const early = verdict === 'approved' && !isForPlan && this.#isEarly(event, textHash) && { early: true as const };
     const round = verdict === 'approved' ? await this.#findRound(event, textHash) : undefined;
     const approval = {
       subject,
@@ -211,9 +222,12 @@ export class PeopleCommands {
       ...reason,
       ...early,
       ...(round && { round }),
+      ...(isForPlan && { plan: computePlanHash(plan) }),
     } as const;
     const stops = verdict === 'denied' ? await buildStopRecords(event, { at, textHash }, this.#parts) : [];
-    return [{ v: WIRE_VERSION, type: 'approval', at, ...approval }, ...stops];
+    const relay = { subject, facts: { decidedAt: at } };
+    const relayed = plan === undefined ? [] : await buildRelayRecords(relay, { cause: event, at }, this.#parts);
+    return [{ v: WIRE_VERSION, type: 'approval', at, ...approval }, ...stops, ...relayed];
   }
 
   /** An approval below a closed issue opens no further round: whoever reopens the issue would start it. */

@@ -59,6 +59,10 @@ async function explainApproval({ event, distribution }: DecidedComment, parts: E
   const approval = getRow(parts.tables, 'approvals', tableKey(subject, textHash));
   if (approval?.eventId !== event.id || approval.verdict !== 'approved') return undefined;
   if (event.data.issue?.state !== 'open') return 'Nothing is built while this issue is closed. Reopen it first.';
+  if (approval.plan !== undefined) {
+    const isRepeated = (approval.counted?.length ?? 0) > 1;
+    return isRepeated ? 'The plan is approved. The comment that lists its sub-issues shows the progress.' : undefined;
+  }
   const text = { subject, textHash };
   if (countDevelopments(text, parts.tables) <= (approval.round ?? 0))
     return `Approved. Development begins once this issue has the label \`${READY_LABEL}\`.`;

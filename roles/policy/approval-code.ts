@@ -11,15 +11,20 @@ export interface IssueBrief {
   /** The product owner's understanding of the issue. */
   readonly understood: string;
   readonly answers: readonly { readonly author: string; readonly body: string }[];
+  /** Hash of the parts into which it is split. */
+  readonly planHash?: string | undefined;
 }
 
 /**
  * Returns the code that people type to approve a brief: 64 hex digits, of which they see a prefix. An attacker could
  * craft two texts whose plain hashes share a prefix; a code keyed by the org's secret cannot be brute-forced.
  */
-export function deriveApprovalCode(key: string, { subject, textHash, understood, answers }: IssueBrief): string {
+export function deriveApprovalCode(key: string, brief: IssueBrief): string {
+  const { subject, textHash, understood, answers, planHash } = brief;
   const parts = [subject, textHash, understood, answers.map(({ author, body }) => [author, body])];
-  return createHmac('sha256', key).update(JSON.stringify(parts)).digest('hex');
+  return createHmac('sha256', key)
+    .update(JSON.stringify(planHash === undefined ? parts : [...parts, planHash]))
+    .digest('hex');
 }
 
 /** What the mesh last announced about an issue. */

@@ -13,12 +13,21 @@ export const DEVELOPER = 'developer-general';
 export interface RelayFacts {
   /** Number of the issue's pull request, which was closed without a merge. */
   readonly closedPull?: number;
+  /** Number of the sub-issue that has changed. */
+  readonly part?: number;
+  /** Time of the record with a person's verdict on the issue's plan. */
+  readonly decidedAt?: number;
 }
 
-/** Returns undefined for an event that is no relay. */
+/** Returns undefined for an event that the mesh did not report itself. */
 export function parseRelayFacts({ id, data: { facts } }: Pick<MeshEvent, 'id' | 'data'>): RelayFacts | undefined {
-  if (!id.startsWith(`${RELAY_SOURCE}:`)) return undefined;
-  return { ...(typeof facts?.closedPull === 'number' && { closedPull: facts.closedPull }) };
+  if (!id.startsWith(`${RELAY_SOURCE}:`) && !id.startsWith(`${APPROVAL_SOURCE}:`)) return undefined;
+  const { closedPull, part, decidedAt } = facts ?? {};
+  return {
+    ...(typeof closedPull === 'number' && { closedPull }),
+    ...(typeof part === 'number' && { part }),
+    ...(typeof decidedAt === 'number' && { decidedAt }),
+  };
 }
 
 /** What is known when an event of an issue is decided. */

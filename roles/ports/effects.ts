@@ -30,6 +30,9 @@ export const EFFECT_CLASSES = {
   dismissal: 'exact',
   /** An account can add each reaction to a comment only once. */
   reaction: 'exact',
+  /** An issue has one parent. */
+  'sub-issue': 'exact',
+  issue: 'converging',
   comment: 'converging',
   /** A comment in a review thread. */
   reply: 'converging',

@@ -136,6 +136,8 @@ export interface ForgeIssue extends IssueRef {
   readonly url: string;
   /** True for a pull request, because forges also list these as issues. */
   readonly isPullRequest: boolean;
+  /** True if it was closed as not planned, or as a duplicate. */
+  readonly isDiscarded?: true;
 }
 
 export interface ForgeComment {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
+import type { ChatCompletionRequest } from '@copilotkit/aimock';
 import { ANSWER } from '../e2e/issue-story.ts';
 import { QUESTION } from '../e2e/scripted-generals.ts';
 import { StoryMesh } from '../e2e/story-mesh.ts';
@@ -7,6 +8,7 @@ import { waitFor } from '../support/wait-for.ts';
 import { needTool } from './need.ts';
 
 const WAIT_MS = 120_000;
+const EFFECTS = { comments: 'on', labels: 'on', issues: 'on', pullRequests: 'on' };
 
 describe('an issue off the straight way', () => {
   let story: StoryMesh;
@@ -14,7 +16,7 @@ describe('an issue off the straight way', () => {
   before(async () => {
     needTool('git');
     needTool('bwrap');
-    story = await StoryMesh.start({ as: 'app', names: ['discount'] });
+    story = await StoryMesh.start({ as: 'app', names: ['discount', 'rebate'], overrides: { effects: EFFECTS } });
   });
   after(() => story?.stop());
 
@@ -103,5 +105,59 @@ describe('an issue off the straight way', () => {
     await ended();
     assert.equal((await listPulls(issue)).length, 2);
     assert.equal((await listSaid(issue, '/mindmesh ok ')).length, 3);
+  });
+
+  it('host / issue / is split as approved, and each part is built once when the one before it is merged', {
+    timeout: 400_000,
+  }, async () => {
+    const { lab, mesh, model } = story;
+    const alice = lab.as('alice');
+    const parts = ['discount', 'rebate'].map((name) => ({ title: `A ${name} for totals`, description: ANSWER }));
+    const answer = { needs_clarification: false, questions: [], refined_description: 'Two reductions.', parts };
+    const isOfIssue = ({ messages }: ChatCompletionRequest) =>
+      JSON.stringify(messages).includes('Reductions of all kinds');
+    model.prependFixture({
+      match: { systemMessage: 'You are a product owner analysing an issue', predicate: isOfIssue },
+      response: ({ messages }) =>
+        messages.some(({ role, content }) => role === 'tool' && String(content).includes('prices.reduce'))
+          ? { content: JSON.stringify(answer) }
+          : { toolCalls: [{ name: 'grep', arguments: '{"pattern":"total ="}' }] },
+    });
+    const issue = await lab.as('mallory').openIssue({ title: 'Reductions of all kinds', body: 'We want two.' });
+    const plan = await said(issue, 'I propose 2 parts');
+    await ended();
+
+    // The general dies with its request to open the first sub-issue, which GitHub still carries out.
+    const general = mesh.child('general');
+    story.onRequest = (method, path) =>
+      void (method === 'POST' && path.endsWith('/issues') && general?.signal('SIGKILL'));
+    await approve(issue, plan);
+    await waitFor('the general to be killed', () => mesh.child('general') !== general, WAIT_MS);
+    story.onRequest = () => {};
+    mesh.start('general');
+    await said(issue, 'Parts done: 0 of 2');
+    const route = 'GET /repos/{owner}/{repo}/issues/{issue_number}/sub_issues';
+    const [first = 0, second = 0] = (await alice.all(route, { issue_number: issue })).map(({ number }) =>
+      Number(number),
+    );
+    const pull = await pulled(first);
+    await ended();
+    assert.deepEqual(await listPulls(second), []);
+
+    const { node_id: pullRequestId } = await alice.request('GET /repos/{owner}/{repo}/pulls/{pull_number}', {
+      pull_number: pull,
+    });
+    const query =
+      'mutation($input: MarkPullRequestReadyForReviewInput!) { markPullRequestReadyForReview(input: $input) { clientMutationId } }';
+    await alice.request('POST /graphql', { query, variables: { input: { pullRequestId } } });
+    await story.killing('orchestrator', async () => void (await alice.merge(pull)));
+    await pulled(second);
+    await ended();
+    const [progress = '', ...more] = await listSaid(issue, 'Parts done');
+    assert.match(progress, new RegExp(`1 of 2[^]*\\[x\\] #${first} done\n- \\[ \\] #${second} handed`));
+    const all = await alice.all('GET /repos/{owner}/{repo}/issues', { state: 'all' });
+    const opened = all.filter(({ body }) => String(body).includes(` of 2 of #${issue}.`));
+    const pulls = await Promise.all([issue, first, second].map(listPulls));
+    assert.deepEqual([more, opened.length, pulls.map(({ length }) => length)], [[], 2, [0, 1, 1]]);
   });
 });

@@ -18,6 +18,9 @@ const schema = z
         'on lets generals review pull requests with comments on lines, but without a verdict. With verdicts, they request changes when a model is sure of a serious problem; they never approve. Requires github.token or github.app.',
       ),
     labels: permissionSwitch('on lets generals add and remove labels on issues and pull requests.'),
+    issues: permissionSwitch(
+      'on lets the product owner propose to split a large issue, and open the sub-issues of a plan that a person has approved.',
+    ),
     checks: permissionSwitch(
       'on lets generals report their findings on a commit: as check runs with github.app, as commit statuses with a token, because GitHub lets only Apps write check runs.',
     ),

@@ -6,6 +6,7 @@ import { BranchEffect } from './branch.ts';
 import { CheckRunEffect } from './check-run.ts';
 import { CheckStatusEffect } from './check-status.ts';
 import { CommentEffect } from './comment.ts';
+import { IssueEffect } from './issue.ts';
 import { LabelEffect } from './label.ts';
 import { MergeEffect } from './merge.ts';
 import { PullRequestEffect } from './pull-request.ts';
@@ -15,6 +16,7 @@ import { ReviewEffect } from './review.ts';
 import { ReviewDismissalEffect } from './review-dismissal.ts';
 import { ReviewThreadEffect } from './review-thread.ts';
 import { StatusEffect } from './status.ts';
+import { SubIssueEffect } from './sub-issue.ts';
 import { ThreadReplyEffect } from './thread-reply.ts';
 
 /** Returns adapters for the effects that the configuration allows. */
@@ -36,6 +38,7 @@ export function createGitHubEffects(
       dismissal: new ReviewDismissalEffect(parts),
     }),
     ...(effects.labels === 'on' && { label: new LabelEffect(parts) }),
+    ...(effects.issues === 'on' && { issue: new IssueEffect(parts), 'sub-issue': new SubIssueEffect(parts) }),
     ...(effects.checks === 'on' && { 'check-run': check, status: new StatusEffect(parts) }),
     ...(effects.pullRequests === 'on' && {
       branch: new BranchEffect(parts, { isSigned: app !== undefined }),

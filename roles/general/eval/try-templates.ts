@@ -37,7 +37,7 @@ export const WORKFLOW_VARIABLES: Readonly<Record<string, readonly string[]>> = {
     'feedback',
     'task',
   ],
-  'product-owner-general': ['issue', 'leftOut', 'asked', 'status', 'words'],
+  'product-owner-general': ['issue', 'leftOut', 'asked', 'status', 'words', 'codeTools', 'maxParts', 'proposed'],
 };
 
 /** Templates that a general's module can replace. */

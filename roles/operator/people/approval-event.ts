@@ -1,6 +1,7 @@
 import type { Issue, MeshEvent } from '../../../protocols/event.ts';
 import { buildEventId } from '../../../protocols/ids.ts';
 import { APPROVAL_SOURCE, READY_LABEL } from '../../policy/development.ts';
+import { parseSplit } from '../../policy/issue-plan.ts';
 import type { Row } from '../../replica/tables/rows.ts';
 
 export interface ApprovalEventOptions {
@@ -48,7 +49,7 @@ export function createApprovalEvent(options: ApprovalEventOptions): MeshEvent {
     data: {
       action: 'approved',
       issue: buildIssue(conversation, last?.data.issue),
-      facts: { textHash },
+      facts: { textHash, ...(parseSplit(conversation).plan && { decidedAt: at }) },
       ...(defaultBranch !== undefined && { defaultBranch }),
     },
   };

@@ -5,6 +5,7 @@ import { MeshError } from '../../../protocols/errors.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import { timestamp } from '../../../protocols/time.ts';
 import { CODE_DIGITS } from '../../policy/approval-code.ts';
+import { computePlanHash, parseSplit } from '../../policy/issue-plan.ts';
 import { isHashPrefix, issueTextHash, MIN_HASH_PREFIX } from '../../policy/text-hash.ts';
 import type { Journal } from '../../ports/journal.ts';
 import type { ForgeAddresses } from '../../ports/platform.ts';
@@ -62,8 +63,19 @@ export class Approvals {
     const text = { subject: line.subject, textHash: line.textHash };
     // Snapshot: a comment that arrives now starts another analysis, but the approval stays valid.
     const ready = findReadyConversation(line.subject, this.#parts.tables);
+    const { plan } = verdict === 'approved' && ready?.textHash === line.textHash ? parseSplit(ready) : {};
+    if (plan !== undefined && (hash === undefined || ready?.code?.startsWith(hash) !== true)) {
+      const problem = `${line.subject} has a plan, which only its code approves: \`mindmesh approvals ls -o yaml\` shows both`;
+      throw new MeshError('usage', { problem });
+    }
     const round = verdict === 'approved' ? await findApprovalRound(text, this.#parts) : 0;
-    const approval = { ...text, verdict, ...decision, ...(round > 0 && { round }) };
+    const approval = {
+      ...text,
+      verdict,
+      ...decision,
+      ...(round > 0 && { round }),
+      ...(plan && { plan: computePlanHash(plan) }),
+    };
     await this.#parts.journal.append({ v: WIRE_VERSION, type: 'approval', at, ...approval });
     if (verdict === 'approved' && ready?.textHash === line.textHash) await this.#notifyOwner(ready, by, at);
     return { ...line, state: verdict, saidAt: at, ...decision };
@@ -73,9 +85,11 @@ export class Approvals {
   async #withText(line: ApprovalLine): Promise<ApprovalLine> {
     const text = (await this.#loadEventText(line)) ?? (await this.#loadConversationText(line));
     if (text === undefined) return line;
-    const understood = AnalysisSchema.safeParse(findReadyConversation(line.subject, this.#parts.tables)?.analysis).data
-      ?.refined_description;
-    return { ...line, text: [text, understood && `It was understood as: ${understood}`].filter(Boolean).join('\n\n') };
+    const ready = findReadyConversation(line.subject, this.#parts.tables);
+    const understood = AnalysisSchema.safeParse(ready?.analysis).data?.refined_description;
+    const parts = parseSplit(ready).plan?.parts.map((part, i) => `Part ${i + 1}: ${part.title}\n${part.text}`) ?? [];
+    const texts = [text, understood && `It was understood as: ${understood}`, ...parts];
+    return { ...line, text: texts.filter(Boolean).join('\n\n') };
   }
 
   async #loadEventText({ eventId, textHash }: ApprovalLine): Promise<string | undefined> {
@@ -124,8 +138,14 @@ export class Approvals {
       const { textHash, code, eventId, slot, updated_at: at } = conversation;
       const what = `development of issue #${conversation.issue_number}`;
       const shortCode = code === undefined ? {} : { code: code.slice(0, CODE_DIGITS) };
+      const { plan } = parseSplit(conversation);
       const round = BuildsSchema.safeParse(conversation.analysis).data?.builds;
-      return [this.#withState({ subject, textHash, ...shortCode, what, eventId, slot, at }, round)];
+      return [
+        this.#withState(
+          { subject, textHash, ...shortCode, what, eventId, slot, at },
+          { round, plan: plan && computePlanHash(plan) },
+        ),
+      ];
     });
   }
 
@@ -143,10 +163,14 @@ export class Approvals {
     });
   }
 
-  /** @param round approvals of earlier rounds are used up */
-  #withState(request: Omit<ApprovalLine, 'state'>, round = 0): ApprovalLine {
+  /** An approval of an earlier round, or of another plan, does not answer the request. */
+  #withState(
+    request: Omit<ApprovalLine, 'state'>,
+    { round = 0, plan }: Pick<Row<'approvals'>, 'round' | 'plan'> = {},
+  ): ApprovalLine {
     const row = getRow(this.#parts.tables, 'approvals', tableKey(request.subject, request.textHash));
-    return row === undefined || row.lapsed === true || (row.verdict === 'approved' && (row.round ?? 0) < round)
+    const isForOther = row?.verdict === 'approved' && ((row.round ?? 0) < round || row.plan !== plan);
+    return row === undefined || row.lapsed === true || isForOther
       ? { ...request, state: 'open' }
       : { ...request, ...toDecisionFields(row) };
   }

@@ -3,22 +3,34 @@ import { buildEventId, computeDigest } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { RELAY_SOURCE, type RelayFacts } from '../../policy/development.ts';
+import { parseSplit } from '../../policy/issue-plan.ts';
 import type { Tables } from '../../ports/tables.ts';
 import { getConversation } from '../../replica/queries/conversation.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../replica/queries/event-histories.ts';
 import { lookupDevelopedPull, toPullCandidate } from '../../replica/tables/developed-pulls.ts';
 import { getRow } from '../../replica/tables/rows.ts';
+import { createBlankIssue, createIssueEvent } from './issue-event.ts';
 
-/** What an issue must hear of an event that has another subject. */
+/** What the product owner of an issue must hear, and no route would tell it. */
 export interface Relay {
   readonly subject: string;
   readonly facts: RelayFacts;
 }
 
-export function findRelay(event: MeshEvent, tables: Pick<Tables, 'get'>): Relay | undefined {
-  const pull = event.kind === 'pr_closed' && event.causationid === undefined ? toPullCandidate(event) : undefined;
+const PART_ACTIONS: readonly (string | undefined)[] = ['closed', 'reopened', 'edited', 'deleted', 'transferred'];
+
+/** Finds the issue of a pull request that was closed unmerged, or a part that has changed, with its parent. */
+export function findRelays(event: MeshEvent, tables: Pick<Tables, 'get'>): readonly Relay[] {
+  const { kind, subject, causationid, data } = event;
+  if (causationid !== undefined) return [];
+  const pull = kind === 'pr_closed' ? toPullCandidate(event) : undefined;
   const developed = pull && lookupDevelopedPull(pull, tables);
-  return developed && { subject: developed.subject, facts: { closedPull: developed.number } };
+  if (developed !== undefined) return [{ subject: developed.subject, facts: { closedPull: developed.number } }];
+  if (data.issue === undefined || data.comment !== undefined || !PART_ACTIONS.includes(data.action)) return [];
+  const { partOf } = parseSplit(getConversation(subject, tables));
+  if (partOf === undefined) return [];
+  const facts = { part: data.issue.number };
+  return [{ subject: partOf, facts }, ...(data.readers === 'nobody' ? [] : [{ subject, facts }])];
 }
 
 /**
@@ -34,28 +46,10 @@ export async function buildRelayRecords(
   const conversation = getConversation(subject, parts.tables);
   if (conversation === undefined || getRow(parts.tables, 'ids', id) !== undefined) return [];
   const { event: last } = await loadEventHistory(conversation.eventId, parts);
-  const unknown = { number: conversation.issue_number, title: '', body: '', url: '', author: '', comments: 0 };
-  const issue = { ...unknown, state: 'open', isPullRequest: false, ...last?.data.issue, labels: [] };
-  const { defaultBranch } = cause.data;
-  const { source, time, org, repository, actor, correlationid } = cause;
-  const event: MeshEvent = {
-    specversion: '1.0',
-    id,
-    source,
-    type: 'dev.mindmesh.relay',
-    subject,
-    time,
-    datacontenttype: 'application/json',
-    kind: 'issue_updated',
-    org,
-    repository,
-    actor,
-    actortype: 'unknown',
-    authorassociation: 'UNKNOWN',
-    hops: 0,
-    correlationid,
-    causationid: cause.id,
-    data: { issue, facts: { ...facts }, ...(defaultBranch !== undefined && { defaultBranch }) },
-  };
-  return [{ v: WIRE_VERSION, type: 'event', at, event }];
+  const known = last?.subject === subject ? last.data.issue : undefined;
+  const issue = { ...(known ?? createBlankIssue(conversation.issue_number)), labels: [] };
+  const fields = { id, type: 'dev.mindmesh.relay', subject, actor: cause.actor, time: cause.time };
+  return [
+    { v: WIRE_VERSION, type: 'event', at, event: createIssueEvent(cause, fields, { issue, facts: { ...facts } }) },
+  ];
 }

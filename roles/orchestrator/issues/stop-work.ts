@@ -2,7 +2,9 @@ import type { MeshEvent } from '../../../protocols/event.ts';
 import { generalOfSlot } from '../../../protocols/ids.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { DEVELOPER } from '../../policy/development.ts';
+import { parseSplit, withNumber } from '../../policy/issue-plan.ts';
 import { buildOrderRecords } from '../../policy/session-order.ts';
+import { getConversation } from '../../replica/queries/conversation.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../replica/queries/event-histories.ts';
 import { selectTasksForOrder } from '../../replica/queries/session-orders.ts';
 import { loadOpenSubjectEventIds } from '../../replica/queries/subject-events.ts';
@@ -13,13 +15,28 @@ export function isIssueClosing({ kind, causationid, data: { issue } }: MeshEvent
 }
 
 /**
- * Cancels what the developer does for the issue of an event, and with that its runs.
+ * Cancels what the developer does for the issue of an event and for its parts, and with that its runs.
  * @param at wall-clock time at which the event was received
  * @param textHash only the development of this text. Default: of any.
  */
 export async function buildStopRecords(
-  { subject, actor: by, time }: MeshEvent,
+  event: MeshEvent,
   { at, textHash }: { readonly at: number; readonly textHash?: string },
+  parts: EventHistoryParts,
+): Promise<MeshRecord[]> {
+  const conversation = getConversation(event.subject, parts.tables);
+  const { plan } = textHash === undefined || textHash === conversation?.textHash ? parseSplit(conversation) : {};
+  const records = await buildCancellations(event, { at, textHash }, parts);
+  for (const number of plan?.issues ?? [])
+    records.push(
+      ...(await buildCancellations({ ...event, subject: withNumber(event.subject, number) }, { at }, parts)),
+    );
+  return records;
+}
+
+async function buildCancellations(
+  { subject, actor: by, time }: MeshEvent,
+  { at, textHash }: { readonly at: number; readonly textHash?: string | undefined },
   parts: EventHistoryParts,
 ): Promise<MeshRecord[]> {
   const records: MeshRecord[] = [];

@@ -1,4 +1,5 @@
 import { DEVELOPER } from '../../policy/development.ts';
+import { withNumber } from '../../policy/issue-plan.ts';
 import type { Tables } from '../../ports/tables.ts';
 import { developmentKey } from '../tables/developments.ts';
 import { isEnded } from '../tables/event-history.ts';
@@ -57,8 +58,7 @@ async function findOpenPull({ subject, textHash }: IssueText, parts: EventHistor
     if (developed.subject !== subject || developed.textHash !== textHash) continue;
     const generation = getRow(parts.tables, 'code_generations', id);
     if (typeof generation?.pr_number !== 'number') continue;
-    if (await isPullOpen(subject.replace(/\d+$/, String(generation.pr_number)), generation, parts))
-      return generation.pr_number;
+    if (await isPullOpen(withNumber(subject, generation.pr_number), generation, parts)) return generation.pr_number;
   }
   return undefined;
 }

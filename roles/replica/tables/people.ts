@@ -7,13 +7,13 @@ import { decodeRow, type Row } from './rows.ts';
 /** Pending requests for approval, and the latest verdict on each text: by wall clock, then by position. */
 export const APPROVALS: Projection = {
   name: 'approvals',
-  version: 3,
+  version: 4,
   tables: ['approvals', 'approvals_asked'],
   // A verdict holds while its text is open, which may be longer than any log lasts.
   keeps: (table, _key, row, isCut) => table === 'approvals' && isRowCut(decodeRow('approvals', row), isCut),
   project: byType({
     approval: ({ record, position }, rows) => {
-      const { subject, textHash, at, verdict, by, via, eventId, reason, early, lapsed, round } = record;
+      const { subject, textHash, at, verdict, by, via, eventId, reason, early, lapsed, round, plan } = record;
       const key = tableKey(subject, textHash);
       if (!isValidTime(at)) return [];
       const known = rows.get('approvals', key);
@@ -28,6 +28,7 @@ export const APPROVALS: Projection = {
         ...(reason !== undefined && { reason }),
         ...(early && { early }),
         ...(lapsed && { lapsed }),
+        ...(plan !== undefined && { plan }),
         ...(round !== undefined && { round }),
       };
       const latest = isNewerRecord(position, at, known) ? row : known;

@@ -193,6 +193,7 @@ export const ROWS = {
     early: z.literal(true).optional(),
     lapsed: z.literal(true).optional(),
     round: count.optional(),
+    plan: z.string().optional(),
     /** Events of all comments that gave a verdict on the text, sorted. Absent in rows of older builds. */
     counted: z.array(EventIdSchema).optional(),
   }),

@@ -31,6 +31,7 @@ import { refRoutes } from './refs.ts';
 import { Reviews } from './reviews.ts';
 import { type Answer, findRoute, isJson, type Json, LabProblem, readRoutes } from './router.ts';
 import { statusRoutes } from './statuses.ts';
+import { subIssueRoutes } from './sub-issues.ts';
 import { refuseLongTexts } from './text-limits.ts';
 
 export interface GitHubLabOptions {
@@ -140,6 +141,7 @@ export async function startGitHubLab({ repositories, webhook, observe, host = '1
     ...statusRoutes(lab),
     ...mergeRoutes(lab, pulls, mergeability),
     ...jobLogs.routes(url),
+    ...subIssueRoutes(lab),
     ...reviews.routes(),
     ...pulls.routes((ask, answer) => mergeability.complete(ask, answer)),
     ...refRoutes(lab),

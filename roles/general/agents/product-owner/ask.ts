@@ -1,38 +1,50 @@
 import { MeshError } from '../../../../protocols/errors.ts';
 import type { IncompleteCause } from '../../../../protocols/incomplete.ts';
+import type { ToolName } from '../../../../protocols/manifest.ts';
 import { tooSlowError } from '../../../policy/failure.ts';
-import type { Message, Model } from '../../../ports/model.ts';
+import type { Message, Model, OutputFormat } from '../../../ports/model.ts';
 import { cleanJson } from '../../../text/markdown/untrusted.ts';
 import { maskSecrets, redactJson } from '../../../text/secrets/redact.ts';
 import type { AgentOptions, AgentParts } from '../../context/agent-parts.ts';
-import { estimateTokens, toSessionTokens } from '../../loop/budget.ts';
+import { createStepContext } from '../../context/step-context.ts';
+import { runFormTurn } from '../../loop/ask.ts';
+import { BYTES_PER_TOKEN, computeSpent, countBytes, estimateTokens } from '../../loop/budget.ts';
+import { EMPTY_TRANSCRIPT, resumeTranscript, type Transcript } from '../../loop/transcript.ts';
 import { applyCustomisations, buildPromptFacts } from '../../prompts/customised.ts';
 import { fenceUntrusted } from '../../prompts/fence.ts';
 import { fitComments, formatOmissionNote } from '../../prompts/fit-comments.ts';
 import { resolveManifest } from '../../prompts/manifests.ts';
 import { NO_MODEL, toFallbackReason } from '../../rules/offline-rules.ts';
-import { type Analysis, NO_USAGE, runWithTimeout } from '../../workflow/analysis.ts';
-import type { TaskContext } from '../../workflow/workflow.ts';
-import { fitAnalysis, ISSUE_FORM, type IssueAnalysis } from './form.ts';
+import { toToolSpecs } from '../../tools/tools.ts';
+import { type Analysis, NO_USAGE } from '../../workflow/analysis.ts';
+import { listCodeTools } from './code-tools.ts';
+import { fitAnalysis, ISSUE_FORM, type IssueAnalysis, type IssueReply, SPLITTING_FORM } from './form.ts';
 import type { IssueSnapshot } from './issue-snapshot.ts';
-import type { StoredConversation } from './machine.ts';
+import type { IssueScope } from './machine.ts';
 import { analyseWithRules } from './rules.ts';
+import { canSplit, MAX_PARTS, type Proposal, toProposal } from './split/proposal.ts';
 
-export interface AnalysisResult {
+export interface AnalysisResult extends Proposal {
   readonly analysis: IssueAnalysis;
   readonly by: Omit<Analysis, 'answer' | 'usage'>;
   readonly usage: Analysis['usage'];
 }
 
-export interface AnalysisRequest {
-  readonly context: TaskContext;
-  readonly reading: IssueSnapshot;
-  readonly known: StoredConversation | undefined;
+/** The model has called tools, or must be asked again. */
+export interface UnfinishedAnalysis {
+  readonly next: 'calls' | 'again';
+  readonly transcript: Transcript;
+}
+
+export interface AnalysisRequest extends IssueScope {
+  /** Absent before the model's first turn. */
+  readonly transcript?: Transcript | undefined;
 }
 
 const TEMPLATE_FOLDER = 'generals/product-owner-general';
 /** About 12 000 tokens for the comments of an issue. */
 const MAX_COMMENTS_CHARS = 40_000;
+const MIN_TOKENS_FOR_TOOLS = 8_000;
 const TIMEOUT_FIX = 'Raise budget.seconds in the manifest of the general, then run `mindmesh dlq retry EVENT`.';
 
 /** Finds what the issue leaves open, with the model or else with the offline rules, which are labelled as such (W9). */
@@ -40,12 +52,12 @@ export async function analyseIssue(
   request: AnalysisRequest,
   options: AgentOptions,
   parts: AgentParts,
-): Promise<AnalysisResult> {
+): Promise<AnalysisResult | UnfinishedAnalysis> {
   const { model, runtime } = parts;
   const byRules = (degraded: string, cause?: IncompleteCause): AnalysisResult => ({
     analysis: analyseWithRules(request.reading),
     by: { engine: 'offline-rules', degraded, ...(cause && { incomplete: { state: 'not-done', cause } }) },
-    usage: NO_USAGE,
+    usage: request.transcript?.usage ?? NO_USAGE,
   });
   if (model === undefined) return byRules(NO_MODEL);
   try {
@@ -58,46 +70,51 @@ export async function analyseIssue(
 
 async function askModel(
   request: AnalysisRequest,
-  { self }: AgentOptions,
+  options: AgentOptions,
   parts: AgentParts & { readonly model: Model },
-): Promise<AnalysisResult> {
-  const { context } = request;
-  const { general, event, assignment, signal } = context;
-  const manifest = resolveManifest(general, parts.manifests);
-  const late = (problem: string) => tooSlowError('behind this general', problem, TIMEOUT_FIX);
-  const messages = await buildMessages(request, self, parts);
-  const { tokens: limit, seconds } = manifest.budget;
-  const wanted = estimateTokens(messages);
-  if (wanted > limit) throw new MeshError('session-over-budget', { general: general.name, limit, used: 0, wanted });
-  const spender = assignment && {
-    eventId: assignment.eventId,
-    slot: assignment.slot,
-    general: general.name,
-    repository: event.repository,
-  };
-  const reply = await runWithTimeout(
-    (callSignal) =>
-      parts.model.turn({
-        messages,
-        form: ISSUE_FORM,
-        modelClass: manifest.modelClass,
-        ...(spender && { spender }),
-        session: toSessionTokens(manifest.budget, NO_USAGE),
-        signal: callSignal,
-      }),
-    { ms: seconds * 1_000, signal, late },
-    parts.runtime,
+): Promise<AnalysisResult | UnfinishedAnalysis> {
+  const { context, reading, known } = request;
+  const { model, runtime } = parts;
+  const step = createStepContext(context, options, parts);
+  const { manifest } = step;
+  const transcript = resumeTranscript(
+    request.transcript ?? { ...EMPTY_TRANSCRIPT, began: runtime.wall() },
+    runtime.wall(),
   );
-  if (reply.value === undefined) {
-    throw new MeshError('model-nonsense', { model: reply.model, problem: 'it answers in no form' });
+  const maxTokens = model.promptTokens?.(manifest.modelClass) ?? Number.POSITIVE_INFINITY;
+  // The prompt itself cannot shrink, so after one that was too long the model answers from the issue alone.
+  const hasRoom = maxTokens >= MIN_TOKENS_FOR_TOOLS && transcript.promptLimit === undefined;
+  // Servers require the tools that the transcript has called.
+  const names = hasRoom || transcript.messages.length > 0 ? await listCodeTools(step) : [];
+  const maySplit = await canSplit(request, parts);
+  const messages = [
+    ...(await buildMessages(request, { tools: names, maySplit }, options.self, parts)),
+    ...transcript.messages,
+  ];
+  const tools = toToolSpecs(names);
+  const { tokens: limit } = manifest.budget;
+  const wanted = estimateTokens(messages);
+  const tokens = Math.ceil((countBytes(messages) + JSON.stringify(tools).length) / BYTES_PER_TOKEN);
+  const form: OutputFormat<IssueReply> = maySplit ? SPLITTING_FORM : ISSUE_FORM;
+  const turn = await runFormTurn(transcript, { messages, tools, tokens, maxTokens, form }, step, model);
+  if (turn.next === 'stop') {
+    if (turn.cause === 'answer') throw tooSlowError('behind this general', turn.reason, TIMEOUT_FIX);
+    const { tokens: used } = computeSpent(transcript, manifest.budget);
+    throw new MeshError('session-over-budget', { general: context.general.name, limit, used, wanted });
   }
-  const by = { engine: 'model', model: reply.model } as const;
-  return { analysis: fitAnalysis(reply.value), by, usage: reply.usage };
+  if (turn.next !== 'answer') return turn;
+  const announced = known?.textHash === reading.textHash ? known.plan : undefined;
+  const proposal = maySplit ? toProposal(turn.answer.parts ?? [], announced, parts) : {};
+  // Masked before it is cut: a part of a secret is not recognised.
+  const answer = redactJson(turn.answer, step.toolContext.redact) as IssueReply;
+  const by = { engine: 'model', model: turn.model } as const;
+  return { analysis: fitAnalysis(answer), by, usage: turn.transcript.usage, ...proposal };
 }
 
 /** Returns the system prompt, then context, task, issue and output format. Untrusted text is fenced. */
 async function buildMessages(
   { context: { general, event, orders }, reading, known }: AnalysisRequest,
+  { tools, maySplit }: { readonly tools: readonly ToolName[]; readonly maySplit: boolean },
   self: AgentOptions['self'],
   { templates, customisations, manifests, redact = maskSecrets }: AgentParts,
 ): Promise<Message[]> {
@@ -113,6 +130,9 @@ async function buildMessages(
     leftOut,
     asked: asked.length === 0 ? '' : fenceUntrusted('ASKED', toSanitizedJson(asked, redact)),
     status: known?.status ?? '',
+    codeTools: tools.join(', '),
+    maxParts: maySplit ? String(MAX_PARTS) : '',
+    proposed: known?.plan === undefined ? '' : fenceUntrusted('PARTS', toSanitizedJson(known.plan.parts, redact)),
     // The operator is trusted, unlike everybody else who writes.
     words: (orders?.().said ?? []).map(({ by, text }) => `${by}: ${text}`).join('\n'),
   };

@@ -2,6 +2,7 @@ import { CODE_DIGITS } from '../../../policy/approval-code.ts';
 import { renderBlocks, renderInline } from '../../markdown/outgoing.ts';
 import { formatFooter, formatHeading, joinBlocks, type Signature } from '../../markdown/result-comment.ts';
 import type { Analysis } from '../../workflow/analysis.ts';
+import { formatProposal, type Proposal } from './split/proposal.ts';
 
 type Attribution = Omit<Analysis, 'answer' | 'usage'>;
 
@@ -30,11 +31,12 @@ export interface ReadyIssue {
   readonly isApprovalWanted: boolean;
   /** Number of the pull request whose closing led to this comment. */
   readonly closedPull?: number | undefined;
+  readonly proposal?: Proposal;
 }
 
 /** Returns the comment for a clear issue: how it was understood, and what starts its development. */
 export function formatReadyComment(ready: ReadyIssue, by: Attribution, signature: Signature): string {
-  const { description, closedPull } = ready;
+  const { description, closedPull, proposal = {} } = ready;
   const { redact } = signature;
   const understood =
     by.engine === 'model' && description !== '' ? `**Understood as**\n\n${renderBlocks(description, redact)}` : '';
@@ -46,15 +48,19 @@ export function formatReadyComment(ready: ReadyIssue, by: Attribution, signature
     by.engine === 'model'
       ? 'This is clear enough to build.'
       : 'Fixed rules find nothing missing. Nobody has judged the content.',
+    proposal.isOversized === true ? formatProposal(proposal) : '',
     understood,
+    proposal.plan === undefined ? '' : formatProposal(proposal, redact),
     formatNextStep(ready),
     formatFooter(by, signature),
   ]);
 }
 
-function formatNextStep({ textHash, code = textHash, isApprovalWanted }: ReadyIssue): string {
+function formatNextStep({ textHash, code = textHash, isApprovalWanted, proposal }: ReadyIssue): string {
   if (textHash === '') return 'This issue is too long for an agent to develop: shorten it to less than 32 KiB.';
   const shortCode = code.slice(0, CODE_DIGITS);
+  if (proposal?.plan !== undefined)
+    return `Each part becomes a sub-issue once somebody with write access approves exactly this plan: \`/mindmesh ok ${shortCode}\`. For other parts, or for one pull request, say so in a comment.`;
   if (!isApprovalWanted) return `Development begins with exactly the current text of this issue: \`${shortCode}\`.`;
   return `Development begins once somebody with write access approves the issue as it is now, including its comments: \`/mindmesh ok ${shortCode}\`. An edited text needs a new approval.`;
 }

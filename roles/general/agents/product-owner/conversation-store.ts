@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { type IssuePlan, IssuePlanSchema } from '../../../../protocols/issue-plan.ts';
 import { WIRE_VERSION } from '../../../../protocols/names.ts';
 import {
   CONVERSATION_BYTES,
@@ -7,10 +8,10 @@ import {
 } from '../../../../protocols/records/agent-records.ts';
 import { type Tables, tableKey } from '../../../ports/tables.ts';
 import { getRow } from '../../../replica/tables/rows.ts';
-import type { TaskContext } from '../../workflow/workflow.ts';
+import type { AgentParts } from '../../context/agent-parts.ts';
 import { type IssueAnalysis, IssueAnalysisSchema } from './form.ts';
 import type { IssueSnapshot } from './issue-snapshot.ts';
-import type { StoredConversation } from './machine.ts';
+import type { IssueScope, StoredConversation } from './machine.ts';
 
 /** The analysis stored in a conversation record. */
 const AnalysisSchema = z.object({
@@ -20,6 +21,8 @@ const AnalysisSchema = z.object({
   heard: z.string().default(''),
   builds: z.int().optional(),
   resumed: z.int().optional(),
+  plan: IssuePlanSchema.optional(),
+  partOf: z.string().optional(),
 });
 
 /** Returns the stored state; undefined before the first record, or if this build cannot read it. */
@@ -27,27 +30,47 @@ export function loadStoredConversation(subject: string, tables: Pick<Tables, 'ge
   const row = getRow(tables, 'conversations', subject);
   const meta = getRow(tables, 'agent_rows', tableKey('conversations', subject));
   if (row === undefined || meta === undefined) return undefined;
-  const { asked, heard, builds, resumed } = AnalysisSchema.safeParse(row.analysis).data ?? AnalysisSchema.parse({});
-  return { status: row.status, textHash: meta.textHash ?? '', asked, heard, code: meta.code, builds, resumed };
+  const { asked, heard, builds, resumed, plan, partOf } =
+    AnalysisSchema.safeParse(row.analysis).data ?? AnalysisSchema.parse({});
+  return {
+    status: row.status,
+    textHash: meta.textHash ?? '',
+    asked,
+    heard,
+    code: meta.code,
+    builds,
+    resumed,
+    plan,
+    partOf,
+  };
 }
 
-export interface ConversationUpdate {
+interface ConversationUpdate {
   readonly status: ConversationState;
   readonly asked: readonly string[];
   readonly analysis?: IssueAnalysis;
   readonly engine?: string;
   /** Code that approves the issue as it is now. */
   readonly code?: string | undefined;
+  /** Null: there is none. Default: the known one, while the text is the same. */
+  readonly plan?: IssuePlan | null;
+  /** Default: as known. */
+  readonly partOf?: string;
+}
+
+export async function recordConversation(
+  update: ConversationUpdate,
+  scope: IssueScope,
+  { journal, tables, runtime }: AgentParts,
+): Promise<void> {
+  const record = buildConversationRecord(update, scope, { tables, now: runtime.wall() });
+  if (record !== undefined) await journal.append(record);
 }
 
 /** @param now wall-clock milliseconds */
-export function buildConversationRecord(
-  { status, asked, analysis, engine, code }: ConversationUpdate,
-  {
-    context,
-    reading,
-    known,
-  }: { readonly context: TaskContext; readonly reading: IssueSnapshot; readonly known: StoredConversation | undefined },
+function buildConversationRecord(
+  update: ConversationUpdate,
+  { context, reading, known }: IssueScope,
   { tables, now }: { readonly tables: Pick<Tables, 'get'>; readonly now: number },
 ): ConversationRecord | undefined {
   const { assignment, event } = context;
@@ -55,13 +78,17 @@ export function buildConversationRecord(
   const row = getRow(tables, 'conversations', event.subject);
   // The newest record wins, even if this node's clock is behind.
   const at = Math.max(0, Math.round(now), (row?.updated_at ?? -1) + 1);
-  const builds = known?.textHash === reading.textHash ? (known.builds ?? 0) : 0;
+  const same = known?.textHash === reading.textHash ? known : undefined;
+  const { status, asked, analysis, engine, code, plan = same?.plan, partOf = known?.partOf } = update;
+  const builds = same?.builds ?? 0;
   const stored = {
     ...analysis,
     asked,
     heard: reading.heard ?? known?.heard ?? '',
     ...(builds > 0 && { builds }),
     ...(known?.resumed !== undefined && { resumed: known.resumed }),
+    ...(plan && { plan }),
+    ...(partOf !== undefined && { partOf }),
     ...(engine !== undefined && { engine }),
   };
   const { eventId, slot } = assignment;

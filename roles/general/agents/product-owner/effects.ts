@@ -1,4 +1,5 @@
 import type { LabelBody } from '../../../../protocols/effect-bodies.ts';
+import type { IssuePlan } from '../../../../protocols/issue-plan.ts';
 import { MAX_HOPS } from '../../../../protocols/marker.ts';
 import { parseRelayFacts } from '../../../policy/development.ts';
 import type { Effect } from '../../../ports/effects.ts';
@@ -66,20 +67,25 @@ function buildComment(outcome: IssueOutcome, { self }: AgentOptions, parts: Agen
   if (verdict.status === 'needs_clarification') {
     return verdict.ask.length === 0 ? undefined : formatQuestionsComment(verdict.ask, asked.by, signature);
   }
-  if (isReportedReady(known, reading)) return undefined;
+  if (isReportedReady(known, reading, asked.plan)) return undefined;
   // Building a text again always takes a person's word.
   const isBuilt = known?.textHash === reading.textHash && known.builds !== undefined;
   const isApprovalWanted = isBuilt || (parts.isApprovalWanted?.(event.repository) ?? true);
   const ready = { description: asked.analysis.refined_description, textHash: reading.textHash, code, isApprovalWanted };
-  return formatReadyComment({ ...ready, closedPull: parseRelayFacts(event)?.closedPull }, asked.by, signature);
+  return formatReadyComment(
+    { ...ready, proposal: asked, closedPull: parseRelayFacts(event)?.closedPull },
+    asked.by,
+    signature,
+  );
 }
 
-/** Whether this exact text was already reported ready, and only people who may approve have commented since. */
+/** Whether this exact text was reported ready with this plan, and only people who may approve have commented since. */
 export function isReportedReady(
   known: StoredConversation | undefined,
   { textHash, isAddedTo, said }: IssueSnapshot,
+  plan: IssuePlan | undefined,
 ): boolean {
-  if (isAddedTo === true) return false;
+  if (isAddedTo === true || known?.plan?.proposedAt !== plan?.proposedAt) return false;
   if (known?.status === 'ready_for_dev' && known.textHash === textHash) return true;
   return known?.resumed === undefined && textHash !== '' && said.hashes.some((hash) => textHash.startsWith(hash));
 }

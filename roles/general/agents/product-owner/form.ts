@@ -19,6 +19,22 @@ export const ISSUE_FORM: OutputFormat<z.infer<typeof ModelReplySchema>> = {
   schema: ModelReplySchema,
 };
 
+const ProposedPartSchema = z.object({ title: z.string(), description: z.string() });
+export type ProposedPart = z.infer<typeof ProposedPartSchema>;
+
+const SplittingReplySchema = ModelReplySchema.extend({
+  parts: z
+    .array(ProposedPartSchema)
+    .optional()
+    .describe(
+      'Only for an issue that is too large for one pull request: its parts, in the order in which to build them.',
+    ),
+});
+export type IssueReply = z.infer<typeof SplittingReplySchema>;
+
+/** Every answer in the plain form fits this one too. */
+export const SPLITTING_FORM: OutputFormat<IssueReply> = { name: ISSUE_FORM.name, schema: SplittingReplySchema };
+
 /** Few and decisive, because nobody answers a questionnaire. */
 const MAX_QUESTIONS = 5;
 const MAX_QUESTION_CHARS = 400;

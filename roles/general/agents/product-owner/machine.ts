@@ -1,6 +1,8 @@
+import type { IssuePlan } from '../../../../protocols/issue-plan.ts';
 import type { ConversationState } from '../../../../protocols/records/agent-records.ts';
 import { READY_LABEL, UNCLEAR_LABEL } from '../../../policy/development.ts';
 import type { DevelopmentState } from '../../../replica/queries/developments.ts';
+import type { TaskContext } from '../../workflow/workflow.ts';
 import type { IssueAnalysis } from './form.ts';
 import type { IssueSnapshot } from './issue-snapshot.ts';
 
@@ -19,6 +21,17 @@ export interface StoredConversation {
   readonly builds?: number | undefined;
   /** How often the issue was taken up again after its development or its end. Default: 0. */
   readonly resumed?: number | undefined;
+  /** The parts that were announced with `code`. */
+  readonly plan?: IssuePlan | undefined;
+  /** Subject of the issue whose part this is. */
+  readonly partOf?: string | undefined;
+}
+
+/** What the work on one event has read. */
+export interface IssueScope {
+  readonly context: TaskContext;
+  readonly reading: IssueSnapshot;
+  readonly known: StoredConversation | undefined;
 }
 
 /** The current state of the issue. */

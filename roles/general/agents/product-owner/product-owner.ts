@@ -1,33 +1,43 @@
 import * as z from 'zod';
+import { IssuePlanSchema } from '../../../../protocols/issue-plan.ts';
+import { parseHops } from '../../../../protocols/marker.ts';
 import { CONVERSATION_STATES, type ConversationState } from '../../../../protocols/records/agent-records.ts';
 import { ResultSchema } from '../../../../protocols/result.ts';
-import { deriveApprovalCode } from '../../../policy/approval-code.ts';
 import { parseRelayFacts } from '../../../policy/development.ts';
 import { getTrustLevel } from '../../../policy/trust.ts';
+import { tableKey } from '../../../ports/tables.ts';
 import {
   countDevelopments,
   type DevelopmentState,
   loadDevelopmentState,
 } from '../../../replica/queries/developments.ts';
+import { rangeRows } from '../../../replica/tables/rows.ts';
 import type { AgentOptions, AgentParts } from '../../context/agent-parts.ts';
 import { createStepContext } from '../../context/step-context.ts';
 import { performPlan } from '../../loop/publish.ts';
+import { decodeTranscript, type Transcript } from '../../loop/transcript.ts';
 import { resolveManifest } from '../../prompts/manifests.ts';
 import { type Analysis, createNoteAnalysis } from '../../workflow/analysis.ts';
 import { isWait } from '../../workflow/waits.ts';
 import type { AuditedAction, StepResult, TaskContext, Workflow } from '../../workflow/workflow.ts';
+import { computeApprovalCode } from './approval-code.ts';
 import { type AnalysisResult, analyseIssue } from './ask.ts';
-import { buildConversationRecord, type ConversationUpdate, loadStoredConversation } from './conversation-store.ts';
+import { callCodeTools } from './code-tools.ts';
+import { loadStoredConversation, recordConversation } from './conversation-store.ts';
 import { isReportedReady, planIssueEffects } from './effects.ts';
 import { IssueAnalysisSchema } from './form.ts';
 import { type IssueSnapshot, readIssue } from './issue-snapshot.ts';
 import {
   type ConversationPlan,
   decideVerdict,
+  type IssueScope,
   type ObservedIssue,
   planTransition,
   type StoredConversation,
 } from './machine.ts';
+import { advancePlan, findActivePlan } from './split/parent.ts';
+import { followPart } from './split/part.ts';
+import { canSplit } from './split/proposal.ts';
 
 const StoredConversationSchema = z.object({
   status: z.enum(CONVERSATION_STATES),
@@ -37,6 +47,7 @@ const StoredConversationSchema = z.object({
   code: z.string().optional(),
   builds: z.int().optional(),
   resumed: z.int().optional(),
+  plan: IssuePlanSchema.optional(),
 });
 const IssueSnapshotSchema = z.object({
   number: z.int(),
@@ -61,8 +72,11 @@ const StateSchema = z.object({
       analysis: IssueAnalysisSchema,
       by: ResultSchema.pick({ engine: true, model: true, degraded: true, incomplete: true }),
       usage: ResultSchema.shape.usage,
+      plan: IssuePlanSchema.optional(),
+      isOversized: z.boolean().optional(),
     })
     .optional(),
+  transcript: z.unknown().transform(decodeTranscript).optional(),
 });
 
 /**
@@ -73,6 +87,8 @@ interface OwnerState {
   readonly reading?: IssueSnapshot | undefined;
   readonly known?: StoredConversation | undefined;
   readonly asked?: AnalysisResult | undefined;
+  /** What the model has read of the code so far. */
+  readonly transcript?: Transcript | undefined;
 }
 
 const RESTART = { to: 'read', state: {}, isCheap: true } as const;
@@ -87,40 +103,80 @@ export function createProductOwnerWorkflow(options: AgentOptions, parts: AgentPa
     begin: () => ({ step: 'read', state: {} }),
     decode: (state) => StateSchema.safeParse(state).data as OwnerState | undefined,
     steps: {
-      read: (_state, context) => readAndPlan(context, parts),
-      analyse: async ({ reading, known }, context) => {
+      read: (_state, context) => readAndPlan(context, options, parts),
+      analyse: async ({ reading, known, transcript }, context) => {
         if (reading === undefined) return RESTART;
-        const asked = await analyseIssue({ context, reading, known }, options, parts);
+        const asked = await analyseIssue({ context, reading, known, transcript }, options, parts);
+        if ('next' in asked)
+          return {
+            to: asked.next === 'calls' ? 'act' : 'analyse',
+            state: { reading, known, transcript: asked.transcript },
+          };
         const state = { reading, known, asked };
         return { to: 'say', state, isCheap: asked.by.engine !== 'model', actions: [toAnalysisAction(asked, reading)] };
       },
+      act: async (state, context) => {
+        if (state.transcript === undefined) return RESTART;
+        const called = await callCodeTools(state.transcript, createStepContext(context, options, parts));
+        if (isWait(called)) return called;
+        return { to: 'analyse', state: { ...state, transcript: called.transcript }, actions: called.actions };
+      },
       say: async ({ reading, known, asked }, context) => {
         if (reading === undefined || asked === undefined) return RESTART;
-        return publishVerdict({ reading, known, asked }, context, options, parts);
+        // The whole text may have been approved while the model was reading.
+        const isWhole = asked.plan !== undefined && !(await canSplit({ context, reading, known }, parts));
+        return publishVerdict(
+          { reading, known, asked: isWhole ? { ...asked, plan: undefined } : asked },
+          context,
+          options,
+          parts,
+        );
       },
     },
   };
 }
 
-async function readAndPlan(context: TaskContext, parts: AgentParts): Promise<StepResult<OwnerState>> {
+async function readAndPlan(
+  context: TaskContext,
+  options: AgentOptions,
+  parts: AgentParts,
+): Promise<StepResult<OwnerState>> {
   const { event, general } = context;
   const trust = getTrustLevel(event);
   if (!resolveManifest(general, parts.manifests).trust.includes(trust)) {
     return { end: createNoteAnalysis(`This general does not work on events of the trust level ${trust}.`) };
   }
-  if (parts.forge === undefined && parseRelayFacts(event) !== undefined)
+  const relayed = parseRelayFacts(event);
+  if (parts.forge === undefined && Object.keys(relayed ?? {}).length > 0)
     return { end: createNoteAnalysis('This node cannot read the issue.') };
   const known = loadStoredConversation(event.subject, parts.tables);
   const reading = await readIssue(context, parts.forge, { approvers: parts.approvers, heard: known?.heard });
   if (reading === undefined) return { end: createNoteAnalysis('The event is not about an issue.') };
   if (reading.isLocked === true) return { end: createNoteAnalysis('The issue is locked: nobody can comment there.') };
+  const scope = { context, reading, known };
+  if (known?.partOf !== undefined) return followPart(known.partOf, scope, options, parts);
+  if (parseHops(reading.body) > 0 && parts.approvers?.isOwn?.(reading.author) === true)
+    return { end: createNoteAnalysis('The mesh opened this issue itself.') };
+  const decidedAt = relayed?.decidedAt;
+  if (decidedAt !== undefined) {
+    // The event may arrive before the verdict that it reports.
+    const verdicts = await rangeRows(parts.tables, 'approvals', { prefix: tableKey(event.subject, '') });
+    if (verdicts.every(([, { at }]) => at < decidedAt)) return { wait: 'approval' };
+  }
+  const split = findActivePlan(scope, parts);
+  return split === undefined ? converse(scope, parts) : advancePlan(split, scope, options, parts);
+}
+
+async function converse({ context, reading, known }: IssueScope, parts: AgentParts): Promise<StepResult<OwnerState>> {
+  const { event } = context;
   const text = { subject: event.subject, textHash: reading.textHash };
   const builds = countDevelopments(text, parts.tables);
-  const isBegun = builds > (known?.textHash === reading.textHash ? (known.builds ?? 0) : 0);
-  const development = isBegun ? await loadDevelopmentState(text, parts) : undefined;
+  const same = known?.textHash === reading.textHash ? known : undefined;
+  const ofParts = same?.plan?.isDone === true ? ({ is: 'over' } as const) : undefined;
+  const development = builds > (same?.builds ?? 0) ? await loadDevelopmentState(text, parts) : ofParts;
   const plan = planTransition(known, {
     ...reading,
-    isBegun,
+    isBegun: development !== undefined,
     development: development?.is,
     news: readNews(event, development),
   });
@@ -160,12 +216,6 @@ async function resume(scope: IssueScope, builds: number, parts: AgentParts): Pro
   return { to: 'analyse', state: { reading, known } };
 }
 
-interface IssueScope {
-  readonly context: TaskContext;
-  readonly reading: IssueSnapshot;
-  readonly known: StoredConversation | undefined;
-}
-
 /** Records the new state before the work begins, so that observers see it. */
 async function recordPlan(plan: ConversationPlan, scope: IssueScope, parts: AgentParts): Promise<void> {
   if (plan.do === 'nothing') return;
@@ -175,7 +225,7 @@ async function recordPlan(plan: ConversationPlan, scope: IssueScope, parts: Agen
   const reading = plan.do === 'analyse' ? { ...scope.reading, heard: known?.heard } : scope.reading;
   if (known?.status === status) return;
   const code =
-    status === 'ready_for_dev' ? await computeApprovalCode(scope, '', parts) : findRetainedCode(status, scope);
+    status === 'ready_for_dev' ? await computeApprovalCode(scope, {}, parts) : findRetainedCode(status, scope);
   await recordConversation({ status, asked: known?.asked ?? [], code }, { ...scope, reading }, parts);
 }
 
@@ -186,13 +236,6 @@ async function recordPlan(plan: ConversationPlan, scope: IssueScope, parts: Agen
 function findRetainedCode(status: ConversationState, { reading, known }: IssueScope): string | undefined {
   const isRetained = status === 'in_development' || reading.isAddedTo !== true;
   return isRetained && known?.textHash === reading.textHash ? known.code : undefined;
-}
-
-/** Returns the code that approves the current issue; undefined if its hash is used instead. */
-async function computeApprovalCode({ context, reading }: IssueScope, understood: string, parts: AgentParts) {
-  const key = reading.textHash === '' ? undefined : await parts.codeKey?.();
-  const { textHash, comments: answers } = reading;
-  return key && deriveApprovalCode(key, { subject: context.event.subject, textHash, understood, answers });
 }
 
 async function publishVerdict(
@@ -211,23 +254,30 @@ async function publishVerdict(
 ): Promise<StepResult<OwnerState>> {
   const verdict = decideVerdict(known, asked.analysis, reading);
   const scope = { context, reading, known };
-  const isNew = verdict.status === 'ready_for_dev' && !isReportedReady(known, reading);
+  // The plan that was announced has been approved while the model was reading.
+  if (findActivePlan(scope, parts) !== undefined) return RESTART;
+  const plan = verdict.status === 'ready_for_dev' ? asked.plan : undefined;
+  const isNew = verdict.status === 'ready_for_dev' && !isReportedReady(known, reading, plan);
   const code = isNew
-    ? await computeApprovalCode(scope, asked.analysis.refined_description, parts)
+    ? await computeApprovalCode(scope, { understood: asked.analysis.refined_description, plan }, parts)
     : verdict.status === 'ready_for_dev'
       ? known?.code
       : undefined;
   // Somebody may type the code as soon as the comment shows it.
   if (isNew && code !== undefined) {
     const unread = { ...scope, reading: { ...reading, heard: known?.heard } };
-    await recordConversation({ status: 'analyzing', asked: known?.asked ?? [], code }, unread, parts);
+    await recordConversation(
+      { status: 'analyzing', asked: known?.asked ?? [], code, plan: plan ?? null },
+      unread,
+      parts,
+    );
   }
   const effects = planIssueEffects({ ...scope, verdict, asked, code }, options, parts);
   const refused = await performPlan(effects, createStepContext(context, options, parts));
   if (isWait(refused)) return refused;
   const { status } = verdict;
   const update = { status, asked: verdict.asked, analysis: asked.analysis, engine: asked.by.engine, code };
-  await recordConversation(update, scope, parts);
+  await recordConversation({ ...update, plan: plan ?? null }, scope, parts);
   const published = effects.map(({ name }) => name).filter((name) => refused.every((each) => each.name !== name));
   const action: AuditedAction = {
     type: status,
@@ -235,15 +285,6 @@ async function publishVerdict(
     payload: { asked: verdict.ask, shown: published, textHash: reading.textHash },
   };
   return { end: toAnalysis(asked, verdict.ask, status), actions: [action, ...refused] };
-}
-
-async function recordConversation(
-  update: ConversationUpdate,
-  scope: IssueScope,
-  { journal, tables, runtime }: AgentParts,
-): Promise<void> {
-  const record = buildConversationRecord(update, scope, { tables, now: runtime.wall() });
-  if (record !== undefined) await journal.append(record);
 }
 
 function toAnalysisAction({ analysis, by }: AnalysisResult, { textHash, heard }: IssueSnapshot): AuditedAction {

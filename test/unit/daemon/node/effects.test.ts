@@ -23,6 +23,7 @@ test('node / effects / each switch allows its own kinds of effects; by default n
     ['{reviews: on}', ['dismissal', 'resolved-thread', 'review']],
     ['{reviews: verdicts}', ['dismissal', 'resolved-thread', 'review']],
     ['{labels: on}', ['label']],
+    ['{issues: on}', ['issue', 'sub-issue']],
     ['{checks: on}', ['check-run', 'status']],
     ['{pullRequests: on}', ['branch', 'pull-request', 'ready-for-review']],
     ['{merges: on}', ['merge']],
@@ -42,7 +43,7 @@ test('node / effects / an App writes check runs, a token writes statuses', async
 });
 
 test('node / effects / an effect that needs missing access to GitHub is a mistake in the configuration', async () => {
-  for (const name of ['comments', 'reviews', 'labels', 'checks', 'pullRequests', 'merges']) {
+  for (const name of ['comments', 'reviews', 'labels', 'issues', 'checks', 'pullRequests', 'merges']) {
     const { message } = await faultOf({ yaml: `node: {roles: [general]}\neffects: {${name}: on}\n` });
     assert.match(message, new RegExp(`effects\\.${name}: is on, but requires github\\.token or github\\.app`));
   }

@@ -75,10 +75,10 @@ export class IssueOwner {
   }
 
   /** Returns the records that were written before the decision. */
-  async hears(given: MeshEvent): Promise<readonly MeshRecord[]> {
+  async hears(given: MeshEvent, id?: MeshEvent['id']): Promise<readonly MeshRecord[]> {
     const { replica, disk: tables } = this.node;
     const number = ++this.#count;
-    const event = { ...given, id: eventId(number) };
+    const event = { ...given, id: id ?? eventId(number) };
     await replica.append({ ...eventRecord(number), event });
     const people = new PeopleCommands(this.#options, { journal: replica, tables });
     const records = people.needsRecords(event) ? await people.buildRecords(event, AT + number) : [];
@@ -88,7 +88,9 @@ export class IssueOwner {
     const candidates = [{ peer: this.node.peer, cluster: 'prod-us', score: 0, rank: 0, reason: 'free' }];
     const slots = development === undefined ? [] : [{ slot: SLOT, general: DEVELOPER, candidates }];
     if (development !== undefined) this.began.push(number);
-    await replica.append(distributionRecord(number, [], { subject: event.subject, slots, development }));
+    await replica.append(
+      distributionRecord(number, [], { eventId: event.id, subject: event.subject, slots, development }),
+    );
     return records;
   }
 

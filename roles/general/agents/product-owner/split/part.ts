@@ -1,0 +1,51 @@
+import { CODE_DIGITS } from '../../../../policy/approval-code.ts';
+import { parseRelayFacts } from '../../../../policy/development.ts';
+import { listPartIssues } from '../../../../policy/issue-plan.ts';
+import { countDevelopments } from '../../../../replica/queries/developments.ts';
+import type { AgentOptions, AgentParts } from '../../../context/agent-parts.ts';
+import { createNoteAnalysis } from '../../../workflow/analysis.ts';
+import { isWait } from '../../../workflow/waits.ts';
+import type { StepResult } from '../../../workflow/workflow.ts';
+import { computeApprovalCode } from '../approval-code.ts';
+import { loadStoredConversation, recordConversation } from '../conversation-store.ts';
+import type { IssueScope } from '../machine.ts';
+import { postStandingComment } from './standing-comment.ts';
+
+const BUILD_AGAIN = 'Say here what should be different. `/mindmesh ok` then builds this part again.';
+
+/** Follows a sub-issue. Its text was approved with the plan, so no model reads it: another text needs its own approval. */
+export async function followPart(
+  parent: string,
+  scope: IssueScope,
+  options: AgentOptions,
+  parts: AgentParts,
+): Promise<StepResult<never>> {
+  const { context, reading, known } = scope;
+  const { subject } = context.event;
+  const { textHash, isOpen } = reading;
+  const { plan } = loadStoredConversation(parent, parts.tables) ?? {};
+  const isPlanned = plan !== undefined && listPartIssues(parent, plan).some((part) => part.textHash === textHash);
+  const isBegun = countDevelopments({ subject, textHash }, parts.tables) > 0;
+  const status = isOpen ? (isPlanned || isBegun ? 'in_development' : 'ready_for_dev') : 'completed';
+  // No comment of a stranger reaches the developer of a part, so the code depends on none.
+  const uncommented = { ...scope, reading: { ...reading, comments: [] } };
+  const code = status === 'ready_for_dev' ? await computeApprovalCode(uncommented, {}, parts) : undefined;
+  if (known?.status !== status || known.textHash !== textHash)
+    await recordConversation({ status, asked: [], code }, scope, parts);
+  const closedPull = parseRelayFacts(context.event)?.closedPull;
+  const comment =
+    status === 'ready_for_dev'
+      ? { name: `ready ${textHash}`, text: formatUnplanned(code ?? textHash) }
+      : isOpen && closedPull !== undefined
+        ? { name: `closed ${closedPull}`, text: `#${closedPull} was closed without a merge. ${BUILD_AGAIN}` }
+        : undefined;
+  const refused = comment === undefined ? [] : await postStandingComment(comment, scope, options, parts);
+  return isWait(refused)
+    ? refused
+    : { end: createNoteAnalysis(`A part of ${parent}. State: ${status}.`), actions: refused };
+}
+
+function formatUnplanned(code: string): string {
+  if (code === '') return 'This text is too long for an agent to develop: shorten it to less than 32 KiB.';
+  return `No approved plan covers this text. It is built once somebody with write access approves it, whether or not the parts before it are done: \`/mindmesh ok ${code.slice(0, CODE_DIGITS)}\`.`;
+}

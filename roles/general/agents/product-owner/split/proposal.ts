@@ -1,0 +1,71 @@
+import type { IssuePlan, PlanPart } from '../../../../../protocols/issue-plan.ts';
+import { tableKey } from '../../../../ports/tables.ts';
+import { countDevelopments } from '../../../../replica/queries/developments.ts';
+import { getRow } from '../../../../replica/tables/rows.ts';
+import { cleanMarkdown, cleanPlain } from '../../../../text/markdown/untrusted.ts';
+import { maskSecrets, type Redact } from '../../../../text/secrets/redact.ts';
+import type { AgentParts } from '../../../context/agent-parts.ts';
+import { renderBlocks, renderInline } from '../../../markdown/outgoing.ts';
+import { joinBlocks } from '../../../markdown/result-comment.ts';
+import type { ProposedPart } from '../form.ts';
+import type { IssueScope } from '../machine.ts';
+
+export const MAX_PARTS = 8;
+/** With the description, a plan must fit into one comment and one record. */
+const MAX_PLAN_BYTES = 24_000;
+const MAX_TITLE_CHARS = 120;
+
+/** A plan needs an approval by a code of its own, so a text that would be built without one is not split. */
+export async function canSplit({ context: { event }, reading }: IssueScope, parts: AgentParts): Promise<boolean> {
+  const { effects, tables, isApprovalWanted = () => true } = parts;
+  if (effects?.serves('issue') !== true || !effects.serves('comment') || !isApprovalWanted(event.repository))
+    return false;
+  const { textHash } = reading;
+  const approval = getRow(tables, 'approvals', tableKey(event.subject, textHash));
+  const isUnused = (approval?.round ?? 0) >= countDevelopments({ subject: event.subject, textHash }, tables);
+  if (approval?.verdict === 'approved' && approval.plan === undefined && isUnused) return false;
+  return textHash !== '' && (await parts.codeKey?.()) !== undefined;
+}
+
+export interface Proposal {
+  /** Absent: the issue is built in one piece. */
+  readonly plan?: IssuePlan | undefined;
+  /** The model's parts exceed the limits. They are not cut, because that would lose some of the issue. */
+  readonly isOversized?: boolean | undefined;
+}
+
+/**
+ * Turns a model's parts into exactly the texts that people read, approve and get as sub-issues.
+ * @param announced stays the plan if it has the same parts, so that its code stays valid
+ */
+export function toProposal(
+  proposed: readonly ProposedPart[],
+  announced: IssuePlan | undefined,
+  { runtime, redact = maskSecrets }: Pick<AgentParts, 'runtime' | 'redact'>,
+): Proposal {
+  const parts = proposed.map((part) => sanitizePart(part, redact)).filter(({ title, text }) => title + text !== '');
+  if (parts.length < 2) return {};
+  const json = JSON.stringify(parts);
+  if (parts.length > MAX_PARTS || Buffer.byteLength(json) > MAX_PLAN_BYTES) return { isOversized: true };
+  const isSame = announced !== undefined && json === JSON.stringify(announced.parts);
+  // The time tells plans apart, also if this node's clock is behind.
+  const proposedAt = Math.max(Math.round(runtime.wall()), (announced?.proposedAt ?? 0) + 1);
+  return { plan: isSame ? announced : { proposedAt, parts } };
+}
+
+function sanitizePart({ title, description }: ProposedPart, redact: Redact): PlanPart {
+  const line = redact(cleanPlain(title.trim() || description).value).replaceAll(/\s+/g, ' ');
+  const shortened = [...line].slice(0, MAX_TITLE_CHARS).join('').trim();
+  const text = redact(renderBlocks(cleanMarkdown(description).value, redact)).trim();
+  return { title: shortened, text: text || renderInline(shortened, redact).trim() };
+}
+
+export function formatProposal({ plan, isOversized }: Proposal, redact?: Redact): string {
+  if (isOversized === true)
+    return `It is large, and does not fit into a plan of ${MAX_PARTS} short parts: consider splitting it by hand.`;
+  if (plan === undefined) return '';
+  return joinBlocks([
+    `It is too large for one pull request. I propose ${plan.parts.length} parts, each begun when those before it are merged.`,
+    ...plan.parts.flatMap(({ title, text }, index) => [`#### Part ${index + 1}: ${renderInline(title, redact)}`, text]),
+  ]);
+}

@@ -1,0 +1,84 @@
+import { errorMessage } from '../../../protocols/errors.ts';
+import { buildEventId, computeDigest } from '../../../protocols/ids.ts';
+import { WIRE_VERSION } from '../../../protocols/names.ts';
+import { timestamp } from '../../../protocols/time.ts';
+import { APPROVAL_SOURCE, READY_LABEL } from '../../policy/development.ts';
+import { isPlanApproved, listPartIssues, parseSplit, withNumber } from '../../policy/issue-plan.ts';
+import type { CommittedRecord } from '../../ports/journal.ts';
+import type { Runtime } from '../../ports/runtime.ts';
+import { KEY_SEPARATOR, tableKey } from '../../ports/tables.ts';
+import { getConversation } from '../../replica/queries/conversation.ts';
+import { type EventHistoryParts, loadEventHistory } from '../../replica/queries/event-histories.ts';
+import { getRow } from '../../replica/tables/rows.ts';
+import { createBlankIssue, createIssueEvent } from './issue-event.ts';
+
+export interface PartStarterParts extends EventHistoryParts {
+  readonly runtime: Pick<Runtime, 'wall' | 'log'>;
+}
+
+/**
+ * Begins the part of a split issue whose turn it is. The product owner only says which one that is: the part's text
+ * follows from the plan that a person approved, and inherits that approval (T6). The id of the event derives from the
+ * part, so several orchestrators begin it once.
+ */
+export class PartStarter {
+  readonly #parts: PartStarterParts;
+  #queue: Promise<void> = Promise.resolve();
+  #isRunning = false;
+
+  constructor(parts: PartStarterParts) {
+    this.#parts = parts;
+  }
+
+  /** Catches up with what an earlier boot left undone. */
+  async start(): Promise<void> {
+    this.#isRunning = true;
+    const rows = await this.#parts.tables.range('conversations_status', { prefix: tableKey('in_development', '') });
+    for (const [key] of rows) this.#enqueue(key.slice(key.indexOf(KEY_SEPARATOR) + 1));
+  }
+
+  stop(): Promise<void> {
+    this.#isRunning = false;
+    return this.#queue;
+  }
+
+  onCommit({ decoded }: CommittedRecord): void {
+    if (!decoded.ok || !this.#isRunning) return;
+    const { record } = decoded;
+    if (record.type === 'conversation' && record.status === 'in_development') this.#enqueue(record.conversationId);
+    // Logs arrive in any order.
+    if (record.type === 'approval' && record.plan !== undefined) this.#enqueue(record.subject);
+  }
+
+  #enqueue(parent: string): void {
+    const { log } = this.#parts.runtime;
+    this.#queue = this.#queue
+      .then(() => this.#beginDuePart(parent))
+      .catch((error: unknown) => log.error({ subject: parent, problem: errorMessage(error) }, 'cannot begin a part'));
+  }
+
+  async #beginDuePart(parent: string): Promise<void> {
+    const { tables, journal, runtime } = this.#parts;
+    const conversation = getConversation(parent, tables);
+    const { plan } = parseSplit(conversation);
+    if (conversation?.status !== 'in_development' || plan?.due === undefined) return;
+    const approval = getRow(tables, 'approvals', tableKey(parent, conversation.textHash));
+    const [number, part] = [plan.issues?.[plan.due], listPartIssues(parent, plan)[plan.due]];
+    if (approval === undefined || !isPlanApproved(plan, approval) || number === undefined || part === undefined) return;
+    const { title, textHash } = part;
+    const subject = withNumber(parent, number);
+    const id = buildEventId(APPROVAL_SOURCE, `part-${computeDigest([subject, textHash], 24)}`);
+    const isDenied = getRow(tables, 'approvals', tableKey(subject, textHash))?.verdict === 'denied';
+    if (isDenied || getRow(tables, 'ids', id) !== undefined) return;
+    const { event: cause } = await loadEventHistory(conversation.eventId, this.#parts);
+    if (cause === undefined) return;
+    // With the time of the plan's approval, it covers no comment below the sub-issue.
+    const { at, by, via } = approval;
+    await journal.append({ v: WIRE_VERSION, type: 'approval', at, subject, textHash, verdict: 'approved', by, via });
+    const issue = { ...createBlankIssue(number), title, labels: [READY_LABEL] };
+    const now = timestamp(runtime);
+    const fields = { id, type: 'dev.mindmesh.approval', subject, actor: by, time: new Date(now).toISOString() };
+    const event = createIssueEvent(cause, fields, { action: 'approved', issue, facts: { textHash } });
+    await journal.append({ v: WIRE_VERSION, type: 'event', at: now, event });
+  }
+}
