@@ -84,6 +84,12 @@ const objectName = z
   .string()
   .max(253)
   .regex(/^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/, 'is not a valid Kubernetes name');
+const tag = z
+  .string()
+  .max(64)
+  .regex(/^[A-Za-z0-9_][A-Za-z0-9_-]*$/, 'is not a tag of Task Master: letters, digits, - and _')
+  .optional()
+  .describe('Tag of the task list in tasks.json. Default: master.');
 const MAX_VARIABLES = 100;
 const variables = z
   .record(variable, z.string().max(4_096))
@@ -101,6 +107,7 @@ const commit = z
 export const DocsRunSpecSchema = z.strictObject({
   repositoryUrl: gitUrl.describe('Repository with .taskmaster/tasks/tasks.json, which receives the documentation.'),
   workingDirectory: folder.default('.').describe('Folder in the repository that contains .taskmaster.'),
+  tag,
   sourceBranch: branch.describe('Branch from which the run starts and to which its pull request goes.'),
   model: model.optional().describe('Model of the agent. Default: the one of the configuration.'),
   githubUser: githubUser.describe(
@@ -130,6 +137,13 @@ export const CodeRunSpecSchema = z.strictObject({
     .positive()
     .max(1_000_000)
     .describe('Number of the task, which .taskmaster/docs/task-<id>/ describes.'),
+  subtaskId: z
+    .int()
+    .positive()
+    .max(1_000_000)
+    .optional()
+    .describe('Only this subtask of the task is implemented: 2 for 3.2.'),
+  tag,
   issue: z
     .strictObject(titleAndBodyFields)
     .optional()

@@ -1,4 +1,4 @@
-import type { RunTask } from '../../protocols/run.ts';
+import type { CodeRunSpec, RunTask } from '../../protocols/run.ts';
 
 /**
  * Returns the branch that a run writes to. It depends only on what is in the log, so every attempt on any node finds
@@ -6,9 +6,20 @@ import type { RunTask } from '../../protocols/run.ts';
  * @param at when the run was requested: the event's time, RFC 3339
  */
 export function deriveRunBranch({ kind, spec }: RunTask, at: string): string {
-  if (kind === 'code') return `feature/${spec.issue === undefined ? 'task' : 'issue'}-${spec.taskId}-implementation`;
+  if (kind === 'code')
+    return `feature/${spec.issue === undefined ? 'task' : 'issue'}-${formatTaskName(spec)}-implementation`;
   const [day = '', time = ''] = new Date(at).toISOString().split(/[T.]/);
   return `${DOCS_BRANCH_PREFIX}${day.replaceAll('-', '')}-${time.replaceAll(':', '')}`;
+}
+
+/** Returns `3`, `3.2` for a subtask, and `mobile-3` in the tag `mobile`: each tag numbers its tasks from 1. */
+export function formatTaskName({ taskId, subtaskId, tag, issue }: CodeRunSpec): string {
+  if (issue !== undefined) return String(taskId);
+  return `${formatTagPrefix(tag)}${taskId}${subtaskId === undefined ? '' : `.${subtaskId}`}`;
+}
+
+export function formatTagPrefix(tag = 'master'): string {
+  return tag === 'master' ? '' : `${tag}-`;
 }
 
 const DOCS_BRANCH_PREFIX = 'docs-generation-';

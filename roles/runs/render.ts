@@ -1,6 +1,7 @@
 import { deriveAgentSessionId } from '../../protocols/agent-session.ts';
 import { computeDigest } from '../../protocols/ids.ts';
 import type { CodeRunSpec, DocsRunSpec, RunId, RunTask } from '../../protocols/run.ts';
+import { formatTagPrefix, formatTaskName } from '../policy/run-branch.ts';
 import { JOB_PATHS, type JobSpec } from '../ports/jobs.ts';
 import type { Templates } from '../ports/templates.ts';
 import { buildModelSecretEnv, buildModelUrlEnv } from './model-access.ts';
@@ -77,8 +78,17 @@ export function renderRun(task: RunTask, settings: RunSettings, parts: { readonl
   };
 }
 
-function buildDocsContext({ repositoryUrl, workingDirectory, githubUser, sourceBranch, pullRequest }: DocsRunSpec) {
+function buildDocsContext({
+  repositoryUrl,
+  workingDirectory,
+  githubUser,
+  sourceBranch,
+  pullRequest,
+  tag,
+}: DocsRunSpec) {
   return {
+    tag: tag ?? 'master',
+    tag_prefix: formatTagPrefix(tag),
     repository_url: repositoryUrl,
     working_directory: workingDirectory,
     github_user: githubUser,
@@ -91,6 +101,7 @@ function buildDocsContext({ repositoryUrl, workingDirectory, githubUser, sourceB
 function buildCodeContext(spec: CodeRunSpec, tools: AgentTools) {
   return {
     task_id: spec.taskId,
+    task_name: formatTaskName(spec),
     is_issue: spec.issue !== undefined,
     service_name: spec.service,
     repository_url: spec.repositoryUrl,
@@ -110,13 +121,13 @@ function buildCodeContext(spec: CodeRunSpec, tools: AgentTools) {
   };
 }
 
-function buildDocsVariables({ sourceBranch, pullRequest }: DocsRunSpec) {
+function buildDocsVariables({ sourceBranch, pullRequest, tag }: DocsRunSpec) {
   const change = pullRequest && {
     PULL_REQUEST: String(pullRequest.number),
     CHANGE_BASE: pullRequest.base,
     CHANGE_HEAD: pullRequest.head,
   };
-  return { SOURCE_BRANCH: sourceBranch, ...change };
+  return { SOURCE_BRANCH: sourceBranch, ...(tag !== undefined && { TASK_TAG: tag }), ...change };
 }
 
 function buildCodeVariables(spec: CodeRunSpec) {
@@ -126,7 +137,8 @@ function buildCodeVariables(spec: CodeRunSpec) {
     PLATFORM_URL: spec.docsRepositoryUrl,
     PLATFORM_BRANCH: spec.docsBranch,
     PLATFORM_DIR: spec.docsProjectDirectory,
-    TASK_ID: String(spec.taskId),
+    TASK_ID: formatTaskName(spec),
+    ...(spec.tag !== undefined && { TASK_TAG: spec.tag }),
     CONTINUE_SESSION: String(spec.continueSession),
     OVERWRITE_MEMORY: String(spec.overwriteMemory),
   };
@@ -140,6 +152,9 @@ function listGitSecrets({ kind, spec }: RunTask): string[] {
 }
 
 /** One workspace for each branch. Only one run at a time writes to a branch (E3), so no two runs share a workspace. */
-function deriveWorkspaceName({ service, taskId, repositoryUrl, issue }: CodeRunSpec): string {
-  return `${service.slice(0, 40)}-${issue === undefined ? 'task' : 'issue'}-${taskId}-${computeDigest([repositoryUrl], 8)}`;
+function deriveWorkspaceName(spec: CodeRunSpec): string {
+  const { service, taskId, repositoryUrl, issue } = spec;
+  const name = formatTaskName(spec);
+  const digest = computeDigest(name === String(taskId) ? [repositoryUrl] : [repositoryUrl, name], 8);
+  return `${service.slice(0, 40)}-${issue === undefined ? 'task' : 'issue'}-${taskId}-${digest}`;
 }

@@ -11,6 +11,7 @@ const COMMON_FILES = [
   'follow-agent.mjs',
   'last-pr.mjs',
   'git-token.mjs',
+  'task-master.mjs',
   'stop-hook.sh',
   'known_hosts',
 ];

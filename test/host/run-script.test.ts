@@ -33,6 +33,11 @@ describe('what a run does around its agent', { timeout }, () => {
     makeBareRepository(dir, 'acme/platform', {
       'trader/.taskmaster/docs/task-1/task.md': TASK,
       'trader/.taskmaster/docs/task-2/task.md': '\uFEFF# Task 2: Größe\r\n\r\n## Open questions\r\n',
+      'trader/.taskmaster/docs/task-mobile-1/task.md': '# Task mobile-1: The app\n',
+      'trader/.taskmaster/tasks/tasks.json': JSON.stringify({
+        master: { tasks: [{ id: 1, subtasks: [{ id: 10, title: 'Taxes', details: 'Add the tax.' }] }] },
+        mobile: { tasks: [{ id: '1', subtasks: [{ id: 10, title: 'The icon', details: 'Draw it.' }] }] },
+      }),
       'trader/.taskmaster/docs/task-1/acceptance-criteria.md': '- The total is right.\n',
     });
   });
@@ -86,6 +91,37 @@ describe('what a run does around its agent', { timeout }, () => {
     assert.doesNotMatch(output + left, new RegExp(PASSWORD));
   });
 
+  const TAGGED = [
+    {
+      fields: { subtaskId: 10 },
+      title: 'Task 1.10: Taxes',
+      text: /only subtask 1\.10[\s\S]*Add the tax\.[\s\S]*in the basket/,
+    },
+    { fields: { tag: 'mobile' }, title: 'Task mobile-1: The app', text: /^# Task mobile-1: The app$/ },
+    { fields: { tag: 'mobile', subtaskId: 10 }, title: 'Task mobile-1.10: The icon', text: /Draw it\.[\s\S]*The app/ },
+  ];
+  for (const { fields, title, text } of TAGGED) {
+    it(`host / run / ${JSON.stringify(fields)} gets the description of exactly that task`, async () => {
+      const { run, read } = repository();
+      const { code, output, left } = await run(`cat task/task.md > seen.txt; ${says({ result: 'Done.' })}`, fields);
+      assert.equal(code, 0, output);
+      assert.equal(LastPrSchema.parse(JSON.parse(left)).title, title);
+      assert.match(read('show', `${BRANCH}:seen.txt`), text);
+    });
+  }
+
+  it('host / run / a docs run is told its tag, and fails before its agent if there is no such tag', async () => {
+    const { run, read } = repository({ '.taskmaster/tasks/tasks.json': '{"mobile":{"tasks":[]}}' });
+    const agent = `cat > said.txt; ${says({ result: 'Done.' })}`;
+    assert.match(
+      (await run(agent, { sourceBranch: 'main', tag: 'web' })).output,
+      /no tag web: --tag takes one of \["mobile"\]/,
+    );
+    const { code, output } = await run(agent, { sourceBranch: 'main', tag: 'mobile' });
+    assert.equal(code, 0, output);
+    assert.match(read('show', `${BRANCH}:said.txt`), /only the tag `mobile` counts[\s\S]*docs\/task-mobile-N\//);
+  });
+
   it('host / run / a task with Windows line endings gets its first heading as title', async () => {
     const { code, output, left } = await repository().run(`echo x > x.txt; ${says({ result: 'Done.' })}`, {
       taskId: 2,
@@ -129,6 +165,7 @@ describe('what a run does around its agent', { timeout }, () => {
       fields: { taskId: 9 },
       says: /has no trader\/\S+task-9\/task\.md on main: write it/,
     },
+    'a missing subtask': { fields: { subtaskId: 1 }, says: /has no subtask 1\.1 in the tag master/ },
     'a missing branch': { fields: { sourceBranch: 'gone' }, says: /has no branch gone/ },
     'a folder without tasks': {
       fields: { sourceBranch: 'main' },

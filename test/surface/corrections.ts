@@ -17,6 +17,8 @@ const ALL_PACKAGES =
 const RUN_NAMES =
   'Folders and branches that git allows were refused. An older node cannot read a run with such a name; it does once it is upgraded.';
 
+const TASK_LISTS =
+  'Tags and subtasks of Task Master could not be run. Only runs that name one have the field, and an older node that ignored it would build another task.';
 const REASONING = 'A model that reasoned for more than a minute never answered.';
 
 const SWEPT = 'Webhooks that an App sent while no aggregator answered were lost in silence. [] means what it did.';
@@ -35,6 +37,9 @@ export const CORRECTIONS: readonly Correction[] = [
     change: 'configuration: jobs.editor.image: default "mindmesh-editor:0.1.0" is now "mindmesh-editor:0.2.0"',
     because: OWN_IMAGES,
   },
+  { change: 'parts: docs run.tag: is new, and older nodes refuse it', because: TASK_LISTS },
+  { change: 'parts: code run.tag: is new, and older nodes refuse it', because: TASK_LISTS },
+  { change: 'parts: code run.subtaskId: is new, and older nodes refuse it', because: TASK_LISTS },
   { change: 'records: kept: is new, and older nodes cannot read it', because: OUTLIVES },
   { change: 'records: usage-totals: is new, and older nodes cannot read it', because: OUTLIVES },
   {

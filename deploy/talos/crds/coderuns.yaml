@@ -62,6 +62,19 @@ spec:
                   exclusiveMinimum: true
                   maximum: 1000000
                   description: Number of the task, which .taskmaster/docs/task-<id>/ describes.
+                subtaskId:
+                  description: "Only this subtask of the task is implemented: 2 for 3.2."
+                  type: integer
+                  minimum: 0
+                  exclusiveMinimum: true
+                  maximum: 1000000
+                tag:
+                  description: "Tag of the task list in tasks.json. Default: master."
+                  type: string
+                  maxLength: 64
+                  x-kubernetes-validations:
+                    - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_-]*$")
+                      message: "is not a tag of Task Master: letters, digits, - and _"
                 issue:
                   description: Issue <taskId> of the repository, which is implemented instead of a task of the platform repository.
                   type: object

@@ -71,6 +71,13 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.matches("^(\\.|\\.?[\\p{L}\\p{M}\\p{N}_@+=~-][\\p{L}\\p{M}\\p{N}_.@+=~ -]*(\\/\\.?[\\p{L}\\p{M}\\p{N}_@+=~-][\\p{L}\\p{M}\\p{N}_.@+=~ -]*)*)$")
                       message: is not a folder below the root of the repository
+                tag:
+                  description: "Tag of the task list in tasks.json. Default: master."
+                  type: string
+                  maxLength: 64
+                  x-kubernetes-validations:
+                    - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_-]*$")
+                      message: "is not a tag of Task Master: letters, digits, - and _"
                 sourceBranch:
                   type: string
                   maxLength: 200

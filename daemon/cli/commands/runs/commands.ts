@@ -25,6 +25,8 @@ const DRY_RUN = {
   help: "print the agent's files and objects without starting it",
 } as const;
 
+const TAG = { name: 'tag', type: 'text', value: 'NAME', help: 'task list in tasks.json', fallback: 'master' } as const;
+
 /** Start coding agents, and watch and control their runs. */
 export const RUNS_COMMANDS: CommandTable = [
   { name: 'task', summary: 'Start a coding agent on a task' },
@@ -41,6 +43,7 @@ export const RUNS_COMMANDS: CommandTable = [
         help: 'directory that contains .taskmaster',
         fallback: '.',
       },
+      TAG,
       { name: 'model', type: 'text', value: 'NAME', help: 'model for the agent' },
       { name: 'repository-url', type: 'text', value: 'URL', help: 'repository URL', fallback: 'origin' },
       {
@@ -63,8 +66,9 @@ export const RUNS_COMMANDS: CommandTable = [
     summary: 'Start a coding agent to implement a task on its own branch',
     about:
       'The task is described in .taskmaster/docs/task-ID/ of the platform repository. The branch is feature/task-ID-implementation; later runs continue on it.',
-    operands: [{ name: 'id', help: 'task number', required: true }],
+    operands: [{ name: 'id', help: 'task number, or a subtask like 3.2', required: true }],
     options: [
+      TAG,
       { name: 'service', type: 'text', value: 'NAME', help: 'service to work on' },
       { name: 'repo', type: 'text', value: 'URL', help: 'platform repository, which describes the task' },
       { name: 'docs-repository-url', type: 'text', value: 'URL', help: 'alias for --repo' },

@@ -7,6 +7,7 @@ import type { GitCheckout } from './git-checkout.ts';
 /** Builds the request of `task docs`: options that are not given are taken from the checkout. */
 export function buildDocsTask(args: Args, checkout: GitCheckout | undefined): RunTask {
   const repositoryUrl = getString(args, 'repository-url') ?? checkout?.origin;
+  const tag = getString(args, 'tag');
   const spec = {
     repositoryUrl: requireValue(
       repositoryUrl,
@@ -20,6 +21,7 @@ export function buildDocsTask(args: Args, checkout: GitCheckout | undefined): Ru
       'no branch is checked out in this folder',
     ),
     githubUser: resolveGitHubUser(args, repositoryUrl, checkout),
+    ...(tag !== undefined && { tag }),
     ...pickModel(args),
   };
   return parseRunTask('docs', spec);
@@ -31,6 +33,7 @@ export function buildCodeTask(args: Args, checkout: GitCheckout | undefined): Ru
   const docsRepositoryUrl = requireValue(platform, '--repo', 'it is the repository that describes the task');
   const repositoryUrl = getString(args, 'repository-url') ?? docsRepositoryUrl;
   const texts = {
+    tag: getString(args, 'tag'),
     docsProjectDirectory: getFolder(args, 'docs-project-directory'),
     docsBranch: getString(args, 'docs-branch'),
     targetBranch: getString(args, 'target-branch'),
@@ -40,7 +43,7 @@ export function buildCodeTask(args: Args, checkout: GitCheckout | undefined): Ru
   };
   const version = getString(args, 'context-version');
   const spec = {
-    taskId: Number(getString(args, 'id')),
+    ...parseTaskId(getString(args, 'id') ?? ''),
     service: getString(args, 'service'),
     repositoryUrl,
     docsRepositoryUrl,
@@ -58,6 +61,12 @@ export function buildCodeTask(args: Args, checkout: GitCheckout | undefined): Ru
   return parseRunTask('code', spec);
 }
 
+/** `3.2` is subtask 2 of task 3, and `3.10` is not `3.1`. */
+function parseTaskId(id: string) {
+  const [, task, subtask] = /^(\d+)\.(\d+)$/.exec(id) ?? [];
+  return task === undefined ? { taskId: Number(id) } : { taskId: Number(task), subtaskId: Number(subtask) };
+}
+
 function parseRunTask(kind: RunTask['kind'], spec: Readonly<Record<string, unknown>>): RunTask {
   const parsed = RunTaskSchema.safeParse({ kind, spec });
   if (parsed.success) return parsed.data;
@@ -69,7 +78,11 @@ function parseRunTask(kind: RunTask['kind'], spec: Readonly<Record<string, unkno
 }
 
 /** Flags whose names differ from the fields they set. */
-const FLAG_BY_FIELD: Readonly<Record<string, string>> = { taskId: 'the task', docsRepositoryUrl: '--repo' };
+const FLAG_BY_FIELD: Readonly<Record<string, string>> = {
+  taskId: 'the task',
+  subtaskId: 'the subtask',
+  docsRepositoryUrl: '--repo',
+};
 
 function toFlagName(field: PropertyKey | undefined): string {
   const name = String(field);

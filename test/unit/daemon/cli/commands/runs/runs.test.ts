@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { suite, type TestContext, test } from 'node:test';
 import { runCli } from '../../../../../../daemon/cli/cli.ts';
 import { RunRequestSchema } from '../../../../../../protocols/api/run.ts';
+import { deriveRunBranch } from '../../../../../../roles/policy/run-branch.ts';
 import { fakeTerminal } from '../../fake-terminal.ts';
 import { RUN_RENDERED, RUN_WANTED, RUNS } from '../../fixture-work.ts';
 import { json, operatorServer, temporaryFolder } from '../../operator-server.ts';
@@ -129,6 +130,12 @@ suite('cli / task', () => {
     assert.deepEqual([workingDirectory, targetBranch], ['my docs/trader', 'feature/añadir-pagos']);
   });
 
+  test('code: a subtask of a tag has a branch of its own', async (t) => {
+    const line = ['task', 'code', '3.10', '--tag', 'mobile', '--service', 'app', '--repo', 'https://github.com/a/b'];
+    const { asked } = await called(t, line, await temporaryFolder(t));
+    assert.equal(asked && deriveRunBranch(asked.task, ''), 'feature/task-mobile-3.10-implementation');
+  });
+
   test('code: a flag that is missing is named', async (t) => {
     const line = ['task', 'code', '1', '--repo', 'https://github.com/acme/platform'];
     const { code, terminal } = await called(t, line, await temporaryFolder(t));
@@ -170,6 +177,9 @@ suite('cli / task', () => {
   const refused = [
     [['1', '--repo', 'https://github.com/a/b'], /--service/],
     [['1', '--service', 'x'], /--repo is required/],
+    [['3.2.1', '--service', 'x', '--repo', 'https://github.com/a/b'], /the task/],
+    [['3.0', '--service', 'x', '--repo', 'https://github.com/a/b'], /the subtask/],
+    [['1', '--service', 'x', '--repo', 'https://github.com/a/b', '--tag', '../x'], /--tag is not a tag/],
     [['one', '--service', 'x', '--repo', 'https://github.com/a/b'], /the task/],
     [['1', '--service', 'x', '--repo', 'somewhere'], /--repo is not the address of a git repository/],
     [['1', '--service', 'x', '--repo', 'https://github.com/a/b', '--working-directory', '../x'], /--working-directory/],
