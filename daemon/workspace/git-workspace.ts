@@ -1,6 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { MeshError } from '../../protocols/errors.ts';
+import type { GrepQuery, GrepResult } from '../../roles/ports/git-reader.ts';
 import type {
   AddedPackages,
   BaseFile,
@@ -11,6 +12,7 @@ import type {
 } from '../../roles/ports/workspace.ts';
 import type { Git, GitCredential } from './git.ts';
 import type { Installer, WorkspaceState } from './packages/installer.ts';
+import { grepCommit } from './reader/grep.ts';
 import { toBranchRef, validateSha } from './refs.ts';
 import { listCommitFiles } from './shallow-clone.ts';
 import { Snapshots } from './snapshots.ts';
@@ -80,10 +82,28 @@ export class GitWorkspace implements Workspace {
   run(command: SandboxCommand, signal: AbortSignal): Promise<SandboxResult> {
     return this.#withState(signal, async (state) => {
       const { run, ...missing } = await this.#parts.installer.prepare(state);
-      const result = (await run?.(command)) ?? { exitCode: 1, timedOut: false, output: '' };
+      const result = await this.#withoutSubmodules(
+        (await run?.(command)) ?? { exitCode: 1, timedOut: false, output: '' },
+      );
       const { installProblem } = missing;
       if (installProblem === undefined) return { ...result, ...missing };
       return { ...result, ...missing, output: `${result.output}\n${installProblem}\n`.trimStart() };
+    });
+  }
+
+  /** Their files lie among those of the repository in the sandbox, but no commit can hold them. */
+  async #withoutSubmodules(result: SandboxResult): Promise<SandboxResult> {
+    if (result.changes === undefined) return result;
+    const entries = await this.#listNames('ls-tree', '-r', '-z', this.baseSha);
+    const folders = entries.flatMap((entry) => /^160000 [^\t]+\t(.+)$/s.exec(entry)?.[1] ?? []);
+    const files = result.changes.files.filter(({ path }) => !folders.some((folder) => path.startsWith(`${folder}/`)));
+    return { ...result, changes: { ...result.changes, files } };
+  }
+
+  grep(query: GrepQuery, signal: AbortSignal): Promise<GrepResult> {
+    return this.#enqueue(async () => {
+      const { current } = await this.#snapshots.take(this.baseSha);
+      return grepCommit({ git: this.#parts.git, sha: current.id }, query, signal);
     });
   }
 
@@ -103,12 +123,16 @@ export class GitWorkspace implements Workspace {
     });
   }
 
-  /** Runs one at a time, because installations replace one another's files. */
   #withState<T>(signal: AbortSignal, work: (state: WorkspaceState) => Promise<T>): Promise<T> {
-    const result = this.#queue.then(async () => {
+    return this.#enqueue(async () => {
       const submodules = await fetchSubmodules({ ...this.#options, git: this.#parts.git, sha: this.baseSha }, signal);
       return work({ ...(await this.#snapshots.take(this.baseSha)), submodules, signal });
     });
+  }
+
+  /** Runs one at a time, because installations and snapshots replace one another's files. */
+  #enqueue<T>(work: () => Promise<T>): Promise<T> {
+    const result = this.#queue.then(work);
     this.#queue = result.catch(() => {});
     return result;
   }

@@ -30,7 +30,7 @@ export const WORK_DIR = '/work';
 /** Packages for the tests that do not belong among the repository's files. */
 export const PACKAGES_DIR = '/opt/packages';
 /** Created just before the command starts: newer files are the command's own. */
-const START_MARKER = '/tmp/.begun';
+export const START_MARKER = '/tmp/.begun';
 /** File timestamps advance in steps of milliseconds, and a report written in the same step would not be newer. */
 const WAIT_FOR_NEXT_TICK = `until : > /tmp/.tick && [ -n "$(find /tmp/.tick -newer ${START_MARKER})" ]; do :; done`;
 /**

@@ -11,6 +11,7 @@ import { listRootOnlyDirs, type SandboxPaths } from '../sandbox/bubblewrap-args.
 import { estimateTmpfsBytes, resolveSandboxPaths } from '../sandbox/sandbox-paths.ts';
 import { Tail } from '../sandbox/tail.ts';
 import { findToolchains } from '../sandbox/toolchains.ts';
+import { COLLECT_CHANGES, parseChanges, withFileListing } from './changed-files.ts';
 import { splitSafePath } from './safe-path.ts';
 import {
   buildSandboxArgs,
@@ -138,10 +139,14 @@ export class Sandbox {
         }),
         command: buildSandboxCommand(
           limits,
-          { argv: command.argv, ...(folder && { folder }), timeoutMs },
+          {
+            argv: command.returnsChanges ? withFileListing(command.argv) : command.argv,
+            ...(folder && { folder }),
+            timeoutMs,
+          },
           user,
           listRootOnlyDirs(places.toolchains),
-          pack,
+          command.returnsChanges ? COLLECT_CHANGES : pack,
         ),
         limits,
         programs: this.#programs,
@@ -166,7 +171,10 @@ export class Sandbox {
       const wasKilled = timedOut || signal.aborted || over !== undefined;
       if (!hasRun && !wasKilled) throw new MeshError('sandbox-missing', { problem: output.trim().slice(0, 300) });
       const reportText = reports.text();
-      return { exitCode, timedOut, output, ...(over && { over }), ...(reportText !== '' && { reports: reportText }) };
+      const end = { exitCode, timedOut, output, ...(over && { over }) };
+      const changes = command.returnsChanges ? parseChanges(reportText) : undefined;
+      if (command.returnsChanges) return { ...end, ...(changes && { changes }) };
+      return { ...end, ...(reportText !== '' && { reports: reportText }) };
     } finally {
       clearTimeout(deadline);
       signal.removeEventListener('abort', abort);

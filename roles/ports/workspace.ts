@@ -1,3 +1,4 @@
+import type { GrepQuery, GrepResult } from './git-reader.ts';
 import type { IndexedFile } from './retrieval.ts';
 
 /** Provides copies of repositories, each at one commit and for one task. Nothing in them is trusted. */
@@ -52,6 +53,8 @@ export interface Workspace {
    * @throws MeshError `sandbox-missing`
    */
   install(signal: AbortSignal): Promise<AddedPackages>;
+  /** Searches the files of the folder; `repository` and `ref` are ignored. @throws MeshError `git-failed` */
+  grep(query: GrepQuery, signal: AbortSignal): Promise<GrepResult>;
   /** Returns a unified diff against the base commit. */
   diff(): Promise<string>;
   /**
@@ -85,6 +88,16 @@ export interface SandboxCommand {
   readonly timeoutMs?: number;
   /** Number of bytes to keep from the end of the output. */
   readonly keepBytes?: number;
+  /** The result has `changes` in place of `reports`. */
+  readonly returnsChanges?: boolean;
+}
+
+/** What a command did to the files that no `.gitignore` covers. Paths and texts are untrusted. */
+export interface CommandChanges {
+  /** A removed file has no text. A file may have been written with the text that it had. */
+  readonly files: readonly { readonly path: string; readonly text: string | null }[];
+  /** Files that are too large, or not UTF-8 text. */
+  readonly unreadable: readonly string[];
 }
 
 export interface SandboxResult {
@@ -100,6 +113,8 @@ export interface SandboxResult {
    * here.
    */
   readonly reports?: string;
+  /** Absent if they were not asked for or are too large, or if the command was killed. */
+  readonly changes?: CommandChanges;
   /** Packages that the repository names and that could not be installed. */
   readonly lacking?: readonly string[];
   /** What went wrong with packages, submodules or `setup`. The output ends with it, too. */

@@ -17,7 +17,7 @@ const ANYTHING = z.unknown();
 function behind(model: Model): Mind {
   return async ({ text, schema }) => {
     // Some servers get the form only as text, and none gets its name.
-    const isPlan = schema === undefined ? text.includes('"wants"') : 'wants' in Object(schema.properties);
+    const isPlan = schema === undefined ? !text.includes('"commitMessage"') : 'wants' in Object(schema.properties);
     const form = { name: isPlan ? 'plan' : 'change', schema: ANYTHING };
     const signal = new AbortController().signal;
     const { value } = await model.turn({ messages: [{ role: 'user', text }], form, modelClass: 'large', signal });
@@ -25,7 +25,7 @@ function behind(model: Model): Mind {
   };
 }
 
-/** The other servers differ from these mostly in tool calls, which a developer does not use. */
+/** The other servers differ from these mostly in tool calls, which this model does not make. */
 const BUILDERS = SERVERS.filter(({ id }) => /^(OpenAI,|Mistral|Ollama|Anthropic)/.test(id));
 
 // Most of the time is spent on the repository's tests, each in a sandbox. More at a time would only make each one late.

@@ -9,9 +9,12 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { GitWorkspaces } from '../../daemon/workspace/git-workspaces.ts';
 import { Sandbox } from '../../daemon/workspace/sandbox.ts';
+import { ScriptedModel } from '../fakes/scripted-model.ts';
 import { makeBareRepository, startGitServer } from '../support/git-server.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { never, reportTests, withBuilds } from './build-world.ts';
+import { changing, developWith, planning, promptOf, whole } from './developer-script.ts';
+import { BRANCH, withRepository } from './developer-world.ts';
 import { needTool } from './need.ts';
 import { makeWheel, startEmptyIndex, withEnv } from './package-sources.ts';
 
@@ -284,4 +287,40 @@ test('host / workspace / tests have the submodules of the same forge, and others
     );
     assert.equal(await app.diff(), '');
   });
+});
+
+test('host / developer / an added dependency is installed, gets into the lock file, and is named in the pull request', async () => {
+  const files = { 'package.json': manifest({}), 'package-lock.json': '{"lockfileVersion":3,"packages":{}}' };
+  const requiring = (name: string) =>
+    changing({ files: [whole('package.json', manifest({ [name]: '^1.0.0' }))], tests: [whole('a.test.js', TEST)] });
+  await withRegistry(() =>
+    withRepository(files, async (world) => {
+      const model = new ScriptedModel(planning({ wants: ['package.json'] }), requiring('nowhere'), requiring('half'));
+      await developWith(model, world);
+      assert.match(promptOf(model.requests[2]), /The packages that you added could not be installed:\n[\s\S]*nowhere/);
+      assert.match(world.git('show', `${BRANCH}:package-lock.json`), /"node_modules\/half"/);
+      assert.match(world.pulls[0]?.text ?? '', /\*\*New dependencies:\*\* `half`\./);
+      assert.match(world.pulls[0]?.text ?? '', /These tests pass/);
+    }),
+  );
+});
+
+test('host / developer / a dependency that is taken back leaves the lock file as it was', async () => {
+  const before = '{"scripts":{"test":"node --test"}}\n';
+  const files = { 'package.json': before, 'package-lock.json': '{"lockfileVersion":3,"packages":{}}' };
+  const first = [whole('package.json', manifest({ half: '^1.0.0' })), whole('a.test.js', 'process.exit(1);\n')];
+  const second = [whole('package.json', before), whole('a.test.js', '// Nothing fails.\n')];
+  await withRegistry(() =>
+    withRepository(files, async (world) => {
+      const model = new ScriptedModel(
+        planning({ wants: ['package.json'] }),
+        changing({ files: first }),
+        changing({ files: second }),
+      );
+      await developWith(model, world);
+      assert.match(promptOf(model.requests[2]), /<<<PATHS \w+\npackage-lock\.json\n/);
+      assert.equal(world.git('diff', '--name-only', 'main', BRANCH), 'a.test.js');
+      assert.doesNotMatch(world.pulls[0]?.text ?? '', /New dependencies/);
+    }),
+  );
 });

@@ -26,7 +26,7 @@ export function bareBranchEffect(dir: string): ExactAdapter {
         execFileSync('git', ['-C', dir, ...args], { encoding: 'utf8', env, input }).trim();
       git(['read-tree', merged ?? parent]);
       for (const { path, text, executable } of files) {
-        if (text === null) git(['update-index', '--force-remove', path]);
+        if (text === null) git(['update-index', '--index-info'], `0 ${'0'.repeat(40)}\t${path}\n`);
         else
           git([
             'update-index',

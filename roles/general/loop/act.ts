@@ -4,7 +4,7 @@ import { MAX_HOPS } from '../../../protocols/marker.ts';
 import type { EffectService } from '../../ports/effects.ts';
 import type { Message, ToolCall } from '../../ports/model.ts';
 import type { ToolContext } from '../context/tool-context.ts';
-import type { Intent } from '../tools/tool.ts';
+import type { Intent, TextResult, Tool } from '../tools/tool.ts';
 import { TOOLS } from '../tools/tools.ts';
 import { isWait, type Wait } from '../workflow/waits.ts';
 import type { AuditedAction, TaskContext } from '../workflow/workflow.ts';
@@ -36,16 +36,15 @@ export interface ToolCallResults {
 }
 
 interface TurnState extends Pick<ToolCallResults, 'writes'> {
-  readonly turn: number;
+  /** Part of the names of the actions. */
+  readonly turn: number | string;
   /** Bytes that the model's context has left for results. */
   readonly room?: number | undefined;
 }
 
 /** Result of one call, for the model and the audit. */
-interface ToolResult {
-  readonly text: string;
+interface ToolResult extends TextResult {
   readonly outcome: 'done' | 'refused' | 'failed';
-  readonly wrote?: boolean;
 }
 
 /**
@@ -54,28 +53,75 @@ interface ToolResult {
  */
 export async function executeToolCalls(
   calls: readonly ToolCall[],
-  { turn, writes, room = Number.POSITIVE_INFINITY }: TurnState,
+  { turn, writes, room }: TurnState,
   parts: ToolCallParts,
 ): Promise<ToolCallResults | Wait> {
-  const messages: Message[] = [];
-  const actions: AuditedAction[] = [];
+  const results = new TurnResults(turn, room);
   let written = writes;
-  let bytesLeft = room;
-  let readChars = 0;
-  for (const [index, call] of calls.entries()) {
-    const name = `tool-${turn}-${index}`;
-    const isOverLimit = index >= MAX_CALLS_PER_TURN || readChars > MAX_CHARS_PER_TURN;
-    const done = isOverLimit ? OVER_TURN_LIMIT : await executeCall(call, { name, written }, parts);
+  for (const call of calls) {
+    const done = results.isFull ? OVER_TURN_LIMIT : await executeCall(call, { name: results.nextName, written }, parts);
     if (isWait(done)) return done;
-    const report =
-      done.outcome === 'done' && done.wrote !== true && Buffer.byteLength(done.text) > bytesLeft ? CONTEXT_FULL : done;
-    bytesLeft -= Buffer.byteLength(report.text);
-    if (report.wrote === true) written += 1;
-    readChars += report.text.length;
-    messages.push({ role: 'tool', callId: call.id, text: report.text });
-    actions.push(toAuditedAction(call, name, report));
+    if (done.wrote === true) written += 1;
+    results.add(call, done);
   }
-  return { messages, actions, writes: written };
+  return { messages: results.messages, actions: results.actions, writes: written };
+}
+
+/** Like `executeToolCalls`, for tools of a workflow that have no effect outside its state. */
+export async function executeLocalCalls<C>(
+  calls: readonly ToolCall[],
+  { turn, room }: Omit<TurnState, 'writes'>,
+  tools: ReadonlyMap<string, Tool<C>>,
+  context: C,
+  task: TaskContext,
+): Promise<Omit<ToolCallResults, 'writes'>> {
+  const execute = async (call: ToolCall): Promise<ToolResult> => {
+    const checked = tools.get(call.name)?.check(call.arguments);
+    if (checked === undefined) return refuseUnknownTool(call, [...tools.keys()]);
+    if (!checked.ok) return { outcome: 'refused', text: `Refused: ${checked.problem}` };
+    try {
+      const outcome = await checked.run(context);
+      if ('intent' in outcome) throw new MeshError('internal', { problem: `${call.name} asks for an effect` });
+      return toToolResult(outcome);
+    } catch (error) {
+      return toFailureResult(error, task);
+    }
+  };
+  const results = new TurnResults(turn, room);
+  for (const call of calls) results.add(call, results.isFull ? OVER_TURN_LIMIT : await execute(call));
+  return { messages: results.messages, actions: results.actions };
+}
+
+/** Collects the results of one turn, within its limits. */
+class TurnResults {
+  readonly messages: Message[] = [];
+  readonly actions: AuditedAction[] = [];
+  readonly #turn: TurnState['turn'];
+  #bytesLeft: number;
+  #chars = 0;
+
+  constructor(turn: TurnState['turn'], room = Number.POSITIVE_INFINITY) {
+    this.#turn = turn;
+    this.#bytesLeft = room;
+  }
+
+  get isFull(): boolean {
+    return this.messages.length >= MAX_CALLS_PER_TURN || this.#chars > MAX_CHARS_PER_TURN;
+  }
+
+  get nextName(): string {
+    return `tool-${this.#turn}-${this.messages.length}`;
+  }
+
+  add(call: ToolCall, done: ToolResult): void {
+    const isTooLong = done.outcome === 'done' && done.wrote !== true && Buffer.byteLength(done.text) > this.#bytesLeft;
+    const report = isTooLong ? CONTEXT_FULL : done;
+    report.onShown?.();
+    this.#bytesLeft -= Buffer.byteLength(report.text);
+    this.#chars += report.text.length;
+    this.actions.push(toAuditedAction(call, this.nextName, report));
+    this.messages.push({ role: 'tool', callId: call.id, text: report.text });
+  }
 }
 
 const OVER_TURN_LIMIT: ToolResult = {
@@ -90,13 +136,7 @@ async function executeCall(
   parts: ToolCallParts,
 ): Promise<ToolResult | Wait> {
   const tool = findTool(call.name);
-  if (tool === undefined || !parts.allowed.includes(tool)) {
-    const available = parts.allowed.join(', ') || 'none';
-    return {
-      outcome: 'refused',
-      text: `Refused: ${quoteUntrusted(call.name)} cannot be called here. Available tools: ${available}.`,
-    };
-  }
+  if (tool === undefined || !parts.allowed.includes(tool)) return refuseUnknownTool(call, parts.allowed);
   const checked = TOOLS[tool].check(call.arguments);
   if (!checked.ok) return { outcome: 'refused', text: `Refused: ${checked.problem}` };
   if (TOOLS[tool].access === 'write' && written >= MAX_WRITES) {
@@ -104,12 +144,24 @@ async function executeCall(
   }
   try {
     const outcome = await checked.run(parts.toolContext);
-    if ('text' in outcome) return { outcome: 'done', ...outcome };
-    if ('refusal' in outcome) return { outcome: 'refused', text: `Refused: ${outcome.refusal}` };
-    return await performWrite(outcome.intent, { tool, name }, parts);
+    return 'intent' in outcome ? await performWrite(outcome.intent, { tool, name }, parts) : toToolResult(outcome);
   } catch (error) {
     return toFailureResult(error, parts.task);
   }
+}
+
+function refuseUnknownTool({ name }: ToolCall, allowed: readonly string[]): ToolResult {
+  const available = allowed.join(', ') || 'none';
+  return {
+    outcome: 'refused',
+    text: `Refused: ${quoteUntrusted(name)} cannot be called here. Available tools: ${available}.`,
+  };
+}
+
+function toToolResult(outcome: TextResult | { readonly refusal: string }): ToolResult {
+  return 'text' in outcome
+    ? { outcome: 'done', ...outcome }
+    : { outcome: 'refused', text: `Refused: ${outcome.refusal}` };
 }
 
 async function performWrite(

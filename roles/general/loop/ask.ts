@@ -65,17 +65,19 @@ export async function runFormTurn<T>(
   const { task, manifest, parts } = step;
   const { runtime } = parts;
   const { budget } = manifest;
-  const { messages, tools, tokens, maxTokens } = question;
+  const { messages, tools, tokens, maxTokens, isLast, isLong } = question;
   const verdict = checkBudget(transcript, messages, budget, runtime.wall());
   if (verdict.action === 'stop')
     return { next: 'stop', reason: verdict.reason, cause: verdict.isLate ? 'answer' : 'size' };
-  const canCallTools = verdict.action === 'go on' && tools.length > 0 && tokens + MIN_RESULT_TOKENS <= maxTokens;
+  const canCallTools =
+    verdict.action === 'go on' && !isLast && tools.length > 0 && tokens + MIN_RESULT_TOKENS <= maxTokens;
   const remainingMs = transcript.began + budget.seconds * 1_000 - runtime.wall();
   const request = {
     messages,
     // Also sent when the model must answer: servers require the tools that the transcript has called.
     ...(tools.length > 0 && { tools, ...(!canCallTools && { toolChoice: 'none' as const }) }),
     form: question.form,
+    ...(isLong && { isLong }),
     modelClass: selectModelClass(manifest, task.event),
     spender: resolveSpender(task),
     session: { limit: budget.tokens, used: computeSpent(transcript, budget).tokens },

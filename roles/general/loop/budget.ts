@@ -17,7 +17,7 @@ export const BYTES_PER_TOKEN = 3;
 /** Minimum reserved for one answer. */
 export const ANSWER_TOKENS = 2_000;
 /** The last fifth of the time is reserved for the answer. */
-const ANSWER_DEADLINE_SHARE = 0.8;
+export const ANSWER_DEADLINE_SHARE = 0.8;
 
 /** Estimates the tokens of a request, including its answer. */
 export function estimateTokens(messages: readonly Message[]): number {

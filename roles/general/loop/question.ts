@@ -22,10 +22,14 @@ export interface TurnPrompt {
   /** Estimated tokens, and the model's limit. */
   readonly tokens: number;
   readonly maxTokens: number;
+  /** The model must answer now, whatever its budget still allows. */
+  readonly isLast?: boolean;
+  /** The answer may be long, such as code. */
+  readonly isLong?: boolean;
 }
 
 /** In a smaller context, tools and their results would leave the diff hardly any room. */
-const MIN_TOKENS_FOR_TOOLS = 8_000;
+export const MIN_TOKENS_FOR_TOOLS = 8_000;
 /** Share of the free context that is kept for the results of tools. */
 const TOOL_SHARE = 0.4;
 /** Share of the context that the event may take. */
@@ -49,8 +53,7 @@ export async function buildTurnPrompt(
   const names = hasTools ? listCallableTools(step, transcript) : [];
   const tools = toToolSpecs(names);
   const prompts = await renderPrompts(step, { names, maxTokens, hasDiff: scope !== undefined });
-  const countTokens = (messages: readonly Message[]) =>
-    Math.ceil((countBytes(messages) + JSON.stringify(tools).length) / BYTES_PER_TOKEN) + FORM_TOKENS;
+  const countTokens = (messages: readonly Message[]) => countPromptTokens(messages, tools);
   const earlier = formatEarlier(transcript);
   const fixed = countTokens(arrangeMessages(prompts, '', earlier)) + PAGE_FRAME_TOKENS;
   const free = (maxTokens - fixed) * (tools.length > 0 ? 1 - TOOL_SHARE : 1);
@@ -59,6 +62,10 @@ export async function buildTurnPrompt(
   const change = scope && (await presentChange(scope, transcript, { tokens, canWrite }, step));
   const messages = [...arrangeMessages(prompts, change?.text ?? '', earlier), ...transcript.messages];
   return { messages, tools, ...(change && { page: change.page }), tokens: countTokens(messages), maxTokens };
+}
+
+export function countPromptTokens(messages: readonly Message[], tools: readonly ToolSpec[]): number {
+  return Math.ceil((countBytes(messages) + JSON.stringify(tools).length) / BYTES_PER_TOKEN) + FORM_TOKENS;
 }
 
 /** @param earlier what this general said before, which is never part of the shared prefix */

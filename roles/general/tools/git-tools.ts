@@ -17,34 +17,43 @@ const ONE_LINE = { message: 'is more than one line' };
 
 export const NO_MATCH = 'No line matches.';
 
+export const GrepArgumentsSchema = z.strictObject({
+  pattern: z.string().min(1).max(500).refine(isOneLine, ONE_LINE),
+  regex: z.boolean().optional(),
+  ignoreCase: z.boolean().optional(),
+  path: z.string().max(1_000).refine(isOneLine, ONE_LINE).optional(),
+  skip: z.int().min(0).max(1_000_000).optional(),
+});
+
 export const GREP = defineTool({
   access: 'read',
   description:
     'Finds every line with an exact text, or a Perl regex, in the repository with the change applied. Use it for callers and definitions. path: a file, folder or glob.',
-  arguments: z.strictObject({
-    pattern: z.string().min(1).max(500).refine(isOneLine, ONE_LINE),
-    regex: z.boolean().optional(),
-    ignoreCase: z.boolean().optional(),
-    path: z.string().max(1_000).refine(isOneLine, ONE_LINE).optional(),
-    skip: z.int().min(0).max(1_000_000).optional(),
-  }),
-  run: ({ pattern, regex, ignoreCase = false, path = '', skip = 0 }, toolContext) => {
-    // Models write the root in many ways.
-    const below = path.replace(/^\.?(\/|$)/, '');
-    const query = { pattern, ignoresCase: ignoreCase, paths: below === '' ? [] : [below] };
-    return grepHead({ ...query, syntax: regex ? 'regex' : 'fixed' }, skip, toolContext);
-  },
+  arguments: GrepArgumentsSchema,
+  run: (args, toolContext) => grepHead(toGrepQuery(args), args.skip ?? 0, toolContext),
 });
+
+export function toGrepQuery({
+  pattern,
+  regex,
+  ignoreCase = false,
+  path = '',
+}: z.infer<typeof GrepArgumentsSchema>): Omit<GrepQuery, 'repository' | 'ref'> {
+  // Models write the root in many ways.
+  const below = path.replace(/^\.?(\/|$)/, '');
+  return { pattern, ignoresCase: ignoreCase, paths: below === '' ? [] : [below], syntax: regex ? 'regex' : 'fixed' };
+}
 
 /** Returns one page of the matches outside exclusions, with their total. */
 export async function grepHead(
   query: Omit<GrepQuery, 'repository' | 'ref'>,
   skip: number,
   toolContext: ToolContext,
+  reader: Pick<GitReader, 'grep' | 'readFiles'> | undefined = toolContext.git,
 ): Promise<TextResult | SearchRefusal> {
   const { repository, ref, redact, signal } = toolContext;
   const isReadable = await createReadableFilter(toolContext);
-  return readWithGit(toolContext, async (git) => {
+  return readWithGit(reader, toolContext, async (git) => {
     const { sha, items, cut } = await git.grep({ ...query, repository, ref }, signal);
     const readable = new Set([...new Set(items.map(({ path }) => path))].filter(isReadable));
     const matches = items.filter(({ path }) => readable.has(path));
@@ -80,7 +89,7 @@ export const LINE_HISTORY = defineTool({
   run: async ({ path, line, toLine = line }, toolContext) => {
     const { repository, ref, redact, signal } = toolContext;
     if (!(await createReadableFilter(toolContext))(path)) return { refusal: `${path} ${EXCLUDED_NOTE}.` };
-    return readWithGit(toolContext, async (git) => {
+    return readWithGit(toolContext.git, toolContext, async (git) => {
       const query = { repository, ref, path, from: line, to: Math.max(line, toLine), limit: MAX_COMMITS };
       const { items, cut } = await git.lineHistory(query, signal);
       const commits = items.map(({ sha, date, message }) => ({ commit: sha.slice(0, 10), date, message }));
@@ -91,9 +100,10 @@ export const LINE_HISTORY = defineTool({
 });
 
 /** Tells the model what failed, such as its pattern or the fetch: the task can go on without git. */
-async function readWithGit(
-  { git, redact, signal }: ToolContext,
-  read: (git: GitReader) => Promise<TextResult | SearchRefusal>,
+async function readWithGit<G>(
+  git: G | undefined,
+  { redact, signal }: ToolContext,
+  read: (git: G) => Promise<TextResult | SearchRefusal>,
 ): Promise<TextResult | SearchRefusal> {
   if (git === undefined) return { refusal: 'This node cannot read repositories.' };
   try {

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { compareText } from '../../../protocols/ids.ts';
-import type { Forge, ForgeCheck } from '../../ports/forge.ts';
+import type { Forge, ForgeCheck, Listing } from '../../ports/forge.ts';
 import type { SearchRefusal } from '../context/code-search.ts';
 import { createReadableFilter } from '../context/reviewed-paths.ts';
 import { type ToolContext, toIssueRef } from '../context/tool-context.ts';
@@ -28,7 +28,7 @@ export const LineSchema = z.int().min(1).max(1_000_000);
 /** Comments returned by one call; the newest matter most. */
 const MAX_COMMENTS = 50;
 const MAX_PATHS = 400;
-const MAX_LINES = 600;
+export const MAX_LINES = 600;
 const INCOMPLETE_LIST_NOTE = 'The forge did not list all of them.';
 export const EXCLUDED_NOTE = 'is excluded by the settings of the repository';
 
@@ -70,20 +70,29 @@ export const LIST_PATHS = defineReadTool(
   'Lists the paths of files in the repository, or only those below a folder.',
   z.strictObject({ below: PathSchema.optional() }),
   async ({ below }, toolContext, forge) => {
-    const { repository, ref, redact, signal } = toolContext;
-    const { items: all, cut } = await forge.paths({ repository, ref }, signal);
-    const items = all.filter(await createReadableFilter(toolContext));
-    const paths = below === undefined ? items : items.filter((path) => path.startsWith(`${below.replace(/\/$/, '')}/`));
-    const shown = paths.slice(0, countFitting(paths.slice(0, MAX_PATHS).map(redact)));
-    const notes = [
-      ...(shown.length < paths.length
-        ? [`The first ${shown.length} of ${paths.length}: name a folder to see more.`]
-        : []),
-      ...(cut ? [INCOMPLETE_LIST_NOTE] : []),
-    ];
-    return formatTextResult('PATHS', shown.join('\n'), redact, notes);
+    const { repository, ref, signal } = toolContext;
+    return formatPaths(await forge.paths({ repository, ref }, signal), below, toolContext);
   },
 );
+
+/** Returns the first paths below a folder that are not excluded. */
+export async function formatPaths(
+  { items: all, cut }: Listing<string>,
+  below: string | undefined,
+  toolContext: ToolContext,
+): Promise<string> {
+  const { redact } = toolContext;
+  const items = all.filter(await createReadableFilter(toolContext));
+  const paths = below === undefined ? items : items.filter((path) => path.startsWith(`${below.replace(/\/$/, '')}/`));
+  const shown = paths.slice(0, countFitting(paths.slice(0, MAX_PATHS).map(redact)));
+  const notes = [
+    ...(shown.length < paths.length
+      ? [`The first ${shown.length} of ${paths.length}: name a folder to see more.`]
+      : []),
+    ...(cut ? [INCOMPLETE_LIST_NOTE] : []),
+  ];
+  return formatTextResult('PATHS', shown.join('\n'), redact, notes);
+}
 
 export const READ_ISSUE = defineReadTool(
   'Reads the current state of the issue or pull request of the event: title, text, state, labels, author.',

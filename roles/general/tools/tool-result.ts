@@ -41,10 +41,27 @@ export interface LineRange {
 }
 
 /** Prepares complete lines of a file with their numbers, and notes their range and where to continue. */
-export function formatLinesResult(text: string, { from, maxLines }: LineRange, redact: Redact): string | SearchRefusal {
+export function formatLinesResult(text: string, range: LineRange, redact: Redact): string | SearchRefusal {
+  const lines = selectLines(text, range, redact);
+  return 'refusal' in lines ? lines : lines.text;
+}
+
+export interface SelectedLines {
+  readonly text: string;
+  /** Number of the last line that is shown in full, and of the file's last line. */
+  readonly lastWhole: number;
+  readonly total: number;
+}
+
+/** Like `formatLinesResult`, and says how far the result reaches. */
+export function selectLines(
+  text: string,
+  { from, maxLines }: LineRange,
+  redact: Redact,
+): SelectedLines | SearchRefusal {
   const raw = text.split(/(?<=\n)/);
   const total = text === '' ? 0 : raw.length;
-  if (total === 0) return 'The file is empty.';
+  if (total === 0) return { text: 'The file is empty.', lastWhole: 0, total };
   if (from > total) return { refusal: `The file ends with line ${total}.` };
   // The whole file is masked, because the range may start within a private key.
   const lines = redact(cleanPlain(text).value).split('\n');
@@ -61,7 +78,8 @@ export function formatLinesResult(text: string, { from, maxLines }: LineRange, r
       : [`Line ${last} is cut: its last ${fullText.length - shown.length} characters are missing.`]),
     ...(last < total ? [`Go on with fromLine ${last + 1}.`] : []),
   ];
-  return wrapResult('FILE', shown, notes, cleanPlain(raw.slice(from - 1, last).join('')).removed);
+  const { removed } = cleanPlain(raw.slice(from - 1, last).join(''));
+  return { text: wrapResult('FILE', shown, notes, removed), lastWhole: shown === fullText ? last : last - 1, total };
 }
 
 /** Returns how many of the first lines fit into one result. */

@@ -7,35 +7,44 @@ import type { ToolContext } from '../context/tool-context.ts';
 export type Intent = Pick<Effect, 'kind' | 'target' | 'body'>;
 
 /** Result of a call: text for the model, or an effect. The model also gets the `refusal`. */
-type ToolOutcome = TextResult | { readonly intent: Intent } | { readonly refusal: string };
+export type ToolOutcome = TextResult | { readonly intent: Intent } | { readonly refusal: string };
 
 export interface TextResult {
   readonly text: string;
+  /** The call changed something, so the model gets its result even if the context is full. */
+  readonly wrote?: boolean;
+  /** Called if the model gets the text. */
+  readonly onShown?: () => void;
 }
 
 /** A tool that an agent may call. */
-export interface Tool {
+export interface Tool<C = ToolContext> {
   readonly access: 'read' | 'write';
   readonly spec: Omit<ToolSpec, 'name'>;
   /** Validates the arguments as written by the model. Nothing runs yet. */
-  check(raw: string): ValidatedCall;
+  check(raw: string): ValidatedCall<C>;
 }
 
-type ValidatedCall =
-  | { readonly ok: true; readonly run: (toolContext: ToolContext) => Promise<ToolOutcome> }
+type ValidatedCall<C> =
+  | { readonly ok: true; readonly run: (toolContext: C) => Promise<ToolOutcome> }
   | { readonly ok: false; readonly problem: string };
 
 /** Maximum characters of the arguments. */
 const MAX_ARGUMENT_CHARS = 64 * 1024;
 
-export interface ToolOptions<A> {
+export interface ToolOptions<A, C> {
   readonly access: 'read' | 'write';
   readonly description: string;
   readonly arguments: z.ZodType<A>;
-  readonly run: (args: A, toolContext: ToolContext) => Promise<ToolOutcome>;
+  readonly run: (args: A, toolContext: C) => Promise<ToolOutcome>;
 }
 
-export function defineTool<A>({ access, description, arguments: schema, run }: ToolOptions<A>): Tool {
+export function defineTool<A, C = ToolContext>({
+  access,
+  description,
+  arguments: schema,
+  run,
+}: ToolOptions<A, C>): Tool<C> {
   const { $schema: _, ...parameters } = z.toJSONSchema(schema);
   return {
     access,

@@ -17,6 +17,7 @@ import { type AssignedTask, buildCommit, type ChangeSet, collectPaths, type Publ
 import { type AskedPlaces, type PullAnswer, placeAnswer, toAskedPlaces } from './pull/places.ts';
 import { type DeveloperState, isIssueRevision, type ReviewFeedback } from './state.ts';
 import { formatTestResults } from './testing/summary.ts';
+import { formatAddedPackages } from './writing/dependencies.ts';
 
 type Attribution = Omit<Analysis, 'answer' | 'usage'>;
 
@@ -51,7 +52,10 @@ export async function publishAnswer(
     const wait = await reply(notes === '' ? 'No changes are needed.' : 'No changes were made.', { notes });
     return wait ?? `#${number} is answered, and nothing changed.`;
   }
-  const details = formatTestResults(state.tests ?? [], state.lacking, parts.redact);
+  const details = joinBlocks([
+    formatAddedPackages(state.added, parts.redact),
+    formatTestResults(state.tests ?? [], state.lacking, parts.redact),
+  ]);
   const wait = await reply(`In ${renderCode(sha.slice(0, 7))}:`, { notes, details });
   return wait ?? `#${number} is answered by ${sha.slice(0, 7)}.`;
 }

@@ -9,9 +9,10 @@ const MAX_QUOTE_CHARS = 120;
  * @param current undefined if the file does not exist
  * @throws MeshError `edit-refused`
  */
-export function applyEdit(current: string | undefined, { path, code, edits }: FileEdit): string {
+export function applyEdit(current: string | undefined, { path, code, edits, madeBy }: FileEdit): string {
   const refuse = (problem: string) => new MeshError('edit-refused', { path, problem });
   if (code !== null && edits.length > 0) throw refuse('it gives both the whole file and edits of it');
+  if (code !== null && madeBy !== undefined) return code;
   if (code !== null) return withLineEndsOf(current ?? '', withTrailingNewline(code));
   if (edits.length === 0) throw refuse('it gives neither the whole file nor any edits');
   if (current === undefined) throw refuse('there is no such file: give all of it as code');

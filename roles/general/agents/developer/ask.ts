@@ -1,83 +1,35 @@
-import { MeshError } from '../../../../protocols/errors.ts';
-import type { Message, Model, OutputFormat, TurnReply } from '../../../ports/model.ts';
+import type { Message, Model } from '../../../ports/model.ts';
 import { cleanMarkdown, cleanPlain } from '../../../text/markdown/untrusted.ts';
 import { maskSecrets } from '../../../text/secrets/redact.ts';
 import type { AgentOptions, AgentParts } from '../../context/agent-parts.ts';
 import { createStepContext } from '../../context/step-context.ts';
-import { estimateTokens, toSessionTokens } from '../../loop/budget.ts';
-import { addUsage } from '../../loop/transcript.ts';
 import { applyCustomisations, buildPromptFacts } from '../../prompts/customised.ts';
 import { fenceUntrusted } from '../../prompts/fence.ts';
 import { resolveManifest } from '../../prompts/manifests.ts';
-import { runWithTimeout } from '../../workflow/analysis.ts';
 import type { TaskContext } from '../../workflow/workflow.ts';
 import type { RepositoryContext } from './context.ts';
 import { withHouseBrief } from './house/brief.ts';
 import { formatPullFeedback, formatRemark } from './pull/prompt.ts';
-import type { DeveloperState } from './state.ts';
+import { type TurnQuestion, type TurnResult, takeTurn } from './tools/take-turn.ts';
 
 const TEMPLATE_FOLDER = 'generals/developer-general';
 
-export interface ModelQuestion<T> {
-  readonly form: OutputFormat<T>;
+export interface ModelQuestion<T> extends TurnQuestion<T> {
   /** What the model must do now. */
   readonly task: string;
-  readonly state: DeveloperState;
   readonly context: RepositoryContext;
-  /** Files to show in full, in addition to the snippets in `context`. */
-  readonly files: ReadonlyMap<string, string>;
 }
 
-/**
- * @throws MeshError `session-over-budget` before a call that would exceed the budget, `model-unavailable`,
- * `model-nonsense`, `model-cut`, `budget-exceeded`
- */
+/** Builds the prompts, and lets the model take one turn. */
 export async function askModel<T>(
   question: ModelQuestion<T>,
   context: TaskContext,
   options: AgentOptions,
   parts: AgentParts & { readonly model: Model },
-): Promise<{ readonly value: T; readonly state: DeveloperState }> {
-  const { general, event, assignment, signal } = context;
-  const { budget, modelClass } = resolveManifest(general, parts.manifests);
-  const { usage } = question.state;
-  const unavailable = (problem: string) =>
-    new MeshError('model-unavailable', { model: 'behind this general', problem });
-  const messages = await withHouseBrief(
-    await buildMessages(question, context, options, parts),
-    question,
-    createStepContext(context, options, parts),
-  );
-  const session = toSessionTokens(budget, usage);
-  const wanted = estimateTokens(messages);
-  if (session.used + wanted > session.limit) {
-    throw new MeshError('session-over-budget', { general: general.name, ...session, wanted });
-  }
-  const spender = assignment && {
-    eventId: assignment.eventId,
-    slot: assignment.slot,
-    general: general.name,
-    repository: event.repository,
-  };
-  const reply = await runWithTimeout<TurnReply<T>>(
-    (callSignal) =>
-      parts.model.turn({
-        messages,
-        form: question.form,
-        modelClass,
-        isLong: true,
-        session,
-        ...(spender && { spender }),
-        signal: callSignal,
-      }),
-    // Writing code takes longer than other answers, so a call may use all the time left for the task.
-    { ms: Math.max(1, budget.seconds * 1_000 - (question.state.workedMs ?? 0)), signal, late: unavailable },
-    parts.runtime,
-  );
-  if (reply.value === undefined)
-    throw new MeshError('model-nonsense', { model: reply.model, problem: 'it answers in no form' });
-  const state = { ...question.state, model: reply.model, usage: addUsage(usage, reply.usage) };
-  return { value: reply.value, state };
+): Promise<TurnResult<T>> {
+  const step = createStepContext(context, options, parts);
+  const messages = await buildMessages(question, context, options, parts);
+  return takeTurn(await withHouseBrief(messages, question, step), question, step, parts.model);
 }
 
 /** Builds the prompts. Sections: System, Context, Issue, Repository, Plan, Task, Output. Untrusted text is fenced. */

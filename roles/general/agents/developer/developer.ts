@@ -7,6 +7,7 @@ import type { Syntax } from '../../../ports/syntax.ts';
 import type { Workspace, Workspaces } from '../../../ports/workspace.ts';
 import { maskSecrets } from '../../../text/secrets/redact.ts';
 import type { AgentOptions, AgentParts } from '../../context/agent-parts.ts';
+import { createStepContext } from '../../context/step-context.ts';
 import { locateEvent } from '../../context/tool-context.ts';
 import { renderCode } from '../../markdown/outgoing.ts';
 import { loadRepositorySettings } from '../../settings/repository-settings.ts';
@@ -29,9 +30,13 @@ import { findProtectionReason } from './protected-paths.ts';
 import { type AssignedTask, publishPullRequest } from './publish.ts';
 import { type DeveloperState, DeveloperStateSchema, remainingPaths } from './state.ts';
 import { completeTask, selectPlanningTask, selectWritingTask } from './tasks.ts';
+import { callWorkTools } from './tools/call-tools.ts';
+import { dropRepeatedEdits, toChanges } from './tools/conversation.ts';
+import { listOfferedTools, measureContext, type Stage } from './tools/take-turn.ts';
 import { formatFeedback, judgeTrial, type TrialVerdict } from './trial.ts';
 import { applyToWorkspaceBase, tryChanges } from './workbench.ts';
-import { findBlindReplacements, MAX_SHOWN_CHARS, refuseUnseen, selectShownFiles } from './writing/shown-files.ts';
+import { installDependencies } from './writing/dependencies.ts';
+import { findBlindReplacements, refuseUnseen, selectShownFiles } from './writing/shown-files.ts';
 
 /** The parts that a developer requires. */
 export type DeveloperParts = AgentParts & {
@@ -47,6 +52,10 @@ type State = DeveloperState | null;
 
 /** After this many failed trials, another one rarely helps. */
 const MAX_TRIALS = 4;
+const NOT_INSTALLED: Omit<Obstacle, 'why'> = {
+  what: 'the packages that the change adds could not be installed.',
+  way: { issue: 'Name in the issue which packages to use and approve it again', review: 'Say which packages to use' },
+};
 /** Failing tests may be reported anywhere in the output. */
 const TEST_LIMITS = { keepBytes: 262_144 };
 
@@ -65,6 +74,10 @@ export function createDeveloperWorkflow(options: AgentOptions, parts: DeveloperP
         runTimed(state, context, parts, (state, work) => runOrGiveUp(plan, state, work, options, parts)),
       write: (state, context) =>
         runTimed(state, context, parts, (state, work) => runOrGiveUp(writeChanges, state, work, options, parts)),
+      look: (state, context) =>
+        runTimed(state, context, parts, (current, work) => callTools('plan', current, work, options, parts)),
+      act: (state, context) =>
+        runTimed(state, context, parts, (current, work) => callTools('write', current, work, options, parts)),
       try: (state, context) =>
         runTimed(state, context, parts, (current, work) => testChanges(current, work, options, parts)),
       decline: (state, context) =>
@@ -97,12 +110,14 @@ async function plan(
   options: AgentOptions,
   parts: DeveloperParts,
 ): Promise<StepResult<State>> {
-  const { question, baseSha } = await prepareQuestion(selectPlanningTask(state), state, work, parts);
+  const { question } = await prepareQuestion('plan', state, work, options, parts);
   const reply = await askModel({ ...question, form: PLAN_FORM }, work, options, parts);
+  if (reply.value === undefined) return { to: reply.hasCalls ? 'look' : 'plan', state: reply.state };
+  const { conversation: _, ...answered } = reply.state;
   const { decline, ...planned } = reply.value;
-  if (decline !== null) return toDeclineStep({ ...reply.state, baseSha }, decline);
+  if (decline !== null) return toDeclineStep(answered, decline);
   const action = { type: 'planned', name: 'plan', payload: planned };
-  return { to: 'write', state: { ...reply.state, baseSha, plan: planned }, actions: [action] };
+  return { to: 'write', state: { ...answered, plan: planned }, actions: [action] };
 }
 
 async function writeChanges(
@@ -111,24 +126,56 @@ async function writeChanges(
   options: AgentOptions,
   parts: DeveloperParts,
 ): Promise<StepResult<State>> {
-  const { question, shown } = await prepareQuestion(selectWritingTask(state), state, work, parts);
+  const { question, shown } = await prepareQuestion('write', state, work, options, parts);
   const reply = await askModel({ ...question, form: CHANGE_FORM }, work, options, parts);
-  const { decline, ...change } = reply.value;
-  if (decline !== null) return toDeclineStep(reply.state, decline);
+  if (reply.value === undefined) return { to: reply.hasCalls ? 'act' : 'write', state: reply.state };
+  const { conversation, ...answered } = reply.state;
+  const { decline, ...answer } = reply.value;
+  if (decline !== null) return toDeclineStep(answered, decline);
+  const change = dropRepeatedEdits(answer, conversation.draft);
   const name = `change-${state.trials}-${state.changes.length}`;
   const actions = [{ type: 'wrote', name, payload: summarizeChange(change) }];
-  const changes = [...reply.state.changes, change];
-  const unseen = findBlindReplacements(change, shown);
-  return { to: 'try', state: { ...reply.state, changes, unseen }, actions };
+  // The answer comes last and by itself: if it is refused, what the tools did stays.
+  const changes = [...state.changes, ...toChanges(conversation.draft, change.commitMessage), change];
+  const unseen = findBlindReplacements(change, conversation, shown);
+  return { to: 'try', state: { ...answered, changes, unseen }, actions };
 }
 
-async function prepareQuestion(task: string, state: DeveloperState, work: AssignedTask, parts: DeveloperParts) {
-  const { syntax, redact = maskSecrets } = parts;
-  const workspace = await openWorkspace(state, work, parts);
+async function prepareQuestion(
+  stage: Stage,
+  before: DeveloperState,
+  work: AssignedTask,
+  options: AgentOptions,
+  parts: DeveloperParts,
+) {
+  const { syntax, model, redact = maskSecrets } = parts;
+  const workspace = await openWorkspace(before, work, parts);
+  const state = { ...before, baseSha: workspace.baseSha };
+  const step = createStepContext(work, options, parts);
   const context = await loadContext(state, work, workspace, parts);
-  const shown = await selectShownFiles(state, MAX_SHOWN_CHARS, { workspace, syntax });
-  const question = { task: completeTask(task, state, shown.leftOut, redact), state, context, files: shown.texts };
-  return { question, shown, baseSha: workspace.baseSha };
+  // A model that no catalog knows often has more context than is assumed, so only a refusal leaves files out.
+  const wasRefused = state.conversation?.transcript.promptLimit !== undefined;
+  const contextTokens = wasRefused ? measureContext(state, step, model) : Number.POSITIVE_INFINITY;
+  const shown = await selectShownFiles(state, contextTokens, { workspace, syntax });
+  const tools = listOfferedTools(stage, state, step, model);
+  const order = stage === 'plan' ? selectPlanningTask(state) : selectWritingTask(state);
+  const task = completeTask(order, state, { leftOut: shown.leftOut, tools }, redact);
+  return { question: { stage, task, state, context, files: shown.texts }, shown };
+}
+
+/** Executes the model's calls, and returns to the step that asked it. */
+async function callTools(
+  to: Stage,
+  state: DeveloperState,
+  work: AssignedTask,
+  options: AgentOptions,
+  parts: DeveloperParts,
+): Promise<StepResult<State>> {
+  if (state.conversation === undefined) return { to, state, isCheap: true };
+  const bench = { workspace: await openWorkspace(state, work, parts), syntax: parts.syntax, redact: parts.redact };
+  const step = createStepContext(work, options, parts);
+  const { conversation, actions } = await callWorkTools(state.conversation, state, step, bench);
+  return { to, state: { ...state, conversation }, actions };
 }
 
 /** The reason is checkpointed before it is posted: asked again after a crash, the model might build after all. */
@@ -148,18 +195,28 @@ async function postDecline(
 }
 
 async function testChanges(
-  { unseen = [], ...state }: DeveloperState,
+  { unseen = [], ...written }: DeveloperState,
   context: AssignedTask,
   options: AgentOptions,
   parts: DeveloperParts,
 ): Promise<StepResult<State>> {
   // A review may need only an answer.
-  if (state.review !== undefined && state.changes.every(isEmpty)) return { to: 'publish', state, isCheap: true };
-  const workspace = await openWorkspace(state, context, parts);
+  if (written.review !== undefined && written.changes.every(isEmpty))
+    return { to: 'publish', state: written, isCheap: true };
+  const workspace = await openWorkspace(written, context, parts);
   const bench = { workspace, syntax: parts.syntax, redact: parts.redact };
-  const isPartial = remainingPaths(state).length > 0;
-  const { files, problems } = await applyToWorkspaceBase(state.changes, bench);
-  if (!isPartial && files.size + problems.length + unseen.length === 0)
+  const isPartial = remainingPaths(written).length > 0;
+  const isWhole =
+    !isPartial && unseen.length + (await applyToWorkspaceBase(written.changes, bench)).problems.length === 0;
+  const { problem, ...installed } = isWhole ? await installDependencies(written.changes, bench, context.signal) : {};
+  if (context.signal.aborted) throw new MeshError('overloaded', { reason: 'the node is shutting down' });
+  const state = { ...written, ...installed };
+  if (problem !== undefined && (state.added ?? []).length > 0) {
+    const feedback = `The packages that you added could not be installed:\n${problem}`;
+    const actions = [{ type: 'tried', name: `trial-${state.trials + 1}`, payload: { outcome: 'failed', feedback } }];
+    return { ...(await retryOrGiveUp({ ...state, feedback }, NOT_INSTALLED, context, options, parts)), actions };
+  }
+  if (isWhole && (await applyToWorkspaceBase(state.changes, bench)).files.size === 0)
     return { to: state.review === undefined ? 'decline' : 'publish', state: { ...state, tests: [] }, isCheap: true };
   // A partial change is only parsed: its tests would fail for lack of the rest.
   const suites = isPartial ? [] : (await loadContext(state, context, workspace, parts)).suites;
@@ -177,14 +234,25 @@ async function testChanges(
   if (outcome !== 'failed' && outcome !== 'refused') {
     return { to: 'publish', state: { ...state, tested: outcome, tests: [...tests], lacking: [...lacking] }, actions };
   }
-  if (trials >= MAX_TRIALS) {
-    const why = `no attempt succeeded.\n\nAfter ${MAX_TRIALS} trials: ${feedback.slice(0, 1_500)}`;
-    return { ...(await giveUp(state, { ...describeObstacle(trial, parts), why }, context, options, parts)), actions };
-  }
   // Later changes must not build on one that was refused.
   const changes = outcome === 'refused' ? state.changes.slice(0, -1) : state.changes;
   const wanted = [...new Set([...(state.wanted ?? []), ...unseen])];
-  return { to: 'write', state: { ...state, baseline: [...baseline], changes, wanted, trials, feedback }, actions };
+  const next = { ...state, baseline: [...baseline], changes, wanted, feedback };
+  return { ...(await retryOrGiveUp(next, describeObstacle(trial, parts), context, options, parts)), actions };
+}
+
+/** Counts a failed trial, whose result is `state.feedback`. */
+async function retryOrGiveUp(
+  state: DeveloperState,
+  obstacle: Omit<Obstacle, 'why'>,
+  work: AssignedTask,
+  options: AgentOptions,
+  parts: DeveloperParts,
+): Promise<StepResult<State>> {
+  const trials = state.trials + 1;
+  if (trials < MAX_TRIALS) return { to: 'write', state: { ...state, trials } };
+  const why = `no attempt succeeded.\n\nAfter ${MAX_TRIALS} trials: ${state.feedback.slice(0, 1_500)}`;
+  return giveUp(state, { ...obstacle, why }, work, options, parts);
 }
 
 function describeObstacle(

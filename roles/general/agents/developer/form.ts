@@ -5,7 +5,8 @@ import * as z from 'zod';
  * is noticed. Paths, branch names and messages are validated where they are used.
  */
 
-const path = z.string().min(1).max(300);
+export const EditPathSchema = z.string().min(1).max(300);
+const path = EditPathSchema;
 const sentence = z.string().min(1).max(2_000);
 
 export const PlanSchema = z.object({
@@ -22,7 +23,7 @@ export const PlanSchema = z.object({
 export type Plan = z.infer<typeof PlanSchema>;
 
 /** Lines that exist now, and their replacement. */
-const ReplacementSchema = z.object({ search: z.string().min(1), replace: z.string() });
+export const ReplacementSchema = z.object({ search: z.string().min(1), replace: z.string() });
 export type Replacement = z.infer<typeof ReplacementSchema>;
 
 /** Either the whole file or edits of an existing one, never both. No code with an empty list of edits is invalid. */
@@ -32,7 +33,13 @@ const FileEditSchema = z.object({
   code: z.string().nullable(),
   edits: z.array(ReplacementSchema).max(50),
 });
-export type FileEdit = z.infer<typeof FileEditSchema>;
+
+/** `madeBy`: the model did not write the code, which is therefore taken byte for byte. */
+export const StoredEditSchema = FileEditSchema.extend({
+  path: z.string(),
+  madeBy: z.enum(['command', 'install']).optional(),
+});
+export type FileEdit = z.infer<typeof StoredEditSchema>;
 
 export const ChangeSchema = z.object({
   files: z.array(FileEditSchema).max(30),
@@ -48,7 +55,15 @@ export const ChangeSchema = z.object({
   describesAll: z.boolean().nullish(),
   confidence: z.number().min(0).max(1),
 });
-export type Change = z.infer<typeof ChangeSchema>;
+
+/** An answer, or what tools changed before it. */
+export const StoredChangeSchema = ChangeSchema.extend({
+  files: z.array(StoredEditSchema),
+  tests: z.array(StoredEditSchema),
+  remove: z.array(z.string()),
+  commitMessage: z.string(),
+});
+export type Change = z.infer<typeof StoredChangeSchema>;
 
 /** Why the model builds nothing, in words for the people who asked. */
 export const DeclineSchema = z.object({ kind: z.enum(['not-here', 'question']), text: z.string().min(1).max(4_000) });

@@ -18,6 +18,7 @@ import { applyCommitForm, loadCommitForm } from './house/commit-form.ts';
 import { buildBranchName, describeChanges, formatCommitMessage, sanitizeDescription } from './names.ts';
 import type { DeveloperState } from './state.ts';
 import { formatTestResults } from './testing/summary.ts';
+import { formatAddedPackages } from './writing/dependencies.ts';
 
 export type AssignedTask = TaskContext & { readonly assignment: NonNullable<TaskContext['assignment']> };
 export type PublishParts = AgentParts & { readonly effects: EffectService };
@@ -124,13 +125,14 @@ const DRAFT_NOTE =
 
 /** Starts with what a reviewer wants to know first, and attributes the text to the model. */
 export function formatPullDescription(
-  { issue, plan, changes, tests, lacking, model }: DeveloperState,
+  { issue, plan, changes, tests, lacking, added, model }: DeveloperState,
   redact?: Redact,
 ): string {
   const sanitize = (text = '') => renderBlocks(sanitizeDescription(text), redact);
   return joinBlocks([
     sanitize(plan?.summary),
     `Closes #${issue.number}`,
+    formatAddedPackages(added, redact),
     formatTestResults(tests ?? [], lacking, redact),
     sanitize(describeChanges(changes).notes),
     DRAFT_NOTE,

@@ -1,9 +1,10 @@
 import * as z from 'zod';
 import { UsageSchema } from '../../../../protocols/result.ts';
 import { NO_USAGE } from '../../workflow/analysis.ts';
-import { ChangeSchema, DeclineSchema, PlanSchema } from './form.ts';
+import { DeclineSchema, PlanSchema, StoredChangeSchema } from './form.ts';
 import { type ReviewFeedback, ReviewSchema } from './pull/feedback.ts';
 import { TestReportSchema } from './testing/report.ts';
+import { ConversationSchema } from './tools/conversation.ts';
 
 export type { ReviewFeedback };
 
@@ -44,7 +45,9 @@ export const DeveloperStateSchema = z.object({
   earlier: z.int().optional(),
   plan: PlanSchema.optional(),
   /** Each applies on top of the previous ones. */
-  changes: z.array(ChangeSchema),
+  changes: z.array(StoredChangeSchema),
+  /** Present while the model works with tools towards its next answer. */
+  conversation: ConversationSchema.optional(),
   /** Files to show in full, besides those of the plan. */
   wanted: z.array(z.string()).optional(),
   /** Existing files that the last answer gives whole although the model has not seen them. */
@@ -67,6 +70,8 @@ export const DeveloperStateSchema = z.object({
     .optional(),
   /** Packages that could not be installed for the tests. */
   lacking: z.array(z.string()).optional(),
+  /** Packages that the change adds to manifests. */
+  added: z.array(z.string()).optional(),
   model: z.string(),
   usage: UsageSchema,
   /** Milliseconds spent in steps. Absent until the first step has ended. */

@@ -18,6 +18,9 @@ const DECLINE =
   'Leave decline null, unless the work belongs in another repository or cannot be done by changing files (not-here), or only a person can decide something that it depends on (question). Then give no files, and write the reason or the question for people.';
 const DESCRIBE_ALL =
   'Write commitMessage and notes for the whole change, not for this answer alone, keep what still holds of the earlier ones, and set describesAll. So far you wrote:';
+const LOOK_FIRST = 'If what you see is not enough, look further with the tools before you answer.';
+const WORK_FIRST =
+  'Before you answer you may work with the tools: read and edit files, and run single tests, the formatter and the linter. What the tools have changed is part of the change: do not repeat it in your answer, whose files may be empty. The tests of the repository run after your answer.';
 const LEFT_OUT = 'These files are not shown. Change them only by edits:';
 
 const formatContinuation = (remaining: readonly string[]) =>
@@ -31,7 +34,7 @@ export function selectPlanningTask({ review }: DeveloperState): string {
 export function completeTask(
   task: string,
   { changes }: DeveloperState,
-  leftOut: readonly string[],
+  { leftOut, tools }: Readonly<Record<'leftOut' | 'tools', readonly string[]>>,
   redact: Redact,
 ): string {
   const fence = (label: string, text: string) => fenceUntrusted(label, redact(cleanPlain(text).value));
@@ -45,6 +48,7 @@ export function completeTask(
   for (const { notes } of current) if (notes !== '') earlier.add(`notes: ${notes}`);
   return [
     task,
+    ...(tools.length === 0 ? [] : [tools.includes('edit_file') ? WORK_FIRST : LOOK_FIRST]),
     DECLINE,
     ...(leftOut.length === 0 ? [] : [LEFT_OUT, fence('PATHS', leftOut.join('\n'))]),
     ...(earlier.size === 0 ? [] : [DESCRIBE_ALL, fence('EARLIER', [...earlier].join('\n\n'))]),

@@ -191,7 +191,7 @@ export async function applyToWorkspaceBase(
 }
 
 /** Writes the files to a clean workspace, so that nothing remains of an earlier trial. */
-async function writeFiles(files: ReadonlyMap<string, string | null>, workspace: Workspace): Promise<void> {
+export async function writeFiles(files: ReadonlyMap<string, string | null>, workspace: Workspace): Promise<void> {
   await workspace.reset();
   for (const [path, text] of files) {
     if (text === null) await workspace.remove(path);

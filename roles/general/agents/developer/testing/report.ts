@@ -58,7 +58,7 @@ const MAX_DETAIL_CHARS = 160;
 /** Marker that the sandbox inserts where it truncates (daemon/sandbox/tail.ts). */
 const TRUNCATION_MARKER = /^\[\d+ bytes before this are left out\]\n/;
 /** Colours and other sequences for terminals (ECMA-48), which many runners print wherever `CI` is set. */
-const TERMINAL_CODE = /(?![\t\n\r])\p{Cc}\[[\d;?]*[A-Za-z]/gu;
+export const TERMINAL_CODE = /(?![\t\n\r])\p{Cc}\[[\d;?]*[A-Za-z]/gu;
 const NO_TESTS =
   /^(?:No tests? files? found|No tests found|Error: No test files found|.*\bno tests ran\b|NO TESTS RAN|No tests executed!)/im;
 

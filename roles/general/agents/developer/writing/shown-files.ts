@@ -1,6 +1,8 @@
+import { BYTES_PER_TOKEN } from '../../../loop/budget.ts';
 import { classifyPath } from '../../../rules/paths.ts';
 import type { Change } from '../form.ts';
 import type { DeveloperState } from '../state.ts';
+import type { Conversation } from '../tools/conversation.ts';
 import { applyToWorkspaceBase, type Trial, type WorkbenchParts } from '../workbench.ts';
 
 /** The files that a prompt holds in full. */
@@ -13,12 +15,14 @@ export interface ShownFiles {
 }
 
 /** About 150 000 tokens. */
-export const MAX_SHOWN_CHARS = 450_000;
+const MAX_SHOWN_CHARS = 450_000;
+/** The rest of the model's context is for the issue, the snippets and the results of tools. */
+const CONTEXT_SHARE = 0.6;
 
 /** Selects the files for a prompt. Those that the model asked for come first. */
 export async function selectShownFiles(
   { plan, changes, review, wanted = [] }: DeveloperState,
-  maxChars: number,
+  contextTokens: number,
   parts: WorkbenchParts,
 ): Promise<ShownFiles> {
   const { files, base } = await applyToWorkspaceBase(changes, parts);
@@ -26,11 +30,15 @@ export async function selectShownFiles(
   const requested = new Set([...wanted, ...planned, ...(plan?.wants ?? [])]);
   const texts = new Map<string, string>();
   const leftOut: string[] = [];
-  let room = maxChars;
+  const generated = changes
+    .flatMap((change) => [...change.files, ...change.tests])
+    .filter(({ madeBy }) => madeBy !== undefined);
+  const isGenerated = (path: string) => classifyPath(path).has('lock') || generated.some((edit) => edit.path === path);
+  let room = Math.min(MAX_SHOWN_CHARS, CONTEXT_SHARE * contextTokens * BYTES_PER_TOKEN);
   for (const path of new Set([...requested, ...files.keys(), ...(review?.paths ?? [])])) {
     const text = files.has(path) ? files.get(path) : await base.get(path)?.read();
     if (typeof text !== 'string') continue;
-    if (text.length > room || text.includes('\0') || (!requested.has(path) && classifyPath(path).has('lock'))) {
+    if (text.length > room || text.includes('\0') || (!requested.has(path) && isGenerated(path))) {
       leftOut.push(path);
       continue;
     }
@@ -40,10 +48,16 @@ export async function selectShownFiles(
   return { texts, leftOut, exists: (path) => (files.has(path) ? files.get(path) !== null : base.has(path)) };
 }
 
-/** Returns the existing files that a change gives whole although the model has not seen them. */
-export function findBlindReplacements({ files, tests }: Change, { texts, exists }: ShownFiles): string[] {
+/** Returns the existing files that an answer gives whole although the model has not seen them. */
+export function findBlindReplacements(
+  { files, tests }: Change,
+  { draft, seen }: Conversation,
+  shown: ShownFiles,
+): string[] {
+  const exists = (path: string) =>
+    draft.edits.some((edit) => edit.path === path) || (shown.exists(path) && !draft.remove.includes(path));
   const replaced = [...files, ...tests].filter(({ code }) => code !== null).map(({ path }) => path);
-  return [...new Set(replaced)].filter((path) => exists(path) && !texts.has(path));
+  return [...new Set(replaced)].filter((path) => exists(path) && !seen.includes(path));
 }
 
 export function refuseUnseen(paths: readonly string[]): Trial {

@@ -1,0 +1,51 @@
+import * as z from 'zod';
+import { decodeTranscript, type Transcript } from '../../../loop/transcript.ts';
+import { classifyPath } from '../../../rules/paths.ts';
+import { type Change, type Replacement, StoredEditSchema } from '../form.ts';
+
+/** What tools have changed since the last answer. No path is in both lists. */
+const DraftSchema = z.object({ edits: z.array(StoredEditSchema), remove: z.array(z.string()) });
+export type Draft = z.infer<typeof DraftSchema>;
+
+/**
+ * The turns that lead to one answer. Its prompt shows the files as they were at the beginning, so that every request
+ * starts with the one before it.
+ */
+export const ConversationSchema = z.object({
+  transcript: z.custom<Transcript>((value) => decodeTranscript(value) !== undefined),
+  /** Tokens that the task had used before. */
+  tokensBefore: z.number(),
+  /** Names of the tools that the model was offered. */
+  tools: z.array(z.string()),
+  draft: DraftSchema,
+  /** Files that the model has seen whole, or has written. */
+  seen: z.array(z.string()),
+  /** Files that it has read in part: the line up to which it has seen all. */
+  readTo: z.array(z.tuple([z.string(), z.int()])),
+});
+export type Conversation = z.infer<typeof ConversationSchema>;
+
+export const EMPTY_DRAFT: Draft = { edits: [], remove: [] };
+
+/** Returns the draft as a list of one change, or of none if it is empty. */
+export function toChanges({ edits, remove }: Draft, commitMessage: string): Change[] {
+  if (edits.length + remove.length === 0) return [];
+  const isTest = ({ path }: { readonly path: string }) => classifyPath(path).has('test');
+  const [files, tests] = [edits.filter((edit) => !isTest(edit)), edits.filter(isTest)];
+  return [{ files, tests, remove, rest: [], commitMessage, notes: '', confidence: 1 }];
+}
+
+/** Models like to repeat in their answer what they did with tools. Applied again, an insertion would be there twice. */
+export function dropRepeatedEdits(change: Change, draft: Draft): Change {
+  const made = new Set(draft.edits.flatMap(({ path, edits }) => edits.map((edit) => toKey(path, edit))));
+  const touched = new Set(draft.edits.map(({ path }) => path));
+  const drop = (group: Change['files']) =>
+    group
+      .map((file) => ({ ...file, edits: file.edits.filter((edit) => !made.has(toKey(file.path, edit))) }))
+      .filter(({ path, code, edits }) => code !== null || edits.length > 0 || !touched.has(path));
+  return { ...change, files: drop(change.files), tests: drop(change.tests) };
+}
+
+function toKey(path: string, { search, replace }: Replacement): string {
+  return JSON.stringify([path, search, replace]);
+}

@@ -1,0 +1,69 @@
+import * as z from 'zod';
+import { MeshError } from '../../../../../protocols/errors.ts';
+import type { SandboxResult } from '../../../../ports/workspace.ts';
+import { defineTool } from '../../../tools/tool.ts';
+import { formatTextResult } from '../../../tools/tool-result.ts';
+import { TERMINAL_CODE } from '../testing/report.ts';
+import type { WorkContext } from './work-context.ts';
+
+/** Runners and linters end with what matters. */
+const KEEP_BYTES = 12_000;
+const MAX_LIST_CHARS = 4_000;
+
+export const RUN_COMMAND = defineTool({
+  access: 'write',
+  description:
+    'Runs a shell command in a fresh copy of the repository with your changes and its packages, without network and without .git, and returns the end of the output. Use it for one test, the formatter, the linter or a snapshot update. keepChanges: whether the text files that it changes become part of your change; false for tests. To add a dependency, edit its manifest: it is installed for you, and the lock file is renewed.',
+  arguments: z.strictObject({
+    command: z
+      .string()
+      .min(1)
+      .max(4_000)
+      .refine((text) => !text.includes('\0'), { message: 'contains NUL' }),
+    folder: z.string().max(1_000).optional(),
+    keepChanges: z.boolean(),
+  }),
+  run: async ({ command, folder = '', keepChanges }, context: WorkContext) => {
+    const { copy, redact, signal } = context;
+    const timeoutMs = Math.floor(context.remainingMs());
+    if (timeoutMs <= 0) return { refusal: 'There is no time left for commands.' };
+    const workspace = await copy.checkOut();
+    // Models write the root in many ways. The workspace refuses a folder outside of it.
+    const below = folder.replace(/^\.?(\/|$)|\/$/g, '');
+    const where = below === '' ? {} : { folder: below };
+    const argv = ['sh', '-c', `PATH="$PWD/node_modules/.bin:$PATH"\n${command}`];
+    const limits = { timeoutMs, keepBytes: KEEP_BYTES };
+    const result = await workspace.run({ argv, ...where, ...limits, returnsChanges: keepChanges }, signal);
+    // The command was killed by a shutdown, and runs again when the task continues.
+    if (signal.aborted) throw new MeshError('overloaded', { reason: 'the node is shutting down' });
+    const output = formatTextResult('OUTPUT', result.output.replaceAll(TERMINAL_CODE, ''), redact, [
+      describeEnd(result),
+    ]);
+    if (!keepChanges) return { text: output };
+    return { text: `${output}\n${await adoptChanges(result, context)}`, wrote: true };
+  },
+});
+
+function describeEnd({ exitCode, timedOut, over }: SandboxResult): string {
+  if (timedOut) return 'The command did not finish in time.';
+  if (over !== undefined) return `The command exceeded its limit of ${over}.`;
+  return `The command ended with ${exitCode ?? 'a signal'}.`;
+}
+
+/** Adds the command's files to the change, under the same guards as the model's own edits. */
+async function adoptChanges({ changes }: SandboxResult, { copy, redact }: WorkContext): Promise<string> {
+  if (changes === undefined) return 'Nothing is kept: the command was stopped, or changed too much.';
+  const kept: string[] = [];
+  const dropped = changes.unreadable.map((path) => `not kept: ${path}: it is too large, or not text`);
+  for (const { path, text } of changes.files) {
+    if (!copy.isTooLarge(path) && (text ?? undefined) === (await copy.read(path))) continue;
+    const problem = await (text === null
+      ? copy.remove(path)
+      : copy.edit({ path, code: text, edits: [], madeBy: 'command' }));
+    if (problem === undefined) kept.push(`${text === null ? 'removed' : 'written'}: ${path}`);
+    else dropped.push(`not kept: ${path}: ${problem}`);
+  }
+  if (kept.length + dropped.length === 0) return 'It changed no file.';
+  const total = `Files that are now part of your change: ${kept.length}. Not kept: ${dropped.length}.`;
+  return formatTextResult('FILES', [...dropped, ...kept].join('\n'), redact, [total], MAX_LIST_CHARS);
+}

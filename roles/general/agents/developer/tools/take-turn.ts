@@ -1,0 +1,95 @@
+import { MeshError } from '../../../../../protocols/errors.ts';
+import type { Message, Model, OutputFormat } from '../../../../ports/model.ts';
+import type { StepContext } from '../../../context/step-context.ts';
+import { runFormTurn } from '../../../loop/ask.ts';
+import { estimateTokens, toSessionTokens } from '../../../loop/budget.ts';
+import { selectModelClass } from '../../../loop/model-class.ts';
+import { countPromptTokens, MIN_TOKENS_FOR_TOOLS } from '../../../loop/question.ts';
+import { EMPTY_TRANSCRIPT } from '../../../loop/transcript.ts';
+import type { DeveloperState } from '../state.ts';
+import { type Conversation, EMPTY_DRAFT, toChanges } from './conversation.ts';
+import { listWorkTools, toWorkToolSpecs } from './tools.ts';
+
+export type Stage = 'plan' | 'write';
+
+export interface TurnQuestion<T> {
+  readonly form: OutputFormat<T>;
+  /** Files that the prompt holds in full. */
+  readonly files: ReadonlyMap<string, string>;
+  readonly state: DeveloperState;
+  /** Decides on the tools. Default: none. */
+  readonly stage?: Stage;
+}
+
+/** Without a `value`, the model goes on: after its calls, if `hasCalls`. */
+export interface TurnResult<T> {
+  readonly value?: T;
+  readonly hasCalls?: true;
+  /** With the conversation so far. */
+  readonly state: DeveloperState & { readonly conversation: Conversation };
+}
+
+/** Share of the remaining tokens that one conversation may spend on tools: later ones, such as repairs, need some too. */
+const TOKEN_SHARES: Readonly<Record<Stage, number>> = { plan: 0.2, write: 0.6 };
+
+/** Returns how many tokens a prompt may have. */
+export function measureContext(
+  { conversation }: DeveloperState,
+  { manifest, task }: StepContext,
+  model: Model,
+): number {
+  const context = model.promptTokens?.(selectModelClass(manifest, task.event)) ?? Number.POSITIVE_INFINITY;
+  return Math.min(context, conversation?.transcript.promptLimit ?? context);
+}
+
+/** Returns the names of the tools that the model is offered. They stay the same within a conversation. */
+export function listOfferedTools(stage: Stage, state: DeveloperState, step: StepContext, model: Model): string[] {
+  const { conversation } = state;
+  if (conversation !== undefined && conversation.transcript.messages.length > 0) return conversation.tools;
+  return measureContext(state, step, model) < MIN_TOKENS_FOR_TOOLS
+    ? []
+    : listWorkTools(step.manifest, stage === 'write');
+}
+
+/**
+ * Asks the model once, by the loop of all generals.
+ * @throws MeshError `session-over-budget` before a call that would exceed the budget, `model-unavailable`,
+ * `model-nonsense`, `model-cut`, `budget-exceeded`
+ */
+export async function takeTurn<T>(
+  prompts: readonly Message[],
+  { form, files, state, stage }: TurnQuestion<T>,
+  step: StepContext,
+  model: Model,
+): Promise<TurnResult<T>> {
+  const { budget } = step.manifest;
+  const session = toSessionTokens(budget, state.usage);
+  const fresh = { transcript: EMPTY_TRANSCRIPT, tokensBefore: session.used, draft: EMPTY_DRAFT, seen: [], readTo: [] };
+  const before = state.conversation ?? fresh;
+  const names = stage === undefined ? [] : listOfferedTools(stage, state, step, model);
+  const messages = [...prompts, ...before.transcript.messages];
+  const wanted = estimateTokens(messages);
+  if (session.used + wanted > session.limit)
+    throw new MeshError('session-over-budget', { general: step.task.general.name, ...session, wanted });
+  const tools = toWorkToolSpecs(names);
+  const share = TOKEN_SHARES[stage ?? 'write'] * (session.limit - before.tokensBefore);
+  const isLast = session.used - before.tokensBefore + 2 * wanted > share;
+  const size = { tokens: countPromptTokens(messages, tools), maxTokens: measureContext(state, step, model) };
+  // The budget of time is the whole task's. Writing code takes long, so one answer may use all that is left.
+  const began = step.parts.runtime.wall() - (state.workedMs ?? 0);
+  const transcript = { ...before.transcript, began, usage: state.usage };
+  const turn = await runFormTurn(transcript, { messages, tools, ...size, form, isLast, isLong: true }, step, model);
+  if (turn.next === 'stop')
+    throw new MeshError('model-unavailable', { model: 'behind this general', problem: turn.reason });
+  const seen = [...new Set([...before.seen, ...files.keys()])];
+  const conversation = { ...before, transcript: turn.transcript, tools: names, seen };
+  const next = { ...state, usage: turn.transcript.usage, conversation };
+  if (turn.next === 'answer') return { value: turn.answer, state: { ...next, model: turn.model } };
+  if (turn.next === 'calls') return { hasCalls: true, state: next };
+  // The prompt was too long, and the turns are dropped. The next one shows what the tools have changed.
+  const changes = [
+    ...state.changes,
+    ...toChanges(before.draft, state.changes.at(-1)?.commitMessage ?? state.issue.title),
+  ];
+  return { state: { ...next, changes, conversation: { ...conversation, draft: EMPTY_DRAFT, seen: [], readTo: [] } } };
+}

@@ -1,0 +1,35 @@
+import type { Manifest } from '../../../../../protocols/manifest.ts';
+import type { ToolSpec } from '../../../../ports/model.ts';
+import type { Tool } from '../../../tools/tool.ts';
+import { EDIT_FILE, GREP, LIST_PATHS, READ_FILE, REMOVE_FILE, WRITE_FILE } from './file-tools.ts';
+import { RUN_COMMAND } from './run-command.ts';
+import type { WorkContext } from './work-context.ts';
+
+/** They work on the developer's copy of the repository. Nothing that they write leaves it untested. */
+const WORK_TOOLS: Readonly<Record<string, Tool<WorkContext>>> = {
+  list_paths: LIST_PATHS,
+  read_file: READ_FILE,
+  grep: GREP,
+  edit_file: EDIT_FILE,
+  write_file: WRITE_FILE,
+  remove_file: REMOVE_FILE,
+  run_command: RUN_COMMAND,
+};
+
+/** Returns the reading tools that the manifest lists. Those that write come with `read_file`, and not for a plan. */
+export function listWorkTools({ tools }: Manifest, canWrite: boolean): string[] {
+  const listed: readonly string[] = tools;
+  return Object.entries(WORK_TOOLS)
+    .filter(([name, { access }]) =>
+      access === 'read' ? listed.includes(name) : canWrite && listed.includes('read_file'),
+    )
+    .map(([name]) => name);
+}
+
+export function selectWorkTools(names: readonly string[]): ReadonlyMap<string, Tool<WorkContext>> {
+  return new Map(Object.entries(WORK_TOOLS).filter(([name]) => names.includes(name)));
+}
+
+export function toWorkToolSpecs(names: readonly string[]): ToolSpec[] {
+  return [...selectWorkTools(names)].map(([name, { spec }]) => ({ name, ...spec }));
+}

@@ -1,0 +1,113 @@
+import { hasCode } from '../../../../../protocols/errors.ts';
+import type { BaseFile, Workspace } from '../../../../ports/workspace.ts';
+import type { Change, FileEdit } from '../form.ts';
+import { applyChanges } from '../rework.ts';
+import { applyToWorkspaceBase, type WorkbenchParts, writeFiles } from '../workbench.ts';
+import { type Draft, toChanges } from './conversation.ts';
+
+/** Every checkpoint holds the whole change. */
+const MAX_CHANGED_FILES = 300;
+const MAX_DRAFT_CHARS = 6_000_000;
+const MAX_FILE_BYTES = 2 * 2 ** 20;
+export const TOO_LARGE = `the file has more than ${MAX_FILE_BYTES} bytes`;
+
+/**
+ * The repository as the model's tools see it: the base, the earlier changes and the draft. It is rebuilt from the state
+ * for every step, so the folder of the workspace holds nothing that another node would lack.
+ */
+export class WorkingCopy {
+  readonly #base: ReadonlyMap<string, BaseFile>;
+  readonly #files: Map<string, string | null>;
+  readonly #parts: WorkbenchParts;
+  #draft: Draft;
+  #isCheckedOut = false;
+
+  static async open(changes: readonly Change[], draft: Draft, parts: WorkbenchParts): Promise<WorkingCopy> {
+    const { base, files } = await applyToWorkspaceBase([...changes, ...toChanges(draft, '')], parts);
+    return new WorkingCopy({ base, files, draft }, parts);
+  }
+
+  private constructor({ base, files, draft }: WorkingCopyContent, parts: WorkbenchParts) {
+    this.#base = base;
+    this.#files = new Map(files);
+    this.#draft = draft;
+    this.#parts = parts;
+  }
+
+  get draft(): Draft {
+    return this.#draft;
+  }
+
+  listPaths(): string[] {
+    return [...new Set([...this.#base.keys(), ...this.#files.keys()])].filter((path) => this.has(path)).sort();
+  }
+
+  has(path: string): boolean {
+    return this.#files.has(path) ? this.#files.get(path) !== null : this.#base.has(path);
+  }
+
+  /** Whether a file of the base is too large to be read. */
+  isTooLarge(path: string): boolean {
+    return !this.#files.has(path) && (this.#base.get(path)?.bytes ?? 0) > MAX_FILE_BYTES;
+  }
+
+  async read(path: string): Promise<string | undefined> {
+    return this.#files.has(path) ? (this.#files.get(path) ?? undefined) : this.#base.get(path)?.read();
+  }
+
+  /** Adds an edit to the draft. Returns why it is refused, and then changes nothing. */
+  edit(edit: FileEdit): Promise<string | undefined> {
+    const { edits, remove } = this.#draft;
+    const kept = edit.code === null ? edits : edits.filter(({ path }) => path !== edit.path);
+    const draft = { edits: [...kept, edit], remove: remove.filter((path) => path !== edit.path) };
+    return this.#apply(edit.path, { edits: [edit], remove: [] }, draft);
+  }
+
+  /** Like `edit`, for the removal of a file. */
+  remove(path: string): Promise<string | undefined> {
+    const { edits, remove } = this.#draft;
+    const draft = { edits: edits.filter((edit) => edit.path !== path), remove: [...remove, path] };
+    return this.#apply(path, { edits: [], remove: [path] }, draft);
+  }
+
+  /** Returns the workspace with exactly these files in its folder. */
+  async checkOut(): Promise<Workspace> {
+    if (!this.#isCheckedOut) await writeFiles(this.#files, this.#parts.workspace);
+    this.#isCheckedOut = true;
+    return this.#parts.workspace;
+  }
+
+  async #apply(path: string, step: Draft, draft: Draft): Promise<string | undefined> {
+    if (this.isTooLarge(path)) return TOO_LARGE;
+    const { syntax, redact } = this.#parts;
+    const base = (each: string) => this.read(each);
+    const { files, problems } = await applyChanges(toChanges(step, ''), { base, syntax, redact });
+    if (problems.length > 0) return problems.map(({ what }) => what).join('; ');
+    const text = files.get(path);
+    if (text === undefined) return undefined;
+    const isFull = !this.#files.has(path) && this.#files.size >= MAX_CHANGED_FILES;
+    if (isFull || countChars(draft) > MAX_DRAFT_CHARS)
+      return `tools may change at most ${MAX_CHANGED_FILES} files, and write ${MAX_DRAFT_CHARS} characters`;
+    try {
+      // The workspace refuses links, names of folders, and files that are too large.
+      const workspace = await this.checkOut();
+      await (text === null ? workspace.remove(path) : workspace.write(path, text));
+    } catch (error) {
+      if (!hasCode(error, 'path-outside') && !hasCode(error, 'workspace-full')) throw error;
+      return error.message;
+    }
+    this.#files.set(path, text);
+    this.#draft = draft;
+    return undefined;
+  }
+}
+
+interface WorkingCopyContent {
+  readonly base: ReadonlyMap<string, BaseFile>;
+  readonly files: ReadonlyMap<string, string | null>;
+  readonly draft: Draft;
+}
+
+function countChars({ edits }: Draft): number {
+  return edits.reduce((sum, { code, edits: parts }) => sum + (code ?? JSON.stringify(parts)).length, 0);
+}
