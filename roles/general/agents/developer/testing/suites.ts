@@ -147,7 +147,9 @@ function detectGoSuites(facts: RepositoryFacts): readonly TestSuite[] {
 }
 
 function detectCargoSuites(facts: RepositoryFacts): readonly TestSuite[] {
-  const folders = [...findFoldersWith(facts, /^Cargo\.toml$/).keys()];
+  // Fuzz targets depend on their crate, but have no tests.
+  const isFuzzer = (folder: string) => /^cargo-fuzz *= *true/m.test(facts.text(joinPath(folder, 'Cargo.toml')) ?? '');
+  const folders = [...findFoldersWith(facts, /^Cargo\.toml$/).keys()].filter((folder) => !isFuzzer(folder));
   const isWorkspace = (folder: string) => /^\[workspace\]/m.test(facts.text(joinPath(folder, 'Cargo.toml')) ?? '');
   return folders
     .filter((folder) => !listAncestors(folder).slice(1).some(isWorkspace))

@@ -130,6 +130,7 @@ const LAYOUTS: readonly (readonly [what: string, files: Files, ...commands: stri
     'python3 -m pytest',
   ],
   ['examples and third-party packages', { 'vendor/a/go.mod': '', 'node_modules/b/package.json': packageJson('x') }],
+  ['fuzz targets', { 'Cargo.toml': '', 'fuzz/Cargo.toml': 'cargo-fuzz = true' }, 'cargo test --offline'],
   ['nothing to go by', { 'README.md': '' }],
 ];
 
