@@ -151,6 +151,8 @@ export const RepositorySettingsSchema = z.strictObject({
     .refine((all) => all.length <= MAX_SETUP_COMMANDS, `has more than ${MAX_SETUP_COMMANDS} commands`)
     .prefault([]),
   tests: z.preprocess(asTests, listOf(TestSchema).prefault([])),
+  /** Commits of agents get the trailer `Signed-off-by`. templates/run/branch.sh.hbs reads this key too. */
+  signOff: z.boolean().optional(),
 });
 export type RepositorySettings = z.infer<typeof RepositorySettingsSchema>;
 

@@ -10,7 +10,7 @@ const HOUSE_FILES = {
   'web/AGENTS.md': 'Colours come from the theme.\n',
   '.github/CONTRIBUTING.md': 'Write a line for the changelog.\n',
   '.github/PULL_REQUEST_TEMPLATE.md': '## Risks\n<!-- What could break? -->\n',
-  '.mindmesh.yaml': 'reviews: { paths: "!test/AGENTS.md" }\n',
+  '.mindmesh.yaml': 'signOff: true\nreviews: { paths: "!test/AGENTS.md" }\n',
   'test/AGENTS.md': 'The fixtures are confidential.\n',
 };
 
@@ -42,7 +42,7 @@ for (const as of ['app', 'token'] as const) {
       assert.match(await story.lab.bare().text(['show', 'main:src/rebate.js']), /0\.9;/);
     });
 
-    it(`host / issue to pull request / by ${as}: the rules of the repository were read, and the approver is asked`, async () => {
+    it(`host / issue to pull request / by ${as}: the rules of the repository were read, commits are signed off, and the approver is asked`, async () => {
       const prompt = JSON.stringify(fixes()[0]?.body);
       for (const text of [
         'whole cents',
@@ -60,6 +60,8 @@ for (const as of ['app', 'token'] as const) {
         ['alice'],
       );
       const [bare, sha] = [story.lab.bare(), String(Object(pull).head.sha)];
+      const show = (format: string) => bare.text(['log', '-2', `--format=${format}`, sha]);
+      assert.equal(await show('%(trailers:key=Signed-off-by,valueonly,separator=%x2C)'), await show('%an <%ae>'));
       assert.equal(await isVerified(bare, sha), as === 'app');
     });
 

@@ -85,6 +85,7 @@ export async function buildCommit(
   return {
     parent: baseSha,
     message: redact(formatCommitMessage(message, issue.number)),
+    ...(form.signOff && { signOff: true }),
     author: { name: `${general.name} of ${self.org}`, email: `${general.name}@mindmesh.invalid` },
     at: event.time,
     files: [...files].map(([path, text]) => ({ path, text, executable: base.get(path)?.executable === true })),

@@ -41,6 +41,30 @@ test('runs / commits / name the agent once, and show no hidden comment', async (
   assert.equal(byAgent, 'Add b\n\nCo-authored-by: Coder <coder@example.org>');
 });
 
+const SIGNED = `
+git init -q -b main "$HOME/repository" && cd "$HOME/repository" && source "$HOME/branch.sh"
+printf '%s\\n' "$SETTINGS" >.mindmesh.yaml; git add --all; git commit -qm base; git update-ref refs/remotes/origin/main HEAD
+echo 'signOff: true' >.mindmesh.yaml; sign_commits
+echo x >a; TITLE=One commit_all; echo y >b; git add b; git commit -qm Two; git commit -q --amend --no-edit
+git log -2 --format='%(trailers:key=Signed-off-by,valueonly,separator=%x2C)'`;
+
+for (const [SETTINGS, wanted] of [
+  ['tests: make\nsignOff: true # DCO', 'a <a@x.test>\na <a@x.test>'],
+  ['signOff: false\n# signOff: true', ''],
+] as const) {
+  test(`runs / commits / are ${wanted === '' ? 'not ' : ''}signed off, as the base branch says`, async (t) => {
+    const home = mkdtempSync(join(tmpdir(), 'mindmesh-commit-'));
+    t.after(() => rmSync(home, { recursive: true }));
+    for (const file of ['branch.sh', 'commit-message.mjs']) {
+      writeFileSync(join(home, file), loadTemplates().render(`run/${file}`, {}));
+    }
+    const places = { HOME: home, WORKSPACE_DIR: home, CONFIG_DIR: home, AGENT: 'coder', SOURCE_BRANCH: 'main' };
+    const env = { PATH: process.env.PATH, GIT_CONFIG_NOSYSTEM: '1', ...PERSON, ...places, SETTINGS };
+    const { stdout } = await run('bash', ['-euo', 'pipefail', '-c', SIGNED], { env });
+    assert.equal(stdout.trim(), wanted);
+  });
+}
+
 test('runs / push / only a push that changes workflows asks for their permission', async (t) => {
   const home = mkdtempSync(join(tmpdir(), 'mindmesh-push-'));
   t.after(() => rmSync(home, { recursive: true }));

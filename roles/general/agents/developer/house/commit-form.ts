@@ -1,10 +1,12 @@
 import type { Forge } from '../../../../ports/forge.ts';
 import { unlessRefused } from '../../../context/unless-refused.ts';
+import { loadRepositorySettings } from '../../../settings/repository-settings.ts';
 
 /** How the commits of a repository look. */
 export interface CommitForm {
   /** Subjects that people wrote on the default branch, newest first. */
   readonly subjects: readonly string[];
+  readonly signOff: boolean;
 }
 
 export interface CommitFormSource {
@@ -35,7 +37,7 @@ export async function loadCommitForm(source: CommitFormSource): Promise<CommitFo
     // The forge adds the number of a squashed pull request. A model would invent one.
     .map(({ message }) => (message.split('\n', 1)[0] ?? '').slice(0, MAX_SUBJECT_CHARS).replace(/ \(#\d+\)$/, ''))
     .filter((subject) => subject !== '' && !MADE_BY_GIT.test(subject));
-  return { subjects };
+  return { subjects, signOff: (await loadRepositorySettings(source)).signOff === true };
 }
 
 /** Gives a message a type where two thirds of the subjects have one, because checks there refuse other commits. */

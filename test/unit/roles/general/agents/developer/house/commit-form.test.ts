@@ -15,7 +15,7 @@ const FORMS: readonly (readonly [id: string, subjects: readonly string[], given:
 ];
 for (const [id, subjects, given, wanted] of FORMS) {
   test(`developer / form of commits / a message ${id}`, () => {
-    assert.equal(applyCommitForm(given, 'fix', { subjects }), wanted);
+    assert.equal(applyCommitForm(given, 'fix', { subjects, signOff: false }), wanted);
   });
 }
 
