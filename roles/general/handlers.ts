@@ -3,6 +3,7 @@ import { isFromOtherOrg } from '../policy/orgs/questions.ts';
 import { LentTexts } from '../replica/queries/lent-texts.ts';
 import { maskSecrets, type Redact, redactJson } from '../text/secrets/redact.ts';
 import { createDeploymentHandler } from './agents/deployment/handler.ts';
+import { withFixCommand } from './agents/developer/fix/handler.ts';
 import { createDeveloperHandler } from './agents/developer/handler.ts';
 import { createProductOwnerHandler } from './agents/product-owner/handler.ts';
 import { withConversations } from './agents/reviewer/conversation/handler.ts';
@@ -42,7 +43,8 @@ export function createAgentHandlers(options: AgentOptions, baseParts: AgentParts
   const inSample =
     sample && createAgentHandlers(options, { ...withoutAccess(baseParts), forge: sample.forge, offline: 'findings' });
   return (general) => {
-    const own = withWhyCommand(withConversations(selectHandler(general), options, parts), options, parts);
+    const talking = withWhyCommand(withConversations(selectHandler(general), options, parts), options, parts);
+    const own = general === 'developer-general' ? withFixCommand(talking, options, parts) : talking;
     return (runner, context, session) => {
       const { event } = context;
       const isSample = inSample !== undefined && event.repository === sample?.repository;

@@ -14,6 +14,7 @@ import { type Tables, tableKey } from '../ports/tables.ts';
 import { getConversation } from '../replica/queries/conversation.ts';
 import { findApprovalRound } from '../replica/queries/developments.ts';
 import { loadEventHistory } from '../replica/queries/event-histories.ts';
+import { isFixRequest } from '../replica/queries/fix-request.ts';
 import { buildForgetRecord, getLessonRow } from '../replica/queries/lessons.ts';
 import {
   canActorApprove,
@@ -95,8 +96,9 @@ export class PeopleCommands {
     for (const relay of findRelays(event, this.#parts.tables))
       records.push(...(await buildRelayRecords(relay, { cause: event, at }, this.#parts)));
     for (const command of this.parseCommands(event)) {
-      // Commands about reviews are left to the planner.
-      if (command.name === 'review' || command.name === 'why' || command.name === 'ask') continue;
+      // Commands about reviews and fixes are left to the planner.
+      if (command.name === 'review' || command.name === 'why' || command.name === 'ask' || command.name === 'fix')
+        continue;
       if (command.name === 'forget') records.push(...this.#buildForgetRecords(event, command.id, at));
       else if (command.name === 'ok' || command.name === 'deny')
         records.push(...(await this.#buildApprovalRecords(event, command, at)));
@@ -133,6 +135,7 @@ export class PeopleCommands {
   resolveStanding(event: MeshEvent): EventStanding {
     const { tables } = this.#parts;
     const trust = resolveTrust(event, tables);
+    if (isFixRequest(event, tables, this.#options)) return { trust, development: 'fix' };
     const { review, issue } = event.data;
     // Comments on lines arrive once more, with their review.
     const statement = event.kind === 'review_commented' ? undefined : getNewCommentOrReview(event);
@@ -312,7 +315,7 @@ export class PeopleCommands {
   /** Applies a command to all open events of the subject except the comment's own. */
   async #buildSessionOrders(
     { id, subject, actor: by }: MeshEvent,
-    command: Exclude<CommentCommand, { name: 'ok' | 'deny' | 'review' | 'why' | 'ask' | 'forget' }>,
+    command: Exclude<CommentCommand, { name: 'ok' | 'deny' | 'review' | 'why' | 'ask' | 'fix' | 'forget' }>,
     at: number,
   ): Promise<MeshRecord[]> {
     const order = { order: command.name, by, at, ...(command.name === 'steer' && { text: command.text }) };

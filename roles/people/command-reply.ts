@@ -18,7 +18,7 @@ export interface CommentCommands {
 }
 
 const COMMAND_LIST =
-  '`ok CODE`, `deny`, `pause`, `resume`, `cancel`, `steer TEXT`, `review`, `review full`, `why`, `ask QUESTION`, `forget ID`';
+  '`ok CODE`, `deny`, `pause`, `resume`, `cancel`, `steer TEXT`, `review`, `review full`, `why`, `ask QUESTION`, `fix [WHAT]`, `forget ID`';
 
 /** For somebody who runs the mesh with a token of their own account. */
 export const OWN_ACCOUNT_REPLY: CommandReply = {
@@ -45,7 +45,7 @@ export function chooseReply({
     return { say: `Not forgotten: ${ids}. \`mindmesh lessons\` lists the ids of this repository’s lessons.` };
   }
   // Answers to these follow later.
-  const isQuestion = commands.every(({ name }) => name === 'review' || name === 'why' || name === 'ask');
+  const isQuestion = commands.every(({ name }) => ['review', 'why', 'ask', 'fix'].includes(name));
   return { react: isQuestion ? 'eyes' : '+1' };
 }
 

@@ -5,6 +5,7 @@ import { computeEventTextHash, DEVELOPER, READY_LABEL } from '../policy/developm
 import { tableKey } from '../ports/tables.ts';
 import { countDevelopments, loadDevelopmentState } from '../replica/queries/developments.ts';
 import type { EventHistoryParts } from '../replica/queries/event-histories.ts';
+import { isFeedbackOnOwnPull } from '../replica/queries/fix-request.ts';
 import { loadDecidedEventIds } from '../replica/queries/subject-events.ts';
 import { getRow, rangeRows } from '../replica/tables/rows.ts';
 
@@ -40,6 +41,8 @@ async function explainUnmet(name: CommentCommand['name'], comment: DecidedCommen
     case 'steer':
       if ((name === 'steer' && generals.includes(DEVELOPER)) || (await hasOrdered(comment, parts))) return undefined;
       return `No agent is working on this now, so there is nothing to ${name}.`;
+    case 'fix':
+      return explainFix(event, generals, parts);
     case 'review':
     case 'why':
     case 'ask':
@@ -49,6 +52,15 @@ async function explainUnmet(name: CommentCommand['name'], comment: DecidedCommen
     default:
       return undefined;
   }
+}
+
+function explainFix(event: MeshEvent, generals: readonly string[], { tables }: EventHistoryParts) {
+  if (event.kind === 'issue_commented')
+    return '`/mindmesh fix` works on pull requests. An issue is built once it is approved with `/mindmesh ok`.';
+  // A comment on a line reaches the developer of that pull request with its review.
+  const comesLater = event.kind === 'review_commented' && isFeedbackOnOwnPull(event, tables);
+  if (generals.includes(DEVELOPER) || comesLater) return undefined;
+  return `No agent is available for \`/mindmesh fix\` here. Its operators see why with \`mindmesh explain ${event.id}\`.`;
 }
 
 /** Explains an approval of an issue's text with which no development begins. */

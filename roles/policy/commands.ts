@@ -14,6 +14,8 @@ export type CommentCommand =
   | { readonly name: 'why' }
   /** The question is the whole comment, so it may continue on the next lines. */
   | { readonly name: 'ask' }
+  /** Asks for a change to the pull request. The request is the whole comment; `hasText`: this line has some of it. */
+  | { readonly name: 'fix'; readonly hasText: boolean }
   /** Ends a lesson of the repository. */
   | { readonly name: 'forget'; readonly id: string };
 
@@ -21,7 +23,8 @@ export type CommentCommand =
 const MAX_COMMANDS = 5;
 const MAX_TEXT_CHARS = 4_000;
 
-const COMMAND = /^\/mindmesh[ \t]+(ok|deny|pause|resume|cancel|steer|review|why|ask|forget)(?:[ \t]+(\S.*?))?[ \t]*$/;
+const COMMAND =
+  /^\/mindmesh[ \t]+(ok|deny|pause|resume|cancel|steer|review|why|ask|fix|forget)(?:[ \t]+(\S.*?))?[ \t]*$/;
 const LESSON_ID = new RegExp(`^[0-9a-f]{${LESSON_ID_DIGITS}}$`, 'i');
 
 /**
@@ -68,6 +71,8 @@ function parseCommand(line: string): CommentCommand | undefined {
       return args === '' || args === 'full' ? { name, isFull: args === 'full' } : undefined;
     case 'ask':
       return args === '' ? undefined : { name };
+    case 'fix':
+      return { name, hasText: args !== '' };
     case 'forget':
       return LESSON_ID.test(args) ? { name, id: args.toLowerCase() } : undefined;
     default:

@@ -7,14 +7,14 @@ const COURTESIES: ReadonlySet<string> = new Set(
 const MENTION = /(?<![\w`/])@([a-z0-9][\w-]*(?:\/[\w-]+)?)(?:\[bot\])?/gi;
 
 /**
- * Whether the developer answers a comment on its pull request, if its author has a say. Of the commands that is only
- * `steer`: the others have answers of their own.
+ * Whether the developer answers a comment on its pull request, if its author has a say. Of the commands those are only
+ * `steer` and `fix`: the others have answers of their own.
  * @param login the account that opened the pull request
  */
 export function isForDeveloper(body: string, login: string): boolean {
   if (isAddressed(body)) {
     const names = new Set<string>(parseCommands(body).map(({ name }) => name));
-    return names.has('steer') && !['ask', 'why', 'fix'].some((name) => names.has(name));
+    return (names.has('steer') || names.has('fix')) && !names.has('ask') && !names.has('why');
   }
   const text = body.replaceAll(/^ {0,3}>.*$/gm, '').trim();
   const own = login.replace(/\[bot\]$/, '').toLowerCase();

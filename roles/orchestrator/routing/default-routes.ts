@@ -304,6 +304,13 @@ export const DEFAULT_ROUTES: readonly RouteRule[] = [
     strategy: 'round_robin',
     priority: 'high',
   },
+  {
+    name: 'fix-asked',
+    match: { development: 'fix' },
+    generals: ['developer-general'],
+    strategy: 'round_robin',
+    priority: 'high',
+  },
   // Merges only where `approvals.autoMerge` lists the repository.
   {
     name: 'development-approved',

@@ -44,6 +44,8 @@ export class BareRepository {
   readonly isPrivate: boolean;
   readonly dir: string;
   readonly defaultBranch = DEFAULT_BRANCH;
+  /** Branches that the API does not move, as if they required a pull request. */
+  readonly protectedBranches = new Set<string>();
   #turn: Promise<unknown> = Promise.resolve();
   readonly #said = new Map<string, Promise<Buffer>>();
   #refs: Promise<ReadonlyMap<string, string>> | undefined;

@@ -56,6 +56,8 @@ export function refRoutes(parts: LabParts): Routes {
       const before = await of.exclusively(async () => {
         const old = (await of.refs()).get(ref);
         if (old === undefined) throw new LabProblem(422, 'Reference does not exist');
+        if (of.protectedBranches.has(ref.replace('refs/heads/', '')))
+          throw new LabProblem(422, 'Changes must be made through a pull request.');
         if (ask.body.force !== true && !(await of.isAncestor(old, after))) {
           throw new LabProblem(422, 'Update is not a fast forward');
         }

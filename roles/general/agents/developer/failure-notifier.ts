@@ -10,6 +10,7 @@ import type { Roster } from '../../../ports/roster.ts';
 import type { Runtime } from '../../../ports/runtime.ts';
 import { KEY_SEPARATOR, type Tables } from '../../../ports/tables.ts';
 import { loadEventHistory } from '../../../replica/queries/event-histories.ts';
+import { hasFixCommand } from '../../../replica/queries/fix-request.ts';
 import { findLastFailure, type Task } from '../../../replica/tables/event-history.ts';
 import { rangeRows } from '../../../replica/tables/rows.ts';
 import type { Redact } from '../../../text/secrets/redact.ts';
@@ -108,16 +109,21 @@ export class DevelopmentFailureNotifier {
     const { slot, attempts } = task;
     const context = { event, assignment: { eventId: event.id, slot, attempt: attempts.length, isRepeat: true } };
     const isApproved = findLastFailure(task)?.code !== 'approval-wanted';
-    return isDead && isApproved && event.hops + 1 <= MAX_HOPS && isDevelopment(context, this.#parts);
+    return (
+      isDead &&
+      isApproved &&
+      event.hops + 1 <= MAX_HOPS &&
+      (hasFixCommand(event) || isDevelopment(context, this.#parts))
+    );
   }
 
   /** Leaves out the reason: it concerns the mesh's operators, who see it in `mindmesh dlq ls`. */
   #formatNotice({ data }: MeshEvent): string {
     const { cluster } = this.#options;
     const text =
-      data.review === undefined
+      data.pullRequest === undefined && data.issue?.isPullRequest !== true
         ? 'This issue could not be built automatically. Build it by hand, or ask the operators of mindmesh to retry it.'
-        : 'This review could not be answered automatically. Make the changes by hand, or ask the operators of mindmesh to retry it.';
+        : `This ${data.review === undefined ? 'request' : 'review'} could not be answered automatically. Make the changes by hand, or ask the operators of mindmesh to retry it.`;
     return joinBlocks([formatHeading({ general: DEVELOPER, cluster, redact: this.#parts.redact }), text]);
   }
 }

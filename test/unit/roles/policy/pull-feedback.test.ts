@@ -13,6 +13,7 @@ const COMMENTS: readonly (readonly [body: string, isFor: boolean])[] = [
   ['/src/sum.js has the same fault', true],
   ['/mindmesh steer add a test', true],
   ['/mindmesh review\n/mindmesh steer add a test', true],
+  ['/mindmesh fix', true],
   ['Thanks a lot, @my-mesh!', false],
   ['LGTM', false],
   ['👍', false],

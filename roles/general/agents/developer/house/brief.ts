@@ -13,7 +13,7 @@ import type { RepositoryContext } from '../context.ts';
 import type { DeveloperState } from '../state.ts';
 import { loadCommitForm } from './commit-form.ts';
 
-interface BriefQuery {
+export interface BriefQuery {
   /** Files that the work concerns, as far as they are known. */
   readonly paths: readonly string[];
   /** Whether the notes of the model become the description of a new pull request. */
@@ -58,7 +58,7 @@ export async function withHouseBrief(
  * read, so that no change writes its own rules.
  * @throws MeshError while the forge is unavailable
  */
-async function loadHouseBrief(query: BriefQuery, { task, toolContext }: StepContext): Promise<string> {
+export async function loadHouseBrief(query: BriefQuery, { task, toolContext }: StepContext): Promise<string> {
   const { forge } = toolContext;
   if (forge === undefined) return '';
   const known = BRIEFS.getOrInsert(task.event, new Map());

@@ -34,13 +34,17 @@ export async function loadConversation(
   const onLines = (await forge.reviewComments(pull, signal)).items;
   const { comment, review } = event.data;
   const general = [
-    ...below.filter(({ id, body }) => id === `${comment?.id}` && isForDeveloper(body, pull.author)),
+    ...below.filter(
+      ({ id, body }) => event.kind === 'pr_commented' && id === `${comment?.id}` && isForDeveloper(body, pull.author),
+    ),
     ...reviews.filter(({ id, body }) => id === `${review?.id}` && hasText({ body })),
   ];
   // Whatever a review with a text or a verdict contains is meant for the author, unless it is a command.
   const isMeant = ({ body }: Statement) =>
     isReply(event) || isAddressed(body) ? isForDeveloper(body, pull.author) : hasText({ body });
-  const inThreads = onLines.filter((each) => review !== undefined && each.reviewId === `${review.id}` && isMeant(each));
+  const isOfEvent = ({ id, reviewId }: ForgeComment) =>
+    event.kind === 'review_commented' ? id === `${comment?.id}` : review !== undefined && reviewId === `${review.id}`;
+  const inThreads = onLines.filter((each) => isOfEvent(each) && isMeant(each));
   const isOwn = ({ author, body }: Statement) => author === pull.author && parseEffectKey(body) !== undefined;
   const ownReviews = reviews.filter(
     ({ author, body, sha }) => author === pull.author && sha === pull.head.sha && parseHops(body) > 0,

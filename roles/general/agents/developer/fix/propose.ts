@@ -1,0 +1,95 @@
+import type { Message, Model } from '../../../../ports/model.ts';
+import type { StepContext } from '../../../context/step-context.ts';
+import { formatDiffPage } from '../../../diff/page-text.ts';
+import { listUnreadFiles, nextPage } from '../../../diff/pages.ts';
+import { loadReviewScope, type ReviewScope } from '../../../diff/scope.ts';
+import { runFormTurn, type StopReason } from '../../../loop/ask.ts';
+import { BYTES_PER_TOKEN, countBytes } from '../../../loop/budget.ts';
+import { selectModelClass } from '../../../loop/model-class.ts';
+import { EMPTY_TRANSCRIPT, type Transcript } from '../../../loop/transcript.ts';
+import { NO_MODEL } from '../../../rules/offline-rules.ts';
+import { loadHouseBrief } from '../house/brief.ts';
+import type { ReviewFeedback } from '../pull/feedback.ts';
+import { formatPullFeedback } from '../pull/prompt.ts';
+import { MAX_SUGGESTIONS, ProposalSchema, type SuggestionState } from './proposal.ts';
+
+const TEMPLATES = 'generals/_fix';
+const FORM = { name: 'suggestions', schema: ProposalSchema };
+const MAX_PROMPT_BYTES = 160_000;
+const MIN_DIFF_BYTES = 1_200;
+/** Of the prompt, for the request and its background. */
+const REQUEST_SHARE = 0.3;
+/** The schema of the answer, and the sentences around the diff. */
+const FRAME_TOKENS = 800;
+
+/**
+ * Asks the model for suggestions on the diff. It gets no tools and no workspace: nothing of the head is run.
+ * @throws MeshError of the model, or while the forge is unavailable
+ */
+export async function propose(
+  { review }: SuggestionState,
+  step: StepContext,
+): Promise<NonNullable<SuggestionState['answer']> | StopReason> {
+  const { model, runtime } = step.parts;
+  if (model === undefined) return { cause: 'no-model', reason: NO_MODEL };
+  const settings = await step.parts.settings?.(step.toolContext);
+  if (settings?.lacksExclusions === true) return { cause: 'settings', reason: settings.problems.join('; ') };
+  const scope = await loadReviewScope(step.toolContext);
+  if (scope === undefined) return { cause: 'diff', reason: 'the forge refuses the diff' };
+  let transcript: Transcript = { ...EMPTY_TRANSCRIPT, began: runtime.wall() };
+  // Each repeat has a shorter prompt, or throws.
+  for (;;) {
+    const { unread, ...prompt } = await buildPrompt(review, scope, transcript, step, model);
+    const turn = await runFormTurn(transcript, { ...prompt, form: FORM }, step, model);
+    if (turn.next === 'stop') return { cause: turn.cause, reason: turn.reason };
+    if (turn.next === 'answer')
+      return { proposal: turn.answer, model: turn.model, usage: turn.transcript.usage, unread };
+    transcript = turn.transcript;
+  }
+}
+
+async function buildPrompt(
+  review: ReviewFeedback,
+  scope: ReviewScope,
+  { promptLimit = Number.POSITIVE_INFINITY }: Transcript,
+  step: StepContext,
+  model: Model,
+) {
+  const { task, manifest, options, parts } = step;
+  const { redact } = step.toolContext;
+  const maxTokens = Math.min(model.promptTokens?.(selectModelClass(manifest, task.event)) ?? promptLimit, promptLimit);
+  const bytes = Math.min(MAX_PROMPT_BYTES, (maxTokens - FRAME_TOKENS) * BYTES_PER_TOKEN);
+  const brief = await loadHouseBrief({ paths: scope.files.map(({ path }) => path), opensPull: false }, step);
+  // One answer covers the one thread there may be.
+  const remarks = review.remarks.map(({ thread: _, ...remark }) => remark);
+  const variables = {
+    node: { org: options.self.org, cluster: options.self.cluster },
+    limit: MAX_SUGGESTIONS,
+    rules: brief.length <= bytes * REQUEST_SHARE ? brief : '',
+    request: formatPullFeedback({ ...review, remarks }, redact, Math.floor(bytes * REQUEST_SHARE)),
+  };
+  const render = (change: string): readonly Message[] => [
+    { role: 'system', text: parts.templates.render(`${TEMPLATES}/system`, variables) },
+    { role: 'user', text: parts.templates.render(`${TEMPLATES}/user`, { ...variables, change }) },
+  ];
+  const { text, unread } = formatChange(review, scope, Math.max(MIN_DIFF_BYTES, bytes - countBytes(render(''))), step);
+  const messages = render(text);
+  const tokens = Math.ceil(countBytes(messages) / BYTES_PER_TOKEN) + FRAME_TOKENS;
+  return { messages, tools: [], tokens, maxTokens, unread };
+}
+
+/** Files that the request names come first, however unimportant they are for the change. */
+function formatChange({ remarks }: ReviewFeedback, { files }: ReviewScope, bytes: number, step: StepContext) {
+  const { redact } = step.toolContext;
+  const named = files.filter(({ path }) => remarks.some(({ text, place = '' }) => `${place} ${text}`.includes(path)));
+  const first = nextPage(named, {}, { bytes, redact });
+  const left = bytes - Buffer.byteLength(first.text);
+  const pages = left < MIN_DIFF_BYTES ? [first] : [first, nextPage(files, first.cursor, { bytes: left, redact })];
+  const last = pages.at(-1) ?? first;
+  const text = pages.map((page) => page.text).join('\n\n');
+  const page = { ...last, text: text.trim(), hidden: pages.flatMap(({ hidden }) => hidden) };
+  const unread = listUnreadFiles(files, last.cursor).map(({ path }) => path);
+  const notes = ['This is the change, with the line numbers of the new version.'];
+  const lists = { 'Not shown in full': unread };
+  return { text: formatDiffPage('DIFF', page, { notes, lists, redact }), unread: unread.length };
+}

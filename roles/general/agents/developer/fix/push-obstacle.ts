@@ -1,0 +1,25 @@
+import type { ForgePullRequest } from '../../../../ports/forge.ts';
+import { isTrustedAssociation } from '../../../context/step-context.ts';
+import { unlessRefused } from '../../../context/unless-refused.ts';
+import type { ReviewParts } from '../begin-review.ts';
+import { canDevelop } from '../prerequisites.ts';
+import type { AssignedTask } from '../publish.ts';
+
+/**
+ * Returns why the head of a pull request is neither run nor pushed to, in words that follow "because"; undefined if it
+ * may be. A member's request does not make a stranger's code safe to run.
+ */
+export async function findPushObstacle(
+  { repository, head, author, association }: ForgePullRequest,
+  { event, signal }: Pick<AssignedTask, 'event' | 'signal'>,
+  parts: ReviewParts,
+): Promise<string | undefined> {
+  if (head.repository !== repository) return 'its branch is in a fork';
+  if (author.endsWith('[bot]') || parts.approvers?.isOwn?.(author) === true) return 'a bot opened this pull request';
+  const permission = await unlessRefused(parts.forge.permission({ repository, login: author }, signal), signal);
+  const mayWrite =
+    permission === undefined ? isTrustedAssociation(association) : permission === 'admin' || permission === 'write';
+  if (!mayWrite) return 'its author may not write to this repository';
+  if (head.ref === event.data.defaultBranch) return 'its branch is the default branch';
+  return canDevelop(parts) ? undefined : 'this mesh is not set up to test and push';
+}

@@ -1,0 +1,161 @@
+import { hasCategory } from '../../../../../protocols/errors.ts';
+import { formatCause } from '../../../../../protocols/incomplete.ts';
+import { MAX_HOPS } from '../../../../../protocols/marker.ts';
+import { issueTextHash } from '../../../../policy/text-hash.ts';
+import type { ForgePullRequest } from '../../../../ports/forge.ts';
+import type { AgentOptions } from '../../../context/agent-parts.ts';
+import { createStepContext, pinToHead } from '../../../context/step-context.ts';
+import { recordAction } from '../../../development/record-action.ts';
+import { type Analysis, createNoteAnalysis } from '../../../workflow/analysis.ts';
+import { isWait } from '../../../workflow/waits.ts';
+import type { StepResult, TaskContext, Workflow } from '../../../workflow/workflow.ts';
+import { postAnswer } from '../answer.ts';
+import { createStateFromPull, type ReviewParts } from '../begin-review.ts';
+import { createDeveloperWorkflow } from '../developer.ts';
+import { canDevelop } from '../prerequisites.ts';
+import type { AssignedTask } from '../publish.ts';
+import { type AskedPlaces, type PullAnswer, toAskedPlaces } from '../pull/places.ts';
+import { countRounds, MAX_ROUNDS, toRoundAction } from '../pull/rounds.ts';
+import { type DeveloperState, DeveloperStateSchema } from '../state.ts';
+import { offerSuggestions } from './offer.ts';
+import { type SuggestionState, SuggestionStateSchema } from './proposal.ts';
+import { propose } from './propose.ts';
+import { findPushObstacle } from './push-obstacle.ts';
+import { loadFixRequest } from './request.ts';
+
+type State = DeveloperState | SuggestionState | null;
+type Step = (state: State, context: TaskContext) => Promise<StepResult<State>>;
+
+interface Fix {
+  readonly work: AssignedTask;
+  readonly options: AgentOptions;
+  readonly parts: ReviewParts;
+}
+
+const RESTART: StepResult<State> = { to: 'begin', state: null, isCheap: true };
+const MAX_DESCRIPTION_CHARS = 8_000;
+
+/**
+ * Answers `/mindmesh fix` on a pull request that the developer does not look after: with a tested commit by the
+ * developer's own steps, or with suggestions where the head may not be run. Every end is an answer.
+ */
+export function createFixWorkflow(options: AgentOptions, parts: ReviewParts): Workflow<State> {
+  const toStep =
+    (run: (state: State, fix: Fix) => Promise<StepResult<State>>): Step =>
+    async (state, { assignment, ...context }) =>
+      assignment === undefined || context.event.hops + 1 > MAX_HOPS
+        ? { end: createNoteAnalysis('Nothing is changed: the event cannot be answered.') }
+        : run(state, { work: { ...context, assignment }, options, parts });
+  const pushing = Object.entries(canDevelop(parts) ? createDeveloperWorkflow(options, parts).steps : {}).map(
+    ([name, step]) => {
+      const run = async (state: State, fix: Fix) => {
+        if (state === null || 'obstacle' in state) return RESTART;
+        return name === 'publish' ? push(state, () => step(state, fix.work), fix) : step(state, fix.work);
+      };
+      return [name, toStep(run)] as const;
+    },
+  );
+  return {
+    begin: () => ({ step: 'begin', state: null }),
+    decode: (state) =>
+      state === null
+        ? null
+        : (SuggestionStateSchema.safeParse(state).data ?? DeveloperStateSchema.safeParse(state).data),
+    steps: { ...Object.fromEntries(pushing), begin: toStep((_state, fix) => begin(fix)), suggest: toStep(suggest) },
+  };
+}
+
+async function begin(fix: Fix): Promise<StepResult<State>> {
+  const { work, parts } = fix;
+  const { event, signal } = work;
+  const pull = await loadPull(fix);
+  if (pull.state !== 'open') return decline('This pull request is closed.', fix);
+  if ((await countRounds(event, parts.tables)) >= MAX_ROUNDS)
+    return decline(`I take up at most ${MAX_ROUNDS} requests on one pull request. Make further changes by hand.`, fix);
+  const request = await loadFixRequest(pull, work, parts);
+  if (typeof request === 'string') return decline(request, fix);
+  await recordAction(toRoundAction(event, toAskedPlaces(request)), work, parts);
+  const obstacle = await findPushObstacle(pull, work, parts);
+  const { number, title } = pull;
+  if (obstacle !== undefined) return toSuggestions({ ...request, number, generationId: '', paths: [] }, pull, obstacle);
+  const description = pull.body.slice(0, MAX_DESCRIPTION_CHARS).toWellFormed();
+  const body = `This is a person's pull request. Change only what the review asks for. The beginning of its description:\n\n${description}`;
+  const issue = { number, title, body, textHash: issueTextHash({ title, body }) };
+  const state = await createStateFromPull({ ...pull, generationId: '' }, { issue, ...request }, parts.forge, signal);
+  return { to: 'write', state };
+}
+
+/** People's branches may be protected, and their pull requests end without notice. */
+async function push(
+  { base: branch, baseSha, review }: DeveloperState,
+  publish: () => Promise<StepResult<State>>,
+  fix: Fix,
+): Promise<StepResult<State>> {
+  const { event, signal } = fix.work;
+  const loadTip = () => fix.parts.forge.tip({ repository: event.repository, branch }, signal);
+  const pull = await loadPull(fix);
+  // With another head, this step may have pushed before a crash, and still owes its answer.
+  if (pull.state !== 'open' && pull.head.sha === baseSha)
+    return decline('This pull request was closed meanwhile.', fix);
+  try {
+    return await publish();
+  } catch (error) {
+    const isRefused = hasCategory(error, 'refused') || hasCategory(error, 'forbidden');
+    if (!isRefused || review === undefined || (await loadTip()) !== baseSha) throw error;
+    return toSuggestions(review, pull, 'its branch accepts no commit from this mesh');
+  }
+}
+
+function toSuggestions(
+  review: SuggestionState['review'],
+  { head, base }: ForgePullRequest,
+  obstacle: string,
+): StepResult<State> {
+  return { to: 'suggest', state: { review, head: head.sha, base, obstacle } };
+}
+
+/** Runs twice: the model's answer is checkpointed before anything is written. */
+async function suggest(state: State, fix: Fix): Promise<StepResult<State>> {
+  if (state === null || !('obstacle' in state)) return RESTART;
+  const step = pinToHead(createStepContext(fix.work, fix.options, fix.parts), state);
+  const { answer, review } = state;
+  if (answer === undefined) {
+    const proposed = await propose(state, step);
+    if ('proposal' in proposed) return { to: 'suggest', state: { ...state, answer: proposed } };
+    const incomplete = { state: 'not-done', cause: proposed.cause, problem: proposed.reason } as const;
+    return decline(`There are no suggestions, because ${formatCause(proposed)}.`, fix, { incomplete });
+  }
+  const offered = await offerSuggestions({ ...state, answer }, fix.parts.forge, step);
+  if (isWait(offered)) return offered;
+  const { model, usage, unread } = answer;
+  const incomplete = unread > 0 && { incomplete: { state: 'partial', cause: 'size' } as const };
+  const analysis = { ...createNoteAnalysis(offered.lead), engine: 'model', model, usage, ...incomplete } as const;
+  return endWith(offered, toAskedPlaces(review), analysis, fix);
+}
+
+function decline(why: string, fix: Fix, more: Partial<Analysis> = {}): Promise<StepResult<State>> {
+  const { kind, data } = fix.work.event;
+  const thread = kind === 'review_commented' ? (data.comment?.inReplyTo ?? data.comment?.id) : undefined;
+  const places = thread === undefined ? { threads: [] } : { threads: [thread], isInThreads: true };
+  const lead = `No changes were made. ${why}`;
+  return endWith({ lead }, places, { ...createNoteAnalysis(lead), ...more }, fix);
+}
+
+async function endWith(
+  answer: PullAnswer,
+  places: AskedPlaces,
+  analysis: Analysis,
+  fix: Fix,
+): Promise<StepResult<State>> {
+  const { work, options, parts } = fix;
+  const wait = await postAnswer({ ...answer, number: getNumber(work), by: analysis }, places, work, options, parts);
+  return wait ?? { end: analysis };
+}
+
+function loadPull({ work, parts }: Fix): Promise<ForgePullRequest> {
+  return parts.forge.pullRequest({ repository: work.event.repository, number: getNumber(work) }, work.signal);
+}
+
+function getNumber({ event: { data } }: AssignedTask): number {
+  return (data.pullRequest ?? data.issue)?.number ?? 0;
+}

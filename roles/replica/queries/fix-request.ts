@@ -1,0 +1,29 @@
+import type { MeshEvent } from '../../../protocols/event.ts';
+import type { ApproverOptions } from '../../policy/approvers.ts';
+import { parseCommands } from '../../policy/commands.ts';
+import { isForDeveloper } from '../../policy/pull-feedback.ts';
+import type { Tables } from '../../ports/tables.ts';
+import { lookupEventPull } from '../tables/developed-pulls.ts';
+import { canActorApprove } from './permissions.ts';
+
+/** Whether a new comment on a pull request says `/mindmesh fix`, whoever wrote it. */
+export function hasFixCommand({ kind, data: { comment, issue, pullRequest, readers } }: MeshEvent): boolean {
+  if ((kind !== 'pr_commented' && kind !== 'review_commented') || readers === 'nobody') return false;
+  const isOnPull = pullRequest !== undefined || issue?.isPullRequest === true;
+  return isOnPull && parseCommands(comment?.body ?? '').some(({ name }) => name === 'fix');
+}
+
+/** Whether somebody who may approve commented `/mindmesh fix`, and the developer does not take it as feedback. */
+export function isFixRequest(event: MeshEvent, tables: Pick<Tables, 'get'>, approvers?: ApproverOptions): boolean {
+  const { comment } = event.data;
+  if (comment === undefined || !hasFixCommand(event)) return false;
+  return canActorApprove(event, comment, tables, approvers) && !isFeedbackOnOwnPull(event, tables);
+}
+
+/** On its own open pull request the developer answers every comment that is meant for it, and so do coding agents. */
+export function isFeedbackOnOwnPull(event: MeshEvent, tables: Pick<Tables, 'get'>): boolean {
+  const { comment } = event.data;
+  const pullRequest = event.data.pullRequest ?? event.data.issue;
+  if (comment === undefined || pullRequest?.state !== 'open') return false;
+  return isForDeveloper(comment.body, pullRequest.author) && lookupEventPull(event, tables) !== undefined;
+}
