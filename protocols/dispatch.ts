@@ -17,9 +17,10 @@ export type Strategy = z.infer<typeof StrategySchema>;
 /**
  * What an event means for code that the mesh develops. begins: the text of an issue now has both label and approval,
  * which only one event of each text completes · reviewed: someone who may approve has commented on the pull request ·
- * approved: they have approved it, and that may merge it · fix: they have commented `/mindmesh fix` on any other one
+ * approved: they have approved it, and that may merge it · fix: they have commented `/mindmesh fix` on any other one ·
+ * repair: the records suggest that a developer's pull request needs a repair
  */
-export const DevelopmentStepSchema = z.enum(['begins', 'reviewed', 'approved', 'fix']);
+export const DevelopmentStepSchema = z.enum(['begins', 'reviewed', 'approved', 'fix', 'repair']);
 export type DevelopmentStep = z.infer<typeof DevelopmentStepSchema>;
 
 /**

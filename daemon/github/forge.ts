@@ -15,6 +15,8 @@ import type {
   IssueRef,
   Listing,
 } from '../../roles/ports/forge.ts';
+import { readBaseLag } from './base-lag.ts';
+import { readCheckOutput } from './check-output.ts';
 import type { GitHub, GitHubParameters } from './client.ts';
 import { GitHubDiffs, type GitHubDiffsParts } from './diffs/github-diffs.ts';
 import {
@@ -184,6 +186,14 @@ export class GitHubForge implements Forge {
     const statusesRoute = 'GET /repos/{owner}/{repo}/commits/{ref}/status';
     const statuses = await this.#fetchAll(statusesRoute, query, StatusSchema, signal, { listField: 'statuses' });
     return { items: [...runs.items, ...statuses.items], cut: runs.cut || statuses.cut };
+  }
+
+  checkOutput(target: { repository: string; sha: string; name: string }, signal: AbortSignal) {
+    return readCheckOutput(this.#github, target, signal);
+  }
+
+  baseLag(target: IssueRef, signal: AbortSignal) {
+    return readBaseLag(this.#github, target, signal);
   }
 
   async tip(target: { repository: string; branch: string }, signal: AbortSignal): Promise<string | undefined> {

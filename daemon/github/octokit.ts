@@ -3,6 +3,7 @@ import { Octokit } from '@octokit/core';
 import { handleWhen, IterableBackoff, retry } from 'cockatiel';
 import * as z from 'zod';
 import type { Logger, Runtime } from '../../roles/ports/runtime.ts';
+import { limitJobLogs } from './check-output.ts';
 import type { ConditionalFetch } from './conditional-fetch.ts';
 import type { GitHubOptions } from './github-options.ts';
 import { RateLimit } from './rate-limit.ts';
@@ -54,7 +55,7 @@ export function createOctokit(credential: Credential, options: GitHubOptions, pa
     userAgent: `mindmesh/${parts.version}`,
     log: toOctokitLogger(parts.log),
     ...('token' in credential ? { auth: credential.token } : { authStrategy: createAppAuth, auth: credential }),
-    request: { fetch: parts.etags.wrap(createTimeoutFetch(timeoutMs)) },
+    request: { fetch: parts.etags.wrap(limitJobLogs(createTimeoutFetch(timeoutMs))) },
   });
   limitRate(octokit, throttle, parts);
   retryReads(octokit, retryBaseMs);

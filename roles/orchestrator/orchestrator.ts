@@ -28,6 +28,7 @@ import { OpenEvents } from './open-events.ts';
 import { findOwner } from './ownership.ts';
 import { PeopleCommands, type PeopleOptions } from './people.ts';
 import { Planner, type SharingPredicate } from './planner.ts';
+import { PullWatch } from './repairs/pull-watch.ts';
 import { OwedReviews } from './reviews/owed-reviews.ts';
 import { Reviews } from './reviews/reviews.ts';
 import { mergeRoutes, type Route } from './routing/routes.ts';
@@ -99,6 +100,7 @@ export class Orchestrator {
   readonly #waits: DecisionWaits;
   readonly #reopener: EventReopener;
   readonly #owedReviews: OwedReviews;
+  readonly #pullWatch: PullWatch;
   readonly #partStarter: PartStarter;
 
   /** Subscribes to journal and roster at once, but acts only after `start`. */
@@ -159,6 +161,7 @@ export class Orchestrator {
     this.#reopener = new EventReopener({ graceMs }, { journal, tables, runtime, isOwner });
     this.#owedReviews = new OwedReviews({ journal, tables, runtime, isOwner });
     this.#partStarter = new PartStarter({ journal, tables, runtime });
+    this.#pullWatch = new PullWatch({ rules }, { journal, tables, runtime, isOwner });
     journal.beforeCommit?.((entries) => this.#flow.recordsAhead(entries));
     journal.onCommit((entries) => this.#onCommit(entries));
     roster.onChange(() => this.#refresh());
@@ -170,6 +173,7 @@ export class Orchestrator {
     this.#flow.start();
     this.#reopener.start();
     await this.#owedReviews.start();
+    await this.#pullWatch.start();
     await this.#partStarter.start();
   }
 
@@ -177,7 +181,7 @@ export class Orchestrator {
   async stop(): Promise<void> {
     this.#scheduler.stop();
     this.#reopener.stop();
-    await Promise.all([this.#flow.stop(), this.#owedReviews.stop(), this.#partStarter.stop()]);
+    await Promise.all([this.#flow.stop(), this.#owedReviews.stop(), this.#pullWatch.stop(), this.#partStarter.stop()]);
   }
 
   /** Handles a note that an executor sent on the dispatch stream. */
@@ -269,6 +273,7 @@ export class Orchestrator {
     this.#detectRivalOwner(entries);
     const ended = this.#flow.closeSettled(listSettledIds(entries));
     for (const entry of entries) this.#owedReviews.onCommit(entry);
+    for (const entry of entries) this.#pullWatch.onCommit(entry);
     for (const entry of entries) this.#partStarter.onCommit(entry);
     for (const { position, decoded } of entries) {
       if (!decoded.ok) continue;

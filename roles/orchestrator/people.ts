@@ -8,6 +8,7 @@ import { type CommentCommand, parseCommands } from '../policy/commands.ts';
 import { computeEventTextHash, decideDevelopment } from '../policy/development.ts';
 import { computePlanHash, parseSplit } from '../policy/issue-plan.ts';
 import { isForDeveloper } from '../policy/pull-feedback.ts';
+import { isRepairEvent } from '../policy/repair.ts';
 import { buildOrderRecords } from '../policy/session-order.ts';
 import type { Journal } from '../ports/journal.ts';
 import { type Tables, tableKey } from '../ports/tables.ts';
@@ -136,6 +137,7 @@ export class PeopleCommands {
     const { tables } = this.#parts;
     const trust = resolveTrust(event, tables);
     if (isFixRequest(event, tables, this.#options)) return { trust, development: 'fix' };
+    if (isRepairEvent(event)) return { trust, development: 'repair' };
     const { review, issue } = event.data;
     // Comments on lines arrive once more, with their review.
     const statement = event.kind === 'review_commented' ? undefined : getNewCommentOrReview(event);

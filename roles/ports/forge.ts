@@ -40,6 +40,13 @@ export interface Forge {
   reviews(ref: IssueRef, signal: AbortSignal): Promise<Listing<ForgeReview>>;
   /** Returns the check runs and commit statuses of a commit in one list, the latest of each name. */
   checks(query: { repository: string; sha: string }, signal: AbortSignal): Promise<Listing<ForgeCheck>>;
+  /** Returns what a failed check says besides its summary. Absent: the forge has nothing more. */
+  checkOutput?(query: { repository: string; sha: string; name: string }, signal: AbortSignal): Promise<CheckOutput>;
+  /**
+   * Returns how a pull request lags behind its base, if that keeps it from being merged. `unknown`: the forge is still
+   * working it out.
+   */
+  baseLag?(ref: IssueRef, signal: AbortSignal): Promise<BaseLag | 'unknown' | undefined>;
   /**
    * Returns an account's permission in a repository, which an association such as `MEMBER` does not imply. Returns
    * undefined if the forge does not know the account or hides the repository from us.
@@ -171,6 +178,22 @@ export interface ForgeReview {
   readonly body: string;
   /** The reviewed commit. */
   readonly sha: string;
+}
+
+export interface BaseLag {
+  /** False: it could be merged, but the base accepts only branches that are up to date. */
+  readonly isConflict: boolean;
+  /** Newest commit of the base, and its last one that the pull request has. */
+  readonly tip: string;
+  readonly mergeBase: string;
+}
+
+export interface CheckOutput {
+  readonly text: string;
+  /** Failures first. */
+  readonly annotations: readonly { readonly path: string; readonly line: number; readonly message: string }[];
+  /** End of the log of its job; absent if it has none, or that cannot be read. */
+  readonly log?: string;
 }
 
 export interface ForgeCheck {

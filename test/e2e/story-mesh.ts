@@ -21,6 +21,8 @@ export interface StoryMeshOptions {
   readonly names?: readonly string[];
   /** Folder with `story-agent`, which builds and documents in runs. Default: the developer builds without runs. */
   readonly agents?: string;
+  /** Default: false, because the check of the story fails for no reason. */
+  readonly isRepairing?: boolean;
   readonly routes?: readonly object[];
   /** Merged into the configuration of every node. */
   readonly overrides?: Readonly<Record<string, unknown>>;
@@ -49,7 +51,14 @@ export class StoryMesh {
     this.#end = end;
   }
 
-  static async start({ as, names = [], agents, routes = [], overrides }: StoryMeshOptions): Promise<StoryMesh> {
+  static async start({
+    as,
+    names = [],
+    agents,
+    routes = [],
+    overrides,
+    isRepairing,
+  }: StoryMeshOptions): Promise<StoryMesh> {
     const login: string = as === 'app' ? APP.login : 'mesh-bot';
     let started: StoryMesh | undefined;
     const model = await scriptedGenerals(names);
@@ -74,7 +83,11 @@ export class StoryMesh {
           runs: [{ repository: 'acme/*', from: ['issues', 'merges'], githubUser: 'octocat' }],
         }),
         // If people build, no general is asked to.
-        routes: [...routes, ...(names.length === 0 ? [{ name: 'ready-for-dev', enabled: false }] : [])],
+        routes: [
+          ...routes,
+          ...(isRepairing ? [] : [{ name: 'development-repair', enabled: false }]),
+          ...(names.length === 0 ? [{ name: 'ready-for-dev', enabled: false }] : []),
+        ],
         ...overrides,
       },
     });

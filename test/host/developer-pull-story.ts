@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { parseRemarkId } from '../../protocols/marker.ts';
 import { IssueStory } from '../e2e/issue-story.ts';
 import type { StoryMesh } from '../e2e/story-mesh.ts';
 import { waitFor } from '../support/wait-for.ts';
@@ -6,6 +7,13 @@ import { waitFor } from '../support/wait-for.ts';
 const WAIT_MS = 90_000;
 const DEVELOPER = 'You write code and its tests for an issue';
 const RequestSchema = z.object({ messages: z.array(z.object({ content: z.unknown() })) });
+
+interface ScriptedAnswer {
+  readonly notes: string;
+  /** Of the file that the developer wrote, or its whole new text. */
+  readonly edits?: readonly { search: string; replace: string }[];
+  readonly code?: string | null;
+}
 
 /** A pull request that the developer of a real mesh has opened, and a model whose next answers a test sets. */
 export class PullStory {
@@ -15,6 +23,7 @@ export class PullStory {
   readonly path: string;
   readonly #story: StoryMesh;
   readonly #name: string;
+  readonly #begun: string[] = [];
 
   private constructor(name: string, pull: { number: number; branch: string }, story: StoryMesh) {
     this.number = pull.number;
@@ -35,15 +44,49 @@ export class PullStory {
     return new PullStory(name, { number: pulls[0] ?? 0, branch }, story);
   }
 
-  /** From now on, the developer's model gives this answer to prompts that match. */
-  script(prompt: RegExp, answer: { notes: string; edits?: readonly { search: string; replace: string }[] }): void {
-    const { notes, edits = [] } = answer;
-    const files = edits.length === 0 ? [] : [{ path: this.path, code: null, edits }];
+  /** From now on, the developer's model gives this answer to prompts that match, but not before `gate` opens. */
+  script(prompt: RegExp, { notes, edits = [], code = null }: ScriptedAnswer, gate?: Promise<void>): void {
+    const files = edits.length === 0 && code === null ? [] : [{ path: this.path, code, edits }];
     const change = { files, tests: [], remove: [], commitMessage: 'fix: as asked', notes, confidence: 0.9 };
     this.#story.model.prependFixture({
       match: { systemMessage: DEVELOPER, userMessage: new RegExp(`A ${this.#name} for totals[^]*${prompt.source}`) },
-      response: { content: JSON.stringify(change) },
+      response: async () => {
+        this.#begun.push(prompt.source);
+        await gate;
+        return { content: JSON.stringify(change) };
+      },
     });
+  }
+
+  /** Like `script`, for the code reviewer. */
+  scriptReviewer(answer: { findings?: readonly object[]; settled?: readonly string[] }, gate?: Promise<void>): void {
+    const review = { summary: 'Read.', findings: [], recommendations: [], confidence: 0.9, ...answer };
+    this.#story.model.prependFixture({
+      match: { userMessage: /^Event of kind pr_updated[\s\S]*\nYou are code-review-general/ },
+      response: async () => {
+        await gate;
+        return { content: JSON.stringify(review) };
+      },
+    });
+  }
+
+  /** Whether the model has begun a scripted answer whose pattern contains this one. */
+  isAsked(pattern: RegExp): boolean {
+    return this.#begun.some((source) => pattern.test(source));
+  }
+
+  remarkId(title: string): string {
+    const comment = this.#story.lab.reviews.comments.find(({ body }) => String(body).includes(title));
+    return parseRemarkId(String(comment?.body)) ?? '';
+  }
+
+  /** Whether the checks of the newest commit were seen to pass while something else kept it a draft. */
+  async isHeldBy(reason: string): Promise<boolean> {
+    const head = await this.head();
+    const actions = await this.#story.mesh.client('orchestrator').audit({ limit: 1_000 });
+    return actions
+      .map((each) => JSON.stringify(each))
+      .some((text) => text.includes(head) && text.includes(`"heldBy":"${reason}"`));
   }
 
   /** Returns what the developer's model was asked, oldest first. */

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { StoryMesh } from '../e2e/story-mesh.ts';
+import { waitFor } from '../support/wait-for.ts';
 import { PullStory } from './developer-pull-story.ts';
 import { needTool } from './need.ts';
 
@@ -13,7 +14,7 @@ describe('host / developer / the life of its pull request', () => {
   before(async () => {
     needTool('git');
     needTool('bwrap');
-    story = await StoryMesh.start({ as: 'app', names: ['rebate'] });
+    story = await StoryMesh.start({ as: 'app', names: ['rebate'], isRepairing: true });
     pull = await PullStory.open('rebate', story);
   });
   after(() => story?.stop());
@@ -58,11 +59,127 @@ describe('host / developer / the life of its pull request', () => {
       [['That would be a constant.'], ['As in the other tests.']],
     );
 
-    pull.script(/\[Thread 1\] bob on [^\n]*: Which ones\?[\s\S]*As in the other tests/, { notes: 'Those of the total.' });
+    pull.script(/\[Thread 1\] bob on [^\n]*: Which ones\?[\s\S]*As in the other tests/, {
+      notes: 'Those of the total.',
+    });
     await story.lab.as('bob').reply(pull.number, second, 'Which ones?');
     await pull.until('the reply has an answer', () => pull.replies(second).length > 1);
     assert.equal(pull.replies(second).length, 2);
     assert.match(pull.replies(second)[1] ?? '', /Those of the total/);
     assert.deepEqual(await pull.comments(/constant|other tests|Those of the total/), []);
+  });
+
+  it(
+    'a failed check is mended from its log twice, also across a kill, and then it says that it stops',
+    LONG,
+    async () => {
+      const annotations = [
+        { path: pull.path, start_line: 1, end_line: 1, annotation_level: 'failure', message: 'Too vague' },
+      ];
+      const fail = async (wanted: string) => {
+        story.lab.jobLogs.text = `${'noise\n'.repeat(20_000)}##[error]say ${wanted}\nCleaning up`;
+        const check = { name: 'lint', conclusion: 'failure', summary: '1 problem', annotations };
+        await story.lab.as('ci').check(await pull.head(), check);
+      };
+      const evidence = (wanted: string) =>
+        new RegExp(
+          `<<<CHECKS \\w+\n=== lint: failure\n1 problem\nsrc/rebate.js:1: Too vague\n[^]*\n##\\[error\\]say ${wanted}\nCHECKS`,
+        );
+      pull.script(evidence('ten'), { notes: 'It says ten.', edits: [{ search: 'A tenth', replace: 'Ten per cent' }] });
+      pull.script(evidence('10'), { notes: 'It says 10.', edits: [{ search: 'Ten per cent', replace: '10 %' }] });
+      const [start, kill] = [await pull.head(), story.mesh.child('general')];
+      story.onRequest = (method, path) => method === 'PATCH' && path.includes('/git/refs/') && kill?.signal('SIGKILL');
+      await fail('ten');
+      await story.restart('general', kill);
+      assert.match((await pull.said(/It says ten/)).join(), /Repair 1 of at most 2, for the failed check `lint`\./);
+      const short = (await pull.head()).slice(0, 7);
+      await pull.until('the summary is of the new commit', async () =>
+        (await pull.comments(/Verdict/)).join().includes(short),
+      );
+      assert.deepEqual(await pull.comments(/`lint` failed/), []);
+
+      await fail('10');
+      await pull.said(/Repair 2 of at most 2/);
+      const asked = pull.prompts().length;
+      await fail('10');
+      await pull.said(/I stop here/);
+      await fail('10');
+      await story.settled();
+      assert.equal((await pull.comments(/Repair \d|I stop here/)).length, 3);
+      assert.equal(await story.lab.bare().text(['rev-list', '--count', `${start}..${pull.branch}`]), '2');
+      assert.equal(pull.prompts().length, asked);
+    },
+  );
+
+  it(
+    'a comment allows repairs again, and a blocking finding is mended before the draft becomes ready',
+    LONG,
+    async () => {
+      const finding = { severity: 'high', title: 'Says TODO', detail: 'Unfinished.', where: pull.path, line: 1 };
+      pull.scriptReviewer({ findings: [finding] });
+      const edits = [{ search: '10 %', replace: 'TODO' }];
+      pull.script(/alice: Mend the check\.[\s\S]*=== lint: failure/, { notes: 'Another try.', edits });
+      const mended = Promise.withResolvers<void>();
+      const answer = { notes: 'It is finished.', edits: [{ search: 'TODO', replace: 'A tenth' }] };
+      pull.script(/code-review-general on src\/rebate\.js:1: Says TODO/, answer, mended.promise);
+      await story.lab.as('alice').comment(pull.number, 'Mend the check.');
+      await waitFor('the repair begins', () => pull.isAsked(/Says TODO/), 90_000);
+      await story.lab.as('ci').check(await pull.head(), { name: 'lint', conclusion: 'success' });
+      await waitFor('the checks are seen', () => pull.isHeldBy('remarks'), 90_000);
+      assert.equal(await pull.isDraft(), true);
+
+      const reviewed = Promise.withResolvers<void>();
+      pull.scriptReviewer({ settled: [pull.remarkId('Says TODO')] }, reviewed.promise);
+      mended.resolve();
+      await waitFor('the repair is answered', async () => (await pull.comments(/It is finished/)).length > 0, 90_000);
+      await story.lab.deliveries.idle();
+      await story.lab.as('ci').check(await pull.head(), { name: 'lint', conclusion: 'success' });
+      await waitFor('the checks are seen', () => pull.isHeldBy('reviews'), 90_000);
+      assert.equal(await pull.isDraft(), true);
+      reviewed.resolve();
+      await pull.until('the draft is ready', async () => !(await pull.isDraft()));
+      assert.match(
+        (await pull.comments(/It is finished/)).join(),
+        /Repair 1 of at most 2, for the finding “Says TODO”/,
+      );
+    },
+  );
+
+  it('a conflict with the base is resolved in one merge commit, also across a kill', LONG, async () => {
+    const { lab } = story;
+    const head = await pull.head();
+    const theirs = 'export const rebate = (prices) => prices.length;\n';
+    const ours = await lab.bare().textOf(pull.branch, pull.path);
+    const conflict = /<<<<<<< this pull request[\s\S]*prices\.length/;
+    pull.script(conflict, { notes: 'Nothing to do.' });
+    pull.script(/Conflict markers are left in src\/rebate\.js/, { notes: 'The tenth stays.', code: ours ?? '' });
+    const kill = story.mesh.child('general');
+    story.onRequest = (method, path) => method === 'POST' && path.endsWith('/git/commits') && kill?.signal('SIGKILL');
+    const files = { [pull.path]: theirs, '.github/workflows/ci.yml': 'on: push\n' };
+    const tip = await lab.as('alice').push({ branch: 'main', files });
+    await story.restart('general', kill);
+    const answers = await pull.said(/The tenth stays/);
+    assert.equal(answers.length, 1);
+    assert.match(answers.join(), /for the conflict with `main`[\s\S]*which merges `main`/);
+    assert.equal(await lab.bare().text(['log', '-1', '--format=%P', pull.branch]), `${head} ${tip}`);
+    assert.equal(
+      await lab.bare().text(['diff', '--name-only', 'main', pull.branch]),
+      `${pull.path}\ntest/rebate.test.js`,
+    );
+    assert.equal(await lab.bare().textOf(pull.branch, pull.path), ours);
+  });
+
+  it('where a branch must be up to date, it catches up without a model', LONG, async () => {
+    const { lab } = story;
+    pull.script(/alice: Is that all\?/, { notes: 'That is all.' });
+    await lab.as('alice').comment(pull.number, 'Is that all?');
+    await pull.said(/That is all\./);
+    lab.mergeability.rules.isUpToDateRequired = true;
+    const [head, asked] = [await pull.head(), pull.prompts().length];
+    const tip = await lab.as('alice').push({ branch: 'main', files: { 'NEWS.md': 'News.\n' } });
+    assert.match((await pull.said(/the new commits of `main`/)).join(), /These tests pass/);
+    assert.equal(await lab.bare().text(['log', '-1', '--format=%P', pull.branch]), `${head} ${tip}`);
+    assert.equal(await lab.bare().text(['diff', '--name-only', head, pull.branch]), 'NEWS.md');
+    assert.equal(pull.prompts().length, asked);
   });
 });

@@ -38,7 +38,7 @@ const MatchSchema = z
     development: listOf(DevelopmentStepSchema)
       .exactOptional()
       .describe(
-        'begins: the event completes the label ready-for-dev and the approval of an issue’s text (docs/people.md). reviewed: an authorised person commented on a pull request opened by a developer of the mesh. approved: an authorised person approved it, and `approvals.autoMerge` names the repository. fix: an authorised person commented `/mindmesh fix` on any other pull request.',
+        'begins: the event completes the label ready-for-dev and the approval of an issue’s text (docs/people.md). reviewed: an authorised person commented on a pull request opened by a developer of the mesh. approved: an authorised person approved it, and `approvals.autoMerge` names the repository. fix: an authorised person commented `/mindmesh fix` on any other pull request. repair: a check of a developer’s pull request failed, a finding blocks it, or its base moved.',
       ),
     review: listOf(ReviewStepSchema)
       .exactOptional()

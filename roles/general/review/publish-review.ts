@@ -96,7 +96,9 @@ export async function publishReview(
   const published = await readPublished(at, event, parts.threads, signal);
   const { threads } = published;
   const loadRemarks = ({ verdicts }: PullRecords) => {
-    const found = collectAllRemarks(reviews, published, { head, redact, verdicts });
+    const found = collectAllRemarks(reviews, published, { head, redact, verdicts })
+      // A check that failed at an earlier commit says nothing about this one.
+      .filter((remark) => remark.isOfChecks !== true || remark.isSettled || remark.head === head);
     return withForgeState(found, unchecked, { pull, threads, forge, syntax, redact, signal });
   };
   const all = await loadRemarks(unchecked);

@@ -71,6 +71,8 @@ function toServiceName(repository: string): string {
 }
 
 function formatRemarks(review: ReviewFeedback, { redact = maskSecrets }: ReviewParts): string {
-  const room = MAX_PROMPT_CHARS - REVIEW_INSTRUCTIONS.length;
-  return `${REVIEW_INSTRUCTIONS}\n\n${formatPullFeedback(review, redact, room)}`;
+  const { tip } = review.merge ?? {};
+  const merging = `First run \`git merge ${tip}\`, which is the base branch, resolve every conflict, and commit the merge.`;
+  const instructions = tip === undefined ? REVIEW_INSTRUCTIONS : `${REVIEW_INSTRUCTIONS} ${merging}`;
+  return `${instructions}\n\n${formatPullFeedback(review, redact, MAX_PROMPT_CHARS - instructions.length)}`;
 }

@@ -3,9 +3,11 @@ import { parseEffectKey } from '../../../protocols/marker.ts';
 import { PULL_REQUEST_EFFECT, type PullCandidate, toPullCandidate } from '../../replica/tables/developed-pulls.ts';
 import { postAnswer } from '../agents/developer/answer.ts';
 import { findPriorWork } from '../agents/developer/prior-work.ts';
+import { loadRepairReason } from '../agents/developer/pull/repair.ts';
 import { loadAskedPlaces } from '../agents/developer/pull/rounds.ts';
 import type { AgentOptions, AgentParts } from '../context/agent-parts.ts';
 import { renderCode } from '../markdown/outgoing.ts';
+import { joinBlocks } from '../markdown/result-comment.ts';
 import type { Wait } from '../workflow/waits.ts';
 import { recordBuild, recordUpdate } from './generation.ts';
 import type { PushedRun, RunTaskContext } from './outcome.ts';
@@ -75,10 +77,11 @@ async function replyOnPull(
     const answer = isNew
       ? { lead: `In ${renderCode(sha.slice(0, 7))}:`, notes: body, details: await verifyRun(outcome, context, parts) }
       : { lead: body === '' ? 'Nothing has to change.' : 'No changes were made.', notes: body };
+    const lead = joinBlocks([(await loadRepairReason(context, parts)) ?? '', answer.lead]);
     const places = await loadAskedPlaces(context.event, parts.tables);
     const { agent, model = 'unknown' } = outcome.lastPr;
     const by = { engine: 'model', model: agent === undefined ? 'of a coding agent' : `${model} (${agent})` } as const;
-    const wait = await postAnswer({ ...answer, number, by }, places, context, options, { ...parts, effects });
+    const wait = await postAnswer({ ...answer, lead, number, by }, places, context, options, { ...parts, effects });
     if (wait !== undefined) return wait;
   }
   return `#${number} is answered${isNew ? ` by ${sha.slice(0, 7)}` : ', and nothing changed'}.`;

@@ -311,6 +311,14 @@ export const DEFAULT_ROUTES: readonly RouteRule[] = [
     strategy: 'round_robin',
     priority: 'high',
   },
+  // The owner of a developer's pull request writes this event: a check failed, a finding blocks, or the base moved.
+  {
+    name: 'development-repair',
+    match: { kind: 'status_changed', development: 'repair' },
+    generals: ['developer-general'],
+    strategy: 'round_robin',
+    priority: 'normal',
+  },
   // Merges only where `approvals.autoMerge` lists the repository.
   {
     name: 'development-approved',

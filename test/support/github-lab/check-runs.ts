@@ -69,6 +69,11 @@ export class CheckRuns {
           check_runs: items,
         }));
       },
+      // `emulate` wraps the list in an object.
+      [`GET ${one}/annotations`]: async (ask) => {
+        const answer = await ask.pass();
+        return answer.status === 200 && isJson(answer.json) ? ok(answer.json.check_annotations) : answer;
+      },
       [`POST ${one}/rerequest`]: (ask) => ask.pass().then(({ status }) => ok({}, status)),
     };
   }

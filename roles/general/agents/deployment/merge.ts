@@ -1,5 +1,5 @@
 import type { ForgeCheck, ForgePullRequest, ForgeReview, Listing } from '../../../ports/forge.ts';
-import { combineChecks, isMeshCheck } from './check-report.ts';
+import { combineChecks, isMeshCheck } from '../../development/check-report.ts';
 
 export interface MergeCandidate {
   readonly pull: ForgePullRequest;

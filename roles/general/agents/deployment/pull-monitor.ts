@@ -1,13 +1,17 @@
 import { MAX_HOPS } from '../../../../protocols/marker.ts';
 import { canCommentApprove } from '../../../policy/approvers.ts';
+import { CHECKS_ENDED, type ChecksEnd, isMendable } from '../../../policy/repair.ts';
 import type { ForgeCheck, ForgePullRequest, ForgeReview, Listing } from '../../../ports/forge.ts';
 import { type DevelopedPull, lookupDevelopedPull } from '../../../replica/tables/developed-pulls.ts';
 import { resolveKnownName } from '../../../replica/tables/repository-names.ts';
 import type { AgentOptions, AgentParts } from '../../context/agent-parts.ts';
 import { createStepContext, type StepContext } from '../../context/step-context.ts';
 import { toIssueRef } from '../../context/tool-context.ts';
+import { loadBlockingRemarks } from '../../development/blocking-remarks.ts';
+import { type CheckVerdict, combineChecks, isMeshCheck, toCheckFindings } from '../../development/check-report.ts';
 import { recordGeneration, withGenerationStatus } from '../../development/generations.ts';
 import { fetchPermissions } from '../../development/permissions.ts';
+import { recordAction } from '../../development/record-action.ts';
 import { filterServedOutputs, PUBLISHED_ELSEWHERE, performPlan, planApproval } from '../../loop/publish.ts';
 import type { Output } from '../../outputs/output.ts';
 import { minSeverityOf } from '../../review/note.ts';
@@ -15,13 +19,12 @@ import { findReviewExclusion } from '../../settings/review-scope.ts';
 import { type Analysis, createNoteAnalysis } from '../../workflow/analysis.ts';
 import { isWait } from '../../workflow/waits.ts';
 import type { StepResult, Workflow } from '../../workflow/workflow.ts';
-import { type CheckVerdict, combineChecks, isMeshCheck, toCheckFindings } from './check-report.ts';
 import { decideMerge } from './merge.ts';
 
 /**
  * Handles an open pull request when its checks finish or it is approved, without a model. Failed checks are remarks in
- * its summary until they pass. A developer's draft is marked ready for review once all checks have passed, and merged
- * if that is configured.
+ * its summary until they pass. A developer's draft is marked ready for review once all checks have passed and no
+ * finding of the mesh blocks it, and merged if that is configured.
  */
 export function createPullMonitor(options: AgentOptions, parts: AgentParts): Workflow<null> {
   return {
@@ -43,10 +46,12 @@ async function inspectPull(step: StepContext): Promise<StepResult<null>> {
   const verdict = combineChecks(others.items);
   const developed = lookupDevelopedPull(pull, step.parts.tables);
   if (developed !== undefined) await recordCheckVerdict(developed, verdict, step);
-  const outputs = [
-    ...(developed !== undefined && pull.draft && verdict === 'passed' && !checks.cut ? [toReadyOutput(pull)] : []),
-    ...(developed === undefined ? [] : await planMerge(pull, checks, step)),
-  ];
+  const merge = developed === undefined ? [] : await planMerge(pull, checks, step);
+  const hasPassed = developed !== undefined && pull.draft && verdict === 'passed' && !checks.cut;
+  // A person who has approved this commit has the last word.
+  const heldBy = hasPassed && merge.length === 0 ? await findDraftHold(pull, step) : undefined;
+  if (developed !== undefined) await recordChecksEnd(pull, { hasFailed: others.items.some(isMendable), heldBy }, step);
+  const outputs = [...(hasPassed && heldBy === undefined ? [toReadyOutput(pull)] : []), ...merge];
   const analysis = await analyzeChecks(pull, others.items, step);
   const reviewOutputs = planApproval(
     analysis,
@@ -115,6 +120,25 @@ async function recordCheckVerdict(
     ? withGenerationStatus(developed, verdict === 'passed' ? 'ci_passed' : 'ci_failed')
     : undefined;
   if (updated !== undefined && task.assignment !== undefined) await recordGeneration(updated, task.assignment, parts);
+}
+
+async function findDraftHold(pull: ForgePullRequest, { task, parts }: StepContext): Promise<ChecksEnd['heldBy']> {
+  const { remarks, awaits } = await loadBlockingRemarks(pull, task, parts);
+  if (awaits === 'reviews') return 'reviews';
+  return remarks.length === 0 ? undefined : 'remarks';
+}
+
+/** The owner of the pull request starts a repair from this record, or has a draft looked at again. */
+async function recordChecksEnd(
+  { repository, number, head }: ForgePullRequest,
+  outcome: Pick<ChecksEnd, 'hasFailed' | 'heldBy'>,
+  { task, parts }: StepContext,
+): Promise<void> {
+  const payload: ChecksEnd = { eventId: task.event.id, general: task.general.name, head: head.sha, ...outcome };
+  // A status names only its branch or its commit.
+  const event = { ...task.event, subject: `${resolveKnownName(repository, parts.tables)}#${number}` };
+  const name = `${head.sha} ${outcome.hasFailed} ${outcome.heldBy}`;
+  await recordAction({ type: CHECKS_ENDED.type, name, payload }, { ...task, event }, parts);
 }
 
 function toReadyOutput({ repository, number }: ForgePullRequest): Output {

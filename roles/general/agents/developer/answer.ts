@@ -36,7 +36,7 @@ export async function publishAnswer(
   parts: PublishParts,
 ): Promise<string | Wait> {
   const { number } = state.review;
-  const by: Attribution = { engine: 'model', model: state.model };
+  const by: Attribution = state.model === '' ? RULES_ATTRIBUTION : { engine: 'model', model: state.model };
   const notes = describeChanges(state.changes).notes;
   const reply = (lead: string, more: Partial<PullAnswer> = {}) => {
     const answer = { lead: joinBlocks([...formatPreamble(state), lead]), ...more, number, by };
@@ -56,13 +56,15 @@ export async function publishAnswer(
     formatAddedPackages(state.added, parts.redact),
     formatTestResults(state.tests ?? [], state.lacking, parts.redact),
   ]);
-  const wait = await reply(`In ${renderCode(sha.slice(0, 7))}:`, { notes, details });
+  const { merge } = state.review;
+  const merged = merge === undefined ? '' : `, which merges ${renderCode(merge.branch, parts.redact)}`;
+  const wait = await reply(`In ${renderCode(sha.slice(0, 7))}${merged}:`, { notes, details });
   return wait ?? `#${number} is answered by ${sha.slice(0, 7)}.`;
 }
 
 /** A reviewer knows what is being answered; a person who approved a new issue text needs to see which text was used. */
 function formatPreamble({ review, issue }: DeveloperState & { readonly review: ReviewFeedback }): readonly string[] {
-  if (!isIssueRevision(review)) return [];
+  if (!isIssueRevision(review)) return [review.reason ?? ''];
   return [`For the approved text \`${issue.textHash.slice(0, 12)}\` of issue ${issue.number}:`];
 }
 
@@ -137,10 +139,12 @@ async function pushUpdate(
   parts: PublishParts,
 ): Promise<string> {
   const { event, assignment, signal } = work;
-  const body: BranchBody = {
-    expected: changeSet.baseSha,
-    commit: await buildCommit(changeSet, state, work, options, parts),
-  };
+  const { merge } = state.review ?? {};
+  const commit = await buildCommit(changeSet, state, work, options, parts);
+  const body: BranchBody =
+    merge === undefined
+      ? { expected: changeSet.baseSha, commit }
+      : { expected: merge.head, commit: { ...commit, parent: merge.head, merged: merge.tip } };
   const target = { repository: event.repository, branch: state.base };
   const push = { ...assignment, name: 'branch', kind: 'branch', target, body, hops: event.hops + 1 } as const;
   return (await parts.effects.perform(push, signal)).ref.id;

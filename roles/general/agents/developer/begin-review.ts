@@ -1,5 +1,6 @@
 import { sharedKey } from '../../../../protocols/effects.ts';
 import { MAX_HOPS } from '../../../../protocols/marker.ts';
+import { isRepairEvent } from '../../../policy/repair.ts';
 import { issueTextHash } from '../../../policy/text-hash.ts';
 import type { Forge, ForgePullRequest } from '../../../ports/forge.ts';
 import { tableKey } from '../../../ports/tables.ts';
@@ -9,12 +10,16 @@ import { getRow } from '../../../replica/tables/rows.ts';
 import type { AgentOptions } from '../../context/agent-parts.ts';
 import { recordAction } from '../../development/record-action.ts';
 import { createNoteAnalysis } from '../../workflow/analysis.ts';
+import { isWait } from '../../workflow/waits.ts';
 import type { StepResult } from '../../workflow/workflow.ts';
 import { postAnswer, postReply, RULES_ATTRIBUTION } from './answer.ts';
 import { loadApprovedComments } from './issue-comments.ts';
 import type { AssignedTask, PublishParts } from './publish.ts';
+import { findNeededMerge } from './pull/base-lag.ts';
 import { loadConversation } from './pull/conversation.ts';
+import { describeFailedChecks, listFailedChecks } from './pull/failed-checks.ts';
 import { toAskedPlaces } from './pull/places.ts';
+import { takeRepair } from './pull/repair.ts';
 import { countRounds, MAX_ROUNDS, toRoundAction } from './pull/rounds.ts';
 import { createDeveloperState, type DeveloperState, type ReviewFeedback } from './state.ts';
 
@@ -31,9 +36,9 @@ export async function beginReview(
   parts: ReviewParts,
 ): Promise<StepResult<DeveloperState | null>> {
   const { event, signal } = work;
+  if (isRepairEvent(event)) return beginRepair(work, options, parts);
   const statement = getNewCommentOrReview(event);
   const number = (event.data.pullRequest ?? event.data.issue)?.number;
-  const skip = (why: string) => ({ end: createNoteAnalysis(`Nothing is changed: ${why}.`) });
   if (statement === undefined || number === undefined || event.hops + 1 > MAX_HOPS)
     return skip('the event is not a review');
   if (!canActorApprove(event, statement, parts.tables, parts.approvers)) return skip('the reviewer may not approve');
@@ -63,11 +68,38 @@ export async function beginReview(
     );
   }
   await recordAction(toRoundAction(event, places), work, parts);
+  // Whoever asks to mend a check or a conflict seldom quotes it.
+  const checks = await describeFailedChecks(await listFailedChecks(pull, parts.forge, signal), pull, work, parts);
+  const feedback = { issue, ...conversation, checks, merge: await findNeededMerge(pull, parts, signal) };
   const { generationId } = developed;
-  return {
-    to: 'write',
-    state: await createStateFromPull({ ...pull, generationId }, { issue, ...conversation }, parts.forge, signal),
-  };
+  return { to: 'write', state: await createStateFromPull({ ...pull, generationId }, feedback, parts.forge, signal) };
+}
+
+/** Starts from the records of a pull request, which suggest a failed check, a blocking finding or a conflict. */
+async function beginRepair(
+  work: AssignedTask,
+  options: AgentOptions,
+  parts: ReviewParts,
+): Promise<StepResult<DeveloperState | null>> {
+  const { event, signal } = work;
+  const number = event.data.pullRequest?.number ?? 0;
+  const pull = await parts.forge.pullRequest({ repository: event.repository, number }, signal);
+  const developed = lookupDevelopedPull(pull, parts.tables);
+  if (developed === undefined || pull.state !== 'open') return skip('this is not an open pull request of a developer');
+  // That commit gets an event of its own, once it is reviewed.
+  if (pull.head.sha !== event.data.pullRequest?.head.sha) return skip('it has a newer commit');
+  const issue = await loadApprovedIssue(developed, work, parts);
+  if (issue === undefined) return skip(`${developed.subject} has been changed or closed, or is no longer approved`);
+  const repair = await takeRepair({ pull, developed }, work, options, parts);
+  if (typeof repair === 'string') return skip(repair);
+  if (isWait(repair)) return repair;
+  const { generationId } = developed;
+  const state = await createStateFromPull({ ...pull, generationId }, { issue, ...repair }, parts.forge, signal);
+  return { to: 'write', state };
+}
+
+function skip(why: string): StepResult<null> {
+  return { end: createNoteAnalysis(`Nothing is changed: ${why}.`) };
 }
 
 /** Returns the state for continuing an open pull request from its current head. */

@@ -1,4 +1,5 @@
 import { MAX_HOPS } from '../../../../protocols/marker.ts';
+import { isRepairEvent } from '../../../policy/repair.ts';
 import { issueTextHash } from '../../../policy/text-hash.ts';
 import type { AgentOptions } from '../../context/agent-parts.ts';
 import { findGrant } from '../../development/grant.ts';
@@ -20,6 +21,7 @@ export async function beginDevelopment(
 ): Promise<StepResult<DeveloperState | null>> {
   const { event, signal, assignment } = context;
   const { issue, defaultBranch, review } = event.data;
+  if (assignment !== undefined && isRepairEvent(event)) return beginReview({ ...context, assignment }, options, parts);
   if (assignment === undefined || (review === undefined && issue === undefined) || event.hops + 1 > MAX_HOPS)
     return { end: createNoteAnalysis('The event exceeds the hop limit or is not about an issue.') };
   if (issue === undefined || issue.isPullRequest || review !== undefined)

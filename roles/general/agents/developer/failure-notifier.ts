@@ -1,8 +1,10 @@
+import { sharedKey } from '../../../../protocols/effects.ts';
 import type { MeshEvent } from '../../../../protocols/event.ts';
 import { type EventId, generalOfSlot, type PeerId, type SlotId } from '../../../../protocols/ids.ts';
 import { MAX_HOPS } from '../../../../protocols/marker.ts';
 import { HOUR_MS } from '../../../../protocols/time.ts';
 import { rendezvousOrder } from '../../../policy/rendezvous.ts';
+import { isRepairEvent } from '../../../policy/repair.ts';
 import { TurnTaking } from '../../../policy/turn-taking.ts';
 import type { EffectService } from '../../../ports/effects.ts';
 import type { Journal } from '../../../ports/journal.ts';
@@ -99,8 +101,10 @@ export class DevelopmentFailureNotifier {
     const { repository, number, since } = locateEvent(event);
     if (number === undefined) return;
     const effect = { eventId, slot, name: 'unbuilt', kind: 'comment', hops: event.hops + 1, isRepeat: true } as const;
-    const target = { repository, number, since };
-    await this.#parts.service.perform({ ...effect, target, body: this.#formatNotice(event) }, signal);
+    // Every push to the base may bring another event for a repair.
+    const once = isRepairEvent(event) && { key: sharedKey(event.subject, 'unrepaired') };
+    const target = { repository, number, ...(!once && { since }) };
+    await this.#parts.service.perform({ ...effect, ...once, target, body: this.#formatNotice(event) }, signal);
   }
 
   /** False if the task was retried since, or a person ended it or withdrew the approval. */
@@ -118,12 +122,16 @@ export class DevelopmentFailureNotifier {
   }
 
   /** Leaves out the reason: it concerns the mesh's operators, who see it in `mindmesh dlq ls`. */
-  #formatNotice({ data }: MeshEvent): string {
+  #formatNotice(event: MeshEvent): string {
+    const { data } = event;
     const { cluster } = this.#options;
-    const text =
-      data.pullRequest === undefined && data.issue?.isPullRequest !== true
-        ? 'This issue could not be built automatically. Build it by hand, or ask the operators of mindmesh to retry it.'
-        : `This ${data.review === undefined ? 'request' : 'review'} could not be answered automatically. Make the changes by hand, or ask the operators of mindmesh to retry it.`;
+    const isIssue = data.pullRequest === undefined && data.issue?.isPullRequest !== true;
+    const failure = isRepairEvent(event)
+      ? 'This pull request could not be checked for repairs automatically'
+      : `This ${data.review === undefined ? 'request' : 'review'} could not be answered automatically`;
+    const text = isIssue
+      ? 'This issue could not be built automatically. Build it by hand, or ask the operators of mindmesh to retry it.'
+      : `${failure}. Make the changes by hand, or ask the operators of mindmesh to retry it.`;
     return joinBlocks([formatHeading({ general: DEVELOPER, cluster, redact: this.#parts.redact }), text]);
   }
 }

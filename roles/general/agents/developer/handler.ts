@@ -1,4 +1,5 @@
 import { MeshError } from '../../../../protocols/errors.ts';
+import { isRepairEvent } from '../../../policy/repair.ts';
 import { lookupEventPull } from '../../../replica/tables/developed-pulls.ts';
 import type { AgentOptions, AgentParts } from '../../context/agent-parts.ts';
 import { createToolLoop } from '../../loop/tool-loop.ts';
@@ -6,6 +7,7 @@ import { type AgentHandler, toAgentHandler } from '../../workflow/runner.ts';
 import type { TaskContext } from '../../workflow/workflow.ts';
 import { createDeveloperWorkflow } from './developer.ts';
 import { canDevelop, listMissingPrerequisites } from './prerequisites.ts';
+import { withCatchUp } from './pull/catch-up.ts';
 
 /** Event kinds that can complete the pair of label and approval (roles/orchestrator/routing/default-routes.ts). */
 const TRIGGER_KINDS: readonly string[] = ['issue_labeled', 'issue_commented', 'issue_updated'];
@@ -18,7 +20,7 @@ const TRIGGER_KINDS: readonly string[] = ['issue_labeled', 'issue_commented', 'i
 export function createDeveloperHandler(options: AgentOptions, parts: AgentParts): AgentHandler {
   const next = toAgentHandler(createToolLoop(options, parts));
   const develop = canDevelop(parts)
-    ? toAgentHandler(createDeveloperWorkflow(options, parts))
+    ? toAgentHandler(withCatchUp(createDeveloperWorkflow(options, parts), options, parts))
     : createUnequippedHandler(parts);
   return (runner, context, session) => (isDevelopment(context, parts) ? develop : next)(runner, context, session);
 }
@@ -29,7 +31,7 @@ function createUnequippedHandler(parts: AgentParts): AgentHandler {
     Promise.reject(new MeshError('developer-unequipped', { subject, missing }));
 }
 
-/** Whether a development starts here, or a person reviewed the result of one or commented on it. */
+/** Whether a development starts here, or its pull request got a review or a comment, or may need a repair. */
 export function isDevelopment(
   context: Pick<TaskContext, 'event' | 'assignment'>,
   parts: Pick<AgentParts, 'tables'>,
@@ -42,7 +44,9 @@ function isReviewOfDevelopedPull(
   { tables }: Pick<AgentParts, 'tables'>,
 ): boolean {
   const isFeedback = event.kind === 'review_submitted' || event.kind === 'pr_commented';
-  return assignment !== undefined && isFeedback && lookupEventPull(event, tables) !== undefined;
+  return (
+    assignment !== undefined && (isRepairEvent(event) || (isFeedback && lookupEventPull(event, tables) !== undefined))
+  );
 }
 
 function isDevelopmentTrigger({ event, assignment }: Pick<TaskContext, 'event' | 'assignment'>): boolean {

@@ -9,7 +9,25 @@ const RemarkSchema = z.object({
 });
 export type Remark = z.infer<typeof RemarkSchema>;
 
-/** What to answer on an open pull request: a person's remarks, or a newly approved text of its issue. */
+const MergeSchema = z.object({
+  /** The base branch, its newest commit, and its last one that the pull request has. */
+  branch: z.string(),
+  tip: z.string(),
+  mergeBase: z.string(),
+  /** Newest commit of the pull request. */
+  head: z.string(),
+  /** False if the pull request is only behind. */
+  isConflict: z.boolean(),
+  /** True if nothing else is to be done. */
+  isAlone: z.boolean().optional(),
+  /** Number of the first changes, which hold the files of the pull request. Absent until they are merged. */
+  seeds: z.int().optional(),
+  /** Files that got conflict markers. */
+  conflicts: z.array(z.string()).optional(),
+});
+export type BaseMerge = z.infer<typeof MergeSchema>;
+
+/** What to do on an open pull request: answer a person's remarks, repair it, or build a new text of its issue. */
 export const ReviewSchema = z.object({
   /** Number of the pull request. */
   number: z.int(),
@@ -24,6 +42,12 @@ export const ReviewSchema = z.object({
   omissions: z.array(z.string()).optional(),
   /** True if nothing was asked below the pull request. */
   isInThreads: z.boolean().optional(),
+  /** What the failed checks of the head report. */
+  checks: z.string().optional(),
+  /** Set if the commit also merges the base. */
+  merge: MergeSchema.optional(),
+  /** Begins the answer, in Markdown: why there is work that nobody asked for. */
+  reason: z.string().optional(),
 });
 export type ReviewFeedback = z.infer<typeof ReviewSchema>;
 

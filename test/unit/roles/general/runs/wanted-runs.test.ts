@@ -7,6 +7,7 @@ import { withMarker } from '../../../../../protocols/marker.ts';
 import type { RunRequestedRecord } from '../../../../../protocols/records/run-records.ts';
 import type { RunSource } from '../../../../../protocols/run.ts';
 import { computeEventTextHash } from '../../../../../roles/policy/development.ts';
+import { REPAIR_TYPE } from '../../../../../roles/policy/repair.ts';
 import type { Forge, ForgePullRequest } from '../../../../../roles/ports/forge.ts';
 import { PULL_REQUEST_EFFECT } from '../../../../../roles/replica/tables/developed-pulls.ts';
 import { approvalRecord, codeGenerationRecord } from '../../../../fakes/agent-records.ts';
@@ -93,7 +94,7 @@ suite('general / events that become runs', () => {
     // After everything that was said.
     const at = Date.parse('2026-01-02T04:00:00Z');
     if (isApproved) await node.replica.append(approvalRecord(1, { subject, textHash, at }));
-    return { node, event, world, issues };
+    return { node, event, world, issues, forge };
   }
 
   async function ended(node: GeneralNode, event: MeshEvent) {
@@ -139,6 +140,51 @@ suite('general / events that become runs', () => {
     assert.deepEqual([last?.generationId, last?.textHash], [KEY, computeEventTextHash(event)]);
     assert.deepEqual([world.items, issues.ofAgents.length], [[], 1]);
     assert.match(issues.ofAgents[0]?.body ?? '', /In `bbbbbbb`:\n\nThere is one\./);
+  });
+
+  /** The open pull request of a run, with a failed check and a conflict. */
+  async function troubled() {
+    const { node, event, issues, forge } = await ready();
+    const textHash = computeEventTextHash(event) ?? '';
+    const made = { generationId: KEY, conversationId: event.subject, textHash, prNumber: EARLIER.number };
+    await node.replica.append(codeGenerationRecord(1, { ...made, status: 'ci_failed' }));
+    const lint = { name: 'lint', status: 'completed', conclusion: 'failure', summary: 'Unused variable' } as const;
+    Object.assign(forge, {
+      checks: async () => ({ items: [lint], cut: false }),
+      baseLag: async () => ({ isConflict: true, tip: 'c'.repeat(40), mergeBase: SHA.base }),
+    } satisfies Partial<Forge>);
+    return { node, issues };
+  }
+  const EVIDENCE = /git merge c{40}[\s\S]*<<<CHECKS \w+\n=== lint: failure\nUnused variable/;
+
+  test('a comment on the pull request of a run continues that run, which is told of the check and the conflict', async () => {
+    const { node, issues } = await troubled();
+    const said = issues.says('ada', 'Mend it, please.');
+    const issue = { ...issues.issue, number: EARLIER.number, body: EARLIER.body, isPullRequest: true };
+    const data = { ...said.data, issue };
+    const event: MeshEvent = { ...said, kind: 'pr_commented', subject: 'acme/app#1', data };
+    const request = await requestOf(node, developer, event);
+    assert.ok(request?.task?.kind === 'code');
+    assert.deepEqual(request.branches, [EARLIER.head.ref]);
+    assert.match(request.task.spec.promptModification ?? '', /<<<REVIEW \w+\nada: Mend it, please\./);
+    assert.match(request.task.spec.promptModification ?? '', EVIDENCE);
+    await ended(node, event);
+    assert.match(issues.ofAgents[0]?.body ?? '', /In `bbbbbbb`:\n\nThere is one\./);
+  });
+
+  test('a repair continues the run too, and its answer says what it was for', async () => {
+    const { node, issues } = await troubled();
+    const { number, body, head } = EARLIER;
+    const id = buildEventId('replay', 'repair-1');
+    const about = { id, type: REPAIR_TYPE, kind: 'status_changed', subject: 'acme/app#1', actortype: 'bot' } as const;
+    const event = pullRequestEvent({ number, body, head }, about);
+    const request = await requestOf(node, developer, event);
+    assert.ok(request?.task?.kind === 'code');
+    assert.equal(request.trust, 'member');
+    assert.match(request.task.spec.promptModification ?? '', EVIDENCE);
+    await ended(node, event);
+    const reason = /Repair 1 of at most 2, for the conflict with `main` and the failed check `lint`\.\n\nIn `bbbbbbb`/;
+    assert.match(issues.ofAgents[0]?.body ?? '', reason);
   });
 
   test('a stranger’s issue waits for its approval, without a run', async () => {

@@ -1,10 +1,10 @@
-import { compareText } from '../../../../protocols/ids.ts';
-import { parseEffectKey } from '../../../../protocols/marker.ts';
-import type { Finding } from '../../../../protocols/result.ts';
-import type { ForgeCheck } from '../../../ports/forge.ts';
-import { maskSecrets, type Redact } from '../../../text/secrets/redact.ts';
-import { renderCode } from '../../markdown/outgoing.ts';
-import { toSafeUrl } from '../../markdown/web-address.ts';
+import { compareText } from '../../../protocols/ids.ts';
+import { parseEffectKey } from '../../../protocols/marker.ts';
+import type { Finding } from '../../../protocols/result.ts';
+import type { ForgeCheck } from '../../ports/forge.ts';
+import { maskSecrets, type Redact } from '../../text/secrets/redact.ts';
+import { renderCode } from '../markdown/outgoing.ts';
+import { toSafeUrl } from '../markdown/web-address.ts';
 
 /** none: the commit has no checks · running: one is unfinished, and none has failed. */
 export type CheckVerdict = 'none' | 'running' | 'passed' | 'failed';

@@ -1,0 +1,93 @@
+import * as z from 'zod';
+import { MeshError } from '../../protocols/errors.ts';
+import type { CheckOutput } from '../../roles/ports/forge.ts';
+import type { GitHub, GitHubParameters } from './client.ts';
+import { decodeReply, IdSchema, splitRepository } from './reply.ts';
+
+const RUNS = 'GET /repos/{owner}/{repo}/commits/{ref}/check-runs';
+const ANNOTATIONS = 'GET /repos/{owner}/{repo}/check-runs/{check_run_id}/annotations';
+const LOG = 'GET /repos/{owner}/{repo}/actions/jobs/{job_id}/logs';
+const LOG_PATH = /\/actions\/jobs\/\d+\/logs$/;
+/** A log may have gigabytes, and says at its end why the job failed. */
+const MAX_LOG_BYTES = 256 * 2 ** 10;
+
+const RunsSchema = z.object({
+  check_runs: z.array(
+    z.object({
+      id: IdSchema,
+      conclusion: z.string().nullish(),
+      app: z.object({ slug: z.string().optional() }).nullish(),
+      output: z.object({ text: z.string().nullish() }).nullish(),
+    }),
+  ),
+});
+const AnnotationsSchema = z.array(
+  z.object({
+    path: z.string(),
+    start_line: z.int(),
+    annotation_level: z.string().nullish(),
+    message: z.string().nullish(),
+  }),
+);
+
+/**
+ * Reads what a check run says besides its summary. A status has nothing more.
+ * https://docs.github.com/rest/checks/runs#list-check-run-annotations
+ */
+export async function readCheckOutput(
+  github: GitHub,
+  { repository, sha, name }: { readonly repository: string; readonly sha: string; readonly name: string },
+  signal: AbortSignal,
+): Promise<CheckOutput> {
+  const place = splitRepository(repository);
+  const listed = await github.request(RUNS, { ...place, ref: sha, check_name: name }, signal);
+  // Jobs of several workflows may share a name.
+  const run = decodeReply(RunsSchema, listed, RUNS).check_runs.find(
+    ({ conclusion }) => conclusion === 'failure' || conclusion === 'timed_out',
+  );
+  if (run === undefined) return { text: '', annotations: [] };
+  const reply = await github.request(ANNOTATIONS, { ...place, check_run_id: run.id, per_page: 100 }, signal);
+  const annotations = decodeReply(AnnotationsSchema, reply, ANNOTATIONS)
+    .toSorted((a, b) => Number(b.annotation_level === 'failure') - Number(a.annotation_level === 'failure'))
+    .map(({ path, start_line: line, message }) => ({ path, line, message: message ?? '' }));
+  // A job of Actions has the id of its check run.
+  const isJob = run.app?.slug === 'github-actions';
+  const log = isJob ? await readJobLog(github, { ...place, job_id: run.id }, signal) : undefined;
+  return { text: run.output?.text ?? '', annotations, ...(log !== undefined && { log }) };
+}
+
+/**
+ * Returns the log up to its last error, after which the runner only cleans up. Undefined if it cannot be read: that
+ * needs a permission of its own, and a way to the storage that GitHub redirects to.
+ * https://docs.github.com/rest/actions/workflow-jobs#download-job-logs-for-a-workflow-run
+ */
+async function readJobLog(github: GitHub, job: GitHubParameters, signal: AbortSignal): Promise<string | undefined> {
+  try {
+    const { data } = await github.request(LOG, job, signal);
+    const lines = String(data ?? '')
+      .replaceAll(/^\uFEFF?\d{4}-\d\d-\d\dT[\d:.]+Z /gm, '')
+      .split(/\r?\n/);
+    const lastError = lines.findLastIndex((line) => line.startsWith('##[error]'));
+    return (lastError < 0 ? lines : lines.slice(0, lastError + 1)).join('\n');
+  } catch (error) {
+    signal.throwIfAborted();
+    if (error instanceof MeshError) return undefined;
+    throw error;
+  }
+}
+
+/** Returns a `fetch` that holds only the last lines of a job's log in memory. */
+export function limitJobLogs(send: typeof fetch): typeof fetch {
+  return async (input, init) => {
+    const response = await send(input, init);
+    if (!LOG_PATH.test(String(input)) || response.status !== 200 || response.body === null) return response;
+    let [tail, isCut] = [Buffer.alloc(0), false];
+    for await (const chunk of response.body) {
+      isCut ||= tail.length + chunk.length > MAX_LOG_BYTES;
+      tail = Buffer.concat([tail, chunk]).subarray(-MAX_LOG_BYTES);
+    }
+    // Half a line may hold half a secret, which no mask recognises.
+    const text = tail.subarray(isCut ? tail.indexOf('\n') + 1 : 0).toString();
+    return new Response(text, { headers: { 'content-type': 'text/plain; charset=utf-8' } });
+  };
+}

@@ -1,0 +1,24 @@
+import type { Forge, ForgePullRequest } from '../../../../ports/forge.ts';
+import { pause } from '../../../../ports/pause.ts';
+import type { Runtime } from '../../../../ports/runtime.ts';
+import { unlessRefused } from '../../../context/unless-refused.ts';
+import type { ReviewFeedback } from './feedback.ts';
+
+/** The forge begins to work out whether a pull request can be merged when it is first asked. */
+const POLL_DELAYS_MS = [500, 2_000, 5_000, 15_000];
+
+/** Returns the merge that a pull request needs because it conflicts with its base, or must not be behind it. */
+export async function findNeededMerge(
+  pull: ForgePullRequest,
+  { forge, runtime }: { readonly forge: Forge; readonly runtime: Pick<Runtime, 'after'> },
+  signal: AbortSignal,
+): Promise<ReviewFeedback['merge']> {
+  const read = () => unlessRefused(forge.baseLag?.(pull, signal), signal);
+  let lag = await read();
+  for (const ms of POLL_DELAYS_MS) {
+    if (lag !== 'unknown') break;
+    await pause(runtime, ms, signal);
+    lag = await read();
+  }
+  return typeof lag === 'object' ? { ...lag, branch: pull.base.ref, head: pull.head.sha } : undefined;
+}

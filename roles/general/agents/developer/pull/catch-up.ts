@@ -1,0 +1,152 @@
+import type { Workspace } from '../../../../ports/workspace.ts';
+import type { AgentOptions } from '../../../context/agent-parts.ts';
+import { hasConflictMarker } from '../../../diff/merge-texts.ts';
+import { renderCode } from '../../../markdown/outgoing.ts';
+import type { StepResult, Workflow } from '../../../workflow/workflow.ts';
+import type { DeveloperParts } from '../developer.ts';
+import type { Change } from '../form.ts';
+import { giveUp } from '../give-up.ts';
+import type { AssignedTask } from '../publish.ts';
+import { type DeveloperState, remainingPaths } from '../state.ts';
+import { applyToWorkspaceBase } from '../workbench.ts';
+import type { BaseMerge, ReviewFeedback } from './feedback.ts';
+import { type MergedFiles, mergeFiles } from './merge-files.ts';
+
+type State = DeveloperState | null;
+type Merging = DeveloperState & { readonly review: ReviewFeedback & { readonly merge: BaseMerge } };
+
+const MAX_FILES = 90;
+const MAX_CONFLICTS = 10;
+const MAX_CHARS = 2 ** 21;
+/** As many as one change holds. */
+const FILES_PER_CHANGE = 30;
+/** Answers that leave markers behind. */
+const MAX_UNRESOLVED = 2;
+
+/**
+ * Adds merging the base into a pull request. The work then starts from the tip of the base, and its first changes are
+ * those of the pull request, with markers where they conflict. So nothing that comes from the base counts as a change,
+ * and every merged file passes the same guards and tests as a model's.
+ */
+export function withCatchUp(workflow: Workflow<State>, options: AgentOptions, parts: DeveloperParts): Workflow<State> {
+  const guarded = Object.entries(workflow.steps).map(([name, step]): [string, typeof step] => [
+    name,
+    async (state, context) => {
+      const { assignment } = context;
+      if (!isMerging(state) || assignment === undefined || state.gaveUp !== undefined) return step(state, context);
+      const work = { ...context, assignment };
+      const { seeds } = state.review.merge;
+      if (seeds === undefined) return startMerge(state, work, options, parts);
+      // A guard refused the files of the pull request. Without them, the merge would undo it.
+      if (state.changes.length < seeds) {
+        const what = `the merge with ${renderCode(state.review.merge.branch, parts.redact)} was refused.`;
+        return giveUp(state, { what, why: state.feedback }, work, options, parts);
+      }
+      return (name === 'try' && (await rejectMarkers(state, work, options, parts))) || step(state, context);
+    },
+  ]);
+  return { ...workflow, steps: Object.fromEntries(guarded) };
+}
+
+function isMerging(state: State): state is Merging {
+  return state?.review?.merge !== undefined;
+}
+
+async function startMerge(
+  state: Merging,
+  work: AssignedTask,
+  options: AgentOptions,
+  parts: DeveloperParts,
+): Promise<StepResult<State>> {
+  const { merge, ...review } = state.review;
+  const merged = await mergeWithBase(state, work, parts);
+  if (typeof merged === 'string') {
+    const what = `I cannot merge ${renderCode(merge.branch, parts.redact)} into this branch: ${merged}.`;
+    if (merge.isAlone === true) return giveUp({ ...state, review }, { what, why: what }, work, options, parts);
+    const reason = [review.reason ?? '', what].join(' ').trim();
+    const omissions = [...(review.omissions ?? []), 'The base branch cannot be merged here: leave that to people.'];
+    return { to: 'write', state: { ...state, review: { ...review, reason, omissions } } };
+  }
+  const { files, conflicts } = merged;
+  const changes = toChanges(files, `Merge ${merge.branch} into ${state.base}`);
+  const started = { ...review, merge: { ...merge, seeds: changes.length, conflicts: [...conflicts] } };
+  const next = { ...state, review: started, baseSha: merge.tip, changes, wanted: [...conflicts] };
+  const actions = [{ type: 'merged', name: 'merge', payload: { tip: merge.tip, files: files.size, conflicts } }];
+  return { to: conflicts.length === 0 && merge.isAlone === true ? 'try' : 'write', state: next, actions };
+}
+
+/** Returns the reason if only people can do it. */
+async function mergeWithBase(
+  { base, review }: Merging,
+  work: AssignedTask,
+  parts: DeveloperParts,
+): Promise<MergedFiles | string> {
+  const { event, signal } = work;
+  const { head, tip, mergeBase } = review.merge;
+  const commits = { base: mergeBase, head };
+  const changed = await parts.forge.changedFiles(
+    { repository: event.repository, number: review.number, commits },
+    signal,
+  );
+  const paths = new Set(changed.items.flatMap(({ path, previousPath }) => [path, previousPath ?? path]));
+  if (changed.cut || paths.size > MAX_FILES) return `it changes more than ${MAX_FILES} files`;
+  const old = await openAt(mergeBase, { base, suffix: ' old' }, work, parts);
+  const ours = await openAt(head, { base, suffix: ' head' }, work, parts);
+  try {
+    const theirs = await openAt(tip, { base }, work, parts);
+    const trees = { old: await old.baseFiles(), ours: await ours.baseFiles(), theirs: await theirs.baseFiles() };
+    const merged = await mergeFiles([...paths], trees);
+    if ('why' in merged) return `${renderCode(merged.path, parts.redact)} ${merged.why}`;
+    if (merged.files.size === 0) return 'it has all changes of this pull request already';
+    if (merged.conflicts.length > MAX_CONFLICTS) return `more than ${MAX_CONFLICTS} files conflict`;
+    const chars = merged.files.values().reduce((sum, text) => sum + (text?.length ?? 0), 0);
+    return chars > MAX_CHARS ? 'its files are too large' : merged;
+  } finally {
+    await old.close();
+    await ours.close();
+  }
+}
+
+/** Without a suffix, it is the workspace of the task's other steps. */
+function openAt(
+  baseSha: string,
+  { base, suffix = '' }: { readonly base: string; readonly suffix?: string },
+  { event, assignment, signal }: AssignedTask,
+  { workspaces }: DeveloperParts,
+): Promise<Workspace> {
+  const key = `${assignment.eventId} ${assignment.slot}${suffix}`;
+  return workspaces.open({ key, repository: event.repository, base, baseSha }, signal);
+}
+
+function toChanges(files: MergedFiles['files'], commitMessage: string): Change[] {
+  const groups = Map.groupBy(files, (_, i) => Math.floor(i / FILES_PER_CHANGE));
+  return [...groups.values()].map((group) => ({
+    files: group.flatMap(([path, code]) => (code === null ? [] : [{ path, code, edits: [] }])),
+    tests: [],
+    remove: group.flatMap(([path, code]) => (code === null ? [path] : [])),
+    rest: [],
+    commitMessage,
+    notes: '',
+    confidence: 1,
+  }));
+}
+
+/** No test or parser notices markers in a document. Undefined if none is left, or the model has more to write. */
+async function rejectMarkers(
+  state: Merging,
+  work: AssignedTask,
+  options: AgentOptions,
+  parts: DeveloperParts,
+): Promise<StepResult<State> | undefined> {
+  const { tip, conflicts = [], branch } = state.review.merge;
+  if (conflicts.length === 0 || remainingPaths(state).length > 0) return undefined;
+  const workspace = await openAt(tip, state, work, parts);
+  const { files } = await applyToWorkspaceBase(state.changes, { workspace, syntax: parts.syntax });
+  const unresolved = [...files].flatMap(([path, text]) => (hasConflictMarker(text ?? '') ? [path] : []));
+  // The usual trial refuses an answer that replaces a file which the model has not seen.
+  if (unresolved.length === 0 || (state.unseen ?? []).length > 0) return undefined;
+  const feedback = `Conflict markers are left in ${unresolved.join(', ')}.`;
+  if (state.trials < MAX_UNRESOLVED) return { to: 'write', state: { ...state, trials: state.trials + 1, feedback } };
+  const what = `I could not resolve the conflict with ${renderCode(branch, parts.redact)}.`;
+  return giveUp(state, { what, why: feedback }, work, options, parts);
+}

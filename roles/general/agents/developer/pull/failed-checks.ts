@@ -1,0 +1,96 @@
+import { isMendable } from '../../../../policy/repair.ts';
+import type { Forge, ForgeCheck, ForgePullRequest } from '../../../../ports/forge.ts';
+import { cleanPlain } from '../../../../text/markdown/untrusted.ts';
+import { isPathSelected } from '../../../../text/patterns/selection.ts';
+import { maskSecrets } from '../../../../text/secrets/redact.ts';
+import type { AgentParts } from '../../../context/agent-parts.ts';
+import { locateEvent } from '../../../context/tool-context.ts';
+import { unlessRefused } from '../../../context/unless-refused.ts';
+import { isMeshCheck } from '../../../development/check-report.ts';
+import { loadSettingsWithProblems } from '../../../settings/repository-settings.ts';
+import type { TaskContext } from '../../../workflow/workflow.ts';
+
+type CheckParts = Pick<AgentParts, 'redact'> & { readonly forge: Forge };
+
+/** The jobs of a matrix usually fail for one reason. */
+const MAX_CHECKS = 5;
+const MAX_NAMES = 50;
+const MAX_ANNOTATIONS = 20;
+const MAX_CHARS = { name: 200, summary: 2_000, annotation: 500, logs: 20_000 };
+// biome-ignore lint/suspicious/noControlCharactersInRegex: terminals read colours from these
+const COLOURS = /\u001b\[[0-9;]*[A-Za-z]/g;
+
+/** Returns the checks of other tools that a change could mend. */
+export async function listFailedChecks(
+  { repository, head }: ForgePullRequest,
+  forge: Forge,
+  signal: AbortSignal,
+): Promise<readonly ForgeCheck[]> {
+  const checks = await unlessRefused(forge.checks({ repository, sha: head.sha }, signal), signal);
+  return checks?.items.filter((check) => !isMeshCheck(check) && isMendable(check)) ?? [];
+}
+
+/** Describes failed checks for a model: summary, annotations and the end of the log, without excluded files. */
+export async function describeFailedChecks(
+  failed: readonly ForgeCheck[],
+  { repository, head }: Pick<ForgePullRequest, 'repository' | 'head'>,
+  { event, signal }: Pick<TaskContext, 'event' | 'signal'>,
+  { forge, redact = maskSecrets }: CheckParts,
+): Promise<string> {
+  if (failed.length === 0) return '';
+  const { branch } = locateEvent(event);
+  const read = await loadSettingsWithProblems({ repository, ...(branch && { branch }), forge, signal });
+  const exclusions = read.settings.reviews.paths.filter((pattern) => pattern.startsWith('!'));
+  // Masked before it is cut: a partial secret is not recognised.
+  const clean = (text: string) =>
+    withoutExcluded(redact(cleanPlain(text.replaceAll(COLOURS, '')).value), exclusions).trim();
+  const nameOf = ({ name }: ForgeCheck) => keepStart(clean(name), MAX_CHARS.name);
+  const shown = read.lacksExclusions === true ? [] : failed.slice(0, MAX_CHECKS);
+  const blocks: string[] = [];
+  for (const check of shown) {
+    const query = { repository, sha: head.sha, name: check.name };
+    const {
+      text = '',
+      annotations = [],
+      log,
+    } = (await unlessRefused(forge.checkOutput?.(query, signal), signal)) ?? {};
+    const lines = [
+      `=== ${nameOf(check)}: ${check.conclusion}`,
+      keepStart(clean(`${check.summary ?? ''}\n${text}`), MAX_CHARS.summary),
+      ...annotations
+        .filter(({ path }) => isPathSelected(exclusions, path))
+        .slice(0, MAX_ANNOTATIONS)
+        .map(({ path, line, message }) => keepStart(clean(`${path}:${line}: ${message}`), MAX_CHARS.annotation)),
+      annotations.length > MAX_ANNOTATIONS ? '[further annotations are left out]' : '',
+      log === undefined ? '[no log can be read]' : `Log:\n${keepEnd(clean(log), MAX_CHARS.logs / shown.length)}`,
+    ];
+    blocks.push(lines.filter((line) => line !== '').join('\n'));
+  }
+  const others = failed.slice(shown.length, MAX_NAMES).map(nameOf);
+  return [...blocks, ...(others.length === 0 ? [] : [`=== Failed, without details: ${others.join(', ')}`])].join(
+    '\n\n',
+  );
+}
+
+/** Tools quote the line that they complain about, after its path, which may be absolute. */
+function withoutExcluded(text: string, exclusions: readonly string[]): string {
+  if (exclusions.length === 0) return text;
+  const isExcluded = (word: string) => {
+    const names = word.split('/').filter((name) => name !== '' && name !== '.');
+    return names.some((_, i) => !isPathSelected(exclusions, names.slice(i).join('/')));
+  };
+  const namesExcluded = (line: string) =>
+    (line.match(/[\w@./-]{1,300}/g) ?? []).some((word) => /[./]/.test(word) && isExcluded(word));
+  return text
+    .split('\n')
+    .map((line) => (namesExcluded(line) ? '[a line about an excluded file]' : line))
+    .join('\n');
+}
+
+function keepStart(text: string, maxChars: number): string {
+  return text.length <= maxChars ? text : `${text.slice(0, maxChars).toWellFormed()} [cut]`;
+}
+
+function keepEnd(text: string, maxChars: number): string {
+  return text.length <= maxChars ? text : `[earlier lines are left out]\n${text.slice(-maxChars).toWellFormed()}`;
+}

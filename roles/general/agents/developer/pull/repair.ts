@@ -1,0 +1,134 @@
+import * as z from 'zod';
+import { sharedKey } from '../../../../../protocols/effects.ts';
+import { computeDigest } from '../../../../../protocols/ids.ts';
+import { MAX_REPAIRS } from '../../../../policy/repair.ts';
+import type { ForgeCheck, ForgePullRequest } from '../../../../ports/forge.ts';
+import { loadSubjectActions } from '../../../../replica/queries/subject-actions.ts';
+import type { DevelopedPull } from '../../../../replica/tables/developed-pulls.ts';
+import { maskSecrets } from '../../../../text/secrets/redact.ts';
+import type { AgentOptions } from '../../../context/agent-parts.ts';
+import { loadBlockingRemarks } from '../../../development/blocking-remarks.ts';
+import { recordAction } from '../../../development/record-action.ts';
+import { renderCode, renderInline } from '../../../markdown/outgoing.ts';
+import type { Remark as ReviewerRemark } from '../../../review/remarks.ts';
+import type { Wait } from '../../../workflow/waits.ts';
+import { postReply, RULES_ATTRIBUTION } from '../answer.ts';
+import type { ReviewParts } from '../begin-review.ts';
+import type { AssignedTask } from '../publish.ts';
+import { findNeededMerge } from './base-lag.ts';
+import { describeFailedChecks, listFailedChecks } from './failed-checks.ts';
+import type { Remark, ReviewFeedback } from './feedback.ts';
+import { countRounds } from './rounds.ts';
+
+/** A round of work that no person asked for. */
+const REPAIR = {
+  type: 'repair-taken',
+  schema: z.object({
+    eventId: z.string(),
+    /** Changes with each act of a person. */
+    act: z.string(),
+    head: z.string(),
+    causes: z.array(z.string()),
+    /** Tells people why there is a commit. */
+    reason: z.string(),
+  }),
+};
+
+const MAX_FINDINGS = 20;
+const MAX_FINDING_CHARS = 2_000;
+const MAX_NAMED = 5;
+const MAX_NAME_CHARS = 100;
+const BY = 'mindmesh';
+const MEND_CHECKS =
+  'Checks of the newest commit failed. Mend what this pull request broke, without weakening a test or a check. If the cause lies elsewhere, such as in a flaky test or an outage, change nothing and say so.';
+const MERGE_BASE = 'The base branch has moved on. Keep what both it and this pull request intend.';
+
+/** What keeps a pull request from being merged. */
+interface Faults {
+  readonly failed: readonly ForgeCheck[];
+  readonly findings: readonly ReviewerRemark[];
+  readonly merge: ReviewFeedback['merge'];
+}
+
+export type RepairFeedback = Pick<ReviewFeedback, 'remarks' | 'checks' | 'merge' | 'reason'>;
+
+/**
+ * Decides whether the developer works on its pull request without being asked, and records that. It tries a fault once
+ * at each commit, and says so when the repairs for the last act of a person are used up (T6).
+ * @returns what to mend, or why nothing is
+ */
+export async function takeRepair(
+  { pull, developed }: { readonly pull: ForgePullRequest; readonly developed: DevelopedPull },
+  work: AssignedTask,
+  options: AgentOptions,
+  parts: ReviewParts,
+): Promise<RepairFeedback | string | Wait> {
+  const { event, signal } = work;
+  const { remarks: findings, awaits } = await loadBlockingRemarks(pull, work, parts);
+  if (awaits !== undefined) return 'its review has not ended';
+  const failed = await listFailedChecks(pull, parts.forge, signal);
+  const faults = { failed, findings, merge: await findNeededMerge(pull, parts, signal) };
+  const [head, causes] = [pull.head.sha, listCauses(faults)];
+  if (causes.length === 0) return 'it needs no repair';
+  const earlier = (await loadSubjectActions(event.subject, REPAIR, parts.tables)).filter(
+    ({ eventId }) => eventId !== event.id,
+  );
+  const tried = earlier.flatMap((each) => (each.head === head ? each.causes : []));
+  if (causes.every((cause) => tried.includes(cause))) return 'a repair of this commit has been tried';
+  const act = `${developed.textHash.slice(0, 12)} ${await countRounds(event, parts.tables)}`;
+  const used = earlier.filter((each) => each.act === act).length;
+  const named = formatFaults(faults, parts);
+  if (used >= MAX_REPAIRS) {
+    const text = `I stop here: I repair at most ${MAX_REPAIRS} times without a word from a person. Still open: ${named}. Comment what I should do, or make the change by hand.`;
+    const key = sharedKey(event.subject, `repair-limit ${act}`);
+    const wait = await postReply({ text, number: pull.number, by: RULES_ATTRIBUTION, key }, work, options, parts);
+    return wait ?? `${MAX_REPAIRS} repairs have been made since the last act of a person`;
+  }
+  const reason = `Repair ${used + 1} of at most ${MAX_REPAIRS}, for ${named}.`;
+  const payload = { eventId: event.id, act, head, causes, reason };
+  await recordAction({ type: REPAIR.type, name: 'repair', payload }, work, parts);
+  const checks = await describeFailedChecks(failed, pull, work, parts);
+  const merge = faults.merge && { ...faults.merge, isAlone: causes.length === 1 };
+  return { remarks: toRemarks(faults), checks, merge, reason };
+}
+
+/** Returns why the event started a repair, for work that keeps no state. */
+export async function loadRepairReason(
+  { event }: AssignedTask,
+  { tables }: Pick<ReviewParts, 'tables'>,
+): Promise<string | undefined> {
+  return (await loadSubjectActions(event.subject, REPAIR, tables)).find(({ eventId }) => eventId === event.id)?.reason;
+}
+
+function listCauses({ failed, findings, merge }: Faults): string[] {
+  return [
+    ...failed.slice(0, MAX_FINDINGS).map(({ name }) => `check ${computeDigest([name], 8)}`),
+    ...findings.slice(0, MAX_FINDINGS).map(({ id }) => `remark ${id}`),
+    ...(merge === undefined ? [] : ['base']),
+  ];
+}
+
+function formatFaults({ failed, findings, merge }: Faults, { redact = maskSecrets }: ReviewParts): string {
+  const shorten = (text: string) => redact(text).slice(0, MAX_NAME_CHARS).toWellFormed();
+  const lag = merge?.isConflict === true ? 'the conflict with' : 'the new commits of';
+  const all = [
+    ...(merge === undefined ? [] : [`${lag} ${renderCode(merge.branch, redact)}`]),
+    ...failed.map(({ name }) => `the failed check ${renderCode(shorten(name), redact)}`),
+    ...findings.map(({ title }) => `the finding “${renderInline(shorten(title), redact)}”`),
+  ];
+  const more = all.length > MAX_NAMED ? [`${all.length - MAX_NAMED} more`] : [];
+  return new Intl.ListFormat('en').format([...all.slice(0, MAX_NAMED), ...more]);
+}
+
+function toRemarks({ failed, findings, merge }: Faults): Remark[] {
+  const fromFinding = ({ by, title, detail, path, line }: ReviewerRemark): Remark => ({
+    by: by.join(', '),
+    text: `${title}\n\n${detail}`.slice(0, MAX_FINDING_CHARS).toWellFormed(),
+    ...(path !== undefined && { place: line === undefined ? path : `${path}:${line}` }),
+  });
+  return [
+    ...(merge === undefined ? [] : [{ by: BY, text: MERGE_BASE }]),
+    ...(failed.length === 0 ? [] : [{ by: BY, text: MEND_CHECKS }]),
+    ...findings.slice(0, MAX_FINDINGS).map(fromFinding),
+  ];
+}

@@ -1,0 +1,46 @@
+import { isAtLeast } from '../../../protocols/event-constants.ts';
+import type { ForgePullRequest } from '../../ports/forge.ts';
+import { isReviewPending } from '../../replica/queries/pending-reviews.ts';
+import { resolveKnownName } from '../../replica/tables/repository-names.ts';
+import type { AgentParts } from '../context/agent-parts.ts';
+import { locateEvent } from '../context/tool-context.ts';
+import { unlessRefused } from '../context/unless-refused.ts';
+import { loadPullRecords } from '../review/pull-records.ts';
+import { collectRemarks, hasId, isFact, isOpenRemark, type Remark } from '../review/remarks.ts';
+import { loadRepositorySettings } from '../settings/repository-settings.ts';
+import type { TaskContext } from '../workflow/workflow.ts';
+
+export interface BlockingRemarks {
+  /** Open, and not closed by people. */
+  readonly remarks: readonly Remark[];
+  /** Set while they may still change: a review of the head, or the check of its findings, is under way. */
+  readonly awaits?: 'reviews' | 'check';
+}
+
+/** Returns what the mesh's own reviewers hold against a pull request. */
+export async function loadBlockingRemarks(
+  pull: ForgePullRequest,
+  { event, signal }: TaskContext,
+  parts: AgentParts,
+): Promise<BlockingRemarks> {
+  const { repository, number, head } = pull;
+  const { forge, effects } = parts;
+  const subject = `${resolveKnownName(repository, parts.tables)}#${number}`;
+  if (await isReviewPending(subject, head.sha, parts)) return { remarks: [], awaits: 'reviews' };
+  const { reviews, verdicts, judgements } = await loadPullRecords(subject, parts);
+  const open = collectRemarks(reviews, [], verdicts).filter((remark) => remark.isBlocking && isOpenRemark(remark));
+  if (open.length === 0) return { remarks: [] };
+  const threads = (await unlessRefused(parts.threads?.ours(pull, signal), signal)) ?? [];
+  const findThread = (remark: Remark) => threads.find((thread) => hasId(remark, thread.remark));
+  const { branch } = locateEvent(event);
+  const settings = await loadRepositorySettings({ repository, ...(branch && { branch }), forge, signal });
+  const remarks = open.filter(
+    (remark) => isAtLeast(remark.severity, settings.reviews.severity) && findThread(remark)?.isResolved !== true,
+  );
+  const checked = judgements.flatMap((judgement) => judgement.remarks);
+  const isUnchecked = (remark: Remark) =>
+    !isFact(remark) && findThread(remark) === undefined && !checked.some((id) => hasId(remark, id));
+  // Findings are checked when they are published, so a mesh that writes nothing checks none.
+  const isPublishing = effects?.serves('comment') === true || effects?.serves('review') === true;
+  return { remarks, ...(isPublishing && remarks.some(isUnchecked) && { awaits: 'check' }) };
+}

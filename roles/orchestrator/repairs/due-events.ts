@@ -1,0 +1,109 @@
+import type { MeshEvent } from '../../../protocols/event.ts';
+import { isAtLeast } from '../../../protocols/event-constants.ts';
+import { buildEventId, computeDigest } from '../../../protocols/ids.ts';
+import { DAY_MS } from '../../../protocols/time.ts';
+import { isPush, isThreadChange } from '../../policy/forges/forges.ts';
+import { CHECKS_ENDED, type ChecksEnd, REPAIR_TYPE } from '../../policy/repair.ts';
+import { type EventHistoryParts, loadEventHistory } from '../../replica/queries/event-histories.ts';
+import { loadJudgements } from '../../replica/queries/judgements.ts';
+import { isReviewPending } from '../../replica/queries/pending-reviews.ts';
+import { loadSubjectActions } from '../../replica/queries/subject-actions.ts';
+import { getEventRow, loadDecidedEvents } from '../../replica/queries/subject-events.ts';
+import { lookupEventPull } from '../../replica/tables/developed-pulls.ts';
+import { listRecordPositions } from '../../replica/tables/record-positions.ts';
+import { pickNewestHead } from '../../replica/tables/reviews.ts';
+import { getRow } from '../../replica/tables/rows.ts';
+
+/** An older cause starts nothing, for instance after an upgrade. */
+const MAX_CAUSE_AGE_MS = DAY_MS;
+/** A general may see the end of a review a little later than the owner, and is then asked again. */
+const MAX_EARLY_LOOKS = 3;
+
+/**
+ * Returns the events that the records call for at a developer's pull request: one for the developer if it may need a
+ * repair, and one for the general that keeps it a draft. Their ids derive from their causes, so each is written once.
+ * The generals decide by what the forge shows.
+ * @param now wall clock
+ * @returns undefined once the pull request is closed
+ */
+export async function findDueEvents(
+  subject: string,
+  now: number,
+  parts: EventHistoryParts,
+): Promise<readonly MeshEvent[] | undefined> {
+  const { tables } = parts;
+  const newest = pickNewestHead(getRow(tables, 'pull_heads', subject));
+  const { event } = newest === undefined ? {} : await loadEventHistory(newest.eventId, parts);
+  const pull = event?.data.pullRequest;
+  const generation = event && lookupEventPull(event, tables)?.generation;
+  if (event === undefined || pull === undefined || generation === undefined) return [];
+  if (pull.state !== 'open') return undefined;
+  const head = pull.head.sha;
+  // One repair then covers the checks and the findings.
+  if (await isReviewPending(subject, head, parts)) return [];
+  const isFresh = (at = 0) => at > now - MAX_CAUSE_AGE_MS;
+  const ends = (await loadSubjectActions(subject, CHECKS_ENDED, tables)).filter((each) => each.head === head);
+  const checks = ends.at(-1);
+  const reviews = await summarizeReviews(subject, parts);
+  const base = `${subject.slice(0, subject.lastIndexOf('#'))}@refs/heads/${pull.base.ref}`;
+  const push = (await loadDecidedEvents(base, tables)).find(isPush);
+  const causes = [
+    checks?.hasFailed === true && isFresh(getEventRow(checks.eventId, tables)?.at) ? checks.eventId : '',
+    reviews.isSerious && isFresh(reviews.at) ? reviews.state : '',
+    push !== undefined && push.at > generation.created_at && isFresh(push.at) ? push.eventId : '',
+  ];
+  const due = causes.some((cause) => cause !== '') ? [createRepairEvent(event, [head, ...causes], now)] : [];
+  if (checks?.heldBy === undefined || !pull.draft) return due;
+  const looks = Math.min(MAX_EARLY_LOOKS, ends.filter(({ heldBy }) => heldBy === 'reviews').length);
+  return [...due, ...(await createLookEvents(checks, [subject, head, reviews.state, `${looks}`], parts))];
+}
+
+/** `state` differs whenever the open remarks may differ. */
+async function summarizeReviews(subject: string, parts: EventHistoryParts) {
+  const { tables } = parts;
+  const lines = await loadDecidedEvents(subject, tables);
+  const judged = (await loadJudgements(subject, tables)).filter(
+    (each) => each.remarks.length + each.verdicts.length > 0,
+  );
+  const summary = { count: 0, isSerious: false, at: judged.at(-1)?.at ?? 0 };
+  for (const { eventId } of lines) {
+    if (listRecordPositions(eventId, tables, { types: ['done'] }).length === 0) continue;
+    for (const { done } of (await loadEventHistory(eventId, parts)).tasks) {
+      if (done?.result.review === undefined || done.result.review.ofChecks === true) continue;
+      summary.count += 1;
+      summary.at = Math.max(summary.at, done.at);
+      summary.isSerious ||= done.result.answer.findings.some(({ severity }) => isAtLeast(severity, 'high'));
+    }
+  }
+  return { ...summary, state: `${summary.count} ${judged.length} ${lines.filter(isThreadChange).length}` };
+}
+
+/** Older owners send its kind to nobody, and older developers do nothing for a bot. */
+function createRepairEvent(newest: MeshEvent, causes: readonly string[], now: number): MeshEvent {
+  const { dataref: _dataref, severity: _severity, data, ...envelope } = newest;
+  const { action: _action, label: _label, facts: _facts, asked: _asked, ...about } = data;
+  return {
+    ...envelope,
+    id: buildEventId('replay', `repair-${computeDigest([newest.subject, ...causes], 24)}`),
+    causationid: newest.id,
+    type: REPAIR_TYPE,
+    kind: 'status_changed',
+    time: new Date(now).toISOString(),
+    actor: 'mindmesh',
+    actortype: 'bot',
+    authorassociation: 'NONE',
+    data: about,
+  };
+}
+
+/** Replays the end of the checks for the general that saw it. */
+async function createLookEvents(
+  { eventId, general }: ChecksEnd,
+  causes: readonly string[],
+  parts: EventHistoryParts,
+): Promise<readonly MeshEvent[]> {
+  const { event } = await loadEventHistory(eventId, parts);
+  if (event === undefined) return [];
+  const id = buildEventId('replay', `draft-${computeDigest(causes, 24)}`);
+  return [{ ...event, id, causationid: event.id, data: { ...event.data, asked: { generals: [general] } } }];
+}

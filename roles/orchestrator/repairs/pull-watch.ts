@@ -1,0 +1,124 @@
+import { errorMessage } from '../../../protocols/errors.ts';
+import { WIRE_VERSION } from '../../../protocols/names.ts';
+import type { MeshRecord } from '../../../protocols/records/record.ts';
+import { timestamp } from '../../../protocols/time.ts';
+import { REMARKS_JUDGED } from '../../../protocols/verdicts.ts';
+import { CHECKS_ENDED, isRepairEvent } from '../../policy/repair.ts';
+import type { CommittedRecord, Journal } from '../../ports/journal.ts';
+import type { Runtime } from '../../ports/runtime.ts';
+import type { EventHistoryParts } from '../../replica/queries/event-histories.ts';
+import { getEventRow } from '../../replica/queries/subject-events.ts';
+import { getRow, rangeRows } from '../../replica/tables/rows.ts';
+import { DelayQueue } from '../delay-queue.ts';
+import type { RouteRule } from '../routing/rule.ts';
+import { findDueEvents } from './due-events.ts';
+
+export interface PullWatchParts extends EventHistoryParts {
+  readonly journal: EventHistoryParts['journal'] & Pick<Journal, 'append'>;
+  readonly runtime: Runtime;
+  /** Whether this node owns the subject. */
+  readonly isOwner: (subject: string) => boolean;
+}
+
+/** Records come in bursts, and rows of received ones appear a little later than their commit. */
+const DEBOUNCE_MS = 500;
+/** A node that has just started must discover the others. */
+const START_WAIT_MS = 15_000;
+/** Interval at which a node that does not own the subject checks whether the owner has acted, or is gone. */
+const STANDBY_POLL_MS = 60_000;
+
+/**
+ * Follows the open pull requests of developers, and writes the events that their records call for. Stateless: another
+ * owner, or this one after a restart, finds the same events.
+ */
+export class PullWatch {
+  readonly #parts: PullWatchParts;
+  readonly #isRepairRouted: boolean;
+  readonly #open = new Set<string>();
+  readonly #due: DelayQueue;
+  /** One subject at a time, so that no event is written twice. */
+  #working = Promise.resolve();
+  #isRunning = false;
+
+  constructor({ rules }: { readonly rules: readonly RouteRule[] }, parts: PullWatchParts) {
+    this.#parts = parts;
+    this.#isRepairRouted = rules.some(({ match }) => [match.development].flat().includes('repair'));
+    this.#due = new DelayQueue(parts.runtime, (subject) => {
+      this.#working = this.#working.then(() => this.#inspect(subject));
+    });
+  }
+
+  async start(): Promise<void> {
+    this.#isRunning = true;
+    for (const [, row] of await rangeRows(this.#parts.tables, 'code_generations')) {
+      this.#track({ conversationId: row.conversation_id, prNumber: row.pr_number, status: row.status }, START_WAIT_MS);
+    }
+  }
+
+  async stop(): Promise<void> {
+    this.#isRunning = false;
+    this.#due.stop();
+    await this.#working;
+  }
+
+  onCommit({ decoded }: CommittedRecord): void {
+    if (!decoded.ok) return;
+    if (decoded.record.type === 'code-generation') this.#track(decoded.record, DEBOUNCE_MS);
+    if (this.#open.size === 0) return;
+    for (const subject of this.#listAffected(decoded.record)) {
+      if (subject !== undefined && this.#open.has(subject)) this.#schedule(subject, DEBOUNCE_MS);
+    }
+  }
+
+  #track(
+    {
+      conversationId,
+      prNumber,
+      status,
+    }: { conversationId: string; prNumber?: number | null | undefined; status: string },
+    delayMs: number,
+  ): void {
+    if (typeof prNumber !== 'number' || status === 'merged' || status === 'closed') return;
+    const subject = conversationId.replace(/#\d+$/, `#${prNumber}`);
+    this.#open.add(subject);
+    this.#schedule(subject, delayMs);
+  }
+
+  #listAffected(record: MeshRecord): readonly (string | undefined)[] {
+    switch (record.type) {
+      case 'done':
+      case 'dead':
+        return [getEventRow(record.eventId, this.#parts.tables)?.subject];
+      case 'action':
+        return [CHECKS_ENDED.type, REMARKS_JUDGED].includes(record.actionType) ? [record.conversationId] : [];
+      case 'distribution': {
+        if (record.kind !== 'commit_graph') return [record.subject];
+        const [repository] = record.subject.split('@');
+        return [...this.#open].filter((subject) => subject.startsWith(`${repository}#`));
+      }
+      default:
+        return [];
+    }
+  }
+
+  #schedule(subject: string, delayMs: number): void {
+    if (this.#isRunning) this.#due.set(subject, this.#parts.runtime.monotonic() + delayMs);
+  }
+
+  async #inspect(subject: string): Promise<void> {
+    const { journal, tables, runtime, isOwner } = this.#parts;
+    if (!this.#isRunning) return;
+    try {
+      const due = await findDueEvents(subject, timestamp(runtime), this.#parts);
+      if (due === undefined) this.#open.delete(subject);
+      for (const event of due ?? []) {
+        if (getRow(tables, 'ids', event.id) !== undefined || (isRepairEvent(event) && !this.#isRepairRouted)) continue;
+        if (isOwner(subject)) await journal.append({ v: WIRE_VERSION, type: 'event', at: timestamp(runtime), event });
+        else this.#schedule(subject, STANDBY_POLL_MS);
+      }
+    } catch (error) {
+      runtime.log.error({ subject, problem: errorMessage(error) }, 'cannot follow up on a pull request');
+      this.#schedule(subject, STANDBY_POLL_MS);
+    }
+  }
+}

@@ -1,0 +1,20 @@
+import { EventIdSchema } from '../../../protocols/ids.ts';
+import { isEnded } from '../tables/event-history.ts';
+import { pickNewestHead } from '../tables/reviews.ts';
+import { getRow } from '../tables/rows.ts';
+import { type EventHistoryParts, loadEventHistory } from './event-histories.ts';
+
+/** Whether a review of a head is under way. A general that no node offers is not waited for. */
+export async function isReviewPending(subject: string, head: string, parts: EventHistoryParts): Promise<boolean> {
+  const { tables } = parts;
+  const newest = pickNewestHead(getRow(tables, 'pull_heads', subject));
+  const requests = Object.entries(getRow(tables, 'reviews', subject) ?? {}).filter(([, each]) => each.head === head);
+  const ids = [...(newest?.head === head ? [newest.eventId] : []), ...requests.map(([id]) => EventIdSchema.parse(id))];
+  for (const id of new Set(ids)) {
+    if (getRow(tables, 'open', id) === undefined) continue;
+    const { distribution, tasks } = await loadEventHistory(id, parts);
+    if (distribution === undefined) return true;
+    if (tasks.some((task) => distribution.review?.generals.includes(task.general) && !isEnded(task))) return true;
+  }
+  return false;
+}
