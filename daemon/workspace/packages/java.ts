@@ -31,6 +31,7 @@ const MAVEN_PROXIES = ['http', 'https'].map(
 const IDLE_JVM = '/tmp/idle/bin/java';
 const MAVEN_UNRESOLVED =
   /^.*(?:Could not (?:resolve|transfer|find artifact)|could not be resolved|Non-(?:resolvable|parseable)|COMPILATION ERROR)/m;
+const MAX_CAUSE_LINES = 12;
 const GRADLE_SCRIPT = '/tmp/download.gradle';
 /** Resolves all that tests need, and runs none. */
 const SKIP_TESTS =
@@ -64,11 +65,10 @@ export const JAVA: Ecosystem = {
   },
   async install(session, project, changed) {
     const { kept, problems } = limitFolders(findRoots(project));
-    const gradleFolders = findFolders(project, GRADLE_FILE);
     for (const folder of kept) {
-      const problem = gradleFolders.includes(folder)
-        ? await runGradle(session, project, folder, changed !== undefined)
-        : await runMaven(session, folder);
+      const problem = project.has(posix.join(folder, 'pom.xml'))
+        ? await runMaven(session, folder)
+        : await runGradle(session, project, folder, changed !== undefined);
       if (problem !== undefined) problems.push(problem);
     }
     return { problems };
@@ -87,11 +87,16 @@ async function runMaven(session: InstallSession, folder: string): Promise<string
   const flags = ['--batch-mode', '--no-transfer-progress', '--update-snapshots', '--fail-never', `-Djvm=${IDLE_JVM}`];
   const { ok, output } = await session.run(['mvn', ...flags, 'test'], { folder });
   const at = output.search(MAVEN_UNRESOLVED);
-  if (ok && at === -1) return undefined;
-  const notes = output.match(/^mindmesh: .*/gm) ?? [];
-  const cause =
-    at === -1 ? output : [...output.slice(at).replaceAll('-> [Help 1]', '').split('\n', 5), ...notes].join('\n');
-  return describeFailure('mvn', folder, { output: cause });
+  return ok && at === -1 ? undefined : describeCause('mvn', folder, output, at);
+}
+
+/** @param at where the cause begins, which a long trace may follow; -1 if that is unknown */
+function describeCause(command: string, folder: string, output: string, at: number): string {
+  if (at === -1) return describeFailure(command, folder, { output });
+  const lines = output.slice(at).replaceAll('-> [Help 1]', '').split('\n', MAX_CAUSE_LINES);
+  return describeFailure(command, folder, {
+    output: [...lines, ...(output.match(/^mindmesh: .*/gm) ?? [])].join('\n'),
+  });
 }
 
 /** @returns what went wrong */
@@ -104,8 +109,9 @@ async function runGradle(
   await session.write(GRADLE_SCRIPT, SKIP_TESTS);
   const program = project.has(posix.join(folder, 'gradlew')) ? ['sh', './gradlew'] : ['gradle'];
   const flags = ['--quiet', '--continue', '--init-script', GRADLE_SCRIPT, ...(isRenewal ? ['--write-locks'] : [])];
-  const result = await session.run([...program, ...flags, 'test'], { folder });
-  return result.ok ? undefined : describeFailure('gradle', folder, result);
+  const { ok, output } = await session.run([...program, ...flags, 'test'], { folder });
+  if (ok) return undefined;
+  return describeCause('gradle', folder, output, output.search(/^FAILURE: /m));
 }
 
 function parsePom(text: string): Dependency[] {

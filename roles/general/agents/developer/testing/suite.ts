@@ -17,7 +17,7 @@ export interface TestSuite {
 export const JUNIT_OPTION = '--junitxml=/tmp/TEST-pytest.xml';
 
 /** `go test -json` prints an event for each line of output. */
-const GO_JSON_OUTPUT_BYTES = 8 * 2 ** 20;
+const GO_JSON_OUTPUT_BYTES = 32 * 2 ** 20;
 
 /** Returns how many bytes to keep from the end of the output, so that no test counts are cut off. */
 export function getOutputLimit({ argv }: TestSuite, defaultBytes: number): number {

@@ -162,9 +162,10 @@ function detectCargoSuites(facts: RepositoryFacts): readonly TestSuite[] {
 
 /** Tools whose topmost manifest covers everything below it; the first matching name wins. */
 const TOPMOST: readonly (readonly [name: RegExp, command: string])[] = [
+  // Beside Gradle, Maven wins: an old wrapper does not run on a new JDK.
+  [/^pom\.xml$/, 'mvn --offline --batch-mode test'],
   [/^gradlew$/, 'sh ./gradlew --offline test'],
   [/^(?:build|settings)\.gradle(?:\.kts)?$/, 'gradle --offline test'],
-  [/^pom\.xml$/, 'mvn --offline --batch-mode test'],
   [/^mix\.exs$/, 'mix test'],
   [/^phpunit\.xml(?:\.dist)?$/, 'php vendor/bin/phpunit'],
   [/^\.rspec$/, 'bundle exec rspec'],

@@ -131,6 +131,7 @@ const LAYOUTS: readonly (readonly [what: string, files: Files, ...commands: stri
   ],
   ['examples and third-party packages', { 'vendor/a/go.mod': '', 'node_modules/b/package.json': packageJson('x') }],
   ['fuzz targets', { 'Cargo.toml': '', 'fuzz/Cargo.toml': 'cargo-fuzz = true' }, 'cargo test --offline'],
+  ['Maven beside Gradle', { 'pom.xml': '', gradlew: '' }, 'mvn --offline --batch-mode test'],
   ['nothing to go by', { 'README.md': '' }],
 ];
 
