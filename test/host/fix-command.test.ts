@@ -5,6 +5,7 @@ import { StoryMesh } from '../e2e/story-mesh.ts';
 import { isVerified } from '../support/github-lab/git-objects.ts';
 import { applySuggestion } from '../support/github-lab/suggestions.ts';
 import { waitFor } from '../support/wait-for.ts';
+import { PullStory } from './developer-pull-story.ts';
 import { needTool } from './need.ts';
 
 const RequestSchema = z.object({ messages: z.array(z.object({ content: z.unknown() })) });
@@ -21,7 +22,7 @@ describe('/mindmesh fix', () => {
   before(async () => {
     needTool('git');
     needTool('bwrap');
-    story = await StoryMesh.start({ as: 'app', names: ['unused'] });
+    story = await StoryMesh.start({ as: 'app', names: ['rebate'] });
   });
   after(() => story?.stop());
 
@@ -179,6 +180,18 @@ describe('/mindmesh fix', () => {
     assert.deepEqual([answers.length, await pull.commits(), pull.suggestions().length], [1, [], 1]);
     assert.match(answers[0] ?? '', /^Nothing was pushed.* accepts no commit/);
     assert.match(pull.prompts(DEVELOPER)[0] ?? '', /<<<REVIEW \w+\n[^\n]*This refunds\./);
+  });
+
+  test('on the developer’s own pull request it is answered once, like any comment', async () => {
+    const pull = await PullStory.open('rebate', story);
+    const edits = [{ search: 'export const', replace: '// A tenth.\nexport const' }];
+    pull.script(/mindmesh fix say how much/, { notes: 'It says how much.', edits });
+    const head = await pull.head();
+    await story.lab.as('alice').comment(pull.number, '/mindmesh fix say how much');
+    const answers = await pull.said(/^### Developer/);
+    const commits = await story.lab.bare().commitsBetween(head, await pull.head());
+    assert.deepEqual([answers.length, commits.length, await pull.comments(/No agent/)], [1, 1, []]);
+    assert.match(answers[0] ?? '', /It says how much\./);
   });
 
   test('it is answered where nothing can be done', async () => {
