@@ -4,7 +4,7 @@ import { pipeline } from 'node:stream/promises';
 import { createSecureContext, type SecureContext, TLSSocket } from 'node:tls';
 import { errorMessage } from '../../../protocols/errors.ts';
 import { getProcessNetwork, hideProxySecrets } from '../../network/settings.ts';
-import { createServerIdentity } from './certificate.ts';
+import { createServerIdentity, type ServerIdentity } from './certificate.ts';
 import { Downloader } from './download.ts';
 import type { Registry } from './registries.ts';
 
@@ -29,10 +29,13 @@ export class RegistryGate {
   readonly #sockets = new Set<Duplex>();
   readonly #notes = new Set<string>();
 
-  constructor(registries: readonly Registry[]) {
-    this.#registries = registries.toSorted((a, b) => b.prefix.length - a.prefix.length);
+  static async create(registries: readonly Registry[]): Promise<RegistryGate> {
     const hosts = new Set(['localhost', ...registries.map(({ prefix }) => new URL(prefix).hostname)]);
-    const { authority, ...identity } = createServerIdentity([...hosts]);
+    return new RegistryGate(registries, await createServerIdentity([...hosts]));
+  }
+
+  private constructor(registries: readonly Registry[], { authority, ...identity }: ServerIdentity) {
+    this.#registries = registries.toSorted((a, b) => b.prefix.length - a.prefix.length);
     this.authority = authority;
     this.#context = createSecureContext(identity);
     this.server = createServer((request, response) => void this.#answer(request, response));

@@ -53,9 +53,9 @@ export async function runSession<T>(
   { tree, content, access, archive, signal }: SessionPlan,
   work: (session: InstallSession) => Promise<T>,
 ): Promise<{ readonly value: T } | { readonly problem: string }> {
+  const gate = await RegistryGate.create(access.flatMap(({ registries }) => registries));
   const dir = await mkdtemp(join(tmpdir(), 'mindmesh-gate-'));
   const sockets = { [GATE_SOCKET]: join(dir, 'gate'), [CONTROL_SOCKET]: join(dir, 'control') };
-  const gate = new RegistryGate(access.flatMap(({ registries }) => registries));
   const control = createServer();
   const stop = new AbortController();
   const file = openSync(archive, 'w', 0o600);
