@@ -135,6 +135,9 @@ routes: [{match: {kind: pr_created, branch: main}, generals: [security]}]
     assert.deepEqual([refused.code, rig.asked.length], [2, 0]);
     assert.match(refused.err, /only if you name it\nfix: .*--config/);
   }
+  const below = await rig.review(['--base', 'main'], { cwd: join(rig.root, 'src') });
+  assert.deepEqual([below.code, rig.asked.length], [2, 0]);
+  assert.match(below.err, /--config \.\.\/mindmesh\.yaml/);
 
   const view = await rig.json(['--base', 'main', '--config', 'mindmesh.yaml']);
   assert.deepEqual(

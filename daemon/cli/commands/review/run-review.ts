@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { devNull } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import type { ReviewProgress, ReviewRequest, ReviewView } from '../../../../protocols/api/review.ts';
 import { MeshError } from '../../../../protocols/errors.ts';
 import { CONFIG_FILE, loadClientConfig } from '../../../config/load.ts';
@@ -41,8 +41,19 @@ export async function runReview(
 function chooseConfigFile(args: Args, { env, cwd }: Terminal): string {
   const named = getString(args, 'config') ?? (env.MINDMESH_CONFIG || undefined);
   if (named !== undefined) return named;
-  if (!existsSync(join(cwd, CONFIG_FILE))) return devNull;
-  const problem = `this folder has a ${CONFIG_FILE}, which a review reads only if you name it`;
-  const fix = `If you trust it, add --config ${CONFIG_FILE}. Otherwise add --config ${devNull}.`;
+  const folder = listCheckoutFolders(cwd).find((each) => existsSync(join(each, CONFIG_FILE)));
+  if (folder === undefined) return devNull;
+  const problem = `this ${folder === cwd ? 'folder' : 'checkout'} has a ${CONFIG_FILE}, which a review reads only if you name it`;
+  const fix = `If you trust it, add --config ${relative(cwd, join(folder, CONFIG_FILE))}. Otherwise add --config ${devNull}.`;
   throw new MeshError('usage', { problem }, { fix });
+}
+
+/** Returns the folder, and those above it up to the root of its checkout if it is in one. */
+function listCheckoutFolders(start: string): readonly string[] {
+  const folders = [start];
+  for (let folder = start; !existsSync(join(folder, '.git')); folder = dirname(folder)) {
+    if (folder === dirname(folder)) return [start];
+    folders.push(dirname(folder));
+  }
+  return folders;
 }
