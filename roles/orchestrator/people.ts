@@ -24,6 +24,7 @@ import {
   isAddedByNonApprover,
 } from '../replica/queries/permissions.ts';
 import { selectTasksForOrder } from '../replica/queries/session-orders.ts';
+import { buildStopRecords, isIssueClosing } from '../replica/queries/stop-work.ts';
 import { findNewestHead, loadOpenSubjectEventIds } from '../replica/queries/subject-events.ts';
 import { lookupEventPull, resolveTrust } from '../replica/tables/developed-pulls.ts';
 import { developmentKey } from '../replica/tables/developments.ts';
@@ -31,7 +32,6 @@ import { isEnded } from '../replica/tables/event-history.ts';
 import { getRow, rangeRows } from '../replica/tables/rows.ts';
 import type { AwaitedPermissions } from './awaited-permissions.ts';
 import { buildRelayRecords, findRelays } from './issues/relay.ts';
-import { buildStopRecords, isIssueClosing } from './issues/stop-work.ts';
 import type { EventStanding } from './routing/rule.ts';
 
 /** Who may approve, and where approval is required. */

@@ -34,7 +34,7 @@ async function explainUnmet(name: CommentCommand['name'], comment: DecidedCommen
   const generals = [...distribution.slots, ...distribution.waiting].map(({ general }) => general);
   switch (name) {
     case 'ok':
-      return explainApproval(comment, parts);
+      return event.kind === 'issue_commented' ? explainApproval(comment, parts) : explainCommitApproval(event, parts);
     case 'pause':
     case 'resume':
     case 'cancel':
@@ -82,6 +82,15 @@ async function explainApproval({ event, distribution }: DecidedComment, parts: E
   if (state.is === 'building') return 'This text is being built already.';
   if (state.is !== 'proposed') return undefined;
   return `This text is built already: #${state.pull}. Ask for changes there, or close it and approve again.`;
+}
+
+/** Explains an approval of a commit that no agent has asked for. */
+async function explainCommitApproval({ id, subject }: MeshEvent, { tables }: EventHistoryParts) {
+  const approvals = await rangeRows(tables, 'approvals', { prefix: tableKey(subject, '') });
+  const own = approvals.filter(([, { eventId }]) => eventId === id).map(([key]) => key);
+  const asked = await rangeRows(tables, 'approvals_asked');
+  if (own.length === 0 || asked.some(([, row]) => own.includes(tableKey(row.subject, row.textHash)))) return undefined;
+  return 'No agent is waiting for this approval; it holds if one asks. A merge needs an approving review instead.';
 }
 
 /** Whether a session of the subject got an order with this comment, or a later one that replaced it. */

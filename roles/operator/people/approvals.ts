@@ -14,6 +14,7 @@ import { KEY_SEPARATOR, sortable, type Tables, tableKey } from '../../ports/tabl
 import { type ConversationRow, getConversation } from '../../replica/queries/conversation.ts';
 import { findApprovalRound } from '../../replica/queries/developments.ts';
 import { loadEventHistory } from '../../replica/queries/event-histories.ts';
+import { buildStopRecords } from '../../replica/queries/stop-work.ts';
 import { resolveKnownSubject } from '../../replica/tables/repository-names.ts';
 import { getRow, type Row, rangeRows } from '../../replica/tables/rows.ts';
 import { paginate, sortAfter } from '../paging.ts';
@@ -78,7 +79,14 @@ export class Approvals {
     };
     await this.#parts.journal.append({ v: WIRE_VERSION, type: 'approval', at, ...approval });
     if (verdict === 'approved' && ready?.textHash === line.textHash) await this.#notifyOwner(ready, by, at);
+    if (verdict === 'denied') await this.#stopDevelopment(line, by, at);
     return { ...line, state: verdict, saidAt: at, ...decision };
+  }
+
+  async #stopDevelopment({ subject, textHash }: ApprovalLine, actor: string, at: number): Promise<void> {
+    const stop = { subject, actor, time: new Date(at).toISOString() };
+    for (const record of await buildStopRecords(stop, { at, textHash }, this.#parts))
+      await this.#parts.journal.append(record);
   }
 
   /** Adds what an approval covers: the text, and how the product owner understood it. */

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { effectKey } from '../../../../protocols/effects.ts';
 import { MeshError } from '../../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../../protocols/event.ts';
 import { CommandReplies } from '../../../../roles/people/command-replies.ts';
@@ -99,6 +100,21 @@ test('people / replies / a question that goes to nobody is not acknowledged', as
   await runtime.advance(1);
   assert.match(String(effects.done[0]?.body), /^No agent is available for `\/mindmesh ask`/);
 });
+
+for (const isAsked of [false, true]) {
+  test(`people / replies / the approval of a commit gets ${isAsked ? 'a reaction' : 'the reason'} if ${isAsked ? 'an' : 'no'} agent waits for it`, async () => {
+    const { effects, replies, takeIn, decide, replica, runtime } = await world();
+    replies();
+    const text = { v: 1, at: runtime.wall(), subject: 'acme/app#7', textHash: 'a'.repeat(40) } as const;
+    const task = { eventId: records.eventId(2), slot: records.SLOT };
+    const question = { ...task, key: effectKey(task.eventId, task.slot, 'a'), general: 'reviewer', what: 'a review' };
+    if (isAsked) await replica.append({ ...text, type: 'approval-asked', ...question });
+    await takeIn(comment('/mindmesh ok aaaaaaa', { kind: 'pr_commented', subject: text.subject }));
+    await replica.append({ ...text, type: 'approval', verdict: 'approved', by: 'ada', via: 'comment', eventId: ID });
+    await decide();
+    assert.match(JSON.stringify(effects.done.map(({ body }) => body)), isAsked ? /"\+1"/ : /No agent is waiting/);
+  });
+}
 
 const UNHEARD: readonly { id: string; event: MeshEvent }[] = [
   { id: 'a stranger', event: comment('/mindmesh aprove', { authorassociation: 'NONE' }) },

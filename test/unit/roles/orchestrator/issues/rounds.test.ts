@@ -2,7 +2,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MeshRecord } from '../../../../../protocols/records/record.ts';
 import { findGrant } from '../../../../../roles/general/development/grant.ts';
+import { Approvals } from '../../../../../roles/operator/people/approvals.ts';
 import type { PeopleOptions } from '../../../../../roles/orchestrator/people.ts';
+import { issueEvent } from '../../../../fakes/events.ts';
+import { recordsOn } from '../../../../fakes/general-node.ts';
+import { ADDRESSES } from '../../../../fakes/platform.ts';
 import { eventId } from '../../../../fakes/records.ts';
 import { startedNode } from '../../../../fakes/replica-node.ts';
 import { CODE, HASH, IssueOwner, SUBJECT } from './issue-owner.ts';
@@ -30,6 +34,16 @@ test('orchestrator / rounds / closing the issue or denying its text cancels its 
     assert.deepEqual(listCancelled(await stop(owner)), owner.began.map(eventId));
     assert.deepEqual(listCancelled(await stop(owner)), []);
   }
+});
+
+test('orchestrator / rounds / a denial on the command line cancels the development too', async () => {
+  const owner = await building();
+  await owner.knows({ status: 'ready_for_dev' });
+  const { replica: journal, disk: tables, runtime } = owner.node;
+  await runtime.advance(Math.max(0, Date.parse(issueEvent().time) - runtime.wall()));
+  const desk = new Approvals({ journal, tables, runtime, isWanted: () => true, org: 'acme', addresses: ADDRESSES });
+  await desk.decide({ subject: SUBJECT, hash: HASH, verdict: 'denied' });
+  assert.deepEqual(listCancelled(await recordsOn(tables)), owner.began.map(eventId));
 });
 
 test('orchestrator / rounds / a closing that is delivered late, or replayed, cancels nothing', async () => {

@@ -4,10 +4,13 @@ import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { DEVELOPER } from '../../policy/development.ts';
 import { parseSplit, withNumber } from '../../policy/issue-plan.ts';
 import { buildOrderRecords } from '../../policy/session-order.ts';
-import { getConversation } from '../../replica/queries/conversation.ts';
-import { type EventHistoryParts, loadEventHistory } from '../../replica/queries/event-histories.ts';
-import { selectTasksForOrder } from '../../replica/queries/session-orders.ts';
-import { loadOpenSubjectEventIds } from '../../replica/queries/subject-events.ts';
+import { getConversation } from './conversation.ts';
+import { type EventHistoryParts, loadEventHistory } from './event-histories.ts';
+import { selectTasksForOrder } from './session-orders.ts';
+import { loadOpenSubjectEventIds } from './subject-events.ts';
+
+/** Who stops the work on which issue, and when by the forge's clock. */
+type Stop = Pick<MeshEvent, 'subject' | 'actor' | 'time'>;
 
 /** A replay repeats no act of a person. */
 export function isIssueClosing({ kind, causationid, data: { issue } }: MeshEvent): boolean {
@@ -20,7 +23,7 @@ export function isIssueClosing({ kind, causationid, data: { issue } }: MeshEvent
  * @param textHash only the development of this text. Default: of any.
  */
 export async function buildStopRecords(
-  event: MeshEvent,
+  event: Stop,
   { at, textHash }: { readonly at: number; readonly textHash?: string },
   parts: EventHistoryParts,
 ): Promise<MeshRecord[]> {
@@ -35,7 +38,7 @@ export async function buildStopRecords(
 }
 
 async function buildCancellations(
-  { subject, actor: by, time }: MeshEvent,
+  { subject, actor: by, time }: Stop,
   { at, textHash }: { readonly at: number; readonly textHash?: string | undefined },
   parts: EventHistoryParts,
 ): Promise<MeshRecord[]> {
