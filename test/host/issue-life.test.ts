@@ -107,6 +107,34 @@ describe('an issue off the straight way', () => {
     assert.equal((await listSaid(issue, '/mindmesh ok ')).length, 3);
   });
 
+  it('host / issue / a question of the developer is answered in a comment, and the next approval builds with it', {
+    timeout: 400_000,
+  }, async () => {
+    const alice = story.lab.as('alice');
+    const isOfIssue = (request: ChatCompletionRequest) => JSON.stringify(request.messages).includes('It is unclear.');
+    const decline = { kind: 'question', text: 'Gross or net?' };
+    const plan = { summary: 'Unknown.', kind: 'feature', files: [], tests: [], wants: [], confidence: 0.2, decline };
+    story.model.prependFixture({
+      match: {
+        predicate: (request) =>
+          isOfIssue(request) &&
+          JSON.stringify(request.response_format).includes('"plan"') &&
+          !JSON.stringify(request.messages).includes('Net, please.'),
+      },
+      response: { content: JSON.stringify(plan) },
+    });
+    const issue = await alice.openIssue({ title: 'A rebate for totals', body: 'There should be one. It is unclear.' });
+    await said(issue, QUESTION);
+    await alice.comment(issue, ANSWER);
+    await approve(issue, await said(issue, '/mindmesh ok '));
+    assert.match(await said(issue, decline.text), /Answer in a comment and approve the issue again/);
+    await ended();
+    await alice.comment(issue, 'Net, please.');
+    await approve(issue, await said(issue, '/mindmesh ok ', 2));
+    await pulled(issue);
+    await ended();
+  });
+
   it('host / issue / is split as approved, and each part is built once when the one before it is merged', {
     timeout: 400_000,
   }, async () => {

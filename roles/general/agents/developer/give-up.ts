@@ -33,11 +33,11 @@ const TOO_LARGE: Omit<Obstacle, 'why'> = {
 const DECLINES: Readonly<Record<Decline['kind'], Pick<Obstacle, 'what' | 'way'>>> = {
   'not-here': {
     what: 'this cannot be done in this repository.',
-    way: { issue: 'If it can, say how in the text of the issue and approve it again', review: 'If it can, say how' },
+    way: { issue: 'If it can, say how in a comment and approve the issue again', review: 'If it can, say how' },
   },
   question: {
     what: 'a question is open.',
-    way: { issue: 'Add the answer to the text of the issue and approve it again', review: 'Answer it' },
+    way: { issue: 'Answer in a comment and approve the issue again', review: 'Answer it' },
   },
 };
 

@@ -122,7 +122,7 @@ export function collectPaths(changes: readonly Change[], group: 'files' | 'tests
 
 /** Matches roles/general/agents/deployment/pull-monitor.ts, which gets no event if a repository has no checks. */
 const DRAFT_NOTE =
-  'This draft is marked as ready for review automatically once its checks have passed. If the repository has no checks, mark it as ready yourself.';
+  'This draft is marked as ready for review automatically once its checks have passed and no finding of the reviewers blocks it. If the repository has no checks, mark it as ready yourself.';
 
 /** Starts with what a reviewer wants to know first, and attributes the text to the model. */
 export function formatPullDescription(

@@ -169,7 +169,7 @@ describe('names', () => {
     assert.doesNotMatch(text, /!\[|Co-authored|@octocat/);
     assert.match(
       text,
-      /ready for review automatically once its checks have passed\. If the repository has no checks, mark it/,
+      /ready for review automatically once its checks have passed and no finding .* blocks it\. If the repository has no checks, mark it/,
     );
   });
 });
