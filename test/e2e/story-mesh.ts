@@ -24,6 +24,7 @@ export interface StoryMeshOptions {
   /** Default: false, because the check of the story fails for no reason. */
   readonly isRepairing?: boolean;
   readonly routes?: readonly object[];
+  readonly env?: Readonly<Record<string, string>>;
   /** Merged into the configuration of every node. */
   readonly overrides?: Readonly<Record<string, unknown>>;
 }
@@ -56,6 +57,7 @@ export class StoryMesh {
     names = [],
     agents,
     routes = [],
+    env,
     overrides,
     isRepairing,
   }: StoryMeshOptions): Promise<StoryMesh> {
@@ -69,6 +71,7 @@ export class StoryMesh {
     const own = as === 'app' ? { app: { id: lab.app.id, privateKey: { env: 'OWN' } } } : { token: { env: 'OWN' } };
     const { mesh, end } = await testMesh({
       env: {
+        ...env,
         OWN: as === 'app' ? lab.privateKey : ACCOUNTS['mesh-bot'].token,
         OPENAI_BASE_URL: `${model.url}/v1`,
         OPENAI_API_KEY: 'test',

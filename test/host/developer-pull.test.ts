@@ -1,23 +1,38 @@
 import assert from 'node:assert/strict';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
+import { FILES } from '../e2e/issue-story.ts';
 import { StoryMesh } from '../e2e/story-mesh.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { PullStory } from './developer-pull-story.ts';
 import { needTool } from './need.ts';
+import { startRegistry } from './package-sources.ts';
 
 const LONG = { timeout: 240_000 };
 
 describe('host / developer / the life of its pull request', () => {
   let story: StoryMesh;
   let pull: PullStory;
+  let dir: string;
+  let registry: Awaited<ReturnType<typeof startRegistry>>;
+  let onDownload = () => {};
 
   before(async () => {
     needTool('git');
     needTool('bwrap');
-    story = await StoryMesh.start({ as: 'app', names: ['rebate'], isRepairing: true });
+    dir = await mkdtemp(join(tmpdir(), 'mindmesh-registry-'));
+    registry = await startRegistry(dir, join(dir, 'a-script-ran'), () => onDownload());
+    const env = { npm_config_registry: registry.url };
+    story = await StoryMesh.start({ as: 'app', names: ['rebate'], isRepairing: true, env });
     pull = await PullStory.open('rebate', story);
   });
-  after(() => story?.stop());
+  after(async () => {
+    await story?.stop();
+    await registry?.close();
+    await rm(dir, { recursive: true, force: true });
+  });
 
   it('a comment is answered with the conversation before it, but without the words of a stranger', LONG, async () => {
     const asked = pull.prompts().length;
@@ -181,5 +196,36 @@ describe('host / developer / the life of its pull request', () => {
     assert.equal(await lab.bare().text(['log', '-1', '--format=%P', pull.branch]), `${head} ${tip}`);
     assert.equal(await lab.bare().text(['diff', '--name-only', head, pull.branch]), 'NEWS.md');
     assert.equal(pull.prompts().length, asked);
+  });
+
+  it('an installation that a kill interrupts is repeated, and there is one commit and one answer', LONG, async () => {
+    const { lab } = story;
+    const [head, kill] = [await pull.head(), story.mesh.child('general')];
+    onDownload = () => kill?.signal('SIGKILL');
+    const manifest = { ...JSON.parse(FILES['package.json']), dependencies: { half: '^1.0.0' } };
+    const files = { 'package.json': JSON.stringify(manifest), 'test/half.test.js': "import 'half';\n" };
+    const tip = await lab.as('alice').push({ branch: 'main', files });
+    await story.restart('general', kill);
+    const answers = await pull.said(/Repair 2 of at most 2, for the new commits/);
+    assert.equal(answers.length, 1);
+    assert.match(answers.join(), /These tests pass[\s\S]*3 ran: 3 passed/);
+    assert.equal(await lab.bare().text(['log', '-1', '--format=%P', pull.branch]), `${head} ${tip}`);
+  });
+
+  it('an approved pull request joins the merge queue once, also across a kill', LONG, async () => {
+    const { lab } = story;
+    lab.mergeability.rules.isQueueRequired = true;
+    await lab.as('ci').check(await pull.head(), { name: 'lint', conclusion: 'success' });
+    await story.settled();
+    const kill = story.mesh.child('general');
+    let isRefused = false;
+    story.onRequest = (_method, path) => {
+      if (isRefused && path === '/graphql') kill?.signal('SIGKILL');
+      isRefused ||= path.endsWith('/merge');
+    };
+    await lab.as('bob').review(pull.number, { event: 'APPROVE' });
+    await story.restart('general', kill);
+    await pull.until('it is in the queue', () => lab.mergeability.queue.length > 0);
+    assert.deepEqual(lab.mergeability.queue, [pull.number]);
   });
 });

@@ -102,6 +102,19 @@ test('host / developer / after that pull request is closed, another text gets a 
   });
 });
 
+test('host / developer / after 30 comments and reviews it says once that it stops', async () => {
+  await withWorld(async (world) => {
+    const node = await developed(world, new MemoryDisk());
+    for (let round = 0; round < 32; round++) {
+      const event = world.reviewed('Why the sum?');
+      await node.general.offer(OWNER, offered(event));
+      await finished(node, event);
+    }
+    const notices = world.issues.ofAgents.filter(({ body }) => body.includes('I take up at most 30'));
+    assert.deepEqual([world.model.asked.length, notices.length], [30, 1]);
+  });
+});
+
 const UNHEARD: readonly { id: string; says: number; review: (world: DeveloperWorld) => MeshEvent }[] = [
   {
     id: 'a stranger',

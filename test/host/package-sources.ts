@@ -1,5 +1,6 @@
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
@@ -54,6 +55,39 @@ export function makeWheel(dir: string): void {
       .map((name) => `${name === 'halves.py' ? name : `${info}/${name}`},,\n`)
       .join(''),
   });
+}
+
+/** Starts a registry with one package, which has a program, and a script that must not run. */
+export async function startRegistry(dir: string, marker: string, onRequest = () => {}) {
+  const half = {
+    name: 'half',
+    version: '1.0.0',
+    type: 'module',
+    main: 'index.js',
+    bin: { halves: 'bin.js' },
+    scripts: { postinstall: `touch ${marker}` },
+  };
+  await mkdir(join(dir, 'package'), { recursive: true });
+  await writeFile(join(dir, 'package/package.json'), JSON.stringify(half));
+  await writeFile(join(dir, 'package/index.js'), 'export const half = (n) => n / 2;\n');
+  await writeFile(join(dir, 'package/bin.js'), "#!/usr/bin/env node\nconsole.log('it has a program');\n");
+  execFileSync('tar', ['-czf', join(dir, 'half.tgz'), '-C', dir, 'package']);
+  const asked: string[] = [];
+  const logins = new Set<string | undefined>();
+  const server = createServer((request, response) => {
+    onRequest();
+    asked.push(request.url ?? '');
+    logins.add(request.headers.authorization);
+    const { port } = server.address() as AddressInfo;
+    const dist = { tarball: `http://127.0.0.1:${port}/half.tgz` };
+    const packument = { name: 'half', 'dist-tags': { latest: '1.0.0' }, versions: { '1.0.0': { ...half, dist } } };
+    if (request.url === '/half') response.end(JSON.stringify(packument));
+    else if (request.url === '/half.tgz') response.end(readFileSync(join(dir, 'half.tgz')));
+    else response.writeHead(404).end('{}');
+  });
+  await new Promise<void>((done) => server.listen(0, '127.0.0.1', done));
+  const close = () => new Promise((done) => server.close(done));
+  return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, asked, logins, close };
 }
 
 /** Starts an empty index of Python packages. @returns its URL, and how to close it */

@@ -1,9 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { existsSync } from 'node:fs';
+import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -16,43 +14,11 @@ import { never, reportTests, withBuilds } from './build-world.ts';
 import { changing, developWith, planning, promptOf, whole } from './developer-script.ts';
 import { BRANCH, withRepository } from './developer-world.ts';
 import { needTool } from './need.ts';
-import { makeWheel, startEmptyIndex, withEnv } from './package-sources.ts';
+import { makeWheel, startEmptyIndex, startRegistry, withEnv } from './package-sources.ts';
 
 const TEST = "import { half } from 'half';\nimport { test } from 'node:test';\ntest('half', () => half(4));\n";
 const manifest = (dependencies: object) =>
   JSON.stringify({ name: 'app', type: 'module', scripts: { test: 'halves && node --test' }, dependencies });
-
-/** Starts a registry with one package, which has a program, and a script that must not run. */
-async function startRegistry(dir: string, marker: string) {
-  const half = {
-    name: 'half',
-    version: '1.0.0',
-    type: 'module',
-    main: 'index.js',
-    bin: { halves: 'bin.js' },
-    scripts: { postinstall: `touch ${marker}` },
-  };
-  await mkdir(join(dir, 'package'), { recursive: true });
-  await writeFile(join(dir, 'package/package.json'), JSON.stringify(half));
-  await writeFile(join(dir, 'package/index.js'), 'export const half = (n) => n / 2;\n');
-  await writeFile(join(dir, 'package/bin.js'), "#!/usr/bin/env node\nconsole.log('it has a program');\n");
-  execFileSync('tar', ['-czf', join(dir, 'half.tgz'), '-C', dir, 'package']);
-  const asked: string[] = [];
-  const logins = new Set<string | undefined>();
-  const server = createServer((request, response) => {
-    asked.push(request.url ?? '');
-    logins.add(request.headers.authorization);
-    const { port } = server.address() as AddressInfo;
-    const dist = { tarball: `http://127.0.0.1:${port}/half.tgz` };
-    const packument = { name: 'half', 'dist-tags': { latest: '1.0.0' }, versions: { '1.0.0': { ...half, dist } } };
-    if (request.url === '/half') response.end(JSON.stringify(packument));
-    else if (request.url === '/half.tgz') response.end(readFileSync(join(dir, 'half.tgz')));
-    else response.writeHead(404).end('{}');
-  });
-  await new Promise<void>((done) => server.listen(0, '127.0.0.1', done));
-  const close = () => new Promise((done) => server.close(done));
-  return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, asked, logins, close };
-}
 
 test('host / workspace / tests have the packages that the branch requires, fetched once, and none of their scripts has run', async () => {
   needTool('git');
