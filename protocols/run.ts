@@ -59,7 +59,7 @@ const folder = z
     'is not a folder below the root of the repository',
   );
 /** Stricter than git (git-check-ref-format): no name with another meaning in a shell or at a forge. */
-const branch = z
+export const RunBranchSchema = z
   .string()
   .max(200)
   .regex(
@@ -108,7 +108,7 @@ export const DocsRunSpecSchema = z.strictObject({
   repositoryUrl: gitUrl.describe('Repository with .taskmaster/tasks/tasks.json, which receives the documentation.'),
   workingDirectory: folder.default('.').describe('Folder in the repository that contains .taskmaster.'),
   tag,
-  sourceBranch: branch.describe('Branch from which the run starts and to which its pull request goes.'),
+  sourceBranch: RunBranchSchema.describe('Branch from which the run starts and to which its pull request goes.'),
   model: model.optional().describe('Model of the agent. Default: the one of the configuration.'),
   githubUser: githubUser.describe(
     'GitHub user whose Secret (github-ssh-<user> or github-pat-<user>) gives access to the repository.',
@@ -156,10 +156,10 @@ export const CodeRunSpecSchema = z.strictObject({
   repositoryUrl: gitUrl.describe('Repository that receives the code.'),
   docsRepositoryUrl: gitUrl.describe('Platform repository with the description of the task.'),
   docsProjectDirectory: folder.default('.').describe('Folder in the platform repository that contains .taskmaster.'),
-  docsBranch: branch.default('main').describe('Branch of the platform repository.'),
-  targetBranch: branch
-    .optional()
-    .describe('Branch from which the run starts and to which its pull request goes. Default: that of the repository.'),
+  docsBranch: RunBranchSchema.default('main').describe('Branch of the platform repository.'),
+  targetBranch: RunBranchSchema.optional().describe(
+    'Branch from which the run starts and to which its pull request goes. Default: that of the repository.',
+  ),
   workingDirectory: folder.default('.').describe('Folder in the repository where the agent works.'),
   model: model.optional().describe('Model of the agent. Default: the one of the configuration.'),
   githubUser: githubUser.describe(

@@ -11,6 +11,7 @@ import { withWhyCommand } from './agents/reviewer/why.ts';
 import { withRepositorySettings } from './agents/reviewer/with-settings.ts';
 import type { AgentOptions, AgentParts } from './context/agent-parts.ts';
 import { createToolLoop } from './loop/tool-loop.ts';
+import { createFixAgents } from './runs/fix-run.ts';
 import { withCodingRun } from './runs/handler.ts';
 import { createLentRun, isLentRun } from './runs/lent-run.ts';
 import { createSettingsCache } from './settings/settings-cache.ts';
@@ -39,12 +40,13 @@ export function createAgentHandlers(options: AgentOptions, baseParts: AgentParts
   const selectHandler = (general: string) => own.get(general) ?? (isDeploying(general) ? deploying : next);
   const lent = toAgentHandler(createToolLoop(options, withoutAccess(baseParts)));
   const inRun = toAgentHandler(createLentRun(options, baseParts));
+  const fixAgents = createFixAgents(options, parts);
   const { sample } = baseParts;
   const inSample =
     sample && createAgentHandlers(options, { ...withoutAccess(baseParts), forge: sample.forge, offline: 'findings' });
   return (general) => {
     const talking = withWhyCommand(withConversations(selectHandler(general), options, parts), options, parts);
-    const own = general === 'developer-general' ? withFixCommand(talking, options, parts) : talking;
+    const own = general === 'developer-general' ? withFixCommand(talking, fixAgents, options, parts) : talking;
     return (runner, context, session) => {
       const { event } = context;
       const isSample = inSample !== undefined && event.repository === sample?.repository;

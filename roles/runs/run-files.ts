@@ -6,6 +6,7 @@ import type { Templates } from '../ports/templates.ts';
 const COMMON_FILES = [
   'branch.sh',
   'commit-message.mjs',
+  'app-commits.mjs',
   'sign-in.sh',
   'agent.sh',
   'follow-agent.mjs',

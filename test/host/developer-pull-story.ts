@@ -33,8 +33,8 @@ export class PullStory {
     this.#name = name;
   }
 
-  static async open(name: string, story: StoryMesh): Promise<PullStory> {
-    const issue = new IssueStory({ name, builder: 'developer', login: story.login }, story);
+  static async open(name: string, story: StoryMesh, builder: 'developer' | 'agent' = 'developer'): Promise<PullStory> {
+    const issue = new IssueStory({ name, builder, login: story.login }, story);
     for (const state of ['opened', 'answered', 'approved', 'built'] as const) {
       if (issue.acts(state)) await issue.act(state);
       await issue.follows(state);

@@ -141,6 +141,17 @@ describe('/mindmesh fix', () => {
     );
   });
 
+  test('without findings, the failed checks are mended from their logs', async () => {
+    const pull = await openPull('failing', 'bob');
+    story.lab.jobLogs.text = '##[error]a fee of -6';
+    await story.lab
+      .as('ci')
+      .check((await story.lab.bare().tip('failing')) ?? '', { name: 'unit', conclusion: 'failure' });
+    await story.lab.as('alice').comment(pull.number, '/mindmesh fix');
+    assert.deepEqual([(await pull.answers()).length, (await pull.commits()).length], [1, 1]);
+    assert.match(pull.prompts(DEVELOPER)[0] ?? '', /<<<CHECKS \w+\n=== unit: failure[\s\S]*a fee of -6/);
+  });
+
   test('a stranger’s pull request gets one review with what can be committed, also across kills', async () => {
     const pull = await openPull('stranger', 'mallory');
     await story.lab.as('mallory').comment(pull.number, '/mindmesh fix add my key');
@@ -198,7 +209,10 @@ describe('/mindmesh fix', () => {
     const pull = await openPull('clean', 'bob');
     const alice = story.lab.as('alice');
     await alice.comment(pull.number, '/mindmesh fix');
-    assert.match((await pull.answers())[0] ?? '', /No changes were made\. No finding is open.*`\/mindmesh fix WHAT`/);
+    assert.match(
+      (await pull.answers())[0] ?? '',
+      /No changes were made\. No finding is open, and no check has failed.*`\/mindmesh fix WHAT`/,
+    );
     await alice.editPull(pull.number, { state: 'closed' });
     await alice.comment(pull.number, '/mindmesh fix the fee');
     assert.match((await pull.answers(2))[1] ?? '', /This pull request is closed/);

@@ -41,8 +41,15 @@ export function composeJobSpecs(config: Config, { platform, gatewayUrl, lent }: 
       return withTokens(withoutOwnAccess(await render({ ...requested, task }, token)), git);
     }
     const rendered = await render(requested, token);
-    return withTokens(rendered, requested.task && (await issueInitialGitToken(requested.task, platform)));
+    const git = requested.task && (await issueInitialGitToken(requested.task, platform));
+    return withTokens(git === undefined ? rendered : withSigning(rendered, requested, platform), git);
   };
+}
+
+/** Has the forge sign what a job commits for an issue with the token of an App. A task's commits stay its user's. */
+function withSigning(job: PreparedJob, { task, repository }: RunRequestedRecord, { addresses }: Platform): PreparedJob {
+  if (task?.kind !== 'code' || task.spec.issue === undefined || !task.spec.repositoryUrl.startsWith('http')) return job;
+  return { ...job, env: { ...job.env, SIGNING_URL: `${addresses.apiUrl}/repos/${repository}/git` } };
 }
 
 /** A job for another org gets no Secret of this one, pushes nothing, and leaves no workspace. */

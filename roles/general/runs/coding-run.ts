@@ -5,16 +5,30 @@ import type { AgentOptions, AgentParts } from '../context/agent-parts.ts';
 import { createNoteAnalysis } from '../workflow/analysis.ts';
 import { isWait, type Wait } from '../workflow/waits.ts';
 import type { Workflow } from '../workflow/workflow.ts';
-import { createRunWorkflow, type RequestedRun, type RunContext, readRecord } from './awaited-run.ts';
+import {
+  createRunWorkflow,
+  type DelegatedWork,
+  type RequestedRun,
+  type RunContext,
+  readRecord,
+} from './awaited-run.ts';
 import type { FindTask } from './coding-task.ts';
 import { publishRun } from './publish-run.ts';
 import { resolveRunTrust } from './run-trust.ts';
 
 /** Delegates work on a repository of this org to a coding agent, and publishes what it pushed. */
 export function createCodingRun(findTask: FindTask, options: AgentOptions, parts: AgentParts): Workflow<number> {
+  return createPublishedRun((context) => buildRunRequest(findTask, context, options, parts), options, parts);
+}
+
+export function createPublishedRun(
+  request: DelegatedWork['request'],
+  options: AgentOptions,
+  parts: AgentParts,
+): Workflow<number> {
   return createRunWorkflow(
     {
-      request: (context) => buildRunRequest(findTask, context, options, parts),
+      request,
       conclude: async (row, ended, context) => {
         const { agent = 'of the run', model } = ended?.left ?? {};
         const summary = await publishOutcome(row, ended?.left, context, options, parts);

@@ -8,7 +8,7 @@ import { beginDevelopment } from '../agents/developer/begin.ts';
 import type { ReviewParts } from '../agents/developer/begin-review.ts';
 import { formatPullFeedback, formatRemark } from '../agents/developer/pull/prompt.ts';
 import { type DeveloperState, isIssueRevision, type ReviewFeedback } from '../agents/developer/state.ts';
-import type { AgentOptions } from '../context/agent-parts.ts';
+import type { AgentOptions, AgentParts } from '../context/agent-parts.ts';
 import type { RunTerms } from '../context/run-terms.ts';
 import type { Wait } from '../workflow/waits.ts';
 import type { TaskContext } from '../workflow/workflow.ts';
@@ -40,15 +40,30 @@ export async function buildDevelopmentTask(
   const { issue, base } = next.state;
   // A branch that a developer made without a run is not continued.
   const review = isRunBranchName('issue', base) ? next.state.review : undefined;
+  const checked = parseIssueTask({ ...terms, repository: event.repository, issue, review }, parts);
+  return checked.success ? checked.data : `This issue does not fit into a run: ${z.prettifyError(checked.error)}`;
+}
+
+interface IssueWork extends RunTerms {
+  readonly repository: string;
+  readonly issue: DeveloperState['issue'];
+  readonly review: ReviewFeedback | undefined;
+  /** Default: the default branch. */
+  readonly targetBranch?: string;
+}
+
+export function parseIssueTask(
+  { repository, issue, review, ...terms }: IssueWork,
+  parts: Pick<AgentParts, 'redact'>,
+): z.ZodSafeParseResult<RunTask> {
   const sanitizedIssue = { title: cleanPlain(issue.title).value, body: formatIssueWithComments(issue) };
-  const spec = { ...terms, taskId: issue.number, service: toServiceName(event.repository), issue: sanitizedIssue };
+  const spec = { ...terms, taskId: issue.number, service: toServiceName(repository), issue: sanitizedIssue };
   // Continues an open pull request: a reviewer left remarks, or a newer text of the issue was approved.
   const changes =
     review && (isIssueRevision(review) ? { contextVersion: 2 } : { promptModification: formatRemarks(review, parts) });
   const continuation = changes && { continueSession: true, ...changes };
   const task = { kind: 'code', spec: { ...spec, docsRepositoryUrl: terms.repositoryUrl, ...continuation } };
-  const checked = RunTaskSchema.safeParse(task);
-  return checked.success ? checked.data : `This issue does not fit into a run: ${z.prettifyError(checked.error)}`;
+  return RunTaskSchema.safeParse(task);
 }
 
 /** Joins the issue and its comments up to the approval: the agent reads one file. */
@@ -70,7 +85,7 @@ function toServiceName(repository: string): string {
   );
 }
 
-function formatRemarks(review: ReviewFeedback, { redact = maskSecrets }: ReviewParts): string {
+function formatRemarks(review: ReviewFeedback, { redact = maskSecrets }: Pick<AgentParts, 'redact'>): string {
   const { tip } = review.merge ?? {};
   const merging = `First run \`git merge ${tip}\`, which is the base branch, resolve every conflict, and commit the merge.`;
   const instructions = tip === undefined ? REVIEW_INSTRUCTIONS : `${REVIEW_INSTRUCTIONS} ${merging}`;

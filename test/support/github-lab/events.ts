@@ -29,6 +29,8 @@ export async function userOf(lab: LabParts, { login, isApp }: Pick<Account, 'log
 export async function sendMoved(lab: LabParts, of: BareRepository, by: Account, moved: Moved): Promise<void> {
   const { ref, before, after } = moved;
   const name = ref.replace(/^refs\/(heads|tags)\//, '');
+  // Only branches and tags have events.
+  if (name === ref) return;
   const kind = { ref: name, ref_type: ref.startsWith('refs/tags/') ? 'tag' : 'branch' };
   const frame = () => frameOf(lab, of.name, by);
   const pusher = { pusher_type: 'user', master_branch: of.defaultBranch };

@@ -127,7 +127,7 @@ export class DevelopmentFailureNotifier {
     const { cluster } = this.#options;
     const isIssue = data.pullRequest === undefined && data.issue?.isPullRequest !== true;
     const failure = isRepairEvent(event)
-      ? 'This pull request could not be checked for repairs automatically'
+      ? 'This pull request could not be checked or repaired automatically'
       : `This ${data.review === undefined ? 'request' : 'review'} could not be answered automatically`;
     const text = isIssue
       ? 'This issue could not be built automatically. Build it by hand, or ask the operators of mindmesh to retry it.'

@@ -2,7 +2,6 @@ import type { ForgePullRequest } from '../../../../ports/forge.ts';
 import { isTrustedAssociation } from '../../../context/step-context.ts';
 import { unlessRefused } from '../../../context/unless-refused.ts';
 import type { ReviewParts } from '../begin-review.ts';
-import { canDevelop } from '../prerequisites.ts';
 import type { AssignedTask } from '../publish.ts';
 
 /**
@@ -20,6 +19,5 @@ export async function findPushObstacle(
   const mayWrite =
     permission === undefined ? isTrustedAssociation(association) : permission === 'admin' || permission === 'write';
   if (!mayWrite) return 'its author may not write to this repository';
-  if (head.ref === event.data.defaultBranch) return 'its branch is the default branch';
-  return canDevelop(parts) ? undefined : 'this mesh is not set up to test and push';
+  return head.ref === event.data.defaultBranch ? 'its branch is the default branch' : undefined;
 }

@@ -7,16 +7,17 @@ import { collectRemarks, hasId, isOpenRemark } from '../../../review/remarks.ts'
 import type { ReviewParts } from '../begin-review.ts';
 import type { AssignedTask } from '../publish.ts';
 import { loadConversation } from '../pull/conversation.ts';
+import { describeFailedChecks, listFailedChecks, MEND_CHECKS } from '../pull/failed-checks.ts';
 import type { Remark, ReviewFeedback } from '../pull/feedback.ts';
 
-export type FixRequest = Pick<ReviewFeedback, 'remarks' | 'talk' | 'omissions' | 'isInThreads'>;
+export type FixRequest = Pick<ReviewFeedback, 'remarks' | 'talk' | 'omissions' | 'isInThreads' | 'checks'>;
 
 const MAX_FINDINGS = 20;
 const MAX_FINDING_CHARS = 2_000;
 
 /**
- * Reads what a `/mindmesh fix` asks for. Without further words that is what its thread says, or else the open findings.
- * Returns a sentence for the person if there is nothing to work on.
+ * Reads what a `/mindmesh fix` asks for. Without further words that is what its thread says, or else the open findings
+ * and failed checks. Returns a sentence for the person if there is nothing to work on.
  */
 export async function loadFixRequest(
   pull: ForgePullRequest,
@@ -26,7 +27,9 @@ export async function loadFixRequest(
   const { event, signal } = work;
   // A conversation takes the author of the pull request for the mesh.
   const author = (await parts.threads?.ownLogin?.()) ?? '';
-  const request = await loadConversation({ ...pull, author }, event, parts, signal);
+  const conversation = await loadConversation({ ...pull, author }, event, parts, signal);
+  const checks = await describeFailedChecks(await listFailedChecks(pull, parts.forge, signal), pull, work, parts);
+  const request = { ...conversation, checks };
   const { remarks: [asked] = [], talk = [], omissions = [] } = request;
   if (asked === undefined)
     return 'The comment is gone, or has other commands too. Write `/mindmesh fix` in a comment of its own.';
@@ -39,11 +42,13 @@ export async function loadFixRequest(
     return { ...request, remarks, talk: talk.filter((each) => !said.includes(each)) };
   }
   const findings = await loadOpenFindings(pull, work, parts);
-  if (findings.length === 0) return 'No finding is open. Say what to change: `/mindmesh fix WHAT`.';
+  const wishes = [findings.length > 0 && 'Fix the findings that follow.', checks !== '' && MEND_CHECKS].filter(Boolean);
+  if (wishes.length === 0)
+    return 'No finding is open, and no check has failed. Say what to change: `/mindmesh fix WHAT`.';
   const left = findings.length - MAX_FINDINGS;
   return {
     ...request,
-    remarks: [{ ...asked, text: 'Fix the findings that follow.' }, ...findings.slice(0, MAX_FINDINGS)],
+    remarks: [{ ...asked, text: wishes.join(' ') }, ...findings.slice(0, MAX_FINDINGS)],
     omissions: [
       ...omissions,
       ...(left > 0 ? [`${left} less severe findings are left out: say so in your answer.`] : []),

@@ -1,3 +1,4 @@
+import * as z from 'zod';
 import { hasCategory } from '../../../../../protocols/errors.ts';
 import { formatCause } from '../../../../../protocols/incomplete.ts';
 import { MAX_HOPS } from '../../../../../protocols/marker.ts';
@@ -17,17 +18,20 @@ import type { AssignedTask } from '../publish.ts';
 import { type AskedPlaces, type PullAnswer, toAskedPlaces } from '../pull/places.ts';
 import { countRounds, MAX_ROUNDS, toRoundAction } from '../pull/rounds.ts';
 import { type DeveloperState, DeveloperStateSchema } from '../state.ts';
+import { type FixAgents, RunStateSchema } from './agents.ts';
 import { offerSuggestions } from './offer.ts';
 import { type SuggestionState, SuggestionStateSchema } from './proposal.ts';
 import { propose } from './propose.ts';
 import { findPushObstacle } from './push-obstacle.ts';
 import { loadFixRequest } from './request.ts';
 
-type State = DeveloperState | SuggestionState | null;
+const StateSchema = z.union([SuggestionStateSchema, RunStateSchema, DeveloperStateSchema]).nullable();
+type State = z.infer<typeof StateSchema>;
 type Step = (state: State, context: TaskContext) => Promise<StepResult<State>>;
 
 interface Fix {
   readonly work: AssignedTask;
+  readonly agents: FixAgents;
   readonly options: AgentOptions;
   readonly parts: ReviewParts;
 }
@@ -36,20 +40,20 @@ const RESTART: StepResult<State> = { to: 'begin', state: null, isCheap: true };
 const MAX_DESCRIPTION_CHARS = 8_000;
 
 /**
- * Answers `/mindmesh fix` on a pull request that the developer does not look after: with a tested commit by the
- * developer's own steps, or with suggestions where the head may not be run. Every end is an answer.
+ * Answers `/mindmesh fix` on a pull request that the developer does not look after: with a tested commit by a coding
+ * agent or by the developer's own steps, or with suggestions where the head may not be run. Every end is an answer.
  */
-export function createFixWorkflow(options: AgentOptions, parts: ReviewParts): Workflow<State> {
+export function createFixWorkflow(agents: FixAgents, options: AgentOptions, parts: ReviewParts): Workflow<State> {
   const toStep =
     (run: (state: State, fix: Fix) => Promise<StepResult<State>>): Step =>
     async (state, { assignment, ...context }) =>
       assignment === undefined || context.event.hops + 1 > MAX_HOPS
         ? { end: createNoteAnalysis('Nothing is changed: the event cannot be answered.') }
-        : run(state, { work: { ...context, assignment }, options, parts });
+        : run(state, { work: { ...context, assignment }, agents, options, parts });
   const pushing = Object.entries(canDevelop(parts) ? createDeveloperWorkflow(options, parts).steps : {}).map(
     ([name, step]) => {
       const run = async (state: State, fix: Fix) => {
-        if (state === null || 'obstacle' in state) return RESTART;
+        if (state === null || !('issue' in state)) return RESTART;
         return name === 'publish' ? push(state, () => step(state, fix.work), fix) : step(state, fix.work);
       };
       return [name, toStep(run)] as const;
@@ -57,11 +61,13 @@ export function createFixWorkflow(options: AgentOptions, parts: ReviewParts): Wo
   );
   return {
     begin: () => ({ step: 'begin', state: null }),
-    decode: (state) =>
-      state === null
-        ? null
-        : (SuggestionStateSchema.safeParse(state).data ?? DeveloperStateSchema.safeParse(state).data),
-    steps: { ...Object.fromEntries(pushing), begin: toStep((_state, fix) => begin(fix)), suggest: toStep(suggest) },
+    decode: (state) => StateSchema.safeParse(state).data,
+    steps: {
+      ...Object.fromEntries(pushing),
+      begin: toStep((_state, fix) => begin(fix)),
+      suggest: toStep(suggest),
+      delegate: toStep(delegate),
+    },
   };
 }
 
@@ -77,12 +83,28 @@ async function begin(fix: Fix): Promise<StepResult<State>> {
   await recordAction(toRoundAction(event, toAskedPlaces(request)), work, parts);
   const obstacle = await findPushObstacle(pull, work, parts);
   const { number, title } = pull;
-  if (obstacle !== undefined) return toSuggestions({ ...request, number, generationId: '', paths: [] }, pull, obstacle);
+  const review = { ...request, number, generationId: '', paths: [] };
+  if (obstacle !== undefined) return toSuggestions(review, pull, obstacle);
   const description = pull.body.slice(0, MAX_DESCRIPTION_CHARS).toWellFormed();
   const body = `This is a person's pull request. Change only what the review asks for. The beginning of its description:\n\n${description}`;
   const issue = { number, title, body, textHash: issueTextHash({ title, body }) };
+  const task = fix.agents.buildTask({ pull, issue, review }, event);
+  if (task !== undefined) return { to: 'delegate', state: { task, branch: pull.head.ref } };
+  if (!canDevelop(parts)) return toSuggestions(review, pull, 'this mesh is not set up to test and push');
   const state = await createStateFromPull({ ...pull, generationId: '' }, { issue, ...request }, parts.forge, signal);
   return { to: 'write', state };
+}
+
+/** Runs the steps of a coding agent's run, one at a time. */
+async function delegate(state: State, { work, agents }: Fix): Promise<StepResult<State>> {
+  if (state === null || !('task' in state)) return RESTART;
+  const run = agents.createRun(state);
+  const { step, state: attempt } = state.next ?? run.begin(work);
+  const result = (await run.steps[step]?.(attempt, work)) ?? RESTART;
+  if (!('to' in result)) return result;
+  return typeof result.state === 'number'
+    ? { ...result, to: 'delegate', state: { ...state, next: { step: result.to, state: result.state } } }
+    : RESTART;
 }
 
 /** People's branches may be protected, and their pull requests end without notice. */

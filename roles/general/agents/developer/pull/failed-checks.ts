@@ -12,6 +12,9 @@ import type { TaskContext } from '../../../workflow/workflow.ts';
 
 type CheckParts = Pick<AgentParts, 'redact'> & { readonly forge: Forge };
 
+export const MEND_CHECKS =
+  'Checks of the newest commit failed. Mend what this pull request broke, without weakening a test or a check. If the cause lies elsewhere, such as in a flaky test or an outage, change nothing and say so.';
+
 /** The jobs of a matrix usually fail for one reason. */
 const MAX_CHECKS = 5;
 const MAX_NAMES = 50;

@@ -16,7 +16,7 @@ import { postReply, RULES_ATTRIBUTION } from '../answer.ts';
 import type { ReviewParts } from '../begin-review.ts';
 import type { AssignedTask } from '../publish.ts';
 import { findNeededMerge } from './base-lag.ts';
-import { describeFailedChecks, listFailedChecks } from './failed-checks.ts';
+import { describeFailedChecks, listFailedChecks, MEND_CHECKS } from './failed-checks.ts';
 import type { Remark, ReviewFeedback } from './feedback.ts';
 import { countRounds } from './rounds.ts';
 
@@ -39,8 +39,6 @@ const MAX_FINDING_CHARS = 2_000;
 const MAX_NAMED = 5;
 const MAX_NAME_CHARS = 100;
 const BY = 'mindmesh';
-const MEND_CHECKS =
-  'Checks of the newest commit failed. Mend what this pull request broke, without weakening a test or a check. If the cause lies elsewhere, such as in a flaky test or an outage, change nothing and say so.';
 const MERGE_BASE = 'The base branch has moved on. Keep what both it and this pull request intend.';
 
 /** What keeps a pull request from being merged. */

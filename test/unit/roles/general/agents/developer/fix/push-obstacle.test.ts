@@ -21,11 +21,11 @@ const CASES: readonly (readonly [id: string, Partial<ForgePullRequest>, Permissi
   ['a member who may only read', {}, 'read', /may not write/],
   ['a contributor whom the forge does not know', { association: 'CONTRIBUTOR' }, undefined, /may not write/],
   ['the default branch', { head: { ...HEAD, ref: 'main' } }, 'write', /default branch/],
-  ['a private member, on a node without a sandbox', { association: 'NONE' }, 'write', /not set up/],
+  ['a private member: nothing', { association: 'NONE' }, 'write', /^$/],
 ];
 
 for (const [id, fields, permission, obstacle] of CASES) {
-  test(`developer / fix / only suggests for ${id}`, async () => {
+  test(`developer / fix / finds what keeps it from pushing for ${id}`, async () => {
     const { signal } = new AbortController();
     const forge = Object.assign(new MemoryForge(), { permission: async () => permission });
     const known = await forge.pullRequest({ repository, number: 1 });

@@ -1,0 +1,30 @@
+import * as z from 'zod';
+import type { MeshEvent } from '../../../../../protocols/event.ts';
+import { type RunTask, RunTaskSchema } from '../../../../../protocols/run.ts';
+import type { ForgePullRequest } from '../../../../ports/forge.ts';
+import type { Workflow } from '../../../workflow/workflow.ts';
+import type { DeveloperState, ReviewFeedback } from '../state.ts';
+
+/** State of a fix that a coding agent makes. */
+export const RunStateSchema = z.object({
+  task: RunTaskSchema,
+  branch: z.string(),
+  /** Where the workflow of the run continues. */
+  next: z.object({ step: z.string(), state: z.number() }).optional(),
+});
+export type RunState = z.infer<typeof RunStateSchema>;
+
+/** A fix on a branch that may be run and pushed to. */
+export interface PermittedFix {
+  readonly pull: ForgePullRequest;
+  /** The pull request, in the place of an issue. */
+  readonly issue: DeveloperState['issue'];
+  readonly review: ReviewFeedback;
+}
+
+/** The coding agents, for repositories whose issues they build. */
+export interface FixAgents {
+  /** Undefined if the developer works itself. */
+  buildTask(fix: PermittedFix, event: MeshEvent): RunTask | undefined;
+  createRun(state: RunState): Workflow<number>;
+}
