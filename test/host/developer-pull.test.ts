@@ -203,7 +203,8 @@ describe('host / developer / the life of its pull request', () => {
     const [head, kill] = [await pull.head(), story.mesh.child('general')];
     onDownload = () => kill?.signal('SIGKILL');
     const manifest = { ...JSON.parse(FILES['package.json']), dependencies: { half: '^1.0.0' } };
-    const files = { 'package.json': JSON.stringify(manifest), 'test/half.test.js': "import 'half';\n" };
+    const test = "import { half } from 'half';\nimport { test } from 'node:test';\ntest('half', () => half(4));\n";
+    const files = { 'package.json': JSON.stringify(manifest), 'test/half.test.js': test };
     const tip = await lab.as('alice').push({ branch: 'main', files });
     await story.restart('general', kill);
     const answers = await pull.said(/Repair 2 of at most 2, for the new commits/);

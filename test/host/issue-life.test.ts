@@ -111,16 +111,10 @@ describe('an issue off the straight way', () => {
     timeout: 400_000,
   }, async () => {
     const alice = story.lab.as('alice');
-    const isOfIssue = (request: ChatCompletionRequest) => JSON.stringify(request.messages).includes('It is unclear.');
     const decline = { kind: 'question', text: 'Gross or net?' };
     const plan = { summary: 'Unknown.', kind: 'feature', files: [], tests: [], wants: [], confidence: 0.2, decline };
     story.model.prependFixture({
-      match: {
-        predicate: (request) =>
-          isOfIssue(request) &&
-          JSON.stringify(request.response_format).includes('"plan"') &&
-          !JSON.stringify(request.messages).includes('Net, please.'),
-      },
+      match: { userMessage: /^(?![\s\S]*Net, please\.)[\s\S]*It is unclear\.[\s\S]*Plan the change:/ },
       response: { content: JSON.stringify(plan) },
     });
     const issue = await alice.openIssue({ title: 'A rebate for totals', body: 'There should be one. It is unclear.' });
