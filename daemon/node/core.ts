@@ -4,7 +4,7 @@ import { errorMessage } from '../../protocols/errors.ts';
 import type { EventId, PeerId } from '../../protocols/ids.ts';
 import type { GeneralLoad, Health, NodeCard } from '../../protocols/presence.ts';
 import { isAmbiguousName } from '../../protocols/reserved-names.ts';
-import { replicateBodies } from '../../roles/aggregator/replicate-bodies.ts';
+import { BodyReplicator } from '../../roles/aggregator/body-replicator.ts';
 import { Announcer } from '../../roles/membership/announcer.ts';
 import { MeshRoster } from '../../roles/membership/roster.ts';
 import { PressureWatch, shouldReleaseBallast } from '../../roles/operator/pressure-watch.ts';
@@ -71,6 +71,8 @@ export interface Core extends OrgMembership {
   readonly logSync: LogSync;
   readonly retention: Retention;
   readonly blobs: Blobs;
+  /** Only aggregators have one. */
+  readonly bodies: BodyReplicator | undefined;
   readonly platform: Platform;
   /** What is shared with other orgs, and what they may request. */
   readonly orgPolicy: FilePolicy;
@@ -169,7 +171,9 @@ export async function composeCore(config: Config, version: string, commit?: stri
     listRecordPositions(eventId, tables).flatMap(({ origin }) => (origin === identity.peer ? [] : [origin]));
   const blobs = new BlobSync({ store: store.blobs, mesh, runtime, writersOf });
   if (card.roles.includes('orchestrator')) replicateKeys(replica, blobs);
-  if (card.roles.includes('aggregator')) replicateBodies({ journal: replica, blobs, runtime });
+  const bodies = card.roles.includes('aggregator')
+    ? new BodyReplicator({ journal: replica, blobs, runtime })
+    : undefined;
   const isMember = (peer: PeerId) => roster.members().some((member) => member.peer === peer);
   const isAlone = peers.length + mesh.sources().length === 0;
   const readiness = new Readiness(isAlone ? { aloneMs: 0 } : {}, {
@@ -233,6 +237,7 @@ export async function composeCore(config: Config, version: string, commit?: stri
     logSync,
     retention,
     blobs,
+    bodies,
     platform,
     orgPolicy,
     overlay,

@@ -43,11 +43,16 @@ export async function install(plan: Plan, folder: OrgFolder, orchestrator: Workl
   await awaitRollout(workloads);
   const obsolete = plan.prune.filter((object) => !inTheWay.includes(object));
   const replaced = obsolete.filter(isWorkload);
-  if (replaced.length > 0) await awaitHandover(replaced, orchestrator);
+  const successors = replaced.length === 0 ? [] : [orchestrator, ...workloads.filter(isAggregator)];
+  for (const successor of successors) await awaitHandover(replaced, successor);
   // The aggregators first: the others may still have to pass on their last events.
-  const aggregators = replaced.filter(({ metadata }) => metadata.name === 'gitlens-aggregator');
+  const aggregators = replaced.filter(isAggregator);
   remove(aggregators);
   remove(obsolete.filter((object) => !findSame(aggregators, object)));
+}
+
+function isAggregator({ metadata }: Workload): boolean {
+  return metadata.name === 'gitlens-aggregator';
 }
 
 function withOwner(object: Manifest, owner: string): Manifest {

@@ -37,7 +37,9 @@ export function awaitHandover(replaced: readonly Workload[], successor: Workload
     // Each node has all logs, and copies each in order. The second list is longer, because events keep arriving.
     const expected = running[0] ? listNewestEvents(running[0], 500) : new Set();
     const hasRecords = listNewestEvents(pod, 1_000).isSupersetOf(expected);
-    return hasRecords && mindmesh<StatusView>(pod, ['status']).ready ? [] : [`${refOf(successor)} copies the records`];
+    const { ready, pendingBodies } = mindmesh<StatusView>(pod, ['status']);
+    if (!hasRecords || !ready) return [`${refOf(successor)} copies the records`];
+    return pendingBodies === undefined ? [] : [`${refOf(successor)} copies the bodies of large webhooks`];
   };
   return waitUntil(listPending, 10, 'the old nodes stay, because the new ones lack their records. See mindmesh status');
 }

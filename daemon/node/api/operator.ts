@@ -114,6 +114,7 @@ async function collectSelfFacts({ loaded, core, roles, queries, servers }: Opera
     pid: process.pid,
     uptimeMs: Math.round(process.uptime() * 1_000),
     ready: core.isReady(),
+    ...(core.bodies?.pending ? { pendingBodies: core.bodies.pending } : {}),
     dataDir: config.node.dataDir,
     addresses: [...mesh.addresses()],
     http: Object.fromEntries([...servers].map(([role, server]) => [role, server.url ?? 'closed'])),

@@ -1,0 +1,40 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { computeBlobName } from '../../../../protocols/blob-name.ts';
+import { MeshError } from '../../../../protocols/errors.ts';
+import { BodyReplicator } from '../../../../roles/aggregator/body-replicator.ts';
+import type { Journal } from '../../../../roles/ports/journal.ts';
+import { eventRecord } from '../../../fakes/records.ts';
+import { startedNode } from '../../../fakes/replica-node.ts';
+
+const BODY = Buffer.from('A long body.');
+
+/** Returns a replicator that has learnt of a body, whose holder is out of reach for so many requests. */
+async function hearOfBody(failures: number) {
+  const { replica, runtime } = await startedNode('old');
+  const journal: Pick<Journal, 'onCommit'> = {
+    onCommit: (listener) => replica.onCommit((entries) => listener(entries.map((each) => ({ ...each, own: false })))),
+  };
+  const asked: string[] = [];
+  const get = async (blob: string) =>
+    asked.push(blob) > failures ? BODY : Promise.reject(new MeshError('blob-missing', { blob }));
+  const replicator = new BodyReplicator({ journal, blobs: { get }, runtime });
+  const record = eventRecord(1);
+  await replica.append({ ...record, event: { ...record.event, dataref: computeBlobName(BODY) } });
+  return { replicator, runtime, asked };
+}
+
+test('aggregator / bodies / one whose holder is not connected yet stays pending until it is copied', async () => {
+  const { replicator, runtime, asked } = await hearOfBody(2);
+  await runtime.advance(2_000);
+  assert.deepEqual([replicator.pending, asked.length], [1, 2]);
+  await runtime.advance(600_000);
+  assert.deepEqual([replicator.pending, asked.length], [0, 3]);
+});
+
+test('aggregator / bodies / one that nobody has is given up with a warning', async () => {
+  const { replicator, runtime } = await hearOfBody(Number.POSITIVE_INFINITY);
+  await runtime.advance(600_000);
+  assert.equal(replicator.pending, 0);
+  assert.match(JSON.stringify(runtime.lines), /body not copied/);
+});
