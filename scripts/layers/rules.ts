@@ -154,6 +154,7 @@ export const LAYER_RULES: LayerRules = {
     '@modelcontextprotocol/*': ['daemon/mcp/'],
     '@multiformats/*': ['daemon/mesh/'],
     '@octokit/*': ['daemon/github/'],
+    '@peculiar/x509': ['daemon/workspace/'],
     '@vscode/tree-sitter-wasm': ['daemon/retrieval/'],
     'age-encryption': ['daemon/backup/'],
     cockatiel: ['daemon/github/'],
