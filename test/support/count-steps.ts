@@ -1,11 +1,13 @@
 import { Session } from 'node:inspector/promises';
+import { setFlagsFromString } from 'node:v8';
 
 /**
  * Counts how often the code blocks that each of `runs` passes through are entered. This measures cost without a clock,
  * so a busy machine does not affect it. A search within V8 itself (a regular expression, `indexOf`) counts as one step.
- * Compare only results of a single call: later calls run code that V8 has optimised, and count fewer steps.
  */
 export async function countSteps(runs: readonly (() => void)[]): Promise<number[]> {
+  // Optimised code counts fewer steps, and V8 optimises in the background, at any moment.
+  setFlagsFromString('--no-turbofan --no-maglev');
   const session = new Session();
   session.connect();
   try {
@@ -22,5 +24,6 @@ export async function countSteps(runs: readonly (() => void)[]): Promise<number[
     return steps;
   } finally {
     session.disconnect();
+    setFlagsFromString('--turbofan --maglev');
   }
 }
