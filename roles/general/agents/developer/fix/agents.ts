@@ -12,10 +12,10 @@ export const RunStateSchema = z.object({
   /** Where the workflow of the run continues. */
   next: z.object({ step: z.string(), state: z.number() }).optional(),
 });
-export type RunState = z.infer<typeof RunStateSchema>;
+type RunState = z.infer<typeof RunStateSchema>;
 
 /** A fix on a branch that may be run and pushed to. */
-export interface PermittedFix {
+interface PermittedFix {
   readonly pull: ForgePullRequest;
   /** The pull request, in the place of an issue. */
   readonly issue: DeveloperState['issue'];
