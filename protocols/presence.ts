@@ -47,6 +47,8 @@ export const NodeCardSchema = z.object({
   readsKept: z.literal(true).optional(),
   /** Its generals can answer questions on pull requests. Absent: it writes no comments, or runs an older build. */
   answersQuestions: z.literal(true).optional(),
+  /** What its generals can see: `kubernetes`, `prometheus`, `mcp:NAME`. Absent: none, or an older build. */
+  tools: z.array(z.string()).optional(),
   /** Version of the build. */
   version: z.string(),
   /** Commit of the build. Absent: an older build, or one without git. */

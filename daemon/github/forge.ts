@@ -49,6 +49,7 @@ const ContentSchema = z.object({ type: z.string(), encoding: z.string().optional
  * https://docs.github.com/rest/collaborators/collaborators
  */
 const PermissionSchema = z.object({ permission: z.enum(PERMISSIONS) });
+const VisibilitySchema = z.object({ private: z.boolean() });
 const RefSchema = z.object({ object: z.object({ sha: z.string() }) });
 
 /** Reads from GitHub. Lists are paginated up to a limit and report whether they were truncated. */
@@ -200,6 +201,12 @@ export class GitHubForge implements Forge {
     const query = { ...splitRepository(target.repository), ref: `heads/${target.branch}` };
     return (await ifFound(this.#fetchOne('GET /repos/{owner}/{repo}/git/ref/{ref}', query, RefSchema, signal)))?.object
       .sha;
+  }
+
+  async isPrivate({ repository }: { repository: string }, signal: AbortSignal): Promise<boolean> {
+    const query = splitRepository(repository);
+    const found = await ifFound(this.#fetchOne('GET /repos/{owner}/{repo}', query, VisibilitySchema, signal));
+    return found?.private === true;
   }
 
   async permission({ repository, login }: { repository: string; login: string }, signal: AbortSignal) {

@@ -1,5 +1,12 @@
-import type { Trust } from '../../protocols/event.ts';
+import type { MeshEvent, Trust } from '../../protocols/event.ts';
 import { OUTPUT_KINDS, type OutputKind, type ToolName } from '../../protocols/manifest.ts';
+import {
+  GENERAL_QUESTION_TYPE,
+  INTERNAL_QUESTION_TYPE,
+  isMonitoringAlert,
+  OPERATOR_QUESTION_TYPE,
+  SCHEDULE_TYPE,
+} from '../../protocols/node-tools.ts';
 
 /**
  * What each tool of an agent does. read: reads from the event's repository · write: changes something that people see,
@@ -55,4 +62,38 @@ export function allowedOutput(trust: Trust, output: OutputKind): OutputKind {
 /** Whether an agent may write outside the mesh on behalf of the person who caused the event. */
 export function canAgentWrite(trust: Trust): boolean {
   return ALLOWANCES[trust].writes;
+}
+
+const OWN_TYPES: ReadonlySet<string> = new Set([SCHEDULE_TYPE, OPERATOR_QUESTION_TYPE, INTERNAL_QUESTION_TYPE]);
+/** Each holds text of people at a forge, or names a place there that an answer would be written to. */
+const FORGE_FIELDS = ['pullRequest', 'issue', 'comment', 'review', 'push', 'check', 'deployment', 'release'] as const;
+
+/**
+ * Whether a task may see what only its node can: the cluster, metrics, MCP servers, and events of other repositories.
+ * Alerts, schedules and questions of operators may; a stranger's text and work for a partner never.
+ */
+export function mayUseNodeTools({ type, data }: Pick<MeshEvent, 'type' | 'data'>): boolean {
+  if (data.lentTo !== undefined || FORGE_FIELDS.some((field) => data[field] !== undefined)) return false;
+  return isMonitoringAlert({ type }) || OWN_TYPES.has(type);
+}
+
+/** Returns the type of a question to another general, which may use the tools of its node only if the asker may. */
+export function getChildType(parent: Pick<MeshEvent, 'type' | 'data'>): string {
+  return mayUseNodeTools(parent) ? INTERNAL_QUESTION_TYPE : GENERAL_QUESTION_TYPE;
+}
+
+interface VisibilityReader {
+  isPrivate?(query: { repository: string }, signal: AbortSignal): Promise<boolean>;
+}
+
+/**
+ * Whether results of a node's tools may be written to a repository. The forge is asked each time, because a repository
+ * can become public. Without a forge, none counts as private.
+ */
+export async function isPrivateRepository(
+  forge: VisibilityReader | undefined,
+  repository: string,
+  signal: AbortSignal,
+): Promise<boolean> {
+  return (await forge?.isPrivate?.({ repository }, signal)) === true;
 }

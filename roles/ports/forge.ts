@@ -52,6 +52,8 @@ export interface Forge {
    * undefined if the forge does not know the account or hides the repository from us.
    */
   permission(query: { repository: string; login: string }, signal: AbortSignal): Promise<Permission | undefined>;
+  /** Whether the public cannot read a repository; false if it is unknown or hidden from us. Absent: none is private. */
+  isPrivate?(query: { repository: string }, signal: AbortSignal): Promise<boolean>;
   /** Returns the sha at the tip of a branch; undefined if the branch does not exist. */
   tip(query: { repository: string; branch: string }, signal: AbortSignal): Promise<string | undefined>;
 }

@@ -99,6 +99,16 @@ describe('forge / github', () => {
     assert.equal(await forge.tip({ repository, branch: 'none' }, SIGNAL), undefined);
   });
 
+  test('forge / github / says whether a repository is private at the moment', async () => {
+    const setPrivate = (isPrivate: boolean) =>
+      lab.as('alice').request('PATCH /repos/{owner}/{repo}', { private: isPrivate });
+    await setPrivate(true);
+    assert.equal(await forge.isPrivate({ repository }, SIGNAL), true);
+    await setPrivate(false);
+    assert.equal(await forge.isPrivate({ repository }, SIGNAL), false);
+    assert.equal(await forge.isPrivate({ repository: 'acme/none' }, SIGNAL), false);
+  });
+
   test('forge / github / an issue and its comments, the oldest first, with who may be believed', async () => {
     const number = await lab.as('mallory').openIssue({ title: 'A wish', body: 'Please' });
     await lab.as('bob').comment(number, 'First');

@@ -3,7 +3,16 @@ import { test } from 'node:test';
 import type { Trust } from '../../../../protocols/event.ts';
 import { TRUST_LEVELS } from '../../../../protocols/event-constants.ts';
 import { OUTPUT_KINDS, type OutputKind, TOOL_NAMES } from '../../../../protocols/manifest.ts';
-import { allowedOutput, allowedTools, TOOL_ACCESS } from '../../../../roles/policy/allowed-tools.ts';
+import { OPERATOR_QUESTION_TYPE, SCHEDULE_TYPE } from '../../../../protocols/node-tools.ts';
+import {
+  allowedOutput,
+  allowedTools,
+  getChildType,
+  isPrivateRepository,
+  mayUseNodeTools,
+  TOOL_ACCESS,
+} from '../../../../roles/policy/allowed-tools.ts';
+import { issueEvent, pullRequestEvent, pushEvent } from '../../../fakes/events.ts';
 
 const WRITES: Readonly<Record<Trust, boolean>> = {
   owner: true,
@@ -36,3 +45,33 @@ for (const trust of TRUST_LEVELS) {
     assert.deepEqual(seen, WRITES[trust] ? Object.fromEntries(OUTPUT_KINDS.map((kind) => [kind, kind])) : untrusted);
   });
 }
+
+const ALERT = 'io.prometheus.alertmanager.firing';
+const LENT = { org: 'globex', task: 't', general: 'triage-general', rule: 'r', event: 'e' };
+
+test('policy / node tools / are for alerts, schedules and operators, and for what those ask', () => {
+  for (const type of [ALERT, 'com.grafana.alerting.resolved', SCHEDULE_TYPE, OPERATOR_QUESTION_TYPE]) {
+    assert.ok(mayUseNodeTools({ type, data: {} }), type);
+    assert.ok(mayUseNodeTools({ type: getChildType({ type, data: {} }), data: {} }), type);
+  }
+});
+
+test('policy / node tools / are not for scripts, forges and partners, nor for what those ask', () => {
+  const types = ['com.gitlens.needs_attention', 'com.github.dependabot_alert.created', 'dev.mindmesh.schedule'];
+  const others = [
+    ...types.map((type) => ({ type, data: {} })),
+    ...[issueEvent(), pullRequestEvent(), pushEvent()].map(({ data }) => ({ type: ALERT, data })),
+    // A partner chooses the type of what it sends.
+    ...[ALERT, OPERATOR_QUESTION_TYPE].map((type) => ({ type, data: { lentTo: LENT } })),
+  ];
+  for (const event of others) {
+    assert.ok(!mayUseNodeTools(event), JSON.stringify(event));
+    assert.ok(!mayUseNodeTools({ type: getChildType(event), data: {} }), JSON.stringify(event));
+  }
+});
+
+test('policy / node tools / a repository is private only if its forge says so', async () => {
+  const forges = [undefined, {}, { isPrivate: async () => false }, { isPrivate: async () => true }];
+  const answers = forges.map((forge) => isPrivateRepository(forge, 'acme/app', new AbortController().signal));
+  assert.deepEqual(await Promise.all(answers), [false, false, false, true]);
+});
