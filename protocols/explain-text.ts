@@ -1,8 +1,9 @@
 import type { ExplainView } from './api/operator.ts';
 
 /** Explains why an event goes to no general. */
-export function explainNoGeneral({ reviewedFor = [], isCommandIgnored }: ExplainView): string {
+export function explainNoGeneral({ reviewedFor = [], keptHome, isCommandIgnored }: ExplainView): string {
   if (reviewedFor.length > 0) return 'the same commit is already reviewed for another event';
+  if (keptHome !== undefined) return 'the rule names only partners, and orgs.yaml does not share this event with them';
   return isCommandIgnored
     ? 'its command is ignored: the author has no permission to request reviews, or is the mesh’s own account'
     : 'the matching rule lists no generals';

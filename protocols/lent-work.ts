@@ -67,6 +67,15 @@ export function isSlotOfGeneral(
   return slot.general === general || (slot.own !== true && slot.general.startsWith(borrowedName(general, '')));
 }
 
+/** Like `isSlotOfGeneral`. A partner's general that is among the reviewers gives a second opinion, and stands in for none. */
+export function isSlotOfReviewer(
+  slot: Parameters<typeof isSlotOfGeneral>[0],
+  general: string,
+  reviewers: readonly string[],
+): boolean {
+  return reviewers.includes(slot.general) ? slot.general === general : isSlotOfGeneral(slot, general);
+}
+
 /** Returns the name under which a node offers a general of another org. */
 export function borrowedName(general: string, org: string): string {
   return `${general}-at-${org}`;

@@ -203,6 +203,8 @@ export const RouteViewSchema = z.object({
   generals: z.array(z.string()),
   /** Orgs whose generals may do the work. Absent: only this one. */
   orgs: z.array(z.string()).optional(),
+  /** Partners that are asked in addition. */
+  alsoAsk: z.array(z.string()).optional(),
   /** The event goes to the reviewers that the pull request would get if it were opened now. */
   asOpened: z.literal(true).optional(),
   /** The event goes to one general of the list: the first that a node offers. */
@@ -334,6 +336,8 @@ export const ExplainViewSchema = z.object({
   isCommandIgnored: z.literal(true).optional(),
   /** Reviewers that were skipped, each with the event for which it reviews the same commit. */
   reviewedFor: z.array(z.object({ general: z.string(), eventId: EventIdSchema })).optional(),
+  /** Partners that were not asked, because the policy does not share the event. */
+  keptHome: z.array(z.object({ general: z.string(), org: z.string(), rule: z.string() })).optional(),
   waiting: z.array(WaitingGeneralSchema),
   tasks: z.array(TaskViewSchema),
   /** Effects shared by all tasks, like the summary of a pull request. Absent when there are none. */

@@ -146,6 +146,8 @@ const DistributionRecordSchema = z.object({
   trust: z.string().optional(),
   /** This event starts the development of an issue, with exactly this text, for the `round` of its approval. */
   development: z.object({ textHash: z.string(), round: z.int().positive().optional() }).optional(),
+  /** Partners that a rule names, and that were not asked because the policy does not share the event (T4). */
+  keptHome: z.array(z.object({ general: z.string(), org: z.string(), rule: z.string() })).optional(),
   /** Generals that a later rule named again. They get one slot, for the first rule. */
   repeated: z.array(z.object({ general: z.string(), rule: z.string() })).optional(),
   /**

@@ -48,6 +48,7 @@ export interface RouteFacts {
   readonly except?: readonly object[];
   readonly generals: readonly string[];
   readonly orgs?: readonly string[];
+  readonly alsoAsk?: readonly string[];
   readonly asOpened?: true;
   readonly oneOf?: true;
   readonly strategy: string;
@@ -66,12 +67,13 @@ export function buildRouteViews(routes: readonly RouteFacts[], unrouted: string)
     origin: 'default',
   };
   return [...routes, last].map(
-    ({ name, match, except, generals, orgs, asOpened, oneOf, strategy, priority, origin }) => ({
+    ({ name, match, except, generals, orgs, alsoAsk, asOpened, oneOf, strategy, priority, origin }) => ({
       name,
       match: toMatchView(match),
       ...(except && { except: except.map((each) => toMatchView({ ...each })) }),
       generals: [...generals],
       ...(orgs && { orgs: [...orgs] }),
+      ...(alsoAsk && { alsoAsk: [...alsoAsk] }),
       ...(asOpened && { asOpened }),
       ...(oneOf && { oneOf }),
       strategy,

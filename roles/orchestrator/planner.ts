@@ -139,7 +139,8 @@ export class Planner {
       review: reviews?.classify(event),
     };
     const isReviewer = (general: string) => clusterView.isReviewer(general);
-    const routing = routeEvent(event, rules, unrouted, standing, { isReviewer, pull });
+    const { isShared } = this.#buildOutlook(event);
+    const routing = routeEvent(event, rules, unrouted, standing, { isReviewer, pull, isShared });
     // Most replies are not for the mesh, so none waits for a general that no node offers.
     const demands = routing.demands.filter(
       (demand) => !this.#isQuestion(demand) || clusterView.eligibleOfferings(event.id, demand.general, true).length > 0,

@@ -68,6 +68,10 @@ function renderDecision(view: ExplainView, display: Display): string {
       'reviewed',
       `${general} for ${eventId}`,
     ]),
+    ...(view.keptHome ?? []).map(({ general, org, rule }): [string, string] => [
+      'kept here',
+      `orgs.yaml does not share it with ${general} of ${org} (rule ${rule})`,
+    ]),
     ...optionalRow('strategy', view.strategy === '' ? undefined : view.strategy),
     ...optionalRow('priority', view.priority),
     ...optionalRow('owner', view.owner === undefined ? undefined : nodeName(view.owner, names)),

@@ -17,10 +17,11 @@ export const routesRendering: Rendering<readonly RouteView[]> = {
   table: (routes, display) => renderTable(routes, COLUMNS, display),
 };
 
-function formatGenerals({ generals, orgs, asOpened, oneOf }: RouteView): string {
+function formatGenerals({ generals, orgs, alsoAsk, asOpened, oneOf }: RouteView): string {
   if (asOpened) return 'reviewers, as for pr_created';
   const orgNote = orgs === undefined ? '' : ` (at ${orgs.join(', ')})`;
-  return oneOf ? 'any one that is available' : `${generals.join(', ') || 'nobody'}${orgNote}`;
+  const opinionNote = alsoAsk === undefined ? '' : ` (also at ${alsoAsk.join(', ')})`;
+  return oneOf ? 'any one that is available' : `${generals.join(', ') || 'nobody'}${orgNote}${opinionNote}`;
 }
 
 function formatMatch(match: RouteView['match']): string {

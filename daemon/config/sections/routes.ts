@@ -20,6 +20,8 @@ const generalNameSchema = z
 
 const glob = z.string().min(1).transform(normalizePattern);
 
+const orgName = z.string().regex(/^[a-z0-9][a-z0-9-]{0,62}$/, 'is not the name of an org');
+
 const MatchSchema = z
   .strictObject({
     kind: listOf(KindSchema).exactOptional().describe('Kinds of event, e.g. pr_created.'),
@@ -63,10 +65,15 @@ const RouteSchema = z.strictObject({
   generals: listOf(generalNameSchema)
     .default([])
     .describe('Generals that get the event. With none, this route sends it nowhere.'),
-  orgs: listOf(z.string().regex(/^[a-z0-9][a-z0-9-]{0,62}$/, 'is not the name of an org'))
+  orgs: listOf(orgName)
     .exactOptional()
     .describe(
       'Organisations whose generals may do the work, e.g. [self, globex]. Own generals come first; if none can take the work, the others are compared by load, speed and failures. The policy must share the event (docs/organisations.md). Default: [self].',
+    ),
+  alsoAsk: listOf(orgName.refine((name) => name !== 'self', 'is not a partner: own generals are asked by `orgs`'))
+    .exactOptional()
+    .describe(
+      'Partners whose generals get the event in addition, for a second opinion, if the policy shares it (docs/organisations.md).',
     ),
   enabled: z.boolean().default(true).describe('false removes the built-in route of this name.'),
   capabilities: listOf(z.string().min(1))

@@ -79,7 +79,7 @@ function describeRequester({ data: { lentTo } }: MeshEvent): Pick<ExplainView, '
 
 function describeDecision({ distribution, distributedBy }: EventHistory): Partial<ExplainView> {
   if (distribution === undefined) return {};
-  const { rule, strategy, priority, revision, at, trust, reviewedFor } = distribution;
+  const { rule, strategy, priority, revision, at, trust, reviewedFor, keptHome } = distribution;
   return {
     rule,
     strategy,
@@ -88,6 +88,7 @@ function describeDecision({ distribution, distributedBy }: EventHistory): Partia
     distributedAt: at,
     ...(distributedBy !== undefined && { distributedBy }),
     ...(trust !== undefined && { trust }),
+    ...(keptHome && { keptHome }),
     ...(reviewedFor && { reviewedFor: reviewedFor.map(({ general, eventId }) => ({ general, eventId })) }),
   };
 }

@@ -1,5 +1,5 @@
 import type { EventId } from '../../../protocols/ids.ts';
-import { isSlotOfGeneral } from '../../../protocols/lent-work.ts';
+import { isSlotOfReviewer } from '../../../protocols/lent-work.ts';
 import { coversHead, type ReviewedHead } from '../../policy/review.ts';
 import { type HeadState, outdates } from '../../policy/supersede.ts';
 import { type EventHistory, isEnded, type Task } from '../../replica/tables/event-history.ts';
@@ -88,7 +88,8 @@ export function deriveProgress(
   history: EventHistory,
   isGivenUp: (task: Task) => boolean = () => false,
 ): ReviewProgress {
-  const tasks = history.tasks.filter((task) => isSlotOfGeneral(task.plan, general));
+  const reviewers = history.distribution?.review?.generals ?? [];
+  const tasks = history.tasks.filter((task) => isSlotOfReviewer(task.plan, general, reviewers));
   const isSuperseded = (task: Task) => task.superseded !== undefined || isGivenUp(task);
   if (tasks.some(({ done }) => done !== undefined && coversHead(head, done.result))) return 'done';
   const open = tasks.filter((task) => !isEnded(task) && !isGivenUp(task));

@@ -1,7 +1,7 @@
 import type { ReviewStep } from '../../../protocols/dispatch.ts';
 import type { MeshEvent, PullRequest } from '../../../protocols/event.ts';
 import type { EventId, SlotId } from '../../../protocols/ids.ts';
-import { isSlotOfGeneral } from '../../../protocols/lent-work.ts';
+import { isSlotOfReviewer } from '../../../protocols/lent-work.ts';
 import type { DistributionRecord } from '../../../protocols/records/record.ts';
 import type { ApproverOptions } from '../../policy/approvers.ts';
 import { parseQuestion } from '../../policy/question.ts';
@@ -146,7 +146,7 @@ export class Reviews {
     const request = { ...own, eventId: event.id, progress: new Map(), state };
     const newest = pickNewestHead(getRow(this.#parts.tables, 'pull_heads', event.subject));
     return tasks.flatMap(({ slot, plan }) => {
-      const general = own.generals.find((each) => isSlotOfGeneral(plan, each));
+      const general = own.generals.find((each) => isSlotOfReviewer(plan, each, own.generals));
       const by = general === undefined ? undefined : findSuccessor(general, request, asks, newest);
       if (by === undefined) return [];
       this.#markSuperseded(event.id, slot);

@@ -7,6 +7,7 @@ import { parsePriority } from '../../policy/priority.ts';
 import { chooseLender, findAbsentOrgs } from './lender.ts';
 import type { MeshView } from './mesh-view.ts';
 import type { Offering } from './offering.ts';
+import { omitAsked, selectOrgs } from './partners.ts';
 import type { SelectionContext } from './rank.ts';
 import type { Demand, RoutingResult } from './routes.ts';
 import { type RouteRule, resolveCapabilities } from './rule.ts';
@@ -21,7 +22,9 @@ export interface Placement {
 export function planPlacement(demands: readonly Demand[], subject: string, meshView: MeshView): Placement {
   const slots: SlotPlan[] = [];
   const waiting: DistributionRecord['waiting'] = [];
-  for (const demand of demands) {
+  const asked = demands.flatMap(({ general, partner }) => (partner === undefined ? [] : [general]));
+  for (const each of demands) {
+    const demand = each.orgs === undefined ? each : { ...each, orgs: omitAsked(each.general, each.orgs, asked) };
     const { rule, strategy, priority } = demand;
     const context = buildSelectionContext(demand, subject, meshView);
     const general = chooseLender(demand, meshView, context);
@@ -99,6 +102,7 @@ export function buildFirstDistribution({ event, routing, placement, ...rest }: F
     trust: routing.trust,
     slots: [...placement.slots],
     waiting: placement.waiting,
+    ...(routing.keptHome && { keptHome: routing.keptHome }),
     ...(routing.repeated.length > 0 && { repeated: [...routing.repeated] }),
   };
 }
@@ -107,10 +111,10 @@ export function buildFirstDistribution({ event, routing, placement, ...rest }: F
 export function restoreDemands(record: DistributionRecord, event: MeshEvent, rules: readonly RouteRule[]): Demand[] {
   const demands = new Map<string, Demand>();
   for (const each of [...record.slots, ...record.waiting]) {
-    // A slot stays with its org. Otherwise two orgs might do the same work.
-    const orgs = record.slots.includes(each as SlotPlan)
-      ? undefined
-      : rules.find(({ name }) => name === each.rule)?.orgs;
+    const { orgs, partner } = selectOrgs(
+      each.general,
+      rules.find(({ name }) => name === each.rule),
+    );
     const clusters = event.data.asked?.clusters;
     demands.set(each.general, {
       general: each.general,
@@ -122,7 +126,9 @@ export function restoreDemands(record: DistributionRecord, event: MeshEvent, rul
         event,
       ),
       ...(clusters && { clusters }),
-      ...(orgs && { orgs }),
+      // A slot stays with its org. Otherwise two orgs might do the same work.
+      ...(orgs && !record.slots.includes(each as SlotPlan) && { orgs }),
+      ...(partner !== undefined && { partner }),
     });
   }
   return [...demands.values()];

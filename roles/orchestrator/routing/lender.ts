@@ -1,12 +1,10 @@
 import { borrowedName } from '../../../protocols/lent-work.ts';
 import type { MeshView } from './mesh-view.ts';
 import { findUnavailableReason, hasRoom, type Offering } from './offering.ts';
+import { SELF } from './partners.ts';
 import type { SelectionContext } from './rank.ts';
 import type { Demand } from './routes.ts';
 import { scoreByLoad } from './select-load-balanced.ts';
-
-/** Stands for this org in the `orgs` of a rule. */
-const SELF = 'self';
 
 /**
  * Returns the general that gets the work: the local one if a node can take it now, otherwise that of the partner org
@@ -26,10 +24,11 @@ export function chooseLender(demand: Demand, meshView: MeshView, context: Select
   const pool = nodes.map(({ offering }) => offering);
   const rated = nodes.map(({ name, offering }) => ({ name, score: scoreByLoad(offering, pool, context).score }));
   const [best] = rated.sort((a, b) => b.score - a.score);
-  return best?.name ?? (isOwnAllowed ? general : (others[0]?.name ?? general));
+  return best?.name ?? (isOwnAllowed ? general : ((shared[0] ?? others[0])?.name ?? general));
 }
 
 /** Returns the partners of a rule whose general no node offers. */
-export function findAbsentOrgs({ general, orgs = [] }: Demand, meshView: MeshView): string[] {
+export function findAbsentOrgs({ general, orgs = [], partner }: Demand, meshView: MeshView): string[] {
+  if (partner !== undefined) return meshView.offerings(general).length === 0 ? [partner] : [];
   return orgs.filter((org) => org !== SELF && meshView.offerings(borrowedName(general, org)).every(({ own }) => own));
 }

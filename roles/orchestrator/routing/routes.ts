@@ -5,6 +5,7 @@ import { openedTypeOf } from '../../policy/forges/forges.ts';
 import { highestPriority } from '../../policy/priority.ts';
 import { getTrustLevel } from '../../policy/trust.ts';
 import { DEFAULT_ROUTES } from './default-routes.ts';
+import { type IsShared, type KeptHome, resolvePartners, selectOrgs } from './partners.ts';
 import { type EventStanding, matchesRule, type RouteRule, resolveCapabilities } from './rule.ts';
 
 /** A rule and its origin, for `mindmesh routes`. */
@@ -43,6 +44,7 @@ function toRoute(rule: FileRule & { readonly name: string }): Route {
     priority: rule.priority ?? 'normal',
     ...(rule.capabilities && { capabilities: rule.capabilities }),
     ...(rule.orgs && { orgs: rule.orgs }),
+    ...(rule.alsoAsk && { alsoAsk: rule.alsoAsk }),
     origin: 'file',
   };
 }
@@ -60,6 +62,8 @@ export interface Demand {
   readonly oneOf?: true;
   /** Orgs whose generals may do the work. Absent: only this one. */
   readonly orgs?: readonly string[];
+  /** Set for a second opinion: `general` is then that of this partner. */
+  readonly partner?: string;
 }
 
 /** What is known about the pull request of an event, and about reviewers. */
@@ -67,6 +71,8 @@ export interface ReviewContext {
   readonly isReviewer: (general: string) => boolean;
   /** The pull request as an earlier event described it, where this event does not. */
   readonly pull?: PullRequest | undefined;
+  /** Absent: the policy is not asked before the offer. */
+  readonly isShared?: IsShared | undefined;
 }
 
 const DEFAULT_REVIEW_CONTEXT: ReviewContext = { isReviewer: isShippedReviewer };
@@ -79,6 +85,8 @@ export interface RoutingResult {
   /** Generals that a later rule named again. The first rule counts. */
   readonly repeated: readonly { readonly general: string; readonly rule: string }[];
   readonly priority: Priority;
+  /** Partners that a rule names, and that the policy does not share the event with. */
+  readonly keptHome?: KeptHome;
 }
 
 export const UNROUTED_RULE = 'unrouted';
@@ -104,7 +112,8 @@ export function routeEvent(
   const chosen = matching.length > 0 ? matching : [createUnroutedRule(unrouted)];
   const demands = new Map<string, Demand>();
   const repeated: { general: string; rule: string }[] = [];
-  for (const rule of chosen) {
+  const { rules: resolved, keptHome } = resolvePartners(chosen, reviewContext.isShared);
+  for (const rule of resolved) {
     for (const general of rule.generals) {
       if (demands.has(general)) repeated.push({ general, rule: rule.name });
       else demands.set(general, toDemand(general, rule, event));
@@ -117,6 +126,7 @@ export function routeEvent(
     demands: [...demands.values()],
     repeated,
     priority,
+    ...(keptHome.length > 0 && { keptHome }),
   };
 }
 
@@ -130,7 +140,7 @@ function toDemand(general: string, rule: RouteRule, event: MeshEvent): Demand {
     capabilities: resolveCapabilities(rule, event),
     ...(clusters && { clusters }),
     ...(rule.oneOf && { oneOf: true }),
-    ...(rule.orgs && { orgs: rule.orgs }),
+    ...selectOrgs(general, rule),
   };
 }
 

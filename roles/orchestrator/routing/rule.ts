@@ -49,6 +49,8 @@ export interface RouteRule {
    * Orgs whose generals may do the work: `self`, and others. Generals of this org come first. Default: only `self`.
    */
   readonly orgs?: readonly string[];
+  /** Partners whose generals get the event in addition, for a second opinion. */
+  readonly alsoAsk?: readonly string[];
   /** Also sends the event to the reviewers that the pull request would get if it were opened now. */
   readonly asOpened?: true;
   /** Only one of `generals` gets the event: one that is available. */

@@ -1,0 +1,93 @@
+import assert from 'node:assert/strict';
+import { suite, test } from 'node:test';
+import { isSlotOfReviewer } from '../../../../../protocols/lent-work.ts';
+import {
+  buildFirstDistribution,
+  planPlacement,
+  restoreDemands,
+} from '../../../../../roles/orchestrator/routing/distribution.ts';
+import type { MeshView } from '../../../../../roles/orchestrator/routing/mesh-view.ts';
+import type { Offering } from '../../../../../roles/orchestrator/routing/offering.ts';
+import { type FileRule, mergeRoutes, routeEvent } from '../../../../../roles/orchestrator/routing/routes.ts';
+import { eventOf, offeringOf } from '../samples.ts';
+
+const OWN = 'security-general';
+const THEIRS = 'security-general-at-globex';
+const EVENT = eventOf({ kind: 'pr_created' });
+
+function decide(file: readonly FileRule[], sharedWith: readonly string[], offered: readonly string[] = [OWN, THEIRS]) {
+  const rules = mergeRoutes(file, { defaults: false });
+  const isShared = (org: string) => sharedWith.includes(org);
+  const toView = (names: readonly string[]): MeshView => ({
+    org: 'acme',
+    region: 'us-east',
+    isShared,
+    offerings: (general): Offering[] => (names.includes(general) ? [offeringOf('a')] : []),
+    cursor: () => 0,
+  });
+  const routing = routeEvent(EVENT, rules, 'triage-general', undefined, { isReviewer: () => true, isShared });
+  const placement = planPlacement(routing.demands, EVENT.subject, toView(offered));
+  const record = buildFirstDistribution({ event: EVENT, routing, placement, number: 1, at: 1, deadline: 2 });
+  return {
+    record,
+    slots: record.slots.map(({ slot }) => slot),
+    planAgain: (names: readonly string[]) =>
+      planPlacement(restoreDemands(record, EVENT, rules), EVENT.subject, toView(names)).slots.map(({ slot }) => slot),
+  };
+}
+
+suite('orchestrator / second opinion', () => {
+  const ALSO = { name: 'r', generals: ['security'], alsoAsk: ['globex'] };
+
+  test('the partner is asked although the own general has room, and once in a broadcast', () => {
+    assert.deepEqual(decide([ALSO], ['globex']).slots, [OWN, THEIRS]);
+    assert.equal(decide([{ ...ALSO, strategy: 'broadcast' }], ['globex']).slots.at(-1), THEIRS);
+  });
+
+  test('an earlier route for the same general does not swallow it', () => {
+    assert.deepEqual(decide([{ generals: ['security'] }, ALSO], ['globex']).slots, [OWN, THEIRS]);
+  });
+
+  test('its partner does not also stand in for the own general', () => {
+    const { slots, record, planAgain } = decide([{ ...ALSO, orgs: ['self', 'globex'] }], ['globex'], [THEIRS]);
+    assert.deepEqual([slots, record.waiting.map(({ general }) => general)], [[THEIRS], [OWN]]);
+    assert.deepEqual(planAgain([THEIRS]), [THEIRS]);
+    assert.deepEqual(decide([{ ...ALSO, orgs: ['globex'] }], ['globex']).slots, [THEIRS]);
+  });
+
+  test('waits for an absent partner by its name, and is placed once that is back', () => {
+    const { record, planAgain } = decide([{ ...ALSO, orgs: ['self', 'initech'] }], ['globex'], [OWN]);
+    assert.partialDeepStrictEqual(record.waiting, [{ general: THEIRS, absentOrgs: ['globex'] }]);
+    assert.deepEqual(planAgain([OWN, THEIRS]), [OWN, THEIRS]);
+  });
+
+  test('does not count as the own review, unlike a general that stands in', () => {
+    assert.equal(isSlotOfReviewer({ general: THEIRS }, OWN, [OWN, THEIRS]), false);
+    assert.equal(isSlotOfReviewer({ general: THEIRS }, THEIRS, [OWN, THEIRS]), true);
+    assert.equal(isSlotOfReviewer({ general: THEIRS }, OWN, [OWN]), true);
+  });
+});
+
+suite('orchestrator / an event that the policy keeps at home', () => {
+  const ABROAD = { name: 'abroad', generals: ['security'], orgs: ['globex'] };
+
+  test('goes to the own general of the next route, and the decision says why', () => {
+    const { slots, record } = decide([ABROAD, { generals: ['security'] }], []);
+    assert.deepEqual([slots, record.waiting], [[OWN], []]);
+    assert.deepEqual(record.keptHome, [{ general: OWN, org: 'globex', rule: 'abroad' }]);
+  });
+
+  test('goes to nobody if no route names an own general', () => {
+    const { slots, record } = decide([ABROAD], []);
+    assert.deepEqual([slots, record.waiting], [[], []]);
+  });
+
+  test('gets no second opinion', () => {
+    assert.deepEqual(decide([{ generals: ['security'], alsoAsk: ['globex'] }], []).slots, [OWN]);
+  });
+
+  test('is never given to one partner because another, who may get it, is absent', () => {
+    const { slots, record } = decide([{ ...ABROAD, orgs: ['globex', 'initech'] }], ['initech']);
+    assert.deepEqual([slots, record.waiting.map(({ absentOrgs }) => absentOrgs)], [[], [['initech']]]);
+  });
+});
