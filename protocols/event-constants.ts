@@ -61,6 +61,9 @@ export const READERS = ['people', 'bot', 'nobody'] as const;
 
 export const SEVERITIES = ['info', 'low', 'medium', 'high', 'critical'] as const;
 
+/** The label of an alert that names its cluster, unless an org sets another. */
+export const DEFAULT_CLUSTER_LABEL = 'cluster';
+
 export function isAtLeast(severity: (typeof SEVERITIES)[number], min: (typeof SEVERITIES)[number]): boolean {
   return SEVERITIES.indexOf(severity) >= SEVERITIES.indexOf(min);
 }

@@ -233,7 +233,7 @@ export class ClusterView {
   }
 
   #staticFields(
-    { peer, name, cluster, region, org, opensTexts, answersQuestions }: NodeCard,
+    { peer, name, cluster, region, org, tools = [], opensTexts, answersQuestions }: NodeCard,
     { name: general, specialisations, own }: OfferedGeneral,
   ) {
     const status = getRow(this.#parts.tables, 'generals', tableKey(cluster, general))?.status ?? 'active';
@@ -247,6 +247,7 @@ export class ClusterView {
       status,
       ...(opensTexts && { opensTexts }),
       ...(answersQuestions && { answersQuestions }),
+      ...(tools.length > 0 && { hasTools: true }),
       ...(own && { own }),
     };
   }

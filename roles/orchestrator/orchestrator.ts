@@ -46,6 +46,8 @@ export interface OrchestratorOptions {
   readonly unrouted?: string;
   /** Asks nodes of this region before others. */
   readonly nearFirst?: boolean;
+  /** The label of an alert that names its cluster. Default: `cluster`. */
+  readonly clusterLabel?: string;
   /** How long to keep trying a slot. Default 24 h (W4). */
   readonly deadlineMs?: number;
   /** How long to wait for a general that nobody offers. Default 7 d (W4). */
@@ -129,7 +131,7 @@ export class Orchestrator {
     const people = new PeopleCommands(options.people ?? {}, { journal, tables, awaited });
     const reviews = new Reviews(options.people ?? {}, { journal, tables });
     const planner = new Planner(
-      { rules, unrouted, nearFirst, ...times },
+      { rules, unrouted, nearFirst, clusterLabel: options.clusterLabel, ...times },
       { clusterView, numbers, runtime, people, reviews, isShared: parts.isShared },
     );
     const events = new OpenEvents({ journal, tables });

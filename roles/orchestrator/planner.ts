@@ -1,6 +1,7 @@
 import type { RouteTestView } from '../../protocols/api/operator.ts';
 import type { MeshEvent } from '../../protocols/event.ts';
 import type { SlotId } from '../../protocols/ids.ts';
+import { isMonitoringAlert } from '../../protocols/node-tools.ts';
 import type { DistributionRecord } from '../../protocols/records/record.ts';
 import { timestamp } from '../../protocols/time.ts';
 import { getHeadToReview, parseReviewCommand, type ReviewedHead } from '../policy/review.ts';
@@ -10,6 +11,7 @@ import type { ClusterView } from './cluster-view.ts';
 import type { PeopleCommands } from './people.ts';
 import { findCoveringEvent } from './reviews/review-once.ts';
 import type { ReviewSnapshot, Reviews } from './reviews/reviews.ts';
+import { narrowAlertBroadcast, planAlertPlacement } from './routing/alert-placement.ts';
 import {
   buildFirstDistribution,
   endWaiting,
@@ -29,6 +31,8 @@ export interface PlannerOptions {
   /** The general that gets events no rule matches. */
   readonly unrouted: string;
   readonly nearFirst?: boolean | undefined;
+  /** The label of an alert that names its cluster. */
+  readonly clusterLabel?: string | undefined;
   /** How long to keep trying a slot. */
   readonly deadlineMs: number;
   /** How long to wait for a general that nobody offers. */
@@ -72,7 +76,7 @@ export class Planner {
     const development = textHash === undefined ? undefined : this.#parts.people?.markBegun(event, textHash);
     const { routing, ...reviews } = this.#dedupeReviews(event, this.#route(event, textHash, known), known);
     const isQuestion = this.#hasQuestion(routing);
-    const placement = planPlacement(routing.demands, event.subject, this.#buildOutlook(event, isQuestion));
+    const placement = this.#place(routing.demands, event, isQuestion);
     this.#advanceCursors(placement);
     const at = timestamp(this.#parts.runtime);
     const waitsUntil = placement.waiting.length > 0 ? receivedAt + this.#options.waitingDeadlineMs : 0;
@@ -97,7 +101,7 @@ export class Planner {
 
   revise(previous: DistributionRecord, event: MeshEvent, taken: ReadonlySet<SlotId>): DistributionRecord | undefined {
     const demands = restoreDemands(previous, event, this.#options.rules);
-    const placement = planPlacement(demands, event.subject, this.#buildOutlook(event, previous.isQuestion));
+    const placement = this.#place(demands, event, previous.isQuestion);
     const at = timestamp(this.#parts.runtime);
     const times = { at, deadline: at + this.#options.deadlineMs };
     const next = reviseDistribution(previous, placement, taken, times);
@@ -112,11 +116,7 @@ export class Planner {
   /** Dry run: returns what `decideFirst` would decide now, without changing any state. */
   test(event: MeshEvent): RouteTestView {
     const routing = this.#route(event, this.#parts.people?.findDevelopment(event));
-    const placement = planPlacement(
-      routing.demands,
-      event.subject,
-      this.#buildOutlook(event, this.#hasQuestion(routing)),
-    );
+    const placement = this.#place(routing.demands, event, this.#hasQuestion(routing));
     return {
       kind: event.kind,
       subject: event.subject,
@@ -145,7 +145,15 @@ export class Planner {
     const demands = routing.demands.filter(
       (demand) => !this.#isQuestion(demand) || clusterView.eligibleOfferings(event.id, demand.general, true).length > 0,
     );
-    return { ...routing, demands: this.#resolveOneOf(demands, event) };
+    const narrow = (demand: Demand) => narrowAlertBroadcast(demand, event, this.#buildOutlook(event), this.#options);
+    return { ...routing, demands: this.#resolveOneOf(isMonitoringAlert(event) ? demands.map(narrow) : demands, event) };
+  }
+
+  #place(demands: readonly Demand[], event: MeshEvent, isQuestion?: boolean): Placement {
+    const view = this.#buildOutlook(event, isQuestion);
+    return isMonitoringAlert(event)
+      ? planAlertPlacement(demands, event, view, this.#options)
+      : planPlacement(demands, event.subject, view);
   }
 
   #hasQuestion({ demands }: RoutingResult): boolean {

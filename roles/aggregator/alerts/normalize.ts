@@ -1,7 +1,8 @@
 import { MeshError } from '../../../protocols/errors.ts';
 import type { EventData, Severity } from '../../../protocols/event.ts';
-import { LIST_LIMITS } from '../../../protocols/event-constants.ts';
+import { LIST_LIMITS, TEXT_LIMITS } from '../../../protocols/event-constants.ts';
 import type { JsonObject } from '../../../protocols/json.ts';
+import { LABEL_FACT_PREFIX } from '../../policy/alerts.ts';
 import { EventTruncator } from '../../text/truncate.ts';
 import { getObject, getString } from '../json.ts';
 import type { Normalizer } from '../normalizer.ts';
@@ -62,13 +63,14 @@ function readData(payload: JsonObject, group: AlertGroup, clip: EventTruncator):
   const receiver = clip.text(getString(payload, 'receiver'), 'name', 'facts.receiver');
   const name = clip.text(readAlertName(payload, group), 'title', 'alert.name');
   const labels = readLabels(payload, group, clip);
+  const differing = readDifferingLabels(payload, group, clip);
   const summary = clip.text(formatTruncationNote(group) + formatSummary(payload, group, clip), 'body', 'alert.summary');
   const status = isFiring ? 'firing' : 'resolved';
   const { truncated } = clip;
   return {
     action: status,
     alert: { name, status, fingerprint, labels, summary },
-    facts: { receiver, alerts: alerts.length, firing: firing.length, ...(leftOut > 0 && { leftOut }) },
+    facts: { receiver, alerts: alerts.length, firing: firing.length, ...(leftOut > 0 && { leftOut }), ...differing },
     ...(truncated.length > 0 && { truncated }),
   };
 }
@@ -93,6 +95,34 @@ function readLabels(
     return [name, clip.text(value, 'name', `alert.labels.${name}`)] as const;
   });
   return Object.fromEntries(clipped);
+}
+
+/** Limit for the labels that differ within a group, and for the values of each. */
+const MAX_DIFFERING = 20;
+
+/**
+ * Lists the values of labels that not all alerts share, such as the clusters of a group. Those with few values come
+ * first, and one with too many is left out: a part of them would look like all.
+ */
+function readDifferingLabels(
+  payload: JsonObject,
+  { firing }: AlertGroup,
+  clip: EventTruncator,
+): Record<string, string> {
+  const common = getObject(payload, 'commonLabels');
+  const values = new Map<string, Set<string>>();
+  for (const [name, value] of firing.flatMap((alert) => listLabels(getObject(alert, 'labels')))) {
+    if (!Object.hasOwn(common, name)) values.set(name, (values.get(name) ?? new Set()).add(value));
+  }
+  const lists = [...values]
+    .filter(([, { size }]) => size <= MAX_DIFFERING)
+    .sort(([, a], [, b]) => a.size - b.size)
+    .map(([name, set]) => [`${LABEL_FACT_PREFIX}${name}`, JSON.stringify([...set].sort())] as const)
+    .filter(([name, list]) => name.length <= TEXT_LIMITS.name && list.length <= TEXT_LIMITS.message)
+    .slice(0, MAX_DIFFERING);
+  return Object.fromEntries(
+    lists.map(([name, list]) => [clip.text(name, 'name', 'facts'), clip.text(list, 'message', 'facts')]),
+  );
 }
 
 /**

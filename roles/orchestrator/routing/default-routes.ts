@@ -15,6 +15,7 @@ export const DEFAULT_ROUTES: readonly RouteRule[] = [
     match: { kind: 'needs_attention' },
     generals: ['triage-general', 'priority-general'],
     strategy: 'broadcast',
+    whereItFires: true,
     priority: 'critical',
   },
   {

@@ -29,6 +29,8 @@ export interface Offering {
   readonly opensTexts?: boolean;
   /** The node can answer questions on pull requests. */
   readonly answersQuestions?: boolean;
+  /** The node has tools that see its cluster. */
+  readonly hasTools?: boolean;
   /** The general is of this org, although its name has the form of a partner's. */
   readonly own?: true;
   /** Median duration of its last tasks, milliseconds. */

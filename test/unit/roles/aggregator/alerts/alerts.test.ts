@@ -51,7 +51,13 @@ test('aggregator / alerts / a firing group needs attention, and lists what is sp
       summary:
         '- firing (severity=warning, instance=a): 5 % of requests fail\n- firing (severity=critical, instance=b): 7 % of requests fail',
     },
-    facts: { receiver: 'mesh', alerts: 2, firing: 2 },
+    facts: {
+      receiver: 'mesh',
+      alerts: 2,
+      firing: 2,
+      'label.severity': '["critical","warning"]',
+      'label.instance': '["a","b"]',
+    },
   });
 });
 

@@ -1,0 +1,33 @@
+import type { MeshEvent } from '../../protocols/event.ts';
+import { DEFAULT_CLUSTER_LABEL } from '../../protocols/event-constants.ts';
+import { isMonitoringAlert } from '../../protocols/node-tools.ts';
+
+/** Begins the name of a fact that lists, as JSON, the values of a label that not all alerts of a group share. */
+export const LABEL_FACT_PREFIX = 'label.';
+
+type AlertEvent = Pick<MeshEvent, 'type' | 'data'>;
+
+/** Returns each label of a group's firing alerts with its values; nothing for other events. */
+function readAlertLabels(event: AlertEvent): ReadonlyMap<string, readonly string[]> {
+  if (!isMonitoringAlert(event)) return new Map();
+  const { alert, facts = {} } = event.data;
+  const shared = Object.entries(alert?.labels ?? {}).map(([name, value]) => [name, [value]] as const);
+  const differing = Object.entries(facts)
+    .filter(([name]) => name.startsWith(LABEL_FACT_PREFIX))
+    .map(([name, list]) => [name.slice(LABEL_FACT_PREFIX.length), parseValues(String(list))] as const);
+  return new Map<string, readonly string[]>([...differing, ...shared]);
+}
+
+/** Returns the clusters that a group's alerts name; several if the sender does not group by that label. */
+export function listAlertClusters(event: AlertEvent, label = DEFAULT_CLUSTER_LABEL): readonly string[] {
+  return readAlertLabels(event).get(label) ?? [];
+}
+
+function parseValues(json: string): readonly string[] {
+  try {
+    const values: unknown = JSON.parse(json);
+    return Array.isArray(values) ? values.map(String) : [];
+  } catch {
+    return [];
+  }
+}

@@ -1,0 +1,96 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { MeshEvent } from '../../protocols/event.ts';
+import type { OrchestratorOptions } from '../../roles/orchestrator/orchestrator.ts';
+import { mergeRoutes } from '../../roles/orchestrator/routing/routes.ts';
+import { SimMesh } from '../fakes/sim-mesh.ts';
+import { alertEvent } from '../support/alerting/alert-event.ts';
+
+const NODES = {
+  bare: { cluster: 'eu' },
+  eu: { cluster: 'eu', tools: ['kubernetes'] },
+  us: { cluster: 'us', tools: ['kubernetes'] },
+  lab: { cluster: 'lab' },
+};
+
+async function startMesh(options: Partial<OrchestratorOptions> = {}): Promise<SimMesh> {
+  const mesh = new SimMesh(options);
+  await mesh.add('agg', { roles: ['aggregator'] });
+  await mesh.add('orc', { roles: ['orchestrator'] });
+  for (const [name, card] of Object.entries(NODES))
+    await mesh.add(name, { ...card, offers: ['triage-general', 'priority-general', 'latency-general'] });
+  await mesh.advance(3_000);
+  return mesh;
+}
+
+/** Returns the names of the nodes that did the work of a general on an event. */
+async function findWorkers(mesh: SimMesh, event: MeshEvent, general = 'triage-general'): Promise<string[]> {
+  const { tasks } = await mesh.settle(event.id, 600_000);
+  const peers = tasks.filter((task) => task.general === general).map(({ done }) => done?.by);
+  return peers.map((peer) => [...mesh.nodes].find(([, { card }]) => card.peer === peer)?.[0] ?? 'nobody').sort();
+}
+
+async function route(mesh: SimMesh, event: MeshEvent, general?: string): Promise<string[]> {
+  await mesh.emit(event);
+  return findWorkers(mesh, event, general);
+}
+
+test('alert routing / an alert goes to the cluster that it names, and there to a node with tools', async () => {
+  const mesh = await startMesh();
+  const expected = [
+    [[{ cluster: 'eu' }], ['eu']],
+    [[{ cluster: 'lab' }], ['lab']],
+    [
+      [{ cluster: 'eu' }, { cluster: 'us' }, { cluster: 'gone' }],
+      ['eu', 'us'],
+    ],
+    [[{}], ['eu', 'lab', 'us']],
+  ] as const;
+  for (const [index, [labels, nodes]] of expected.entries()) {
+    const event = alertEvent(labels, { group: `group-${index}` });
+    assert.deepEqual(await route(mesh, event), nodes, JSON.stringify(labels));
+    assert.deepEqual(await findWorkers(mesh, event, 'priority-general'), nodes);
+  }
+});
+
+test('alert routing / an alert of an unknown cluster is answered once, and the decision says why there', async () => {
+  const mesh = await startMesh();
+  const event = alertEvent([{ cluster: 'gone' }]);
+  assert.equal((await route(mesh, event)).length, 1);
+  const { distribution } = await mesh.story(event.id);
+  assert.equal(distribution?.strategy, 'load_balanced');
+  assert.match(distribution.slots[0]?.candidates[0]?.reason ?? '', /no node of the alert’s cluster can take it/);
+});
+
+test('alert routing / an alert does not wait for a cluster that has just gone down', async () => {
+  const mesh = await startMesh();
+  await mesh.crash('us');
+  const began = mesh.clock.now;
+  const [worker, ...others] = await route(mesh, alertEvent([{ cluster: 'us' }]));
+  assert.deepEqual([['eu', 'lab'].includes(worker ?? ''), others], [true, []]);
+  assert.ok(mesh.clock.now - began < 120_000, `${mesh.clock.now - began} ms`);
+});
+
+test('alert routing / a node without tools stands in for the one with tools of its cluster', async () => {
+  const mesh = await startMesh();
+  await mesh.crash('eu');
+  assert.deepEqual(await route(mesh, alertEvent([{ cluster: 'eu' }])), ['bare']);
+});
+
+test('alert routing / a storm that fills its cluster stays there', async () => {
+  const mesh = await startMesh();
+  const events = Array.from({ length: 35 }, (_, index) => alertEvent([{ cluster: 'us' }], { group: `storm-${index}` }));
+  await Promise.all(events.map((event) => mesh.emit(event)));
+  const began = mesh.clock.now;
+  for (const event of events) assert.deepEqual(await findWorkers(mesh, event), ['us']);
+  assert.ok(mesh.clock.now - began < 30_000, `${mesh.clock.now - began} ms`);
+});
+
+test('alert routing / follows the configured label; an org’s own broadcast stays one', async () => {
+  const rule = { match: { type: 'io.prometheus.alertmanager.firing' }, generals: ['latency-general'] };
+  const event = () => alertEvent([{ site: 'us', cluster: 'eu' }]);
+  const single = await startMesh({ clusterLabel: 'site', routes: mergeRoutes([rule]) });
+  assert.deepEqual(await route(single, event(), 'latency-general'), ['us']);
+  const all = await startMesh({ clusterLabel: 'site', routes: mergeRoutes([{ ...rule, strategy: 'broadcast' }]) });
+  assert.equal((await route(all, event(), 'latency-general')).length, 3);
+});
