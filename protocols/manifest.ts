@@ -4,6 +4,25 @@ import { TrustSchema } from './event.ts';
 import { TRUST_LEVELS } from './event-constants.ts';
 import { ModelClassSchema } from './records/agent-records.ts';
 
+/** Tools that reach beyond the repository (docs/cluster-tools.md). `mcp` stands for those of all MCP servers. */
+const NODE_TOOL_NAMES = [
+  'kube_list',
+  'kube_describe',
+  'kube_events',
+  'kube_logs',
+  'kube_rollouts',
+  'prometheus_query',
+  'prometheus_range',
+  'prometheus_rules',
+  'recent_changes',
+  'mcp',
+] as const;
+export type NodeToolName = (typeof NODE_TOOL_NAMES)[number];
+
+export function isNodeTool(tool: string): tool is NodeToolName {
+  return NODE_TOOL_NAMES.some((name) => name === tool);
+}
+
 /** Tools of agents. roles/policy/allowed-tools.ts defines which agent may call which tool. */
 export const TOOL_NAMES = [
   'read_diff',
@@ -15,6 +34,7 @@ export const TOOL_NAMES = [
   'search_code',
   'grep',
   'line_history',
+  ...NODE_TOOL_NAMES,
   'comment',
   'review',
   'label',
@@ -90,7 +110,8 @@ export const ManifestSchema = z
   })
   .superRefine(({ output, tools, approval, labels, data }, ctx) => {
     const issue = (path: string, message: string) => ctx.addIssue({ code: 'custom', path: [path], message });
-    const readOnlyTool = approval.find((tool) => !WRITE_TOOLS.includes(tool));
+    if (approval.includes('mcp')) issue('approval', 'takes no mcp: list its tools under approval in tools.mcp');
+    const readOnlyTool = approval.find((tool) => tool !== 'mcp' && !WRITE_TOOLS.includes(tool));
     if (readOnlyTool !== undefined)
       issue('approval', `${readOnlyTool} writes nothing, unlike ${WRITE_TOOLS.join(', ')}`);
     if ((output === 'label' || tools.includes('label')) && labels.length === 0) {

@@ -87,4 +87,10 @@ export const WORK_ERRORS = {
     text: 'the general in {file} cannot be used: {problem}',
     fix: 'Fix the file, or remove its folder. docs/generals.md describes the format, and `mindmesh generals new` creates a working example.',
   },
+  'tool-failed': {
+    retryable: false,
+    http: 502,
+    text: '{service}: {problem}',
+    fix: 'The general is told, and goes on without the result. If the request was valid, check {key} and the rights of this node there.',
+  },
 } as const satisfies Record<string, ErrorEntry>;

@@ -9,8 +9,8 @@ import {
 } from '../../protocols/node-tools.ts';
 
 /**
- * What each tool of an agent does. read: reads from the event's repository · write: changes something that people see,
- * as an effect. No tool takes a repository or a number: each works on the subject of the event.
+ * What each tool of an agent does. write: changes something that people see, as an effect. Only the tools of the node
+ * reach beyond the subject of the event; an MCP tool that writes has an approval of its own.
  */
 export const TOOL_ACCESS: Readonly<Record<ToolName, 'read' | 'write'>> = {
   read_diff: 'read',
@@ -22,6 +22,16 @@ export const TOOL_ACCESS: Readonly<Record<ToolName, 'read' | 'write'>> = {
   search_code: 'read',
   grep: 'read',
   line_history: 'read',
+  kube_list: 'read',
+  kube_describe: 'read',
+  kube_events: 'read',
+  kube_logs: 'read',
+  kube_rollouts: 'read',
+  prometheus_query: 'read',
+  prometheus_range: 'read',
+  prometheus_rules: 'read',
+  recent_changes: 'read',
+  mcp: 'read',
   comment: 'write',
   review: 'write',
   label: 'write',

@@ -41,6 +41,7 @@ export interface BootOptions {
   readonly world?: OutsideWorld;
   /** Forge that generals read. Default: none. */
   readonly forge?: Forge;
+  readonly nodeTools?: AgentParts['nodeTools'];
   /** Tools of a developer. */
   readonly workshop?: Pick<AgentParts, 'retrieval' | 'workspaces' | 'syntax'>;
   /** Storage for states that are too large for a record. */
@@ -94,6 +95,7 @@ export async function bootGeneral(options: BootOptions = {}) {
       borrowed: options.borrowed?.({ journal, tables: disk, runtime }),
       effects: effects?.service,
       forge: options.forge,
+      nodeTools: options.nodeTools,
       ...options.workshop,
       blobs: options.blobs,
       manifests: options.manifests,

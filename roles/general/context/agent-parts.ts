@@ -7,6 +7,7 @@ import type { Forge } from '../../ports/forge.ts';
 import type { GitReader } from '../../ports/git-reader.ts';
 import type { Journal } from '../../ports/journal.ts';
 import type { Model } from '../../ports/model.ts';
+import type { NodeTools } from '../../ports/node-tools.ts';
 import type { ForgeAddresses } from '../../ports/platform.ts';
 import type { Retrieval } from '../../ports/retrieval.ts';
 import type { ReviewThreads } from '../../ports/review-threads.ts';
@@ -51,6 +52,8 @@ export interface AgentParts {
   readonly search?: CodeSearch | undefined;
   /** Absent: no exact search, no history of lines, no callers. */
   readonly git?: GitReader | undefined;
+  /** Absent: this node sees neither a cluster, nor metrics, nor MCP servers. */
+  readonly nodeTools?: NodeTools | undefined;
   readonly retrieval?: Retrieval | undefined;
   readonly workspaces?: Workspaces | undefined;
   readonly syntax?: Syntax | undefined;

@@ -1,7 +1,7 @@
 import type { Trust } from '../../../protocols/event.ts';
-import type { Manifest, ToolName } from '../../../protocols/manifest.ts';
+import { isNodeTool, type Manifest, type ToolName } from '../../../protocols/manifest.ts';
 import type { ReviewNote } from '../../../protocols/result.ts';
-import { allowedTools, TOOL_ACCESS } from '../../policy/allowed-tools.ts';
+import { allowedTools, mayUseNodeTools, TOOL_ACCESS } from '../../policy/allowed-tools.ts';
 import { isApprovedWork, resolveTrust } from '../../replica/tables/developed-pulls.ts';
 import { maskSecrets } from '../../text/secrets/redact.ts';
 import { resolveManifest } from '../prompts/manifests.ts';
@@ -31,16 +31,18 @@ export function createStepContext(context: TaskContext, options: AgentOptions, p
   const by = { general: general.name, cluster: options.self.cluster };
   const location = { ...locateEvent(event), forge, signal };
   const reviewedPaths = settings && (async () => requireReviewedPaths(await settings(location), location.repository));
-  const toolContext = { ...location, labels: manifest.labels, by, redact, search, git, reviewedPaths };
+  const node = mayUseNodeTools(event)
+    ? { ...parts.nodeTools, history: parts, now: () => parts.runtime.wall() }
+    : undefined;
+  const toolContext = { ...location, labels: manifest.labels, by, redact, search, git, reviewedPaths, node };
   // A caller on a connection waits for a single answer, so there are no tools.
-  const hasTools = assignment !== undefined && event.repository !== '';
-  const tools = hasTools ? allowedTools(trust, manifest.tools) : [];
+  const tools = assignment === undefined ? [] : allowedTools(trust, manifest.tools);
   return {
     task: context,
     manifest,
     trust,
     toolContext,
-    allowed: tools.filter((tool) => isServed(tool, parts)),
+    allowed: tools.filter((tool) => isInScope(tool, toolContext) && isServed(tool, parts)),
     options,
     parts,
   };
@@ -94,7 +96,13 @@ export function isTrustedAssociation(association: string): boolean {
   return ['OWNER', 'MEMBER', 'COLLABORATOR'].includes(association);
 }
 
-function isServed(tool: ToolName, { forge, search, git, effects }: AgentParts): boolean {
+/** What a task has seen of its node, it cannot write to a repository (T10). */
+function isInScope(tool: ToolName, { repository, node }: ToolContext): boolean {
+  if (isNodeTool(tool)) return node !== undefined;
+  return repository !== '' && (node === undefined || TOOL_ACCESS[tool] === 'read');
+}
+
+function isServed(tool: ToolName, { forge, search, git, effects, nodeTools }: AgentParts): boolean {
   switch (tool) {
     case 'read_diff':
     case 'read_file':
@@ -108,6 +116,20 @@ function isServed(tool: ToolName, { forge, search, git, effects }: AgentParts): 
     case 'grep':
     case 'line_history':
       return git !== undefined;
+    case 'kube_list':
+    case 'kube_describe':
+    case 'kube_events':
+    case 'kube_logs':
+    case 'kube_rollouts':
+      return nodeTools?.cluster !== undefined;
+    case 'prometheus_query':
+    case 'prometheus_range':
+    case 'prometheus_rules':
+      return nodeTools?.prometheus !== undefined;
+    case 'recent_changes':
+      return true;
+    case 'mcp':
+      return (nodeTools?.mcp?.length ?? 0) > 0;
     case 'comment':
     case 'review':
     case 'label':

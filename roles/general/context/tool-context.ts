@@ -2,10 +2,19 @@ import type { MeshEvent } from '../../../protocols/event.ts';
 import { DAY_MS } from '../../../protocols/time.ts';
 import type { CommitRange, Forge, IssueRef } from '../../ports/forge.ts';
 import type { GitReader } from '../../ports/git-reader.ts';
+import type { NodeTools } from '../../ports/node-tools.ts';
+import type { EventHistoryParts } from '../../replica/queries/event-histories.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
 import type { CodeSearch } from './code-search.ts';
 
-/** What the tools of one task may read and write: the subject of the event and nothing else. */
+/** What the tools of the node reach. */
+export interface NodeAccess extends NodeTools {
+  readonly history: EventHistoryParts;
+  /** Wall-clock milliseconds. */
+  readonly now: () => number;
+}
+
+/** What the tools of one task may read and write: the subject of the event, and only with `node` anything else. */
 export interface ToolContext {
   readonly repository: string;
   /** Number of the issue or pull request; absent for a push, an alert and the like. */
@@ -33,6 +42,8 @@ export interface ToolContext {
   readonly git?: GitReader | undefined;
   /** Patterns of files to review. Default: all files. @throws MeshError `exclusions-unknown` */
   readonly reviewedPaths?: (() => Promise<readonly string[]>) | undefined;
+  /** Absent: the task may not use the tools of the node (T10). */
+  readonly node?: NodeAccess | undefined;
   readonly signal: AbortSignal;
 }
 

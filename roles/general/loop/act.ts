@@ -4,8 +4,9 @@ import { MAX_HOPS } from '../../../protocols/marker.ts';
 import type { EffectService } from '../../ports/effects.ts';
 import type { Message, ToolCall } from '../../ports/model.ts';
 import type { ToolContext } from '../context/tool-context.ts';
+import type { McpTool } from '../tools/node/mcp-calls.ts';
 import type { Intent, TextResult, Tool } from '../tools/tool.ts';
-import { TOOLS } from '../tools/tools.ts';
+import { type BuiltInToolName, TOOLS } from '../tools/tools.ts';
 import { isWait, type Wait } from '../workflow/waits.ts';
 import type { AuditedAction, TaskContext } from '../workflow/workflow.ts';
 
@@ -22,6 +23,8 @@ export interface ToolCallParts {
   readonly effects?: EffectService | undefined;
   /** Tools that this general may call for this event. */
   readonly allowed: readonly ToolName[];
+  /** Likewise those of MCP servers, by name. */
+  readonly mcpTools?: ReadonlyMap<string, McpTool>;
   /** Returns why a person rejected what a call would write; undefined if it may be written. */
   readonly refusal?: (
     intent: Intent,
@@ -128,6 +131,10 @@ const OVER_TURN_LIMIT: ToolResult = {
   outcome: 'refused',
   text: 'Refused: too much for one turn. Call it again in the next.',
 };
+const OVER_WRITE_LIMIT: ToolResult = {
+  outcome: 'refused',
+  text: `Refused: at most ${MAX_WRITES} writes are allowed per task.`,
+};
 const CONTEXT_FULL: ToolResult = { outcome: 'refused', text: 'Refused: your context has no room for this result.' };
 
 async function executeCall(
@@ -135,18 +142,35 @@ async function executeCall(
   { name, written }: { readonly name: string; readonly written: number },
   parts: ToolCallParts,
 ): Promise<ToolResult | Wait> {
+  const mcpTool = parts.mcpTools?.get(call.name);
+  if (mcpTool !== undefined) return executeMcpCall(call, mcpTool, written, parts);
   const tool = findTool(call.name);
-  if (tool === undefined || !parts.allowed.includes(tool)) return refuseUnknownTool(call, parts.allowed);
+  if (tool === undefined || !parts.allowed.includes(tool)) {
+    return refuseUnknownTool(call, [...parts.allowed.filter(findTool), ...(parts.mcpTools?.keys() ?? [])]);
+  }
   const checked = TOOLS[tool].check(call.arguments);
   if (!checked.ok) return { outcome: 'refused', text: `Refused: ${checked.problem}` };
-  if (TOOLS[tool].access === 'write' && written >= MAX_WRITES) {
-    return { outcome: 'refused', text: `Refused: at most ${MAX_WRITES} writes are allowed per task.` };
-  }
+  if (TOOLS[tool].access === 'write' && written >= MAX_WRITES) return OVER_WRITE_LIMIT;
   try {
     const outcome = await checked.run(parts.toolContext);
     return 'intent' in outcome ? await performWrite(outcome.intent, { tool, name }, parts) : toToolResult(outcome);
   } catch (error) {
     return toFailureResult(error, parts.task);
+  }
+}
+
+async function executeMcpCall(
+  call: ToolCall,
+  tool: McpTool,
+  written: number,
+  { task }: ToolCallParts,
+): Promise<ToolResult | Wait> {
+  if (tool.writes && written >= MAX_WRITES) return OVER_WRITE_LIMIT;
+  try {
+    const outcome = await tool.run(call.arguments);
+    return isWait(outcome) ? outcome : toToolResult(outcome);
+  } catch (error) {
+    return toFailureResult(error, task);
   }
 }
 
@@ -190,8 +214,8 @@ function toFailureResult(error: unknown, { signal }: TaskContext): ToolResult {
   return { outcome: 'failed', text: `Failed:  ${quoteUntrusted(errorMessage(error))}` };
 }
 
-function findTool(name: string): ToolName | undefined {
-  return TOOL_NAMES.find((tool) => tool === name);
+function findTool(name: string): BuiltInToolName | undefined {
+  return TOOL_NAMES.filter((tool) => tool !== 'mcp').find((tool) => tool === name);
 }
 
 /** Quotes and truncates text from a model or a server, for use in our own sentences. */

@@ -1,4 +1,3 @@
-import type { ToolName } from '../../../protocols/manifest.ts';
 import { TOOL_ACCESS } from '../../policy/allowed-tools.ts';
 import type { Message, Model, ToolSpec } from '../../ports/model.ts';
 import { listCallableTools, type StepContext } from '../context/step-context.ts';
@@ -7,6 +6,8 @@ import type { DiffPage } from '../diff/pages.ts';
 import type { ReviewScope } from '../diff/scope.ts';
 import { fenceUntrusted } from '../prompts/fence.ts';
 import { type ReviewPrompts, renderCustomPrompts, renderReviewPrompts } from '../prompts/prompt.ts';
+import { listMcpServers } from '../tools/node/mcp-calls.ts';
+import { loadMcpSpecs } from '../tools/node/mcp-specs.ts';
 import { toToolSpecs } from '../tools/tools.ts';
 import { ANSWER_TOKENS, BYTES_PER_TOKEN, countBytes } from './budget.ts';
 import { presentChange } from './change-text.ts';
@@ -51,8 +52,10 @@ export async function buildTurnPrompt(
   // Servers require the tools that the transcript has called.
   const hasTools = maxTokens >= MIN_TOKENS_FOR_TOOLS || transcript.messages.some(({ role }) => role === 'tool');
   const names = hasTools ? listCallableTools(step, transcript) : [];
-  const tools = toToolSpecs(names);
-  const prompts = await renderPrompts(step, { names, maxTokens, hasDiff: scope !== undefined });
+  const mcpSpecs = names.includes('mcp') ? await loadMcpSpecs(listMcpServers(step), step.toolContext.redact) : [];
+  const tools = [...toToolSpecs(names), ...mcpSpecs];
+  const shape = { names: tools.map(({ name }) => name), maxTokens, hasDiff: scope !== undefined };
+  const prompts = await renderPrompts(step, shape);
   const countTokens = (messages: readonly Message[]) => countPromptTokens(messages, tools);
   const earlier = formatEarlier(transcript);
   const fixed = countTokens(arrangeMessages(prompts, '', earlier)) + PAGE_FRAME_TOKENS;
@@ -86,7 +89,7 @@ function formatEarlier({ memory, reviewing }: Transcript): string {
 }
 
 interface PromptShape {
-  readonly names: readonly ToolName[];
+  readonly names: readonly string[];
   readonly maxTokens: number;
   readonly hasDiff: boolean;
 }

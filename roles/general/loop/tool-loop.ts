@@ -12,6 +12,7 @@ import { buildReviewResult } from '../review/note.ts';
 import { withRetry } from '../review/retry.ts';
 import { isHeadCurrent, startReview } from '../review/reviewing.ts';
 import { answerOffline } from '../rules/offline-answer.ts';
+import { listMcpTools } from '../tools/node/mcp-calls.ts';
 import type { Intent } from '../tools/tool.ts';
 import { type Analysis, createNoteAnalysis } from '../workflow/analysis.ts';
 import { isWait } from '../workflow/waits.ts';
@@ -90,7 +91,7 @@ async function callTools(transcript: Transcript, initial: StepContext): Promise<
   const results = await executeToolCalls(
     calls,
     { turn, writes: before, room },
-    { task, toolContext, allowed, effects, refusal },
+    { task, toolContext, allowed, mcpTools: listMcpTools(step), effects, refusal },
   );
   if (isWait(results)) return results;
   const messages = [...transcript.messages, ...results.messages];

@@ -1,7 +1,7 @@
 import type { MeshEvent } from '../../../protocols/event.ts';
 import { findGeneralKind, UNROUTED_GENERAL } from '../../../protocols/generals.ts';
 import { computeDigest } from '../../../protocols/ids.ts';
-import type { Manifest, ToolName } from '../../../protocols/manifest.ts';
+import type { Manifest } from '../../../protocols/manifest.ts';
 import type { NodeCard, OfferedGeneral } from '../../../protocols/presence.ts';
 import type { Customisation, Templates } from '../../ports/templates.ts';
 import { formatRemovals } from '../../text/markdown/removals.ts';
@@ -24,7 +24,7 @@ export interface PromptOptions {
   /** Manifest of the general, if it has one. */
   readonly manifest?: Manifest | undefined;
   /** Tools that the general may call. */
-  readonly tools?: readonly ToolName[];
+  readonly tools?: readonly string[];
   /** Whether the diff follows the user prompt. */
   readonly hasDiff?: boolean;
   /** Maximum characters of the event, for a model with a small context. */

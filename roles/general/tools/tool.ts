@@ -60,7 +60,7 @@ export function defineTool<A, C = ToolContext>({
 }
 
 /** Parses the arguments. Many models send an empty text instead of an empty object. */
-function parseArguments(raw: string): object | undefined {
+export function parseArguments(raw: string): object | undefined {
   if (raw.length > MAX_ARGUMENT_CHARS) return undefined;
   try {
     const json: unknown = JSON.parse(raw.trim() === '' ? '{}' : raw);

@@ -1,14 +1,23 @@
 import type { ToolName } from '../../../protocols/manifest.ts';
 import type { ToolSpec } from '../../ports/model.ts';
 import { GREP, LINE_HISTORY } from './git-tools.ts';
+import { KUBE_EVENTS } from './node/kube/events.ts';
+import { KUBE_LOGS } from './node/kube/logs.ts';
+import { KUBE_DESCRIBE, KUBE_LIST } from './node/kube/objects.ts';
+import { KUBE_ROLLOUTS } from './node/kube/rollouts.ts';
+import { PROMETHEUS_QUERY, PROMETHEUS_RANGE, PROMETHEUS_RULES } from './node/prometheus.ts';
+import { RECENT_CHANGES } from './node/recent-changes.ts';
 import { READ_DIFF } from './read-diff.ts';
 import { LIST_PATHS, READ_CHECKS, READ_COMMENTS, READ_FILE, READ_ISSUE } from './read-tools.ts';
 import { SEARCH_CODE } from './search-code.ts';
 import type { Tool } from './tool.ts';
 import { CHECK_RUN, COMMENT, LABEL, REVIEW } from './write-tools.ts';
 
-/** All tools. Which ones an agent may call is decided by roles/policy/allowed-tools.ts and its manifest. */
-export const TOOLS: Readonly<Record<ToolName, Tool>> = {
+/** The tools of MCP servers have names of their own. */
+export type BuiltInToolName = Exclude<ToolName, 'mcp'>;
+
+/** All built-in tools. Which ones an agent may call is decided by roles/policy/allowed-tools.ts and its manifest. */
+export const TOOLS: Readonly<Record<BuiltInToolName, Tool>> = {
   read_diff: READ_DIFF,
   read_file: READ_FILE,
   list_paths: LIST_PATHS,
@@ -18,6 +27,15 @@ export const TOOLS: Readonly<Record<ToolName, Tool>> = {
   search_code: SEARCH_CODE,
   grep: GREP,
   line_history: LINE_HISTORY,
+  kube_list: KUBE_LIST,
+  kube_describe: KUBE_DESCRIBE,
+  kube_events: KUBE_EVENTS,
+  kube_logs: KUBE_LOGS,
+  kube_rollouts: KUBE_ROLLOUTS,
+  prometheus_query: PROMETHEUS_QUERY,
+  prometheus_range: PROMETHEUS_RANGE,
+  prometheus_rules: PROMETHEUS_RULES,
+  recent_changes: RECENT_CHANGES,
   comment: COMMENT,
   review: REVIEW,
   label: LABEL,
@@ -25,5 +43,5 @@ export const TOOLS: Readonly<Record<ToolName, Tool>> = {
 };
 
 export function toToolSpecs(names: readonly ToolName[]): ToolSpec[] {
-  return names.map((name) => ({ name, ...TOOLS[name].spec }));
+  return names.filter((name) => name !== 'mcp').map((name) => ({ name, ...TOOLS[name].spec }));
 }

@@ -3,13 +3,12 @@ import { generateKeyPairSync } from 'node:crypto';
 import { test } from 'node:test';
 import { CommitReader } from '../../../../../daemon/workspace/reader/commit-reader.ts';
 import { LocalDirectory } from '../../../../../daemon/workspace/reader/local-directory.ts';
-import type { ToolName } from '../../../../../protocols/manifest.ts';
 import type { ToolContext } from '../../../../../roles/general/context/tool-context.ts';
-import { TOOLS } from '../../../../../roles/general/tools/tools.ts';
+import { type BuiltInToolName, TOOLS } from '../../../../../roles/general/tools/tools.ts';
 import { MemoryForge } from '../../../../fakes/memory-forge.ts';
 import { Checkout } from '../../../../support/checkout.ts';
 
-async function call(tool: ToolName, given: object, toolContext: ToolContext): Promise<string> {
+async function call(tool: BuiltInToolName, given: object, toolContext: ToolContext): Promise<string> {
   const checked = TOOLS[tool].check(JSON.stringify(given));
   if (!checked.ok) return `Invalid: ${checked.problem}`;
   const outcome = await checked.run(toolContext);

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ToolName } from '../../../../../protocols/manifest.ts';
+import { isNodeTool } from '../../../../../protocols/manifest.ts';
 import type { SearchTarget } from '../../../../../roles/general/context/code-search.ts';
 import { locateEvent, type ToolContext } from '../../../../../roles/general/context/tool-context.ts';
 import { findCommentableLines, parseDiffLines } from '../../../../../roles/general/diff/lines.ts';
-import { TOOLS, toToolSpecs } from '../../../../../roles/general/tools/tools.ts';
+import { type BuiltInToolName, TOOLS, toToolSpecs } from '../../../../../roles/general/tools/tools.ts';
 import type { ChangedFile, ForgeComment } from '../../../../../roles/ports/forge.ts';
 import { maskSecrets } from '../../../../../roles/text/secrets/redact.ts';
 import { pushEvent } from '../../../../fakes/events.ts';
@@ -24,7 +24,7 @@ const SITE: Omit<ToolContext, 'forge'> = {
   signal: new AbortController().signal,
 };
 
-async function told(tool: ToolName, given: object, content: ForgeContent = {}, over: Partial<ToolContext> = {}) {
+async function told(tool: BuiltInToolName, given: object, content: ForgeContent = {}, over: Partial<ToolContext> = {}) {
   const checked = TOOLS[tool].check(JSON.stringify(given));
   assert.ok(checked.ok, checked.ok ? '' : checked.problem);
   const outcome = await checked.run({ ...SITE, forge: new MemoryForge(content), ...over });
@@ -228,7 +228,7 @@ test('general / read tools / reads checks, and the current state of an issue', a
   assert.match(await said('read_issue', {}, { pullRequest: { title: 'Now' } }), /"title": "Now"/);
 });
 
-const NOTHING: readonly { id: string; tool: ToolName; over: Partial<ToolContext>; says: RegExp }[] = [
+const NOTHING: readonly { id: string; tool: BuiltInToolName; over: Partial<ToolContext>; says: RegExp }[] = [
   {
     id: 'an event without an issue or pull request',
     tool: 'read_issue',
@@ -273,10 +273,11 @@ test('general / read tools / finds the lines of a diff that accept comments', ()
   assert.equal(findCommentableLines('').size, 0);
 });
 
-test('general / read tools / every tool takes a strict JSON object, and none takes a repository', () => {
-  for (const { name, parameters } of toToolSpecs(Object.keys(TOOLS) as ToolName[])) {
+test('general / read tools / every tool takes a strict JSON object, and none for a repository takes another', () => {
+  for (const { name, parameters } of toToolSpecs(Object.keys(TOOLS) as BuiltInToolName[])) {
     const { type, additionalProperties, properties } = parameters as Record<string, unknown>;
     assert.deepEqual([type, additionalProperties], ['object', false], name);
+    if (isNodeTool(name)) continue;
     for (const field of Object.keys(Object(properties))) assert.doesNotMatch(field, /repo|owner|number|sha|ref/, name);
   }
 });

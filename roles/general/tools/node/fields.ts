@@ -1,0 +1,33 @@
+import { isObject, type JsonObject } from '../../../../protocols/json.ts';
+
+/** Reads JSON of other services by dotted paths. What is missing, or has another type, is empty. */
+
+function readPath(value: unknown, path: string): unknown {
+  return path.split('.').reduce((current, name) => (isObject(current) ? current[name] : undefined), value);
+}
+
+export function readText(value: unknown, path: string): string {
+  const found = readPath(value, path);
+  return typeof found === 'string' || typeof found === 'number' || typeof found === 'boolean' ? String(found) : '';
+}
+
+export function readNumber(value: unknown, path: string): number {
+  return Number(readText(value, path)) || 0;
+}
+
+export function readObject(value: unknown, path: string): JsonObject {
+  const found = readPath(value, path);
+  return isObject(found) ? found : {};
+}
+
+export function readObjects(value: unknown, path: string): readonly JsonObject[] {
+  const found = readPath(value, path);
+  return Array.isArray(found) ? found.filter(isObject) : [];
+}
+
+/** Returns `a=1,b=2` for a mapping. */
+export function readPairs(value: unknown, path: string): string {
+  return Object.entries(readObject(value, path))
+    .map(([name, each]) => `${name}=${each}`)
+    .join(',');
+}

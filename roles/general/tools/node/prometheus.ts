@@ -1,0 +1,155 @@
+import * as z from 'zod';
+import type { JsonObject } from '../../../../protocols/json.ts';
+import { readObject, readObjects, readText } from './fields.ts';
+import { defineNodeTool, formatTime, joinParts, NOT_SERVED } from './node-tool.ts';
+
+const QuerySchema = z.string().min(1).max(2_000).describe('PromQL');
+
+export const PROMETHEUS_QUERY = defineNodeTool({
+  label: 'METRICS',
+  description:
+    'Evaluates PromQL now, and lists the largest values first. To find metrics: count by (__name__) ({job="…"}).',
+  arguments: z.strictObject({ query: QuerySchema }),
+  run: async ({ query }, { prometheus, signal }) => {
+    if (prometheus === undefined) return NOT_SERVED;
+    const { data, warnings } = await prometheus.get('query', { query }, signal);
+    if (data.resultType === 'matrix') return { refusal: 'That is a range. Use a function on it, or prometheus_range.' };
+    if (data.resultType !== 'vector')
+      return { lines: [...formatWarnings(warnings), String(toSample(data.result).text)] };
+    const series = readObjects(data, 'result').map((each) => {
+      const { value, text } = toSample(each.value);
+      const histogram = Array.isArray(each.histogram) && readText(each.histogram[1], 'count');
+      return { labels: readObject(each, 'metric'), rank: value, text: histogram ? `histogram of ${histogram}` : text };
+    });
+    return { lines: [...formatWarnings(warnings), ...formatSeries(series)] };
+  },
+});
+
+/** Values that are shown of a series. */
+const SHOWN_STEPS = 20;
+/** Values that are read for each one shown, so that the extremes include short peaks. */
+const STEPS_PER_SHOWN = 6;
+
+export const PROMETHEUS_RANGE = defineNodeTool({
+  label: 'METRICS',
+  description: 'Evaluates PromQL over the last minutes, to see when something began.',
+  arguments: z.strictObject({
+    query: QuerySchema,
+    minutes: z.int().min(1).max(43_200).optional().describe('Default: 60.'),
+  }),
+  run: async ({ query, minutes = 60 }, { prometheus, signal, now }) => {
+    if (prometheus === undefined) return NOT_SERVED;
+    const shownStep = (minutes * 60) / SHOWN_STEPS;
+    const step = shownStep / STEPS_PER_SHOWN;
+    const end = Math.floor(now() / 1_000);
+    const start = end - minutes * 60;
+    const range = { query, start: String(start), end: String(end), step: String(step) };
+    const { data, warnings } = await prometheus.get('query_range', range, signal);
+    const series = readObjects(data, 'result').map((each) => {
+      const samples = (Array.isArray(each.values) ? each.values : []).map(toSample);
+      // Some servers move the times to multiples of the step.
+      const byStep = new Map(samples.map(({ time, text }) => [Math.ceil((time - start) / shownStep), text]));
+      const shown = Array.from({ length: SHOWN_STEPS + 1 }, (_, at) => byStep.get(at) ?? '-');
+      const sorted = samples.filter(({ value }) => !Number.isNaN(value)).sort((a, b) => a.value - b.value);
+      const [min, max] = [sorted[0], sorted.at(-1)];
+      const extremes = min && max && `min ${min.text}, max ${max.text} at ${formatTime(max.time * 1_000)}`;
+      const text = joinParts([extremes, `values ${shown.join(' ')}`]);
+      return { labels: readObject(each, 'metric'), rank: max?.value ?? Number.NaN, text };
+    });
+    const times = `from ${formatTime(start * 1_000)} to ${formatTime(end * 1_000)}`;
+    return {
+      lines: [...formatWarnings(warnings), ...formatSeries(series)],
+      notes: [`One value every ${shownStep} s ${times}; - means no data.`],
+    };
+  },
+});
+
+const STATES = ['firing', 'pending'];
+
+export const PROMETHEUS_RULES = defineNodeTool({
+  label: 'METRICS',
+  description: 'Lists alerting and recording rules with their expressions, firing ones first.',
+  arguments: z.strictObject({ name: z.string().max(200).optional().describe('Only rules whose name contains this.') }),
+  run: async ({ name = '' }, { prometheus, signal }) => {
+    if (prometheus === undefined) return NOT_SERVED;
+    const { data, warnings } = await prometheus.get('rules', {}, signal);
+    const rank = (rule: JsonObject) => {
+      const at = STATES.indexOf(readText(rule, 'state'));
+      return at >= 0 ? at : STATES.length + Number(readText(rule, 'lastError') === '');
+    };
+    const rules = readObjects(data, 'groups')
+      .flatMap((group) => readObjects(group, 'rules'))
+      .filter((rule) => readText(rule, 'name').toLowerCase().includes(name.toLowerCase()))
+      .sort((a, b) => rank(a) - rank(b));
+    return { lines: [...formatWarnings(warnings), ...rules.flatMap(formatRule)] };
+  },
+});
+
+const MAX_ALERTS_PER_RULE = 3;
+
+function formatRule(rule: JsonObject): string[] {
+  const alerts = readObjects(rule, 'alerts');
+  const error = readText(rule, 'lastError');
+  const state = joinParts([
+    readText(rule, 'state') || 'recording',
+    alerts.length > 0 && `${alerts.length} active`,
+    Number(rule.duration) > 0 && `for ${rule.duration} s`,
+    error && `fails with ${error}`,
+  ]);
+  return [
+    `${rule.name} (${state}) ${readText(rule, 'query').replaceAll(/\s+/g, ' ')}`,
+    ...alerts.slice(0, MAX_ALERTS_PER_RULE).map((alert) => {
+      const { alertname: _, ...labels } = readObject(alert, 'labels');
+      const since = readText(alert, 'activeAt').replace(/\.\d+/, '');
+      return ` since ${since}, value ${toSample([0, alert.value]).text} ${formatLabels(labels)}`;
+    }),
+  ];
+}
+
+interface Sample {
+  /** Seconds. */
+  readonly time: number;
+  readonly value: number;
+  readonly text: string;
+}
+
+/** @param pair `[time, "value"]` */
+function toSample(pair: unknown): Sample {
+  const [time, given]: readonly unknown[] = Array.isArray(pair) ? pair : [];
+  const value = Number(String(given).replace('Inf', 'Infinity'));
+  // Times and counts keep all their digits.
+  const rounded = Math.abs(value) >= 1_000 ? Math.round(value) : Number(value.toPrecision(4));
+  return { time: Number(time), value, text: String(Number.isFinite(value) ? rounded : given) };
+}
+
+interface Series {
+  readonly labels: JsonObject;
+  readonly rank: number;
+  readonly text: string;
+}
+
+/** Labels that all share are shown once. The value comes first, because a long line loses its end. */
+function formatSeries(series: readonly Series[]): string[] {
+  const candidates = series.length > 1 ? Object.entries(series[0]?.labels ?? {}) : [];
+  const shared = Object.fromEntries(
+    candidates.filter(([name, value]) => series.every(({ labels }) => labels[name] === value)),
+  );
+  const toRank = ({ rank }: Series) => (Number.isNaN(rank) ? Number.NEGATIVE_INFINITY : rank);
+  const lines = series
+    .toSorted((a, b) => toRank(b) - toRank(a) || 0)
+    .map(({ labels, text }) => {
+      const own = Object.entries(labels).filter(([name]) => !Object.hasOwn(shared, name));
+      return `${text} ${formatLabels(Object.fromEntries(own))}`;
+    });
+  return Object.keys(shared).length === 0 ? lines : [`all ${series.length} have ${formatLabels(shared)}`, ...lines];
+}
+
+function formatLabels({ __name__: metric = '', ...labels }: JsonObject): string {
+  const pairs = Object.entries(labels).map(([name, value]) => `${name}="${value}"`);
+  return `${metric}{${pairs.join(', ')}}`;
+}
+
+/** They say, for instance, that a result is incomplete. */
+function formatWarnings(warnings: readonly string[]): string[] {
+  return warnings.slice(0, 3).map((warning) => `warning: ${warning}`);
+}

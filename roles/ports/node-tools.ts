@@ -1,0 +1,99 @@
+import type { JsonObject } from '../../protocols/json.ts';
+import type { Listing } from './forge.ts';
+
+/**
+ * What only this node can see. Everything that comes from there is untrusted, and may hold secrets. Every method throws
+ * MeshError `tool-failed`, whether the service refuses or is down: a task goes on with the evidence that it has.
+ */
+export interface NodeTools {
+  readonly cluster?: ClusterReader | undefined;
+  readonly prometheus?: PrometheusReader | undefined;
+  readonly mcp?: readonly McpConnection[] | undefined;
+}
+
+/** Resources that can be read, and whether each belongs to a namespace. Secrets are not among them. */
+export const IS_NAMESPACED = {
+  pods: true,
+  deployments: true,
+  statefulsets: true,
+  daemonsets: true,
+  replicasets: true,
+  controllerrevisions: true,
+  jobs: true,
+  cronjobs: true,
+  services: true,
+  ingresses: true,
+  horizontalpodautoscalers: true,
+  persistentvolumeclaims: true,
+  configmaps: true,
+  events: true,
+  storageclasses: false,
+  nodes: false,
+  namespaces: false,
+} as const;
+export type ClusterResource = keyof typeof IS_NAMESPACED;
+
+export interface ListQuery {
+  readonly resource: ClusterResource;
+  /** Default: all that this node may read. */
+  readonly namespace?: string | undefined;
+  readonly labelSelector?: string | undefined;
+  readonly fieldSelector?: string | undefined;
+}
+
+export interface ObjectQuery {
+  readonly resource: ClusterResource;
+  readonly namespace?: string | undefined;
+  readonly name: string;
+}
+
+export interface LogQuery {
+  readonly namespace: string;
+  readonly pod: string;
+  readonly container: string;
+  /** Of the container before its last restart. */
+  readonly previous: boolean;
+  readonly lines: number;
+}
+
+export interface ClusterReader {
+  list(query: ListQuery, signal: AbortSignal): Promise<Listing<JsonObject>>;
+  get(query: ObjectQuery, signal: AbortSignal): Promise<JsonObject>;
+  /** Returns the last lines, oldest first. Each begins with its RFC 3339 time and a space. */
+  readLog(query: LogQuery, signal: AbortSignal): Promise<Listing<string>>;
+}
+
+/** https://prometheus.io/docs/prometheus/latest/querying/api/ */
+export interface PrometheusReader {
+  get(
+    endpoint: 'query' | 'query_range' | 'rules',
+    parameters: Readonly<Record<string, string>>,
+    signal: AbortSignal,
+  ): Promise<{ readonly data: JsonObject; readonly warnings: readonly string[] }>;
+}
+
+/** A tool as its server describes it. */
+export interface McpToolInfo {
+  readonly name: string;
+  readonly description: string;
+  readonly inputSchema: JsonObject;
+  /** The server says that it changes something. */
+  readonly writes: boolean;
+}
+
+export interface McpResult {
+  readonly text: string;
+  readonly isError: boolean;
+}
+
+export interface McpConnection {
+  readonly name: string;
+  /** Tools that generals may call, including those of `approval`. */
+  readonly allowed: readonly string[];
+  /** Tools whose every call needs a person's approval. */
+  readonly approval: readonly string[];
+  /** Returns those of the allowed tools that the server offers. */
+  listTools(): Promise<readonly McpToolInfo[]>;
+  /** Never repeats a call of a tool under `approval`. */
+  call(tool: string, args: JsonObject, signal: AbortSignal): Promise<McpResult>;
+}

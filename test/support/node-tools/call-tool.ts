@@ -1,0 +1,31 @@
+import assert from 'node:assert/strict';
+import { locateEvent, type NodeAccess, type ToolContext } from '../../../roles/general/context/tool-context.ts';
+import { type BuiltInToolName, TOOLS } from '../../../roles/general/tools/tools.ts';
+import type { Journal } from '../../../roles/ports/journal.ts';
+import { maskSecrets } from '../../../roles/text/secrets/redact.ts';
+import { meshEvent } from '../../fakes/events.ts';
+import { MemoryDisk } from '../../fakes/memory-disk.ts';
+
+const NO_JOURNAL = {} as Journal;
+
+/** Calls a tool of the node as a model does, and returns what the model reads. */
+export async function callTool(
+  tool: BuiltInToolName,
+  given: object,
+  node: Partial<NodeAccess>,
+  more: Partial<ToolContext> = {},
+): Promise<string> {
+  const checked = TOOLS[tool].check(JSON.stringify(given));
+  if (!checked.ok) return `Refused: ${checked.problem}`;
+  const outcome = await checked.run({
+    ...locateEvent(meshEvent()),
+    labels: [],
+    by: { general: 'triage-general', cluster: 'test' },
+    redact: maskSecrets,
+    signal: new AbortController().signal,
+    node: { history: { tables: new MemoryDisk(), journal: NO_JOURNAL }, now: Date.now, ...node },
+    ...more,
+  });
+  if ('text' in outcome) return outcome.text;
+  return 'refusal' in outcome ? `Refused: ${outcome.refusal}` : assert.fail('a tool of the node writes nothing');
+}
