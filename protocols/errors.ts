@@ -9,6 +9,7 @@ import { MODEL_ERRORS } from './errors/model.ts';
 import { ORG_ERRORS } from './errors/orgs.ts';
 import { REPOSITORY_ERRORS } from './errors/repositories.ts';
 import { REQUEST_ERRORS } from './errors/requests.ts';
+import { SLACK_ERRORS } from './errors/slack.ts';
 import { STORE_ERRORS } from './errors/store.ts';
 import { WIRE_ERRORS } from './errors/wire.ts';
 import { WORK_ERRORS } from './errors/work.ts';
@@ -32,6 +33,7 @@ export const ERRORS = {
   ...KUBERNETES_ERRORS,
   ...GITHUB_ERRORS,
   ...DISCORD_ERRORS,
+  ...SLACK_ERRORS,
 } as const satisfies Record<string, ErrorEntry>;
 
 export type ErrorCode = keyof typeof ERRORS;

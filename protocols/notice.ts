@@ -1,6 +1,6 @@
 import * as z from 'zod';
 
-/** A chat notification about an event. The chat adapter truncates and escapes it. */
+/** A chat message in plain text. The chat adapter truncates and escapes it. */
 export const NoticeSchema = z.object({
   title: z.string(),
   text: z.string(),
@@ -9,3 +9,15 @@ export const NoticeSchema = z.object({
   colour: z.int().min(0).max(0xffffff),
 });
 export type Notice = z.infer<typeof NoticeSchema>;
+
+export const NoticeTargetSchema = z.object({
+  /** An id, or a name such as `#ops`. */
+  channel: z.string(),
+  /** Id of the message that this one replies to. */
+  thread: z.string().optional(),
+});
+
+/** Fits a text that has grown by escaping into the limit of a chat, and marks the cut. */
+export function clipNoticeText(text: string, limit: number): string {
+  return text.length <= limit ? text : `${text.slice(0, limit - 1).toWellFormed()}…`;
+}

@@ -39,6 +39,8 @@ export const NodeCardSchema = z.object({
    * themselves.
    */
   writes: z.array(z.string()).optional(),
+  /** Chat channels to which this aggregator can post, each as 8 hex digits of a hash of its name. */
+  notices: z.array(z.string()).optional(),
   /** The node understands approval codes. Absent: only hashes of texts. */
   knowsCodes: z.literal(true).optional(),
   /** The node can read what other orgs send. Absent: it runs an older build, which sees no text. */

@@ -15,7 +15,7 @@ import { logSection } from './sections/log.ts';
 import { meshSection } from './sections/mesh.ts';
 import { modelSection } from './sections/model.ts';
 import { nodeSection } from './sections/node.ts';
-import { discordSection, gitSection } from './sections/notices.ts';
+import { discordSection, gitSection, noticesSection, slackSection } from './sections/notices.ts';
 import { orgSection } from './sections/org.ts';
 import { overlaySection } from './sections/overlay.ts';
 import { routesSection, routingSection } from './sections/routes.ts';
@@ -36,6 +36,8 @@ export const SECTIONS: readonly Section[] = [
   generalsSection,
   modelSection,
   embeddingsSection,
+  noticesSection,
+  slackSection,
   discordSection,
   gitSection,
   githubSection,
@@ -60,6 +62,8 @@ export const SettingsSchema = z.strictObject({
   generals: generalsSection.schema,
   model: modelSection.schema,
   embeddings: embeddingsSection.schema,
+  notices: noticesSection.schema,
+  slack: slackSection.schema,
   discord: discordSection.schema,
   git: gitSection.schema,
   github: githubSection.schema,
@@ -87,7 +91,7 @@ export interface Settings extends Omit<ValidatedSettings, 'node' | 'org' | 'http
 
 /** The configuration of a daemon: the settings with all secrets read. */
 export interface Config
-  extends Omit<Settings, 'mesh' | 'overlay' | 'ingest' | 'model' | 'embeddings' | 'discord' | 'github'> {
+  extends Omit<Settings, 'mesh' | 'overlay' | 'ingest' | 'model' | 'embeddings' | 'slack' | 'discord' | 'github'> {
   readonly mesh: Omit<Settings['mesh'], 'secret'> & { readonly secret?: Secret };
   readonly overlay: Omit<Settings['overlay'], 'apiKey'> & { readonly apiKey?: Secret };
   readonly ingest: Omit<Settings['ingest'], Source> & {
@@ -100,6 +104,7 @@ export interface Config
     })[];
   };
   readonly embeddings: Omit<Settings['embeddings'], 'apiKey'> & { readonly apiKey?: Secret };
+  readonly slack: Omit<Settings['slack'], 'token'> & { readonly token?: Secret };
   readonly discord: Omit<Settings['discord'], 'token'> & { readonly token?: Secret };
   readonly github: Omit<Settings['github'], 'token' | 'app'> & {
     readonly token?: Secret;

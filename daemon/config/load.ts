@@ -68,9 +68,10 @@ export async function loadClientConfig(options: LoadOptions): Promise<LoadedConf
 function withoutNodeSecrets(settings: Settings): Settings {
   const { secret: _secret, ...mesh } = settings.mesh;
   const { apiKey: _apiKey, ...overlay } = settings.overlay;
+  const { token: _slackToken, ...slack } = settings.slack;
   const { token: _token, ...discord } = settings.discord;
   const senders = Object.fromEntries(SOURCES.map((source) => [source, { ...settings.ingest[source], secrets: [] }]));
-  return { ...settings, mesh, overlay, discord, ingest: { ...settings.ingest, ...senders } };
+  return { ...settings, mesh, overlay, slack, discord, ingest: { ...settings.ingest, ...senders } };
 }
 
 /** Loads the configuration without its secrets, for commands that do not start a daemon. */
@@ -166,6 +167,7 @@ async function readSecrets(settings: Settings, options: LoadOptions): Promise<Co
   const { apiKey: overlayKey, ...overlayRest } = overlay;
   const { apiKey, ...embeddingsRest } = embeddings;
   const { token, ...discordRest } = discord;
+  const { token: slackToken, ...slackRest } = settings.slack;
   return {
     ...settings,
     mesh: await readMesh(mesh, read),
@@ -173,6 +175,7 @@ async function readSecrets(settings: Settings, options: LoadOptions): Promise<Co
     model: await readModel(model, read),
     overlay: { ...overlayRest, ...(overlayKey && { apiKey: await read('overlay.apiKey', overlayKey, 'token') }) },
     embeddings: { ...embeddingsRest, ...(apiKey && { apiKey: await read('embeddings.apiKey', apiKey, 'token') }) },
+    slack: { ...slackRest, ...(slackToken && { token: await read('slack.token', slackToken, 'token') }) },
     discord: { ...discordRest, ...(token && { token: await read('discord.token', token, 'token') }) },
     github: await readGithub(github, read),
   };

@@ -83,6 +83,7 @@ export function resolveSettings(
       ...(validated.overlay.tailscaled && { tailscaled: resolveFrom(base, validated.overlay.tailscaled) }),
     },
     embeddings: withAbsoluteKey(validated.embeddings, absolute),
+    slack: { ...validated.slack, ...(validated.slack.token && { token: absolute(validated.slack.token) }) },
     discord: { ...validated.discord, ...(validated.discord.token && { token: absolute(validated.discord.token) }) },
     github: withAbsoluteSecrets(validated.github, absolute),
     jobs: {

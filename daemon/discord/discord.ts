@@ -12,7 +12,7 @@ export interface DiscordOptions {
 export type Clock = Pick<Runtime, 'monotonic' | 'wall'>;
 
 /** Names of the methods of `REST`. */
-type Method = 'get' | 'post' | 'delete';
+type Method = 'get' | 'post' | 'patch' | 'delete';
 export interface DiscordCall {
   readonly query?: Readonly<Record<string, string>>;
   readonly body?: unknown;

@@ -4,9 +4,9 @@ import { escapeControls } from '../../protocols/controls.ts';
 import type { EffectKey, EffectRef, EffectTarget } from '../../protocols/effects.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import type { Marker } from '../../protocols/marker.ts';
-import { type Notice, NoticeSchema } from '../../protocols/notice.ts';
+import { clipNoticeText, type Notice, NoticeSchema, NoticeTargetSchema } from '../../protocols/notice.ts';
 import type { ConvergingAdapter } from '../../roles/ports/effects.ts';
-import { type Clock, Discord, type DiscordOptions } from './discord.ts';
+import { type Clock, Discord, type DiscordCall, type DiscordOptions } from './discord.ts';
 
 /** Creates the adapter that posts notices as a bot. */
 export function createDiscordNotices(options: DiscordOptions, clock: Clock): ConvergingAdapter {
@@ -20,7 +20,6 @@ const MessageSchema = z.object({
   embeds: z.array(z.object({ footer: z.object({ text: z.string() }).optional() })),
 });
 const NamedSchema = z.object({ id: IdSchema, name: z.string().nullish() });
-const TargetSchema = z.object({ channel: z.string() });
 
 /** Number of recent messages that are searched: the maximum of one request. */
 const MAX_MESSAGES = '100';
@@ -56,10 +55,10 @@ class NoticeEffect implements ConvergingAdapter {
   }
 
   async write(target: EffectTarget, { key }: Marker, body: unknown, signal: AbortSignal): Promise<EffectRef> {
+    const { thread } = NoticeTargetSchema.parse(target);
     const message = {
-      embeds: [buildEmbed(NoticeSchema.parse(body), key)],
-      // Untrusted text must not mention anyone.
-      allowed_mentions: { parse: [] },
+      ...buildMessage(body, key),
+      ...(thread !== undefined && { message_reference: { message_id: thread, fail_if_not_exists: false } }),
       nonce: key,
       enforce_nonce: true,
     };
@@ -69,10 +68,18 @@ class NoticeEffect implements ConvergingAdapter {
     return { id };
   }
 
-  async remove(target: EffectTarget, id: string, signal: AbortSignal): Promise<void> {
-    const channel = await this.#resolveChannel(target, signal);
-    const path = `${messagesPath(channel)}/${id}` as const;
-    await this.#discord.request('delete', path, z.unknown(), { signal }).catch((error: unknown) => {
+  rewrite(target: EffectTarget, id: string, { key }: Marker, body: unknown, signal: AbortSignal): Promise<void> {
+    return this.#change('patch', target, id, { body: buildMessage(body, key), signal });
+  }
+
+  remove(target: EffectTarget, id: string, signal: AbortSignal): Promise<void> {
+    return this.#change('delete', target, id, { signal });
+  }
+
+  /** Does nothing if the message is gone. */
+  async #change(method: 'patch' | 'delete', target: EffectTarget, id: string, call: DiscordCall): Promise<void> {
+    const path = `${messagesPath(await this.#resolveChannel(target, call.signal))}/${id}` as const;
+    await this.#discord.request(method, path, z.unknown(), call).catch((error: unknown) => {
       if (getDiscordErrorCode(error) !== UNKNOWN_MESSAGE) throw error;
     });
   }
@@ -83,7 +90,7 @@ class NoticeEffect implements ConvergingAdapter {
     try {
       return await send(channelId);
     } catch (error) {
-      const { channel } = TargetSchema.parse(target);
+      const { channel } = NoticeTargetSchema.parse(target);
       if (getDiscordErrorCode(error) !== UNKNOWN_CHANNEL || !this.#idCache.delete(channel)) throw error;
       return send(await this.#resolveChannel(target, signal));
     }
@@ -91,7 +98,7 @@ class NoticeEffect implements ConvergingAdapter {
 
   /** Returns the id of a channel that is given by id or by name, such as `#prs`. */
   async #resolveChannel(target: EffectTarget, signal: AbortSignal): Promise<string> {
-    const { channel } = TargetSchema.parse(target);
+    const { channel } = NoticeTargetSchema.parse(target);
     if (/^\d+$/.test(channel)) return channel;
     return this.#cachedId(channel, async () => {
       const guilds = await this.#get('/users/@me/guilds', z.array(NamedSchema), signal);
@@ -118,10 +125,15 @@ function messagesPath(channel: string): `/${string}` {
   return `/channels/${channel}/messages`;
 }
 
+function buildMessage(body: unknown, key: EffectKey) {
+  // Untrusted text must not mention anyone.
+  return { embeds: [buildEmbed(NoticeSchema.parse(body), key)], allowed_mentions: { parse: [] } };
+}
+
 function buildEmbed({ title, text, url, colour }: Notice, key: EffectKey) {
   return {
-    title: escapeControls(title).slice(0, MAX_TITLE_CHARS),
-    description: escapeMarkdown(escapeControls(text)).slice(0, MAX_TEXT_CHARS),
+    title: clipNoticeText(escapeControls(title), MAX_TITLE_CHARS),
+    description: clipNoticeText(escapeMarkdown(escapeControls(text)), MAX_TEXT_CHARS),
     color: colour,
     footer: { text: key },
     ...(url !== undefined && { url }),

@@ -43,6 +43,7 @@ import { openStore, type Store } from '../store/level.ts';
 import { createIntroductionStep } from './introduction.ts';
 import type { LifecycleStep } from './lifecycle.ts';
 import { composeMembership, createLoggedCredentials, type OrgMembership } from './membership.ts';
+import { describeChannels } from './notice-channels.ts';
 import { composeOverlay } from './overlay.ts';
 import { composePlatform } from './platform.ts';
 import { collectSecrets } from './secrets.ts';
@@ -357,6 +358,7 @@ async function buildCard(
     ...(client && { asksGitHub: true as const }),
     ...(writes.length > 0 && { writes }),
     ...(writes.includes('comment') && { answersQuestions: true as const }),
+    ...describeChannels(config),
     knowsCodes: true,
     opensTexts: true,
     readsKept: true,

@@ -1,46 +1,73 @@
 import { assembleEffects } from '../../roles/effects/assemble.ts';
 import { withMasking } from '../../roles/effects/masking-adapters.ts';
 import { Notices } from '../../roles/notices/notices.ts';
+import type { EffectAdapters } from '../../roles/ports/effects.ts';
 import type { NoticeProblem } from '../../roles/ports/notice-channel.ts';
 import type { Config } from '../config/config.ts';
-import { createDiscordChannel } from '../discord/channel.ts';
+import { createApprovalPredicate } from './approvers.ts';
 import type { Core } from './core.ts';
 import type { LifecycleStep } from './lifecycle.ts';
-
-const CHANNELS = [createDiscordChannel];
+import { type Chat, listChannels } from './notice-channels.ts';
 
 export interface NoticesStep extends LifecycleStep {
   /** Returns the first problem of any channel. */
   problem(): NoticeProblem | undefined;
 }
 
-/** Posts notices of events to every channel that is switched on; undefined if none is. */
+const TOKEN_FIXES: Readonly<Record<Chat, string>> = {
+  slack: 'Set slack.token (MINDMESH_SLACK_TOKEN_FILE) to the token of the bot that posts them.',
+  discord: 'Set discord.token (DISCORD_TOKEN_FILE) to the token of the bot that posts them.',
+};
+
+/** Posts notices to every configured channel; undefined if there is none. */
 export async function composeNotices(config: Config, core: Core): Promise<NoticesStep | undefined> {
-  const { card, replica, store, runtime, metrics, redact } = core;
-  const created = await Promise.all(CHANNELS.map((create) => create(config, runtime)));
-  const enabled = created.filter((each) => each !== undefined);
-  if (enabled.length === 0) return undefined;
+  const { card, replica, store, roster, runtime, metrics, redact } = core;
+  const configured = listChannels(config);
+  if (configured.length === 0) return undefined;
   const name = 'notices';
-  const channels = enabled.filter((each) => 'adapter' in each);
-  const misconfigured = enabled.find((each) => 'fix' in each);
+  const channels = configured.filter(({ chat }) => config[chat].token !== undefined);
+  const lacking = configured.find((each) => !channels.includes(each))?.chat;
+  const text = 'notices are switched on, but there is no token to post them';
+  const misconfigured = lacking && { text, fix: TOKEN_FIXES[lacking] };
   if (channels.length === 0) return { name, problem: () => misconfigured };
   const parts = { journal: replica, tables: store.tables, runtime, meter: metrics };
-  const adapters = Object.fromEntries(channels.map(({ effect, adapter }) => [effect, adapter]));
-  const effects = assembleEffects({ self: card.peer }, { adapters: withMasking(adapters, redact), ...parts });
+  const adapters = withMasking(await loadAdapters(new Set(channels.map(({ chat }) => chat)), config, core), redact);
+  const effects = assembleEffects({ self: card.peer }, { adapters, ...parts });
+  const options = { self: card.peer, needsApproval: createApprovalPredicate(config) };
   // One queue for each, so that an outage of one channel does not delay the others.
-  const queues = channels.map(
-    (channel) => new Notices({ self: card.peer, channel }, { ...parts, service: effects.service }),
-  );
+  const queues = channels.flatMap((channel) => {
+    const adapter = adapters[channel.effect];
+    if (adapter?.class !== 'converging') return [];
+    return [new Notices({ ...options, channel }, { ...parts, roster, adapter, service: effects.service })];
+  });
   return {
     name,
     problem: () => misconfigured ?? queues.find(({ problem }) => problem !== undefined)?.problem,
     start: async () => {
       await effects.start();
-      await Promise.all(queues.map((queue) => queue.start()));
+      for (const queue of queues) queue.start();
     },
     stop: async () => {
       await Promise.all(queues.map((queue) => queue.stop()));
       await effects.stop();
     },
   };
+}
+
+/** Few nodes need the package of a chat, so each is loaded on demand. */
+async function loadAdapters(
+  chats: ReadonlySet<Chat>,
+  { slack, discord }: Config,
+  { runtime }: Core,
+): Promise<EffectAdapters> {
+  const adapters: { -readonly [K in keyof EffectAdapters]: EffectAdapters[K] } = {};
+  if (chats.has('slack') && slack.token !== undefined) {
+    const { createSlackNotices } = await import('../slack/notice-effect.ts');
+    adapters['slack-notice'] = createSlackNotices({ baseUrl: slack.baseUrl, token: slack.token }, runtime);
+  }
+  if (chats.has('discord') && discord.token !== undefined) {
+    const { createDiscordNotices } = await import('../discord/notice-effect.ts');
+    adapters.notice = createDiscordNotices({ baseUrl: discord.baseUrl, token: discord.token }, runtime);
+  }
+  return adapters;
 }

@@ -18,6 +18,7 @@ export function listRotatableSecrets(config: Config): readonly Secret[] {
     model.apiKey,
     ...model.providers.map(({ apiKey }) => apiKey),
     embeddings.apiKey,
+    config.slack.token,
     discord.token,
     github.token,
     github.app?.privateKey,

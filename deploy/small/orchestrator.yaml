@@ -18,4 +18,6 @@ spec:
               valueFrom: { secretKeyRef: { name: grafana, key: webhook-secret, optional: true } }
             - name: DISCORD_TOKEN
               valueFrom: { secretKeyRef: { name: discord-ops-secrets, key: bot-token, optional: true } }
+            - name: MINDMESH_SLACK_TOKEN
+              valueFrom: { secretKeyRef: { name: slack, key: bot-token, optional: true } }
           resources: { limits: { cpu: '2', memory: 1Gi } }

@@ -92,6 +92,12 @@ spec:
                   name: discord-ops-secrets
                   key: bot-token
                   optional: true
+            - name: MINDMESH_SLACK_TOKEN
+              valueFrom:
+                secretKeyRef:
+                  name: slack
+                  key: bot-token
+                  optional: true
           resources:
             requests:
               cpu: 100m

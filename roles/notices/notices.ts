@@ -1,54 +1,67 @@
 import { asMeshError } from '../../protocols/errors.ts';
-import type { MeshEvent } from '../../protocols/event.ts';
-import { buildSlotId, type EventId, type PeerId } from '../../protocols/ids.ts';
-import { parseRequestingOrg } from '../../protocols/lent-work.ts';
-import { HOUR_MS } from '../../protocols/time.ts';
+import type { EventId, PeerId } from '../../protocols/ids.ts';
 import { backoffMs } from '../policy/backoff.ts';
-import { SAME_ACT_RULE } from '../policy/same-act.ts';
-import type { EffectService } from '../ports/effects.ts';
-import type { Journal } from '../ports/journal.ts';
+import { rendezvousOwner } from '../policy/rendezvous.ts';
+import type { ConvergingAdapter, EffectService } from '../ports/effects.ts';
+import type { CommittedRecord, Journal } from '../ports/journal.ts';
 import type { NoticeChannel, NoticeProblem } from '../ports/notice-channel.ts';
 import { pause } from '../ports/pause.ts';
+import type { Roster } from '../ports/roster.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { Tables } from '../ports/tables.ts';
 import { loadEventHistory } from '../replica/queries/event-histories.ts';
-import { rangeRows } from '../replica/tables/rows.ts';
-import { buildNotice } from './event-notice.ts';
+import { getEventRow } from '../replica/queries/subject-events.ts';
+import { listDueMessages } from './due/due-messages.ts';
+import { findNewsEventId, loadRecentEventIds } from './due/recent-news.ts';
+import { deriveMessageKey, getMessageRow, MAX_NOTICE_AGE_MS, type Message, NOTICE_SLOT } from './message.ts';
+import { listPosters } from './posters.ts';
 
 export interface NoticesOptions {
   readonly self: PeerId;
-  readonly channel: Omit<NoticeChannel, 'adapter'>;
+  readonly channel: NoticeChannel;
+  /** Whether development in a repository requires approval. */
+  readonly needsApproval: (repository: string) => boolean;
 }
 
 export interface NoticesParts {
   readonly journal: Journal;
   readonly tables: Tables;
+  readonly roster: Roster;
   readonly service: EffectService;
+  /** The channel's adapter, for changes that do no harm if they are repeated. */
+  readonly adapter: Pick<ConvergingAdapter, 'rewrite'>;
   readonly runtime: Pick<Runtime, 'after' | 'random' | 'wall' | 'log'>;
 }
 
-/**
- * Older notices are dropped: those that could not be sent, and those of events that a node finds after a long downtime.
- */
-const MAX_NOTICE_AGE_MS = HOUR_MS;
 /**
  * Two aggregators may receive one act from two hooks, and the decision says whose event counts. Without an orchestrator
  * there is no decision, so the notice waits only this long.
  */
 const DECISION_TIMEOUT_MS = 3_000;
 const DECISION_POLL_MS = 100;
-const SLOT = buildSlotId('notice');
+
+/** What the messages about one event are posted with. */
+interface Posting {
+  readonly hops: number;
+  /** Another node or boot may have posted them, although no record here says so. */
+  readonly isRepeat: boolean;
+}
 
 /**
- * Sends notices about events to one channel. Each node does so for the events that it received, one after the other.
- * The records of effects ensure that each notice is sent once (E2).
+ * Posts to one channel, one message after the other. What is due follows from the records alone, so any node can
+ * continue for another; the records of effects ensure that each message is posted once (E2).
  */
 export class Notices {
   readonly #options: NoticesOptions;
   readonly #parts: NoticesParts;
   readonly #shutdown = new AbortController();
-  /** Oldest first. */
-  readonly #queue = new Set<EventId>();
+  /** Events that may have news, oldest first → whether a scan found them. */
+  readonly #queue = new Map<EventId, boolean>();
+  /** Events that this process stored, for a channel without an id. Another node's copy may be the one that counts. */
+  readonly #received = new Set<EventId>();
+  #posters: readonly PeerId[] = [];
+  #isStarted = false;
+  #isScanDue = false;
   #working: Promise<void> | undefined;
   #problem: NoticeProblem | undefined;
 
@@ -56,10 +69,9 @@ export class Notices {
     this.#options = options;
     this.#parts = parts;
     parts.journal.onCommit((entries) => {
-      for (const { own, decoded } of entries) {
-        if (own && decoded.ok && decoded.record.type === 'event') this.#enqueue(decoded.record.event);
-      }
+      for (const entry of entries) this.#onCommit(entry);
     });
+    parts.roster.onChange(() => this.#refreshPosters());
   }
 
   /** Why the last notice could not be sent; undefined if it was. */
@@ -68,12 +80,11 @@ export class Notices {
   }
 
   /** Resumes notices that an earlier boot left unfinished. */
-  async start(): Promise<void> {
-    const since = this.#parts.runtime.wall() - MAX_NOTICE_AGE_MS;
-    const lines = await rangeRows(this.#parts.tables, 'events', { limit: 1_000 });
-    for (const [, line] of lines.toReversed()) {
-      if (line.by === this.#options.self && line.at >= since) this.#enqueue({ id: line.eventId, kind: line.kind });
-    }
+  start(): void {
+    this.#isStarted = true;
+    this.#isScanDue = true;
+    this.#refreshPosters();
+    this.#wake();
   }
 
   async stop(): Promise<void> {
@@ -81,57 +92,130 @@ export class Notices {
     await this.#working;
   }
 
-  #enqueue({ id, kind }: Pick<MeshEvent, 'id' | 'kind'>): void {
-    // What another org sent is not shown outside.
-    if (!this.#options.channel.kinds.includes(kind) || parseRequestingOrg(id) !== undefined) return;
-    this.#queue.add(id);
-    if (this.#working === undefined) this.#startWorker();
+  get #since(): number {
+    return this.#parts.runtime.wall() - MAX_NOTICE_AGE_MS;
   }
 
-  #startWorker(): void {
-    this.#working = this.#drainQueue().finally(() => {
-      this.#working = undefined;
-      // An event may have arrived between the last check and this point.
-      if (this.#queue.size > 0 && !this.#shutdown.signal.aborted) this.#startWorker();
-    });
+  #onCommit({ own, decoded }: CommittedRecord): void {
+    const { channel } = this.#options;
+    if (!decoded.ok || decoded.record.at < this.#since) return;
+    if (channel.id === undefined && !(own && decoded.record.type === 'event')) return;
+    const eventId = findNewsEventId(decoded.record, channel, this.#parts.tables);
+    if (eventId === undefined || this.#queue.has(eventId)) return;
+    if (channel.id === undefined) this.#received.add(eventId);
+    this.#queue.set(eventId, false);
+    this.#wake();
   }
 
-  async #drainQueue(): Promise<void> {
-    const { runtime } = this.#parts;
+  /** With other posters, other subjects are this node's. */
+  #refreshPosters(): void {
+    const { id } = this.#options.channel;
+    const posters = id === undefined ? [] : listPosters(id, this.#parts.roster.members());
+    if (posters.join() === this.#posters.join()) return;
+    this.#posters = posters;
+    this.#isScanDue = true;
+    this.#wake();
+  }
+
+  #isPoster(eventId: EventId): boolean {
+    const { self, channel } = this.#options;
+    const line = getEventRow(eventId, this.#parts.tables);
+    if (channel.id === undefined) return this.#received.has(eventId) || line?.by === self;
+    return line !== undefined && rendezvousOwner(line.subject, this.#posters) === self;
+  }
+
+  #wake(): void {
+    const hasWork = this.#queue.size > 0 || this.#isScanDue;
+    if (!hasWork || !this.#isStarted || this.#working !== undefined || this.#shutdown.signal.aborted) return;
+    this.#working = this.#work()
+      .catch((error: unknown) => this.#report(error))
+      .finally(() => {
+        this.#working = undefined;
+        this.#wake();
+      });
+  }
+
+  /** Does one scan, or finishes one event. */
+  async #work(): Promise<void> {
+    const { runtime, tables } = this.#parts;
     const { signal } = this.#shutdown;
-    for (const eventId of this.#queue) {
-      for (let attempt = 1; ; attempt++) {
-        const waitMs = await this.#send(eventId, attempt);
-        if (signal.aborted) return;
-        if (waitMs === undefined) break;
-        await pause(runtime, waitMs, signal);
-      }
-      this.#queue.delete(eventId);
+    if (this.#isScanDue) {
+      this.#isScanDue = false;
+      for (const id of await loadRecentEventIds(this.#options.channel, this.#since, tables)) this.#queue.set(id, true);
+      return;
     }
+    const [next] = this.#queue;
+    if (next === undefined) return;
+    const [eventId, isRepeat] = next;
+    // A record that arrives from now on queues the event again.
+    this.#queue.delete(eventId);
+    for (let attempt = 1; !signal.aborted && this.#isPoster(eventId); attempt++) {
+      const waitMs = await this.#postDue(eventId, isRepeat, attempt);
+      if (waitMs === undefined) break;
+      await pause(runtime, waitMs, signal);
+    }
+    this.#received.delete(eventId);
   }
 
   /** @returns the backoff before the next attempt, milliseconds; undefined if nothing is left to do */
-  async #send(eventId: EventId, attempt: number): Promise<number | undefined> {
-    const { service, runtime } = this.#parts;
-    const { event, receivedAt = 0, act, distribution } = await loadEventHistory(eventId, this.#parts);
-    if (event === undefined || receivedAt < runtime.wall() - MAX_NOTICE_AGE_MS) return undefined;
-    if (distribution?.rule === SAME_ACT_RULE) return undefined;
-    const isUndecided = act !== undefined && distribution === undefined;
-    if (isUndecided && runtime.wall() < receivedAt + DECISION_TIMEOUT_MS) return DECISION_POLL_MS;
-    const { effect: kind, target } = this.#options.channel;
-    const descriptor = { eventId, slot: SLOT, name: kind, kind, target };
-    try {
-      const effect = { ...descriptor, body: buildNotice(event), hops: event.hops + 1, isRepeat: false };
-      await service.perform(effect, this.#shutdown.signal);
-      this.#problem = undefined;
-      return undefined;
-    } catch (error) {
-      if (this.#shutdown.signal.aborted) return undefined;
-      const { message, fix, retryable, retryAt } = asMeshError(error);
-      this.#problem = { text: message, fix };
-      runtime.log.warn({ eventId, problem: message, fix }, 'cannot send notice');
-      if (!retryable) return undefined;
-      return retryAt === undefined ? backoffMs(attempt, runtime.random()) : Math.max(0, retryAt - runtime.wall());
+  async #postDue(eventId: EventId, isRepeat: boolean, attempt: number): Promise<number | undefined> {
+    const { journal, tables, runtime } = this.#parts;
+    const history = await loadEventHistory(eventId, this.#parts);
+    const { event, receivedAt = 0, act, distribution } = history;
+    const messages = await listDueMessages(history, { ...this.#options, journal, tables, since: this.#since });
+    if (event === undefined || messages.length === 0) return undefined;
+    // The clock of the node that received the event may be ahead.
+    const mayWait =
+      runtime.wall() < receivedAt + DECISION_TIMEOUT_MS && attempt * DECISION_POLL_MS <= DECISION_TIMEOUT_MS;
+    if (act !== undefined && distribution === undefined && mayWait) return DECISION_POLL_MS;
+    for (const message of messages) {
+      try {
+        await this.#post(message, { hops: event.hops + 1, isRepeat });
+      } catch (error) {
+        if (this.#shutdown.signal.aborted) return undefined;
+        this.#report(error, eventId);
+        const { retryable, retryAt } = asMeshError(error);
+        if (!retryable) continue;
+        return retryAt === undefined ? backoffMs(attempt, runtime.random()) : Math.max(0, retryAt - runtime.wall());
+      }
     }
+    return undefined;
+  }
+
+  /** @returns the id that replies to the message refer to */
+  async #post(message: Message, posting: Posting): Promise<string> {
+    const { eventId, name, key, notice, root } = message;
+    const known = getMessageRow(message, this.#parts.tables);
+    if (known?.done !== undefined) return String(known.target.thread ?? known.done.ref.id);
+    const rootId = root && (await this.#post(root, posting));
+    if (rootId !== undefined) await this.#updateRoot(message, rootId, posting);
+    // An earlier attempt is found only where it was made.
+    const thread = known === undefined ? rootId : known.target.thread;
+    const { effect: kind, target: channel } = this.#options.channel;
+    const target = { ...channel, ...(thread !== undefined && { thread }) };
+    const effect = { eventId, slot: NOTICE_SLOT, name, kind, target, body: notice, ...(key && { key }), ...posting };
+    const { ref } = await this.#parts.service.perform(effect, this.#shutdown.signal);
+    this.#problem = undefined;
+    return String(thread ?? ref.id);
+  }
+
+  /** Comes before the reply, whose record then stands for both. */
+  async #updateRoot({ root, rootUpdate, eventId }: Message, id: string, { hops }: Posting): Promise<void> {
+    if (root === undefined || rootUpdate === undefined) return;
+    const marker = { hops, key: deriveMessageKey(root) };
+    try {
+      await this.#parts.adapter.rewrite?.(this.#options.channel.target, id, marker, rootUpdate, this.#shutdown.signal);
+    } catch (error) {
+      if (asMeshError(error).retryable) throw error;
+      // A workspace may forbid edits. The reply still tells the news.
+      this.#report(error, eventId);
+    }
+  }
+
+  #report(error: unknown, eventId?: EventId): void {
+    const { message, fix } = asMeshError(error);
+    const { channel } = this.#options.channel.target;
+    this.#problem = { text: `${channel}: ${message}`, fix };
+    this.#parts.runtime.log.warn({ eventId, channel, problem: message, fix }, 'cannot send notice');
   }
 }

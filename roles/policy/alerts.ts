@@ -5,6 +5,9 @@ import { isMonitoringAlert } from '../../protocols/node-tools.ts';
 /** Begins the name of a fact that lists, as JSON, the values of a label that not all alerts of a group share. */
 export const LABEL_FACT_PREFIX = 'label.';
 
+/** An alert that fires again within this time of its end is the same incident. */
+export const FLAP_WINDOW_MS = 30 * 60_000;
+
 type AlertEvent = Pick<MeshEvent, 'type' | 'data'>;
 
 /** Returns each label of a group's firing alerts with its values; nothing for other events. */

@@ -9,7 +9,7 @@ import { FORGES } from './forges/forges.ts';
  * which does not count as an attempt. Failed: counts as an attempt; another may succeed. Final: no retry can help until
  * a person changes something.
  */
-type Service = Source | 'git' | 'model' | 'cluster' | 'discord' | 'org';
+type Service = Source | 'git' | 'model' | 'cluster' | 'discord' | 'slack' | 'org';
 
 const SERVICE_NAMES: Readonly<Record<string, string>> = {
   ...Object.fromEntries(FORGES.map(({ source, name }) => [source, name])),
@@ -17,6 +17,7 @@ const SERVICE_NAMES: Readonly<Record<string, string>> = {
   model: 'the model',
   cluster: 'Kubernetes',
   discord: 'Discord',
+  slack: 'Slack',
   org: 'the other organisation',
 };
 
@@ -35,6 +36,7 @@ const SERVICE_BY_ERROR: Partial<Record<ErrorCode, Service>> = {
   'model-unavailable': 'model',
   'cluster-unavailable': 'cluster',
   'discord-unavailable': 'discord',
+  'slack-unavailable': 'slack',
   'org-busy': 'org',
   'org-unreachable': 'org',
 };

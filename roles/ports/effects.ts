@@ -40,6 +40,7 @@ export const EFFECT_CLASSES = {
   'check-run': 'converging',
   /** A Discord message. */
   notice: 'converging',
+  'slack-notice': 'converging',
 } as const;
 export type EffectKind = keyof typeof EFFECT_CLASSES;
 

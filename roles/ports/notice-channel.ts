@@ -1,19 +1,26 @@
 import type { EffectTarget } from '../../protocols/effects.ts';
 import type { Kind } from '../../protocols/event.ts';
-import type { ConvergingAdapter, EffectKind } from './effects.ts';
+import type { EffectKind } from './effects.ts';
 
-/** A chat that gets notices about events. */
+/** A chat channel, and what it gets. */
 export interface NoticeChannel {
-  /**
-   * Kind and name of its effects, which no other channel may share: the name is part of their keys, and the kind selects
-   * the adapter that checks them later.
-   */
+  /** Selects the adapter. */
   readonly effect: EffectKind;
-  /** Kinds of event for which notices are sent. */
-  readonly kinds: readonly Kind[];
+  /** Part of the keys of its effects, so no other channel may have the same. */
+  readonly name: string;
+  /**
+   * Stands for the channel in the cards of the nodes that can post to it. Absent: each node announces the events that
+   * it received, as older builds do, and there are no threads.
+   */
+  readonly id?: string;
   /** Where notices go; the adapter decodes it. */
   readonly target: EffectTarget;
-  readonly adapter: ConvergingAdapter;
+  /** Kinds of event that are announced. */
+  readonly events: readonly Kind[];
+  /** Kinds of event whose results are posted. */
+  readonly results: readonly Kind[];
+  /** Whether it gets approvals, questions and dead letters. */
+  readonly waiting: boolean;
 }
 
 /** Why notices do not reach people. */

@@ -20,6 +20,7 @@ export const AGGREGATOR: Workload = {
     { variable: 'GRAFANA_WEBHOOK_SECRET', secret: 'grafana', key: 'webhook-secret' },
     GITHUB,
     { variable: 'DISCORD_TOKEN', secret: 'discord-ops-secrets', key: 'bot-token' },
+    { variable: 'MINDMESH_SLACK_TOKEN', secret: 'slack', key: 'bot-token' },
   ],
 };
 

@@ -155,6 +155,7 @@ export const LAYER_RULES: LayerRules = {
     '@multiformats/*': ['daemon/mesh/'],
     '@octokit/*': ['daemon/github/'],
     '@peculiar/x509': ['daemon/workspace/'],
+    '@slack/web-api': ['daemon/slack/'],
     '@vscode/tree-sitter-wasm': ['daemon/retrieval/'],
     'age-encryption': ['daemon/backup/'],
     cockatiel: ['daemon/github/'],

@@ -54,6 +54,19 @@ describe('effects / at Discord', () => {
     assert.deepEqual([embed?.title, embed?.description], ['a\\u202eb', 'c\\\\u001bd']);
   });
 
+  test('discord / a message can be replied to and rewritten, also once a person has deleted it', async () => {
+    const { id: thread } = await write('11', 20);
+    const root = lab.messages.at(-1) ?? assert.fail();
+    for (const number of [21, 22]) {
+      await adapter().rewrite?.({ channel: '11' }, thread, marker(20), { ...NOTICE, title: 'Resolved' }, SIGNAL);
+      await adapter().write({ channel: '11', thread }, marker(number), { ...NOTICE, text: '*'.repeat(3_000) }, SIGNAL);
+      const { message_reference: reference, embeds: [embed] = [] } = lab.messages.at(-1) ?? {};
+      assert.deepEqual([reference?.message_id, String(embed?.description).at(-1)], [thread, '…']);
+      await adapter().remove({ channel: '11' }, thread, SIGNAL);
+    }
+    assert.equal(root.embeds[0]?.title, 'Resolved');
+  });
+
   test('discord / where a limit is reached it says so, and takes the message once there is room', async () => {
     lab.limited = 1;
     const own = adapter();

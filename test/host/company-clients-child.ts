@@ -46,6 +46,15 @@ const CLIENTS = {
     const discord = new Discord({ baseUrl, token }, { wall: Date.now, monotonic: () => 1 });
     await discord.request('get', '/users/@me', z.unknown(), { signal });
   },
+  async slack(baseUrl: string) {
+    const { Slack } = await import('../../daemon/slack/slack.ts');
+    await new Slack({ baseUrl, token }, { wall: Date.now, monotonic: () => 1 }).call(
+      'auth.test',
+      {},
+      z.unknown(),
+      signal,
+    );
+  },
   async headscale(url: string) {
     const { Headscale } = await import('../../daemon/mesh/overlay/headscale.ts');
     await new Headscale(url, () => 'key').machines();

@@ -14,9 +14,9 @@ import { needRoot, needTool } from './need.ts';
 import { makeGoProxy, makeWheel } from './package-sources.ts';
 
 const CHILD = join(import.meta.dirname, 'company-clients-child.ts');
-const OF_NODE = ['github', 'models', 'embeddings', 'discord', 'headscale'] as const;
+const OF_NODE = ['github', 'models', 'embeddings', 'discord', 'slack', 'headscale'] as const;
 /** An answer that each of these clients accepts. */
-const ANSWER = JSON.stringify({ data: [{ id: 'model', index: 0, embedding: [1] }], nodes: [] });
+const ANSWER = JSON.stringify({ ok: true, data: [{ id: 'model', index: 0, embedding: [1] }], nodes: [] });
 
 type Call = readonly [ClientName, string];
 

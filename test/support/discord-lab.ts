@@ -11,6 +11,7 @@ export interface Message {
   readonly author: { readonly id: string };
   readonly nonce?: string;
   readonly allowed_mentions?: unknown;
+  readonly message_reference?: { readonly message_id: string; readonly fail_if_not_exists?: boolean };
   readonly embeds: readonly Readonly<Record<string, unknown>>[];
 }
 
@@ -37,6 +38,7 @@ interface Answer {
 
 const UNKNOWN_MESSAGE = { status: 404, body: { message: 'Unknown Message', code: 10_008 } };
 const UNKNOWN_CHANNEL = { status: 404, body: { message: 'Unknown Channel', code: 10_003 } };
+const INVALID_BODY = { status: 400, body: { message: 'Invalid Form Body', code: 50_035 } };
 const NO_ACCESS = { status: 403, body: { message: 'Missing Access', code: 50_001 } };
 
 /**
@@ -61,7 +63,10 @@ export async function startDiscordLab(): Promise<DiscordLab> {
     body: Omit<Message, 'id' | 'channel' | 'author'> & { enforce_nonce?: boolean },
   ): Answer {
     const { enforce_nonce: isEnforced, ...fields } = body;
-    const { nonce = '' } = fields;
+    const { nonce = '', message_reference: reference, embeds } = fields;
+    const isOrphan = reference !== undefined && !messages.some(({ id }) => id === reference.message_id);
+    const isTooLong = embeds.some(({ description }) => String(description).length > 4_096);
+    if (isTooLong || (isOrphan && reference.fail_if_not_exists !== false)) return INVALID_BODY;
     const first = isEnforced === true ? nonces.get(nonce) : undefined;
     if (first?.channel === channel) return { status: 200, body: first };
     // The tenth id has one digit more than the first ones.
@@ -70,6 +75,11 @@ export async function startDiscordLab(): Promise<DiscordLab> {
     nonces.set(nonce, message);
     lab.onMessage(message);
     return { status: 200, body: message };
+  }
+
+  function edit(id: string | undefined, fields: Partial<Message>): Answer {
+    const message = messages.find((each) => each.id === id);
+    return message === undefined ? UNKNOWN_MESSAGE : { status: 200, body: Object.assign(message, fields) };
   }
 
   function remove(id: string | undefined): Answer {
@@ -93,6 +103,7 @@ export async function startDiscordLab(): Promise<DiscordLab> {
     const [, channel = '', id] = /^\/v10\/channels\/(\d+)\/messages(?:\/(\d+))?$/.exec(pathname) ?? [];
     if (!channels.some((each) => each.id === channel)) return firstOnes.has(channel) ? UNKNOWN_CHANNEL : NO_ACCESS;
     if (request.method === 'DELETE') return remove(id);
+    if (request.method === 'PATCH') return edit(id, (await json(request)) as Message);
     if (request.method === 'POST') return post(channel, (await json(request)) as Message);
     return { status: 200, body: messages.filter((message) => message.channel === channel).reverse() };
   }

@@ -5,6 +5,67 @@ import { SecretRefSchema, secretFile, secretFromEnv } from '../secret.ts';
 import type { Section } from '../section.ts';
 import { asText, webUrl } from '../values.ts';
 
+const MAX_CHANNELS = 20;
+
+const ChannelSchema = z
+  .strictObject({
+    slack: z
+      .string()
+      .regex(/^([CG][A-Z0-9]{6,20}|#[^\s#]{1,80})$/, 'is neither an id like C0123ABCDEF nor a name like "#ops"')
+      .exactOptional()
+      .describe('Id of a Slack channel, or the name of a public one, such as "#ops".'),
+    discord: z
+      .string()
+      .regex(/^(\d{1,25}|#[^\s#]{1,100})$/, 'is neither an id (digits only) nor a name like "#ops"')
+      .exactOptional()
+      .describe('Id or name of a Discord channel.'),
+    events: listOf(KindSchema).default(['needs_attention']).describe('Kinds of event that are announced.'),
+    results: listOf(KindSchema)
+      .default(['needs_attention'])
+      .describe('Kinds of event for which the answers of generals are posted.'),
+    waiting: z.boolean().default(true).describe('Post what waits for a person: approvals, questions and dead letters.'),
+  })
+  .refine(({ slack, discord }) => (slack === undefined) !== (discord === undefined), 'needs either slack or discord');
+
+const notices = z
+  .strictObject({
+    channels: listOf(ChannelSchema)
+      .refine((channels) => channels.length <= MAX_CHANNELS, `has more than ${MAX_CHANNELS} channels`)
+      .refine(
+        (channels) => new Set(channels.map(({ slack, discord }) => `${slack} ${discord}`)).size === channels.length,
+        'names a channel twice; join the two entries',
+      )
+      .default([])
+      .describe(`Chat channels, at most ${MAX_CHANNELS}, and what each one gets.`),
+  })
+  .prefault({});
+
+export const noticesSection = {
+  name: 'notices',
+  about: 'Messages to Slack and Discord. Used by aggregators, which need the same list: docs/notices.md.',
+  schema: notices,
+  variables: [],
+  flags: [],
+} as const satisfies Section;
+
+const slack = z
+  .strictObject({
+    baseUrl: webUrl.default('https://slack.com/api').describe('Address of the Web API.'),
+    token: SecretRefSchema.exactOptional().describe('Token of the bot, which begins with xoxb-.'),
+  })
+  .prefault({});
+
+export const slackSection = {
+  name: 'slack',
+  about: 'The Slack app that posts notices. Used by aggregators: docs/notices.md.',
+  schema: slack,
+  variables: [
+    { name: 'MINDMESH_SLACK_TOKEN', key: 'slack.token', parse: secretFromEnv('MINDMESH_SLACK_TOKEN') },
+    { name: 'MINDMESH_SLACK_TOKEN_FILE', key: 'slack.token', parse: secretFile },
+  ],
+  flags: [],
+} as const satisfies Section;
+
 const discord = z
   .strictObject({
     baseUrl: webUrl.default('https://discord.com/api').describe('Address of the REST API.'),
@@ -57,7 +118,7 @@ const git = z
 export const gitSection = {
   name: 'git',
   about:
-    'Notices about events. The same keys are also read from a `discovery.yml` beside the configuration file; the rest of that file is ignored.',
+    'Another way to write one Discord channel of `notices.channels` that gets only events. The same keys are also read from a `discovery.yml` beside the configuration file; the rest of that file is ignored.',
   schema: git,
   variables: [],
   flags: [],

@@ -71,7 +71,7 @@ function assertUsable(topic: NetworkProblem['topic']): void {
 }
 
 function listServerUrls(
-  { model, embeddings, discord, overlay }: Config,
+  { model, embeddings, slack, discord, overlay }: Config,
   { addresses, client }: Platform,
 ): readonly URL[] {
   const providers = [...((model.apiKey ?? model.baseUrl) ? [model] : []), ...model.providers];
@@ -79,6 +79,7 @@ function listServerUrls(
     ...(client ? [addresses.apiUrl, addresses.siteUrl] : []),
     ...providers.map((provider) => buildProviderUrl(provider, '').href),
     embeddings.enabled === 'on' ? embeddings.baseUrl : undefined,
+    slack.token && slack.baseUrl,
     discord.token && discord.baseUrl,
     overlay.headscale,
   ];

@@ -11,6 +11,7 @@ import type { Journal } from '../../ports/journal.ts';
 import type { ForgeAddresses } from '../../ports/platform.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import { KEY_SEPARATOR, sortable, type Tables, tableKey } from '../../ports/tables.ts';
+import { describeWantedApproval, findDecision, type WantedApproval } from '../../replica/queries/approval-decision.ts';
 import { type ConversationRow, getConversation } from '../../replica/queries/conversation.ts';
 import { findApprovalRound } from '../../replica/queries/developments.ts';
 import { loadEventHistory } from '../../replica/queries/event-histories.ts';
@@ -22,9 +23,6 @@ import { createApprovalEvent } from './approval-event.ts';
 
 /** The part of the product owner's analysis that an approver sees. */
 const AnalysisSchema = z.object({ refined_description: z.string() });
-
-/** How often the text had been built when it was announced. */
-const BuildsSchema = z.object({ builds: z.int() });
 
 export interface ApprovalsParts {
   readonly journal: Journal;
@@ -146,12 +144,10 @@ export class Approvals {
       const { textHash, code, eventId, slot, updated_at: at } = conversation;
       const what = `development of issue #${conversation.issue_number}`;
       const shortCode = code === undefined ? {} : { code: code.slice(0, CODE_DIGITS) };
-      const { plan } = parseSplit(conversation);
-      const round = BuildsSchema.safeParse(conversation.analysis).data?.builds;
       return [
         this.#withState(
           { subject, textHash, ...shortCode, what, eventId, slot, at },
-          { round, plan: plan && computePlanHash(plan) },
+          describeWantedApproval(conversation),
         ),
       ];
     });
@@ -171,16 +167,9 @@ export class Approvals {
     });
   }
 
-  /** An approval of an earlier round, or of another plan, does not answer the request. */
-  #withState(
-    request: Omit<ApprovalLine, 'state'>,
-    { round = 0, plan }: Pick<Row<'approvals'>, 'round' | 'plan'> = {},
-  ): ApprovalLine {
-    const row = getRow(this.#parts.tables, 'approvals', tableKey(request.subject, request.textHash));
-    const isForOther = row?.verdict === 'approved' && ((row.round ?? 0) < round || row.plan !== plan);
-    return row === undefined || row.lapsed === true || isForOther
-      ? { ...request, state: 'open' }
-      : { ...request, ...toDecisionFields(row) };
+  #withState(request: Omit<ApprovalLine, 'state'>, wanted: WantedApproval = {}): ApprovalLine {
+    const row = findDecision(request, wanted, this.#parts.tables);
+    return row === undefined ? { ...request, state: 'open' } : { ...request, ...toDecisionFields(row) };
   }
 }
 

@@ -31,7 +31,7 @@ test('node / effects / each switch allows its own kinds of effects; by default n
   for (const [effects, kinds] of cases) assert.deepEqual(await kindsOf(effects), kinds, effects);
   const all = cases.flatMap(([, kinds]) => kinds);
   const others = Object.keys(EFFECT_CLASSES).filter((kind) => !all.includes(kind));
-  assert.deepEqual(others, ['job', 'notice'], 'of other outsides than GitHub');
+  assert.deepEqual(others, ['job', 'notice', 'slack-notice'], 'of other outsides than GitHub');
 });
 
 test('node / effects / an App writes check runs, a token writes statuses', async () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MeshEvent } from '../../../../protocols/event.ts';
-import { buildNotice } from '../../../../roles/notices/event-notice.ts';
+import { buildNotice } from '../../../../roles/notices/messages/event-notice.ts';
 import { pullRequestEvent } from '../../../fakes/events.ts';
 
 const pull = pullRequestEvent(

@@ -33,9 +33,13 @@ class RecordingService implements EffectService {
 
 async function startNotices(node: ReplicaNode, service = new RecordingService(), effect: EffectKind = 'notice') {
   const { peer, replica, disk, runtime } = node;
-  const options = { self: peer, channel: { effect, kinds: ['pr_created'] as Kind[], target: { channel: '#prs' } } };
-  const notices = new Notices(options, { journal: replica, tables: disk, service, runtime });
-  await notices.start();
+  const wanted = { events: ['pr_created'] as Kind[], results: [], waiting: false };
+  const channel = { effect, name: effect, target: { channel: '#prs' }, ...wanted };
+  const roster = { members: () => [], onChange: () => {} };
+  const parts = { journal: replica, tables: disk, roster, service, adapter: {}, runtime };
+  const notices = new Notices({ self: peer, channel, needsApproval: () => true }, parts);
+  notices.start();
+  await settled();
   return { service, notices };
 }
 

@@ -1,0 +1,36 @@
+import { computeDigest } from '../../protocols/ids.ts';
+import type { NodeCard } from '../../protocols/presence.ts';
+import type { NoticeChannel } from '../../roles/ports/notice-channel.ts';
+import type { Config } from '../config/config.ts';
+
+export type Chat = 'slack' | 'discord';
+
+export interface ConfiguredChannel extends NoticeChannel {
+  readonly chat: Chat;
+}
+
+type NoticeConfig = Pick<Config, 'notices' | 'slack' | 'discord' | 'git'>;
+
+/** Returns the channels of `notices.channels`, and the one of `notify_to_discord` unless the list names it too. */
+export function listChannels({ notices, discord, git }: NoticeConfig): readonly ConfiguredChannel[] {
+  const listed = notices.channels.map(({ slack, discord: discordChannel, ...wanted }): ConfiguredChannel => {
+    const [chat, effect] =
+      slack === undefined ? (['discord', 'notice'] as const) : (['slack', 'slack-notice'] as const);
+    const channel = slack ?? discordChannel ?? '';
+    const name = `${chat} ${channel}`;
+    return { ...wanted, chat, effect, name, id: computeDigest([name], 8), target: { channel } };
+  });
+  const { enabled, channel: channelName, events } = git.gitlens.notify_to_discord;
+  const channel = discord.channelId ?? channelName;
+  const isListed = notices.channels.some((each) => each.discord?.replace(/^#/, '') === channel.replace(/^#/, ''));
+  if (!enabled || isListed) return listed;
+  const wanted = { events, results: [], waiting: false };
+  return [...listed, { ...wanted, chat: 'discord', effect: 'notice', name: 'notice', target: { channel } }];
+}
+
+/** Returns the field of the card that names the channels to which this node can post. */
+export function describeChannels(config: NoticeConfig & Pick<Config, 'node'>): Pick<NodeCard, 'notices'> {
+  const usable = listChannels(config).filter(({ chat }) => config[chat].token !== undefined);
+  const notices = usable.flatMap(({ id }) => id ?? []);
+  return config.node.roles.includes('aggregator') && notices.length > 0 ? { notices } : {};
+}

@@ -1,0 +1,167 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import * as z from 'zod';
+import type { EffectKey, EffectRef, EffectTarget } from '../../protocols/effects.ts';
+import { MeshError } from '../../protocols/errors.ts';
+import { compareText } from '../../protocols/ids.ts';
+import type { Marker } from '../../protocols/marker.ts';
+import { NoticeSchema, NoticeTargetSchema } from '../../protocols/notice.ts';
+import type { ConvergingAdapter } from '../../roles/ports/effects.ts';
+import { buildMessage } from './message.ts';
+import { type Clock, getSlackErrorCode, Slack, type SlackOptions } from './slack.ts';
+
+export interface SlackNoticesOptions extends SlackOptions {
+  /** Least time between two posts to a channel. Default 1 s, which is Slack's limit. */
+  readonly postIntervalMs?: number;
+}
+
+/** Creates the adapter that posts notices as a bot. */
+export function createSlackNotices(options: SlackNoticesOptions, clock: Clock): ConvergingAdapter {
+  return new NoticeEffect(options, clock);
+}
+
+const PageSchema = z.object({ response_metadata: z.object({ next_cursor: z.string().optional() }).optional() });
+const MessagesSchema = PageSchema.extend({
+  messages: z.array(z.object({ ts: z.string(), user: z.string().optional(), blocks: z.array(z.unknown()).optional() })),
+});
+type Message = z.infer<typeof MessagesSchema>['messages'][number];
+const ChannelsSchema = PageSchema.extend({ channels: z.array(z.object({ id: z.string(), name: z.string() })) });
+const FooterSchema = z.object({ type: z.literal('context'), elements: z.tuple([z.object({ text: z.string() })]) });
+
+/** Number of recent messages that are searched. Slack may return fewer than a request asks for. */
+const MAX_RECENT_MESSAGES = 100;
+/** Fewer than Slack allows in a minute for the list of channels. */
+const MAX_PAGES = 15;
+const MAX_PAGE_SIZE = 999;
+
+/** Posts messages to a Slack channel (E2). Slack keeps every copy; the key in the footer identifies them. */
+class NoticeEffect implements ConvergingAdapter {
+  readonly class = 'converging';
+  readonly #slack: Slack;
+  readonly #clock: Clock;
+  readonly #postIntervalMs: number;
+  /** Channel id → monotonic time of its last post. */
+  readonly #postedAt = new Map<string, number>();
+  /** Name → id. */
+  readonly #channelIds = new Map<string, string>();
+  #userId: string | undefined;
+
+  constructor(options: SlackNoticesOptions, clock: Clock) {
+    this.#slack = new Slack(options, clock);
+    this.#clock = clock;
+    this.#postIntervalMs = options.postIntervalMs ?? 1_000;
+  }
+
+  async list(target: EffectTarget, key: EffectKey, signal: AbortSignal): Promise<readonly EffectRef[]> {
+    this.#userId ??= (await this.#slack.call('auth.test', {}, z.object({ user_id: z.string() }), signal)).user_id;
+    const { thread } = NoticeTargetSchema.parse(target);
+    const messages = await this.#withChannel(target, signal, (channel) =>
+      thread === undefined ? this.#readRecent(channel, signal) : this.#readThread(channel, thread, signal),
+    );
+    const own = messages.filter((message) => message.user === this.#userId && readKey(message) === key);
+    // Each page of a thread begins with its first message. Timestamps have a fixed width.
+    return [...new Set(own.map(({ ts }) => ts))].sort(compareText).map((id) => ({ id }));
+  }
+
+  write(target: EffectTarget, { key }: Marker, body: unknown, signal: AbortSignal): Promise<EffectRef> {
+    const message = {
+      ...buildMessage(NoticeSchema.parse(body), key),
+      thread_ts: NoticeTargetSchema.parse(target).thread,
+      mrkdwn: false,
+      // Slack would fetch any address that a model wrote.
+      unfurl_links: false,
+      unfurl_media: false,
+    };
+    return this.#withChannel(target, signal, async (channel) => {
+      const waitMs = (this.#postedAt.get(channel) ?? -Infinity) + this.#postIntervalMs - this.#clock.monotonic();
+      if (waitMs > 0) await delay(waitMs, undefined, { signal });
+      const { ts } = await this.#slack
+        .call('chat.postMessage', { channel, ...message }, z.object({ ts: z.string() }), signal)
+        .finally(() => this.#postedAt.set(channel, this.#clock.monotonic()));
+      return { id: ts };
+    });
+  }
+
+  rewrite(target: EffectTarget, ts: string, { key }: Marker, body: unknown, signal: AbortSignal): Promise<void> {
+    return this.#change('chat.update', target, { ts, ...buildMessage(NoticeSchema.parse(body), key) }, signal);
+  }
+
+  remove(target: EffectTarget, ts: string, signal: AbortSignal): Promise<void> {
+    return this.#change('chat.delete', target, { ts }, signal);
+  }
+
+  /** Does nothing if the message is gone. */
+  async #change(method: string, target: EffectTarget, args: object, signal: AbortSignal): Promise<void> {
+    await this.#withChannel(target, signal, (channel) =>
+      this.#slack.call(method, { channel, ...args }, z.unknown(), signal),
+    ).catch((error: unknown) => {
+      if (getSlackErrorCode(error) !== 'message_not_found') throw error;
+    });
+  }
+
+  async #readRecent(channel: string, signal: AbortSignal): Promise<readonly Message[]> {
+    const args = { channel, limit: MAX_RECENT_MESSAGES };
+    const messages: Message[] = [];
+    for await (const page of this.#readPages('conversations.history', args, MessagesSchema, signal)) {
+      if (messages.push(...page.messages) >= MAX_RECENT_MESSAGES) break;
+    }
+    return messages;
+  }
+
+  /** A thread is listed oldest first, so all of it is read. */
+  async #readThread(channel: string, ts: string, signal: AbortSignal): Promise<readonly Message[]> {
+    const args = { channel, ts, limit: MAX_PAGE_SIZE };
+    try {
+      const pages = await Array.fromAsync(this.#readPages('conversations.replies', args, MessagesSchema, signal));
+      return pages.flatMap(({ messages }) => messages);
+    } catch (error) {
+      if (getSlackErrorCode(error) !== 'thread_not_found') throw error;
+      // A reply to a deleted message goes to the channel.
+      return this.#readRecent(channel, signal);
+    }
+  }
+
+  async *#readPages<T extends z.infer<typeof PageSchema>>(
+    method: string,
+    args: object,
+    schema: z.ZodType<T>,
+    signal: AbortSignal,
+  ): AsyncGenerator<T> {
+    let cursor: string | undefined;
+    for (let pages = 0; pages < MAX_PAGES && cursor !== ''; pages++) {
+      const page = await this.#slack.call(method, { ...args, cursor }, schema, signal);
+      yield page;
+      cursor = page.response_metadata?.next_cursor ?? '';
+    }
+  }
+
+  /** Looks a name up again if its channel is gone: another one may have the name now. */
+  async #withChannel<T>(target: EffectTarget, signal: AbortSignal, send: (id: string) => Promise<T>): Promise<T> {
+    const { channel } = NoticeTargetSchema.parse(target);
+    const id = await this.#resolveChannel(channel, signal);
+    try {
+      return await send(id);
+    } catch (error) {
+      const isGone = ['channel_not_found', 'is_archived'].includes(getSlackErrorCode(error) ?? '');
+      if (!isGone || !this.#channelIds.delete(channel)) throw error;
+      return send(await this.#resolveChannel(channel, signal));
+    }
+  }
+
+  /** Only `chat.postMessage` would accept a name. */
+  async #resolveChannel(channel: string, signal: AbortSignal): Promise<string> {
+    const known = channel.startsWith('#') ? this.#channelIds.get(channel) : channel;
+    if (known !== undefined) return known;
+    const args = { exclude_archived: true, limit: MAX_PAGE_SIZE };
+    for await (const { channels } of this.#readPages('conversations.list', args, ChannelsSchema, signal)) {
+      const id = channels.find(({ name }) => `#${name}` === channel.toLowerCase())?.id;
+      if (id === undefined) continue;
+      this.#channelIds.set(channel, id);
+      return id;
+    }
+    throw new MeshError('slack-channel-unknown', { channel });
+  }
+}
+
+function readKey({ blocks }: Message): string | undefined {
+  return FooterSchema.safeParse(blocks?.at(-1)).data?.elements[0].text;
+}

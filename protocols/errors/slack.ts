@@ -1,0 +1,28 @@
+import type { ErrorEntry } from './entry.ts';
+
+export const SLACK_ERRORS = {
+  'slack-unauthorized': {
+    retryable: true,
+    http: 502,
+    text: 'Slack rejected the token ({request}): {problem}',
+    fix: 'Set slack.token to the Bot User OAuth Token of the app, and check that the app is installed. The request is retried occasionally.',
+  },
+  'slack-refused': {
+    retryable: false,
+    http: 502,
+    text: 'Slack refused {request}: {problem}',
+    fix: 'Check the channel in notices.channels, invite the app to it, and grant the scopes that docs/notices.md lists.',
+  },
+  'slack-channel-unknown': {
+    retryable: false,
+    http: 502,
+    text: 'Slack lists no public channel {channel}',
+    fix: 'Put the id of the channel into notices.channels: Slack shows it in the details of the channel.',
+  },
+  'slack-unavailable': {
+    retryable: true,
+    http: 503,
+    text: 'Slack is unavailable ({request}): {problem}',
+    fix: 'The request is retried. If this persists, check slack.baseUrl and the network.',
+  },
+} as const satisfies Record<string, ErrorEntry>;

@@ -1,0 +1,75 @@
+import type { MeshEvent } from '../../../protocols/event.ts';
+import { compareText } from '../../../protocols/ids.ts';
+import { FLAP_WINDOW_MS } from '../../policy/alerts.ts';
+import { loadEventHistory } from '../../replica/queries/event-histories.ts';
+import { getEventRow, loadDecidedEventIds, loadOpenSubjectEventIds } from '../../replica/queries/subject-events.ts';
+import type { Row } from '../../replica/tables/rows.ts';
+import { getMessageRow, type Message, type MessageScope } from '../message.ts';
+import { type AlertState, buildAlertNotice } from '../messages/alert-notice.ts';
+
+type Line = Row<'events'>;
+
+/** Whether an event is a notification of a monitor itself. A replay says nothing about the state of the alert. */
+export function isAlertNotification(eventId: string): boolean {
+  return /^(?:alertmanager|grafana):/.test(eventId);
+}
+
+/**
+ * Returns the messages of the thread that a notification belongs to: the root, and the recent replies that are not
+ * posted yet. Empty if the channel does not announce the alert.
+ */
+export async function loadAlertThread(event: MeshEvent, scope: MessageScope): Promise<readonly Message[]> {
+  const { channel, since, tables } = scope;
+  const getRow = ({ eventId }: Line) => getMessageRow({ eventId, name: channel.name }, tables);
+  const thread = splitThreads(await loadNotifications(event.subject, scope)).find((lines) =>
+    lines.some(({ eventId }) => eventId === event.id),
+  );
+  const opensThread = (line: Line) =>
+    !isResolved(line) && channel.events.includes(line.kind) && (line.at >= since || getRow(line) !== undefined);
+  const first = thread?.find(opensThread);
+  const opening = first && (await loadEventHistory(first.eventId, scope)).event;
+  if (thread === undefined || first === undefined || opening === undefined) return [];
+  const root = { eventId: opening.id, name: channel.name, notice: buildAlertNotice(opening, 'firing') };
+  // The newest state, whichever reply brings it: logs arrive in any order.
+  const rootUpdate = buildAlertNotice(opening, isResolved(thread.at(-1) ?? first) ? 'resolved' : 'firing');
+  const messages: Message[] = [root];
+  for (const [i, line] of thread.entries()) {
+    if (i <= thread.indexOf(first) || line.at < since || getRow(line)?.done !== undefined) continue;
+    const { event: later } = await loadEventHistory(line.eventId, scope);
+    if (later === undefined) continue;
+    const state = classify(line, thread[i - 1]);
+    const notice = buildAlertNotice(later, state);
+    messages.push({ eventId: later.id, name: channel.name, notice, root, ...(state !== 'changed' && { rootUpdate }) });
+  }
+  return messages;
+}
+
+/** Returns the oldest first. */
+async function loadNotifications(subject: string, { tables }: MessageScope): Promise<readonly Line[]> {
+  // Open ones first: an event that is decided and settled in between is then in the second list.
+  const open = await loadOpenSubjectEventIds(subject, tables);
+  return [...new Set([...open, ...(await loadDecidedEventIds(subject, tables))])]
+    .filter(isAlertNotification)
+    .flatMap((id) => getEventRow(id, tables) ?? [])
+    .sort((a, b) => a.at - b.at || compareText(a.eventId, b.eventId));
+}
+
+/** An alert that fires again soon after its end keeps its thread. */
+function splitThreads(lines: readonly Line[]): readonly (readonly Line[])[] {
+  const threads: Line[][] = [];
+  for (const line of lines) {
+    const last = threads.at(-1)?.at(-1);
+    if (last === undefined || (isResolved(last) && line.at - last.at > FLAP_WINDOW_MS)) threads.push([]);
+    threads.at(-1)?.push(line);
+  }
+  return threads;
+}
+
+function classify(line: Line, previous: Line | undefined): AlertState {
+  if (isResolved(line)) return 'resolved';
+  return previous !== undefined && isResolved(previous) ? 'again' : 'changed';
+}
+
+function isResolved({ type }: Line): boolean {
+  return type.endsWith('.resolved');
+}

@@ -1,0 +1,60 @@
+import type { MeshEvent } from '../../../protocols/event.ts';
+import { parseRequestingOrg } from '../../../protocols/lent-work.ts';
+import { SAME_ACT_RULE } from '../../policy/same-act.ts';
+import { tableKey } from '../../ports/tables.ts';
+import type { EventHistory, Task } from '../../replica/tables/event-history.ts';
+import { getRow } from '../../replica/tables/rows.ts';
+import { getMessageRow, type Message, type MessageScope } from '../message.ts';
+import { buildNotice } from '../messages/event-notice.ts';
+import { buildResultNotice } from '../messages/result-notice.ts';
+import { buildDeadLetterNotice } from '../messages/waiting-notice.ts';
+import { isAlertNotification, loadAlertThread } from './alert-thread.ts';
+import { hasResults } from './recent-news.ts';
+import { listOpenRequests } from './waiting.ts';
+
+/** Returns what a channel should have been told about an event by now, in order. Some of it may have been posted. */
+export async function listDueMessages(history: EventHistory, scope: MessageScope): Promise<readonly Message[]> {
+  const { event, tasks, distribution } = history;
+  if (event === undefined || distribution?.rule === SAME_ACT_RULE) return [];
+  const announcements = await listAnnouncements(event, history.receivedAt ?? 0, scope);
+  const ends = tasks.flatMap((task) => listTaskMessages(event, task, announcements[0], scope));
+  return [...announcements, ...ends, ...(scope.channel.waiting ? await listOpenRequests(event, scope) : [])];
+}
+
+/** The first is the root of the event's thread. */
+async function listAnnouncements(event: MeshEvent, at: number, scope: MessageScope): Promise<readonly Message[]> {
+  const { channel, since, tables } = scope;
+  const hasThreads = channel.id !== undefined;
+  if (hasThreads && isAlertNotification(event.id)) return loadAlertThread(event, scope);
+  // A replay or a retry is no news.
+  const isDerived = hasThreads && event.causationid !== undefined;
+  if (!channel.events.includes(event.kind) || isDerived || isFromOtherOrg(event)) return [];
+  const message = { eventId: event.id, name: channel.name, notice: buildNotice(event) };
+  return at >= since || getMessageRow(message, tables)?.done !== undefined ? [message] : [];
+}
+
+function listTaskMessages(
+  event: MeshEvent,
+  { slot, state, done, dead, round }: Task,
+  root: Message | undefined,
+  { channel, since, tables }: MessageScope,
+): readonly Message[] {
+  const wantsResult = hasResults({ eventId: event.id, kind: event.kind }, channel) && !isFromOtherOrg(event);
+  const place = { eventId: event.id, ...(wantsResult && root && { root }) };
+  if (done !== undefined) {
+    const { passed, leftOut } = done.result;
+    if (!wantsResult || done.at < since || passed !== undefined || leftOut !== undefined) return [];
+    return [{ ...place, name: `${channel.name} result ${slot}`, notice: buildResultNotice(event, done.result) }];
+  }
+  if (state !== 'dead' || dead === undefined || dead.dropped || dead.at < since) return [];
+  // Cancelled work is dead for a moment before it is dropped.
+  const isCancelled = getRow(tables, 'session_orders', tableKey(event.id, slot))?.newest?.order === 'cancel';
+  if (isCancelled || (!wantsResult && !channel.waiting)) return [];
+  const name = `${channel.name} dead ${slot} ${round}`;
+  return [{ ...place, name, notice: buildDeadLetterNotice(event, slot, dead.reason) }];
+}
+
+/** What another org sent is not shown outside. */
+function isFromOtherOrg({ id }: MeshEvent): boolean {
+  return parseRequestingOrg(id) !== undefined;
+}

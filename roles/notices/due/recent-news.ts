@@ -1,0 +1,82 @@
+import { type EventId, EventIdSchema } from '../../../protocols/ids.ts';
+import type { MeshRecord } from '../../../protocols/records/record.ts';
+import { DAY_MS } from '../../../protocols/time.ts';
+import type { NoticeChannel } from '../../ports/notice-channel.ts';
+import { KEY_SEPARATOR, type Tables, tableKey } from '../../ports/tables.ts';
+import { getConversation } from '../../replica/queries/conversation.ts';
+import { getEventRow, iterateNewestEvents } from '../../replica/queries/subject-events.ts';
+import { eachRow, getRow, type Row } from '../../replica/tables/rows.ts';
+import { isAlertNotification } from './alert-thread.ts';
+
+/** How far before the oldest news events are searched for late results: the default deadline of a task. */
+const LOOKBACK_MS = DAY_MS;
+const MAX_SCANNED_EVENTS = 20_000;
+
+/** Returns the event about which a record may bring news for a channel. Cheap: it is asked about every record. */
+export function findNewsEventId(
+  record: MeshRecord,
+  channel: NoticeChannel,
+  tables: Pick<Tables, 'get'>,
+): EventId | undefined {
+  switch (record.type) {
+    case 'event': {
+      const { id, kind } = record.event;
+      // Records of the work on it may have come first, in another log.
+      const isLate = channel.waiting && Object.keys(getRow(tables, 'facts', id) ?? {}).length > 1;
+      return isLate || isOfInterest({ eventId: id, kind }, channel) ? id : undefined;
+    }
+    // A task is known only with its decision, which may come after its end.
+    case 'distribution':
+    case 'done': {
+      const line = getEventRow(record.eventId, tables);
+      return line !== undefined && hasResults(line, channel) ? record.eventId : undefined;
+    }
+    case 'dead':
+      return record.eventId;
+    case 'approval-asked':
+    case 'conversation':
+      return channel.waiting ? record.eventId : undefined;
+    default:
+      return undefined;
+  }
+}
+
+/** Returns the events that may have had news since a wall-clock time, oldest first. */
+export async function loadRecentEventIds(channel: NoticeChannel, since: number, tables: Tables): Promise<EventId[]> {
+  const ids: EventId[] = [];
+  let scanned = 0;
+  for await (const line of iterateNewestEvents(tables)) {
+    if (line.at < since - (channel.id === undefined ? 0 : LOOKBACK_MS) || ++scanned > MAX_SCANNED_EVENTS) break;
+    if (!isOfInterest(line, channel)) continue;
+    const endedAt = getRow(tables, 'settled', line.eventId)?.at ?? Number.POSITIVE_INFINITY;
+    if (line.at >= since || endedAt >= since) ids.push(line.eventId);
+  }
+  return [...ids.reverse(), ...(channel.id === undefined ? [] : await loadWaitingEventIds(since, tables))];
+}
+
+async function loadWaitingEventIds(since: number, tables: Tables): Promise<EventId[]> {
+  const ids: EventId[] = [];
+  for await (const [key, { letter }] of eachRow(tables, 'dead')) {
+    if (letter !== undefined && letter.at >= since) ids.push(EventIdSchema.parse(key.split(KEY_SEPARATOR, 1)[0]));
+  }
+  for await (const [, { at, eventId }] of eachRow(tables, 'approvals_asked')) if (at >= since) ids.push(eventId);
+  for (const status of ['needs_clarification', 'ready_for_dev']) {
+    for (const [key] of await tables.range('conversations_status', { prefix: tableKey(status, '') })) {
+      const conversation = getConversation(key.slice(status.length + 1), tables);
+      if (conversation !== undefined && conversation.updated_at >= since) ids.push(conversation.eventId);
+    }
+  }
+  return ids;
+}
+
+type EventName = Pick<Row<'events'>, 'eventId' | 'kind'>;
+
+function isOfInterest(event: EventName, channel: NoticeChannel): boolean {
+  const mayContinueThread = channel.id !== undefined && isAlertNotification(event.eventId);
+  return mayContinueThread || channel.events.includes(event.kind) || hasResults(event, channel);
+}
+
+/** Whether the channel gets the results of an event. */
+export function hasResults({ kind }: EventName, channel: NoticeChannel): boolean {
+  return channel.results.includes(kind);
+}

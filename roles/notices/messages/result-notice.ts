@@ -1,0 +1,69 @@
+import type { MeshEvent } from '../../../protocols/event.ts';
+import { isAtLeast, SEVERITIES } from '../../../protocols/event-constants.ts';
+import { formatCause } from '../../../protocols/incomplete.ts';
+import type { Notice } from '../../../protocols/notice.ts';
+import type { Finding, Result } from '../../../protocols/result.ts';
+import { formatCurrentSubject } from '../../../protocols/subject-name.ts';
+import { linkTo } from './event-notice.ts';
+import { COLOURS, shorten } from './style.ts';
+
+/** Leaves room for the last line, and for escapes, in the 4,000 characters of a chat message. */
+const MAX_TEXT_CHARACTERS = 3_500;
+const MAX_SUMMARY_CHARACTERS = 1_200;
+const MAX_ITEM_CHARACTERS = 600;
+
+/**
+ * Builds the notice of an answer. If not all fits, the summary and the first recommendation stay, then the findings by
+ * severity, then the other recommendations.
+ */
+export function buildResultNotice(event: MeshEvent, result: Result): Notice {
+  const { answer, general, cluster, lentBy } = result;
+  const summary = shorten(answer.summary, MAX_SUMMARY_CHARACTERS);
+  const head = [...describeShortfall(result), summary];
+  const findings = answer.findings.toSorted(compareWorstFirst).map((each) => toItem(formatFinding(each)));
+  const steps = answer.recommendations.map((each) => toItem(`Next: ${each}`));
+  const kept = pickFitting([...steps.slice(0, 1), ...findings, ...steps.slice(1)], head.join('\n').length);
+  const shown = [...findings, ...steps].filter((item) => kept.has(item)).map(({ text }) => text);
+  const missing = findings.length + steps.length - shown.length + (answer.omitted ?? 0);
+  const foot = `${missing > 0 ? `${missing} more not shown. ` : ''}Details: mindmesh explain ${event.id}`;
+  const isSerious = answer.findings.some(({ severity }) => isAtLeast(severity, 'high'));
+  return {
+    title: `${general} (${lentBy?.org ?? cluster}) on ${event.data.alert?.name || formatCurrentSubject(event)}`,
+    text: [...head, ...shown, foot].join('\n'),
+    colour: isSerious ? COLOURS.red : head.length > 1 ? COLOURS.grey : COLOURS.blue,
+    ...linkTo(event),
+  };
+}
+
+/** An answer of the rules is never passed off as one of a model (W9). */
+function describeShortfall({ incomplete, engine }: Result): readonly string[] {
+  if (incomplete === undefined) return engine === 'model' ? [] : ['Answered by rules, without a model.'];
+  return [`${incomplete.state === 'partial' ? 'Partly done' : 'Not done'}, because ${formatCause(incomplete)}.`];
+}
+
+interface Item {
+  readonly text: string;
+}
+
+function toItem(text: string): Item {
+  return { text: shorten(text, MAX_ITEM_CHARACTERS) };
+}
+
+/** @param items the most important first */
+function pickFitting(items: readonly Item[], usedCharacters: number): ReadonlySet<Item> {
+  let length = usedCharacters;
+  const fitting = items.filter(({ text }) => {
+    length += text.length + 1;
+    return length <= MAX_TEXT_CHARACTERS;
+  });
+  return new Set(fitting);
+}
+
+function compareWorstFirst(a: Finding, b: Finding): number {
+  return SEVERITIES.indexOf(b.severity) - SEVERITIES.indexOf(a.severity);
+}
+
+function formatFinding({ severity, title, detail, where, line }: Finding): string {
+  const place = where === undefined ? '' : ` (${where}${line === undefined ? '' : `:${line}`})`;
+  return `• ${severity}: ${title}${place}${detail === '' ? '' : `: ${detail}`}`;
+}

@@ -1,0 +1,254 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { MeshError } from '../../../../protocols/errors.ts';
+import type { MeshEvent } from '../../../../protocols/event.ts';
+import { buildEventId, type EventId } from '../../../../protocols/ids.ts';
+import { lentEventId } from '../../../../protocols/lent-work.ts';
+import { NoticeSchema } from '../../../../protocols/notice.ts';
+import type { MeshRecord } from '../../../../protocols/records/record.ts';
+import { HOUR_MS } from '../../../../protocols/time.ts';
+import { assembleEffects } from '../../../../roles/effects/assemble.ts';
+import { Notices } from '../../../../roles/notices/notices.ts';
+import { FLAP_WINDOW_MS } from '../../../../roles/policy/alerts.ts';
+import { rendezvousOwner } from '../../../../roles/policy/rendezvous.ts';
+import { buildOrderRecords } from '../../../../roles/policy/session-order.ts';
+import type { NoticeChannel } from '../../../../roles/ports/notice-channel.ts';
+import type { Member } from '../../../../roles/ports/roster.ts';
+import { approvalAskedRecord, approvalRecord, conversationRecord } from '../../../fakes/agent-records.ts';
+import { peerNamed } from '../../../fakes/cards.ts';
+import { type Door, OutsideWorld } from '../../../fakes/effect-world.ts';
+import { settled } from '../../../fakes/manual-runtime.ts';
+import { memberOf } from '../../../fakes/members.ts';
+import * as records from '../../../fakes/records.ts';
+import { startedNode } from '../../../fakes/replica-node.ts';
+
+const ALERT = 'alertmanager/CrashLoop/0123456789ab';
+const CHANNEL: NoticeChannel = {
+  effect: 'slack-notice',
+  name: 'slack #ops',
+  id: 'ops',
+  target: { channel: '#ops' },
+  events: ['needs_attention'],
+  results: ['needs_attention'],
+  waiting: true,
+};
+const poster = (name: string, fields: Parameters<typeof memberOf>[2] = {}) =>
+  memberOf(name, { notices: ['ops'] }, fields);
+
+/** An aggregator with real tables and effects, in whose log a test writes what any node would. */
+async function startScene(wanted: Partial<NoticeChannel> = {}) {
+  const node = await startedNode('ingest');
+  const { peer, replica, disk, runtime, meter } = node;
+  const world = new OutsideWorld();
+  const listeners: (() => void)[] = [];
+  let members: readonly Member[] = [poster('ingest')];
+  const roster = { members: () => members, onChange: (listener: () => void) => void listeners.push(listener) };
+
+  async function boot(door?: Door): Promise<Notices> {
+    const adapter = world.adapter(door);
+    const parts = { journal: replica, tables: disk, runtime, meter };
+    const { service } = assembleEffects({ self: peer }, { ...parts, adapters: { 'slack-notice': adapter } });
+    const options = {
+      self: peer,
+      channel: { ...CHANNEL, ...wanted },
+      needsApproval: (name: string) => name !== 'acme/free',
+    };
+    const notices = new Notices(options, { ...parts, roster, adapter, service });
+    notices.start();
+    await settled();
+    return notices;
+  }
+
+  async function write(...all: readonly MeshRecord[]): Promise<void> {
+    for (const record of all) {
+      await runtime.advance(1);
+      await replica.append({ ...record, at: runtime.wall() });
+      await settled();
+    }
+  }
+
+  /** Writes an event and the decision that this node's general works on it. */
+  async function receive(fields: Partial<MeshEvent> & { readonly id: EventId }): Promise<{ eventId: EventId }> {
+    const record = records.eventRecord(1, {}, fields);
+    await write(record, records.distributionRecord(1, [peer], { eventId: fields.id, subject: record.event.subject }));
+    return { eventId: fields.id };
+  }
+
+  const alert = (number: number, status: 'firing' | 'resolved') =>
+    receive({
+      id: buildEventId('alertmanager', String(number)),
+      type: `io.prometheus.alertmanager.${status}`,
+      kind: status === 'firing' ? 'needs_attention' : 'status_changed',
+      subject: ALERT,
+      data: { alert: { name: 'CrashLoop', status, summary: 'It restarts.', labels: {} } },
+    });
+
+  const notices = () => world.items.map(({ body }) => NoticeSchema.parse(body));
+  /** Each title, after the id of the message that it replies to. */
+  const titles = () =>
+    world.items.map(({ target, body }) => `${JSON.parse(target).thread ?? '-'} ${NoticeSchema.parse(body).title}`);
+  const setMembers = async (...now: readonly Member[]) => {
+    members = now;
+    for (const listener of listeners) listener();
+    await settled();
+  };
+  return { ...node, world, boot, write, receive, alert, notices, titles, setMembers };
+}
+
+const ANSWERED = '1 security-general (prod-us) on CrashLoop';
+
+test('notices / an alert is one thread with its answer, and its first message says when it has ended', async () => {
+  const scene = await startScene();
+  await scene.boot();
+  await scene.write(records.doneRecord(1, await scene.alert(1, 'firing')));
+  await scene.alert(2, 'firing');
+  assert.deepEqual(scene.titles(), ['- Firing: CrashLoop', ANSWERED, '1 Still firing: CrashLoop']);
+  await scene.runtime.advance(5 * HOUR_MS);
+  await scene.alert(3, 'resolved');
+  assert.deepEqual(scene.titles(), [
+    '- Resolved: CrashLoop',
+    ANSWERED,
+    '1 Still firing: CrashLoop',
+    '1 Resolved: CrashLoop',
+  ]);
+});
+
+test('notices / an alert that flaps keeps its thread, and one that returns later gets a new one', async () => {
+  const scene = await startScene();
+  await scene.boot();
+  await scene.alert(1, 'firing');
+  await scene.alert(2, 'resolved');
+  const flap = await scene.alert(3, 'firing');
+  await scene.write(records.doneRecord(1, { ...flap, result: { ...records.resultOf('known'), passed: 'it flaps' } }));
+  assert.deepEqual(scene.titles(), ['- Firing: CrashLoop', '1 Resolved: CrashLoop', '1 Firing again: CrashLoop']);
+  await scene.alert(4, 'resolved');
+  await scene.runtime.advance(FLAP_WINDOW_MS);
+  await scene.alert(5, 'firing');
+  assert.deepEqual([scene.titles()[0], scene.titles().at(-1)], ['- Resolved: CrashLoop', '- Firing: CrashLoop']);
+});
+
+test('notices / the end of an alert says nothing by itself, and counts if its beginning arrives later', async () => {
+  const scene = await startScene();
+  await scene.boot();
+  const at = scene.runtime.wall();
+  await scene.alert(2, 'resolved');
+  assert.deepEqual(scene.titles(), []);
+  const firing = { id: 'alertmanager:1', type: 'io.prometheus.alertmanager.firing', kind: 'needs_attention' };
+  const data = { alert: { name: 'CrashLoop', status: 'firing', summary: '', labels: {} } };
+  await scene.replica.append(records.eventRecord(1, { at }, { ...firing, subject: ALERT, data }));
+  await settled();
+  assert.deepEqual(scene.titles(), ['- Resolved: CrashLoop', '1 Resolved: CrashLoop']);
+});
+
+test('notices / whichever request is the last of a boot, the next boot completes the thread and repeats nothing', async () => {
+  for (let last = 0, isCut = true; isCut; last++) {
+    for (const arrives of [false, true]) {
+      const scene = await startScene();
+      let requests = 0;
+      await scene.boot({
+        pass: async (_what, act) => {
+          if (requests++ < last) return act();
+          if (arrives) act();
+          return new Promise(() => {});
+        },
+      });
+      await scene.write(records.doneRecord(1, await scene.alert(1, 'firing')));
+      await scene.alert(2, 'resolved');
+      await scene.write(approvalAskedRecord(1, await scene.receive({ id: records.eventId(1) })));
+      isCut = requests > last;
+      await scene.boot();
+      const expected = ['- Approval wanted: acme/app#7', '- Resolved: CrashLoop', '1 Resolved: CrashLoop', ANSWERED];
+      assert.deepEqual([scene.titles().sort(), scene.world.writes], [expected, 4], `request ${last}, ${arrives}`);
+    }
+  }
+});
+
+test('notices / of the nodes that can post, one has a subject, and another continues when it is gone', async () => {
+  const scene = await startScene();
+  const names = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h'];
+  const other = names.find((name) => rendezvousOwner(ALERT, [scene.peer, peerNamed(name)]) !== scene.peer) ?? '';
+  await scene.setMembers(poster('ingest'), poster(other));
+  await scene.boot();
+  await scene.alert(1, 'firing');
+  await scene.setMembers(poster('ingest', { presence: { ready: false } }));
+  assert.deepEqual(scene.titles(), [], 'a node that has not caught up posts nothing');
+  await scene.setMembers(
+    poster('ingest'),
+    poster(other, { live: false }),
+    ...names.map((name) => memberOf(`old-${name}`)),
+  );
+  assert.deepEqual(scene.titles(), ['- Firing: CrashLoop']);
+});
+
+test('notices / a result is posted for the chosen kinds, also hours after its event and after a restart', async () => {
+  const scene = await startScene({ results: ['pr_created'] });
+  const pull = await scene.receive({ id: records.eventId(1) });
+  const issue = await scene.receive({ id: records.eventId(2), kind: 'issue_opened' });
+  await scene.write(records.doneRecord(1, await scene.receive({ id: records.eventId(3) })));
+  await scene.runtime.advance(3 * HOUR_MS);
+  await scene.write(records.doneRecord(1, pull), records.doneRecord(1, issue), records.settledRecord(1));
+  await scene.boot();
+  assert.deepEqual(scene.titles(), ['- security-general (prod-us) on acme/app#7']);
+});
+
+test('notices / a result that arrives before its decision is posted with it', async () => {
+  const scene = await startScene({ results: ['pr_created'] });
+  await scene.boot();
+  await scene.write(records.doneRecord(1), records.eventRecord(1), records.distributionRecord(1, [scene.peer]));
+  assert.equal(scene.titles().length, 1);
+});
+
+test('notices / questions and approvals are posted once each, and only while they wait', async () => {
+  const scene = await startScene();
+  await scene.boot();
+  const talk = async (number: number, fields: Parameters<typeof conversationRecord>[1]) => {
+    const { conversationId: subject } = conversationRecord(number, fields);
+    await scene.receive({ id: records.eventId(number), subject });
+    await scene.write(conversationRecord(number, fields));
+  };
+  await talk(1, { status: 'needs_clarification', analysis: { questions: ['Which page?'] } });
+  await talk(2, { status: 'ready_for_dev' });
+  await talk(3, { status: 'ready_for_dev' });
+  await talk(4, { status: 'ready_for_dev', conversationId: 'acme/free#1', repoFullName: 'acme/free' });
+  await scene.write(approvalRecord(5, { textHash: 'b'.repeat(64) }));
+  await talk(5, { status: 'ready_for_dev', textHash: 'b'.repeat(64) });
+  assert.deepEqual(scene.titles(), ['- Answers wanted: acme/app#7', '- Approval wanted: acme/app#7']);
+  assert.match(scene.notices()[0]?.text ?? '', /• Which page\?/);
+});
+
+test('notices / a dead letter is posted for each round, but cancelled work is not', async () => {
+  const scene = await startScene();
+  await scene.boot();
+  await scene.receive({ id: records.eventId(1) });
+  await scene.write(records.deadRecord(1), records.retriedRecord(1), records.deadRecord(1, { round: 1 }));
+  const task = { ...(await scene.receive({ id: records.eventId(2) })), slot: records.SLOT, round: 0 };
+  await scene.write(...buildOrderRecords(task, { order: 'cancel', by: 'ada', at: 0 }));
+  assert.deepEqual(scene.titles(), ['- Given up: acme/app#7', '- Given up: acme/app#7']);
+  assert.match(scene.notices()[0]?.text ?? '', /the deadline passed\n.*\n.*mindmesh dlq retry github:event-1$/);
+});
+
+test('notices / with `waiting: false` nothing that waits is posted', async () => {
+  const scene = await startScene({ waiting: false });
+  await scene.boot();
+  await scene.receive({ id: records.eventId(1) });
+  await scene.write(approvalAskedRecord(1), records.deadRecord(1));
+  assert.deepEqual(scene.titles(), []);
+});
+
+test('notices / of the task of another org, a channel learns only that it waits', async () => {
+  const scene = await startScene({ events: ['pr_created'], results: ['pr_created'] });
+  await scene.boot();
+  const task = await scene.receive({ id: lentEventId('globex', '1') });
+  await scene.write(approvalAskedRecord(1, { ...task, what: 'their text' }), records.doneRecord(1, task));
+  const shown = scene.notices().map(({ title, text, url }) => [title, text, url]);
+  assert.deepEqual(shown, [['Approval wanted: a task of globex', 'Read it: mindmesh approvals ls -o yaml', undefined]]);
+});
+
+test('notices / where edits are forbidden, the reply still tells that an alert has ended', async () => {
+  const scene = await startScene();
+  const refusal = new MeshError('slack-refused', { request: 'chat.update', problem: 'edit_window_closed' });
+  await scene.boot({ pass: async (what, act) => (what === 'rewrite' ? Promise.reject(refusal) : act()) });
+  await scene.alert(1, 'firing');
+  await scene.alert(2, 'resolved');
+  assert.deepEqual(scene.titles(), ['- Firing: CrashLoop', '1 Resolved: CrashLoop']);
+});

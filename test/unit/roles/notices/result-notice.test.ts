@@ -1,0 +1,49 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Finding, Result } from '../../../../protocols/result.ts';
+import { buildResultNotice } from '../../../../roles/notices/messages/result-notice.ts';
+import { meshEvent } from '../../../fakes/events.ts';
+import { resultOf } from '../../../fakes/records.ts';
+
+function render(answer: Partial<Result['answer']>, fields: Partial<Result> = { engine: 'model' }): string[] {
+  const result = resultOf('The limit is too low.');
+  return buildResultNotice(meshEvent(), { ...result, ...fields, answer: { ...result.answer, ...answer } }).text.split(
+    '\n',
+  );
+}
+
+test('notices / a result has its summary, its findings from the worst, and the next steps', () => {
+  const findings: Finding[] = [
+    { severity: 'low', title: 'Old image', detail: '' },
+    { severity: 'high', title: 'OOMKilled', detail: 'exit 137', where: 'pod/api-1' },
+  ];
+  assert.deepEqual(render({ findings, recommendations: ['Raise it.'] }), [
+    'The limit is too low.',
+    '• high: OOMKilled (pod/api-1): exit 137',
+    '• low: Old image',
+    'Next: Raise it.',
+    `Details: mindmesh explain ${meshEvent().id}`,
+  ]);
+});
+
+test('notices / a long result keeps the worst finding and the first step, and counts the rest', () => {
+  const minor: Finding = { severity: 'low', title: 'Minor', detail: 'word '.repeat(500) };
+  const findings: Finding[] = [...Array(30).fill(minor), { ...minor, severity: 'critical' }];
+  const lines = render({
+    summary: 'word '.repeat(5_000),
+    findings,
+    recommendations: ['First.', 'Second.'],
+    omitted: 4,
+  });
+  assert.ok(lines.join('\n').length < 3_700);
+  assert.deepEqual(
+    lines.map((line) => line.split(' ', 2).join(' ')),
+    ['word word', '• critical:', '• low:', '• low:', 'Next: First.', '33 more'],
+  );
+});
+
+test('notices / a result says first what was not done', () => {
+  assert.equal(render({}, {})[0], 'Answered by rules, without a model.');
+  const incomplete = { state: 'not-done', cause: 'model' } as const;
+  assert.equal(render({}, { incomplete })[0], 'Not done, because the model was not available.');
+});
