@@ -3,6 +3,7 @@ import { GENERALS, resolveGeneralName } from '../../protocols/generals.ts';
 import { isOwnerAndName, readRepositoryPattern } from '../../protocols/repository-pattern.ts';
 import { findNearest } from '../../protocols/settings/nearest.ts';
 import type { Settings } from './config.ts';
+import { listToolNames } from './node-tools.ts';
 import { findPathsWithVariables } from './path-variables.ts';
 
 /**
@@ -15,6 +16,7 @@ export function findSettingsConcerns(settings: Settings, offered: readonly strin
     ...checkBudgetGenerals(settings, offered),
     ...checkBudgetRepositories(settings),
     ...checkUnexpandedPaths(settings),
+    ...checkTools(settings),
   ];
 }
 
@@ -44,6 +46,25 @@ function checkUnexpandedPaths(settings: Settings): Concern[] {
       'Stop the node, move what is in that folder to where it belongs, remove the folder, and write the path in full or with ~.',
     ),
   );
+}
+
+function checkTools({ node, tools }: Settings): Concern[] {
+  const { kubernetes, prometheus } = tools;
+  const idle = [
+    !node.roles.includes('general') &&
+      listToolNames(tools).length > 0 &&
+      warning('tools has no effect: this node has no generals', 'Set it on nodes with the role general.'),
+    !kubernetes.enabled &&
+      kubernetes.namespaces.length > 0 &&
+      warning('tools.kubernetes.namespaces has no effect', 'Set tools.kubernetes.enabled, or remove it.'),
+    prometheus.url === undefined &&
+      prometheus.token !== undefined &&
+      warning('tools.prometheus.token has no effect', 'Set tools.prometheus.url, or remove it.'),
+    prometheus.token === undefined &&
+      prometheus.username !== undefined &&
+      warning('tools.prometheus.username has no effect', 'Set tools.prometheus.token to its password, or remove it.'),
+  ];
+  return idle.filter((concern) => concern !== false);
 }
 
 function warning(problem: string, fix: string): Concern {

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import type { Source } from '../../protocols/names.ts';
+import type { ToolsConfig } from './node-tools.ts';
 import type { Secret } from './secret.ts';
 import type { Section } from './section.ts';
 import { approvalsSection } from './sections/approvals.ts';
@@ -21,6 +22,7 @@ import { overlaySection } from './sections/overlay.ts';
 import { routesSection, routingSection } from './sections/routes.ts';
 import { runsSection } from './sections/runs.ts';
 import { sandboxSection } from './sections/sandbox.ts';
+import { toolsSection } from './sections/tools.ts';
 
 /** The sections of `mindmesh.yaml`, in the order of the documentation. */
 export const SECTIONS: readonly Section[] = [
@@ -36,6 +38,7 @@ export const SECTIONS: readonly Section[] = [
   generalsSection,
   modelSection,
   embeddingsSection,
+  toolsSection,
   noticesSection,
   slackSection,
   discordSection,
@@ -62,6 +65,7 @@ export const SettingsSchema = z.strictObject({
   generals: generalsSection.schema,
   model: modelSection.schema,
   embeddings: embeddingsSection.schema,
+  tools: toolsSection.schema,
   notices: noticesSection.schema,
   slack: slackSection.schema,
   discord: discordSection.schema,
@@ -91,7 +95,10 @@ export interface Settings extends Omit<ValidatedSettings, 'node' | 'org' | 'http
 
 /** The configuration of a daemon: the settings with all secrets read. */
 export interface Config
-  extends Omit<Settings, 'mesh' | 'overlay' | 'ingest' | 'model' | 'embeddings' | 'slack' | 'discord' | 'github'> {
+  extends Omit<
+    Settings,
+    'mesh' | 'overlay' | 'ingest' | 'model' | 'embeddings' | 'tools' | 'slack' | 'discord' | 'github'
+  > {
   readonly mesh: Omit<Settings['mesh'], 'secret'> & { readonly secret?: Secret };
   readonly overlay: Omit<Settings['overlay'], 'apiKey'> & { readonly apiKey?: Secret };
   readonly ingest: Omit<Settings['ingest'], Source> & {
@@ -105,6 +112,7 @@ export interface Config
   };
   readonly embeddings: Omit<Settings['embeddings'], 'apiKey'> & { readonly apiKey?: Secret };
   readonly slack: Omit<Settings['slack'], 'token'> & { readonly token?: Secret };
+  readonly tools: ToolsConfig;
   readonly discord: Omit<Settings['discord'], 'token'> & { readonly token?: Secret };
   readonly github: Omit<Settings['github'], 'token' | 'app'> & {
     readonly token?: Secret;

@@ -12,6 +12,7 @@ import { type FlagValues, readFlags } from './flags.ts';
 import { invalidConfigError } from './invalid-config.ts';
 import { JOINED_FILE } from './joined.ts';
 import { mergeLayers, type SettingSources } from './merge.ts';
+import { NO_TOOLS, readToolSecrets } from './node-tools.ts';
 import { getHomeDir, resolveUserPath } from './paths.ts';
 import { readSecret } from './read-secret.ts';
 import { resolveSettings, withSources } from './resolve-settings.ts';
@@ -71,7 +72,7 @@ function withoutNodeSecrets(settings: Settings): Settings {
   const { token: _slackToken, ...slack } = settings.slack;
   const { token: _token, ...discord } = settings.discord;
   const senders = Object.fromEntries(SOURCES.map((source) => [source, { ...settings.ingest[source], secrets: [] }]));
-  return { ...settings, mesh, overlay, slack, discord, ingest: { ...settings.ingest, ...senders } };
+  return { ...settings, mesh, overlay, slack, discord, tools: NO_TOOLS, ingest: { ...settings.ingest, ...senders } };
 }
 
 /** Loads the configuration without its secrets, for commands that do not start a daemon. */
@@ -177,6 +178,7 @@ async function readSecrets(settings: Settings, options: LoadOptions): Promise<Co
     embeddings: { ...embeddingsRest, ...(apiKey && { apiKey: await read('embeddings.apiKey', apiKey, 'token') }) },
     slack: { ...slackRest, ...(slackToken && { token: await read('slack.token', slackToken, 'token') }) },
     discord: { ...discordRest, ...(token && { token: await read('discord.token', token, 'token') }) },
+    tools: await readToolSecrets(settings.tools, read),
     github: await readGithub(github, read),
   };
 }

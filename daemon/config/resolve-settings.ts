@@ -4,6 +4,7 @@ import type { Problem, SettingSource } from '../../protocols/settings/problem.ts
 import type { Settings, ValidatedSettings } from './config.ts';
 import { type ConfigConflict, crossCheck } from './cross-checks.ts';
 import { createSourceLookup, type SettingSources } from './merge.ts';
+import { resolveToolPaths } from './node-tools.ts';
 import { expandHomeVariable } from './path-variables.ts';
 import { resolveUserPath } from './paths.ts';
 import type { SecretRef } from './secret.ts';
@@ -85,6 +86,7 @@ export function resolveSettings(
     embeddings: withAbsoluteKey(validated.embeddings, absolute),
     slack: { ...validated.slack, ...(validated.slack.token && { token: absolute(validated.slack.token) }) },
     discord: { ...validated.discord, ...(validated.discord.token && { token: absolute(validated.discord.token) }) },
+    tools: resolveToolPaths(validated.tools, absolute),
     github: withAbsoluteSecrets(validated.github, absolute),
     jobs: {
       ...validated.jobs,

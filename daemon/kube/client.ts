@@ -7,11 +7,20 @@ import { RUN_GROUP, RUN_VERSION } from './run-resource.ts';
 const PATHS = {
   configmaps: '/api/v1',
   events: '/api/v1',
+  namespaces: '/api/v1',
+  nodes: '/api/v1',
   persistentvolumeclaims: '/api/v1',
   pods: '/api/v1',
   secrets: '/api/v1',
   services: '/api/v1',
+  controllerrevisions: '/apis/apps/v1',
+  daemonsets: '/apis/apps/v1',
+  deployments: '/apis/apps/v1',
+  replicasets: '/apis/apps/v1',
+  statefulsets: '/apis/apps/v1',
+  cronjobs: '/apis/batch/v1',
   jobs: '/apis/batch/v1',
+  ingresses: '/apis/networking.k8s.io/v1',
   leases: '/apis/coordination.k8s.io/v1',
   tokenreviews: '/apis/authentication.k8s.io/v1',
   storageclasses: '/apis/storage.k8s.io/v1',
@@ -24,10 +33,18 @@ const PATHS = {
 export type Resource = keyof typeof PATHS;
 
 /** Resources that belong to no namespace. */
-const CLUSTER_WIDE: ReadonlySet<Resource> = new Set(['tokenreviews', 'storageclasses', 'metrics.k8s.io/v1beta1']);
+const CLUSTER_WIDE: ReadonlySet<Resource> = new Set([
+  'namespaces',
+  'nodes',
+  'tokenreviews',
+  'storageclasses',
+  'metrics.k8s.io/v1beta1',
+]);
 
 export interface KubeRequest {
   readonly resource: Resource;
+  /** Empty: all. Default: that of the client. */
+  readonly namespace?: string;
   readonly name?: string;
   /** A subresource. */
   readonly part?: 'status' | 'log';
@@ -43,7 +60,7 @@ interface RequestBody {
 }
 
 export interface KubeClientOptions {
-  /** Namespace of all requests. */
+  /** Namespace of the requests that name none. */
   readonly namespace: string;
 }
 
@@ -146,8 +163,8 @@ export class KubeClient {
     return await this.#http.send(context).toPromise();
   }
 
-  #buildPath({ resource, name, part }: KubeRequest): string {
-    const scope = CLUSTER_WIDE.has(resource) ? [] : ['namespaces', this.namespace];
+  #buildPath({ resource, namespace = this.namespace, name, part }: KubeRequest): string {
+    const scope = CLUSTER_WIDE.has(resource) || namespace === '' ? [] : ['namespaces', namespace];
     return [PATHS[resource], ...scope, resource, name, part].filter(Boolean).join('/');
   }
 }

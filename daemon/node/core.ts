@@ -25,6 +25,7 @@ import { getRow } from '../../roles/replica/tables/rows.ts';
 import { OwnSecrets } from '../../roles/text/secrets/own-secrets.ts';
 import { createRedactor, type Redact } from '../../roles/text/secrets/redact.ts';
 import type { Config } from '../config/config.ts';
+import { listToolNames } from '../config/node-tools.ts';
 import { OrgMembers } from '../credentials/org-members.ts';
 import { OrgPeers } from '../credentials/org-peers.ts';
 import { RevokedNodes } from '../credentials/revoked-nodes.ts';
@@ -339,6 +340,7 @@ async function buildCard(
   // Only nodes with generals need templates.
   const templates = names.length > 0 ? await import('../templates/generals.ts') : undefined;
   const reviewers = templates?.findCustomReviewers(names, { own: node.generalsDir });
+  const tools = node.roles.includes('general') ? listToolNames(config.tools) : [];
   const writes = client && node.roles.includes('general') ? listWritableEffects(config) : [];
   return {
     peer,
@@ -359,6 +361,7 @@ async function buildCard(
     ...(writes.length > 0 && { writes }),
     ...(writes.includes('comment') && { answersQuestions: true as const }),
     ...describeChannels(config),
+    ...(tools.length > 0 && { tools }),
     knowsCodes: true,
     opensTexts: true,
     readsKept: true,

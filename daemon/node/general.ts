@@ -6,6 +6,7 @@ import type { PeopleOptions } from '../../roles/orchestrator/people.ts';
 import { canAccept } from '../../roles/policy/pressure.ts';
 import type { Model } from '../../roles/ports/model.ts';
 import type { Config } from '../config/config.ts';
+import { listToolNames } from '../config/node-tools.ts';
 import { SAMPLE_PULL } from '../sample/sample-change.ts';
 import { createSampleForge } from '../sample/sample-forge.ts';
 import { loadGenerals } from '../templates/generals.ts';
@@ -13,6 +14,7 @@ import { createCodeKeyLoader } from './approvers.ts';
 import type { Core } from './core.ts';
 import { type ComposedEffects, composeEffects } from './effects.ts';
 import { formatModelNames, listConfiguredProviders } from './model-plan.ts';
+import type { ComposedNodeTools } from './node-tools.ts';
 import { composeRepositoryAccess } from './repository-access.ts';
 import { composeHomeClusters, composeRunTerms } from './run-terms.ts';
 
@@ -24,6 +26,8 @@ export interface ComposedGeneral {
   readonly models?: string;
   /** Absent: findings stay inside the mesh. */
   readonly effects?: ComposedEffects;
+  /** Absent: none is configured. */
+  readonly nodeTools?: ComposedNodeTools | undefined;
 }
 
 export interface GeneralDependencies {
@@ -50,6 +54,10 @@ export async function composeGeneral(
   const access = await composeRepositoryAccess(config, { platform, runtime, redact });
   const reviewing = { model, templates: folders.templates, syntax: access.syntax };
   const effects = await composeEffects(config, core, approvers, reviewing);
+  const hasTools = listToolNames(config.tools).length > 0;
+  const nodeTools = hasTools
+    ? (await import('./node-tools.ts')).composeNodeTools(config.tools, card.version)
+    : undefined;
   const general = new General(
     { self: card, generals: card.generals },
     {
@@ -68,6 +76,7 @@ export async function composeGeneral(
       addresses: platform.addresses,
       threads: await platform.client?.loadThreads(),
       ...access,
+      nodeTools,
       redact,
       isApprovalWanted: isWanted,
       isMergeWanted,
@@ -81,5 +90,10 @@ export async function composeGeneral(
   late.offer = (from, offer) => general.offer(from, offer);
   late.load = () => general.load();
   general.onChange(() => announcer.changed());
-  return { general, ...(model && { model, models: formatModelNames(config.model) }), ...(effects && { effects }) };
+  return {
+    general,
+    nodeTools,
+    ...(model && { model, models: formatModelNames(config.model) }),
+    ...(effects && { effects }),
+  };
 }

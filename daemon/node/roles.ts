@@ -2,6 +2,7 @@ import { MeshError } from '../../protocols/errors.ts';
 import { Aggregator } from '../../roles/aggregator/aggregator.ts';
 import type { Sweeper } from '../../roles/aggregator/github/sweeper.ts';
 import type { General } from '../../roles/general/general.ts';
+import type { DoctorCheck } from '../../roles/operator/doctor.ts';
 import { Orchestrator } from '../../roles/orchestrator/orchestrator.ts';
 import type { PeopleOptions } from '../../roles/orchestrator/people.ts';
 import { mergeRoutes, type Route } from '../../roles/orchestrator/routing/routes.ts';
@@ -33,6 +34,8 @@ export interface Roles {
   readonly runObstacle?: Runs['obstacle'];
   readonly gatewayUrl?: Runs['gatewayUrl'];
   readonly general?: General;
+  /** Checks of the cluster, Prometheus and MCP servers that the generals read. */
+  readonly toolChecks?: readonly DoctorCheck[];
   /** Absent: the generals answer by rules. */
   readonly model?: Model;
   /** Human-readable names of the models. */
@@ -58,7 +61,7 @@ export async function composeRoles(config: Config, core: Core): Promise<Roles> {
   const orchestrator = partnerServices && composeOrchestrator(config, core, { routes, people: approvals });
   const accounts = composeAccounts(config.model, core);
   const runs = partnerServices && (await composeRuns(config, core, { accounts, codes: partnerServices.codes }));
-  const { general, model, models, effects } = has('general')
+  const { general, model, models, effects, nodeTools } = has('general')
     ? await loadGeneral(config, core, { accounts, approvals, borrowed: partnerServices?.borrowed })
     : {};
   return {
@@ -68,6 +71,7 @@ export async function composeRoles(config: Config, core: Core): Promise<Roles> {
     ...(orchestrator && { orchestrator }),
     ...(runs && { runs: runs.queries, runObstacle: runs.obstacle, gatewayUrl: runs.gatewayUrl }),
     ...(general && { general }),
+    ...(nodeTools && { toolChecks: nodeTools.checks }),
     ...(model && { model }),
     ...(models !== undefined && { models }),
     ...(effects && { publishProblem: () => effects.problem() }),
@@ -82,6 +86,7 @@ export async function composeRoles(config: Config, core: Core): Promise<Roles> {
         : []),
       ...(permissions ? [permissions] : []),
       ...(runs?.steps ?? []),
+      ...(nodeTools ? [{ name: 'tools', stop: () => nodeTools.stop() }] : []),
       // Started before the generals and stopped after them, because they perform effects.
       ...(effects ? [{ name: 'effects', start: () => effects.start(), stop: () => effects.stop() }] : []),
       ...(general ? [{ name: 'general', start: () => general.start(), stop: () => general.stop() }] : []),

@@ -1,5 +1,6 @@
 import { SOURCES } from '../../protocols/names.ts';
 import type { Config } from '../config/config.ts';
+import { listToolSecrets } from '../config/node-tools.ts';
 import type { Secret } from '../config/secret.ts';
 import { getProcessNetwork, listProxySecrets } from '../network/settings.ts';
 
@@ -20,6 +21,7 @@ export function listRotatableSecrets(config: Config): readonly Secret[] {
     embeddings.apiKey,
     config.slack.token,
     discord.token,
+    ...listToolSecrets(config.tools),
     github.token,
     github.app?.privateKey,
     ...SOURCES.flatMap((source) => ingest[source].secrets),

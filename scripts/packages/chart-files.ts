@@ -15,6 +15,7 @@ const DEPLOY = join(import.meta.dirname, '../../deploy');
 /** Files of deploy/, by the name under which the templates read them. */
 const GROUPS: Readonly<Record<string, readonly string[]>> = {
   always: ['talos/rbac', 'talos/peers', 'talos/network-policies', 'talos/priorities', 'talos/quota'],
+  clusterTools: ['cluster-tools/rbac'],
   crds: ['talos/crds/docsruns', 'talos/crds/coderuns'],
   ingress: ['talos/ingress'],
   org: ['orgs/token-review'],

@@ -39,6 +39,7 @@ export function composeDoctor(parts: DoctorParts): Handlers<typeof DOCTOR_ENDPOI
     ...(platform.client && config.node.roles.includes('general')
       ? [{ name: 'git', run: () => checkGit(config, platform) }]
       : []),
+    ...(roles.toolChecks ?? []),
     { name: 'health', run: () => checkHealth(parts) },
   ];
   const partners = () => buildPartnerChecks(roles.partnerServices?.partners(), core.roster.members());

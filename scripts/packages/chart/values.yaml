@@ -50,6 +50,7 @@ agentEgress: []
 
 # mindmesh.yaml of the orchestrators and aggregators (ops) and of the generals (agents); docs/configuration.md lists
 # every key. `{ file: keys/NAME }` refers to an entry of `keys`. Default of mesh.join: the nodes of this release.
+# settings.agents.tools.kubernetes.enabled also installs a role with which generals read the cluster, but no Secrets.
 settings:
   ops:
     node: { org: local, cluster: local }

@@ -8,7 +8,18 @@ import { type Layout, renameNamespaces, setComponents } from './layout.ts';
 const ROOT = fileURLToPath(new URL('../../../..', import.meta.url));
 
 /** Folders of deploy/ that refer to one another. */
-const MANIFESTS = ['talos', 'orgs', 'tailnet', 'gateway', 'proxy', 'staging', 'production', 'small', 'volumes'];
+const MANIFESTS = [
+  'talos',
+  'orgs',
+  'tailnet',
+  'gateway',
+  'proxy',
+  'cluster-tools',
+  'staging',
+  'production',
+  'small',
+  'volumes',
+];
 
 /** Shipped folder → its path in the folder of an organisation. */
 const TEMPLATE_FOLDERS: Readonly<Record<string, string>> = {

@@ -10,6 +10,9 @@
 {{- $isBorder := eq $w.namespace "border" }}
 {{- $runKinds := and $w.hasTemplates $v.shipped.runKinds | default list }}
 serviceAccountName: {{ $w.serviceAccount }}
+{{- if and $v.readsCluster (eq $w.role "general") }}
+automountServiceAccountToken: true
+{{- end }}
 {{ omit $v.shipped.pod "securityContext" | toYaml }}
 securityContext: {{- toYaml $v.shipped.pod.securityContext | nindent 2 }}
   {{- if $v.volumes.enabled }}

@@ -100,6 +100,7 @@ once, so that all templates see the same random secret.
     {{- end }}
     {{- $_ = set $v.config $part $config }}
   {{- end }}
+  {{- $_ = set $v "readsCluster" (has (dig "tools" "kubernetes" "enabled" false $v.config.agents | toString | lower) (list "true" "yes" "on")) }}
 {{- end }}
 
 {{/* Sets `secrets`: texts by namespace, Secret and field. A namespace gets only the keys that its Pods read. */}}

@@ -3,6 +3,7 @@
 {{- /* The manifests of deploy/ that no value changes, but for their namespaces. */}}
 {{- $groups := list "always" }}
 {{- if $v.issuer }}{{ $groups = append $groups "org" }}{{ end }}
+{{- if $v.readsCluster }}{{ $groups = append $groups "clusterTools" }}{{ end }}
 {{- if $v.tailnet.authKey }}
   {{- $groups = append $groups "tailnet" }}
 {{- else if ($v.org.partners | default "" | fromYaml).orgs }}

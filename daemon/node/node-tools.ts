@@ -1,0 +1,67 @@
+import { CheckFailure, type DoctorCheck } from '../../roles/operator/doctor.ts';
+import type { ClusterReader, NodeTools, PrometheusReader } from '../../roles/ports/node-tools.ts';
+import type { ToolsConfig } from '../config/node-tools.ts';
+import type { KubeClient } from '../kube/client.ts';
+import { KubeClusterReader } from '../kube/cluster-reader.ts';
+import { LazyMcpConnection } from '../mcp/client/connection.ts';
+import { createPrometheusReader } from '../prometheus/prometheus.ts';
+
+export interface ComposedNodeTools extends NodeTools {
+  readonly checks: readonly DoctorCheck[];
+  /** Ends the programs of MCP servers. */
+  stop(): Promise<void>;
+}
+
+/** Connects to nothing yet: a service that is down must not keep the node from starting. */
+export function composeNodeTools(config: ToolsConfig, version: string): ComposedNodeTools {
+  const { url, ...options } = config.prometheus;
+  const cluster = config.kubernetes.enabled ? new KubeClusterReader(config.kubernetes, { connect }) : undefined;
+  const prometheus = url === undefined ? undefined : createPrometheusReader({ url, ...options });
+  const mcp = config.mcp.map((server) => new LazyMcpConnection(server, version));
+  return {
+    cluster,
+    prometheus,
+    mcp,
+    checks: [
+      ...(cluster ? [{ name: 'tools.kubernetes', run: () => checkCluster(cluster) }] : []),
+      ...(prometheus ? [{ name: 'tools.prometheus', run: () => checkPrometheus(prometheus) }] : []),
+      ...mcp.map((server) => ({ name: `tools.mcp ${server.name}`, run: () => checkMcp(server) })),
+    ],
+    stop: async () => void (await Promise.all(mcp.map((server) => server.close()))),
+  };
+}
+
+/** Loaded on demand: the library of Kubernetes is large. */
+async function connect(): Promise<KubeClient> {
+  const [{ KubeClient }, { findCluster }] = await Promise.all([
+    import('../kube/client.ts'),
+    import('../kube/find-cluster.ts'),
+  ]);
+  return new KubeClient({ namespace: '' }, { config: findCluster() });
+}
+
+const NEVER = new AbortController().signal;
+
+async function checkCluster(cluster: ClusterReader): Promise<string> {
+  const fieldSelector = 'metadata.name=mindmesh-doctor';
+  const resources = ['pods', 'deployments', 'events'] as const;
+  for (const resource of resources) await cluster.list({ resource, fieldSelector }, NEVER);
+  return `may list ${resources.join(', ')}`;
+}
+
+async function checkPrometheus(prometheus: PrometheusReader): Promise<string> {
+  await prometheus.get('query', { query: 'vector(1)' }, NEVER);
+  return 'answers queries';
+}
+
+async function checkMcp(server: LazyMcpConnection): Promise<string> {
+  const offered = await server.fetchTools();
+  const missing = server.allowed.filter((tool) => !offered.some(({ name }) => name === tool));
+  if (missing.length > 0) {
+    throw new CheckFailure(`it does not offer ${missing.join(', ')}`, 'Correct the names under allow and approval.');
+  }
+  const writing = offered.filter(({ name, writes }) => writes && !server.approval.includes(name));
+  if (writing.length === 0) return `offers ${server.allowed.join(', ')}`;
+  const problem = `generals may call ${writing.map(({ name }) => name).join(', ')} without asking, which it says are not read-only`;
+  throw new CheckFailure(problem, 'Move tools that change something from allow to approval.', { isWarning: true });
+}

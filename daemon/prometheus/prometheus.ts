@@ -1,0 +1,74 @@
+import * as z from 'zod';
+import { errorMessage, MeshError } from '../../protocols/errors.ts';
+import { parseJson } from '../../protocols/json.ts';
+import type { PrometheusReader } from '../../roles/ports/node-tools.ts';
+import type { Secret } from '../config/secret.ts';
+
+export interface PrometheusOptions {
+  /** Without `/api/v1`. */
+  readonly url: string;
+  /** With a username, the token is its password. */
+  readonly username?: string;
+  readonly token?: Secret;
+  readonly headers: Readonly<Record<string, string>>;
+}
+
+const ResponseSchema = z.union([
+  z.object({
+    status: z.literal('success'),
+    data: z.record(z.string(), z.unknown()),
+    warnings: z.array(z.string()).default([]),
+  }),
+  z.object({ status: z.literal('error'), error: z.string() }),
+]);
+
+/** The server gives up a little earlier, and says why. */
+const QUERY_TIMEOUT = '15s';
+const TIMEOUT_MS = 20_000;
+const MAX_RESPONSE_BYTES = 8_000_000;
+
+/** Reads from a server with the HTTP API of Prometheus. */
+export function createPrometheusReader(options: PrometheusOptions): PrometheusReader {
+  return {
+    get: async (endpoint, parameters, signal) => {
+      const url = new URL(options.url);
+      url.pathname = `${url.pathname.replace(/\/+$/, '')}/api/v1/${endpoint}`;
+      const query = endpoint === 'rules' ? parameters : { ...parameters, timeout: QUERY_TIMEOUT };
+      for (const [name, value] of Object.entries(query)) url.searchParams.set(name, value);
+      try {
+        const response = await fetch(url, {
+          headers: { ...options.headers, ...buildAuthorization(options) },
+          // A redirect leads to a page for signing in, and must not get the headers.
+          redirect: 'manual',
+          signal: AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MS)]),
+        });
+        const body = ResponseSchema.safeParse(await readJson(response)).data;
+        if (body === undefined) throw new Error(`it answers ${response.status}, and not as the API of Prometheus does`);
+        if (body.status === 'error') throw new Error(body.error);
+        return body;
+      } catch (cause) {
+        // The error of fetch only says that it failed.
+        const problem = errorMessage(cause instanceof TypeError ? (cause.cause ?? cause) : cause);
+        throw new MeshError('tool-failed', { service: 'Prometheus', key: 'tools.prometheus', problem }, { cause });
+      }
+    },
+  };
+}
+
+function buildAuthorization({ username, token }: PrometheusOptions): Record<string, string> {
+  if (token === undefined) return {};
+  if (username === undefined) return { authorization: `Bearer ${token.reveal()}` };
+  return { authorization: `Basic ${Buffer.from(`${username}:${token.reveal()}`).toString('base64')}` };
+}
+
+/** Returns undefined if the body is not JSON. */
+async function readJson({ body }: Response): Promise<unknown> {
+  const chunks: Uint8Array[] = [];
+  let bytes = 0;
+  for await (const chunk of body ?? []) {
+    bytes += chunk.length;
+    if (bytes > MAX_RESPONSE_BYTES) throw new Error('the result exceeds 8 MB: select fewer series, or aggregate them');
+    chunks.push(chunk);
+  }
+  return parseJson(Buffer.concat(chunks).toString());
+}
