@@ -47,7 +47,14 @@ export const SharedEventSchema = z.object({
    * Never `run`, `asked` or `repositoryId`: an offer carries no run, and no routing choice that only applies in the
    * sender's org. Never `comment.inReplyTo`: a partner does not write in the sender's threads.
    */
-  data: EventDataSchema.omit({ run: true, asked: true, lentTo: true, repositoryId: true, knownAs: true }).extend({
+  data: EventDataSchema.omit({
+    run: true,
+    asked: true,
+    lentTo: true,
+    question: true,
+    repositoryId: true,
+    knownAs: true,
+  }).extend({
     comment: EventDataSchema.shape.comment.unwrap().omit({ inReplyTo: true }).optional(),
   }),
 });

@@ -37,6 +37,7 @@ export const KINDS = [
   'access_changed',
   'project_changed',
   'run_requested',
+  'question',
   'other',
 ] as const;
 

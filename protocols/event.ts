@@ -3,6 +3,7 @@ import { BlobNameSchema } from './blob.ts';
 import { ASSOCIATIONS, KINDS, SEVERITIES, TRUST_LEVELS } from './event-constants.ts';
 import { EventIdSchema } from './ids.ts';
 import { LentToSchema } from './lent-work.ts';
+import { QuestionSchema } from './question.ts';
 import { RunTaskSchema } from './run.ts';
 
 /**
@@ -160,6 +161,8 @@ export const EventDataSchema = z.object({
       priority: text.optional(),
     })
     .optional(),
+  /** What an operator or another general asks. Never set by a webhook. */
+  question: QuestionSchema.optional(),
   /** Set for events of another org, on which a general of this one works. Never set by a webhook. */
   lentTo: LentToSchema.optional(),
   /** Names of the fields that were truncated, because nothing is truncated silently. */

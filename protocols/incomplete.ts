@@ -20,9 +20,16 @@ const DEVELOPER_CAUSES = {
   question: 'a question must be answered first',
   'no-change': 'the model changed nothing',
 } as const;
+/** Why a question has no answer. */
+const QUESTION_CAUSES = {
+  limits: 'its tokens or turns were used up',
+  declined: 'the manifest of this general leaves such askers out',
+} as const;
 export type IncompleteCause = keyof typeof CAUSES;
 export type DeveloperCause = keyof typeof DEVELOPER_CAUSES;
-const ALL_CAUSES: ReadonlyMap<string, string> = new Map(Object.entries({ ...CAUSES, ...DEVELOPER_CAUSES }));
+const ALL_CAUSES: ReadonlyMap<string, string> = new Map(
+  Object.entries({ ...CAUSES, ...DEVELOPER_CAUSES, ...QUESTION_CAUSES }),
+);
 
 /** Continues a sentence after "because". A later build may know more causes. */
 export function formatCause({ cause }: Pick<Incomplete, 'cause'>): string {

@@ -35,6 +35,7 @@ export const TOOL_NAMES = [
   'grep',
   'line_history',
   ...NODE_TOOL_NAMES,
+  'ask_general',
   'comment',
   'review',
   'label',

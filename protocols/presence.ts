@@ -51,6 +51,8 @@ export const NodeCardSchema = z.object({
   answersQuestions: z.literal(true).optional(),
   /** What its generals can see: `kubernetes`, `prometheus`, `mcp:NAME`. Absent: none, or an older build. */
   tools: z.array(z.string()).optional(),
+  /** The node can read and route the questions of operators and generals. Absent: it runs an older build. */
+  knowsAsking: z.literal(true).optional(),
   /** Version of the build. */
   version: z.string(),
   /** Commit of the build. Absent: an older build, or one without git. */

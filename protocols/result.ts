@@ -143,6 +143,8 @@ export const ResultSchema = z.object({
   /** Problems in the repository's settings. For operators of the mesh, not for the public. */
   notes: z.array(z.string()).optional(),
   usage: UsageSchema,
+  /** Tokens of its budget that went to the generals that it asked. They are not part of `usage`. */
+  childTokens: z.int().nonnegative().optional(),
   /** Duration of the execution in milliseconds. */
   durationMs: z.number().nonnegative(),
   /**

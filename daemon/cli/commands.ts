@@ -1,4 +1,5 @@
 import type { Command, HelpTopic } from './command.ts';
+import { ASK_COMMANDS } from './commands/ask/commands.ts';
 import { AGENTS_COMMANDS } from './commands/generals/commands.ts';
 import { NODE_COMMANDS } from './commands/node/commands.ts';
 import { ORG_COMMANDS } from './commands/org/commands.ts';
@@ -14,7 +15,7 @@ export const FIRST_COMMANDS: readonly string[] = ['review', 'dev', 'ui', 'status
 export const TOPICS: readonly HelpTopic[] = [
   { title: 'Nodes', table: NODE_COMMANDS },
   { title: 'Events and tasks', table: WORK_COMMANDS },
-  { title: 'Generals', table: [...REVIEW_COMMANDS, ...AGENTS_COMMANDS] },
+  { title: 'Generals', table: [...REVIEW_COMMANDS, ...ASK_COMMANDS, ...AGENTS_COMMANDS] },
   { title: 'Coding agents', table: RUNS_COMMANDS },
   { title: 'Supervision and access', table: PEOPLE_COMMANDS },
   { title: 'Organisation', table: ORG_COMMANDS },

@@ -362,6 +362,7 @@ async function buildCard(
     ...(writes.includes('comment') && { answersQuestions: true as const }),
     ...describeChannels(config),
     ...(tools.length > 0 && { tools }),
+    knowsAsking: true,
     knowsCodes: true,
     opensTexts: true,
     readsKept: true,

@@ -64,6 +64,7 @@ export async function composeGeneral(
       ...logs,
       borrowed,
       dispatcher,
+      roster: core.roster,
       meter: metrics,
       mayAccept: () => canAccept(pressure.now),
       isReady: () => core.isReady(),

@@ -1,3 +1,4 @@
+import { ASK_ENDPOINTS } from './ask.ts';
 import { AUDIT_ENDPOINTS } from './audit.ts';
 import { DOCTOR_ENDPOINTS } from './doctor.ts';
 import type { Calls, Endpoints, PagedName, PageOf } from './endpoint.ts';
@@ -24,6 +25,7 @@ export const OPERATOR_API = {
   ...TOKEN_ENDPOINTS,
   ...LENT_ENDPOINTS,
   ...SCHEDULE_ENDPOINTS,
+  ...ASK_ENDPOINTS,
 } as const satisfies Endpoints;
 
 /** The paginated lists. */

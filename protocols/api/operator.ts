@@ -7,6 +7,7 @@ import { GeneralLoadSchema } from '../presence.ts';
 import { CandidateSchema } from '../records/record.ts';
 import { IncompleteSchema, ResultSchema } from '../result.ts';
 import { JudgementSchema } from '../verdicts.ts';
+import { AskedTreeSchema } from './ask.ts';
 import type { Endpoints } from './endpoint.ts';
 import { pageFields } from './page.ts';
 import { RunLineSchema } from './run.ts';
@@ -282,6 +283,8 @@ const TaskViewSchema = z.object({
   awaits: z
     .object({ org: z.string().optional(), subject: z.string().optional(), textHash: z.string().optional() })
     .optional(),
+  /** The questions that it has put to other generals. Absent when there are none. */
+  tree: AskedTreeSchema.optional(),
   result: ResultSchema.optional(),
   doneAt: z.int().optional(),
   /** Peer id of the node that signed the result. */
@@ -316,6 +319,13 @@ export const ExplainViewSchema = z.object({
       rule: z.string(),
       /** The node of that org that signed the request. */
       peer: z.string().optional(),
+    })
+    .optional(),
+  /** The whole text of a question, and the task that has asked it. */
+  question: z
+    .object({
+      text: z.string(),
+      parent: z.object({ eventId: z.string(), slot: SlotIdSchema, cluster: z.string() }).optional(),
     })
     .optional(),
   /** Fields that were truncated to their limit. */

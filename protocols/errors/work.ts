@@ -7,6 +7,12 @@ export const WORK_ERRORS = {
     text: 'there is no general {general} in cluster {cluster}',
     fix: '`mindmesh generals` lists the available ones.',
   },
+  'nobody-to-ask': {
+    retryable: false,
+    http: 404,
+    text: 'nobody can be asked: {problem}',
+    fix: '`mindmesh generals` lists the generals of each cluster.',
+  },
   'general-not-here': {
     retryable: false,
     http: 404,

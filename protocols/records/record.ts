@@ -9,6 +9,7 @@ import { WIRE_VERSION } from '../names.ts';
 import { NodeCardSchema } from '../presence.ts';
 import { ResultSchema } from '../result.ts';
 import { AGENT_RECORD_SCHEMAS, ApprovalAskedRecordSchema, SessionOrderRecordSchema } from './agent-records.ts';
+import { AskedRecordSchema } from './asked-record.ts';
 import { LessonRecordSchema } from './lesson-record.ts';
 import { OutcomesRecordSchema } from './outcome-records.ts';
 import {
@@ -359,6 +360,7 @@ const KEEPABLE_SCHEMAS = [
   SettledRecordSchema,
   ApprovalAskedRecordSchema,
   SessionOrderRecordSchema,
+  AskedRecordSchema,
 ] as const;
 
 const PositionSchema = z.object({ origin: PeerIdSchema, epoch: EpochSchema, seq: z.int().nonnegative() });

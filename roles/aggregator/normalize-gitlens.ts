@@ -10,7 +10,7 @@ import type { Normalizer } from './normalizer.ts';
  */
 export const normalizeGitlens: Normalizer = (_name, id, payload, options) => {
   const eventType = getString(payload, 'event_type');
-  const kind = KINDS.find((known) => known === eventType);
+  const kind = KINDS.find((known) => known === eventType && known !== 'question');
   if (kind === undefined)
     throw new MeshError('payload-invalid', { event: 'gitlens', problem: 'event_type is no known kind' });
   const event = buildEvent({ event: '', id, payload, kind, type: `com.gitlens.${kind}` }, options);

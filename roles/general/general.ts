@@ -108,7 +108,13 @@ export class General implements Pick<DispatchHandler, 'offer'> {
     });
     const { tables, borrowed } = parts;
     const isDecided = borrowed && ((task: TaskId) => borrowed.isDecided(task));
-    this.#parked = new ParkedTasks({ jobs: this.#jobs, tables, isDecided, resume: (job) => this.#resume(job) });
+    this.#parked = new ParkedTasks({
+      jobs: this.#jobs,
+      tables,
+      runtime: parts.runtime,
+      isDecided,
+      resume: (job) => this.#resume(job),
+    });
     this.#breaker = new CircuitBreaker(parts.runtime);
     const concurrencyOf = (general: string) => generals.find(({ name }) => name === general)?.concurrency;
     this.#queue = new TaskQueue({ get: concurrencyOf }, () => parts.runtime.monotonic());

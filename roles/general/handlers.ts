@@ -10,6 +10,7 @@ import { withConversations } from './agents/reviewer/conversation/handler.ts';
 import { withWhyCommand } from './agents/reviewer/why.ts';
 import { withRepositorySettings } from './agents/reviewer/with-settings.ts';
 import type { AgentOptions, AgentParts } from './context/agent-parts.ts';
+import { withoutRuleAnswers } from './loop/asking/question-handler.ts';
 import { createToolLoop } from './loop/tool-loop.ts';
 import { createFixAgents } from './runs/fix-run.ts';
 import { withCodingRun } from './runs/handler.ts';
@@ -38,7 +39,9 @@ export function createAgentHandlers(options: AgentOptions, baseParts: AgentParts
   );
   const isDeploying = (general: string) => parts.manifests?.get(general)?.output === 'release-note';
   const selectHandler = (general: string) => own.get(general) ?? (isDeploying(general) ? deploying : next);
-  const lent = toAgentHandler(createToolLoop(options, withoutAccess(baseParts)));
+  // An answer goes to whoever asked, and nowhere else.
+  const answering = withoutRuleAnswers(toAgentHandler(createToolLoop(options, { ...parts, effects: undefined })));
+  const lent = withoutRuleAnswers(toAgentHandler(createToolLoop(options, withoutAccess(baseParts))));
   const inRun = toAgentHandler(createLentRun(options, baseParts));
   const fixAgents = createFixAgents(options, parts);
   const { sample } = baseParts;
@@ -49,6 +52,7 @@ export function createAgentHandlers(options: AgentOptions, baseParts: AgentParts
     const own = general === 'developer-general' ? withFixCommand(talking, fixAgents, options, parts) : talking;
     return (runner, context, session) => {
       const { event } = context;
+      if (event.data.question !== undefined && !isFromOtherOrg(event)) return answering(runner, context, session);
       const isSample = inSample !== undefined && event.repository === sample?.repository;
       if (!isFromOtherOrg(event)) return (isSample ? inSample(general) : own)(runner, context, session);
       const work = (opened: MeshEvent) => {

@@ -15,6 +15,7 @@ import { loadEventJudgements } from '../replica/queries/judgements.ts';
 import { type EventHistory, isEnded } from '../replica/tables/event-history.ts';
 import { COUNTERS, readCount } from '../replica/tables/events.ts';
 import { eachRow, getRow, rangeRows } from '../replica/tables/rows.ts';
+import { loadAskedTrees } from './asking/tree.ts';
 import { buildExplainView, type ExplainFacts, type OfferNote } from './events/explain-view.ts';
 import { type EventsFilter, listEvents } from './events/list.ts';
 import { EventWatch } from './events/watch.ts';
@@ -119,6 +120,7 @@ export class Queries {
       runs,
       circuitsOf,
       awaited,
+      trees: await loadAskedTrees(history, this.#parts),
       judgements: history.event ? await loadEventJudgements(history.event, this.#parts.tables) : [],
       ...(owner !== undefined && { owner }),
     });

@@ -20,7 +20,14 @@ const BYTES_IN_MB = 1_000_000;
 
 export function buildStatusView(facts: SelfFacts, members: readonly Member[], health: OrgHealth): StatusView {
   const { card, rssBytes, generals, ...rest } = facts;
-  const { generals: _, opensTexts: _opensTexts, readsKept: _readsKept, answersQuestions: _answers, ...node } = card;
+  const {
+    generals: _,
+    knowsAsking: _knowsAsking,
+    opensTexts: _opensTexts,
+    readsKept: _readsKept,
+    answersQuestions: _answers,
+    ...node
+  } = card;
   const others = members.filter(({ peer }) => peer !== card.peer);
   return {
     ...node,

@@ -2,6 +2,7 @@ import { findGeneralKind, isShippedReviewer } from '../../protocols/generals.ts'
 import { type EventId, type PeerId, SlotIdSchema } from '../../protocols/ids.ts';
 import { borrowedName, parseRequestingOrg } from '../../protocols/lent-work.ts';
 import type { NodeCard, OfferedGeneral } from '../../protocols/presence.ts';
+import { isQuestionSubject } from '../../protocols/question.ts';
 import { DAY_MS } from '../../protocols/time.ts';
 import { canAnswerQuestions } from '../policy/question.ts';
 import type { Member, Roster } from '../ports/roster.ts';
@@ -9,7 +10,7 @@ import type { Runtime } from '../ports/runtime.ts';
 import { type Tables, tableKey } from '../ports/tables.ts';
 import { getRow, rangeRows } from '../replica/tables/rows.ts';
 import { LoadEstimate } from './load-estimate.ts';
-import { listOrchestrators } from './ownership.ts';
+import { listOwners, NO_OWNERS, type Owners } from './ownership.ts';
 import { findUnavailableReason, hasRoom, type Offering } from './routing/offering.ts';
 
 export interface ClusterViewParts {
@@ -40,7 +41,7 @@ export class ClusterView {
   readonly #cards = new Map<PeerId, { readonly card: NodeCard; readonly at: number }>();
   #members = new Map<PeerId, Member>();
   #readAt = Number.NEGATIVE_INFINITY;
-  #orchestrators: readonly PeerId[] = [];
+  #owners = NO_OWNERS;
   #offeringCache = new Map<string, readonly ReportedOffering[]>();
 
   constructor(self: NodeCard, parts: ClusterViewParts) {
@@ -62,12 +63,12 @@ export class ClusterView {
   /** Must be called after a change of the roster or of a general's status. */
   refresh(): void {
     this.#readRoster();
-    this.#orchestrators = listOrchestrators(this.#self.org, [...this.#members.values()]);
+    this.#owners = listOwners(this.#self.org, [...this.#members.values()]);
   }
 
   /** Nodes that may own subjects now, sorted. */
-  get orchestrators(): readonly PeerId[] {
-    return this.#orchestrators;
+  get owners(): Owners {
+    return this.#owners;
   }
 
   /** True if some node of the org can query GitHub for the others, now or soon. */
@@ -99,14 +100,22 @@ export class ClusterView {
   }
 
   /**
-   * Returns the nodes that can do the work on an event: older builds see no text in events of other orgs, and
-   * would take a question for a change to review.
+   * Returns the nodes that can do the work on an event: older builds see no text in events of other orgs,
+   * would take a question at a pull request for a change to review, and cannot read any other.
    */
   eligibleOfferings(eventId: EventId, general: string, isQuestion = false): readonly Offering[] {
     const all = this.offerings(general);
+    if (isQuestionSubject(eventId)) return this.#filterForQuestion(all);
     if (isQuestion && canAnswerQuestions(general))
       return all.filter(({ answersQuestions }) => answersQuestions === true);
     return parseRequestingOrg(eventId) === undefined ? all : all.filter(({ opensTexts }) => opensTexts === true);
+  }
+
+  /** A cluster is asked for what it can see, so its nodes without tools answer only while no other can. */
+  #filterForQuestion(offerings: readonly Offering[]): readonly Offering[] {
+    const able = offerings.filter(({ knowsAsking }) => knowsAsking === true);
+    const seeing = able.filter((each) => each.hasTools === true && this.canTake(each));
+    return able.filter((each) => each.hasTools === true || seeing.every(({ cluster }) => cluster !== each.cluster));
   }
 
   /** True if a live node that offers the general can write comments, so that people see its answer. */
@@ -233,7 +242,7 @@ export class ClusterView {
   }
 
   #staticFields(
-    { peer, name, cluster, region, org, tools = [], opensTexts, answersQuestions }: NodeCard,
+    { peer, name, cluster, region, org, tools = [], opensTexts, knowsAsking, answersQuestions }: NodeCard,
     { name: general, specialisations, own }: OfferedGeneral,
   ) {
     const status = getRow(this.#parts.tables, 'generals', tableKey(cluster, general))?.status ?? 'active';
@@ -248,6 +257,7 @@ export class ClusterView {
       ...(opensTexts && { opensTexts }),
       ...(answersQuestions && { answersQuestions }),
       ...(tools.length > 0 && { hasTools: true }),
+      ...(knowsAsking && { knowsAsking }),
       ...(own && { own }),
     };
   }
@@ -257,9 +267,10 @@ export class ClusterView {
  * Marks older builds, so that a cluster's first node that can read what other orgs send, or answer questions, counts as
  * a change for such events.
  */
-function formatTarget({ cluster, opensTexts, answersQuestions }: Offering): string {
+function formatTarget({ cluster, opensTexts, knowsAsking, answersQuestions }: Offering): string {
   if (opensTexts !== true) return `older builds in ${cluster}`;
-  return answersQuestions === true ? `${cluster} with answers` : cluster;
+  const build = knowsAsking === true ? `${cluster} with asking` : cluster;
+  return answersQuestions === true ? `${build} with answers` : build;
 }
 
 function isSlot(general: string, cluster: string): boolean {

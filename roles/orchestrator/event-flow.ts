@@ -14,7 +14,7 @@ import { CommitPiggyback } from './commit-piggyback.ts';
 import { DelayQueue } from './delay-queue.ts';
 import type { EventWorker } from './event-worker.ts';
 import type { OpenEvent, OpenEvents } from './open-events.ts';
-import { findOwner } from './ownership.ts';
+import { areSameOwners, findOwner, NO_OWNERS, type Owners } from './ownership.ts';
 import { PendingTakeovers } from './pending-takeovers.ts';
 import { PriorityLimiter } from './priority-limiter.ts';
 import type { TaskScheduler } from './task/scheduler.ts';
@@ -55,9 +55,9 @@ export class EventFlow {
   readonly #takenOver = new PendingTakeovers();
   #hasResumed = false;
   #openings = new Map<string, string>();
-  #orchestrators: readonly PeerId[] = [];
+  #owners = NO_OWNERS;
   /** Orchestrators before the last change, and when it happened. */
-  #previous: { readonly orchestrators: readonly PeerId[]; readonly until: number } = { orchestrators: [], until: 0 };
+  #previous: { readonly owners: Owners; readonly until: number } = { owners: NO_OWNERS, until: 0 };
   #graceUntil = 0;
   #isRunning = false;
 
@@ -78,7 +78,7 @@ export class EventFlow {
   start(): void {
     this.#isRunning = true;
     this.#graceUntil = this.#now() + this.#options.graceMs;
-    this.#orchestrators = this.#parts.clusterView.orchestrators;
+    this.#owners = this.#parts.clusterView.owners;
     void this.#track(this.#resume());
   }
 
@@ -149,7 +149,7 @@ export class EventFlow {
     if (!this.#isRunning) return;
     const { clusterView, scheduler } = this.#parts;
     clusterView.refresh();
-    if (this.#orchestrators.join() !== clusterView.orchestrators.join()) this.#updateOwners();
+    if (!areSameOwners(this.#owners, clusterView.owners)) this.#updateOwners();
     this.#enqueueAwaited();
     scheduler.wake();
   }
@@ -207,7 +207,7 @@ export class EventFlow {
     if (event.subject !== undefined) return;
     event.subject = subject;
     this.#openBySubject.set(subject, (this.#openBySubject.get(subject) ?? 0) + 1);
-    event.owner = findOwner(subject, this.#orchestrators);
+    event.owner = findOwner(subject, this.#owners);
     event.actFrom = Math.max(event.actFrom, this.#takeoverGraceEnd(subject));
     this.#trackTakeover(event);
   }
@@ -227,14 +227,14 @@ export class EventFlow {
 
   /** A new event of a subject that was just taken over waits out the same grace period as the older ones (W2, W5). */
   #takeoverGraceEnd(subject: string): number {
-    const isTakenOver = findOwner(subject, this.#orchestrators) !== findOwner(subject, this.#previous.orchestrators);
+    const isTakenOver = findOwner(subject, this.#owners) !== findOwner(subject, this.#previous.owners);
     return isTakenOver ? this.#previous.until + this.#options.graceMs : 0;
   }
 
   /** True if no record mentions the event yet and no other event of its subject must be decided first. */
   #canDecide({ id, subject }: MeshEvent, act?: string): boolean {
     if (this.#openBySubject.has(subject)) return false;
-    if (findOwner(subject, this.#orchestrators) !== this.#options.self) return false;
+    if (findOwner(subject, this.#owners) !== this.#options.self) return false;
     if (this.#now() < Math.max(this.#graceUntil, this.#takeoverGraceEnd(subject))) return false;
     const { tables } = this.#parts;
     const isDuplicate = act !== undefined && getRow(tables, 'acts', act) !== undefined;
@@ -250,12 +250,12 @@ export class EventFlow {
   /** Recomputes the owner of every open event after the set of orchestrators has changed (W5). */
   #updateOwners(): void {
     const { self, graceMs } = this.#options;
-    this.#previous = { orchestrators: this.#orchestrators, until: this.#now() };
-    this.#orchestrators = this.#parts.clusterView.orchestrators;
+    this.#previous = { owners: this.#owners, until: this.#now() };
+    this.#owners = this.#parts.clusterView.owners;
     for (const event of this.#parts.events.all()) {
       if (event.subject === undefined) continue;
       const previousOwner = event.owner;
-      event.owner = findOwner(event.subject, this.#orchestrators);
+      event.owner = findOwner(event.subject, this.#owners);
       if (previousOwner === event.owner) continue;
       if (previousOwner === self) this.#release(event);
       if (event.owner !== self) continue;

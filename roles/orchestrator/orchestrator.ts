@@ -17,6 +17,7 @@ import type { Tables } from '../ports/tables.ts';
 import { loadEventHistory } from '../replica/queries/event-histories.ts';
 import { getRecordEventId } from '../replica/tables/event-history.ts';
 import { getRow } from '../replica/tables/rows.ts';
+import { ChildKeeper } from './asking/child-keeper.ts';
 import { AwaitedPermissions } from './awaited-permissions.ts';
 import { ClusterView } from './cluster-view.ts';
 import { DecisionWaits } from './decision-waits.ts';
@@ -25,7 +26,7 @@ import { EventReopener } from './event-reopener.ts';
 import { EventWorker } from './event-worker.ts';
 import { PartStarter } from './issues/part-starter.ts';
 import { OpenEvents } from './open-events.ts';
-import { findOwner } from './ownership.ts';
+import { areSameOwners, findOwner } from './ownership.ts';
 import { PeopleCommands, type PeopleOptions } from './people.ts';
 import { Planner, type SharingPredicate } from './planner.ts';
 import { PullWatch } from './repairs/pull-watch.ts';
@@ -104,6 +105,7 @@ export class Orchestrator {
   readonly #owedReviews: OwedReviews;
   readonly #pullWatch: PullWatch;
   readonly #partStarter: PartStarter;
+  readonly #childKeeper: ChildKeeper;
 
   /** Subscribes to journal and roster at once, but acts only after `start`. */
   constructor(options: OrchestratorOptions, parts: OrchestratorParts) {
@@ -163,6 +165,7 @@ export class Orchestrator {
     this.#reopener = new EventReopener({ graceMs }, { journal, tables, runtime, isOwner });
     this.#owedReviews = new OwedReviews({ journal, tables, runtime, isOwner });
     this.#partStarter = new PartStarter({ journal, tables, runtime });
+    this.#childKeeper = new ChildKeeper({ journal, tables, runtime, isOwner });
     this.#pullWatch = new PullWatch({ rules }, { journal, tables, runtime, isOwner });
     journal.beforeCommit?.((entries) => this.#flow.recordsAhead(entries));
     journal.onCommit((entries) => this.#onCommit(entries));
@@ -177,13 +180,20 @@ export class Orchestrator {
     await this.#owedReviews.start();
     await this.#pullWatch.start();
     await this.#partStarter.start();
+    await this.#childKeeper.start();
   }
 
   /** Resolves once all writes have finished. Open events stay open; their next owner resumes them. */
   async stop(): Promise<void> {
     this.#scheduler.stop();
     this.#reopener.stop();
-    await Promise.all([this.#flow.stop(), this.#owedReviews.stop(), this.#pullWatch.stop(), this.#partStarter.stop()]);
+    await Promise.all([
+      this.#flow.stop(),
+      this.#owedReviews.stop(),
+      this.#pullWatch.stop(),
+      this.#partStarter.stop(),
+      this.#childKeeper.stop(),
+    ]);
   }
 
   /** Handles a note that an executor sent on the dispatch stream. */
@@ -208,7 +218,7 @@ export class Orchestrator {
 
   /** Returns the node that decides about a subject, as this node sees the mesh. */
   ownerOf(subject: string): PeerId | undefined {
-    return findOwner(subject, this.#clusterView.orchestrators);
+    return findOwner(subject, this.#clusterView.owners);
   }
 
   stats(): OrchestratorStats {
@@ -250,9 +260,9 @@ export class Orchestrator {
   }
 
   #refresh(): void {
-    const previous = this.#clusterView.orchestrators.join();
+    const previous = this.#clusterView.owners;
     this.#flow.refresh();
-    if (this.#clusterView.orchestrators.join() !== previous) void this.#reopener.scanRecent();
+    if (!areSameOwners(this.#clusterView.owners, previous)) void this.#reopener.scanRecent();
   }
 
   #createSchedulerHooks() {
@@ -277,6 +287,7 @@ export class Orchestrator {
     for (const entry of entries) this.#owedReviews.onCommit(entry);
     for (const entry of entries) this.#pullWatch.onCommit(entry);
     for (const entry of entries) this.#partStarter.onCommit(entry);
+    for (const entry of entries) this.#childKeeper.onCommit(entry);
     for (const { position, decoded } of entries) {
       if (!decoded.ok) continue;
       const { record } = decoded;

@@ -1,4 +1,5 @@
 import type { PeerId } from '../../protocols/ids.ts';
+import { isQuestionSubject } from '../../protocols/question.ts';
 import { rendezvousOwner } from '../policy/rendezvous.ts';
 import type { Member } from '../ports/roster.ts';
 
@@ -15,7 +16,25 @@ export function listOrchestrators(org: string, members: readonly Member[]): Peer
   return (ready.length > 0 ? ready : live).map(({ peer }) => peer).sort();
 }
 
+/** The nodes that may own subjects. */
+export interface Owners {
+  readonly all: readonly PeerId[];
+  /** Those that can read questions. */
+  readonly ofQuestions: readonly PeerId[];
+}
+
+export function listOwners(org: string, members: readonly Member[]): Owners {
+  const able = members.filter(({ presence }) => presence.card.knowsAsking === true);
+  return { all: listOrchestrators(org, members), ofQuestions: listOrchestrators(org, able) };
+}
+
+export const NO_OWNERS: Owners = { all: [], ofQuestions: [] };
+
+export function areSameOwners(a: Owners, b: Owners): boolean {
+  return a.all.join() === b.all.join() && a.ofQuestions.join() === b.ofQuestions.join();
+}
+
 /** Returns the node that decides about a subject. All nodes with the same roster agree on it. */
-export function findOwner(subject: string, orchestrators: readonly PeerId[]): PeerId | undefined {
-  return rendezvousOwner(subject, orchestrators);
+export function findOwner(subject: string, { all, ofQuestions }: Owners): PeerId | undefined {
+  return rendezvousOwner(subject, isQuestionSubject(subject) ? ofQuestions : all);
 }

@@ -32,6 +32,7 @@ export const TOOL_ACCESS: Readonly<Record<ToolName, 'read' | 'write'>> = {
   prometheus_rules: 'read',
   recent_changes: 'read',
   mcp: 'read',
+  ask_general: 'read',
   comment: 'write',
   review: 'write',
   label: 'write',

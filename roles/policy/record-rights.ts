@@ -43,6 +43,7 @@ const WRITER_ROLES: { readonly [T in Exclude<RecordType, 'card' | 'kept'>]: read
   'handed-back': GENERAL,
   session: GENERAL,
   'approval-asked': GENERAL,
+  asked: GENERAL,
   conversation: GENERAL,
   'code-generation': GENERAL,
   superseded: GENERAL_OR_ORCHESTRATOR,

@@ -3,6 +3,7 @@ import type { MeshEvent } from '../../protocols/event.ts';
 /** Returns the display title of an event: the title of its subject, or the first line of its text. */
 export function getEventTitle({ data, type }: Pick<MeshEvent, 'data' | 'type'>): string {
   const title =
+    data.question?.text ??
     data.pullRequest?.title ??
     data.issue?.title ??
     data.release?.name ??

@@ -25,7 +25,10 @@ async function connected(t: TestContext, transport: Parameters<Client['connect']
 async function useTools(client: Client, local: readonly string[] = []): Promise<void> {
   const { tools } = await client.listTools();
   const names = tools.map(({ name }) => name).sort();
-  assert.deepEqual(names, ['approvals', 'events', 'explain', 'peers', 'routes', 'runs', 'schedule', ...local].sort());
+  assert.deepEqual(
+    names,
+    ['approvals', 'ask', 'events', 'explain', 'peers', 'routes', 'runs', 'schedule', ...local].sort(),
+  );
   const call = async (name: string, given: Record<string, unknown> = {}) => {
     const { content, isError = false } = await client.callTool({ name, arguments: given });
     const [part] = content as { text?: string }[];
@@ -40,6 +43,8 @@ async function useTools(client: Client, local: readonly string[] = []): Promise<
   );
   const task = await call('schedule', { org: 'acme', task: 'Say hello', repository: 'acme/app' });
   assert.match(task.text, /"agent":"developer-general"/);
+  const answers = await call('ask', { question: 'Why is checkout slow?', seconds: 0 });
+  assert.match(answers.text, /"asked":\["triage-general in prod-us"\].*"answers":\[\{/);
 }
 
 test('mcp / http / an agent with a token uses the tools', async (t) => {
@@ -62,7 +67,7 @@ test('mcp / http / there is no stream and no session, and pages of other sites a
   await useTools(await connected(t, from('vscode-file://vscode-app')));
 });
 
-test('mcp / http / a viewer asks, and schedules nothing', async (t) => {
+test('mcp / http / a viewer neither schedules a task nor asks a general', async (t) => {
   const tokens = { find: () => ({ name: 'pm', role: 'viewer' as const }) };
   const { url } = await serveRoutes(t, { tokens, routes: [mcpRoutes(composeMcp(operatorApi(), '1.2.3'))] });
   const requestInit = { headers: { authorization: 'Bearer another' } };
@@ -70,6 +75,8 @@ test('mcp / http / a viewer asks, and schedules nothing', async (t) => {
   const { content, isError } = await client.callTool({ name: 'schedule', arguments: { org: 'acme', task: 'x' } });
   assert.equal(isError, true);
   assert.match(JSON.stringify(content), /operator/);
+  const asked = await client.callTool({ name: 'ask', arguments: { question: 'Why?' } });
+  assert.match(JSON.stringify(asked), /requires the role operator.*"isError":true/);
 });
 
 test('mcp / stdio / the command line brings the same tools, and review, to the program that starts it', async (t) => {

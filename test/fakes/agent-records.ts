@@ -1,4 +1,5 @@
 import { effectKey } from '../../protocols/effects.ts';
+import { buildQuestionId } from '../../protocols/question.ts';
 import type { RemarkOutcomes } from '../../protocols/records/outcome-records.ts';
 import type { MeshRecord, RecordType } from '../../protocols/records/record.ts';
 import { AT, eventId, SLOT } from './records.ts';
@@ -43,6 +44,12 @@ export function approvalAskedRecord(number: number, fields: Fields<'approval-ask
   const asked = { general: 'developer-general', subject: ISSUE, what: 'open a pull request', textHash: HASH };
   const key = effectKey(eventId(number), SLOT, 'approval');
   return { v: 1, type: 'approval-asked', ...work(number), key, ...asked, ...fields };
+}
+
+export function askedRecord(number: number, fields: Fields<'asked'> = {}): Of<'asked'> {
+  const whom = { general: 'triage-general', cluster: 'prod-eu', from: 'prod-us' };
+  const what = { child: buildQuestionId(`${number}`), question: 'Is the database up?', tokens: 50_000 };
+  return { v: 1, type: 'asked', ...work(number), ...whom, ...what, deadline: AT + 600_000, ...fields };
 }
 
 export function approvalRecord(number: number, fields: Fields<'approval'> = {}): Of<'approval'> {

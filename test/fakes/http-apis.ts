@@ -370,6 +370,7 @@ export function operatorApi(): FakeOperator {
       ],
     }),
     schedule,
+    ask: async () => ({ eventId: EVENT_ID, asked: ['triage-general in prod-us'], notAsked: [] }),
     tokens: async () => [{ name: 'ci', role: 'operator', createdAt: AT }],
     createToken: async ({ name, role }) => ({ name, role, createdAt: AT, token: 'a-new-token' }),
     revokeToken: async (name) => {

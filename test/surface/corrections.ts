@@ -28,7 +28,12 @@ const OUTLIVES =
 
 const OWN_IMAGES = 'By default, a build uses the images of its own version, as each release did.';
 
+const QUESTIONS =
+  'Nobody could ask a general. An older node would route a question to generals that take it for a webhook, so it must not read one; no such subject or task is given to it.';
+
 export const CORRECTIONS: readonly Correction[] = [
+  { change: 'parts: kind: may be question, which older nodes refuse', because: QUESTIONS },
+  { change: 'records: asked: is new, and older nodes cannot read it', because: QUESTIONS },
   {
     change: 'configuration: jobs.image: default "mindmesh-agent:0.1.0" is now "mindmesh-agent:0.2.0"',
     because: OWN_IMAGES,

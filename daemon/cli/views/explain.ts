@@ -1,5 +1,6 @@
 import type { ExplainView, TaskView } from '../../../protocols/api/operator.ts';
 import { explainNoGeneral, formatTrust } from '../../../protocols/explain-text.ts';
+import { generalOfSlot } from '../../../protocols/ids.ts';
 import { combineIncompleteStates, toDisplayState } from '../../../protocols/incomplete.ts';
 import { renderFacts } from '../output/facts.ts';
 import { formatElapsed, formatShortDuration, formatTimestamp, plural, shortPeer } from '../output/humanize.ts';
@@ -41,6 +42,8 @@ function renderEvent(view: ExplainViewWithText, display: Display): string {
     ['event', view.eventId],
     ['what', `${view.kind} (${view.type})${who}${view.trust === undefined ? '' : `, ${formatTrust(view)}`}`],
     ...optionalRow('asked by', formatRequester(view)),
+    ...optionalRow('asked by', formatParent(view)),
+    ...optionalRow('question', view.question?.text === view.title ? undefined : view.question?.text),
     ...optionalRow('text', view.withheld),
     ...(view.repository === '' ? [] : [['repository', view.repository] as [string, string]]),
     [
@@ -95,6 +98,11 @@ function formatRequester({ askedBy: requester }: ExplainView): string | undefine
   const { org, peer, general, rule } = requester;
   const signer = peer === undefined ? '' : ` (signed by its node ${shortPeer(peer)})`;
   return sanitize(`the org ${org}${signer}, for ${general}; accepted by the rule ${rule}`);
+}
+
+function formatParent({ question }: ExplainView): string | undefined {
+  const parent = question?.parent;
+  return parent && `${generalOfSlot(parent.slot)} in ${parent.cluster}, for ${parent.eventId}`;
 }
 
 function formatTruncation({ truncated, eventId }: ExplainView): string | undefined {

@@ -1,13 +1,14 @@
 import type { EffectView, TaskView } from '../../../protocols/api/operator.ts';
 import type { RunLine } from '../../../protocols/api/run.ts';
 import { formatCause, formatUnreadFiles, toDisplayState } from '../../../protocols/incomplete.ts';
-import type { Finding, LentBy, Result } from '../../../protocols/result.ts';
+import type { Answer, Finding, LentBy, Result } from '../../../protocols/result.ts';
 import { formatElapsed, formatShortDuration, formatTimestamp, plural, shortPeer } from '../output/humanize.ts';
 import { indent, narrowDisplay } from '../output/indent.ts';
 import type { Paint } from '../output/paint.ts';
 import type { Display } from '../output/rendering.ts';
 import { sanitize } from '../output/sanitize.ts';
 import { wrap, wrapHanging } from '../output/wrap.ts';
+import { listTreeLines } from './asked-tree.ts';
 import { nodeName, renderCandidateTable } from './candidates.ts';
 
 /** Wrap width for generals' texts if the output is not a terminal. */
@@ -34,6 +35,9 @@ export function renderTask(task: TaskView, names: Names, display: Display): stri
     ...approvalLines(task, display.paint),
     ...outlookLines(task, display),
     ...(task.result === undefined ? [] : resultLines(task.result, display)),
+    ...(task.tree === undefined
+      ? []
+      : listTreeLines(task.tree, display, Math.max(40, (display.width ?? DEFAULT_WIDTH) - 2))),
   ];
   const body = [
     renderCandidateTable(task.candidates, names, narrowDisplay(display)),
@@ -130,6 +134,12 @@ function resultLines(result: Result, display: Display): string[] {
     ...(result.notes ?? []).flatMap((note) =>
       wrapHanging(`${display.paint.yellow('note')} `, 5, sanitize(note), width),
     ),
+    ...answerLines(answer, display, width),
+  ];
+}
+
+export function answerLines(answer: Answer, display: Display, width: number): string[] {
+  return [
     ...wrap(sanitize(answer.summary), width),
     ...answer.findings.flatMap((finding) => findingLines(finding, display.paint, width)),
     ...(answer.omitted === undefined ? [] : [`${plural(answer.omitted, 'less severe finding')} left out`]),

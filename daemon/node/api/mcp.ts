@@ -1,3 +1,5 @@
+import type { AskRequest, AskResult } from '../../../protocols/api/ask.ts';
+import type { ScheduleRequest, ScheduleResult } from '../../../protocols/api/schedule.ts';
 import { assertRole } from '../../http/auth/caller.ts';
 import type { McpApi } from '../../http/routes/mcp.ts';
 import type { OperatorApi } from '../../http/routes/operator.ts';
@@ -8,14 +10,18 @@ export function composeMcp(api: OperatorApi, version: string): McpApi {
     mcp: async (request, body, caller) => {
       // Loaded on demand: few nodes get MCP requests.
       const { handleMcpRequest } = await import('../../mcp/handler.ts');
-      const schedule: OperatorApi['schedule'] = async (task) => {
-        assertRole(caller, 'operator');
-        const attributed = { ...task, by: caller.name };
-        const answer = await api.schedule(attributed);
-        await api.onAction?.({ name: 'schedule', by: caller.name, request: attributed, answer });
-        return answer;
-      };
-      return handleMcpRequest({ ...api, schedule }, version, request, body);
+      const asOperator =
+        <R extends object, A>(name: string, act: (request: R & { readonly by: string }) => Promise<A>) =>
+        async (given: R): Promise<A> => {
+          assertRole(caller, 'operator');
+          const attributed = { ...given, by: caller.name };
+          const answer = await act(attributed);
+          await api.onAction?.({ name, by: caller.name, request: attributed, answer });
+          return answer;
+        };
+      const schedule = asOperator<ScheduleRequest, ScheduleResult>('schedule', api.schedule);
+      const ask = asOperator<AskRequest, AskResult>('ask', api.ask);
+      return handleMcpRequest({ ...api, schedule, ask }, version, request, body);
     },
   };
 }

@@ -1,6 +1,7 @@
 import type { EventLine, StatusView } from '../../../protocols/api/operator.ts';
 import type { RoleName } from '../../../protocols/names.ts';
 import { NORMALIZERS } from '../../../roles/aggregator/normalize.ts';
+import { ask } from '../../../roles/operator/asking/ask.ts';
 import { createAuditApi } from '../../../roles/operator/audit/audit.ts';
 import { loadEventBody } from '../../../roles/operator/events/body.ts';
 import { LiveFeed } from '../../../roles/operator/events/live-feed.ts';
@@ -71,6 +72,10 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
         { ...buildScheduleContext(core), obstacle: roles.runObstacle?.() },
         { ...logs, onEvent },
       );
+    },
+    ask: async (request) => {
+      core.store.damage.assertNone();
+      return ask(request, card, { ...logs, roster: core.roster });
     },
     follow: (after, listener) => live.follow(after, listener),
     explain: (id) => queries.explain(id),

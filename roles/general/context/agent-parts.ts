@@ -11,6 +11,7 @@ import type { NodeTools } from '../../ports/node-tools.ts';
 import type { ForgeAddresses } from '../../ports/platform.ts';
 import type { Retrieval } from '../../ports/retrieval.ts';
 import type { ReviewThreads } from '../../ports/review-threads.ts';
+import type { Roster } from '../../ports/roster.ts';
 import type { Meter, Runtime } from '../../ports/runtime.ts';
 import type { Syntax } from '../../ports/syntax.ts';
 import type { Tables } from '../../ports/tables.ts';
@@ -81,6 +82,8 @@ export interface AgentParts {
   readonly blobs?: Blobs | undefined;
   /** Reads a repository's own settings. Default: everything is switched on. */
   readonly settings?: SettingsLoader | undefined;
+  /** Absent: a general cannot ask others. */
+  readonly roster?: Pick<Roster, 'members'> | undefined;
   readonly journal: Journal;
   readonly tables: Tables;
   readonly runtime: Runtime;

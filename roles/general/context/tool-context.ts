@@ -44,6 +44,8 @@ export interface ToolContext {
   readonly reviewedPaths?: (() => Promise<readonly string[]>) | undefined;
   /** Absent: the task may not use the tools of the node (T10). */
   readonly node?: NodeAccess | undefined;
+  /** Results of this turn's calls of `ask_general`, by their arguments. */
+  readonly answers?: ReadonlyMap<string, { readonly text: string } | { readonly refusal: string }> | undefined;
   readonly signal: AbortSignal;
 }
 

@@ -4,6 +4,7 @@ import { MAX_HOPS } from '../../../protocols/marker.ts';
 import type { EffectService } from '../../ports/effects.ts';
 import type { Message, ToolCall } from '../../ports/model.ts';
 import type { ToolContext } from '../context/tool-context.ts';
+import { isAskCall } from '../tools/ask-general.ts';
 import type { McpTool } from '../tools/node/mcp-calls.ts';
 import type { Intent, TextResult, Tool } from '../tools/tool.ts';
 import { type BuiltInToolName, TOOLS } from '../tools/tools.ts';
@@ -61,13 +62,16 @@ export async function executeToolCalls(
 ): Promise<ToolCallResults | Wait> {
   const results = new TurnResults(turn, room);
   let written = writes;
-  for (const call of calls) {
+  // Answers of other generals are paid for by now, so they get the room first.
+  const ordered = calls.toSorted((a, b) => Number(isAskCall(b)) - Number(isAskCall(a)));
+  for (const call of ordered) {
     const done = results.isFull ? OVER_TURN_LIMIT : await executeCall(call, { name: results.nextName, written }, parts);
     if (isWait(done)) return done;
     if (done.wrote === true) written += 1;
     results.add(call, done);
   }
-  return { messages: results.messages, actions: results.actions, writes: written };
+  const messages = calls.flatMap((call) => results.messages[ordered.indexOf(call)] ?? []);
+  return { messages, actions: results.actions, writes: written };
 }
 
 /** Like `executeToolCalls`, for tools of a workflow that have no effect outside its state. */

@@ -25,7 +25,7 @@ export async function requestWriteApproval(
   const textHash = computeDigest([intent.kind, JSON.stringify(intent.target), body]);
   const what = `${tool}: ${toolContext.redact(body).slice(0, MAX_PREVIEW_CHARS)}`;
   const decision = await requireApproval({ name, what, textHash }, task, parts);
-  if (isWait(decision)) return decision;
+  if ('wait' in decision) return decision;
   const { verdict, by, reason } = decision;
   return verdict === 'approved' ? undefined : `${by} does not want it${reason === undefined ? '' : `: ${reason}`}`;
 }

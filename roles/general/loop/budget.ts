@@ -1,7 +1,7 @@
 import type { Budget } from '../../../protocols/manifest.ts';
 import type { Usage } from '../../../protocols/result.ts';
 import type { Message, SessionTokens } from '../../ports/model.ts';
-import type { Transcript } from './transcript.ts';
+import { countUsedTokens, type Transcript } from './transcript.ts';
 
 /**
  * - go on: tools may be called
@@ -39,11 +39,12 @@ export function toSessionTokens({ tokens }: Budget, { promptTokens, completionTo
 }
 
 /** Returns what counts against the budget: what this conversation used, or what the whole task did. */
-export function computeSpent({ turns, usage, before }: Transcript, { perBatch }: Budget) {
+export function computeSpent(transcript: Transcript, { perBatch }: Budget) {
+  const { turns, before } = transcript;
   const excluded = perBatch ? before : undefined;
   return {
     turns: turns - (excluded?.turns ?? 0),
-    tokens: usage.promptTokens + usage.completionTokens - (excluded?.tokens ?? 0),
+    tokens: countUsedTokens(transcript) - (excluded?.tokens ?? 0),
   };
 }
 

@@ -3,14 +3,16 @@ import { cleanJson } from '../../text/markdown/untrusted.ts';
 import { isByStranger, type StepContext } from '../context/step-context.ts';
 import { loadMemory } from '../prompts/memory.ts';
 import type { TaskContext } from '../workflow/workflow.ts';
+import { describeDirectory } from './asking/directory-text.ts';
 import type { Transcript } from './transcript.ts';
 
-/** Sets the start time, restricts tools if a stranger wrote the subject, and loads earlier answers about it. */
+/** Sets the start time, restricts tools if a stranger wrote the subject, and loads earlier answers and whom to ask. */
 export async function openTranscript(before: Transcript, step: StepContext): Promise<Transcript> {
   const { task, parts } = step;
   const { assignment, event } = task;
   const began = parts.runtime.wall();
-  const transcript = { ...before, readsOnly: await isByStranger(step) };
+  const directory = await describeDirectory(step);
+  const transcript = { ...before, readsOnly: await isByStranger(step), ...(directory !== undefined && { directory }) };
   // For a pull request, the review state already contains more than the memory.
   if (assignment === undefined || transcript.reviewing !== undefined) return { ...transcript, began };
   const { eventId, slot } = assignment;

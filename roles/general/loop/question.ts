@@ -57,7 +57,8 @@ export async function buildTurnPrompt(
   const shape = { names: tools.map(({ name }) => name), maxTokens, hasDiff: scope !== undefined };
   const prompts = await renderPrompts(step, shape);
   const countTokens = (messages: readonly Message[]) => countPromptTokens(messages, tools);
-  const earlier = formatEarlier(transcript);
+  const directory = names.includes('ask_general') ? transcript.directory : undefined;
+  const earlier = [formatEarlier(transcript), directory].filter(Boolean).join('\n\n');
   const fixed = countTokens(arrangeMessages(prompts, '', earlier)) + PAGE_FRAME_TOKENS;
   const free = (maxTokens - fixed) * (tools.length > 0 ? 1 - TOOL_SHARE : 1);
   const tokens = Math.min(free, remainingBudget(transcript, step) - fixed);

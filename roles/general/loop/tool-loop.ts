@@ -19,6 +19,8 @@ import { isWait } from '../workflow/waits.ts';
 import type { StepResult, TaskContext, Workflow } from '../workflow/workflow.ts';
 import { executeToolCalls, type ToolCallParts } from './act.ts';
 import { requestWriteApproval, requiresApproval } from './approval.ts';
+import { consult } from './asking/consult.ts';
+import { withAskTool, withInheritedBudget } from './asking/limits.ts';
 import { applySteering, openTranscript } from './opening.ts';
 import { needsCheckpoint, PUBLISHED_ELSEWHERE, performPlan, planApproval, planEffects } from './publish.ts';
 import { think } from './think.ts';
@@ -29,7 +31,7 @@ import { decodeTranscript, EMPTY_TRANSCRIPT, resumeTranscript, type Transcript }
  * checkpointed before it is acted on, so a kill at any moment repeats no answered turn and no effect.
  */
 export function createToolLoop(options: AgentOptions, parts: AgentParts): Workflow<Transcript> {
-  const toStep = (context: TaskContext) => createStepContext(context, options, parts);
+  const toStep = (context: TaskContext) => withAskTool(createStepContext(context, options, parts));
   return {
     begin: () => ({ step: 'think', state: EMPTY_TRANSCRIPT }),
     decode: decodeTranscript,
@@ -60,7 +62,7 @@ async function askModel(before: Transcript, initial: StepContext): Promise<StepR
     transcript.turns === 0
       ? await openTranscript(transcript, step)
       : resumeTranscript(transcript, parts.runtime.wall());
-  const thought = await think(applySteering(opened, task), step, parts.model);
+  const thought = await think(applySteering(opened, task), withInheritedBudget(step, opened), parts.model);
   if ('analysis' in thought) return completeWithAnswer(thought.transcript, thought.analysis, step);
   return { to: thought.to, state: thought.transcript };
 }
@@ -79,8 +81,12 @@ async function callTools(transcript: Transcript, initial: StepContext): Promise<
   const step = pinToHead(initial, transcript.reviewing);
   const last = transcript.messages.at(-1);
   const calls = last?.role === 'assistant' ? (last.calls ?? []) : [];
-  const { task, toolContext, parts } = step;
-  const startedAt = parts.runtime.wall();
+  const { task, parts } = step;
+  const { round: _, ...resumed } = resumeTranscript(transcript, parts.runtime.wall());
+  const asked = await consult(calls, { ...transcript, ...resumed }, withInheritedBudget(step, resumed));
+  if (isWait(asked)) return asked;
+  if (asked !== undefined && 'round' in asked) return { to: 'act', state: { ...transcript, ...asked } };
+  const toolContext = { ...step.toolContext, answers: asked?.answers };
   const allowed = listCallableTools(step, transcript);
   const { turns: turn, writes: before, room, hasUnread } = transcript;
   const refusal: ToolCallParts['refusal'] = async (intent, call) =>
@@ -96,7 +102,8 @@ async function callTools(transcript: Transcript, initial: StepContext): Promise<
   if (isWait(results)) return results;
   const messages = [...transcript.messages, ...results.messages];
   const state = {
-    ...resumeTranscript(transcript, startedAt),
+    ...resumed,
+    ...(asked && { childTokens: (transcript.childTokens ?? 0) + asked.tokens }),
     leftAt: parts.runtime.wall(),
     messages,
     writes: results.writes,
@@ -132,8 +139,8 @@ async function publish(transcript: Transcript, step: StepContext): Promise<StepR
 /** Drops the messages once there is an answer, and keeps the usage. */
 function completeWithAnswer(transcript: Transcript, analysis: Analysis, step: StepContext): StepResult<Transcript> {
   const { task, parts } = step;
-  const { turns, usage, began, reviewing } = transcript;
-  const spent = { ...analysis, usage: turns === 0 ? analysis.usage : usage };
+  const { turns, usage, childTokens = 0, began, reviewing } = transcript;
+  const spent = { ...analysis, usage: turns === 0 ? analysis.usage : usage, ...(childTokens > 0 && { childTokens }) };
   const result = reviewing === undefined ? spent : withRetry(spent, reviewing, step);
   // With nothing to publish, the `done` record is the only checkpoint needed.
   if (task.assignment === undefined || (parts.effects === undefined && reviewing === undefined)) return { end: result };

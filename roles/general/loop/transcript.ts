@@ -6,6 +6,7 @@ import type { Message } from '../../ports/model.ts';
 import type { PlannedEffect } from '../outputs/output.ts';
 import { ReviewSessionSchema } from '../review/reviewing.ts';
 import { type Analysis, NO_USAGE } from '../workflow/analysis.ts';
+import { RoundSchema } from './asking/round.ts';
 import { BatchesSchema } from './batches.ts';
 
 const EFFECT_KINDS = Object.keys(EFFECT_CLASSES) as EffectKind[];
@@ -34,6 +35,12 @@ const TranscriptSchema = z.object({
   /** Number of completed model turns. */
   turns: count,
   usage: UsageSchema,
+  /** Tokens that other generals used for its questions. They count against its budget. */
+  childTokens: count.exactOptional(),
+  /** The questions among the last calls, until they are answered. */
+  round: RoundSchema.exactOptional(),
+  /** Whom it can ask, as known at the start. */
+  directory: z.string().exactOptional(),
   /** Turns and tokens that were used before this conversation began. Absent for the first one. */
   before: z.object({ turns: count, tokens: count }).exactOptional(),
   /** Token limit of a prompt, set once a server has rejected a longer one. */
@@ -78,6 +85,7 @@ const TranscriptSchema = z.object({
     skipped: true,
     passed: true,
     usage: true,
+    childTokens: true,
   }).exactOptional(),
 });
 
@@ -111,9 +119,12 @@ export function resumeTranscript(transcript: Transcript, now: number): Transcrip
 
 /** Begins a new conversation, in which the operator's messages are sent again. */
 export function restartConversation(transcript: Transcript, now: number): Transcript {
-  const { turns, usage } = transcript;
-  const before = { turns, tokens: usage.promptTokens + usage.completionTokens };
+  const before = { turns: transcript.turns, tokens: countUsedTokens(transcript) };
   return { ...transcript, messages: [], said: 0, before, leftAt: now };
+}
+
+export function countUsedTokens({ usage, childTokens = 0 }: Transcript): number {
+  return usage.promptTokens + usage.completionTokens + childTokens;
 }
 
 export function addUsage(a: Usage, b: Usage): Usage {

@@ -3,6 +3,7 @@ import { findGeneralKind, UNROUTED_GENERAL } from '../../../protocols/generals.t
 import { computeDigest } from '../../../protocols/ids.ts';
 import type { Manifest } from '../../../protocols/manifest.ts';
 import type { NodeCard, OfferedGeneral } from '../../../protocols/presence.ts';
+import { getQuestionText } from '../../../protocols/question.ts';
 import type { Customisation, Templates } from '../../ports/templates.ts';
 import { formatRemovals } from '../../text/markdown/removals.ts';
 import { cleanJson } from '../../text/markdown/untrusted.ts';
@@ -45,7 +46,12 @@ const MAX_PAYLOAD_CHARS = 60_000;
 export function renderPrompts(general: OfferedGeneral, event: MeshEvent, options: PromptOptions): Prompts {
   const context = buildPromptContext(general, event, options);
   const { templates } = options;
-  const render = (part: string) => templates.render(resolveTemplate(general.name, part, templates), context);
+  const isQuestion = getQuestionText(event) !== undefined;
+  const render = (part: string) =>
+    templates.render(
+      isQuestion ? `generals/_question/${part}` : resolveTemplate(general.name, part, templates),
+      context,
+    );
   return { system: render('system'), user: render('user') };
 }
 
@@ -161,7 +167,10 @@ function buildPayload(
   maxChars: number,
 ): { payload: string; cut: boolean; hidden: string } {
   const { type, subject, repository, actor, time, source, data } = event;
-  const { value, removed } = cleanJson({ type, subject, repository, actor, time, source, data });
+  const question = getQuestionText(event);
+  const { value, removed } = cleanJson(
+    question === undefined ? { type, subject, repository, actor, time, source, data } : { question, repository, time },
+  );
   const facts = redactJson(value, redact) as object;
   const hidden = formatRemovals(removed);
   for (const [index, limits] of TRUNCATION_LEVELS.entries()) {

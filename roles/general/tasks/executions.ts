@@ -124,7 +124,7 @@ export class Executions<J extends Job> {
     }
     if (isWait(outcome)) {
       this.#parts.breaker.succeeded(general.name);
-      return job.parked(outcome.wait);
+      return job.parked(outcome.wait, outcome.awaited);
     }
     const durationMs = runtime.monotonic() - startedAt;
     stats.add(general.name, durationMs, !outcome.ok);

@@ -4,7 +4,7 @@ import type { EventId, PeerId } from '../../../protocols/ids.ts';
 import type { Result } from '../../../protocols/result.ts';
 import type { Dispatcher } from '../../ports/dispatcher.ts';
 import type { Session, Sessions } from '../workflow/session.ts';
-import type { WaitKind } from '../workflow/waits.ts';
+import type { AwaitedChildren, WaitKind } from '../workflow/waits.ts';
 import type { Inbox, InboxTask } from './inbox.ts';
 import type { Job } from './job.ts';
 
@@ -33,6 +33,7 @@ export class InboxJob implements Job {
   #owner: PeerId;
   #hasBegun = false;
   #parkedFor: WaitKind | undefined;
+  #awaited: AwaitedChildren | undefined;
 
   constructor(task: InboxTask, parts: InboxJobParts) {
     this.task = task;
@@ -93,12 +94,17 @@ export class InboxJob implements Job {
     return this.#parkedFor;
   }
 
+  get awaited() {
+    return this.#awaited;
+  }
+
   /**
    * Keeps the task in the inbox with its lease renewed: it continues on this node, and its owner must not offer it to
    * others.
    */
-  parked(by: WaitKind): void {
+  parked(by: WaitKind, awaited?: AwaitedChildren): void {
     this.#parkedFor = by;
+    this.#awaited = awaited;
     this.heartbeat();
   }
 

@@ -3,7 +3,7 @@ import type { MeshEvent } from '../../../protocols/event.ts';
 import type { Result } from '../../../protocols/result.ts';
 import type { SessionOrders } from '../../replica/queries/session-orders.ts';
 import type { Session } from '../workflow/session.ts';
-import type { WaitKind } from '../workflow/waits.ts';
+import type { AwaitedChildren, WaitKind } from '../workflow/waits.ts';
 import type { TaskContext } from '../workflow/workflow.ts';
 import type { QueueItem } from './queue.ts';
 
@@ -16,7 +16,7 @@ export interface Job extends QueueItem {
   orders(): SessionOrders;
   /** Set while the job is parked. It blocks no other. */
   readonly parkedFor: WaitKind | undefined;
-  parked(by: WaitKind): void;
+  parked(by: WaitKind, awaited?: AwaitedChildren): void;
   /** Called right before the work. False: no execution is needed any more. */
   begin(): Promise<boolean>;
   done(result: Result): Promise<void>;

@@ -37,7 +37,9 @@ export class ParkedTasks {
   /** Call this with each committed record. */
   note(record: MeshRecord): void {
     if (record.type === 'session-order') for (const job of this.#findJobs(record)) this.#resume(job);
-    for (const [kind, { wakes }] of RULES) {
+    for (const [kind, { wakes, isNews }] of RULES) {
+      if (isNews?.(record))
+        for (const job of [...this.#parts.jobs.values()]) if (job.parkedFor === kind) this.poll(job);
       const target = wakes?.(record);
       if (target === undefined) continue;
       for (const job of this.#findJobs(target)) {
@@ -49,7 +51,8 @@ export class ParkedTasks {
 
   /** Call this with each heartbeat. */
   poll(job: InboxJob): void {
-    if (job.parkedFor !== undefined && WAITS[job.parkedFor].isOver?.(job.task, this.#parts)) this.#resume(job);
+    if (job.parkedFor !== undefined && WAITS[job.parkedFor].isOver?.(job.task, this.#parts, job.awaited))
+      this.#resume(job);
   }
 
   #resume(job: InboxJob): void {

@@ -1,5 +1,6 @@
 import type { ToolName } from '../../../protocols/manifest.ts';
 import type { ToolSpec } from '../../ports/model.ts';
+import { ASK_GENERAL } from './ask-general.ts';
 import { GREP, LINE_HISTORY } from './git-tools.ts';
 import { KUBE_EVENTS } from './node/kube/events.ts';
 import { KUBE_LOGS } from './node/kube/logs.ts';
@@ -36,6 +37,7 @@ export const TOOLS: Readonly<Record<BuiltInToolName, Tool>> = {
   prometheus_range: PROMETHEUS_RANGE,
   prometheus_rules: PROMETHEUS_RULES,
   recent_changes: RECENT_CHANGES,
+  ask_general: ASK_GENERAL,
   comment: COMMENT,
   review: REVIEW,
   label: LABEL,

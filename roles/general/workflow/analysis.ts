@@ -15,6 +15,7 @@ export type Analysis = Pick<
   | 'passed'
   | 'notes'
   | 'usage'
+  | 'childTokens'
   | 'review'
   | 'sealed'
   | 'sealedWith'

@@ -74,10 +74,10 @@ export class WorkflowRunner {
   }
 
   /** Saves a checkpoint even if the step before did not, so that the same execution can continue from here. */
-  async #park({ wait }: Wait, position: Checkpoint, session: Session | undefined): Promise<Wait> {
+  async #park({ wait, awaited }: Wait, position: Checkpoint, session: Session | undefined): Promise<Wait> {
     const { step, turn } = session?.position ?? {};
     if (step !== position.step || turn !== position.turn) await session?.save(position);
-    return { wait };
+    return { wait, ...(awaited && { awaited }) };
   }
 
   /**

@@ -1,6 +1,9 @@
 import type { EventId, SlotId } from '../../../protocols/ids.ts';
-import type { MeshRecord } from '../../../protocols/records/record.ts';
+import { isQuestionSubject } from '../../../protocols/question.ts';
+import type { MeshRecord, RecordType } from '../../../protocols/records/record.ts';
+import type { Runtime } from '../../ports/runtime.ts';
 import { type Tables, tableKey } from '../../ports/tables.ts';
+import { countEventRecords, listRecordPositions } from '../../replica/tables/record-positions.ts';
 import { getRow } from '../../replica/tables/rows.ts';
 
 interface TaskRef {
@@ -8,7 +11,16 @@ interface TaskRef {
   readonly slot: SlotId;
 }
 
+/** The children of a task that had not ended when it was parked. */
+export interface AwaitedChildren {
+  /** `records`: how many records about the event the task has seen. */
+  readonly events: readonly { readonly id: EventId; readonly records: number }[];
+  /** Wall clock at which the task goes on without them. */
+  readonly until: number;
+}
+
 export interface WaitParts {
+  readonly runtime: Pick<Runtime, 'wall'>;
   readonly tables: Pick<Tables, 'get'>;
   /** Whether the partner org has decided about the task. Default: yes. */
   readonly isDecided?: ((task: TaskRef) => boolean) | undefined;
@@ -19,15 +31,20 @@ export interface WaitRule {
   /** Returns the task, or the subject of the tasks, that a committed record wakes. */
   readonly wakes?: (record: MeshRecord) => TaskRef | { readonly subject: string } | undefined;
   /** Polled with each heartbeat, and when the task is parked. */
-  readonly isOver?: (task: TaskRef, parts: WaitParts) => boolean;
+  readonly isOver?: (task: TaskRef, parts: WaitParts, awaited?: AwaitedChildren) => boolean;
+  /** Whether a committed record is a reason to poll at once. */
+  readonly isNews?: (record: MeshRecord) => boolean;
 }
 
-export type WaitKind = 'pause' | 'approval' | 'partner' | 'run';
+export type WaitKind = 'pause' | 'approval' | 'partner' | 'run' | 'children';
 
 /** Parks the task, possibly for days and without holding a worker. When it resumes, the same step runs again. */
 export interface Wait {
   readonly wait: WaitKind;
+  readonly awaited?: AwaitedChildren;
 }
+
+const TASK_ENDS: readonly RecordType[] = ['done', 'dead', 'superseded'];
 
 /** No task resumes while an operator has paused its session, whatever it waits for. */
 export const WAITS: Readonly<Record<WaitKind, WaitRule>> = {
@@ -46,7 +63,25 @@ export const WAITS: Readonly<Record<WaitKind, WaitRule>> = {
     // The row of a replicated record may appear a little later than its commit.
     isOver: ({ eventId, slot }, { tables }) => getRow(tables, 'runs', tableKey(eventId, slot))?.ended !== undefined,
   },
+  children: {
+    isNews: (record) => 'eventId' in record && isQuestionSubject(record.eventId ?? ''),
+    // If another node has done the task meanwhile, its questions are never begun.
+    isOver: ({ eventId, slot }, parts, awaited) =>
+      awaited === undefined ||
+      haveChildrenEnded(awaited, parts) ||
+      listRecordPositions(eventId, parts.tables, { types: ['done'], slot }).length > 0,
+  },
 };
+
+/**
+ * Waits for all, because a session that resumes often without progress counts as crashing. An end counts only with the
+ * distribution behind it, which may come later: so a task that has seen the end resumes again only after more records.
+ */
+function haveChildrenEnded({ events, until }: AwaitedChildren, { tables, runtime }: WaitParts): boolean {
+  if (runtime.wall() >= until) return true;
+  const hasEnds = events.every(({ id }) => listRecordPositions(id, tables, { types: TASK_ENDS }).length > 0);
+  return hasEnds && events.some(({ id, records }) => countEventRecords(id, tables) > records);
+}
 
 export function isWait(value: unknown): value is Wait {
   return typeof value === 'object' && value !== null && 'wait' in value;

@@ -30,6 +30,8 @@ export interface ExplainFacts {
   readonly circuitsOf?: (general: string) => readonly (CircuitStatus | undefined)[];
   /** Tasks that wait for a person. */
   readonly awaited?: ReadonlyMap<SlotId, NonNullable<TaskView['awaits']>>;
+  /** Tasks that have asked other generals. */
+  readonly trees?: ReadonlyMap<SlotId, NonNullable<TaskView['tree']>>;
   /** What was decided about remarks for this event. */
   readonly judgements?: readonly Judgement[];
   /** Current owner of the subject; absent if there is none, or this node does not know it. */
@@ -50,6 +52,7 @@ export function buildExplainView(history: EventHistory, facts: ExplainFacts): Ex
     actor,
     title: event.data.lentTo?.sealed === undefined ? getEventTitle(event) : '',
     ...describeRequester(event),
+    ...describeQuestion(event),
     ...(event.data.truncated && { truncated: [...event.data.truncated] }),
     receivedAt: receivedAt ?? 0,
     receivedBy: position.origin,
@@ -75,6 +78,12 @@ function describeRequester({ data: { lentTo } }: MeshEvent): Pick<ExplainView, '
   if (lentTo === undefined) return {};
   const { org, task, general, rule, proof, peer } = lentTo;
   return { askedBy: { org, task, general, rule, ...(proof && peer && { peer }) } };
+}
+
+function describeQuestion({ causationid, data: { question } }: MeshEvent): Pick<ExplainView, 'question'> {
+  if (question === undefined) return {};
+  const { text, parent } = question;
+  return { question: { text, ...(parent && causationid && { parent: { eventId: causationid, ...parent } }) } };
 }
 
 function describeDecision({ distribution, distributedBy }: EventHistory): Partial<ExplainView> {
@@ -112,6 +121,7 @@ function toTaskView(task: Task, facts: ExplainFacts): TaskView {
   const waits = findWaitReason(task, facts);
   const run = runs.find((each) => each.slot === slot);
   const awaits = facts.awaited?.get(slot);
+  const tree = facts.trees?.get(slot);
   return {
     slot,
     general,
@@ -130,6 +140,7 @@ function toTaskView(task: Task, facts: ExplainFacts): TaskView {
     ...(effects.length > 0 && { effects: effects.map(toEffectView) }),
     ...(run && { run }),
     ...(awaits && { awaits }),
+    ...(tree && { tree }),
     ...(fix !== undefined && { fix }),
     ...(postponedUntil !== undefined && { putOffUntil: postponedUntil }),
     ...(waits && { waitsFor: waits }),

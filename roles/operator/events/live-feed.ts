@@ -161,6 +161,7 @@ const LISTS_BY_RECORD_TYPE: Readonly<Record<MeshRecord['type'], readonly LiveLis
   conversation: ['conversations', 'approvals'],
   'code-generation': [],
   'approval-asked': ['approvals'],
+  asked: ['tasks'],
   approval: ['approvals', 'tasks'],
   'session-order': ['sessions', 'runs'],
   kept: [],

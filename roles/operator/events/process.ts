@@ -1,6 +1,6 @@
 import { type ProcessReply, type ProcessRequest, SourceEventSchema } from '../../../protocols/api/mindos.ts';
 import { MeshError } from '../../../protocols/errors.ts';
-import { type Kind, KindSchema, type MeshEvent, MeshEventSchema } from '../../../protocols/event.ts';
+import { type Kind, type MeshEvent, MeshEventSchema } from '../../../protocols/event.ts';
 import { resolveGeneralName } from '../../../protocols/generals.ts';
 import type { Result } from '../../../protocols/result.ts';
 import { type ApiEventContext, eventFromSource, toMeshEvent } from './api-event.ts';
@@ -16,7 +16,7 @@ export function eventFromProcessRequest(
 ): MeshEvent {
   const meshEvent = MeshEventSchema.safeParse(data);
   if (meshEvent.success) return toMeshEvent(meshEvent.data, context);
-  const kind = KindSchema.safeParse(event_type);
+  const kind = SourceEventSchema.shape.type.safeParse(event_type);
   const normalized = kind.success ? undefined : normalize(event_type, data);
   return normalized ?? eventFromSource(toSourceEvent(kind.data ?? 'other', timestamp, data), context);
 }

@@ -1,5 +1,6 @@
 import type { MeshEvent } from '../../../protocols/event.ts';
 import { buildEventId } from '../../../protocols/ids.ts';
+import { buildQuestionId } from '../../../protocols/question.ts';
 
 export interface ReplayOptions {
   /** Makes the id of the new event unique. */
@@ -14,7 +15,18 @@ export interface ReplayOptions {
  */
 export function createReplayEvent(event: MeshEvent, { unique, to }: ReplayOptions): MeshEvent {
   const asked = to === undefined ? event.data.asked : { generals: [to] };
-  const { asked: _, ...data } = event.data;
+  const { asked: _, question, ...data } = event.data;
+  if (question !== undefined) {
+    // No task waits for this answer, so the terms of a parent do not apply.
+    const id = buildQuestionId(unique);
+    return {
+      ...event,
+      id,
+      subject: id,
+      causationid: event.id,
+      data: { ...data, asked, question: { text: question.text } },
+    };
+  }
   return {
     ...event,
     id: buildEventId('replay', unique),

@@ -31,6 +31,8 @@ export interface Offering {
   readonly answersQuestions?: boolean;
   /** The node has tools that see its cluster. */
   readonly hasTools?: boolean;
+  /** The node can read the questions of operators and generals. */
+  readonly knowsAsking?: boolean;
   /** The general is of this org, although its name has the form of a partner's. */
   readonly own?: true;
   /** Median duration of its last tasks, milliseconds. */

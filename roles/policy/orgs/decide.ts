@@ -1,5 +1,6 @@
 import type { BorderOffer } from '../../../protocols/border.ts';
 import type { MeshEvent } from '../../../protocols/event.ts';
+import { INTERNAL_QUESTION_TYPE } from '../../../protocols/node-tools.ts';
 import type { AcceptDecision, PolicyDenial, ShareDecision } from '../../ports/org-policy.ts';
 import { matchesName, matchesRepository } from '../../text/patterns/glob.ts';
 import { isSelected } from '../../text/patterns/selection.ts';
@@ -24,6 +25,10 @@ export function shareEvent(
       reason: 'another org sent this event, and such events are never passed on',
       fix: 'Ask that org to share it.',
     };
+  }
+  if (event.type === INTERNAL_QUESTION_TYPE) {
+    const reason = 'the question may quote what the tools of a node have returned';
+    return { allowed: false, reason, fix: 'Ask the partner yourself, with `mindmesh ask --partner`.' };
   }
   const verdict = decideShare(policy, toShareQuestion(org, general, event));
   if (!verdict.allowed) return verdict;
@@ -68,6 +73,7 @@ export function decideShare(policy: Policy, question: ShareQuestion): Verdict<Sh
         ...(repository !== '' && { repositories: repository }),
         generals: general,
         ...(isPrivate(question) && { private: true }),
+        ...(kind === 'question' && { fields: 'text' }),
       }),
   });
 }
@@ -111,10 +117,12 @@ function decide<R extends { readonly name: string }>(
 function findUnmetShareConditions(rule: ShareRule, question: ShareQuestion): string[] {
   const { kind, general, severity, labels } = question;
   const conditions = {
-    kinds: rule.kinds?.includes(kind),
+    // A general may quote in a question whatever it has read, so only a rule that says so shares one.
+    kinds: rule.kinds?.includes(kind) ?? kind !== 'question',
+    fields: kind !== 'question' || rule.fields.includes('text'),
     repositories: rule.repositories && isRepositorySelected(rule.repositories, question),
     generals: rule.generals?.includes(general),
-    labels: rule.labels && isSelected(rule.labels, labels, matchesName),
+    labels: rule.labels && kind !== 'question' && isSelected(rule.labels, labels, matchesName),
     severity: rule.severity && severity !== undefined && rule.severity.includes(severity),
     private: rule.private || !isPrivate(question),
   };

@@ -3,6 +3,7 @@ import { type SharedEvent, SharedEventSchema } from '../../../protocols/border.t
 import type { MeshEvent } from '../../../protocols/event.ts';
 import { computeDigest } from '../../../protocols/ids.ts';
 import { isObject } from '../../../protocols/json.ts';
+import { SHARED_QUESTION_TYPE } from '../../../protocols/question.ts';
 import { getItemSchema, getShape, unwrapSchema } from '../../../protocols/settings/shapes.ts';
 import { type Redact, redactJson } from '../../text/secrets/redact.ts';
 import { PART_BY_FIELD, type SharedPart } from './shared-parts.ts';
@@ -15,6 +16,7 @@ const MAX_CHARS = 256;
  * allowlist, so that a field that nobody thought of is never shared.
  */
 export function toSharedEvent(event: MeshEvent, parts: readonly SharedPart[], redact: Redact): SharedEvent {
+  if (event.data.question !== undefined) return toSharedQuestion(event, parts, redact);
   const isAllowed = (part: string) => part === 'title' || parts.some((each) => each === part);
   const data = copyShared(event.data, PART_BY_FIELD, SharedEventSchema.shape.data, isAllowed) ?? {};
   return SharedEventSchema.parse({
@@ -25,6 +27,13 @@ export function toSharedEvent(event: MeshEvent, parts: readonly SharedPart[], re
     ...(event.severity && { severity: event.severity }),
     data: redactJson({ ...pickFactsTitle(event), ...(isObject(data) ? data : {}) }, redact),
   });
+}
+
+/** A question leaves in a form that every build of a partner can read. */
+function toSharedQuestion(event: MeshEvent, parts: readonly SharedPart[], redact: Redact): SharedEvent {
+  const comment = { id: 0, body: event.data.question?.text ?? '', author: '', url: '' };
+  const plain = { ...event, kind: 'other', data: { comment, facts: { title: 'A question' } } } as const;
+  return { ...toSharedEvent(plain, parts, redact), type: SHARED_QUESTION_TYPE };
 }
 
 /**

@@ -42,6 +42,7 @@ const TEXT_FIELDS: { readonly [T in RecordType]: RecordFields<T> } = {
   conversation: ['analysis', 'text'],
   'code-generation': [],
   'approval-asked': ['what'],
+  asked: ['question'],
   approval: ['reason'],
   'session-order': ['text'],
   kept: [],

@@ -77,6 +77,7 @@ export function deriveTransitions(record: MeshRecord, { slots, hasRun = false }:
     case 'conversation':
     case 'code-generation':
     case 'approval-asked':
+    case 'asked':
     case 'approval':
     case 'kept':
     case 'card':

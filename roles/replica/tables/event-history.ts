@@ -121,6 +121,7 @@ export function getRecordEventId(record: MeshRecord): EventId | undefined {
     case 'run-admitted':
     case 'run-begun':
     case 'run-ended':
+    case 'asked':
     case 'settled':
       return record.eventId;
     // Checkpoints are large, and only the newest counts. So they are found through the table `sessions` and are not

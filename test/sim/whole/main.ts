@@ -1,6 +1,7 @@
 import { randomInt } from 'node:crypto';
 import { parseArgs } from 'node:util';
 import { withUsage } from '../../../scripts/with-usage.ts';
+import { biteAsking, runAskingSeries, tellAsking } from '../asking/asking-command.ts';
 import { biteOrgs, runOrgSeries, tellOrgs } from '../orgs/org-command.ts';
 import { KnownResults } from './known-results.ts';
 import { LIKELY_SEEDS, PLANTS, type Plant } from './plants.ts';
@@ -17,6 +18,7 @@ const USAGE = `npm run sim -- [--seeds 100] [--from 1] [--new 0] [--events 200] 
 npm run sim -- --seed N --story [--events 200] [--plant "no sync"] [--whole]
 npm run sim -- --teeth [--seeds 60] [--events 200] [--json]
 npm run sim -- --orgs 2 …                             two organisations that lend each other generals; without --events
+npm run sim -- --asking …                             generals that ask each other; without --events
 
 --new adds so many seeds in a row, from a place chosen at random and printed. Seeds that were clean with the same code are not run
 again, unless it says --fresh.
@@ -25,6 +27,9 @@ again, unless it says --fresh.
 const MAX_STORIES = 3;
 /** Range in which new seeds start: above any that people choose, but still short. */
 const NEW_FROM = { least: FIRST_SEED_WITH_LIES, below: 2 ** 32 - 1_000_000 } as const;
+
+const TWO_ORGS = { tell: tellOrgs, bite: biteOrgs, runSeries: runOrgSeries };
+const ASKING = { tell: tellAsking, bite: biteAsking, runSeries: runAskingSeries };
 
 async function main(): Promise<number> {
   const { values } = parseArgs({
@@ -42,22 +47,23 @@ async function main(): Promise<number> {
       fresh: { type: 'boolean', default: false },
       json: { type: 'boolean', default: false },
       orgs: { type: 'string', default: '1' },
+      asking: { type: 'boolean', default: false },
     },
   });
   const [from, events] = [Number(values.from), Number(values.events)];
   const { fresh, json, whole, seed } = values;
-  const hasTwoOrgs = values.orgs === '2';
+  const other = values.asking ? ASKING : values.orgs === '2' ? TWO_ORGS : undefined;
   if (seed !== undefined) {
     const one = { seed: Number(seed), whole, plant: values.plant };
-    return (await (hasTwoOrgs ? tellOrgs(one) : tellOne({ ...one, events }))) ? 0 : 1;
+    return (await (other ? other.tell(one) : tellOne({ ...one, events }))) ? 0 : 1;
   }
   if (values.teeth) {
     const tries = { from, seeds: Number(values.seeds ?? 60) };
-    return showTeeth(await (hasTwoOrgs ? biteOrgs(tries) : biteOne({ ...tries, events })), json);
+    return showTeeth(await (other ? other.bite(tries) : biteOne({ ...tries, events })), json);
   }
   const wanted = [...rowOf(from, Number(values.seeds ?? 100)), ...newSeeds(Number(values.new))];
   const series = { wanted, fresh, minutes: Number(values.minutes) };
-  const { summary, isGreen } = await (hasTwoOrgs ? runOrgSeries(series) : runMany({ ...series, events }));
+  const { summary, isGreen } = await (other ? other.runSeries(series) : runMany({ ...series, events }));
   return say(json ? `${JSON.stringify(summary)}\n` : `${tableOf(summary)}\n`, isGreen ? 0 : 1);
 }
 

@@ -12,6 +12,10 @@ export const PLANTS = [
 ] as const;
 export type Plant = (typeof PLANTS)[number];
 
+/** Those that only show where generals ask each other. */
+export const ASKING_PLANTS = ['waiting parent keeps its place'] as const;
+export type AskingPlant = (typeof ASKING_PLANTS)[number];
+
 /** Seeds that are tried first, because those before them rarely meet the fault that shows the bug. */
 export const LIKELY_SEEDS: Partial<Record<Plant, number>> = {
   'no sync': 5,

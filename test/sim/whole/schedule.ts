@@ -1,4 +1,5 @@
 import type { RoleName } from '../../../protocols/names.ts';
+import type { NodeCard } from '../../../protocols/presence.ts';
 import { type Chance, chanceOf } from './chance.ts';
 import { generateFaults, generateLies, generateOutages } from './generate-faults.ts';
 import type { Lie } from './liar.ts';
@@ -14,6 +15,8 @@ export interface NodeSpec {
   readonly offers: readonly string[];
   /** The node runs the next version, so that all others are one version behind. */
   readonly isNext?: boolean;
+  /** Replaces these fields of its card. */
+  readonly card?: Partial<NodeCard>;
 }
 
 /** A single webhook. */

@@ -1,5 +1,5 @@
 import { createDispatcher, type MeshDispatcher } from '../../../daemon/mesh/dispatch/dispatcher.ts';
-import type { Offer } from '../../../protocols/dispatch.ts';
+import type { Note, Offer } from '../../../protocols/dispatch.ts';
 import { errorMessage } from '../../../protocols/errors.ts';
 import { compareText, type Epoch, type LogId, type PeerId } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
@@ -42,7 +42,7 @@ import type { Outages } from './outages.ts';
 import { plantedDisk } from './planted-disk.ts';
 import { plantedJournal } from './planted-journal.ts';
 import { plantedLedger } from './planted-ledger.ts';
-import type { Plant } from './plants.ts';
+import type { AskingPlant, Plant } from './plants.ts';
 import type { Probe } from './probe.ts';
 import { ROUTES } from './routes.ts';
 import type { Mode } from './schedule.ts';
@@ -55,7 +55,7 @@ export interface SimNodeOptions {
   readonly mode: Mode;
   /** Milliseconds for which logs keep ended events. Undefined: forever. */
   readonly keepMs: number | undefined;
-  readonly plant?: Plant | undefined;
+  readonly plant?: Plant | AskingPlant | undefined;
 }
 
 /** Fixed parts that replace those derived from the seed. */
@@ -103,7 +103,9 @@ export interface SimNode {
  * Joins the parts of one node like daemon/node/core.ts and daemon/node/roles.ts; the world around them is simulated.
  */
 export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
-  const { card, mode, keepMs, plant } = options;
+  const { card, mode, keepMs } = options;
+  const keepsPlaces = options.plant === 'waiting parent keeps its place';
+  const plant = options.plant === 'waiting parent keeps its place' ? undefined : options.plant;
   const { disk, network, github, identity, probe, office } = parts;
   let isAlive = true;
   const log = troubleLog((phrase, facts) => isAlive && probe.trouble(card.name, phrase, facts));
@@ -176,7 +178,7 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
         { ...common, roster, dispatcher: observed(dispatcher, options, probe) },
       )
     : undefined;
-  if (orchestrator) late.note = (from, note) => orchestrator.note(from, note);
+  if (orchestrator) late.note = (from, note) => orchestrator.note(from, keepsPlaces ? withoutParking(note) : note);
   const asker = { cluster: card.cluster, aheadMs: parts.aheadMs };
   const engine = office
     ? { ...office.generals, forge: office.forge }
@@ -191,7 +193,7 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
   const general = effects
     ? new General(
         { self: card, generals: card.generals },
-        { ...common, dispatcher, ...engine, effects: effects.service, isReady },
+        { ...common, dispatcher, ...(card.knowsAsking && { roster }), ...engine, effects: effects.service, isReady },
       )
     : undefined;
   const publisher =
@@ -282,6 +284,10 @@ const HOME = 'us';
 export const SWEEP = { everyMs: 60_000, horizonMs: 3 * 86_400_000 } as const;
 /** Same value as in daemon/node/core.ts. */
 const HAND_ON_MS = 4_000;
+
+function withoutParking(note: Note): Note {
+  return note.type === 'running' ? { ...note, isParked: undefined } : note;
+}
 
 function lastEpoch(fresh: Epoch, earlier: readonly Epoch[]): Epoch {
   return [...earlier].sort(compareText).at(-1) ?? fresh;

@@ -12,7 +12,7 @@ import { Liar } from './liar.ts';
 import { FAIR, SimNetwork } from './network.ts';
 import { NEXT_VERSION } from './next-build.ts';
 import { Outages } from './outages.ts';
-import type { Plant } from './plants.ts';
+import type { AskingPlant, Plant } from './plants.ts';
 import type { Probe } from './probe.ts';
 import { EVERYWHERE } from './routes.ts';
 import type { Mode, NodeSpec } from './schedule.ts';
@@ -38,7 +38,7 @@ export interface WorldOptions {
   readonly seed: number;
   readonly mode: Mode;
   readonly keepMs?: number | undefined;
-  readonly plant?: Plant | undefined;
+  readonly plant?: Plant | AskingPlant | undefined;
   readonly office?: Office | undefined;
 }
 
@@ -161,7 +161,7 @@ export class World {
     }
   }
 
-  #host({ name, cluster, role, offers, isNext = false }: NodeSpec): Host {
+  #host({ name, cluster, role, offers, isNext = false, card: own }: NodeSpec): Host {
     const peer = peerNamed(name);
     const generals = offers.map((general) => ({
       name: general,
@@ -182,6 +182,7 @@ export class World {
       ...sweeps,
       ...(this.#options.office && role === 'general' && { writes: Object.keys(this.#options.office.adapters) }),
       version: isNext ? NEXT_VERSION : '0.1.0',
+      ...own,
     };
     const honest = this.#options.plant !== 'no sync';
     const disk = new SimDisk({ honest }, { clock: this.clock, chance: this.#chance.fork(`disk of ${name}`) });

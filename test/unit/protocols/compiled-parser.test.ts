@@ -41,6 +41,7 @@ const RECORDS: { readonly [T in RecordType]: Extract<MeshRecord, { type: T }> } 
   conversation: agent.conversationRecord(1),
   'code-generation': agent.codeGenerationRecord(1),
   'approval-asked': agent.approvalAskedRecord(1),
+  asked: agent.askedRecord(1),
   approval: agent.approvalRecord(1),
   kept: records.keptRecord(records.eventRecord(1)),
   lesson: agent.lessonRecord(),

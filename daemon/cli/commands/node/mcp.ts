@@ -37,6 +37,7 @@ function createMcpBackend(client: Promise<OperatorClient>): McpBackend {
     routes: async () => (await client).routes(),
     explain: async (id) => (await client).explain(id),
     schedule: async (task) => (await client).schedule(task),
+    ask: async (request) => (await client).ask(request),
     events: async (query) => (await client).page('events', query),
     runs: async (query) => (await client).page('runs', query),
     approvals: async (query) => (await client).page('approvals', query),

@@ -3,6 +3,7 @@ import { formatCause, formatUnreadFiles, toDisplayState } from '../../../../prot
 import type { Finding, Result } from '../../../../protocols/result.ts';
 import { runAction } from '../actions.ts';
 import { ActionButton } from '../parts/action-button.tsx';
+import { AskedQuestions } from '../parts/asked-questions.tsx';
 import { Effects } from '../parts/effects.tsx';
 import { Fix } from '../parts/fix.tsx';
 import { count, formatElapsed } from '../parts/format.ts';
@@ -69,6 +70,7 @@ export function EventTask({ eventId, task, names }: EventTaskProps) {
         )}
       </ul>
       {result && <TaskResult result={result} />}
+      {task.tree && <AskedQuestions tree={task.tree} />}
       {effects && <Effects effects={effects} />}
       <details>
         <summary>Node selection: {count(task.candidates.length, 'candidate')}</summary>

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { findOwner, listOrchestrators } from '../../../../roles/orchestrator/ownership.ts';
+import { findOwner, listOrchestrators, NO_OWNERS } from '../../../../roles/orchestrator/ownership.ts';
 import type { Member } from '../../../../roles/ports/roster.ts';
 import { cardOf, peerNamed, presenceOf } from '../../../fakes/cards.ts';
 
@@ -45,8 +45,13 @@ test('orchestrator / ownership / an orchestrator that leaves hands over only its
   const all = ['a', 'b', 'c'].map(peerNamed);
   const left = all.slice(0, 2);
   for (let i = 0; i < 100; i++) {
-    const before = findOwner(`acme/app#${i}`, all);
-    if (before !== all[2]) assert.equal(findOwner(`acme/app#${i}`, left), before);
+    const before = findOwner(`acme/app#${i}`, { all, ofQuestions: [] });
+    if (before !== all[2]) assert.equal(findOwner(`acme/app#${i}`, { all: left, ofQuestions: [] }), before);
   }
-  assert.equal(findOwner('acme/app#1', []), undefined);
+  assert.equal(findOwner('acme/app#1', NO_OWNERS), undefined);
+});
+
+test('orchestrator / ownership / a question belongs to an orchestrator that can read it', () => {
+  const owners = { all: ['a', 'b', 'c'].map(peerNamed), ofQuestions: [peerNamed('b')] };
+  for (let i = 0; i < 20; i++) assert.equal(findOwner(`question:${i}`, owners), peerNamed('b'));
 });

@@ -150,8 +150,8 @@ test('aggregator / event table / every listed action exists in the OpenAPI types
 });
 
 test('aggregator / event table / every kind is produced by some event', () => {
-  // People request runs on a node, without a webhook.
-  const given = new Set([...CASES.map(([, , kind]) => kind), 'run_requested']);
+  // People request runs and ask questions on a node, without a webhook.
+  const given = new Set([...CASES.map(([, , kind]) => kind), 'run_requested', 'question']);
   for (const { event, payload } of exampleWebhooks()) {
     const { action } = Object(payload);
     given.add(classifyEvent(findEventRule(event), typeof action === 'string' ? action : '', Object(payload)));

@@ -61,6 +61,7 @@ const ROUTED: Record<Kind, readonly string[]> = {
   // Kinds that no route can know.
   check_completed: ['general-purpose-general round_robin'],
   run_requested: ['general-purpose-general round_robin'],
+  question: ['general-purpose-general round_robin'],
   other: ['general-purpose-general round_robin'],
 };
 

@@ -99,6 +99,7 @@ const CASES: Readonly<Record<RecordType, readonly Case[]>> = {
   conversation: nothing(agents.conversationRecord(1)),
   'code-generation': nothing(agents.codeGenerationRecord(1)),
   'approval-asked': nothing(agents.approvalAskedRecord(1)),
+  asked: nothing(agents.askedRecord(1)),
   approval: nothing(agents.approvalRecord(1)),
 };
 

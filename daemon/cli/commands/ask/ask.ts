@@ -1,0 +1,45 @@
+import { buildAnswersView } from '../../../../protocols/api/answers.ts';
+import { parseDuration } from '../../../config/units.ts';
+import { getList, getString, usageError } from '../../args.ts';
+import { createChangeWaiter } from '../../client/change-waiter.ts';
+import { createClient } from '../../client/socket.ts';
+import type { CommandHandler } from '../../command.ts';
+import { EXIT, REVIEW_EXIT } from '../../exit-codes.ts';
+import { print } from '../../format.ts';
+import { createStepProgress } from '../../progress.ts';
+import { answersRendering } from '../../views/answers.ts';
+import { pickArgs, resolveActor } from '../requests.ts';
+
+const POLL_MS = 2_000;
+
+/** Puts a question, and prints the answers once all are there, the time is up, or ctrl-C is pressed. */
+export const run: CommandHandler = async (args, terminal) => {
+  const waitText = getString(args, 'wait') ?? '10m';
+  const waitMs = waitText === '0' ? 0 : parseDuration(waitText);
+  if (waitMs === undefined) throw usageError(`--wait takes a time like 30s or 10m, not ${waitText}`);
+  const client = await createClient(args, terminal);
+  const asked = await client.ask({
+    question: getList(args, 'question').join(' '),
+    clusters: getList(args, 'cluster'),
+    ...pickArgs(args, 'general', 'partner'),
+    ...resolveActor(args, terminal),
+  });
+  const load = async () => buildAnswersView(asked, await client.explain(asked.eventId));
+  const end = performance.now() + waitMs;
+  const ended = new AbortController();
+  const progress = createStepProgress(terminal);
+  // With the id, the answers can be found even if this command fails.
+  progress.step(`Asked ${asked.asked.join(', ')} (${asked.eventId})`);
+  let view = await load();
+  try {
+    const wait = createChangeWaiter(client, AbortSignal.any([ended.signal, terminal.interrupted()]));
+    const getRemaining = () => end - performance.now();
+    while (view.state === 'open' && getRemaining() > 0 && (await wait(Math.min(POLL_MS, getRemaining()))))
+      view = await load();
+  } finally {
+    ended.abort();
+    progress.end();
+  }
+  await print(view, answersRendering, args, terminal);
+  return view.state === 'complete' ? EXIT.ok : REVIEW_EXIT.incomplete;
+};

@@ -1,0 +1,58 @@
+import { toDisplayState } from '../incomplete.ts';
+import type { Answer } from '../result.ts';
+import type { AskedTree, AskResult } from './ask.ts';
+import type { ExplainView, TaskView } from './operator.ts';
+
+/** What `mindmesh ask` and the MCP tool `ask` show. */
+export interface AnswersView extends AskResult {
+  /** open: some may still answer · partial: some did not, or could not be asked. */
+  readonly state: 'open' | 'complete' | 'partial' | 'not-done';
+  readonly answers: readonly AnswerLine[];
+}
+
+export interface AnswerLine {
+  /** Such as `triage-general in eu`. */
+  readonly from: string;
+  readonly state: string;
+  readonly answer?: Answer;
+  /** Why there is no answer, or none yet. */
+  readonly problem?: string;
+  readonly tokens: number;
+  readonly costUsd: number;
+  /** The questions that it asked in turn. */
+  readonly children?: AskedTree['children'];
+}
+
+export function buildAnswersView(asked: AskResult, { tasks, waiting, settled }: ExplainView): AnswersView {
+  const pending = waiting.map(({ general, cluster, reason }) => {
+    const from = cluster === undefined ? general : `${general} in ${cluster}`;
+    return { from, state: 'waiting', problem: reason, tokens: 0, costUsd: 0 };
+  });
+  const answers = [...tasks.map((task) => toAnswerLine(task, asked)), ...pending];
+  const answered = answers.filter((line) => 'answer' in line).length;
+  const isComplete = answered === answers.length && asked.notAsked.length === 0;
+  // The end of an event may arrive before the records of its tasks.
+  const isOpen = settled === undefined || tasks.length === 0 || !tasks.every(hasEnded);
+  const state = isOpen ? 'open' : answered === 0 ? 'not-done' : isComplete ? 'complete' : 'partial';
+  return { ...asked, state, answers };
+}
+
+function hasEnded({ state }: TaskView): boolean {
+  return state === 'done' || state === 'dead' || state === 'superseded';
+}
+
+function toAnswerLine(task: TaskView, { asked }: AskResult): AnswerLine {
+  const { slot, state, result, dead, attempts, tree } = task;
+  const { promptTokens = 0, completionTokens = 0, costUsd = 0 } = result?.usage ?? {};
+  const isAnswered = result !== undefined && result.incomplete?.state !== 'not-done';
+  const unanswered = result && [result.answer.summary, result.incomplete?.problem].filter(Boolean).join(' ');
+  const problem = isAnswered ? undefined : (unanswered ?? dead ?? attempts.at(-1)?.error);
+  return {
+    // Only a question to several clusters has slots with their names.
+    from: slot.includes('@') ? slot.replace('@', ' in ') : (asked[0] ?? slot),
+    state: toDisplayState(state, result?.incomplete?.state),
+    ...(isAnswered && { answer: result.answer }),
+    ...(problem !== undefined && { problem }),
+    ...(tree ?? { tokens: promptTokens + completionTokens, costUsd }),
+  };
+}

@@ -1,0 +1,25 @@
+import * as z from 'zod';
+import { EventIdSchema, SlotIdSchema } from '../ids.ts';
+import { WIRE_VERSION } from '../names.ts';
+
+/** A task asks another general. Generals write no events, so an orchestrator turns this into the event `child` (W11). */
+export const AskedRecordSchema = z.object({
+  v: z.literal(WIRE_VERSION),
+  at: z.int().nonnegative(),
+  type: z.literal('asked'),
+  eventId: EventIdSchema,
+  slot: SlotIdSchema,
+  child: EventIdSchema,
+  question: z.string(),
+  /** For a general of a partner, the name under which it is offered here. */
+  general: z.string(),
+  /** Absent for a general of a partner. */
+  cluster: z.string().optional(),
+  /** Cluster of the node that asks. */
+  from: z.string(),
+  /** Absent for a general of a partner, which pays itself. */
+  tokens: z.int().nonnegative().optional(),
+  /** Wall clock. */
+  deadline: z.int().nonnegative(),
+});
+export type AskedRecord = z.infer<typeof AskedRecordSchema>;

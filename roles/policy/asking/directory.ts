@@ -1,0 +1,81 @@
+import { compareText } from '../../../protocols/ids.ts';
+import { borrowedName, isBorrowedName } from '../../../protocols/lent-work.ts';
+import type { NodeCard } from '../../../protocols/presence.ts';
+import type { Member } from '../../ports/roster.ts';
+
+/** A general in one cluster or at one partner. */
+export interface Addressee {
+  /** The name under which nodes offer it. */
+  readonly general: string;
+  readonly cluster?: string;
+  readonly partner?: string;
+  readonly specialisations: readonly string[];
+  /** What its nodes can see, such as `kubernetes`. */
+  readonly tools: readonly string[];
+  /** Why it cannot be asked now. */
+  readonly obstacle?: string;
+}
+
+export interface DirectoryFacts {
+  readonly org: string;
+  readonly members: readonly Member[];
+  /** Cards of nodes that may not have been heard of since this one started. */
+  readonly cards: readonly NodeCard[];
+  readonly isDisabled: (cluster: string, general: string) => boolean;
+}
+
+const AT = borrowedName('', '');
+
+/** Whether some node can turn a question into work. */
+export function canRouteQuestions({ org, members }: Pick<DirectoryFacts, 'org' | 'members'>): boolean {
+  return members.some(
+    ({ live, presence: { card } }) =>
+      live && card.org === org && card.knowsAsking === true && card.roles.includes('orchestrator'),
+  );
+}
+
+/** Lists the generals of an org by cluster, and those of its partners, sorted. */
+export function listAddressees({ org, members, cards, isDisabled }: DirectoryFacts): Addressee[] {
+  const nodes = [
+    ...members.map(({ live, presence }) => ({ card: presence.card, live })),
+    ...cards.filter(({ peer }) => members.every((each) => each.peer !== peer)).map((card) => ({ card, live: false })),
+  ];
+  const offers = nodes
+    .filter(({ card }) => card.org === org)
+    .flatMap(({ card, live }) =>
+      card.generals.map(({ name, specialisations, own }) => {
+        const partner = own !== true && isBorrowedName(name) ? parsePartner(name) : undefined;
+        const place = partner === undefined ? { cluster: card.cluster } : { partner };
+        const key = `${name} ${place.cluster ?? ''}`;
+        return { key, card, live, addressee: { general: name, ...place, specialisations } };
+      }),
+    );
+  const groups = [...Map.groupBy(offers, ({ key }) => key)].sort(([a], [b]) => compareText(a, b));
+  return groups.flatMap(([, group]) => {
+    const able = group.filter(({ card, live }) => live && card.knowsAsking === true);
+    const [first] = [...able, ...group];
+    if (first === undefined) return [];
+    const { addressee } = first;
+    const isOff = able.length > 0 && able.every(({ card }) => isDisabled(card.cluster, addressee.general));
+    const absence = group.some(({ live }) => live) ? 'its nodes run an older build' : 'none of its nodes is live';
+    const obstacle = isOff ? 'a person has disabled it' : able.length === 0 ? absence : undefined;
+    const tools = addressee.partner === undefined ? [...new Set(able.flatMap(({ card }) => card.tools ?? []))] : [];
+    return [{ ...addressee, tools, ...(obstacle !== undefined && { obstacle }) }];
+  });
+}
+
+/** Returns the org behind the name under which a partner's general is offered here. */
+export function parsePartner(general: string): string {
+  return general.slice(general.lastIndexOf(AT) + AT.length);
+}
+
+/** Returns the name of a general at its own org. */
+export function getOwnName({ general, partner }: Pick<Addressee, 'general' | 'partner'>): string {
+  return partner === undefined ? general : general.slice(0, general.lastIndexOf(AT));
+}
+
+/** Returns `triage-general in eu`, or `security-general at globex`. */
+export function formatAddressee(addressee: Pick<Addressee, 'general' | 'cluster' | 'partner'>): string {
+  const { cluster, partner } = addressee;
+  return `${getOwnName(addressee)} ${partner === undefined ? `in ${cluster}` : `at ${partner}`}`;
+}

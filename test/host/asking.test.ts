@@ -1,0 +1,139 @@
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { after, before, describe, it } from 'node:test';
+import { DevMesh } from '../../daemon/dev/mesh.ts';
+import type { DevNode } from '../../daemon/dev/plan.ts';
+import { releasedDaemon } from '../../scripts/released-daemon.ts';
+import { daemonOfRelease } from '../../scripts/surface/daemon-of-release.ts';
+import { type Mind, type ModelServer, startModelServer } from '../support/model-servers/model-server.ts';
+import { openAi } from '../support/model-servers/openai.ts';
+import { waitFor } from '../support/wait-for.ts';
+
+const LAUNCHER = { command: process.execPath, args: [resolve(import.meta.dirname, '../surface/either-build.js')] };
+/** Both daemons may have to be built first. */
+const BUILD_MS = 400_000;
+const SETTLE_MS = 100_000;
+/** Only the general in `eu` knows it. */
+const CAUSE = 'postgres-0 is out of memory';
+
+function node(name: string, role: DevNode['role'], cluster: string): DevNode {
+  const generals = role === 'general' ? ['triage-general'] : [];
+  return { name, role, cluster, region: 'test', generals, preferredPort: 0 };
+}
+
+const NODES = [
+  node('orchestrator', 'orchestrator', 'us'),
+  node('old-orchestrator', 'orchestrator', 'us'),
+  node('us', 'general', 'us'),
+  node('eu', 'general', 'eu'),
+  node('old-general', 'general', 'ap'),
+];
+
+describe('generals of this build that ask each other, beside an orchestrator and a general of b05bbc6', () => {
+  let mesh: DevMesh;
+  let dir: string;
+  let server: ModelServer;
+  let files: { readonly old: string; readonly now: string };
+  /** The general in `eu` answers once this resolves. */
+  let gate = Promise.resolve();
+
+  /** Asks all other clusters, and can say only what they answered. */
+  const mind: Mind = async ({ text, tools, isToldResults }) => {
+    const answer = (summary: string) => ({ value: { summary, findings: [], recommendations: [], confidence: 0.9 } });
+    if (text.includes('in cluster eu.')) return gate.then(() => answer(CAUSE));
+    if (isToldResults) return answer(text.includes(CAUSE) ? `In eu, ${CAUSE}.` : 'Nobody knows.');
+    if (!tools.includes('ask_general')) return answer('I cannot ask.');
+    return { calls: [{ name: 'ask_general', arguments: '{"question":"Is the database up?","cluster":"*"}' }] };
+  };
+
+  before(
+    async () => {
+      const [old, now] = [await daemonOfRelease('b05bbc6'), await releasedDaemon()];
+      files = { old: old.args[0] ?? '', now: now.args[0] ?? '' };
+      server = await startModelServer(openAi, mind);
+      dir = await mkdtemp(join(tmpdir(), 'mindmesh-asking-'));
+      const env = { OPENAI_API_KEY: 'key', OPENAI_BASE_URL: server.url };
+      const overrides = { model: { name: 'gpt-5.6-luna' } };
+      mesh = await DevMesh.prepare({ dir, preferPorts: false, launcher: LAUNCHER, nodes: NODES, env, overrides });
+      for (const { name } of NODES) start(name);
+      await mesh.waitUntilReady();
+    },
+    { timeout: BUILD_MS },
+  );
+  after(async () => {
+    await mesh?.stop();
+    await server?.close();
+    await rm(dir, { recursive: true, force: true });
+  });
+
+  it('host / asking / mindmesh ask prints what another cluster knows, and explain shows the tree', async () => {
+    const { code, stdout } = await run('ask', 'why is checkout slow?');
+    assert.equal(code, 0, stdout);
+    assert.match(
+      stdout,
+      new RegExp(`^triage-general in us\n  In eu, ${CAUSE}\\.\n  Also asked: triage-general in eu\\.`),
+    );
+    const explained = await run('explain', /question:\w+/.exec(stdout)?.[0] ?? '');
+    assert.match(
+      explained.stdout,
+      /asked triage-general in eu: done, \d+ tokens.*\n.*\? Is the database up\?\n.*= postgres-0/,
+    );
+    assert.match(explained.stdout, /in all \d+ tokens/);
+  });
+
+  it('host / asking / the older build owns no question, answers none, and stays ready', async () => {
+    const refused = await run('ask', 'and here?', '--cluster', 'ap');
+    assert.equal(refused.code, 3);
+    assert.match(refused.stderr, /triage-general in ap cannot be asked, because its nodes run an older build/);
+    const client = mesh.client('orchestrator');
+    // By hash, half of them would belong to the older orchestrator.
+    const asked = await Promise.all([1, 2, 3, 4, 5, 6].map((n) => client.ask({ question: `${n}?`, clusters: ['eu'] })));
+    for (const { eventId } of asked) {
+      const { distributedBy, settled } = await waitForEnd(eventId);
+      assert.deepEqual([distributedBy, settled?.outcome], [mesh.node('orchestrator').peer, 'done']);
+    }
+    assert.ok(server.requests.every(({ body }) => !JSON.stringify(body).includes('in cluster ap.')));
+    for (const name of ['old-orchestrator', 'old-general']) assert.equal((await mesh.status(name)).ready, true, name);
+  });
+
+  it('host / asking / after kill -9 of the waiting parent and of the orchestrator, one child has answered it', async () => {
+    const opened = Promise.withResolvers<void>();
+    gate = opened.promise;
+    const waiting = await run('ask', 'why is search slow?', '--wait', '0', '-o', 'json');
+    assert.equal(waiting.code, 6);
+    const { eventId } = JSON.parse(waiting.stdout);
+    const listChildren = async () =>
+      (await mesh.client('orchestrator').explain(eventId)).tasks[0]?.tree?.children ?? [];
+    await waitFor('the child to run', async () => (await listChildren())[0]?.state === 'running', SETTLE_MS);
+    const killed = ['us', 'orchestrator'].map((name) => ({ name, child: mesh.child(name) }));
+    for (const { child } of killed) child?.signal('SIGKILL');
+    await Promise.all(killed.map(({ child }) => child?.exited));
+    opened.resolve();
+    for (const { name } of killed) start(name);
+    const { tasks } = await waitForEnd(eventId);
+    assert.equal(tasks[0]?.result?.answer.summary, `In eu, ${CAUSE}.`);
+    assert.equal((await listChildren()).length, 1);
+  });
+
+  function start(name: string): void {
+    mesh.start(name, { MINDMESH_BUILD: name.startsWith('old-') ? files.old : files.now });
+  }
+
+  function waitForEnd(eventId: string) {
+    const probe = async () => {
+      const view = await mesh.client('orchestrator').explain(eventId);
+      return view.settled && view;
+    };
+    return waitFor(`the end of ${eventId}`, probe, SETTLE_MS);
+  }
+
+  function run(...args: string[]): Promise<{ code: unknown; stdout: string; stderr: string }> {
+    const line = [files.now, ...args, '--socket', mesh.sockets.orchestrator ?? ''];
+    return new Promise((done) =>
+      execFile(process.execPath, line, (error, stdout, stderr) => done({ code: error?.code ?? 0, stdout, stderr })),
+    );
+  }
+});
