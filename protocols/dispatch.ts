@@ -14,6 +14,10 @@ export const STRATEGIES = ['broadcast', 'round_robin', 'load_balanced', 'capabil
 export const StrategySchema = z.enum(STRATEGIES);
 export type Strategy = z.infer<typeof StrategySchema>;
 
+/** `learned` chooses among the generals of a route by their outcomes. Records show it as `load_balanced`. */
+export const RouteStrategySchema = z.enum([...STRATEGIES, 'learned']);
+export type RouteStrategy = z.infer<typeof RouteStrategySchema>;
+
 /**
  * What an event means for code that the mesh develops. begins: the text of an issue now has both label and approval,
  * which only one event of each text completes · reviewed: someone who may approve has commented on the pull request ·
@@ -43,6 +47,8 @@ export const OfferSchema = z.object({
   attempts: z.int().nonnegative(),
   /** Wall-clock time after which the task is no longer tried. */
   deadline: z.int().nonnegative(),
+  /** `PROVIDER/MODEL` of a variant: the only model to ask. */
+  model: z.string().optional(),
   event: MeshEventSchema,
 });
 export type Offer = z.infer<typeof OfferSchema>;

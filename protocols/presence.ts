@@ -53,6 +53,8 @@ export const NodeCardSchema = z.object({
   tools: z.array(z.string()).optional(),
   /** The node can read and route the questions of operators and generals. Absent: it runs an older build. */
   knowsAsking: z.literal(true).optional(),
+  /** Models that its generals can ask, as `PROVIDER/MODEL`. Absent: it runs an older build, which knows no variants. */
+  models: z.array(z.string()).optional(),
   /** Version of the build. */
   version: z.string(),
   /** Commit of the build. Absent: an older build, or one without git. */

@@ -21,7 +21,7 @@ export function findSettingsConcerns(settings: Settings, offered: readonly strin
 }
 
 function checkBudgetGenerals({ model, generals, routes }: Settings, offered: readonly string[]): Concern[] {
-  const routed = routes.flatMap((route) => route.generals);
+  const routed = routes.flatMap((route) => [route, ...(route.variants ?? [])]).flatMap(({ generals = [] }) => generals);
   const known = [...[...GENERALS, ...generals].map(({ name }) => name), ...routed, ...offered];
   return Object.keys(model.budgets.generals)
     .filter((name) => !known.includes(resolveGeneralName(name.toLowerCase())))

@@ -1,5 +1,6 @@
 import { type RoleName, SOURCES, type Source } from '../../protocols/names.ts';
 import type { Settings } from './config.ts';
+import { checkLearningRoutes } from './route-checks.ts';
 import { listEnabledWrites } from './sections/effects.ts';
 
 /** A conflict between keys that are each valid on their own. */
@@ -31,6 +32,7 @@ export function crossCheck(settings: Settings, sharingRoles: readonly RoleName[]
     ...checkEffects(settings),
     ...checkRuns(settings),
     ...checkRetention(settings),
+    ...checkLearningRoutes(settings),
   ];
 }
 

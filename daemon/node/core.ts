@@ -44,6 +44,7 @@ import { openStore, type Store } from '../store/level.ts';
 import { createIntroductionStep } from './introduction.ts';
 import type { LifecycleStep } from './lifecycle.ts';
 import { composeMembership, createLoggedCredentials, type OrgMembership } from './membership.ts';
+import { listModelIds } from './model-plan.ts';
 import { describeChannels } from './notice-channels.ts';
 import { composeOverlay } from './overlay.ts';
 import { composePlatform } from './platform.ts';
@@ -366,6 +367,7 @@ async function buildCard(
     knowsCodes: true,
     opensTexts: true,
     readsKept: true,
+    models: offers.length > 0 ? listModelIds(config.model) : [],
     version,
     ...(commit !== undefined && { commit }),
   };

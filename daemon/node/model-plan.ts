@@ -80,6 +80,11 @@ export function listConfiguredProviders(config: ModelConfig): readonly Configure
   return [...(isConfigured ? [own] : []), ...others];
 }
 
+/** Returns every model that a node can ask, as `PROVIDER/MODEL`. */
+export function listModelIds(config: ModelConfig): string[] {
+  return listConfiguredProviders(config).flatMap(({ models }) => models.map(modelIdOf));
+}
+
 /** Returns the section's model and the models of its provider that `classes` names. */
 function listOwnModelNames({ provider, name, classes }: ModelConfig): readonly string[] {
   const named = [...(classes.small ?? []), ...(classes.large ?? [])].filter((each) => each.startsWith(`${provider}/`));
@@ -97,7 +102,7 @@ export function buildModelPlan(
     return names?.flatMap((name) => all.filter(({ provider, model }) => `${provider}/${model}` === name));
   };
   const small = resolveNames(classes.small) ?? first;
-  return { classes: { small, large: resolveNames(classes.large) ?? small }, escalateBelow: classes.escalateBelow };
+  return { classes: { small, large: resolveNames(classes.large) ?? small }, escalateBelow: classes.escalateBelow, all };
 }
 
 /**

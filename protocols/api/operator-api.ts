@@ -2,6 +2,7 @@ import { ASK_ENDPOINTS } from './ask.ts';
 import { AUDIT_ENDPOINTS } from './audit.ts';
 import { DOCTOR_ENDPOINTS } from './doctor.ts';
 import type { Calls, Endpoints, PagedName, PageOf } from './endpoint.ts';
+import { EXPERIMENT_ENDPOINTS } from './experiments.ts';
 import { LENT_ENDPOINTS } from './lent.ts';
 import { NODE_ENDPOINTS } from './operator.ts';
 import { OUTCOME_ENDPOINTS } from './outcomes.ts';
@@ -21,6 +22,7 @@ export const OPERATOR_API = {
   ...RUN_ENDPOINTS,
   ...USAGE_ENDPOINTS,
   ...OUTCOME_ENDPOINTS,
+  ...EXPERIMENT_ENDPOINTS,
   ...AUDIT_ENDPOINTS,
   ...TOKEN_ENDPOINTS,
   ...LENT_ENDPOINTS,

@@ -5,6 +5,7 @@ import { EventIdSchema, PeerIdSchema, SlotIdSchema } from '../ids.ts';
 import { ROLES } from '../names.ts';
 import { GeneralLoadSchema } from '../presence.ts';
 import { CandidateSchema } from '../records/record.ts';
+import { VariantSchema, WeighingSchema } from '../records/trial-records.ts';
 import { IncompleteSchema, ResultSchema } from '../result.ts';
 import { JudgementSchema } from '../verdicts.ts';
 import { AskedTreeSchema } from './ask.ts';
@@ -54,6 +55,8 @@ export type VersionView = z.infer<typeof VersionViewSchema>;
 const nameFields = { names: z.record(z.string(), z.string()).optional() };
 /** Why a general was chosen, where several rules matched. */
 const routingFields = { rule: z.string().optional(), strategy: z.string().optional(), priority: z.string().optional() };
+/** The variants of the subject, and the weights of the strategy `learned`. Absent when there are none. */
+const learningFields = { variants: z.array(VariantSchema).optional(), weighings: z.array(WeighingSchema).optional() };
 const WaitingGeneralSchema = z.object({
   general: z.string(),
   cluster: z.string().optional(),
@@ -210,6 +213,8 @@ export const RouteViewSchema = z.object({
   asOpened: z.literal(true).optional(),
   /** The event goes to one general of the list: the first that a node offers. */
   oneOf: z.literal(true).optional(),
+  /** Its subjects are split between these. */
+  variants: z.array(VariantSchema.extend({ weight: z.int() })).optional(),
   strategy: z.string(),
   priority: z.string(),
   origin: z.enum(['default', 'file']),
@@ -222,6 +227,7 @@ export const RouteTestViewSchema = z.object({
   subject: z.string(),
   rules: z.array(z.string()),
   strategy: z.string(),
+  ...learningFields,
   slots: z.array(z.object({ slot: SlotIdSchema, ...routingFields, candidates: z.array(CandidateSchema) })),
   waiting: z.array(WaitingGeneralSchema),
   ...nameFields,
@@ -340,6 +346,7 @@ export const ExplainViewSchema = z.object({
   revision: z.int().optional(),
   distributedAt: z.int().optional(),
   distributedBy: z.string().optional(),
+  ...learningFields,
   /** Trust level of the actor when the event was routed. */
   trust: z.string().optional(),
   /** The comment has `/mindmesh review` or `/mindmesh why`, but its author is not authorised. */

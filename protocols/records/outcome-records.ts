@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { WIRE_VERSION } from '../names.ts';
+import { TrialSchema } from './trial-records.ts';
 
 /**
  * What may become of a remark. Each happens to it once at most, and none excludes another. rejected: by the check of
@@ -46,6 +47,8 @@ export const OutcomesRecordSchema = z.object({
   at,
   type: z.literal('outcomes'),
   remarks: z.array(RemarkOutcomesSchema),
+  /** What became of the tasks of variants. */
+  trials: z.array(TrialSchema).optional(),
 });
 export type OutcomesRecord = z.infer<typeof OutcomesRecordSchema>;
 

@@ -18,6 +18,7 @@ import {
   RunEndedRecordSchema,
   RunRequestedRecordSchema,
 } from './run-records.ts';
+import { VariantSchema, WeighingSchema } from './trial-records.ts';
 
 /**
  * Records that nodes write into their logs. Replication treats them as opaque bytes. Projections and roles decode them,
@@ -100,7 +101,13 @@ export const CandidateSchema = z.object({
 export type Candidate = z.infer<typeof CandidateSchema>;
 
 /** The rule that chose a general. Several may match one event, each with its own strategy. */
-const routingFields = { rule: z.string().optional(), strategy: z.string().optional(), priority: z.string().optional() };
+const routingFields = {
+  rule: z.string().optional(),
+  strategy: z.string().optional(),
+  priority: z.string().optional(),
+  /** `PROVIDER/MODEL` of a variant: only nodes that have it get the task. */
+  model: z.string().optional(),
+};
 
 const SlotPlanSchema = z.object({
   slot: SlotIdSchema,
@@ -161,6 +168,10 @@ const DistributionRecordSchema = z.object({
     .optional(),
   /** The event is a question to answer. An older general would take it for a change to review, and gets no offer. */
   isQuestion: z.literal(true).optional(),
+  /** The variant of each matching route that has some. */
+  variants: z.array(VariantSchema).optional(),
+  /** How each matching route with the strategy `learned` chose its generals. */
+  weighings: z.array(WeighingSchema).optional(),
   /** Reviewers without a slot, because they review this head for another event or have done so. */
   reviewedFor: z.array(z.object({ general: z.string(), rule: z.string(), eventId: EventIdSchema })).optional(),
 });
@@ -178,6 +189,8 @@ const AcceptedRecordSchema = z.object({
   number: z.int().nonnegative(),
   priority: z.string(),
   owner: PeerIdSchema,
+  /** As in the offer. */
+  model: z.string().optional(),
   event: MeshEventSchema.optional(),
   /** This execution begins at once, as if `started` followed, unless `handed-back` does. Absent: the task waits. */
   attempt: z.int().positive().optional(),

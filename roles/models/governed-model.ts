@@ -20,7 +20,7 @@ import type { Budgets } from './budget.ts';
 import { CacheWarmup } from './cache-warmup.ts';
 import { ContextWindows } from './context-windows.ts';
 import { FormatBreaker } from './format-breaker.ts';
-import { getEscalationChain, type ModelChoice, type ModelPlan, modelIdOf } from './model-plan.ts';
+import { getEscalationChain, type ModelChoice, type ModelPlan, modelIdOf, narrowPlan } from './model-plan.ts';
 import { askModel, type OneModelParts } from './one-model.ts';
 import { PaidCalls } from './paid-calls.ts';
 import { Retirements } from './retirements.ts';
@@ -94,8 +94,9 @@ export class GovernedModel implements Model {
     return this.#retirements.soon;
   }
 
-  promptTokens(modelClass: ModelClass): number {
-    const choices = [...this.#plan.classes[modelClass], ...getEscalationChain(modelClass, this.#plan)];
+  promptTokens(modelClass: ModelClass, model?: string): number {
+    const plan = narrowPlan(this.#plan, model);
+    const choices = [...plan.classes[modelClass], ...getEscalationChain(modelClass, plan)];
     return Math.min(...choices.map((choice) => this.#windows.promptTokens(choice)));
   }
 
@@ -120,9 +121,10 @@ export class GovernedModel implements Model {
   }
 
   async #askWithEscalation<T>(turn: Turn<T>): Promise<TurnReply<T> | ChainFailure> {
-    const { modelClass } = turn.request;
-    const above = getEscalationChain(modelClass, this.#plan);
-    const first = await this.#askChain(this.#plan.classes[modelClass], turn);
+    const { modelClass, model } = turn.request;
+    const plan = narrowPlan(this.#plan, model);
+    const above = getEscalationChain(modelClass, plan);
+    const first = await this.#askChain(plan.classes[modelClass], turn);
     if (!('errors' in first)) return this.#isUnsure(first) ? this.#secondOpinion(first, above, turn) : first;
     const isUnusable = first.errors.some((error) => hasCode(error, 'model-nonsense') || hasCode(error, 'model-cut'));
     if (!isUnusable || above.length === 0) return first;

@@ -16,8 +16,8 @@ export class MaskingModel implements Model {
     return this.#model.problem;
   }
 
-  promptTokens(modelClass: ModelClass): number {
-    return this.#model.promptTokens?.(modelClass) ?? Number.POSITIVE_INFINITY;
+  promptTokens(modelClass: ModelClass, model?: string): number {
+    return this.#model.promptTokens?.(modelClass, model) ?? Number.POSITIVE_INFINITY;
   }
 
   turn<T>(request: TurnRequest<T>): Promise<TurnReply<T>> {

@@ -33,6 +33,16 @@ export interface ModelPlan {
   readonly classes: Readonly<Record<ModelClass, readonly ModelChoice[]>>;
   /** If an answer of the small class is less confident (0–1), the large class is asked. 0: never. */
   readonly escalateBelow: number;
+  /** Every model that a request may name. Default: those of the classes. */
+  readonly all?: readonly ModelChoice[];
+}
+
+/** Returns the plan for a request that may name its model. Fallback or escalation would falsify an experiment. */
+export function narrowPlan(plan: ModelPlan, model: string | undefined): ModelPlan {
+  if (model === undefined) return plan;
+  const { classes, all = [...classes.small, ...classes.large] } = plan;
+  const only = all.filter((choice) => modelIdOf(choice) === model).slice(0, 1);
+  return { ...plan, classes: { small: only, large: only } };
 }
 
 /** Returns the models of the large class that the given class does not have itself. */

@@ -23,6 +23,7 @@ export function buildStatusView(facts: SelfFacts, members: readonly Member[], he
   const {
     generals: _,
     knowsAsking: _knowsAsking,
+    models: _models,
     opensTexts: _opensTexts,
     readsKept: _readsKept,
     answersQuestions: _answers,
@@ -58,6 +59,7 @@ export interface RouteFacts {
   readonly alsoAsk?: readonly string[];
   readonly asOpened?: true;
   readonly oneOf?: true;
+  readonly variants?: RouteView['variants'];
   readonly strategy: string;
   readonly priority: string;
   readonly origin: 'default' | 'file';
@@ -74,7 +76,7 @@ export function buildRouteViews(routes: readonly RouteFacts[], unrouted: string)
     origin: 'default',
   };
   return [...routes, last].map(
-    ({ name, match, except, generals, orgs, alsoAsk, asOpened, oneOf, strategy, priority, origin }) => ({
+    ({ name, match, except, generals, orgs, alsoAsk, asOpened, oneOf, variants, strategy, priority, origin }) => ({
       name,
       match: toMatchView(match),
       ...(except && { except: except.map((each) => toMatchView({ ...each })) }),
@@ -83,6 +85,7 @@ export function buildRouteViews(routes: readonly RouteFacts[], unrouted: string)
       ...(alsoAsk && { alsoAsk: [...alsoAsk] }),
       ...(asOpened && { asOpened }),
       ...(oneOf && { oneOf }),
+      ...(variants && { variants }),
       strategy,
       priority,
       origin,

@@ -11,7 +11,7 @@ import { type Tables, tableKey } from '../ports/tables.ts';
 import { getRow, rangeRows } from '../replica/tables/rows.ts';
 import { LoadEstimate } from './load-estimate.ts';
 import { listOwners, NO_OWNERS, type Owners } from './ownership.ts';
-import { findUnavailableReason, hasRoom, type Offering } from './routing/offering.ts';
+import { findUnavailableReason, hasRoom, type Offering, requireModel } from './routing/offering.ts';
 
 export interface ClusterViewParts {
   readonly tables: Tables;
@@ -138,8 +138,9 @@ export class ClusterView {
     return offers.length === 0 || offers.some(({ reviews }) => reviews === true);
   }
 
-  canTake(offering: Offering): boolean {
-    return findUnavailableReason(offering, this.#self.org) === undefined;
+  /** @param model the model that the task needs */
+  canTake(offering: Offering, model?: string): boolean {
+    return findUnavailableReason(requireModel(offering, model), this.#self.org) === undefined;
   }
 
   /** True if some node can take work of this general now, in the given cluster or in any. */
@@ -157,7 +158,8 @@ export class ClusterView {
     const listTargets = (general: string) =>
       this.#listAliases(general).flatMap((name) => {
         const available = this.offerings(name).filter((each) => this.canTake(each));
-        return available.map((each) => (name === general ? formatTarget(each) : `${name} in ${each.cluster}`));
+        if (name !== general) return available.map((each) => `${name} in ${each.cluster}`);
+        return available.flatMap((each) => [formatTarget(each), ...listModelTargets(each)]);
       });
     return new Map([...generals].map((general) => [general, [...new Set(listTargets(general))].sort().join(' ')]));
   }
@@ -242,7 +244,7 @@ export class ClusterView {
   }
 
   #staticFields(
-    { peer, name, cluster, region, org, tools = [], opensTexts, knowsAsking, answersQuestions }: NodeCard,
+    { peer, name, cluster, region, org, tools = [], opensTexts, knowsAsking, answersQuestions, models }: NodeCard,
     { name: general, specialisations, own }: OfferedGeneral,
   ) {
     const status = getRow(this.#parts.tables, 'generals', tableKey(cluster, general))?.status ?? 'active';
@@ -258,6 +260,7 @@ export class ClusterView {
       ...(answersQuestions && { answersQuestions }),
       ...(tools.length > 0 && { hasTools: true }),
       ...(knowsAsking && { knowsAsking }),
+      ...(models && { models }),
       ...(own && { own }),
     };
   }
@@ -271,6 +274,11 @@ function formatTarget({ cluster, opensTexts, knowsAsking, answersQuestions }: Of
   if (opensTexts !== true) return `older builds in ${cluster}`;
   const build = knowsAsking === true ? `${cluster} with asking` : cluster;
   return answersQuestions === true ? `${build} with answers` : build;
+}
+
+/** A cluster's first node with a model is a change for the tasks of variants that wait for it. */
+function listModelTargets({ cluster, models = [] }: Offering): string[] {
+  return models.map((model) => `${model} in ${cluster}`);
 }
 
 function isSlot(general: string, cluster: string): boolean {

@@ -218,8 +218,9 @@ export class EventWorker {
       if (event.endings.get(task.slot)?.type === 'superseded') continue;
       const deadline = Math.max(distribution.deadline, (task.retried?.at ?? 0) + this.#options.deadlineMs);
       const isReview = distribution.review?.generals.some((general) => isSlotOfGeneral(task.plan, general)) === true;
+      const { model } = task.plan;
       this.#parts.scheduler.update(
-        { eventId: event.id, subject, number, deadline, ...(isQuestion && { isQuestion }) },
+        { eventId: event.id, subject, number, deadline, ...(isQuestion && { isQuestion }), ...(model && { model }) },
         task,
         {
           ...(head && !isReview && { head }),

@@ -32,6 +32,7 @@ import { Planner, type SharingPredicate } from './planner.ts';
 import { PullWatch } from './repairs/pull-watch.ts';
 import { OwedReviews } from './reviews/owed-reviews.ts';
 import { Reviews } from './reviews/reviews.ts';
+import { RouteLearner } from './routing/learning/route-learner.ts';
 import { mergeRoutes, type Route } from './routing/routes.ts';
 import { ActDeduplicator } from './same-act.ts';
 import { SubjectNumbers } from './subject-numbers.ts';
@@ -96,6 +97,7 @@ export class Orchestrator {
   readonly #clusterView: ClusterView;
   readonly #numbers: SubjectNumbers;
   readonly #planner: Planner;
+  readonly #learner: RouteLearner;
   readonly #reviews: Reviews;
   readonly #events: OpenEvents;
   readonly #scheduler: TaskScheduler;
@@ -132,9 +134,20 @@ export class Orchestrator {
     });
     const people = new PeopleCommands(options.people ?? {}, { journal, tables, awaited });
     const reviews = new Reviews(options.people ?? {}, { journal, tables });
+    const learner = new RouteLearner(
+      { rules },
+      {
+        journal,
+        tables,
+        runtime,
+        listReviewers: (subject) => reviews.listReviewers(subject),
+        isAvailable: (general, model) =>
+          clusterView.offerings(general).some((each) => clusterView.canTake(each, model)),
+      },
+    );
     const planner = new Planner(
       { rules, unrouted, nearFirst, clusterLabel: options.clusterLabel, ...times },
-      { clusterView, numbers, runtime, people, reviews, isShared: parts.isShared },
+      { clusterView, numbers, learner, runtime, people, reviews, isShared: parts.isShared },
     );
     const events = new OpenEvents({ journal, tables });
     const scheduler = new TaskScheduler({ clusterView, dispatcher, runtime, meter, ...this.#createSchedulerHooks() });
@@ -157,6 +170,7 @@ export class Orchestrator {
     this.#clusterView = clusterView;
     this.#numbers = numbers;
     this.#planner = planner;
+    this.#learner = learner;
     this.#reviews = reviews;
     this.#events = events;
     this.#scheduler = scheduler;
@@ -175,6 +189,7 @@ export class Orchestrator {
   /** Resumes open events. */
   async start(): Promise<void> {
     await this.#clusterView.start();
+    await this.#learner.start();
     this.#flow.start();
     this.#reopener.start();
     await this.#owedReviews.start();
@@ -189,6 +204,7 @@ export class Orchestrator {
     this.#reopener.stop();
     await Promise.all([
       this.#flow.stop(),
+      this.#learner.stop(),
       this.#owedReviews.stop(),
       this.#pullWatch.stop(),
       this.#partStarter.stop(),

@@ -20,6 +20,7 @@ import {
   restoreDemands,
   reviseDistribution,
 } from './routing/distribution.ts';
+import type { RouteLearner } from './routing/learning/route-learner.ts';
 import type { MeshView } from './routing/mesh-view.ts';
 import { type Demand, type RoutingResult, routeEvent } from './routing/routes.ts';
 import type { RouteRule } from './routing/rule.ts';
@@ -42,6 +43,7 @@ export interface PlannerOptions {
 export interface PlannerParts {
   readonly clusterView: ClusterView;
   readonly numbers: SubjectNumbers;
+  readonly learner: Pick<RouteLearner, 'route'>;
   readonly runtime: Runtime;
   /** Knows the standing of an event's author and which developments begin. Absent: only the event itself counts. */
   readonly people?: Pick<PeopleCommands, 'findDevelopment' | 'markBegun' | 'resolveStanding'>;
@@ -122,6 +124,7 @@ export class Planner {
       subject: event.subject,
       rules: [...routing.rules],
       strategy: [...new Set(routing.demands.map(({ strategy }) => strategy))].join(', '),
+      ...routing.learning,
       slots: placement.slots.map(({ slot, candidates }) => ({ slot, candidates })),
       waiting: placement.waiting.map(({ general, cluster, reason }) => ({
         general: cluster === undefined ? general : `${general}@${cluster}`,
@@ -131,8 +134,8 @@ export class Planner {
   }
 
   #route(event: MeshEvent, textHash?: string, { pull }: ReviewSnapshot = NO_REVIEWS): RoutingResult {
-    const { rules, unrouted } = this.#options;
-    const { people, reviews, clusterView } = this.#parts;
+    const { unrouted } = this.#options;
+    const { people, reviews, clusterView, learner } = this.#parts;
     const standing = {
       ...(people?.resolveStanding(event) ?? { trust: getTrustLevel(event) }),
       ...(textHash !== undefined && { development: 'begins' as const }),
@@ -140,7 +143,9 @@ export class Planner {
     };
     const isReviewer = (general: string) => clusterView.isReviewer(general);
     const { isShared } = this.#buildOutlook(event);
-    const routing = routeEvent(event, rules, unrouted, standing, { isReviewer, pull, isShared });
+    const routing = learner.route(event, (rules) =>
+      routeEvent(event, rules, unrouted, standing, { isReviewer, pull, isShared }),
+    );
     // Most replies are not for the mesh, so none waits for a general that no node offers.
     const demands = routing.demands.filter(
       (demand) => !this.#isQuestion(demand) || clusterView.eligibleOfferings(event.id, demand.general, true).length > 0,

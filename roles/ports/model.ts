@@ -81,6 +81,8 @@ export interface TurnRequest<T = unknown> {
   /** Absent: the answer is plain text. */
   readonly form?: OutputFormat<T>;
   readonly modelClass: ModelClass;
+  /** `PROVIDER/MODEL`: asks only this model, whatever the class. Absent: the models of the class. */
+  readonly model?: string;
   /** True if the answer may be long, such as code: it gets more tokens and a longer idle timeout. */
   readonly isLong?: boolean;
   /** Absent: the cost is measured, but neither recorded nor limited by a budget. */
@@ -122,8 +124,9 @@ export interface Model {
    * Returns the maximum tokens of a prompt of the class, tools and output format included, at three bytes a token.
    * Holds for every model that may answer it, and shrinks after `isContextOverflow`. Absent or infinite: no known
    * limit.
+   * @param model as in a request
    */
-  promptTokens?(modelClass: ModelClass): number;
+  promptTokens?(modelClass: ModelClass, model?: string): number;
   /** Why the last turn failed, for people; absent while the model works. */
   readonly problem?: string | undefined;
   /** Configured models that have shut down or will do so soon. */

@@ -117,6 +117,8 @@ export const PROJECTION_TABLES = {
   outcomes: 'outcomes',
   /** (subject of a pull request, id of a remark) → its outcomes that are counted. */
   remarks: 'remarks',
+  /** (route, subject, event id) → the variant that got the event, and what became of its tasks. */
+  trials: 'trials',
   /** (repository in lower case, id) → what somebody taught its reviewers, or that it is forgotten. */
   lessons: 'lessons',
   /** (origin, epoch, seq) → why a record could not be read (L3). */

@@ -97,6 +97,7 @@ test('http / openapi / the routes of aggregator, orchestrator and general are de
     'get /v1/lessons',
     'post /v1/lessons/forget',
     'get /v1/outcomes',
+    'get /v1/experiments',
     'get /v1/audit',
     'get /v1/audit/verify',
     'get /v1/effects',

@@ -27,6 +27,7 @@ export function cardOf(name: string, fields: Partial<NodeCard> & { offers?: read
     generals: offers.map((general) => ({ name: general, specialisations: [], concurrency: 2, capacity: 10 })),
     opensTexts: true,
     readsKept: true,
+    models: [],
     version: '0.1.0',
     ...rest,
   };

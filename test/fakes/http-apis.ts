@@ -337,6 +337,7 @@ export function operatorApi(): FakeOperator {
       const figures = { ...buildOutcomeCounts((name) => (name === 'posted' ? 4 : 1)), fixedShare: 0.25 };
       return { by, since, lines: [{ name: 'security-general', ...figures }], total: figures };
     },
+    experiments: async ({ since = '2023-10-16' }) => ({ since, needed: 30, experiments: [], notes: [] }),
     audit: async ({ subject = 'acme/app#7' }) => ({
       items: [
         { id: 'act-1', at: 1, general: 'security-general', action: 'tool', subject, payload: { tool: 'read_file' } },

@@ -75,8 +75,16 @@ export class SimGeneral implements DispatchHandler {
     if (load.running + load.queued >= load.capacity) return { type: 'busy', retryAfterMs: 1_000 };
     const job = { offer, owner: from, isOver: false };
     this.#jobs.set(key, job);
-    const { general, subject, number, priority } = offer;
-    await this.#append(job, { type: 'accepted', general, subject, number, priority, owner: from });
+    const { general, subject, number, priority, model } = offer;
+    await this.#append(job, {
+      type: 'accepted',
+      general,
+      subject,
+      number,
+      priority,
+      owner: from,
+      ...(model && { model }),
+    });
     const by = await this.#parts.instead(offer);
     if (by === undefined) this.#work(job);
     else await this.#append(job, { type: 'superseded', by });

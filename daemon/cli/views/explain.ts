@@ -2,6 +2,7 @@ import type { ExplainView, TaskView } from '../../../protocols/api/operator.ts';
 import { explainNoGeneral, formatTrust } from '../../../protocols/explain-text.ts';
 import { generalOfSlot } from '../../../protocols/ids.ts';
 import { combineIncompleteStates, toDisplayState } from '../../../protocols/incomplete.ts';
+import { describeLearning } from '../../../protocols/learning-text.ts';
 import { renderFacts } from '../output/facts.ts';
 import { formatElapsed, formatShortDuration, formatTimestamp, plural, shortPeer } from '../output/humanize.ts';
 import { indent } from '../output/indent.ts';
@@ -75,6 +76,7 @@ function renderDecision(view: ExplainView, display: Display): string {
       'kept here',
       `orgs.yaml does not share it with ${general} of ${org} (rule ${rule})`,
     ]),
+    ...describeLearning(view),
     ...optionalRow('strategy', view.strategy === '' ? undefined : view.strategy),
     ...optionalRow('priority', view.priority),
     ...optionalRow('owner', view.owner === undefined ? undefined : nodeName(view.owner, names)),

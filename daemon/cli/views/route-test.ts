@@ -1,4 +1,5 @@
 import type { RouteTestView } from '../../../protocols/api/operator.ts';
+import { describeLearning } from '../../../protocols/learning-text.ts';
 import { renderFacts } from '../output/facts.ts';
 import { indent, narrowDisplay } from '../output/indent.ts';
 import type { Display, Rendering } from '../output/rendering.ts';
@@ -16,6 +17,7 @@ export const routeTestRendering: Rendering<RouteTestView> = {
           ['kind', view.kind],
           ['subject', view.subject],
           ['rules', view.rules.join(', ')],
+          ...describeLearning(view),
           ['strategy', view.strategy],
         ],
         display,

@@ -1,11 +1,12 @@
 import type { RouteView } from '../../../protocols/api/operator.ts';
+import { formatVariantSetup } from '../../../protocols/learning-text.ts';
 import type { Rendering } from '../output/rendering.ts';
 import { type Column, renderTable } from '../output/table.ts';
 
 const COLUMNS: readonly Column<RouteView>[] = [
   { head: 'ROUTE', cell: ({ name }) => name },
   { head: 'WHEN', flexible: true, cell: ({ match }) => formatMatch(match) },
-  { head: 'GENERALS', flexible: true, cell: formatGenerals },
+  { head: 'GENERALS', flexible: true, cell: (route) => formatVariants(route) ?? formatGenerals(route) },
   { head: 'STRATEGY', cell: ({ strategy }) => strategy },
   { head: 'PRIORITY', cell: ({ priority }) => priority },
   { head: 'FROM', wide: true, cell: ({ origin }) => origin },
@@ -16,6 +17,13 @@ export const routesRendering: Rendering<readonly RouteView[]> = {
   names: (routes) => routes.map(({ name }) => name),
   table: (routes, display) => renderTable(routes, COLUMNS, display),
 };
+
+function formatVariants({ variants }: RouteView): string | undefined {
+  const total = variants?.reduce((sum, { weight }) => sum + weight, 0) ?? 0;
+  return variants
+    ?.map((each) => `${Math.round((100 * each.weight) / total)}% ${each.name}: ${formatVariantSetup(each)}`)
+    .join('; ');
+}
 
 function formatGenerals({ generals, orgs, alsoAsk, asOpened, oneOf }: RouteView): string {
   if (asOpened) return 'reviewers, as for pr_created';

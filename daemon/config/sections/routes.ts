@@ -3,7 +3,7 @@ import {
   DevelopmentStepSchema,
   PrioritySchema,
   ReviewStepSchema,
-  StrategySchema,
+  RouteStrategySchema,
 } from '../../../protocols/dispatch.ts';
 import { KindSchema, SeveritySchema, TrustSchema } from '../../../protocols/event.ts';
 import { READERS } from '../../../protocols/event-constants.ts';
@@ -12,6 +12,7 @@ import { normalizePattern } from '../../../protocols/settings/pattern.ts';
 import { listOf } from '../../../protocols/settings/type-hints.ts';
 import type { Section } from '../section.ts';
 import { asText, duration, eventRepositoryPattern } from '../values.ts';
+import { createVariantsSchema } from './route-variants.ts';
 
 const generalNameSchema = z
   .string()
@@ -79,10 +80,11 @@ const RouteSchema = z.strictObject({
   capabilities: listOf(z.string().min(1))
     .exactOptional()
     .describe("Specialisations that the capability strategy looks for. Default: the event's labels and its kind."),
-  strategy: StrategySchema.default('round_robin').describe(
-    'broadcast: the general in every cluster. The others pick one instance: round_robin in turn, load_balanced the least busy, capability the best fit.',
+  strategy: RouteStrategySchema.default('round_robin').describe(
+    'broadcast: the general in every cluster. The others pick one instance: round_robin in turn, load_balanced the least busy, capability the best fit. learned picks one of the generals by the outcomes of its remarks (docs/outcomes.md).',
   ),
   priority: PrioritySchema.default('normal').describe('Order in which queued work is done.'),
+  variants: createVariantsSchema(generalNameSchema),
 });
 
 export const routesSection = {

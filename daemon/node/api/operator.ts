@@ -5,6 +5,7 @@ import { ask } from '../../../roles/operator/asking/ask.ts';
 import { createAuditApi } from '../../../roles/operator/audit/audit.ts';
 import { loadEventBody } from '../../../roles/operator/events/body.ts';
 import { LiveFeed } from '../../../roles/operator/events/live-feed.ts';
+import { loadExperimentsView } from '../../../roles/operator/experiments/experiments-view.ts';
 import { createPartnerTextApi } from '../../../roles/operator/lent-text.ts';
 import { loadOutcomesView } from '../../../roles/operator/outcomes-view.ts';
 import { recordOperatorAction } from '../../../roles/operator/people/operator-actions.ts';
@@ -14,6 +15,7 @@ import { buildRouteViews, buildStatusView, type RouteFacts, type SelfFacts } fro
 import { RoutingService } from '../../../roles/operator/work/routing.ts';
 import { schedule } from '../../../roles/operator/work/schedule.ts';
 import { createWorkApi } from '../../../roles/operator/work/work.ts';
+import { listVariants } from '../../../roles/orchestrator/routing/learning/variants.ts';
 import type { Route } from '../../../roles/orchestrator/routing/routes.ts';
 import { LentTexts } from '../../../roles/replica/queries/lent-texts.ts';
 import { buildConfigRows } from '../../config/view.ts';
@@ -85,6 +87,11 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
     ...composeRunsApi(core, roles.runs),
     usage: ({ by, since }) => loadUsageView({ by, since, now: runtime.wall() }, tables),
     outcomes: ({ by, since }) => loadOutcomesView({ by, since, now: runtime.wall() }, tables),
+    experiments: ({ since }) =>
+      loadExperimentsView(
+        { since, now: runtime.wall(), configured: roles.routes.flatMap(listVariants) },
+        { ...logs, roster: core.roster },
+      ),
     ...createAuditApi({
       ...composeVerifyParts(core, { org: card.org, network: config.mesh.network }),
       replica: journal,
@@ -133,5 +140,5 @@ async function collectSelfFacts({ loaded, core, roles, queries, servers }: Opera
 }
 
 function toRouteFacts(route: Route): RouteFacts {
-  return { ...route, match: { ...route.match } };
+  return { ...route, match: { ...route.match }, variants: route.variants && listVariants(route) };
 }

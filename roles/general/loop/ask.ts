@@ -79,6 +79,7 @@ export async function runFormTurn<T>(
     form: question.form,
     ...(isLong && { isLong }),
     modelClass: selectModelClass(manifest, task.event),
+    ...(task.assignment?.model !== undefined && { model: task.assignment.model }),
     spender: resolveSpender(task),
     session: { limit: budget.tokens, used: computeSpent(transcript, budget).tokens },
   };

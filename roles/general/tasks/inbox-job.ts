@@ -67,8 +67,8 @@ export class InboxJob implements Job {
   }
 
   get promised() {
-    const { eventId, slot, begun } = this.task;
-    const task = { eventId, slot, attempt: this.#attempt, isRepeat: begun > 0 };
+    const { eventId, slot, begun, model } = this.task;
+    const task = { eventId, slot, attempt: this.#attempt, isRepeat: begun > 0, ...(model && { model }) };
     return this.#session && { task, session: this.#session };
   }
 

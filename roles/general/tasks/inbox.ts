@@ -38,6 +38,8 @@ export interface InboxTask extends Attempts {
   readonly number: number;
   readonly priority: Priority;
   readonly owner: PeerId;
+  /** The only model to ask. */
+  readonly model?: string | undefined;
   readonly event: MeshEvent;
 }
 
@@ -98,7 +100,7 @@ export class Inbox {
    * @throws MeshError `record-too-large`
    */
   async accept(task: InboxTask, attempt?: number): Promise<void> {
-    const { eventId, slot, general, subject, number, priority, owner, event } = task;
+    const { eventId, slot, general, subject, number, priority, owner, model, event } = task;
     const { journal, tables } = this.#parts;
     const hasEventRecord = journal.isArriving?.(eventId) === true || getRow(tables, 'ids', eventId) !== undefined;
     const record: AcceptedRecord = {
@@ -109,6 +111,7 @@ export class Inbox {
       number,
       priority,
       owner,
+      ...(model !== undefined && { model }),
       ...(!hasEventRecord && { event }),
       ...(attempt !== undefined && { attempt }),
     };
@@ -224,7 +227,8 @@ export class Inbox {
     }
     const attempts = await this.loadAttempts(row);
     const priority = parsePriority(row.priority);
-    return { eventId, slot, general, subject, number, priority, owner: accepted.owner, event, ...attempts };
+    const { owner, model } = accepted;
+    return { eventId, slot, general, subject, number, priority, owner, ...(model && { model }), event, ...attempts };
   }
 
   async #loadEvent({ eventId, slot }: TaskId): Promise<MeshEvent | undefined> {

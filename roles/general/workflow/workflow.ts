@@ -17,6 +17,8 @@ export interface TaskContext {
     readonly attempt: number;
     /** An execution of this task began before, on any node. */
     readonly isRepeat: boolean;
+    /** `PROVIDER/MODEL` of a variant: the only model to ask. */
+    readonly model?: string;
   };
   readonly signal: AbortSignal;
   /**

@@ -40,12 +40,18 @@ export function checkUnofferedGenerals({ members, routed, uptimeMs }: ConcernFac
 
 /** Returns the generals that this org has to offer itself, because no other one lends them for the same route. */
 export function listLocallyRouted(
-  routes: readonly { readonly generals: readonly string[]; readonly orgs?: readonly string[] }[],
+  routes: readonly {
+    readonly generals: readonly string[];
+    readonly orgs?: readonly string[];
+    readonly variants?: readonly { readonly generals?: readonly string[] }[];
+  }[],
   members: ConcernFacts['members'],
 ): string[] {
   const offered = new Set(members.flatMap(({ presence }) => presence.card.generals.map(({ name }) => name)));
-  return routes.flatMap(({ generals, orgs = [] }) =>
-    generals.filter((general) => !orgs.some((org) => offered.has(borrowedName(general, org)))),
+  return routes.flatMap(({ generals, orgs = [], variants }) =>
+    (variants?.flatMap((each) => each.generals ?? generals) ?? generals).filter(
+      (general) => !orgs.some((org) => offered.has(borrowedName(general, org))),
+    ),
   );
 }
 

@@ -88,7 +88,7 @@ function describeQuestion({ causationid, data: { question } }: MeshEvent): Pick<
 
 function describeDecision({ distribution, distributedBy }: EventHistory): Partial<ExplainView> {
   if (distribution === undefined) return {};
-  const { rule, strategy, priority, revision, at, trust, reviewedFor, keptHome } = distribution;
+  const { rule, strategy, priority, revision, at, trust, reviewedFor, keptHome, variants, weighings } = distribution;
   return {
     rule,
     strategy,
@@ -97,6 +97,8 @@ function describeDecision({ distribution, distributedBy }: EventHistory): Partia
     distributedAt: at,
     ...(distributedBy !== undefined && { distributedBy }),
     ...(trust !== undefined && { trust }),
+    ...(variants && { variants }),
+    ...(weighings && { weighings }),
     ...(keptHome && { keptHome }),
     ...(reviewedFor && { reviewedFor: reviewedFor.map(({ general, eventId }) => ({ general, eventId })) }),
   };

@@ -133,6 +133,11 @@ export class Reviews {
     return (Object.keys(this.#readRequests(subject)) as EventId[]).filter((id) => id !== eventId);
   }
 
+  /** Returns the generals that any event has asked to review this pull request. */
+  listReviewers(subject: string): string[] {
+    return Object.values(this.#readRequests(subject)).flatMap(({ generals }) => generals);
+  }
+
   /** Returns the untaken tasks of an event that another event supersedes, each with that event. */
   findSuperseded(
     event: MeshEvent,

@@ -3,7 +3,7 @@ import type { SlotPlan } from '../../../protocols/records/record.ts';
 import { listAlertClusters } from '../../policy/alerts.ts';
 import { isRanked, type Placement, planPlacement } from './distribution.ts';
 import type { MeshView } from './mesh-view.ts';
-import { findUnavailableReason, type Offering } from './offering.ts';
+import { findUnavailableReason, type Offering, requireModel } from './offering.ts';
 import type { Demand } from './routes.ts';
 import type { RouteRule } from './rule.ts';
 
@@ -38,7 +38,7 @@ export function planAlertPlacement(
   const following = demands.filter((demand) => followsAlert(demand, routing));
   const others = demands.filter((demand) => !following.includes(demand));
   const local = following.map((demand): Placement => {
-    const all = view.offerings(demand.general);
+    const all = view.offerings(demand.general).map((each) => requireModel(each, demand.model));
     const reachable = listLiveClusters(all, named, view.org);
     const near = reachable.length === 0 ? all : all.filter(({ cluster }) => reachable.includes(cluster));
     const chosen = preferTools(near, view.org);

@@ -6,7 +6,7 @@ import type { Candidate, DistributionRecord, SlotPlan } from '../../../protocols
 import { parsePriority } from '../../policy/priority.ts';
 import { chooseLender, findAbsentOrgs } from './lender.ts';
 import type { MeshView } from './mesh-view.ts';
-import type { Offering } from './offering.ts';
+import { type Offering, requireModel } from './offering.ts';
 import { omitAsked, selectOrgs } from './partners.ts';
 import type { SelectionContext } from './rank.ts';
 import type { Demand, RoutingResult } from './routes.ts';
@@ -25,17 +25,25 @@ export function planPlacement(demands: readonly Demand[], subject: string, meshV
   const asked = demands.flatMap(({ general, partner }) => (partner === undefined ? [] : [general]));
   for (const each of demands) {
     const demand = each.orgs === undefined ? each : { ...each, orgs: omitAsked(each.general, each.orgs, asked) };
-    const { rule, strategy, priority } = demand;
+    const { rule, strategy, priority, model } = demand;
     const context = buildSelectionContext(demand, subject, meshView);
     const general = chooseLender(demand, meshView, context);
     const offerings = meshView
       .offerings(general)
+      .map((each) => requireModel(each, model))
       .filter(
         ({ cluster, own }) => (demand.clusters?.includes(cluster) ?? true) && (general === demand.general || !own),
       );
     const own = offerings.some((each) => each.own) && { own: true as const };
     for (const { cluster, candidates } of SELECTORS[strategy](offerings, context).parts) {
-      const base = { general, ...(cluster !== undefined && { cluster }), rule, strategy, priority };
+      const base = {
+        general,
+        ...(cluster !== undefined && { cluster }),
+        rule,
+        strategy,
+        priority,
+        ...(model && { model }),
+      };
       if (candidates.some(isRanked)) {
         slots.push({ slot: buildSlotId(general, cluster), ...base, ...own, candidates: [...candidates] });
       } else {
@@ -104,6 +112,7 @@ export function buildFirstDistribution({ event, routing, placement, ...rest }: F
     waiting: placement.waiting,
     ...(routing.keptHome && { keptHome: routing.keptHome }),
     ...(routing.repeated.length > 0 && { repeated: [...routing.repeated] }),
+    ...routing.learning,
   };
 }
 
@@ -121,6 +130,7 @@ export function restoreDemands(record: DistributionRecord, event: MeshEvent, rul
       rule: each.rule ?? record.rule,
       strategy: parseStrategy(each.strategy ?? record.strategy),
       priority: parsePriority(each.priority ?? record.priority),
+      ...(each.model !== undefined && { model: each.model }),
       capabilities: resolveCapabilities(
         rules.find(({ name }) => name === each.rule),
         event,

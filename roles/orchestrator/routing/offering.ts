@@ -35,6 +35,10 @@ export interface Offering {
   readonly knowsAsking?: boolean;
   /** The general is of this org, although its name has the form of a partner's. */
   readonly own?: true;
+  /** Models that the node has. Absent: it runs an older build. */
+  readonly models?: readonly string[];
+  /** The model that the task needs, if the node does not have it. */
+  readonly lackedModel?: string;
   /** Median duration of its last tasks, milliseconds. */
   readonly latencyMs?: number;
   /** Share of failures among its last tasks, 0–1. */
@@ -45,6 +49,8 @@ export interface Offering {
 export function findUnavailableReason(offering: Offering, org: string): string | undefined {
   if (offering.org !== org) return `foreign: it belongs to ${offering.org}`;
   if (offering.status === 'inactive') return `inactive: disabled by a person in ${offering.cluster}`;
+  if (offering.lackedModel !== undefined)
+    return offering.models ? `without the model ${offering.lackedModel}` : 'of an older build, which knows no variants';
   switch (offering.state) {
     case 'away':
       return 'away: not heard of lately';
@@ -55,6 +61,11 @@ export function findUnavailableReason(offering: Offering, org: string): string |
     case 'live':
       return undefined;
   }
+}
+
+/** Marks a node as unavailable for a task that needs a model which it does not have. */
+export function requireModel(offering: Offering, model: string | undefined): Offering {
+  return model === undefined || offering.models?.includes(model) ? offering : { ...offering, lackedModel: model };
 }
 
 /** True if tasks from this node alone fill the other node's capacity, so that an offer would be useless. */

@@ -1,6 +1,7 @@
 import { type Priority, PrioritySchema, type Strategy, StrategySchema } from '../../../protocols/dispatch.ts';
 import type { Kind, MeshEvent, PullRequest, Trust } from '../../../protocols/event.ts';
 import { isShippedReviewer, resolveGeneralName } from '../../../protocols/generals.ts';
+import type { DistributionRecord } from '../../../protocols/records/record.ts';
 import { openedTypeOf } from '../../policy/forges/forges.ts';
 import { highestPriority } from '../../policy/priority.ts';
 import { getTrustLevel } from '../../policy/trust.ts';
@@ -45,6 +46,7 @@ function toRoute(rule: FileRule & { readonly name: string }): Route {
     ...(rule.capabilities && { capabilities: rule.capabilities }),
     ...(rule.orgs && { orgs: rule.orgs }),
     ...(rule.alsoAsk && { alsoAsk: rule.alsoAsk }),
+    ...(rule.variants && { variants: rule.variants }),
     origin: 'file',
   };
 }
@@ -56,6 +58,8 @@ export interface Demand {
   readonly strategy: Strategy;
   readonly priority: Priority;
   readonly capabilities: readonly string[];
+  /** Only nodes that have this model can do the work. */
+  readonly model?: string;
   /** Restricts the choice to these clusters. Absent: any cluster. */
   readonly clusters?: readonly string[];
   /** Only one general of the rule gets the event: one that is available. */
@@ -87,6 +91,8 @@ export interface RoutingResult {
   readonly priority: Priority;
   /** Partners that a rule names, and that the policy does not share the event with. */
   readonly keptHome?: KeptHome;
+  /** Set by `RouteLearner`. */
+  readonly learning?: Pick<DistributionRecord, 'variants' | 'weighings'>;
 }
 
 export const UNROUTED_RULE = 'unrouted';
@@ -135,7 +141,9 @@ function toDemand(general: string, rule: RouteRule, event: MeshEvent): Demand {
   return {
     general,
     rule: rule.name,
-    strategy: rule.strategy,
+    // `learned` chooses generals, not their nodes.
+    strategy: rule.strategy === 'learned' ? 'load_balanced' : rule.strategy,
+    ...(rule.model !== undefined && { model: rule.model }),
     priority: rule.priority,
     capabilities: resolveCapabilities(rule, event),
     ...(clusters && { clusters }),

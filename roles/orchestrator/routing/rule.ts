@@ -1,4 +1,4 @@
-import type { DevelopmentStep, Priority, ReviewStep, Strategy } from '../../../protocols/dispatch.ts';
+import type { DevelopmentStep, Priority, ReviewStep, RouteStrategy } from '../../../protocols/dispatch.ts';
 import type { MeshEvent, Trust } from '../../../protocols/event.ts';
 import { matchesGlob, matchesName, matchesRepository } from '../../text/patterns/glob.ts';
 
@@ -41,7 +41,7 @@ export interface RouteRule {
   readonly except?: readonly RouteMatch[];
   /** May be empty: the rule then sends the event to nobody, and the event does not count as unrouted. */
   readonly generals: readonly string[];
-  readonly strategy: Strategy;
+  readonly strategy: RouteStrategy;
   readonly priority: Priority;
   /** Capabilities that the capability strategy looks for. Default: the event's labels and its kind. */
   readonly capabilities?: readonly string[];
@@ -57,6 +57,17 @@ export interface RouteRule {
   readonly whereItFires?: true;
   /** Only one of `generals` gets the event: one that is available. */
   readonly oneOf?: true;
+  /** Its subjects are split between these. */
+  readonly variants?: readonly VariantRule[];
+  /** The only model that the generals ask. Set by a variant. */
+  readonly model?: string;
+}
+
+/** What a route does for a part of its subjects. What is absent is that of the route. */
+interface VariantRule extends Partial<Pick<RouteRule, 'generals' | 'strategy' | 'model'>> {
+  readonly name: string;
+  /** Its share of the subjects, relative to the other weights. Default 1. */
+  readonly weight?: number;
 }
 
 export function matchesRule({ match, except = [] }: RouteRule, event: MeshEvent, standing: EventStanding): boolean {

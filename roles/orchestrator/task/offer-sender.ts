@@ -10,7 +10,7 @@ import { PriorityLimiter } from '../priority-limiter.ts';
 import { type OfferNote, OffersLog } from './offers-log.ts';
 import { assigneeOf, countPriorAttempts, hasFailed, type OfferOutcome, type TaskState } from './state.ts';
 
-/** What all tasks of one event share. */
+/** What the offers of a task say. All but the model is the same for all tasks of its event. */
 export interface Assignment {
   readonly eventId: EventId;
   readonly subject: string;
@@ -19,6 +19,8 @@ export interface Assignment {
   readonly deadline: number;
   /** Only nodes that answer questions may get it. */
   readonly isQuestion?: true | undefined;
+  /** Only nodes that have this model may get it. */
+  readonly model?: string;
 }
 
 /** A task to be offered. */

@@ -208,7 +208,7 @@ export class TaskScheduler {
     const offerings = clusterView
       .eligibleOfferings(entry.assignment.eventId, state.general, entry.assignment.isQuestion)
       .filter((each) => each.org === clusterView.org && (cluster === undefined || each.cluster === cluster));
-    const takers = offerings.filter((each) => clusterView.canTake(each));
+    const takers = offerings.filter((each) => clusterView.canTake(each, entry.assignment.model));
     const isInTurn = gate !== 'wait' && !this.#isBehind(entry, takers);
     const askable = (isInTurn ? takers : []).filter(
       (each) => (includeFull ? !isKnownFull(each) : hasRoom(each)) && (only === undefined || each.peer === only),

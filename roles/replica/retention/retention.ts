@@ -22,6 +22,7 @@ import { expireUsage } from './expire-usage.ts';
 import { type MeshState, type RetentionHold, RetentionHolds } from './holds.ts';
 import { recordUsageTotals } from './record-usage-totals.ts';
 import { expireOutcomes, renewOutcomes } from './retain-outcomes.ts';
+import { retainTrials } from './retain-trials.ts';
 import { findRetainedDeadLetters } from './retained-dead-letters.ts';
 import { RetentionClassifier, type RetentionVerdict } from './verdicts.ts';
 
@@ -44,6 +45,8 @@ export interface RetentionParts {
     | 'isLogProjected'
     | 'isQuarantined'
     | 'append'
+    | 'read'
+    | 'onCommit'
     | 'epoch'
     | 'floors'
     | 'pastLengthOf'
@@ -153,6 +156,7 @@ export class Retention {
   async sweep(): Promise<SweepResult> {
     const { disk, tables, runtime, meter } = this.#parts;
     const cutoff = runtime.wall() - this.#options.keepMs;
+    await retainTrials({ ...this.#options, cutoff }, this.#parts);
     const letters = await findRetainedDeadLetters(tables, runtime.wall());
     const records = await this.#cutLogs(cutoff, letters.events);
     const replica: ExpireParts['replica'] = { ...this.#floors, note: (ops) => this.#parts.replica.note(ops) };

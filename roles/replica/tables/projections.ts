@@ -14,6 +14,7 @@ import { REPOSITORIES } from './repositories.ts';
 import { REVIEWS } from './reviews.ts';
 import { RUNS } from './runs.ts';
 import { SESSIONS } from './sessions.ts';
+import { TRIALS } from './trials.ts';
 import { USAGE } from './usage.ts';
 import { DISTRIBUTIONS, FACTS, INBOX, SUBJECTS } from './work.ts';
 
@@ -39,6 +40,7 @@ export const PROJECTIONS: readonly Projection[] = [
   SESSION_ORDERS,
   USAGE,
   OUTCOMES,
+  TRIALS,
   LESSONS,
   GENERALS,
   CARDS,

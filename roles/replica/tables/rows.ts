@@ -9,6 +9,7 @@ import { CONVERSATION_STATES, GENERATION_STATES, SESSION_ORDERS } from '../../..
 import { LessonRecordSchema, LessonSchema } from '../../../protocols/records/lesson-record.ts';
 import { OutcomeCountsSchema, RemarkOutcomesSchema } from '../../../protocols/records/outcome-records.ts';
 import { AlertsStateSchema, LogLengthsSchema, RevokedLogsSchema } from '../../../protocols/records/record.ts';
+import { TrialSchema } from '../../../protocols/records/trial-records.ts';
 import { RUN_KINDS, RUN_OUTCOMES } from '../../../protocols/run.ts';
 import type { KeyRange, TableName, Tables } from '../../ports/tables.ts';
 
@@ -273,6 +274,8 @@ export const ROWS = {
   outcomes: OutcomeCountsSchema,
   /** `at`: time of the newest record about it. */
   remarks: z.object({ remark: RemarkOutcomesSchema, at }),
+  /** `at`: time of the newest record about it. */
+  trials: z.object({ trial: TrialSchema, at }),
   lessons: z.object({ ...positionFields, at, lesson: LessonSchema, forgotten: LessonRecordSchema.shape.forgotten }),
   unreadable: z.object({ problem: z.string() }),
   cards: z.object({ ...positionFields, at, card: NodeCardSchema, codeKey: z.string().optional() }),

@@ -104,6 +104,24 @@ export const AGENTS_COMMANDS: CommandTable = [
     load: () => import('./outcomes.ts'),
   },
   {
+    name: 'experiments',
+    summary: 'Compare the variants of routes by outcome, cost and time',
+    about:
+      'Compares each variant of a route with its first, over all subjects of the experiment, and says when the numbers are too few or cannot be trusted. See docs/outcomes.md.',
+    options: [
+      {
+        name: 'since',
+        type: 'text',
+        value: 'DAY',
+        help: 'also those that have ended since this date (UTC) or duration',
+        fallback: '30d',
+      },
+      ...WATCHABLE_QUERY_OPTIONS,
+    ],
+    examples: [['mindmesh experiments --since 400d', 'Show all experiments that are kept']],
+    load: () => import('./experiments.ts'),
+  },
+  {
     name: 'audit',
     summary: 'List the actions and decisions of agents',
     about:

@@ -2,6 +2,7 @@ import type { ComponentChildren } from 'preact';
 import type { ExplainView } from '../../../../protocols/api/operator.ts';
 import { explainNoGeneral, formatTrust } from '../../../../protocols/explain-text.ts';
 import { combineIncompleteStates, toDisplayState } from '../../../../protocols/incomplete.ts';
+import { describeLearning } from '../../../../protocols/learning-text.ts';
 import { runAction } from '../actions.ts';
 import { ActionButton } from '../parts/action-button.tsx';
 import { Effects } from '../parts/effects.tsx';
@@ -139,6 +140,7 @@ function buildDecisionRows(view: ExplainView): readonly (readonly [string, Compo
       `${formatElapsed(distributedAt - view.receivedAt)} after arrival by ${names[distributedBy] ?? distributedBy}`,
     ],
     ['Rule', rule && [rule, strategy, priority && `priority ${priority}`].filter(Boolean).join(' · ')],
+    ...describeLearning(view, ['Variant', 'Weights']),
     ['Goes to', isUnrouted && `nobody: ${explainNoGeneral(view)}`],
     ...reviewedFor.map(({ general, eventId }): [string, ComponentChildren] => [
       general,

@@ -81,7 +81,7 @@ async function askModel(
     request.transcript ?? { ...EMPTY_TRANSCRIPT, began: runtime.wall() },
     runtime.wall(),
   );
-  const maxTokens = model.promptTokens?.(manifest.modelClass) ?? Number.POSITIVE_INFINITY;
+  const maxTokens = model.promptTokens?.(manifest.modelClass, context.assignment?.model) ?? Number.POSITIVE_INFINITY;
   // The prompt itself cannot shrink, so after one that was too long the model answers from the issue alone.
   const hasRoom = maxTokens >= MIN_TOKENS_FOR_TOOLS && transcript.promptLimit === undefined;
   // Servers require the tools that the transcript has called.

@@ -35,6 +35,18 @@ const [a, b, c] = [choiceOf('a'), choiceOf('b'), choiceOf('c')];
 const MOST = estimateMaxCost({ messages: asked.messages, schema: toFormJsonSchema(form) }, a);
 
 describe('models / chain', () => {
+  test('models / chain / a request that names its model gets neither fallback nor escalation', async () => {
+    const providers = { a: says(sure), b: says(unsure), c: new FakeProvider(unavailable) };
+    const { model } = governed({ small: [a, { ...b, context: 1_000 }, c], large: [a], providers });
+    assert.deepEqual((await model.turn({ ...asked, model: 'b/b-model' })).value, unsure);
+    for (const name of ['c/c-model', 'd/unknown']) {
+      await assert.rejects(model.turn({ ...asked, model: name }), (error) => hasCode(error, 'model-unavailable'));
+    }
+    assert.equal(providers.a.calls.length, 0);
+    assert.ok(model.promptTokens('large', 'b/b-model') < 1_000);
+    assert.ok(model.promptTokens('small', 'a/a-model') > 1_000);
+  });
+
   test('models / chain / if the first model answers, no other is asked', async () => {
     const providers = { a: says(sure), b: says(sure) };
     const reply = await governed({ small: [a, b], providers }).model.turn(asked);

@@ -57,7 +57,10 @@ async function buildPrompt(
 ) {
   const { task, manifest, options, parts } = step;
   const { redact } = step.toolContext;
-  const maxTokens = Math.min(model.promptTokens?.(selectModelClass(manifest, task.event)) ?? promptLimit, promptLimit);
+  const maxTokens = Math.min(
+    model.promptTokens?.(selectModelClass(manifest, task.event), task.assignment?.model) ?? promptLimit,
+    promptLimit,
+  );
   const bytes = Math.min(MAX_PROMPT_BYTES, (maxTokens - FRAME_TOKENS) * BYTES_PER_TOKEN);
   const brief = await loadHouseBrief({ paths: scope.files.map(({ path }) => path), opensPull: false }, step);
   // One answer covers the one thread there may be.

@@ -38,7 +38,8 @@ export function measureContext(
   { manifest, task }: StepContext,
   model: Model,
 ): number {
-  const context = model.promptTokens?.(selectModelClass(manifest, task.event)) ?? Number.POSITIVE_INFINITY;
+  const context =
+    model.promptTokens?.(selectModelClass(manifest, task.event), task.assignment?.model) ?? Number.POSITIVE_INFINITY;
   return Math.min(context, conversation?.transcript.promptLimit ?? context);
 }
 

@@ -35,7 +35,9 @@ export async function buildPrompt(
   step: StepContext,
   model: Model,
 ): Promise<TurnPrompt> {
-  const context = model.promptTokens?.(selectModelClass(step.manifest, step.task.event)) ?? Number.POSITIVE_INFINITY;
+  const context =
+    model.promptTokens?.(selectModelClass(step.manifest, step.task.event), step.task.assignment?.model) ??
+    Number.POSITIVE_INFINITY;
   const maxTokens = Math.min(context, transcript.promptLimit ?? context);
   // Servers require the tools that the transcript has called.
   const hasTools = maxTokens >= MIN_TOKENS_FOR_TOOLS || transcript.messages.length > 0;

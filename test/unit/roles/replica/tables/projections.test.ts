@@ -53,6 +53,7 @@ import {
   statusRecord,
   supersededRecord,
 } from '../../../../fakes/records.ts';
+import { variantOf } from '../../../../fakes/trials.ts';
 
 const [A, B] = [peerNamed('a'), peerNamed('b')];
 
@@ -467,6 +468,21 @@ function randomRecord(random: () => number): MeshRecord {
     () => {
       const review = { base: 'main', head: `h${below(2)}`, generals: [`g${below(2)}-general`] };
       return distributionRecord(number, [A], { ...fields, number: below(9), subject: `s${below(2)}`, review });
+    },
+    () => distributionRecord(number, [A], { ...fields, variants: [variantOf(random() < 0.5 ? 'a' : 'b')] }),
+    () => {
+      const end = {
+        at: AT + below(2),
+        done: below(2),
+        failed: 0,
+        costNanoUsd: 0,
+        ...(random() < 0.3 && { flaw: 'x' }),
+      };
+      const { subject, eventId } = distributionRecord(number, []);
+      return outcomesRecord(
+        {},
+        { ...fields, trials: [{ subject, eventId, since: AT + 1, variant: variantOf('a'), end }] },
+      );
     },
     () => acceptedRecord(number, fields),
     () => doneRecord(number, fields),

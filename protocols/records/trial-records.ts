@@ -1,0 +1,73 @@
+import * as z from 'zod';
+import { EventIdSchema } from '../ids.ts';
+
+const count = z.int().nonnegative();
+/** Wall-clock milliseconds. */
+const at = z.int().nonnegative();
+
+/** The variant of a route that a subject has. */
+export const VariantSchema = z.object({
+  route: z.string(),
+  name: z.string(),
+  /** Digest of all variants of the route. Whoever changes one begins another experiment. */
+  design: z.string(),
+  /** Names of all variants. The others are compared with the first. */
+  names: z.array(z.string()),
+  generals: z.array(z.string()),
+  strategy: z.string(),
+  /** `PROVIDER/MODEL`. Absent: the models of the node. */
+  model: z.string().optional(),
+  /** An earlier route gave the event to one of its generals, on its own terms. */
+  isOverridden: z.literal(true).optional(),
+});
+export type Variant = z.infer<typeof VariantSchema>;
+
+/** How the strategy `learned` chose among the generals of a route. */
+export const WeighingSchema = z.object({
+  route: z.string(),
+  /** Absent: the repository has no remarks on code yet. */
+  language: z.string().optional(),
+  /** Pull requests that each general needs before there are weights. */
+  needed: count,
+  /** `score`: share of its remarks that helped · `weight`: its share of new subjects; absent while numbers are too few. */
+  generals: z.array(
+    z.object({ general: z.string(), pulls: count, score: z.number().optional(), weight: z.number().optional() }),
+  ),
+  chosen: z.array(z.string()),
+  /** The subject stays with the generals that have reviewed it. */
+  isKept: z.literal(true).optional(),
+});
+export type Weighing = z.infer<typeof WeighingSchema>;
+
+/** Why a trial says nothing about its variant. */
+export type TrialFlaw = 'older-build' | 'other-routes' | 'other-model' | 'overridden' | 'expired';
+
+/** What became of the tasks of a trial. Superseded tasks count only with their cost. */
+const TrialEndSchema = z.object({
+  at,
+  /** Tasks with a complete result. */
+  done: count,
+  /** Dead letters, and tasks whose result is not complete. */
+  failed: count,
+  /** Of all attempts, in billionths of a US dollar. */
+  costNanoUsd: count,
+  /** A task used tokens that cost nothing. */
+  isUnpriced: z.literal(true).optional(),
+  /** A `TrialFlaw`, or one of a later build. */
+  flaw: z.string().optional(),
+});
+export type TrialEnd = z.infer<typeof TrialEndSchema>;
+
+/** The work of one variant on one event. */
+export const TrialSchema = z.object({
+  subject: z.string(),
+  eventId: EventIdSchema,
+  /** Time of the first decision. */
+  since: at,
+  variant: VariantSchema,
+  end: TrialEndSchema.optional(),
+});
+export type Trial = z.infer<typeof TrialSchema>;
+
+/** Leaves five kilobytes for each trial. */
+export const MAX_TRIALS_PER_RECORD = 50;

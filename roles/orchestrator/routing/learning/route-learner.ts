@@ -1,0 +1,100 @@
+import type { MeshEvent } from '../../../../protocols/event.ts';
+import { EventIdSchema } from '../../../../protocols/ids.ts';
+import type { Variant, Weighing } from '../../../../protocols/records/trial-records.ts';
+import { parseReviewRetry } from '../../../policy/review.ts';
+import { getTrial } from '../../../replica/tables/trials.ts';
+import type { RoutingResult } from '../routes.ts';
+import type { RouteRule } from '../rule.ts';
+import { TrackRecordCache, type TrackRecordCacheParts } from './track-record-cache.ts';
+import { TrackRecords } from './track-records.ts';
+import { chooseVariant, listVariants } from './variants.ts';
+import { weighGenerals } from './weigh-generals.ts';
+
+export interface RouteLearnerParts extends TrackRecordCacheParts {
+  /** Returns the generals that were asked to review a subject. */
+  readonly listReviewers: (subject: string) => readonly string[];
+  /** Whether some node can take work of the general now. */
+  readonly isAvailable: (general: string, model: string | undefined) => boolean;
+}
+
+/** A rule as it applies to one subject. */
+interface ResolvedRule {
+  readonly rule: RouteRule;
+  readonly variant?: Variant;
+  readonly weighing?: Weighing;
+}
+
+/** Turns routes with variants or with the strategy `learned` into plain ones, for the subject of an event. */
+export class RouteLearner {
+  readonly #rules: readonly RouteRule[];
+  readonly #parts: RouteLearnerParts;
+  readonly #isNeeded: boolean;
+  /** Absent if no route weighs generals. */
+  readonly #cache: TrackRecordCache | undefined;
+
+  constructor({ rules }: { readonly rules: readonly RouteRule[] }, parts: RouteLearnerParts) {
+    this.#rules = rules;
+    this.#parts = parts;
+    const isWeighing = [...rules, ...rules.flatMap(listVariants)].some(({ strategy }) => strategy === 'learned');
+    this.#isNeeded = isWeighing || rules.some(({ variants }) => variants !== undefined);
+    this.#cache = isWeighing ? new TrackRecordCache(parts) : undefined;
+  }
+
+  async start(): Promise<void> {
+    await this.#cache?.start();
+  }
+
+  async stop(): Promise<void> {
+    await this.#cache?.stop();
+  }
+
+  /** @param route applies plain rules to the event */
+  route(event: MeshEvent, route: (rules: readonly RouteRule[]) => RoutingResult): RoutingResult {
+    if (!this.#isNeeded) return route(this.#rules);
+    const resolved = this.#rules.map((rule) => this.#resolve(rule, event));
+    const routing = route(resolved.map(({ rule }) => rule));
+    const matched = resolved.filter(({ rule }) => routing.rules.includes(rule.name));
+    const variants = matched.flatMap(({ variant }) => (variant ? [markOverridden(variant, routing)] : []));
+    const weighings = matched.flatMap(({ weighing }) => weighing ?? []);
+    const learning = { ...(variants.length > 0 && { variants }), ...(weighings.length > 0 && { weighings }) };
+    return this.#continueTrial(event, routing) ?? { ...routing, learning };
+  }
+
+  #resolve(route: RouteRule, event: MeshEvent): ResolvedRule {
+    const chosen = chooseVariant(route, event.subject);
+    if (chosen === undefined) return this.#weigh(route, event);
+    const { weight: _, ...variant } = chosen;
+    const { generals, strategy, model } = variant;
+    return { ...this.#weigh({ ...route, generals, strategy, ...(model !== undefined && { model }) }, event), variant };
+  }
+
+  #weigh(rule: RouteRule, event: MeshEvent): ResolvedRule {
+    if (rule.strategy !== 'learned') return { rule };
+    const weighing = weighGenerals(rule, event, {
+      records: this.#cache?.records ?? new TrackRecords(),
+      reviewers: this.#parts.listReviewers(event.subject),
+      isAvailable: (general) => this.#parts.isAvailable(general, rule.model),
+    });
+    return { rule: { ...rule, generals: weighing.chosen }, weighing };
+  }
+
+  /** The retry of an incomplete review (W10) names its general and no route, but it is work of the same variant. */
+  #continueTrial(event: MeshEvent, routing: RoutingResult): RoutingResult | undefined {
+    const [demand, ...others] = routing.demands;
+    if (parseReviewRetry(event) === undefined || demand === undefined || others.length > 0) return undefined;
+    const { data: cause } = EventIdSchema.safeParse(event.causationid);
+    const variant = this.#rules
+      .map(({ name }) => cause && getTrial(name, event.subject, cause, this.#parts.tables)?.variant)
+      .find((each) => each?.generals.includes(demand.general));
+    if (variant === undefined) return undefined;
+    const { route: rule, model } = variant;
+    const demands = [{ ...demand, rule, ...(model !== undefined && { model }) }];
+    return { ...routing, demands, learning: { variants: [variant] } };
+  }
+}
+
+function markOverridden(variant: Variant, { demands, repeated }: RoutingResult): Variant {
+  const isTaken = (general: string) => demands.some((each) => each.general === general && each.rule !== variant.route);
+  const isOverridden = repeated.some(({ rule, general }) => rule === variant.route && isTaken(general));
+  return { ...variant, ...(isOverridden && { isOverridden }) };
+}

@@ -1,0 +1,66 @@
+import { compareText } from '../../../../protocols/ids.ts';
+import type { RemarkOutcomes } from '../../../../protocols/records/outcome-records.ts';
+
+/** How the remarks of one general fared in one language. */
+export interface TrackRecord {
+  /** Pull requests at which it posted remarks. */
+  readonly pulls: number;
+  /** Share of its remarks that helped. Each pull request counts the same, however many it has. */
+  readonly score: number;
+}
+
+interface Tally {
+  posted: number;
+  helped: number;
+}
+
+/** The outcomes of remarks, arranged for decisions. */
+export class TrackRecords {
+  /** Language and general → pull request → its remarks. */
+  readonly #tallies = new Map<string, Map<string, Tally>>();
+  /** Repository → language → pull requests with remarks in it. */
+  readonly #languages = new Map<string, Map<string, Set<string>>>();
+  readonly #authors = new Map<string, Set<string>>();
+
+  add({ subject, general, model, language, repository, outcomes }: RemarkOutcomes): void {
+    if (!outcomes.includes('posted')) return;
+    ensure(this.#authors, subject, () => new Set()).add(general);
+    if (language === '') return;
+    const languages = ensure(this.#languages, repository.toLowerCase(), () => new Map<string, Set<string>>());
+    ensure(languages, language, () => new Set()).add(subject);
+    // Fixed rules say the same under any general's name.
+    if (model === 'offline-rules') return;
+    const pulls = ensure(this.#tallies, `${language}\n${general}`, () => new Map<string, Tally>());
+    const tally = ensure(pulls, subject, () => ({ posted: 0, helped: 0 }));
+    tally.posted++;
+    if (hasHelped(outcomes)) tally.helped++;
+  }
+
+  get(general: string, language: string): TrackRecord | undefined {
+    const pulls = [...(this.#tallies.get(`${language}\n${general}`)?.values() ?? [])];
+    if (pulls.length === 0) return undefined;
+    const sum = pulls.reduce((before, { posted, helped }) => before + helped / posted, 0);
+    return { pulls: pulls.length, score: sum / pulls.length };
+  }
+
+  /** Returns the language in which most pull requests of a repository had remarks. Events do not list their files. */
+  findLanguage(repository: string): string | undefined {
+    const languages = [...(this.#languages.get(repository.toLowerCase()) ?? [])];
+    return languages.sort(([a, ofA], [b, ofB]) => ofB.size - ofA.size || compareText(a, b))[0]?.[0];
+  }
+
+  /** Returns the generals that have posted remarks at a pull request. */
+  listAuthors(subject: string): readonly string[] {
+    return [...(this.#authors.get(subject) ?? [])];
+  }
+}
+
+function hasHelped(outcomes: readonly string[]): boolean {
+  return !outcomes.includes('withdrawn') && (outcomes.includes('fixed') || outcomes.includes('thumbsUp'));
+}
+
+function ensure<V>(map: Map<string, V>, key: string, create: () => V): V {
+  const value = map.get(key) ?? create();
+  map.set(key, value);
+  return value;
+}

@@ -1,0 +1,44 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { PLAIN } from '../../../../daemon/cli/output/paint.ts';
+import { routesRendering } from '../../../../daemon/cli/views/routes.ts';
+import { listLocallyRouted } from '../../../../roles/operator/concerns/work.ts';
+import { buildRouteViews } from '../../../../roles/operator/views.ts';
+import { listVariants } from '../../../../roles/orchestrator/routing/learning/variants.ts';
+import { mergeRoutes } from '../../../../roles/orchestrator/routing/routes.ts';
+import { configOf, faultOf } from './loading.ts';
+
+const TWO = 'variants: [{ name: a }, { name: b }]';
+
+test('config / variants / inherit from their route, and are shown with their shares', async () => {
+  const variants = '[{ name: a, weight: 3 }, { name: b, generals: [triage], strategy: capability, model: openai/x }]';
+  const { config } = await configOf({ yaml: `routes: [{ name: r, generals: [security], variants: ${variants} }]` });
+  const routes = mergeRoutes(config.routes, { defaults: false });
+  assert.deepEqual(listLocallyRouted(routes, []), ['security-general', 'triage-general']);
+  const views = buildRouteViews(
+    routes.map((route) => ({ ...route, match: {}, variants: listVariants(route) })),
+    'nobody',
+  );
+  assert.match(
+    routesRendering.table(views, { paint: PLAIN, width: undefined, wide: false, now: 0 }),
+    /75% a: security-general, round_robin; 25% b: triage-general, capability, model openai\/x/,
+  );
+});
+
+const FAULTS: readonly (readonly [routes: string, problem: RegExp])[] = [
+  [`{ ${TWO} }`, /needs a name/],
+  [`{ name: r, ${TWO} }, { name: r }`, /has the name of another route/],
+  ['{ name: r, variants: [{ name: a }] }', /needs 2 to 8 variants/],
+  ['{ name: r, variants: [{ name: a }, { name: a }] }', /two variants with the same name/],
+  ['{ name: r, variants: [{ name: a, weight: 0 }, { name: b }] }', /weight/],
+  ['{ name: r, variants: [{ name: a, model: gpt }, { name: b }] }', /is not a model of a provider/],
+  ['{ name: r, orgs: [self, globex], variants: [{ name: a, model: a/b }, { name: b }] }', /a partner .* uses its own/],
+  ['{ generals: [security, security-general], strategy: learned }', /name at least two/],
+  ['{ name: r, generals: [security], variants: [{ name: a }, { name: b, strategy: learned }] }', /name at least two/],
+];
+
+for (const [routes, problem] of FAULTS) {
+  test(`config / variants / refuses ${routes}`, async () => {
+    assert.match((await faultOf({ yaml: `routes: [${routes}]` })).message, problem);
+  });
+}
