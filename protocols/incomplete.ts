@@ -25,10 +25,17 @@ const QUESTION_CAUSES = {
   limits: 'its tokens or turns were used up',
   declined: 'the manifest of this general leaves such askers out',
 } as const;
+/** What the investigation of an alert could not see. */
+const ALERT_CAUSES = {
+  elsewhere: 'no general of the cluster where the alert fires was available, so one of another cluster answered',
+  'no-tools': 'the node has no tools that see its cluster or its metrics',
+  'text-only': 'the model called no tool, and judged the alert by its text',
+} as const;
+export type AlertCause = keyof typeof ALERT_CAUSES;
 export type IncompleteCause = keyof typeof CAUSES;
 export type DeveloperCause = keyof typeof DEVELOPER_CAUSES;
 const ALL_CAUSES: ReadonlyMap<string, string> = new Map(
-  Object.entries({ ...CAUSES, ...DEVELOPER_CAUSES, ...QUESTION_CAUSES }),
+  Object.entries({ ...CAUSES, ...DEVELOPER_CAUSES, ...ALERT_CAUSES, ...QUESTION_CAUSES }),
 );
 
 /** Continues a sentence after "because". A later build may know more causes. */

@@ -3,6 +3,7 @@ import type { Source } from '../../protocols/names.ts';
 import type { ToolsConfig } from './node-tools.ts';
 import type { Secret } from './secret.ts';
 import type { Section } from './section.ts';
+import { alertsSection } from './sections/alerts.ts';
 import { approvalsSection } from './sections/approvals.ts';
 import { borderSection } from './sections/border.ts';
 import { effectsSection } from './sections/effects.ts';
@@ -35,6 +36,7 @@ export const SECTIONS: readonly Section[] = [
   ingestSection,
   routesSection,
   routingSection,
+  alertsSection,
   generalsSection,
   modelSection,
   embeddingsSection,
@@ -62,6 +64,7 @@ export const SettingsSchema = z.strictObject({
   ingest: ingestSection.schema,
   routes: routesSection.schema,
   routing: routingSection.schema,
+  alerts: alertsSection.schema,
   generals: generalsSection.schema,
   model: modelSection.schema,
   embeddings: embeddingsSection.schema,

@@ -81,6 +81,7 @@ export async function composeGeneral(
       redact,
       isApprovalWanted: isWanted,
       isMergeWanted,
+      alerts: config.alerts,
       approvers,
       codeKey: createCodeKeyLoader(core),
       homeOf: composeHomeClusters(config, core),

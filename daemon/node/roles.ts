@@ -150,14 +150,14 @@ function createThrottledDispatcher({ dispatcher, pressure }: Core): Dispatcher {
 }
 
 function composeOrchestrator(
-  { routing }: Config,
+  { routing, alerts: { clusterLabel } }: Config,
   core: Core,
   { routes, people }: { readonly routes: readonly Route[]; readonly people: PeopleOptions },
 ): Orchestrator {
   const { card, replica, store, roster, runtime, metrics, late } = core;
   const { unrouted, nearFirst, deadline, waitingDeadline } = routing;
   const orchestrator = new Orchestrator(
-    { self: card, routes, unrouted, nearFirst, deadlineMs: deadline, waitingDeadlineMs: waitingDeadline, people },
+    { self: card, routes, unrouted, nearFirst, clusterLabel, deadlineMs: deadline, waitingDeadlineMs: waitingDeadline, people },
     {
       journal: replica,
       tables: store.tables,

@@ -5,6 +5,7 @@ import { maskSecrets, type Redact, redactJson } from '../text/secrets/redact.ts'
 import { createDeploymentHandler } from './agents/deployment/handler.ts';
 import { withFixCommand } from './agents/developer/fix/handler.ts';
 import { createDeveloperHandler } from './agents/developer/handler.ts';
+import { withInvestigation } from './agents/investigator/handler.ts';
 import { createProductOwnerHandler } from './agents/product-owner/handler.ts';
 import { withConversations } from './agents/reviewer/conversation/handler.ts';
 import { withWhyCommand } from './agents/reviewer/why.ts';
@@ -32,7 +33,7 @@ const CUSTOM_HANDLERS: Readonly<Record<string, HandlerFactory>> = {
 export function createAgentHandlers(options: AgentOptions, baseParts: AgentParts): (general: string) => AgentHandler {
   const parts = { ...baseParts, settings: createSettingsCache(baseParts.runtime) };
   const reviewing = withRepositorySettings(toAgentHandler(createToolLoop(options, parts)), options, parts);
-  const next = withCodingRun(options, parts, reviewing);
+  const next = withCodingRun(options, parts, withInvestigation(reviewing, options, parts));
   const deploying = createDeploymentHandler(next, options, parts);
   const own = new Map(
     Object.entries(CUSTOM_HANDLERS).map(([name, make]) => [name, withCodingRun(options, parts, make(options, parts))]),

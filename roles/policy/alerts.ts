@@ -1,17 +1,23 @@
 import type { MeshEvent } from '../../protocols/event.ts';
 import { DEFAULT_CLUSTER_LABEL } from '../../protocols/event-constants.ts';
 import { isMonitoringAlert } from '../../protocols/node-tools.ts';
+import { isOwnerAndName, readRepositoryPattern } from '../../protocols/repository-pattern.ts';
+import { MINUTE_MS } from '../../protocols/time.ts';
+
+/** A group of alerts that fires again within this time is flapping: it is still the same incident. */
+export const FLAP_WINDOW_MS = 30 * MINUTE_MS;
 
 /** Begins the name of a fact that lists, as JSON, the values of a label that not all alerts of a group share. */
 export const LABEL_FACT_PREFIX = 'label.';
 
-/** An alert that fires again within this time of its end is the same incident. */
-export const FLAP_WINDOW_MS = 30 * 60_000;
-
 type AlertEvent = Pick<MeshEvent, 'type' | 'data'>;
 
+export function isFiringAlert(event: AlertEvent): boolean {
+  return isMonitoringAlert(event) && event.data.alert?.status === 'firing';
+}
+
 /** Returns each label of a group's firing alerts with its values; nothing for other events. */
-function readAlertLabels(event: AlertEvent): ReadonlyMap<string, readonly string[]> {
+export function readAlertLabels(event: AlertEvent): ReadonlyMap<string, readonly string[]> {
   if (!isMonitoringAlert(event)) return new Map();
   const { alert, facts = {} } = event.data;
   const shared = Object.entries(alert?.labels ?? {}).map(([name, value]) => [name, [value]] as const);
@@ -24,6 +30,13 @@ function readAlertLabels(event: AlertEvent): ReadonlyMap<string, readonly string
 /** Returns the clusters that a group's alerts name; several if the sender does not group by that label. */
 export function listAlertClusters(event: AlertEvent, label = DEFAULT_CLUSTER_LABEL): readonly string[] {
   return readAlertLabels(event).get(label) ?? [];
+}
+
+/** Returns the repository that all alerts of a group name, as `owner/name` or by its URL. */
+export function readAlertRepository(event: AlertEvent): string | undefined {
+  const [first, ...others] = readAlertLabels(event).get('repository') ?? [];
+  const name = first === undefined || others.length > 0 ? '' : readRepositoryPattern(first);
+  return isOwnerAndName(name) && !/[*?]/.test(name) ? name : undefined;
 }
 
 function parseValues(json: string): readonly string[] {

@@ -55,6 +55,7 @@ export interface BootOptions {
   readonly isMergeWanted?: (repository: string) => boolean;
   readonly runTerms?: AgentParts['runTerms'];
   readonly codeKey?: AgentParts['codeKey'];
+  readonly alerts?: AgentParts['alerts'];
   readonly death?: Death;
   readonly card?: NodeCard;
   readonly clock?: ManualClock;
@@ -102,6 +103,7 @@ export async function bootGeneral(options: BootOptions = {}) {
       redact: options.redact,
       isMergeWanted: options.isMergeWanted,
       codeKey: options.codeKey,
+      alerts: options.alerts,
       runTerms: options.runTerms,
       templates: options.templates ?? { render: (name) => name },
       dispatcher: {

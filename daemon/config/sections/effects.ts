@@ -19,7 +19,7 @@ const schema = z
       ),
     labels: permissionSwitch('on lets generals add and remove labels on issues and pull requests.'),
     issues: permissionSwitch(
-      'on lets the product owner propose to split a large issue, and open the sub-issues of a plan that a person has approved.',
+      'on lets the product owner propose to split a large issue, and open the sub-issues of a plan that a person has approved; and the triage general open those of `alerts.issues`.',
     ),
     checks: permissionSwitch(
       'on lets generals report their findings on a commit: as check runs with github.app, as commit statuses with a token, because GitHub lets only Apps write check runs.',

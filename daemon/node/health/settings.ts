@@ -1,3 +1,4 @@
+import { DEFAULT_CLUSTER_LABEL } from '../../../protocols/event-constants.ts';
 import { computeDigest } from '../../../protocols/ids.ts';
 import type { Health } from '../../../protocols/presence.ts';
 import type { Config } from '../../config/config.ts';
@@ -6,11 +7,13 @@ import type { FilePolicy } from '../../orgs/file-policy.ts';
 /** Returns digests of what all orchestrators of an org must agree on; undefined on other nodes. */
 export function digestSharedSettings(config: Config, { rules }: Pick<FilePolicy, 'rules'>): Health['settings'] {
   if (!config.node.roles.includes('orchestrator')) return undefined;
-  const { routes, routing, approvals } = config;
+  const { routes, routing, approvals, alerts } = config;
+  // The default adds nothing, so that older nodes agree.
+  const clusterLabel = alerts.clusterLabel === DEFAULT_CLUSTER_LABEL ? [] : [alerts.clusterLabel];
   // Each node may reach a partner at other addresses.
   const orgs = Object.fromEntries([...rules].map(([name, { addresses: _, ...policy }]) => [name, policy]));
   return {
-    routes: digestSettings([routes, routing.defaults, routing.unrouted]),
+    routes: digestSettings([routes, routing.defaults, routing.unrouted, ...clusterLabel]),
     approvals: digestSettings(approvals),
     'orgs.yaml': digestSettings(orgs),
   };

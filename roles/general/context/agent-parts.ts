@@ -32,6 +32,12 @@ export interface AgentOptions {
   readonly self: NodeCard;
 }
 
+/** Where alerts fire, and which repositories get an issue for one. */
+export interface AlertSettings {
+  readonly clusterLabel?: string;
+  readonly issues?: { readonly repositories: readonly string[]; readonly fallback?: string };
+}
+
 /** Dependencies of workflows. Each uses what it needs and works without the optional ones. */
 export interface AgentParts {
   /** Absent: fixed rules answer. */
@@ -74,6 +80,8 @@ export interface AgentParts {
    * Returns the key of the org's approval codes; undefined while an owner knows only text hashes. Default: no codes.
    */
   readonly codeKey?: (() => Promise<string | undefined>) | undefined;
+  /** Default: the label `cluster`, and no issues. */
+  readonly alerts?: AlertSettings | undefined;
   /** Decides whose reviews count. */
   readonly approvers?: ApproverOptions | undefined;
   /** Masks secrets in everything that leaves the node. Default: masks what looks like a secret. */

@@ -4,6 +4,7 @@ import { computeDigest } from '../../../protocols/ids.ts';
 import type { Manifest } from '../../../protocols/manifest.ts';
 import type { NodeCard, OfferedGeneral } from '../../../protocols/presence.ts';
 import { getQuestionText } from '../../../protocols/question.ts';
+import { isFiringAlert } from '../../policy/alerts.ts';
 import type { Customisation, Templates } from '../../ports/templates.ts';
 import { formatRemovals } from '../../text/markdown/removals.ts';
 import { cleanJson } from '../../text/markdown/untrusted.ts';
@@ -124,6 +125,7 @@ export function buildPromptContext(
       actortype: event.actortype,
       authorassociation: event.authorassociation,
       hops: event.hops,
+      firing: isFiringAlert(event),
       cut,
       hidden,
     },

@@ -146,3 +146,9 @@ for (const { id, payload } of ODD) {
     assert.deepEqual(decoded.record.event, delivery.event);
   });
 }
+
+test('aggregator / alerts / labels that differ are listed for firing alerts, unless they have too many values', () => {
+  const alerts = Array.from({ length: 30 }, (_, i) => ({ labels: { pod: `pod-${i}`, cluster: i % 2 ? 'eu' : 'us' } }));
+  const { facts } = eventOf(notification([...alerts, { status: 'resolved', labels: { cluster: 'lab' } }])).data;
+  assert.deepEqual([facts?.['label.cluster'], facts?.['label.pod']], ['["eu","us"]', undefined]);
+});

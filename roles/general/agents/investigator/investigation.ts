@@ -1,0 +1,79 @@
+import type { AlertCause } from '../../../../protocols/incomplete.ts';
+import type { NodeCard } from '../../../../protocols/presence.ts';
+import type { Answer, Incomplete } from '../../../../protocols/result.ts';
+import { listAlertClusters } from '../../../policy/alerts.ts';
+import { fitAnswer } from '../../../policy/fit-answer.ts';
+import { clipMarkdown } from '../../../text/markdown/clip-markdown.ts';
+import type { AgentOptions, AgentParts } from '../../context/agent-parts.ts';
+import { createStepContext } from '../../context/step-context.ts';
+import { createToolLoop } from '../../loop/tool-loop.ts';
+import type { Transcript } from '../../loop/transcript.ts';
+import type { Analysis } from '../../workflow/analysis.ts';
+import type { AgentHandler } from '../../workflow/runner.ts';
+import { isWait } from '../../workflow/waits.ts';
+import type { StepResult, Workflow } from '../../workflow/workflow.ts';
+import { describeChangesBefore } from './changes-before.ts';
+import { openAlertIssue } from './issue.ts';
+
+/**
+ * The tool loop, with what code knows better than a model: where the alert fires, what changed before it, and what the
+ * answer lacks. The loop saves its answer before the issue is opened, so a kill there asks no model again.
+ */
+export function createInvestigator(options: AgentOptions, parts: AgentParts): AgentHandler {
+  const loop = withTextOnlyMark(createToolLoop(options, parts));
+  return async (runner, context, session) => {
+    const { event } = context;
+    const clusters = listAlertClusters(event, parts.alerts?.clusterLabel);
+    const cameBefore = await describeChangesBefore(context, clusters, parts);
+    const facts = { ...event.data.facts, ...(clusters.length > 0 && { firesIn: clusters.join(', ') }), cameBefore };
+    const briefed = { ...context, event: { ...event, data: { ...event.data, facts } } };
+    const answered = await runner.run(loop, briefed, session);
+    if (isWait(answered)) return answered;
+    const gap = answered.engine === 'model' ? findBlindSpot(clusters, options.self) : undefined;
+    const analysis = { ...answered, ...(gap && { incomplete: gap }), answer: withChanges(answered.answer, cameBefore) };
+    const issue = await openAlertIssue(analysis, createStepContext(context, options, parts));
+    return { ...analysis, answer: fitAnswer(withIssue(analysis.answer, issue)) };
+  };
+}
+
+/** Returns why this node cannot see where an alert fires. */
+function findBlindSpot(clusters: readonly string[], { name, cluster, tools = [] }: NodeCard): Incomplete | undefined {
+  if (clusters.length > 0 && !clusters.includes(cluster))
+    return markPartial('elsewhere', `it fires in ${clusters.join(', ')}, and was answered in ${cluster}`);
+  return tools.length > 0 ? undefined : markPartial('no-tools', `switch on tools.kubernetes or tools.prometheus on ${name}`);
+}
+
+function markPartial(cause: AlertCause, problem?: string): Incomplete {
+  return { state: 'partial', cause, ...(problem !== undefined && { problem }) };
+}
+
+/** An answer that no tool was called for must not look like an investigation. */
+function withTextOnlyMark(loop: Workflow<Transcript>): Workflow<Transcript> {
+  const { think } = loop.steps;
+  if (think === undefined) return loop;
+  const mark = (analysis: Analysis): Analysis =>
+    analysis.engine === 'model' ? { ...analysis, incomplete: markPartial('text-only') } : analysis;
+  const markResult = (result: StepResult<Transcript>): StepResult<Transcript> => {
+    if ('end' in result) return { ...result, end: mark(result.end) };
+    if (!('to' in result) || result.state.analysis === undefined) return result;
+    return { ...result, state: { ...result.state, analysis: mark(result.state.analysis) } };
+  };
+  const thinkAndMark: typeof think = async (transcript, context) => {
+    const result = await think(transcript, context);
+    return transcript.messages.some(({ role }) => role === 'tool') ? result : markResult(result);
+  };
+  return { ...loop, steps: { ...loop.steps, think: thinkAndMark } };
+}
+
+/** Room for the model's summary, so that a wordy one does not push what follows it out of a notice. */
+const MAX_SUMMARY_CHARS = 800;
+
+/** They are part of the summary, which is the last thing that a notice cuts. */
+function withChanges(answer: Answer, cameBefore: string): Answer {
+  return { ...answer, summary: `${clipMarkdown(answer.summary, MAX_SUMMARY_CHARS)}\n\n${cameBefore}` };
+}
+
+/** Comes after the next step, and before the model's other recommendations. */
+function withIssue(answer: Answer, issue: string | undefined): Answer {
+  return issue === undefined ? answer : { ...answer, recommendations: answer.recommendations.toSpliced(1, 0, issue) };
+}

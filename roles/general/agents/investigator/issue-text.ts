@@ -1,0 +1,43 @@
+import { formatCause } from '../../../../protocols/incomplete.ts';
+import { readAlertLabels } from '../../../policy/alerts.ts';
+import { truncateText } from '../../../text/truncate.ts';
+import type { StepContext } from '../../context/step-context.ts';
+import { renderCode, renderCodeBlock, truncateMarkdown } from '../../markdown/outgoing.ts';
+import { formatAnswerBody, joinBlocks } from '../../markdown/result-comment.ts';
+import type { Analysis } from '../../workflow/analysis.ts';
+
+const MAX_TITLE_CHARS = 200;
+/** Together they stay below the 32 KiB that can be approved. */
+const MAX_ANSWER_CHARS = 20_000;
+const MAX_ALERT_CHARS = 4_000;
+
+/** Labels that tell one issue from another, in this order. */
+const PLACE_LABELS = ['service', 'namespace'];
+
+/** Writes an investigation as an issue. The alert's texts and the answer are data (T7). */
+export function formatIssue({ answer, incomplete }: Analysis, step: StepContext): { title: string; text: string } {
+  const { task, toolContext, options } = step;
+  const { redact } = toolContext;
+  const { id, time, data } = task.event;
+  const labels = readAlertLabels(task.event);
+  const place = PLACE_LABELS.map((name) => labels.get(name)?.join(', ')).find((values) => values !== undefined);
+  const title = redact(`Alert ${data.alert?.name ?? ''}${place === undefined ? '' : `: ${place}`}`);
+  const lines = [...labels].map(([name, values]) => `${name}: ${values.join(', ')}`);
+  const alert = redact([`since ${time}`, ...lines, '', data.alert?.summary ?? ''].join('\n').trim());
+  const body = formatAnswerBody(answer, redact);
+  const source = `A model wrote this in cluster ${renderCode(options.self.cluster)}. ${renderCode(`mindmesh explain ${id}`)} has the whole answer.`;
+  return {
+    title: shorten(title.replaceAll(/\s+/g, ' ').trim(), MAX_TITLE_CHARS),
+    text: joinBlocks([
+      incomplete === undefined ? '' : `**Partly investigated**, because ${formatCause(incomplete)}.`,
+      truncateMarkdown(body, MAX_ANSWER_CHARS),
+      '### The alert',
+      renderCodeBlock(shorten(alert, MAX_ALERT_CHARS), redact),
+      `<sub>${source}</sub>`,
+    ]),
+  };
+}
+
+function shorten(text: string, maxChars: number): string {
+  return text.length <= maxChars ? text : truncateText(text, maxChars);
+}

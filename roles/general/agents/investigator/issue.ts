@@ -1,0 +1,120 @@
+import { sharedKey } from '../../../../protocols/effects.ts';
+import { errorMessage, hasCategory, MeshError } from '../../../../protocols/errors.ts';
+import type { MeshEvent } from '../../../../protocols/event.ts';
+import { DAY_MS } from '../../../../protocols/time.ts';
+import { readAlertRepository } from '../../../policy/alerts.ts';
+import { isPrivateRepository } from '../../../policy/allowed-tools.ts';
+import { READY_LABEL } from '../../../policy/development.ts';
+import { issueTextHash } from '../../../policy/text-hash.ts';
+import type { EffectService } from '../../../ports/effects.ts';
+import type { Forge, ForgeIssue } from '../../../ports/forge.ts';
+import { matchesRepository } from '../../../text/patterns/glob.ts';
+import type { AlertSettings } from '../../context/agent-parts.ts';
+import type { StepContext } from '../../context/step-context.ts';
+import { hasFindingAtLeast } from '../../outputs/output.ts';
+import { type Analysis, runWithTimeout } from '../../workflow/analysis.ts';
+import type { TaskContext } from '../../workflow/workflow.ts';
+import { findEarlierIssue } from './earlier-alerts.ts';
+import { formatIssue } from './issue-text.ts';
+
+/** People on call wait for the answer, so an outage of the forge costs the issue and not the answer. */
+const ISSUE_TIMEOUT_MS = 30_000;
+/** An issue that the records no longer show is found if it has changed within this time. */
+const SEARCH_WINDOW_MS = 30 * DAY_MS;
+/** Number of closed issues of one group that are passed on the way to its open one. */
+const MAX_CLOSED_ISSUES = 10;
+
+interface IssueScope {
+  readonly repository: string;
+  readonly step: StepContext;
+  readonly assignment: NonNullable<TaskContext['assignment']>;
+  readonly effects: EffectService;
+  readonly forge: Forge;
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Opens an issue about an investigation, unless its group of alerts has an open one.
+ * @returns what became of it, for people; undefined if the settings or the answer call for none
+ */
+export async function openAlertIssue(analysis: Analysis, step: StepContext): Promise<string | undefined> {
+  const { task, parts } = step;
+  const { effects, forge, runtime } = parts;
+  const { assignment } = task;
+  const repository = chooseRepository(task.event, parts.alerts);
+  const isWorthIt = analysis.engine === 'model' && hasFindingAtLeast(analysis, 'medium');
+  if (repository === undefined || assignment === undefined || !isWorthIt) return undefined;
+  if (forge === undefined || effects?.serves('issue') !== true)
+    return `No issue in ${repository}: set effects.issues to on, on ${step.options.self.name}.`;
+  const limits = { ms: ISSUE_TIMEOUT_MS, signal: task.signal, late: (problem: string) => new Error(problem) };
+  try {
+    const open = (signal: AbortSignal) => ensureIssue(analysis, { repository, step, assignment, effects, forge, signal });
+    return await runWithTimeout(open, limits, runtime);
+  } catch (error) {
+    if (task.signal.aborted) throw new MeshError('overloaded', { reason: 'the node is shutting down' });
+    runtime.log.warn({ eventId: task.event.id, repository, problem: errorMessage(error) }, 'cannot open an issue');
+    return `An issue in ${repository} could not be confirmed; \`mindmesh replay ${task.event.id}\` tries again. ${errorMessage(error)}`;
+  }
+}
+
+function chooseRepository(event: MeshEvent, settings: AlertSettings | undefined): string | undefined {
+  const { repositories = [], fallback } = settings?.issues ?? {};
+  const named = readAlertRepository(event);
+  return named !== undefined && repositories.some((pattern) => matchesRepository(pattern, named)) ? named : fallback;
+}
+
+/** Each issue is named after the one before it, so that nodes which investigate at once open the same. */
+async function ensureIssue(analysis: Analysis, scope: IssueScope): Promise<string> {
+  const { repository, step, forge, signal } = scope;
+  // Even without tools: the labels and texts of an alert come from metrics.
+  if (!(await isPrivateRepository(forge, repository, signal)))
+    return `No issue in ${repository}: it is public, or the mesh cannot see it. Name a private one under alerts.issues.`;
+  let number = await findEarlierIssue(step.task.event, repository, step.parts);
+  let issue = number === undefined ? undefined : await readEarlierIssue(number, scope);
+  for (let passed = 0; ; passed++) {
+    if (issue?.state === 'open') return `Issue: ${issue.url}${await explainApproval(issue, scope)}`;
+    if (issue?.isDiscarded === true) return `No new issue: ${issue.url} was closed as not planned.`;
+    if (passed > MAX_CLOSED_ISSUES) return `No issue in ${repository}: this alert has too many closed ones there.`;
+    number = await createIssue(analysis, number, scope);
+    issue = await forge.issue({ repository, number }, signal);
+  }
+}
+
+/** Undefined if it was deleted or moved. */
+async function readEarlierIssue(number: number, { repository, forge, signal }: IssueScope): Promise<ForgeIssue | undefined> {
+  try {
+    const issue = await forge.issue({ repository, number }, signal);
+    return issue.number === number ? issue : undefined;
+  } catch (error) {
+    if (hasCategory(error, 'not-found') || hasCategory(error, 'refused')) return undefined;
+    throw error;
+  }
+}
+
+async function createIssue(analysis: Analysis, previous: number | undefined, scope: IssueScope): Promise<number> {
+  const { repository, step, assignment, effects, signal } = scope;
+  const { event } = step.task;
+  const name = `issue ${repository} after ${previous ?? 0}`;
+  const target = { repository, since: new Date(Date.parse(event.time) - SEARCH_WINDOW_MS).toISOString() };
+  const effect = { name, key: sharedKey(event.subject, name), target, body: formatIssue(analysis, step) };
+  const { ref } = await effects.perform({ ...assignment, ...effect, kind: 'issue', hops: event.hops + 1 }, signal);
+  return Number(ref.id);
+}
+
+/**
+ * A text cannot contain its own hash, so a comment has it. Only a person sets the label: where no approval is needed,
+ * the label alone would have a model's text built.
+ * @returns the instruction, if this node cannot comment
+ */
+async function explainApproval(issue: ForgeIssue, scope: IssueScope): Promise<string> {
+  const { repository, step, assignment, effects, signal } = scope;
+  const { event } = step.task;
+  const { number, labels, locked } = issue;
+  if (labels.includes(READY_LABEL) || locked === true) return '';
+  const body = `To have the developer build this, add the label \`${READY_LABEL}\` and comment \`/mindmesh ok ${issueTextHash(issue)}\`.`;
+  if (!effects.serves('comment') || step.manifest.approval.includes('comment')) return ` ${body}`;
+  const name = `approval ${repository} ${number}`;
+  const effect = { name, key: sharedKey(event.subject, name), target: { repository, number }, body };
+  await effects.perform({ ...assignment, ...effect, kind: 'comment', hops: event.hops + 1 }, signal);
+  return '';
+}

@@ -1,0 +1,135 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { loadGenerals } from '../../../../../../daemon/templates/generals.ts';
+import type { MeshEvent } from '../../../../../../protocols/event.ts';
+import { buildEventId } from '../../../../../../protocols/ids.ts';
+import { HOUR_MS, MINUTE_MS } from '../../../../../../protocols/time.ts';
+import { createReplayEvent } from '../../../../../../roles/operator/events/replay.ts';
+import { cardOf } from '../../../../../fakes/cards.ts';
+import { meshEvent, pullRequestEvent } from '../../../../../fakes/events.ts';
+import { MemoryForge } from '../../../../../fakes/memory-forge.ts';
+import { ANSWER, ScriptedModel } from '../../../../../fakes/scripted-model.ts';
+import { alertEvent } from '../../../../../support/alerting/alert-event.ts';
+import { answerAlert, bootInvestigator, TRIAGE } from './alert-node.ts';
+
+const LOOK = { text: '', calls: [{ id: 'call-1', name: 'recent_changes', arguments: '{"service":"api"}' }] };
+const SAID = { value: { ...ANSWER, labels: [] } };
+const { templates, manifests } = await loadGenerals({});
+
+const GAPS = [
+  { id: 'tools of its cluster were called', labels: { cluster: 'eu' }, turns: [LOOK, SAID], cause: undefined },
+  { id: 'the alert names no cluster', labels: {}, turns: [LOOK, SAID], cause: undefined },
+  { id: 'the model called no tool', labels: { cluster: 'eu' }, turns: [SAID], cause: 'text-only' },
+  { id: 'the alert fires elsewhere', labels: { cluster: 'us' }, turns: [LOOK, SAID], cause: 'elsewhere' },
+  { id: 'the node has no tools', labels: { cluster: 'eu' }, turns: [LOOK, SAID], cause: 'no-tools', tools: [] },
+];
+for (const { id, labels, turns, cause, tools = ['kubernetes'] } of GAPS) {
+  test(`investigator / is ${cause === undefined ? 'complete' : 'partial'} if ${id}`, async () => {
+    const card = cardOf('node', { cluster: 'eu', tools, offers: [TRIAGE] });
+    const node = await bootInvestigator({ card, model: new ScriptedModel(...turns), templates, manifests });
+    const { engine, incomplete } = await answerAlert(node, alertEvent([labels]));
+    assert.deepEqual([engine, incomplete?.state, incomplete?.cause], ['model', cause && 'partial', cause]);
+  });
+}
+
+test('investigator / the model is told to investigate, where the alert fires and what came before', async () => {
+  const model = new ScriptedModel(SAID);
+  await answerAlert(await bootInvestigator({ model, templates, manifests }), alertEvent([{ cluster: 'us' }]));
+  const [system, user] = model.requests[0]?.messages ?? [];
+  assert.match(system?.text ?? '', /You investigate an alert[^]*show cluster eu and no other/);
+  assert.doesNotMatch(system?.text ?? '', /You do not solve things|read the diff/);
+  assert.match(user?.text ?? '', /"firesIn": "us",\s+"cameBefore": "The mesh knows no deployment[^]*EVENT \w+>>>/);
+});
+
+const FLAPS = [
+  { id: 'the same alert soon after', second: [{ pod: 'a' }], afterMs: 29 * MINUTE_MS, isAnswered: false },
+  { id: 'the same alert much later', second: [{ pod: 'a' }], afterMs: 31 * MINUTE_MS, isAnswered: true },
+  { id: 'another alert of the group', second: [{ pod: 'b' }], afterMs: MINUTE_MS, isAnswered: true },
+  { id: 'a further alert', second: [{ pod: 'a' }, { pod: 'b' }], afterMs: MINUTE_MS, isAnswered: true },
+];
+for (const general of [TRIAGE, 'priority-general']) {
+  for (const { id, second, afterMs, isAnswered } of FLAPS) {
+    test(`investigator / ${general} asks ${isAnswered ? 'its' : 'no'} model about ${id}`, async () => {
+      const model = new ScriptedModel(ANSWER);
+      const node = await bootInvestigator({ model });
+      await answerAlert(node, alertEvent([{ pod: 'a' }]), 0, general);
+      const { passed } = await answerAlert(node, alertEvent(second), afterMs, general);
+      assert.deepEqual([model.requests.length, passed === undefined], [isAnswered ? 2 : 1, isAnswered]);
+    });
+  }
+}
+
+test('investigator / an alert that flaps for an hour is investigated twice, and again for a replay', async () => {
+  const model = new ScriptedModel(ANSWER);
+  const node = await bootInvestigator({ model });
+  for (let at = 0; at <= HOUR_MS; at += 5 * MINUTE_MS) await answerAlert(node, alertEvent([{}]), at);
+  assert.equal(model.requests.length, 2);
+  await answerAlert(node, createReplayEvent(alertEvent([{}]), { unique: 'again' }), HOUR_MS);
+  assert.equal(model.requests.length, 3);
+});
+
+const FIRES_AT = Date.parse('2026-01-02T03:00:00Z');
+const SHA = 'c0ffee1'.padEnd(40, '0');
+
+function happened(minutesBefore: number, event: MeshEvent): MeshEvent {
+  const time = new Date(FIRES_AT - minutesBefore * MINUTE_MS).toISOString();
+  return { ...event, id: buildEventId('github', `change-${minutesBefore}`), repository: 'acme/api', time };
+}
+
+function deployed(minutesBefore: number, environment: string, state = 'success'): MeshEvent {
+  const data = { deployment: { environment, state, ref: 'main', sha: state === 'queued' ? 'b'.repeat(40) : SHA } };
+  const type = 'com.github.deployment_status.created';
+  return happened(minutesBefore, meshEvent({ kind: 'deployment_status', type, data }));
+}
+
+const merged = (minutesBefore: number) => happened(minutesBefore, { ...pullRequestEvent(), kind: 'pr_merged' });
+const PULL = await new MemoryForge({ pullRequest: { merged: true, title: 'Cache prices' } }).pullRequest({
+  repository: 'acme/api',
+  number: 12,
+});
+
+const CHANGES = [
+  {
+    id: 'the deployment to production, not a later preview or the rollback after the alert',
+    events: [deployed(20, 'production'), deployed(5, 'preview'), deployed(3, 'production', 'queued'), deployed(-2, 'production')],
+    pulls: [PULL],
+    says: /deployment of acme\/api at c0ffee1 to “production”, 20 min earlier, with pull request #12 “Cache prices” https:/,
+  },
+  {
+    id: 'the deployment to the environment of the alert, and how it ended',
+    labels: { environment: 'Staging' },
+    events: [deployed(300, 'staging', 'failure'), deployed(20, 'production')],
+    says: /to “staging” \(failure\), 5 h earlier\.$/,
+  },
+  {
+    id: 'the last merge as no more than that, if the forge knows no pull request of the commit',
+    events: [merged(30), deployed(20, 'production')],
+    says: /20 min earlier\. Last merged before that: pull request #7/,
+  },
+  { id: 'a merge without a deployment', events: [merged(30)], says: /no deployment of acme\/api .* 30 min earlier: pull/ },
+  { id: 'that nothing is known', events: [deployed(8 * 24 * 60, 'production')], says: /7 days before it, and no merge/ },
+  {
+    id: 'the deployment of a service',
+    labels: { repository: '', service: 'kube-state-metrics', deployment: 'api' },
+    events: [deployed(20, 'production')],
+    says: /deployment of acme\/api/,
+  },
+  {
+    id: 'no deployment whose name only contains that of the service',
+    labels: { repository: '', service: 'pi' },
+    events: [deployed(20, 'production')],
+    says: /no deployment of “pi”/,
+  },
+  { id: 'that the alert names nothing', labels: { repository: '', service: '' }, events: [], says: /is unknown/ },
+];
+for (const { id, labels, events, pulls = [], says } of CHANGES) {
+  test(`investigator / names ${id}`, async () => {
+    const wordy = new ScriptedModel({ ...ANSWER, summary: 'It is so. '.repeat(2_000) });
+    const node = await bootInvestigator({ model: wordy, forge: new MemoryForge({ pulls }) });
+    for (const event of events) await node.replica.append({ v: 1, type: 'event', at: Date.parse(event.time), event });
+    const alert = alertEvent([{ repository: 'https://github.com/Acme/API', ...labels }]);
+    const { summary } = (await answerAlert(node, alert, FIRES_AT + 5 * MINUTE_MS)).answer;
+    assert.match(summary, says);
+    assert.ok(summary.length < 2_000);
+  });
+}
