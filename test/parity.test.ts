@@ -29,10 +29,10 @@ const cases = [
   { id: 'a folder is a path', row: '| 001 | a | built | `daemon/` | `test/parity.test.ts` |', faults: [] },
   {
     id: 'a route, a variable or a bar is no path',
-    row: '| 001 | `GET /x` | not yet | `A_B`, `git.gitlens`, `a\\|b` | `/health` |',
+    row: '| 001 | `GET /x` | decision | `A_B`, `git.gitlens`, `a\\|b` | `/health` answers in its place. |',
     faults: [],
   },
-  { id: 'a row to come', row: '| 001 | a | not yet | | |', faults: [] },
+  { id: 'a row to come', row: '| 001 | a | not yet | | |', faults: ['is not yet: none of built, decision'] },
   {
     id: 'a decision in a sentence',
     row: '| F01 | a | decision | | One binary with roles, not three services. |',
@@ -50,7 +50,7 @@ const cases = [
   },
   {
     id: 'a test that is gone',
-    row: '| 001 | a | not yet | | `test/gone.test.ts` |',
+    row: '| 001 | a | built | `daemon/log.ts` | `test/gone.test.ts` |',
     faults: ['names test/gone.test.ts, which is not there'],
   },
   {
@@ -71,9 +71,9 @@ const cases = [
   {
     id: 'a state of its own',
     row: '| 001 | a | nearly | | |',
-    faults: ['is nearly: none of built, decision, not yet'],
+    faults: ['is nearly: none of built, decision'],
   },
-  { id: 'no name', row: '| 001 | | not yet | | |', faults: ['has no name'] },
+  { id: 'no name', row: '| 001 | | built | `daemon/log.ts` | `test/parity.test.ts` |', faults: ['has no name'] },
 ];
 
 for (const { id, row, faults } of cases) {

@@ -9,7 +9,7 @@ export interface ParityRow {
   readonly proofText: string;
 }
 
-const STATES = ['built', 'decision', 'not yet'];
+const STATES = ['built', 'decision'];
 const LINES = 310;
 const GAPS = 20;
 const SHORTEST_DECISION = 20;
