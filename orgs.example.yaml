@@ -23,6 +23,7 @@ orgs:
         labels: ["!embargo"]
         generals: [security] # of globex
         fields: [text, details]
+        diff: true # the changed lines, up to 128 KiB, without what .mindmesh.yaml excludes
         publish: true # what globex finds is shown at the pull request
       - name: joint-project
         repositories: acme/globex-connector

@@ -5,7 +5,7 @@ import { PrioritySchema } from './dispatch.ts';
 import { EventDataSchema, KindSchema, SeveritySchema } from './event.ts';
 import { compareText, computeDigest, PeerIdSchema } from './ids.ts';
 import { ProofSchema } from './proof.ts';
-import { AnswerSchema, UsageSchema } from './result.ts';
+import { AnswerSchema, IncompleteSchema, UsageSchema } from './result.ts';
 
 /**
  * Messages between two orgs (T1, W7). The dialling node presents its credential first and learns nothing before that.
@@ -62,7 +62,7 @@ export type SharedEvent = z.infer<typeof SharedEventSchema>;
 
 /**
  * Returns the digest of a shared event, which both sides compute. It covers every field, so a new field in
- * `SharedEventSchema` requires a new version of the protocol.
+ * `SharedEventSchema` may only be sent to an org that has announced it, as `readsDiffs` does.
  */
 export function digestSharedEvent(event: SharedEvent): string {
   return computeDigest([JSON.stringify(event, sortKeys)]);
@@ -101,18 +101,37 @@ export const BorderRequestSchema = z.discriminatedUnion('type', [
 export type BorderRequest = z.infer<typeof BorderRequestSchema>;
 export type BorderOffer = Extract<BorderRequest, { type: 'offer' }>;
 
+const amount = z.number().nonnegative().exactOptional();
+const QuotaFiguresSchema = z.object({ offers: amount, bytes: amount, tokens: amount, usd: amount });
+export type QuotaFigures = z.infer<typeof QuotaFiguresSchema>;
+
+/** What one org may use at another in a UTC day, and what it has used today. */
+export const QuotaStateSchema = z.object({ limits: QuotaFiguresSchema, used: QuotaFiguresSchema });
+export type QuotaState = z.infer<typeof QuotaStateSchema>;
+
 export const BorderReplySchema = z.discriminatedUnion('type', [
   z.object({
     type: z.literal('generals'),
     generals: z.array(
-      z.object({ name: shortText, cluster: shortText, capacity: z.int().positive(), load: z.int().min(0) }),
+      z.object({
+        name: shortText,
+        cluster: shortText,
+        capacity: z.int().positive(),
+        load: z.int().min(0),
+        /** An offer for this general may have a diff. */
+        readsDiffs: z.literal(true).exactOptional(),
+      }),
     ),
+    /** Absent: nothing is accepted, or an older build. */
+    quota: QuotaStateSchema.exactOptional(),
   }),
   z.object({ type: z.literal('accepted') }),
   z.object({
     type: z.literal('busy'),
     retryAfterMs: z.int().nonnegative(),
     reason: z.string().max(1_000).optional(),
+    /** The quota that is used up. Once the org reports other limits, an offer may be repeated earlier. */
+    limits: QuotaFiguresSchema.exactOptional(),
   }),
   /** `final`: a later offer gets the same answer. */
   z.object({ type: z.literal('refused'), reason: z.string().max(1_000), final: z.boolean() }),
@@ -173,6 +192,14 @@ export const BorderResultSchema = z.object({
   model: shortText.optional(),
   /** Name of the coding agent. */
   agent: shortText.exactOptional(),
+  /** Absent: the result is complete, or an older build signed it. */
+  incomplete: z
+    .object({
+      state: IncompleteSchema.shape.state,
+      cause: shortText,
+      unread: z.object({ files: z.int().nonnegative(), of: z.int().nonnegative() }).exactOptional(),
+    })
+    .exactOptional(),
   usage: UsageSchema,
   durationMs: z.number().nonnegative(),
   iat: z.int().nonnegative(),

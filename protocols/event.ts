@@ -5,6 +5,7 @@ import { EventIdSchema } from './ids.ts';
 import { LentToSchema } from './lent-work.ts';
 import { QuestionSchema } from './question.ts';
 import { RunTaskSchema } from './run.ts';
+import { SharedDiffSchema } from './shared-diff.ts';
 
 /**
  * A normalised event: a CloudEvents 1.0 envelope (structured JSON mode) with our extension attributes (lower-case
@@ -165,6 +166,8 @@ export const EventDataSchema = z.object({
   question: QuestionSchema.optional(),
   /** Set for events of another org, on which a general of this one works. Never set by a webhook. */
   lentTo: LentToSchema.optional(),
+  /** The change of a pull request that another org sent. Ignored without `lentTo`. */
+  diff: SharedDiffSchema.optional(),
   /** Names of the fields that were truncated, because nothing is truncated silently. */
   truncated: z.array(text).optional(),
 });

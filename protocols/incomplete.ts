@@ -13,6 +13,9 @@ const CAUSES = {
   settings: '.mindmesh.yaml on the default branch could not be read, and it may exclude files',
   'no-model': 'no model is configured',
   failures: 'it failed too often',
+  'shared-size': 'the change is larger than what is sent to a partner',
+  quota: 'the quota between the two organisations is used up for the day',
+  'quota-size': 'the quota between the two organisations is too small for this task',
 } as const;
 /** Why a developer built nothing. No review has these causes. */
 const DEVELOPER_CAUSES = {
@@ -33,6 +36,8 @@ const ALERT_CAUSES = {
 } as const;
 export type AlertCause = keyof typeof ALERT_CAUSES;
 export type IncompleteCause = keyof typeof CAUSES;
+/** Causes that only work for or at another org has. */
+export type PartnerCause = Extract<IncompleteCause, 'shared-size' | 'quota' | 'quota-size'>;
 export type DeveloperCause = keyof typeof DEVELOPER_CAUSES;
 const ALL_CAUSES: ReadonlyMap<string, string> = new Map(
   Object.entries({ ...CAUSES, ...DEVELOPER_CAUSES, ...ALERT_CAUSES, ...QUESTION_CAUSES }),

@@ -45,6 +45,8 @@ export const NodeCardSchema = z.object({
   knowsCodes: z.literal(true).optional(),
   /** The node can read what other orgs send. Absent: it runs an older build, which sees no text. */
   opensTexts: z.literal(true).optional(),
+  /** The node can read a diff that another org sends. Absent: it runs an older build, which would drop it. */
+  readsSharedDiffs: z.literal(true).optional(),
   /** The node can read the records that outlive the retention (L10). Absent: it runs an older build. */
   readsKept: z.literal(true).optional(),
   /** Its generals can answer questions on pull requests. Absent: it writes no comments, or runs an older build. */

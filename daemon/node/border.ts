@@ -1,11 +1,14 @@
+import { RevocationWatch } from '../../roles/border/ending/revocation-watch.ts';
 import { LentCodes } from '../../roles/border/lent-codes.ts';
 import { OfferCounter } from '../../roles/border/offer-counter.ts';
 import type { BorrowedGenerals, General } from '../../roles/general/general.ts';
 import type { PartnerFacts } from '../../roles/operator/concerns/concern.ts';
 import type { Orchestrator } from '../../roles/orchestrator/orchestrator.ts';
+import { mergeRoutes } from '../../roles/orchestrator/routing/routes.ts';
 import type { Config } from '../config/config.ts';
 import { readUnverifiedClaims } from '../credentials/signatures.ts';
 import type { Core } from './core.ts';
+import { digestSharedSettings } from './health/settings.ts';
 import type { LifecycleStep } from './lifecycle.ts';
 import type { OpenBorder } from './open-border.ts';
 import { isDecider } from './org-nodes.ts';
@@ -39,8 +42,9 @@ export function composePartnerServices(config: Config, core: Core): PartnerServi
     borrowed: {
       handlerOf: (general) => work?.handlerOf(general),
       isDecided: (task) => work?.isDecided(task) ?? true,
+      pauseOf: (general) => work?.pauseOf?.(general),
     },
-    partners: () => work && { states: work.partners(), own: buildOwnEntry(config, core) },
+    partners: () => work && { ...describePartners(work), own: buildOwnEntry(config, core) },
     awaitedPartner: (task) => work?.awaitedPartner(task),
     step: (parts) => {
       let opening: Promise<void> | undefined;
@@ -57,9 +61,42 @@ export function composePartnerServices(config: Config, core: Core): PartnerServi
         // After startup, a port that is in use must not crash the node.
         openIfConfigured().catch((error: unknown) => runtime.log.error({ error }, 'work with other orgs cannot start'));
       });
-      return { name: 'other orgs', start: openIfConfigured, stop: () => work?.stop() };
+      // Also without a border: the last partner may have been removed while the node was down.
+      const revocations = composeRevocationWatch(config, core);
+      return {
+        name: 'other orgs',
+        start: async () => {
+          await openIfConfigured();
+          revocations.start();
+        },
+        stop: async () => {
+          await revocations.stop();
+          await work?.stop();
+        },
+      };
     },
   };
+}
+
+function describePartners(work: OpenBorder): Omit<PartnerFacts, 'own'> {
+  const states = work.partners();
+  return { states, quotas: new Map(states.map(({ name }) => [name, work.quotasOf(name)])) };
+}
+
+function composeRevocationWatch(config: Config, core: Core): RevocationWatch {
+  const { card, orgPolicy: policy, replica: journal, store, roster, runtime } = core;
+  return new RevocationWatch(
+    { self: card.peer, routes: mergeRoutes(config.routes, { defaults: false }) },
+    {
+      policy,
+      journal,
+      runtime,
+      tables: store.tables,
+      members: () => roster.members(),
+      digest: () => digestSharedSettings(config, policy)?.['orgs.yaml'],
+      isReady: () => core.isReady(),
+    },
+  );
 }
 
 /** This org's entry in its partners' policies. The network is that of the credential, which is what they check. */

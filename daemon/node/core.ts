@@ -366,6 +366,7 @@ async function buildCard(
     knowsAsking: true,
     knowsCodes: true,
     opensTexts: true,
+    readsSharedDiffs: true,
     readsKept: true,
     models: offers.length > 0 ? listModelIds(config.model) : [],
     version,

@@ -1,3 +1,4 @@
+import { loadShareableChange } from '../../roles/general/diff/shareable-change.ts';
 import type { PartnerState } from '../../roles/ports/border.ts';
 import type { Config } from '../config/config.ts';
 import { createBorder } from '../mesh/border/border.ts';
@@ -35,6 +36,7 @@ export async function openBorder(
     credentials,
     border,
     repository: (name) => grantRepositoryRead(name, core.platform),
+    loadChange: (event, signal) => loadShareableChange(event, core.platform.client?.forge, signal),
   });
   return { ...work, partners: () => border.partners() };
 }

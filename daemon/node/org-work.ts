@@ -11,12 +11,14 @@ import type { LentCodes } from '../../roles/border/lent-codes.ts';
 import type { OfferCounter } from '../../roles/border/offer-counter.ts';
 import { summarizeOwnGenerals } from '../../roles/border/own-generals.ts';
 import { PartnerApprovals } from '../../roles/border/partner-approvals.ts';
+import { QuotaPauses } from '../../roles/border/quota-pauses.ts';
 import { Quotas } from '../../roles/border/quotas.ts';
 import { grantSharedCode, type SharedCodeParts } from '../../roles/border/shared-code.ts';
 import { withdrawCancelled } from '../../roles/border/withdrawing.ts';
 import { type BorrowedGenerals, General } from '../../roles/general/general.ts';
 import { requireApproval } from '../../roles/general/workflow/ask-approval.ts';
 import { type AgentHandler, toAgentHandler } from '../../roles/general/workflow/runner.ts';
+import type { PartnerQuotas } from '../../roles/operator/concerns/concern.ts';
 import type { Orchestrator } from '../../roles/orchestrator/orchestrator.ts';
 import { canAccept } from '../../roles/policy/pressure.ts';
 import type { Blobs } from '../../roles/ports/blobs.ts';
@@ -24,6 +26,7 @@ import type { Border } from '../../roles/ports/border.ts';
 import type { Credentials } from '../../roles/ports/credentials.ts';
 import type { OrgPolicy } from '../../roles/ports/org-policy.ts';
 import type { Meter } from '../../roles/ports/runtime.ts';
+import type { ChangeLoader } from '../../roles/ports/shareable-change.ts';
 import { loadLentRunEnd } from '../../roles/replica/queries/lent-run-end.ts';
 import { LentTexts } from '../../roles/replica/queries/lent-texts.ts';
 import type { Core } from './core.ts';
@@ -36,6 +39,8 @@ export interface OrgWorkParts {
   readonly codes: LentCodes;
   /** Returns the URL of a repository and a read-only token for it. */
   readonly repository: SharedCodeParts['access'];
+  /** Absent: no diff is shared. */
+  readonly loadChange?: ChangeLoader;
   readonly orchestrator: Pick<Orchestrator, 'distribute'>;
   /** This node's generals. Absent if the node only forwards work. */
   readonly general?: General | undefined;
@@ -44,6 +49,7 @@ export interface OrgWorkParts {
 export interface OrgWork extends BorrowedGenerals {
   /** Returns the partner org whose approval this task awaits, if any. */
   awaitedPartner(task: Parameters<PartnerApprovals['awaitedOrg']>[0]): string | undefined;
+  quotasOf(org: string): PartnerQuotas;
   start(): Promise<void>;
   stop(): Promise<void>;
 }
@@ -77,12 +83,20 @@ export function composeOrgWork(core: OrgWorkCore, parts: OrgWorkParts): OrgWork 
   const logs = { journal, tables: store.tables, runtime };
   const undecided = new PartnerApprovals({ border });
   const handlers = new Map<string, AgentHandler>();
+  const orgs = new Map<string, string>();
+  const pauses: QuotaPauses = new QuotaPauses({
+    runtime,
+    changed: (org) => {
+      lendable.refresh(org);
+      general.offersChanged();
+    },
+  });
   const borrowed: BorrowedGenerals = {
     handlerOf: (name) => handlers.get(name),
     isDecided: (task) => undecided.isDecided(task),
+    pauseOf: (name) => pauses.pauseOf(orgs.get(name) ?? ''),
   };
   const general = parts.general ?? createForwardingGeneral(core, borrowed);
-  const orgs = new Map<string, string>();
   const shutdown = new AbortController();
   withdrawCancelled({ ...logs, border, orgOf: (name) => orgs.get(name), signal: shutdown.signal });
   const storeEvent = createEventStorer(parts.orchestrator);
@@ -90,8 +104,13 @@ export function composeOrgWork(core: OrgWorkCore, parts: OrgWorkParts): OrgWork 
 
   const approve: AgentHandler = createApprovalHandler({
     store: storeEvent,
+    isAccepted: (event) => {
+      const { lentTo } = event.data;
+      return lentTo !== undefined && policy.accept(lentTo.org, { general: lentTo.general, event }).allowed;
+    },
     ask: (question, context: Parameters<typeof requireApproval>[1]) => requireApproval(question, context, logs),
   });
+  const readsDiffs = (org: string, name: string): boolean => lendable.readsDiffs(org, name);
   const own = [...card.generals];
   let others: readonly LendableGeneral[] = [];
   const refreshOffers = () => {
@@ -101,7 +120,15 @@ export function composeOrgWork(core: OrgWorkCore, parts: OrgWorkParts): OrgWork 
     for (const { org, general: name, offered } of others) {
       const workflow = createBorrowingWorkflow(
         { self: card.org, org, general: name },
-        { ...logs, ...parts, undecided, redact: core.redact, ...(core.blobs && { blobs: core.blobs }) },
+        {
+          ...logs,
+          ...parts,
+          undecided,
+          pauses,
+          readsDiffs,
+          redact: core.redact,
+          ...(core.blobs && { blobs: core.blobs }),
+        },
       );
       handlers.set(offered.name, toAgentHandler(workflow));
       orgs.set(offered.name, org);
@@ -116,12 +143,19 @@ export function composeOrgWork(core: OrgWorkCore, parts: OrgWorkParts): OrgWork 
     others = lent.filter(({ offered }) => own.every(({ name }) => name !== offered.name));
     refreshOffers();
   };
-  const lendable = new LendableGenerals({ border, policy, runtime, changed });
+  const lendable: LendableGenerals = new LendableGenerals({ border, policy, runtime, pauses, changed });
   policy.onChange(refreshOffers);
 
   return {
     ...borrowed,
     awaitedPartner: (task) => undecided.awaitedOrg(task),
+    quotasOf: (org) => {
+      const isLending = policy.orgs().some(({ name, acceptsNothing }) => name === org && !acceptsNothing);
+      return {
+        lent: isLending ? { quota: quotas.stateOf(org), quotaProblem: quotas.reasonOf(org) } : {},
+        borrowed: { quota: pauses.quotaAt(org), quotaProblem: pauses.pauseOf(org)?.reason },
+      };
+    },
     start: async () => {
       await quotas.start();
       refreshOffers();
@@ -132,6 +166,7 @@ export function composeOrgWork(core: OrgWorkCore, parts: OrgWorkParts): OrgWork 
     stop: async () => {
       shutdown.abort();
       lendable.stop();
+      pauses.stop();
       undecided.stop();
       if (parts.general === undefined) await general.stop();
       await border.stop();

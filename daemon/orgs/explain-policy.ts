@@ -16,6 +16,8 @@ export interface PolicyExplanation {
   readonly runs?: boolean;
   /** Its coding agent may read the repository. */
   readonly code?: boolean;
+  /** The diff of a pull request leaves too. */
+  readonly diff?: boolean;
   readonly reason?: string;
   readonly fix?: string;
   /** What would be shared of a sample event whose texts are the names of their fields. */
@@ -33,7 +35,7 @@ export function explainPolicy(
   if (direction === 'accept') return acceptOffer(policy, question.org, { general: question.general, event: question });
   const verdict = decideShare(policy, question);
   if (!verdict.allowed) return verdict;
-  const { name, fields, code } = verdict.rule;
+  const { name, fields, code, diff } = verdict.rule;
   const leaves = toSharedEvent(createSampleEvent(question, now), fields, maskSecrets);
-  return { allowed: true, rule: name, ...(code && { code }), leaves };
+  return { allowed: true, rule: name, ...(code && { code }), ...(diff && { diff }), leaves };
 }

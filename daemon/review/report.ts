@@ -1,7 +1,7 @@
 import type { GeneralReview, ReviewFinding, ReviewUsage, ReviewView } from '../../protocols/api/review.ts';
 import type { ErrorCode, MeshError } from '../../protocols/errors.ts';
 import { SEVERITIES } from '../../protocols/event-constants.ts';
-import { formatCause, type IncompleteCause } from '../../protocols/incomplete.ts';
+import { formatCause, type IncompleteCause, type PartnerCause } from '../../protocols/incomplete.ts';
 import type { MeshRecord } from '../../protocols/records/record.ts';
 import type { PullRecords } from '../../roles/general/review/pull-records.ts';
 import type { ConfiguredProvider } from '../node/model-plan.ts';
@@ -31,7 +31,7 @@ const FIX_BY_CAUSE: Readonly<Record<string, string>> = {
   settings: 'Correct .mindmesh.yaml in the base, and commit it.',
   'no-model': 'Set OPENAI_API_KEY, or effects.offline: findings in mindmesh.yaml.',
   failures: 'Run it again.',
-} satisfies Record<IncompleteCause, string>;
+} satisfies Record<Exclude<IncompleteCause, PartnerCause>, string>;
 
 /** @param failure of the general's last turn with the model */
 export function toGeneralReview(

@@ -6,6 +6,7 @@ import { EXPERIMENT_ENDPOINTS } from './experiments.ts';
 import { LENT_ENDPOINTS } from './lent.ts';
 import { NODE_ENDPOINTS } from './operator.ts';
 import { OUTCOME_ENDPOINTS } from './outcomes.ts';
+import { PARTNER_ENDPOINTS } from './partners.ts';
 import { PEOPLE_ENDPOINTS } from './people.ts';
 import { RUN_ENDPOINTS } from './run.ts';
 import { SCHEDULE_ENDPOINTS } from './schedule.ts';
@@ -26,6 +27,7 @@ export const OPERATOR_API = {
   ...AUDIT_ENDPOINTS,
   ...TOKEN_ENDPOINTS,
   ...LENT_ENDPOINTS,
+  ...PARTNER_ENDPOINTS,
   ...SCHEDULE_ENDPOINTS,
   ...ASK_ENDPOINTS,
 } as const satisfies Endpoints;

@@ -18,6 +18,8 @@ interface ApprovalWait {
 export interface ApprovalHandlerParts<C> {
   /** Returns the decision, or a wait until there is one. */
   readonly ask: (question: ApprovalQuestion, context: C) => Promise<ApprovalVerdict | ApprovalWait>;
+  /** Whether the policy still accepts the task. Default: yes. */
+  readonly isAccepted?: (event: MeshEvent) => boolean;
   /** Stores an event, idempotently. Resolves once it is on disk. */
   readonly store: (event: MeshEvent) => Promise<void>;
 }
@@ -29,6 +31,7 @@ export interface ApprovalHandlerParts<C> {
 export function createApprovalHandler<C extends { readonly event: MeshEvent }>({
   ask,
   store,
+  isAccepted = () => true,
 }: ApprovalHandlerParts<C>) {
   return async (_runner: unknown, context: C): Promise<Pick<Result, 'answer' | 'engine' | 'usage'> | ApprovalWait> => {
     const { event } = context;
@@ -38,9 +41,11 @@ export function createApprovalHandler<C extends { readonly event: MeshEvent }>({
     const decision = await ask(buildApprovalQuestion(event), context);
     if ('wait' in decision) return decision;
     const { verdict, by, reason } = decision;
-    if (verdict === 'approved') await store(toApprovedEvent(event));
+    const isDue = verdict === 'approved' && isAccepted(event);
+    if (isDue) await store(toApprovedEvent(event));
     const because = reason === undefined ? '' : `: ${reason}`;
-    const next = verdict === 'approved' ? `. The work is the event ${toApprovedEventId(event.id)}` : '';
+    const revoked = verdict === 'approved' ? '. Nothing is done, because orgs.yaml no longer accepts it' : '';
+    const next = isDue ? `. The work is the event ${toApprovedEventId(event.id)}` : revoked;
     return {
       answer: { summary: `${verdict} by ${by}${because}${next}`, findings: [], recommendations: [], confidence: 1 },
       engine: 'offline-rules',

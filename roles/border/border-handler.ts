@@ -16,6 +16,7 @@ import type { PeerId, SlotId } from '../../protocols/ids.ts';
 import { asObject } from '../../protocols/json.ts';
 import { lentEventId, toApprovedEventId } from '../../protocols/lent-work.ts';
 import { APPROVAL_GENERAL } from '../../protocols/reserved-names.ts';
+import type { Incomplete } from '../../protocols/result.ts';
 import { DAY_MS, timestamp } from '../../protocols/time.ts';
 import { buildOrderRecords } from '../policy/session-order.ts';
 import type { CredentialHolder, Credentials } from '../ports/credentials.ts';
@@ -30,8 +31,10 @@ import { selectTasksForOrder } from '../replica/queries/session-orders.ts';
 import { type EventHistory, isEnded, type Task } from '../replica/tables/event-history.ts';
 import { listRecordPositions } from '../replica/tables/record-positions.ts';
 import { getRow } from '../replica/tables/rows.ts';
+import { toSignedIncomplete, withCause } from './ending/incomplete.ts';
 import { toLentEvent } from './lent-event.ts';
 import type { OfferCounter } from './offer-counter.ts';
+import { MAX_QUOTA_PAUSE_MS } from './quota-pauses.ts';
 import { measureSentBytes, type Quotas } from './quotas.ts';
 
 type GeneralSummaries = Extract<BorderReply, { type: 'generals' }>['generals'];
@@ -44,7 +47,7 @@ export interface BorderHandlerOptions {
 
 export interface BorderHandlerParts {
   readonly policy: Pick<OrgPolicy, 'accept' | 'isAccepted' | 'orgs'>;
-  readonly quotas: Pick<Quotas, 'findProblem' | 'countOpenTasks' | 'count' | 'forget'>;
+  readonly quotas: Pick<Quotas, 'findProblem' | 'countOpenTasks' | 'count' | 'forget' | 'stateOf'>;
   readonly credentials: Pick<Credentials, 'own' | 'sign' | 'check' | 'open'>;
   /** Returns what the generals of this org can do now, for each cluster. */
   readonly generals: () => GeneralSummaries;
@@ -56,7 +59,7 @@ export interface BorderHandlerParts {
    */
   readonly pass?: OfferCounter['pass'];
   /** Encrypts what other orgs send. If absent, it is recorded like any other text. */
-  readonly texts?: Pick<LentTexts, 'seal' | 'openAnswer'>;
+  readonly texts?: Pick<LentTexts, 'seal' | 'open' | 'openAnswer'>;
   /** Returns the patch of the coding agent that did a task; each character is one byte. Default: there is none. */
   readonly loadPatch?: (event: MeshEvent, slot: SlotId) => Promise<string | undefined>;
   /** Handles an org's request for the code of a task that it runs for this one. Default: refused. */
@@ -97,7 +100,7 @@ export class BorderHandler {
   async answer({ org, peer }: CredentialHolder, request: BorderRequest, signal: AbortSignal): Promise<BorderReply> {
     switch (request.type) {
       case 'generals':
-        return { type: 'generals', generals: this.#listGenerals(org) };
+        return this.#listGenerals(org);
       case 'offer':
         return this.#handleOffer({ org, peer }, request, signal);
       case 'result':
@@ -109,8 +112,9 @@ export class BorderHandler {
     }
   }
 
-  #listGenerals(org: string): GeneralSummaries {
-    return this.#parts.generals().filter(({ name }) => this.#parts.policy.isAccepted(org, name));
+  #listGenerals(org: string): BorderReply {
+    const generals = this.#parts.generals().filter(({ name }) => this.#parts.policy.isAccepted(org, name));
+    return { type: 'generals', generals, ...(generals.length > 0 && { quota: this.#parts.quotas.stateOf(org) }) };
   }
 
   async #handleOffer(from: Caller, offer: BorderOffer, signal: AbortSignal): Promise<BorderReply> {
@@ -192,7 +196,9 @@ export class BorderHandler {
     const { quotas, runtime } = this.#parts;
     const problem = quotas.findProblem(from, measureSentBytes(event));
     if (problem?.until === undefined) return problem && refuse(problem.reason);
-    return { type: 'busy', retryAfterMs: Math.ceil(problem.until - runtime.wall()), reason: problem.reason };
+    // An older build waits as long as it is told, even if the quota is raised meanwhile.
+    const retryAfterMs = Math.max(0, Math.min(MAX_QUOTA_PAUSE_MS, Math.ceil(problem.until - runtime.wall())));
+    return { type: 'busy', retryAfterMs, reason: problem.reason, limits: quotas.stateOf(from).limits };
   }
 
   async #accept(from: string, offered: MeshEvent): Promise<BorderReply> {
@@ -237,6 +243,8 @@ export class BorderHandler {
     const [task] = tasks;
     const isQuestion = event.data.asked?.generals?.includes(APPROVAL_GENERAL) === true;
     if (task === undefined || !isEnded(task)) return { type: 'open', state: isQuestion ? 'waiting' : 'running' };
+    const decision = this.#parts.policy.accept(from, { general: event.data.lentTo?.general ?? '', event });
+    if (isQuestion && !decision.allowed) return refuse(decision.reason);
     // The reasons may name services of this org.
     if (task.done === undefined) return { type: 'failed', reason: `${task.general} could not do it` };
     if (isQuestion) return refuse(`a person of ${this.#options.org} denied it`);
@@ -253,7 +261,7 @@ export class BorderHandler {
   async #signResult(
     from: string,
     event: MeshEvent,
-    { slot, at, result }: NonNullable<Task['done']> & Pick<Task, 'slot'>,
+    { slot, at, by, result }: NonNullable<Task['done']> & Pick<Task, 'slot'>,
   ): Promise<BorderReply> {
     const { credentials, runtime, texts, loadPatch } = this.#parts;
     const { org: iss, peer } = this.#options;
@@ -265,7 +273,8 @@ export class BorderHandler {
       return { type: 'busy', retryAfterMs: BUSY_RETRY_MS, reason: 'this node cannot sign results now' };
     }
     const { cluster, engine, model, agent, usage, durationMs } = result;
-    const answer = (await texts?.openAnswer(event, result)) ?? result.answer;
+    const incomplete = result.incomplete ?? (await this.#findUnreadDiff(event, by));
+    const answer = withCause((await texts?.openAnswer(event, result)) ?? result.answer, incomplete);
     const { task, general, event: digest } = lentTo;
     const baseClaims = { iss, aud: from, task, event: digest, general, cluster };
     const iat = Math.floor(runtime.wall() / 1_000);
@@ -280,10 +289,20 @@ export class BorderHandler {
       iat,
       ...(model && { model }),
       ...(agent && { agent }),
+      ...(incomplete && { incomplete: toSignedIncomplete(incomplete) }),
       ...(isSent && { patch: computeBlobName(patchBytes) }),
     };
     const signed = await credentials.sign(RESULT_TYPE, claims);
     return { type: 'done', signed, peer, credential, ...(isSent && { patch: patchBytes.toString('base64') }) };
+  }
+
+  /** A node of an older build that joined after the offer has answered without the diff. */
+  async #findUnreadDiff(event: MeshEvent, by: PeerId): Promise<Incomplete | undefined> {
+    const { tables, texts } = this.#parts;
+    const card = getRow(tables, 'cards', by)?.card;
+    if (card === undefined || card.readsSharedDiffs === true) return undefined;
+    const { data } = (await texts?.open(event)) ?? event;
+    return data.diff && { state: 'not-done', cause: 'diff' };
   }
 
   #retentionDays(org: string): number {

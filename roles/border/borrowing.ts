@@ -19,7 +19,8 @@ import { deriveLentTaskId } from '../../protocols/lent-work.ts';
 import { MAX_HOPS } from '../../protocols/marker.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
 import { createProof } from '../../protocols/proof.ts';
-import type { Answer, LentBy, Result, ReviewNote } from '../../protocols/result.ts';
+import { REPOSITORY_SETTINGS_FILE } from '../../protocols/repository-settings.ts';
+import { type Answer, IncompleteSchema, type LentBy, type Result, type ReviewNote } from '../../protocols/result.ts';
 import { deriveRunId, type RunId } from '../../protocols/run.ts';
 import { DAY_MS, timestamp } from '../../protocols/time.ts';
 import { fitAnswer } from '../policy/fit-answer.ts';
@@ -28,7 +29,6 @@ import type { Blobs } from '../ports/blobs.ts';
 import type { Border } from '../ports/border.ts';
 import type { Credentials } from '../ports/credentials.ts';
 import type { Journal } from '../ports/journal.ts';
-import type { OrgPolicy } from '../ports/org-policy.ts';
 import { pause } from '../ports/pause.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import { type Tables, tableKey } from '../ports/tables.ts';
@@ -36,7 +36,10 @@ import { loadEventHistory } from '../replica/queries/event-histories.ts';
 import { getRow } from '../replica/tables/rows.ts';
 import { cleanJson } from '../text/markdown/untrusted.ts';
 import { type Redact, redactJson } from '../text/secrets/redact.ts';
+import { loadDiffAttachment, type SharedDiffParts } from './diff/attach-diff.ts';
+import { combineGaps } from './ending/incomplete.ts';
 import type { PartnerApprovals } from './partner-approvals.ts';
+import type { QuotaPauses } from './quota-pauses.ts';
 
 export interface BorrowingOptions {
   /** This org. */
@@ -47,15 +50,15 @@ export interface BorrowingOptions {
   readonly general: string;
 }
 
-export interface BorrowingParts {
-  readonly policy: Pick<OrgPolicy, 'share'>;
+export interface BorrowingParts extends SharedDiffParts {
   readonly border: Pick<Border, 'ask'>;
   readonly credentials: Pick<Credentials, 'own' | 'sign' | 'check' | 'open'>;
   readonly undecided: PartnerApprovals;
   readonly journal: Journal;
   readonly tables: Tables;
   readonly runtime: Pick<Runtime, 'wall' | 'monotonic' | 'after'>;
-  readonly redact: Redact;
+  /** Holds further offers back while a quota is used up. If absent, this task waits as long as it is told. */
+  readonly pauses?: Pick<QuotaPauses, 'pause'>;
   /** Stores patches. If absent, they are dropped. */
   readonly blobs?: Pick<Blobs, 'keep'>;
 }
@@ -80,12 +83,19 @@ export const OfferStateSchema = z.object({
   publish: z.boolean().default(false),
   /** How often the other org did not know the task. */
   lost: z.int().nonnegative().default(0),
+  /** The commit whose diff was sent. */
+  head: z.string().optional(),
+  /** What the other org did not get of a diff that the policy shares. */
+  gap: IncompleteSchema.optional(),
 });
 type OfferState = z.infer<typeof OfferStateSchema>;
 
 const parseResult = createParser(BorderResultSchema);
 
-type BorrowedResult = Pick<Result, 'answer' | 'engine' | 'model' | 'agent' | 'usage' | 'lentBy' | 'review'>;
+type BorrowedResult = Pick<
+  Result,
+  'answer' | 'engine' | 'model' | 'agent' | 'usage' | 'lentBy' | 'review' | 'incomplete' | 'leftOut'
+>;
 type BorrowingTransition =
   | { readonly end: BorrowedResult }
   | { readonly wait: 'partner' }
@@ -100,6 +110,11 @@ const INITIAL_STATE: OfferState = { task: '', event: '', rule: '', publish: fals
 /** The other org holds a request for up to 30 s while the task runs. This limits the rate if it answers earlier. */
 const MIN_POLL_MS = 1_000;
 const MAX_POLL_MS = 300_000;
+/** An org names a longer wait only for a quota that is used up. */
+const MAX_BUSY_MS = 30_000;
+/** While a quota is used up, its pause holds the task back, and not this time. */
+const PAUSED_RETRY_MS = 5_000;
+const ZERO_USAGE = { promptTokens: 0, completionTokens: 0, costUsd: 0 } as const;
 /** A signed answer of this size still fits into a record beside the answer itself. */
 const MAX_PROOF_CHARS = 64 * 1024;
 
@@ -129,20 +144,31 @@ async function sendOffer(
   const { org, general } = options;
   // Work that ends with its connection would leave the task behind at the other org.
   if (assignment === undefined) throw new MeshError('not-allowed', { who: 'a connection', action: `ask ${org}` });
+  const attachment = await loadDiffAttachment({ org, general, event, signal }, parts);
+  if ('leftOut' in attachment) return { end: toLeftOutResult(attachment) };
+  // After the forge has answered, because the policy may have changed meanwhile.
   const shared = parts.policy.share(org, general, event);
   if (!shared.allowed) throw new MeshError('org-unshared', { org, reason: shared.reason }, { fix: shared.fix });
-  const digest = digestSharedEvent(shared.event);
+  const { diff, ...attached } = shared.diff === true ? attachment : {};
+  const sent = diff === undefined ? shared.event : { ...shared.event, data: { ...shared.event.data, diff } };
+  const digest = digestSharedEvent(sent);
   const task = deriveLentTaskId(assignment, digest);
-  const offered = { task, event: digest, rule: shared.rule, publish: shared.publish === true, lost };
+  const offered = { task, event: digest, rule: shared.rule, publish: shared.publish === true, lost, ...attached };
   const terms = await loadTerms(assignment, parts);
   const proof = await signRequest({ iss: options.self, aud: org, task, general, event: digest }, parts);
-  const request = { type: 'offer', task, general, ...terms, event: shared.event, ...proof } as const;
+  const request = { type: 'offer', task, general, ...terms, event: sent, ...proof } as const;
   const reply = await parts.border.ask(org, request, signal);
   if (reply.type === 'accepted' || reply.type === 'open') {
     const payload = { org, general, task, event: digest, rule: shared.rule };
     return { to: 'fetch', state: offered, actions: [{ type: 'shared-with-org', name: `offer-${task}`, payload }] };
   }
   return handleFinalReply(reply, offered, context, options, parts);
+}
+
+function toLeftOutResult({ leftOut, because }: { leftOut: string; because: string }): BorrowedResult {
+  const summary = `Not reviewed: ${leftOut} in ${REPOSITORY_SETTINGS_FILE} excludes this pull request, because ${because}.`;
+  const answer = { summary, findings: [], recommendations: [], confidence: 1 };
+  return { answer, engine: 'offline-rules', usage: ZERO_USAGE, leftOut };
 }
 
 /** Signs the request, so that the other org can prove who asked. */
@@ -204,8 +230,11 @@ async function handleFinalReply(
       return { end: { ...answered, ...buildReviewNote(context.event, offered, options) } };
     }
     case 'busy': {
-      const retryAt = parts.runtime.wall() + Math.min(reply.retryAfterMs, DAY_MS);
-      throw new MeshError('org-busy', { org, reason: reply.reason ?? 'it is busy' }, { retryAt });
+      const { retryAfterMs: ms, reason = 'it is busy', limits } = reply;
+      const pauses = ms > MAX_BUSY_MS ? parts.pauses : undefined;
+      pauses?.pause(org, { ms, reason, limits });
+      const retryAt = parts.runtime.wall() + (pauses === undefined ? Math.min(ms, DAY_MS) : PAUSED_RETRY_MS);
+      throw new MeshError('org-busy', { org, reason }, { retryAt });
     }
     case 'refused':
       throw new MeshError(reply.final ? 'org-refused' : 'org-busy', { org, reason: reply.reason });
@@ -253,9 +282,15 @@ async function verifyResult(
     ...(run && { run }),
     ...proof,
   };
-  const zeroUsage = { promptTokens: 0, completionTokens: 0, costUsd: 0 };
+  const incomplete = combineGaps(offered.gap, result.incomplete);
   const by = { engine, ...(model !== undefined && { model }), ...(agent !== undefined && { agent }) };
-  return { answer: sanitizeAnswer(answer, redact), ...by, usage: zeroUsage, lentBy };
+  return {
+    answer: sanitizeAnswer(answer, redact),
+    ...by,
+    usage: ZERO_USAGE,
+    lentBy,
+    ...(incomplete && { incomplete }),
+  };
 }
 
 /**
@@ -283,11 +318,12 @@ async function storePatch(
  * Returns the note that the review publisher needs to show the findings. They are never put on lines and never request
  * changes, because another org wrote them.
  */
-function buildReviewNote({ hops, data }: MeshEvent, { publish }: OfferState, { org, general }: BorrowingOptions) {
-  const { state, head } = data.pullRequest ?? {};
-  if (!publish || head === undefined || state !== 'open' || hops + 1 > MAX_HOPS) return {};
+function buildReviewNote({ hops, data }: MeshEvent, offered: OfferState, { org, general }: BorrowingOptions) {
+  const { publish, head = data.pullRequest?.head.sha } = offered;
+  if (!publish || head === undefined || (data.pullRequest ?? data.issue)?.state !== 'open' || hops + 1 > MAX_HOPS)
+    return {};
   const title = `${findGeneralKind(general)?.title ?? general} at ${org}`;
-  const review: ReviewNote = { title, head: head.sha, least: 'low', onLines: false };
+  const review: ReviewNote = { title, head, least: 'low', onLines: false };
   return { review };
 }
 

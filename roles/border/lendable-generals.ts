@@ -7,6 +7,7 @@ import type { OfferedGeneral } from '../../protocols/presence.ts';
 import type { Border } from '../ports/border.ts';
 import type { OrgPolicy } from '../ports/org-policy.ts';
 import type { Runtime } from '../ports/runtime.ts';
+import type { QuotaPauses } from './quota-pauses.ts';
 
 type GeneralSummaries = Extract<BorderReply, { type: 'generals' }>['generals'];
 
@@ -22,6 +23,8 @@ export interface LendableGeneralsParts {
   readonly border: Pick<Border, 'ask'>;
   readonly policy: Pick<OrgPolicy, 'orgs' | 'isShared' | 'onChange'>;
   readonly runtime: Pick<Runtime, 'after' | 'log'>;
+  /** Gets the quota that each org reports. */
+  readonly pauses?: Pick<QuotaPauses, 'report' | 'pauseOf'>;
   /** Called with the whole list after each change. */
   readonly changed: (generals: readonly LendableGeneral[]) => void;
 }
@@ -34,7 +37,7 @@ const MAX_TASKS = BORDER_LIMITS.requests / 2;
  */
 const MAX_GENERALS = 64;
 /** Bounds of the poll interval for an org. It doubles while the reply is unchanged or missing. */
-const POLL_MS = { min: 1_000, max: 60_000 } as const;
+const POLL_MS = { min: 1_000, max: 60_000, paused: 5_000 } as const;
 
 /**
  * Tracks which generals other orgs offer to this one, as far as the policy shares anything with them. Keeps an org's
@@ -62,6 +65,15 @@ export class LendableGenerals {
     this.#timers.clear();
   }
 
+  readsDiffs(org: string, general: string): boolean {
+    return this.#reported.get(org)?.some(({ name, readsDiffs }) => name === general && readsDiffs) === true;
+  }
+
+  /** Asks an org again soon, because its quota matters now. */
+  refresh(org: string): void {
+    if (this.#timers.has(org)) this.#schedulePoll(POLL_MS.min, org);
+  }
+
   /** Starts polling orgs that were added to the policy, and forgets those that were removed. */
   #reconcile(): void {
     if (this.#shutdown.signal.aborted) return;
@@ -77,21 +89,26 @@ export class LendableGenerals {
   }
 
   #schedulePoll(ms: number, org: string): void {
+    this.#timers.get(org)?.();
     const cancel = this.#parts.runtime.after(ms, () => void this.#poll(org, Math.max(ms, POLL_MS.min / 2)));
     this.#timers.set(org, cancel);
   }
 
   async #poll(org: string, lastDelayMs: number): Promise<void> {
-    const { border, runtime } = this.#parts;
+    const { border, runtime, pauses } = this.#parts;
     let hasChanged = false;
     try {
       const reply = await border.ask(org, { type: 'generals' }, this.#shutdown.signal);
-      if (reply.type === 'generals' && this.#timers.has(org)) this.#reported.set(org, reply.generals);
+      if (reply.type === 'generals' && this.#timers.has(org)) {
+        this.#reported.set(org, reply.generals);
+        pauses?.report(org, reply.quota);
+      }
       hasChanged = this.#announce();
     } catch (error) {
       runtime.log.debug({ org, problem: errorMessage(error) }, 'generals of another org are unknown');
     }
-    const nextMs = hasChanged ? POLL_MS.min : Math.min(POLL_MS.max, 2 * lastDelayMs);
+    const maxMs = pauses?.pauseOf(org) === undefined ? POLL_MS.max : POLL_MS.paused;
+    const nextMs = hasChanged ? POLL_MS.min : Math.min(maxMs, 2 * lastDelayMs);
     if (!this.#shutdown.signal.aborted && this.#timers.has(org)) this.#schedulePoll(nextMs, org);
   }
 

@@ -15,6 +15,14 @@ export function summarizeOwnGenerals(
   { org, others }: { readonly org: string; readonly others: readonly Pick<KnownOrg, 'name'>[] },
 ): GeneralSummary[] {
   const isForwarded = (name: string) => others.some((other) => name.endsWith(borrowedName('', other.name)));
+  // Any orchestrator may get the offer, and any node with the general the task.
+  const older = members.flatMap(({ live, presence: { card } }) =>
+    live && card.readsSharedDiffs !== true ? [card] : [],
+  );
+  const readsDiffs = (general: string) =>
+    !older.some(
+      ({ roles, generals }) => roles.includes('orchestrator') || generals.some(({ name }) => name === general),
+    );
   const sums = new Map<string, GeneralSummary>();
   for (const { live, presence } of members) {
     const { card, load, draining } = presence;
@@ -27,5 +35,5 @@ export function summarizeOwnGenerals(
       sums.set(key, { ...known, capacity: known.capacity + capacity, load: known.load + running + queued });
     }
   }
-  return [...sums.values()];
+  return [...sums.values()].map((each) => (readsDiffs(each.name) ? { ...each, readsDiffs: true } : each));
 }

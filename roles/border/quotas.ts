@@ -1,6 +1,8 @@
+import type { QuotaState } from '../../protocols/border.ts';
 import type { MeshEvent } from '../../protocols/event.ts';
 import type { EventId } from '../../protocols/ids.ts';
-import { orgUsageAccount, parseRequestingOrg } from '../../protocols/lent-work.ts';
+import { orgUsageAccount, parseRequestingOrg, toRequestEventId } from '../../protocols/lent-work.ts';
+import type { MeshRecord } from '../../protocols/records/record.ts';
 import { APPROVAL_GENERAL } from '../../protocols/reserved-names.ts';
 import { DAY_MS } from '../../protocols/time.ts';
 import { findQuotaProblem, type QuotaProblem } from '../policy/orgs/quota.ts';
@@ -24,6 +26,13 @@ const RESERVED_SHARE = 0.05;
 /** By then a task may have ended, and what it cost is known. */
 const RETRY_MS = 30_000;
 
+/** Holds until the day ends or the quota changes. */
+interface QuotaNote {
+  readonly problem: QuotaProblem;
+  /** The day and the limits. */
+  readonly terms: string;
+}
+
 /** Tracks the usage of other orgs from the records of all nodes, so that any node can take over the counting. */
 export class Quotas {
   readonly #parts: QuotasParts;
@@ -34,12 +43,17 @@ export class Quotas {
   readonly #received = new Map<string, Map<string, Map<string, number>>>();
   /** Org → events that generals work on, or soon will. */
   readonly #working = new Map<string, Set<EventId>>();
+  /** Org → the smallest task for which the quota did not cover a model call. */
+  readonly #shortages = new Map<string, QuotaNote & { readonly bytes: number }>();
+  /** Org → why its last offer was declined. */
+  readonly #declined = new Map<string, QuotaNote>();
 
   constructor(parts: QuotasParts) {
     this.#parts = parts;
     parts.journal.onCommit((entries) => {
       for (const { decoded } of entries) {
         if (decoded.ok && decoded.record.type === 'event') this.count(decoded.record.event, decoded.record.at);
+        if (decoded.ok && decoded.record.type === 'done') this.#noteShortage(decoded.record);
       }
     });
   }
@@ -100,7 +114,50 @@ export class Quotas {
     const usd = used.usd + reserved(quota.usd);
     const isReserved = findQuotaProblem({ ...used, tokens, usd }, quota, next, now) !== undefined;
     const retryLater = { reason: 'its open tasks may use up its quota of the day', until: now + RETRY_MS };
-    return findQuotaProblem(used, quota, next, now) ?? (isReserved ? retryLater : undefined);
+    const shortage = this.#getCurrent(this.#shortages, org);
+    const problem =
+      findQuotaProblem(used, quota, next, now) ?? (shortage && bytes >= shortage.bytes ? shortage.problem : undefined);
+    if (problem === undefined) this.#declined.delete(org);
+    else this.#declined.set(org, { problem, terms: this.#formatTerms(org) });
+    return problem ?? (isReserved ? retryLater : undefined);
+  }
+
+  stateOf(org: string): QuotaState {
+    return { limits: this.#parts.policy.quotaOf(org), used: this.#computeUsage(org) };
+  }
+
+  /** Returns why the quota has held a task of the org back, unless it was changed or the day has ended since. */
+  reasonOf(org: string): string | undefined {
+    return (this.#getCurrent(this.#declined, org) ?? this.#getCurrent(this.#shortages, org))?.problem.reason;
+  }
+
+  /**
+   * Only the node that calls the model knows what a call may cost. Once the quota did not cover one, tasks of that size
+   * are declined, so that nobody approves them in vain.
+   */
+  #noteShortage({ eventId, at, result: { incomplete } }: Extract<MeshRecord, { type: 'done' }>): void {
+    const org = parseRequestingOrg(eventId);
+    const isSpent = incomplete?.cause === 'quota';
+    if (org === undefined || (!isSpent && incomplete?.cause !== 'quota-size') || toUtcDay(at) !== this.#today()) return;
+    const sizes = [...this.#received.values()].flatMap((orgs) => orgs.get(org)?.get(toRequestEventId(eventId)) ?? []);
+    const [bytes] = sizes;
+    if (bytes === undefined || bytes > (this.#getCurrent(this.#shortages, org)?.bytes ?? bytes)) return;
+    const problem = isSpent
+      ? {
+          reason: 'the quota of the day has too little left for a model call',
+          until: (Math.floor(at / DAY_MS) + 1) * DAY_MS,
+        }
+      : { reason: 'the quota of a day is too small for a model call for a task of this size' };
+    this.#shortages.set(org, { problem, bytes, terms: this.#formatTerms(org) });
+  }
+
+  #getCurrent<T extends QuotaNote>(notes: ReadonlyMap<string, T>, org: string): T | undefined {
+    const note = notes.get(org);
+    return note?.terms === this.#formatTerms(org) ? note : undefined;
+  }
+
+  #formatTerms(org: string): string {
+    return JSON.stringify([this.#today(), this.#parts.policy.quotaOf(org)]);
   }
 
   #computeUsage(org: string) {

@@ -42,6 +42,8 @@ export interface BorrowedGenerals {
   handlerOf(general: string): AgentHandler | undefined;
   /** Whether a person of the other org has decided on a task that awaits their approval. */
   isDecided(task: TaskId): boolean;
+  /** Set while the quota at the general's org is used up. Times are wall-clock milliseconds. */
+  pauseOf?(general: string): { readonly since: number; readonly retryAt: number } | undefined;
 }
 
 export interface GeneralParts extends AgentParts {
@@ -58,6 +60,8 @@ export interface GeneralParts extends AgentParts {
   readonly dispatcher: Dispatcher;
 }
 
+/** A quota may be raised at any time, so owners ask again soon. */
+const QUOTA_RETRY_MS = 5_000;
 const DRAIN_MS = 12_000;
 /** A node that restarted reports its inbox to the owners as soon as connections are up. */
 const FIRST_HEARTBEAT_MS = 5_000;
@@ -246,6 +250,8 @@ export class General implements Pick<DispatchHandler, 'offer'> {
 
   /** Why the general's circuit is open or half-open, if it is. */
   #circuitLoad(general: string): Pick<GeneralLoad, 'rest'> {
+    const pause = this.#parts.borrowed?.pauseOf?.(general);
+    if (pause !== undefined) return { rest: { since: pause.since, retryAt: pause.retryAt, service: 'quota' } };
     const rest = this.#breaker.statusOf(general);
     return rest === undefined ? {} : { rest };
   }
@@ -288,6 +294,7 @@ export class General implements Pick<DispatchHandler, 'offer'> {
   }
 
   #circuitState(general: string): AdmissionState['circuit'] {
+    if (this.#parts.borrowed?.pauseOf?.(general) !== undefined) return { ms: QUOTA_RETRY_MS, away: 'quota' };
     const ms = this.#breaker.msUntilTrial(general);
     return ms === undefined ? undefined : { ms, away: this.#breaker.statusOf(general)?.service };
   }

@@ -84,9 +84,12 @@ export async function processLentEvent(
     : texts.sealAnswer(event, redactAnalysis(analysis, parts.redact));
 }
 
-/** Secrets cannot be masked in an encrypted record. */
-function redactAnalysis(analysis: Analysis, redact: Redact = maskSecrets): Analysis {
-  return { ...analysis, answer: redactJson(analysis.answer, redact) as Analysis['answer'] };
+/** Secrets cannot be masked in an encrypted record. Only the answer is encrypted, so names of files are dropped. */
+function redactAnalysis({ skipped: _, ...analysis }: Analysis, redact: Redact = maskSecrets): Analysis {
+  const { incomplete } = analysis;
+  const answer = redactJson(analysis.answer, redact) as Analysis['answer'];
+  if (incomplete?.unread === undefined) return { ...analysis, answer };
+  return { ...analysis, answer, incomplete: { ...incomplete, unread: { ...incomplete.unread, paths: [] } } };
 }
 
 /**

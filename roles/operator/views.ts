@@ -25,6 +25,7 @@ export function buildStatusView(facts: SelfFacts, members: readonly Member[], he
     knowsAsking: _knowsAsking,
     models: _models,
     opensTexts: _opensTexts,
+    readsSharedDiffs: _readsDiffs,
     readsKept: _readsKept,
     answersQuestions: _answers,
     ...node

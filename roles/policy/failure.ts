@@ -19,6 +19,7 @@ const SERVICE_NAMES: Readonly<Record<string, string>> = {
   discord: 'Discord',
   slack: 'Slack',
   org: 'the other organisation',
+  quota: 'the quota at the other organisation',
 };
 
 /** Display name of a service. Another build may know more services. */

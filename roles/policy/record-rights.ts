@@ -123,7 +123,10 @@ function isForwarder(general: string, { roles }: WriterRights): boolean {
  */
 function isOwnAnswer(record: MeshRecord, general: string, { roles }: WriterRights): boolean {
   if (record.type !== 'done' || general === APPROVAL_GENERAL || roles.includes('general')) return false;
-  const org = record.result.lentBy?.org;
+  const { lentBy, leftOut, review, answer } = record.result;
+  // It may say that the repository's settings kept it from asking.
+  if (leftOut !== undefined && review === undefined && answer.findings.length === 0) return false;
+  const org = lentBy?.org;
   return org === undefined || !general.endsWith(borrowedName('', org));
 }
 

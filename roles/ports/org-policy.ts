@@ -35,6 +35,8 @@ export type ShareDecision =
       readonly publish?: boolean;
       /** Its coding agent may read the repository while it works on the task. */
       readonly code?: boolean;
+      /** The diff of its pull request may leave with it. */
+      readonly diff?: boolean;
     };
 
 export type AcceptDecision =

@@ -108,6 +108,7 @@ const ROUTES: readonly RouteCase[] = [
   { path: OPERATOR_API.usage.path, gives: { by: 'general', total: { calls: 2, costNanoUsd: 420_000 } } },
   { path: `${OPERATOR_API.usage.path}?by=model&since=2026-11-01`, gives: { by: 'model', since: '2026-11-01' } },
   { path: `${OPERATOR_API.audit.path}?subject=acme%2Fapp%239`, gives: [{ action: 'tool', subject: 'acme/app#9' }] },
+  { path: `${OPERATOR_API.partners.path}?since=2023-11-01`, gives: { since: '2023-11-01' } },
   { path: `${OPERATOR_API.readPartnerText.path}?id=1`, gives: { org: 'globex', title: 'Faster parser' } },
   { path: `${OPERATOR_API.auditVerify.path}?event=1`, gives: { holds: true, events: 1, parts: [{ what: 'event' }] } },
   { path: `${OPERATOR_API.effects.path}?event=1`, gives: [{ kind: 'comment', repository: 'acme/app', number: 7 }] },

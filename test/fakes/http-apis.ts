@@ -349,6 +349,7 @@ export function operatorApi(): FakeOperator {
       more: false,
       cursor: { since, logs: [], dropped: 0 },
     }),
+    partners: async ({ since = '2023-11-08' }) => ({ since, partners: [] }),
     readPartnerText: async () => ({ eventId: EVENT_ID, org: 'globex', title: 'Faster parser', data: {}, answers: [] }),
     auditVerify: async ({ event }) => ({
       holds: true,

@@ -6,6 +6,8 @@ import type { OperatorClient } from '../client/client.ts';
 /** The view, with the reason why another org's texts are withheld. */
 export interface ExplainViewWithText extends ExplainView {
   readonly withheld?: string;
+  /** Everything that the other org sent. */
+  readonly sent?: LentText['data'];
 }
 
 /**
@@ -24,10 +26,10 @@ export function createExplainer(): (client: OperatorClient, id: string) => Promi
   };
 }
 
-function withText(view: ExplainView, { title, answers }: LentText): ExplainView {
+function withText(view: ExplainView, { title, data, answers }: LentText): ExplainViewWithText {
   const tasks = view.tasks.map((task) => {
     const answer = answers.find(({ slot }) => slot === task.slot)?.answer;
     return answer === undefined || task.result === undefined ? task : { ...task, result: { ...task.result, answer } };
   });
-  return { ...view, title, tasks };
+  return { ...view, title, sent: data, tasks };
 }

@@ -11,6 +11,7 @@ import { sanitize } from '../output/sanitize.ts';
 import { nodeName } from './candidates.ts';
 import type { ExplainViewWithText } from './explain-text.ts';
 import { renderJudgement } from './judgement.ts';
+import { renderPartnerText } from './partner-text.ts';
 import { effectLine, renderTask } from './task.ts';
 import { renderWaiting } from './waiting.ts';
 
@@ -20,6 +21,7 @@ export const explainRendering: Rendering<ExplainViewWithText> = {
   table: (view, display) =>
     [
       renderEvent(view, display),
+      view.sent === undefined ? '' : renderPartnerText(view.askedBy?.org ?? '', view.sent, display),
       renderDecision(view, display),
       ...view.tasks.map((task) => renderTask(view.askedBy ? withoutRule(task) : task, view.names ?? {}, display)),
       ...(view.judgements ?? []).map((judgement) => renderJudgement(judgement, display)),

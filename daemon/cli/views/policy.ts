@@ -33,6 +33,7 @@ export interface PolicyDecisionView {
   readonly needsApproval?: boolean;
   readonly runs?: boolean;
   readonly code?: boolean;
+  readonly diff?: boolean;
   readonly reason?: string;
   readonly fix?: string;
   readonly leaves?: SharedEvent;
@@ -49,7 +50,9 @@ export const policyDecisionRendering: Rendering<PolicyDecisionView> = {
     const head = `${paint.green('allowed')} by ${sanitize(`orgs.${org}.${direction}, rule ${rule}`)}${agent}${approval}\n`;
     if (leaves === undefined) return head;
     const repository = code === true ? `A coding agent of ${org} may read the repository while it works.\n` : '';
-    return `${head}${sanitize(repository, '\n')}\n${sanitize(org)} gets:\n${renderFacts(flattenValues(leaves), display)}`;
+    const diff =
+      view.diff === true ? `${org} gets the diff of a pull request, without the files that reviews exclude.\n` : '';
+    return `${head}${sanitize(diff + repository, '\n')}\n${sanitize(org)} gets:\n${renderFacts(flattenValues(leaves), display)}`;
   },
 };
 

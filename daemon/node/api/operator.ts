@@ -1,4 +1,5 @@
 import type { EventLine, StatusView } from '../../../protocols/api/operator.ts';
+import { MeshError } from '../../../protocols/errors.ts';
 import type { RoleName } from '../../../protocols/names.ts';
 import { NORMALIZERS } from '../../../roles/aggregator/normalize.ts';
 import { ask } from '../../../roles/operator/asking/ask.ts';
@@ -8,6 +9,7 @@ import { LiveFeed } from '../../../roles/operator/events/live-feed.ts';
 import { loadExperimentsView } from '../../../roles/operator/experiments/experiments-view.ts';
 import { createPartnerTextApi } from '../../../roles/operator/lent-text.ts';
 import { loadOutcomesView } from '../../../roles/operator/outcomes-view.ts';
+import { loadPartnersView } from '../../../roles/operator/partners-view.ts';
 import { recordOperatorAction } from '../../../roles/operator/people/operator-actions.ts';
 import { createPeopleApi } from '../../../roles/operator/people/people.ts';
 import { loadUsageView } from '../../../roles/operator/usage-view.ts';
@@ -98,6 +100,14 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
       runtime,
     }),
     ...createPartnerTextApi({ ...logs, texts: new LentTexts({ ...logs, blobs }) }),
+    partners: async ({ since }) => {
+      if (roles.partnerServices === undefined) {
+        const facts = { who: 'a node without the role orchestrator', action: 'list partners' };
+        throw new MeshError('not-allowed', facts, { fix: 'Run this on an orchestrator: `mindmesh peers` lists them.' });
+      }
+      const facts = roles.partnerServices.partners();
+      return loadPartnersView({ since, now: runtime.wall() }, { ...logs, facts, members: core.roster.members() });
+    },
     onAction: (act) => recordOperatorAction(act, logs),
     tokens: async () => tokens.list(),
     createToken: (request) => tokens.create(request),

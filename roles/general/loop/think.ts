@@ -7,6 +7,7 @@ import { type StepContext, shouldReadDiff } from '../context/step-context.ts';
 import { listSkippedFiles } from '../diff/changed-files.ts';
 import { listUnreadFiles } from '../diff/pages.ts';
 import { loadReviewScope, type ReviewScope } from '../diff/scope.ts';
+import { getSharedScope } from '../diff/shared-scope.ts';
 import { answerOffline } from '../rules/offline-answer.ts';
 import { toFallbackReason } from '../rules/offline-rules.ts';
 import type { Analysis } from '../workflow/analysis.ts';
@@ -28,7 +29,9 @@ export type ThinkResult =
  */
 export async function think(transcript: Transcript, step: StepContext, model: Model): Promise<ThinkResult> {
   const isReview = shouldReadDiff(step, transcript);
-  const scope = isReview ? await loadReviewScope(step.toolContext, transcript.reviewing?.since) : undefined;
+  const scope = isReview
+    ? await loadReviewScope(step.toolContext, transcript.reviewing?.since)
+    : getSharedScope(step.task.event);
   if (scope === undefined && transcript.batches !== undefined)
     return concludeReview(transcript, scope, DIFF_GONE, step);
   const passed = scope && passIfUnconcerned(scope, transcript, step);

@@ -133,6 +133,7 @@ export function buildPromptContext(
     tools: tools.join(', '),
     diff: hasDiff,
     shared: false,
+    lent: event.data.lentTo !== undefined,
     labels: manifest?.output === 'label' ? manifest.labels.join(', ') : '',
     lines: manifest !== undefined && showsLines(manifest, event, hasDiff),
     data: manifest?.data === undefined ? '' : JSON.stringify(manifest.data),
@@ -168,7 +169,9 @@ function buildPayload(
   redact: Redact,
   maxChars: number,
 ): { payload: string; cut: boolean; hidden: string } {
-  const { type, subject, repository, actor, time, source, data } = event;
+  const { type, subject, repository, actor, time, source } = event;
+  // `lentTo` holds the encrypted copy of the text and its proof. A diff follows the event, page by page.
+  const { lentTo: _lentTo, diff: _diff, ...data } = event.data;
   const question = getQuestionText(event);
   const { value, removed } = cleanJson(
     question === undefined ? { type, subject, repository, actor, time, source, data } : { question, repository, time },

@@ -51,6 +51,8 @@ export function toFallbackReason(error: unknown, context: TaskContext, { log }: 
 
 function classifyCause(error: MeshError): IncompleteCause {
   if (hasCode(error, 'model-nonsense') || hasCode(error, 'model-cut')) return 'answer';
+  // The budget is the quota of the org that asked.
+  if (String(error.facts.key).startsWith('orgs.')) return hasCode(error, 'budget-too-small') ? 'quota-size' : 'quota';
   if (hasCode(error, 'budget-exceeded')) return 'budget';
   const isTooLarge = hasCode(error, 'session-over-budget') || hasCode(error, 'budget-too-small');
   return isTooLarge || isContextOverflow(error) ? 'size' : 'model';

@@ -1,4 +1,5 @@
 import type { Concern } from '../../../protocols/api/operator.ts';
+import type { QuotaState } from '../../../protocols/border.ts';
 import type { EventId, PeerId } from '../../../protocols/ids.ts';
 import type { NodeCard } from '../../../protocols/presence.ts';
 import type { PressureStage } from '../../policy/pressure.ts';
@@ -131,7 +132,18 @@ export interface ConcernFacts {
   readonly oldestOpen?: { readonly eventId: EventId; readonly ageMs: number } | undefined;
 }
 
+interface QuotaFacts {
+  readonly quota?: QuotaState | undefined;
+  /** Why it holds tasks back. */
+  readonly quotaProblem?: string | undefined;
+}
+
+/** The partner's quota here, and that of this org at the partner. */
+export type PartnerQuotas = Readonly<Record<'lent' | 'borrowed', QuotaFacts>>;
+
 export interface PartnerFacts {
+  /** By org. */
+  readonly quotas?: ReadonlyMap<string, PartnerQuotas>;
   readonly states: readonly PartnerState[];
   /** This org's entry in their policies. */
   readonly own: { readonly org: string; readonly network: string };

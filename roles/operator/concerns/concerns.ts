@@ -23,7 +23,7 @@ import {
   checkUnlistedNodes,
 } from './mesh.ts';
 import { checkNameCollisions } from './names.ts';
-import { checkAbsentPartners } from './partners.ts';
+import { checkAbsentPartners, checkPartnerQuotas } from './partners.ts';
 import { checkRetentionHolds } from './retention.ts';
 import { checkRevocations } from './revocations.ts';
 import { checkDisabledEffects, checkModel, checkNotices, checkPolicy, checkPublishing } from './services.ts';
@@ -80,6 +80,7 @@ const NODE_CHECKS: readonly ConcernCheck[] = [
   checkCredential,
   checkRevocations,
   checkAbsentPartners,
+  checkPartnerQuotas,
   checkNameCollisions,
   checkMissingCopies,
   checkDiskSpace,

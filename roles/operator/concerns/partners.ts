@@ -29,6 +29,18 @@ export function checkAbsentPartners({ partners, members }: Pick<ConcernFacts, 'p
   });
 }
 
+export function checkPartnerQuotas({ partners }: Pick<ConcernFacts, 'partners'>): Concern[] {
+  return [...(partners?.quotas ?? [])].flatMap(([org, { lent, borrowed }]) => {
+    const own = `Raise orgs.${org}.quota in orgs.yaml, or leave it: each day has a new quota, from midnight UTC.`;
+    const theirs = `Ask ${org} to raise the quota. The tasks go on as soon as it does, or at midnight UTC.`;
+    return [
+      lent.quotaProblem && warning('partners', `tasks of the partner ${org} are declined: ${lent.quotaProblem}`, own),
+      borrowed.quotaProblem &&
+        warning('partners', `tasks for the partner ${org} wait: ${borrowed.quotaProblem}`, theirs),
+    ].filter((concern) => concern !== undefined && concern !== '');
+  });
+}
+
 /** A partner that dials in needs only one of our orchestrators. Older builds do not report their connections. */
 export function isConnectedElsewhere(
   { name, hasAddresses, obstacles }: PartnerState,

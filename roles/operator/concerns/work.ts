@@ -89,7 +89,8 @@ function listPausedGenerals({ members }: ConcernFacts): PausedGeneral[] {
  * outage is not theirs.
  */
 export function checkUnavailableServices(facts: ConcernFacts): Concern[] {
-  const unavailable = listPausedGenerals(facts).filter(({ service }) => service !== undefined);
+  // A quota at a partner is a concern of its own.
+  const unavailable = listPausedGenerals(facts).filter(({ service }) => service !== undefined && service !== 'quota');
   return [...Map.groupBy(unavailable, ({ service = '' }) => service)].map(([service, paused]) => {
     const name = serviceName(service);
     const since = formatTime(Math.min(...paused.map((each) => each.since)));

@@ -32,9 +32,10 @@ export function shareEvent(
   }
   const verdict = decideShare(policy, toShareQuestion(org, general, event));
   if (!verdict.allowed) return verdict;
-  const { name, fields, publish, code } = verdict.rule;
+  const { name, fields, publish, code, diff } = verdict.rule;
   const shared = toSharedEvent(event, fields, redact);
-  return { allowed: true, rule: name, event: shared, ...(publish && { publish }), ...(code && { code }) };
+  const grants = { ...(publish && { publish }), ...(code && { code }), ...(diff && { diff }) };
+  return { allowed: true, rule: name, event: shared, ...grants };
 }
 
 /** Decides whether an offer of another org may reach a general of this one. */

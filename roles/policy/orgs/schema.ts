@@ -69,6 +69,8 @@ const ShareRuleSchema = z.strictObject({
   publish: z.boolean().default(false),
   /** A coding agent of the other org may read the repository while it works on a task. */
   code: z.boolean().default(false),
+  /** The diff of a pull request leaves with its event. No default, which would change the digest of every policy. */
+  diff: z.boolean().exactOptional(),
 });
 
 const AcceptRuleSchema = z.strictObject({

@@ -13,7 +13,8 @@ type PartMapping<T> = T extends readonly (infer Item)[]
       : { readonly [K in keyof T]-?: PartMapping<NonNullable<T[K]>> }
     : SharedPart | 'title';
 
-export const PART_BY_FIELD: PartMapping<SharedEvent['data']> = {
+/** A diff is never copied from an event: it is read from the forge, by a rule with `diff`. */
+export const PART_BY_FIELD: PartMapping<Omit<SharedEvent['data'], 'diff'>> = {
   action: 'details',
   pullRequest: {
     number: 'ids',

@@ -11,7 +11,9 @@ function namesIn(schema: unknown): string[] {
 }
 
 test('protocols / shared event / its fields are those of the first version of the border', () => {
-  const names = namesIn(z.toJSONSchema(SharedEventSchema)).sort();
+  // A diff is sent only to an org that has announced it.
+  const data = SharedEventSchema.shape.data.omit({ diff: true });
+  const names = namesIn(z.toJSONSchema(SharedEventSchema.extend({ data }))).sort();
   assert.equal(
     computeDigest(names, 8),
     '5e9c032d',

@@ -1,6 +1,6 @@
 import { CREDENTIAL_ROLES } from '../../../../protocols/credential.ts';
 import type { CommandTable, Option } from '../../command.ts';
-import { CONFIG_FILE, OUTPUT_OPTIONS, QUERY_OPTIONS } from '../options.ts';
+import { CONFIG_FILE, OUTPUT_OPTIONS, QUERY_OPTIONS, WATCHABLE_QUERY_OPTIONS } from '../options.ts';
 import { POLICY_COMMANDS } from '../policy/commands.ts';
 import { createViewLoader } from '../view-command.ts';
 
@@ -28,7 +28,7 @@ const GRANT_OPTIONS: readonly Option[] = [
   },
 ];
 
-/** Keys and credentials of this node's org. Only `org nodes`, and names in `org revoke`, need a running node. */
+/** Keys and credentials of this node's org. Only `org nodes`, `partners` and names in `org revoke`, need a running node. */
 export const ORG_COMMANDS: CommandTable = [
   { name: 'org', summary: 'Manage keys, credentials and invites' },
   {
@@ -169,6 +169,18 @@ export const ORG_COMMANDS: CommandTable = [
       CONFIG_FILE,
     ],
     load: () => import('./join.ts'),
+  },
+  {
+    name: 'partners',
+    summary: 'Show partners, their quotas, and what was lent and borrowed',
+    about:
+      'Shows for each partner organisation whether it is connected or why not, what is left of both quotas today, and the tasks in both directions with their cost. Run it on an orchestrator. See docs/organisations.md.',
+    options: [
+      { name: 'since', type: 'text', value: 'DAY', help: 'start date (UTC), or a duration', fallback: '7d' },
+      ...WATCHABLE_QUERY_OPTIONS,
+    ],
+    examples: [['mindmesh partners --since 1d', "Show today's tasks and costs"]],
+    load: () => import('./partners.ts'),
   },
   ...POLICY_COMMANDS,
 ];

@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import type { SharedEvent } from '../../../../protocols/border.ts';
+import type { MeshError } from '../../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../../protocols/event.ts';
 import { buildSlotId } from '../../../../protocols/ids.ts';
 import { borrowedName } from '../../../../protocols/lent-work.ts';
@@ -14,6 +15,7 @@ import { requireApproval } from '../../../../roles/general/workflow/ask-approval
 import { type AgentHandler, toAgentHandler } from '../../../../roles/general/workflow/runner.ts';
 import type { Credentials } from '../../../../roles/ports/credentials.ts';
 import type { AcceptDecision, OrgPolicy, OrgQuota } from '../../../../roles/ports/org-policy.ts';
+import type { ChangeLoader } from '../../../../roles/ports/shareable-change.ts';
 import { LentTexts } from '../../../../roles/replica/queries/lent-texts.ts';
 import { getRow } from '../../../../roles/replica/tables/rows.ts';
 import { maskSecrets } from '../../../../roles/text/secrets/redact.ts';
@@ -41,6 +43,13 @@ export interface Rules {
   keepDays?: number;
   /** What a coding agent of `globex` made. */
   patch?: string;
+  loadChange?: ChangeLoader;
+  /** Whether `globex` announces that it reads diffs. Default: yes. */
+  readsDiffs?: boolean;
+  /** The general of `globex` has the card of a build that reads no diffs. */
+  isOlderGeneral?: boolean;
+  /** What the model of `globex` throws. */
+  refusal?: MeshError;
 }
 
 /** `acme` borrows the security general of `globex`. Both are real generals with real logs, without an orchestrator. */
@@ -71,7 +80,12 @@ export async function borrower(
       const parts = { ...logs, border, undecided, blobs, policy: { share }, redact: maskSecrets };
       const workflow = createBorrowingWorkflow(
         { self: 'acme', org: 'globex', general: SECURITY },
-        { ...parts, credentials: credentials ?? fakeCredentials('acme', card.peer) },
+        {
+          ...parts,
+          loadChange: rules.loadChange,
+          readsDiffs: () => rules.readsDiffs ?? true,
+          credentials: credentials ?? fakeCredentials('acme', card.peer),
+        },
       );
       return { handlerOf: () => toAgentHandler(workflow), isDecided: (task) => undecided.isDecided(task) };
     },
@@ -80,8 +94,9 @@ export async function borrower(
 }
 
 async function lender(borders: FakeBorders, rules: Rules) {
-  const card = cardOf('globex-1', { org: 'globex', offers: [SECURITY, APPROVAL_GENERAL] });
-  const model = new ScriptedModel(ANSWER);
+  const build = rules.isOlderGeneral ? {} : { readsSharedDiffs: true as const };
+  const card = cardOf('globex-1', { org: 'globex', offers: [SECURITY, APPROVAL_GENERAL], ...build });
+  const model = new ScriptedModel(rules.refusal ?? ANSWER);
   const store = async (event: MeshEvent) => {
     if (getRow(node.disk, 'ids', event.id) !== undefined) return;
     const [general = ''] = event.data.asked?.generals ?? [];
@@ -102,6 +117,7 @@ async function lender(borders: FakeBorders, rules: Rules) {
     borrowed: (logs) => {
       const approve: AgentHandler = createApprovalHandler({
         store,
+        isAccepted: () => rules.accept?.allowed !== false,
         ask: (question, context) => requireApproval(question, context, logs),
       });
       return {
@@ -137,7 +153,7 @@ async function lender(borders: FakeBorders, rules: Rules) {
     },
   );
   borders.of('globex', card.peer).serve((from, request, signal) => answering.answer(from, request, signal));
-  return { ...node, model, keys };
+  return { ...node, model, keys, quotas };
 }
 
 export function eventToShare(number = 1): MeshEvent {

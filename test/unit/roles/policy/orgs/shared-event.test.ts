@@ -61,6 +61,12 @@ test('policy / orgs / shared event / secrets are masked, also in names and title
   assert.doesNotMatch(shared, /hunter2|plain/);
 });
 
+test('policy / orgs / shared event / no list of fields copies a diff', () => {
+  const event = pullRequestEvent();
+  const withDiff = { ...event, data: { ...event.data, diff: { files: [], isCut: true } } };
+  assert.equal(toSharedEvent(withDiff, [...SHARED_PARTS], maskSecrets).data.diff, undefined);
+});
+
 test('policy / orgs / shared event / a hidden subject differs for each event, and is the same at a retry', () => {
   const events = [pullRequestEvent(), pullRequestEvent(), pullRequestEvent({}, { id: pushEvent().id })];
   const [first, again, other] = events.map((event) => toSharedEvent(event, [], maskSecrets).subject);

@@ -1,0 +1,9 @@
+import { getString } from '../../args.ts';
+import { partnersRendering } from '../../views/partners.ts';
+import { parseDay } from '../generals/usage.ts';
+import { createViewHandler } from '../view-handler.ts';
+
+export const run = createViewHandler(async (client, args) => {
+  const since = getString(args, 'since');
+  return client.partners(since === undefined ? {} : { since: await parseDay(since) });
+}, partnersRendering);

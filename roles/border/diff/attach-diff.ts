@@ -1,0 +1,50 @@
+import type { SharedEvent } from '../../../protocols/border.ts';
+import type { MeshEvent } from '../../../protocols/event.ts';
+import type { Incomplete } from '../../../protocols/result.ts';
+import { SHARED_DIFF_LIMITS } from '../../../protocols/shared-diff.ts';
+import type { OrgPolicy } from '../../ports/org-policy.ts';
+import type { ChangeLoader } from '../../ports/shareable-change.ts';
+import type { Redact } from '../../text/secrets/redact.ts';
+import { measureJson, packDiff } from './pack-diff.ts';
+
+export interface SharedDiffParts {
+  readonly policy: Pick<OrgPolicy, 'share'>;
+  /** Absent: no diff is shared. */
+  readonly loadChange?: ChangeLoader | undefined;
+  /** Whether a general of a partner reads diffs. An older build would refuse the offer. Default: no. */
+  readonly readsDiffs?: ((org: string, general: string) => boolean) | undefined;
+  readonly redact: Redact;
+}
+
+/** The diff for an offer, or the setting of the repository because of which there is nothing to ask. */
+export type DiffAttachment =
+  | { readonly diff?: SharedEvent['data']['diff']; readonly head?: string; readonly gap?: Incomplete }
+  | { readonly leftOut: string; readonly because: string };
+
+interface DiffRequest {
+  readonly org: string;
+  readonly general: string;
+  readonly event: MeshEvent;
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Returns the diff of an event if the policy shares it (T4). If it should leave and cannot, the partner is asked about
+ * the rest, and `gap` says that its answer is no review of the change.
+ * @throws MeshError while the forge is unavailable
+ */
+export async function loadDiffAttachment(request: DiffRequest, parts: SharedDiffParts): Promise<DiffAttachment> {
+  const { org, general, event, signal } = request;
+  const shared = parts.policy.share(org, general, event);
+  // A coding agent reads the repository, and its task is found by the event without a diff.
+  if (!shared.allowed || shared.diff !== true || general === 'developer-general') return {};
+  const change = await parts.loadChange?.(event, signal);
+  if (change === undefined || 'leftOut' in change) return change ?? {};
+  if ('cause' in change) return { gap: { state: 'not-done', ...change } };
+  const withhold = (problem: string): DiffAttachment => ({ gap: { state: 'not-done', cause: 'diff', problem } });
+  const now = parts.policy.share(org, general, change.current);
+  if (!now.allowed || now.diff !== true) return withhold('orgs.yaml no longer shares the diff of this pull request');
+  if (parts.readsDiffs?.(org, general) !== true) return withhold(`${org} has nodes of a release that reads no diffs`);
+  const room = Math.min(SHARED_DIFF_LIMITS.bytes, SHARED_DIFF_LIMITS.eventBytes - measureJson(shared.event));
+  return { ...packDiff(change.files, room, parts.redact), head: change.head };
+}

@@ -1,0 +1,32 @@
+import type { BorderResult } from '../../../protocols/border.ts';
+import { formatCause } from '../../../protocols/incomplete.ts';
+import type { Answer, Incomplete } from '../../../protocols/result.ts';
+
+type SignedIncomplete = NonNullable<BorderResult['incomplete']>;
+
+/** Returns what the other org learns of a gap. The problem behind it may name services and budgets of this org. */
+export function toSignedIncomplete({ state, cause, unread }: Incomplete): SignedIncomplete {
+  return { state, cause, ...(unread && { unread: { files: unread.files, of: unread.of } }) };
+}
+
+/** Older builds read only the answer, and would take one of fixed rules for the work that they asked for. */
+export function withCause(answer: Answer, incomplete: Incomplete | undefined): Answer {
+  if (incomplete?.state !== 'not-done') return answer;
+  return { ...answer, summary: `Not done, because ${formatCause(incomplete)}. ${answer.summary}` };
+}
+
+/**
+ * Returns what a borrowed result lacks.
+ * @param unsent what the partner did not get
+ * @param reported what the partner says it did not do
+ */
+export function combineGaps(
+  unsent: Incomplete | undefined,
+  reported: SignedIncomplete | undefined,
+): Incomplete | undefined {
+  // The partner reports the files that it did not get, too.
+  if (reported === undefined || (unsent !== undefined && reported.cause === 'diff' && reported.unread)) return unsent;
+  const { cause, unread } = reported;
+  const state = unsent?.state === 'not-done' ? unsent.state : reported.state;
+  return { state, cause, ...(unread && { unread: { ...unread, paths: unsent?.unread?.paths ?? [] } }) };
+}

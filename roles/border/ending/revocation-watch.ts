@@ -1,0 +1,102 @@
+import { errorMessage } from '../../../protocols/errors.ts';
+import type { PeerId } from '../../../protocols/ids.ts';
+import type { OrgPolicy } from '../../ports/org-policy.ts';
+import type { Member } from '../../ports/roster.ts';
+import type { Runtime } from '../../ports/runtime.ts';
+import { cancelRevokedTasks, type RevokedTasksParts } from './revoked-tasks.ts';
+
+export interface RevocationWatchOptions {
+  readonly self: PeerId;
+  readonly routes: readonly {
+    readonly name: string;
+    readonly orgs?: readonly string[];
+    readonly alsoAsk?: readonly string[];
+  }[];
+}
+
+export interface RevocationWatchParts extends RevokedTasksParts {
+  readonly policy: Pick<OrgPolicy, 'orgs' | 'accept' | 'onChange'>;
+  readonly runtime: Pick<Runtime, 'wall' | 'after' | 'log'>;
+  readonly members: () => readonly Member[];
+  /** Returns the digest of the policy, as a presence has it. */
+  readonly digest: () => string | undefined;
+  readonly isReady: () => boolean;
+}
+
+/** After a start, the node has to discover the other orchestrators first. */
+const START_DELAY_MS = 15_000;
+const RETRY_MS = 2_000;
+
+/**
+ * Ends the tasks that a change of the policy has revoked, also one that was made while the node was down. It waits until
+ * all orchestrators have the same policy: one that lacks the file must not cancel the work of the others.
+ */
+export class RevocationWatch {
+  readonly #options: RevocationWatchOptions;
+  readonly #parts: RevocationWatchParts;
+  readonly #formerOrgs: Set<string>;
+  #hasSeenChange = false;
+  #isRunning = false;
+  #cancelTimer: (() => void) | undefined;
+  #sweeping: Promise<void> = Promise.resolve();
+
+  constructor(options: RevocationWatchOptions, parts: RevocationWatchParts) {
+    this.#options = options;
+    this.#parts = parts;
+    this.#formerOrgs = new Set(options.routes.flatMap(({ orgs = [], alsoAsk = [] }) => [...orgs, ...alsoAsk]));
+    this.#formerOrgs.delete('self');
+  }
+
+  start(): void {
+    this.#isRunning = true;
+    this.#schedule(START_DELAY_MS);
+    this.#parts.policy.onChange(() => {
+      this.#hasSeenChange = true;
+      this.#schedule(0);
+    });
+  }
+
+  async stop(): Promise<void> {
+    this.#isRunning = false;
+    this.#cancelTimer?.();
+    await this.#sweeping;
+  }
+
+  #schedule(ms: number): void {
+    const { policy, runtime } = this.#parts;
+    for (const { name } of policy.orgs()) this.#formerOrgs.add(name);
+    this.#cancelTimer?.();
+    if (!this.#isRunning) return;
+    const sweep = () => {
+      this.#sweeping = this.#sweeping.then(() => this.#sweep());
+    };
+    this.#cancelTimer = runtime.after(ms, sweep);
+  }
+
+  async #sweep(): Promise<void> {
+    const { self, routes } = this.#options;
+    if (!this.#parts.isReady() || !this.#isAgreed()) return this.#schedule(RETRY_MS);
+    const options = {
+      formerOrgs: [...this.#formerOrgs],
+      foreignRules: routes.filter(({ orgs }) => orgs?.includes('self') === false).map(({ name }) => name),
+      // A node that has just joined knows nothing about who was a partner.
+      writtenBy: this.#hasSeenChange ? undefined : self,
+    };
+    try {
+      await cancelRevokedTasks(options, this.#parts);
+    } catch (error) {
+      this.#parts.runtime.log.warn({ problem: errorMessage(error) }, 'cannot end the tasks of a removed partner yet');
+      this.#schedule(START_DELAY_MS);
+    }
+  }
+
+  /** Older builds report no digest. Only a change that this node has seen counts without them. */
+  #isAgreed(): boolean {
+    const own = this.#parts.digest();
+    return this.#parts.members().every(({ peer, live, presence: { card, health } }) => {
+      if (!live || peer === this.#options.self || !card.roles.includes('orchestrator')) return true;
+      const theirs = health?.settings?.['orgs.yaml'];
+      return theirs === undefined ? this.#hasSeenChange : theirs === own;
+    });
+  }
+}

@@ -1,0 +1,67 @@
+import type { MeshEvent } from '../../../protocols/event.ts';
+import { isNewHead } from '../../policy/forges/forges.ts';
+import { parseReviewCommand } from '../../policy/review.ts';
+import type { ChangedFile, Forge } from '../../ports/forge.ts';
+import type { ShareableChange } from '../../ports/shareable-change.ts';
+import { isPathSelected } from '../../text/patterns/selection.ts';
+import { unlessRefused } from '../context/unless-refused.ts';
+import { loadSettingsWithProblems } from '../settings/repository-settings.ts';
+import { findReviewExclusion } from '../settings/review-scope.ts';
+
+const NO_FORGE = { cause: 'diff', problem: 'the orchestrator has no credentials for the forge' } as const;
+const REFUSED = { cause: 'diff', problem: 'the forge refused the diff' } as const;
+
+/**
+ * Reads the change of a pull request for another org, which never gets more of it than a reviewer here would.
+ * @returns undefined if the event is not about a pull request
+ * @throws MeshError while the forge is unavailable
+ */
+export async function loadShareableChange(
+  event: MeshEvent,
+  forge: Forge | undefined,
+  signal: AbortSignal,
+): Promise<ShareableChange | undefined> {
+  const { repository, data } = event;
+  const number = data.pullRequest?.number ?? (data.issue?.isPullRequest === true ? data.issue.number : undefined);
+  if (number === undefined || repository === '') return undefined;
+  if (forge === undefined) return NO_FORGE;
+  const pull = data.pullRequest ?? (await unlessRefused(forge.pullRequest({ repository, number }, signal), signal));
+  if (pull === undefined) return REFUSED;
+  const branch = data.defaultBranch === undefined ? {} : { branch: data.defaultBranch };
+  const read = await loadSettingsWithProblems({ repository, ...branch, forge, signal });
+  if (read.lacksExclusions === true) return { cause: 'settings', problem: read.problems.join('; ') };
+  const { reviews } = read.settings;
+  const isRequested = data.asked !== undefined || parseReviewCommand(event)?.name === 'review';
+  const facts = { ...pull, base: pull.base.ref, commits: isNewHead(event) ? data.pullRequest?.commits : undefined };
+  const exclusion = isRequested ? undefined : findReviewExclusion(reviews, facts);
+  if (exclusion !== undefined) return { leftOut: exclusion.setting, because: exclusion.because };
+  const commits = { base: pull.base.sha, head: pull.head.sha };
+  const changed = await unlessRefused(forge.changedFiles({ repository, number, commits }, signal), signal);
+  if (changed === undefined) return REFUSED;
+  const items = changed.items.filter((file) => isReviewed(file, reviews.paths));
+  if (items.length === 0 && changed.items.length > 0 && !changed.cut) {
+    return { leftOut: 'reviews.paths', because: 'it excludes every changed file' };
+  }
+  const current = data.pullRequest === undefined ? await refreshEvent(event, pull.labels, forge, signal) : event;
+  return { head: commits.head, files: { items, cut: changed.cut }, current };
+}
+
+/** The patch of a file that was moved out of an excluded folder shows lines of the excluded file. */
+function isReviewed({ path, previousPath = path }: ChangedFile, patterns: readonly string[]): boolean {
+  const exclusions = patterns.filter((pattern) => pattern.startsWith('!'));
+  return isPathSelected(patterns, path) && isPathSelected(exclusions, previousPath);
+}
+
+/** A comment names no commit. Since it was written, the head may have moved and the repository become private. */
+async function refreshEvent(
+  event: MeshEvent,
+  labels: readonly string[],
+  forge: Forge,
+  signal: AbortSignal,
+): Promise<MeshEvent> {
+  const { issue } = event.data;
+  const isNowPrivate = await unlessRefused(forge.isPrivate?.({ repository: event.repository }, signal), signal);
+  const isPrivate = event.data.private !== false || isNowPrivate !== false;
+  const data = { ...event.data, private: isPrivate, ...(issue && { issue: { ...issue, labels: [...labels] } }) };
+  return { ...event, data };
+}
