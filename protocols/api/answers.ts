@@ -23,7 +23,8 @@ export interface AnswerLine {
   readonly children?: AskedTree['children'];
 }
 
-export function buildAnswersView(asked: AskResult, { tasks, waiting, settled }: ExplainView): AnswersView {
+export function buildAnswersView(asked: AskResult, view: ExplainView): AnswersView {
+  const { tasks, waiting, settled, distributedAt } = view;
   const pending = waiting.map(({ general, cluster, reason }) => {
     const from = cluster === undefined ? general : `${general} in ${cluster}`;
     return { from, state: 'waiting', problem: reason, tokens: 0, costUsd: 0 };
@@ -32,7 +33,7 @@ export function buildAnswersView(asked: AskResult, { tasks, waiting, settled }: 
   const answered = answers.filter((line) => 'answer' in line).length;
   const isComplete = answered === answers.length && asked.notAsked.length === 0;
   // The end of an event may arrive before the records of its tasks.
-  const isOpen = settled === undefined || tasks.length === 0 || !tasks.every(hasEnded);
+  const isOpen = settled === undefined || distributedAt === undefined || !tasks.every(hasEnded);
   const state = isOpen ? 'open' : answered === 0 ? 'not-done' : isComplete ? 'complete' : 'partial';
   return { ...asked, state, answers };
 }
@@ -42,11 +43,12 @@ function hasEnded({ state }: TaskView): boolean {
 }
 
 function toAnswerLine(task: TaskView, { asked }: AskResult): AnswerLine {
-  const { slot, state, result, dead, attempts, tree } = task;
+  const { slot, state, result, dead, attempts, fix, tree } = task;
   const { promptTokens = 0, completionTokens = 0, costUsd = 0 } = result?.usage ?? {};
   const isAnswered = result !== undefined && result.incomplete?.state !== 'not-done';
   const unanswered = result && [result.answer.summary, result.incomplete?.problem].filter(Boolean).join(' ');
-  const problem = isAnswered ? undefined : (unanswered ?? dead ?? attempts.at(-1)?.error);
+  const failure = dead ?? attempts.at(-1)?.error;
+  const problem = isAnswered ? undefined : (unanswered ?? (failure && fix ? `${failure}. ${fix}` : failure));
   return {
     // Only a question to several clusters has slots with their names.
     from: slot.includes('@') ? slot.replace('@', ' in ') : (asked[0] ?? slot),

@@ -20,7 +20,7 @@ import type { StepResult, TaskContext, Workflow } from '../workflow/workflow.ts'
 import { executeToolCalls, type ToolCallParts } from './act.ts';
 import { requestWriteApproval, requiresApproval } from './approval.ts';
 import { consult } from './asking/consult.ts';
-import { withAskTool, withInheritedBudget } from './asking/limits.ts';
+import { adaptToQuestion, withAskTool, withInheritedBudget } from './asking/step.ts';
 import { applySteering, openTranscript } from './opening.ts';
 import { needsCheckpoint, PUBLISHED_ELSEWHERE, performPlan, planApproval, planEffects } from './publish.ts';
 import { think } from './think.ts';
@@ -31,7 +31,7 @@ import { decodeTranscript, EMPTY_TRANSCRIPT, resumeTranscript, type Transcript }
  * checkpointed before it is acted on, so a kill at any moment repeats no answered turn and no effect.
  */
 export function createToolLoop(options: AgentOptions, parts: AgentParts): Workflow<Transcript> {
-  const toStep = (context: TaskContext) => withAskTool(createStepContext(context, options, parts));
+  const toStep = (context: TaskContext) => withAskTool(adaptToQuestion(createStepContext(context, options, parts)));
   return {
     begin: () => ({ step: 'think', state: EMPTY_TRANSCRIPT }),
     decode: decodeTranscript,

@@ -1,4 +1,5 @@
 import { MAX_HOPS } from '../../../../protocols/marker.ts';
+import { getQuestionText } from '../../../../protocols/question.ts';
 import { canAgentWrite, mayUseNodeTools } from '../../../policy/allowed-tools.ts';
 import { isFromOtherOrg } from '../../../policy/orgs/questions.ts';
 import type { StepContext } from '../../context/step-context.ts';
@@ -6,6 +7,14 @@ import type { Transcript } from '../transcript.ts';
 
 /** Tools that read the issue, pull request or commit of an event. A question has none. */
 const SUBJECT_TOOLS: readonly string[] = ['read_diff', 'read_issue', 'read_comments', 'read_checks'];
+
+/** A question is answered in words: without the labels, lines and data that the general gives for other events. */
+export function adaptToQuestion(step: StepContext): StepContext {
+  if (getQuestionText(step.task.event) === undefined) return step;
+  const { data: _, ...manifest } = step.manifest;
+  const allowed = step.allowed.filter((tool) => !SUBJECT_TOOLS.includes(tool));
+  return { ...step, allowed, manifest: { ...manifest, output: 'comment' } };
+}
 
 /** Adds `ask_general` where the task can wait for an answer. Only the tool loop can, so no other workflow offers it. */
 export function withAskTool(step: StepContext): StepContext {
@@ -15,8 +24,7 @@ export function withAskTool(step: StepContext): StepContext {
   // A stranger must neither start work in other clusters nor learn their names.
   const isTrusted = canAgentWrite(step.trust) || mayUseNodeTools(event);
   const canAsk = canWait && isTrusted && manifest.tools.includes('ask_general') && event.hops < MAX_HOPS;
-  const allowed = step.allowed.filter((tool) => event.data.question === undefined || !SUBJECT_TOOLS.includes(tool));
-  return { ...step, allowed: canAsk ? [...allowed, 'ask_general'] : allowed };
+  return canAsk ? { ...step, allowed: [...step.allowed, 'ask_general'] } : step;
 }
 
 /** Limits the budget of a child to the tokens and the time that its parent has given it. */
