@@ -114,6 +114,37 @@ test('cluster / rendering / a chart that sees no cluster has the objects of inst
   assertSame(normalize(template({})), expected);
 });
 
+test('cluster / rendering / only once it is switched on, generals get a token and a role that reads', async () => {
+  const { objects } = await renderFolder(DEFAULT_LAYOUT, {
+    'kubernetes/production/kustomization.yaml': JSON.stringify({
+      resources: ['../base'],
+      components: ['../shipped/production', '../shipped/cluster-tools', '../shipped/small', '../volumes'],
+    }),
+  });
+  const tools = { kubernetes: { enabled: true } };
+  const values = { profile: 'small', namespaces: DEFAULT_LAYOUT.namespaces, settings: { agents: { tools } } };
+  for (const installed of [objects, template(values)]) {
+    const withToken = installed
+      .filter(isWorkload)
+      .filter((each) => JSON.stringify(each).includes('"automountServiceAccountToken":true'));
+    assert.deepEqual(
+      withToken.map(({ metadata }) => metadata.name),
+      ['generals'],
+    );
+    const { subjects } = normalize(installed.filter(({ kind }) => kind === 'ClusterRoleBinding'))[
+      'clusterrolebinding.rbac.authorization.k8s.io/mindmesh-cluster-reader'
+    ];
+    assert.deepEqual(subjects, [{ kind: 'ServiceAccount', name: 'mindmesh', namespace: 'mindmesh-agents' }]);
+  }
+  const nodes = await Promise.all(objects.filter(isWorkload).map((workload) => validateNode(workload, objects)));
+  const readers = nodes.filter(({ settings }) => settings.tools.kubernetes.enabled);
+  assert.deepEqual(
+    readers.map(({ settings }) => settings.node.roles),
+    [['general']],
+  );
+  assert.doesNotMatch(JSON.stringify(template({})), /cluster-reader|"automountServiceAccountToken":true/);
+});
+
 const LAYOUTS: readonly Layout[] = [
   DEFAULT_LAYOUT,
   SHIPPED_LAYOUT,

@@ -24,6 +24,7 @@ for (const hasSessions of [false, true]) {
     const server = await serveFlags({ token: TOKEN, hasSessions, onSet: async (name) => void set.push(name) });
     t.after(server.stop);
     const { connection, call } = connect(t, { url: server.url, token: new Secret(TOKEN, 'test') });
+    server.closeNextSocket();
     const tools = await connection.listTools();
     assert.ok(!tools.some(({ name }) => name === 'delete_all'));
     assert.deepEqual(

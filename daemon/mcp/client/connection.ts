@@ -14,6 +14,7 @@ export interface McpServerOptions extends McpEndpoint {
 
 /** Each turn of a task needs the list of tools, and must not wait each time for a server that is down. */
 const LIST_TTL_MS = 60_000;
+const CLOSED_SOCKET = /other side closed|ECONNRESET|EPIPE/;
 
 /** An MCP server of the node. It is connected, or started, at the first use and again after a failure. */
 export class LazyMcpConnection implements McpConnection {
@@ -66,7 +67,7 @@ export class LazyMcpConnection implements McpConnection {
     await this.#drop(this.#session);
   }
 
-  /** @param isRepeatable try a new session if the present one is gone, as after a restart of the server */
+  /** @param isRepeatable try once more if the session or its idle socket is gone, as after a restart of the server */
   async #request<T>(send: (client: Client) => Promise<T>, isRepeatable: boolean): Promise<T> {
     const isReused = this.#session !== undefined;
     this.#session ??= this.#open();
@@ -77,11 +78,12 @@ export class LazyMcpConnection implements McpConnection {
       isOpen = true;
       return await send(client);
     } catch (cause) {
+      const problem = describeFailure(cause);
       if (!isOpen || !isOfOneRequest(cause)) {
         await this.#drop(session);
-        if (isOpen && isReused && isRepeatable) return this.#request(send, false);
+        const isStale = (isOpen && isReused) || CLOSED_SOCKET.test(problem);
+        if (isStale && isRepeatable) return this.#request(send, false);
       }
-      const problem = describeFailure(cause);
       throw new MeshError('tool-failed', { service: `MCP server ${this.name}`, key: 'tools.mcp', problem }, { cause });
     }
   }

@@ -53,7 +53,12 @@ export async function serveFlags({ token, hasSessions = false, onSet = async () 
     await createFlagServer(onSet).connect(transport);
     return transport.handleRequest(request);
   };
+  let isClosing = false;
   const server = createServer(async (request, response) => {
+    if (isClosing) {
+      isClosing = false;
+      return void request.socket.destroy();
+    }
     const { method = 'GET' } = request;
     const body = method === 'POST' ? await buffer(request) : null;
     const answer = await handle(new Request(url, { method, headers: request.headers as Record<string, string>, body }));
@@ -61,12 +66,18 @@ export async function serveFlags({ token, hasSessions = false, onSet = async () 
     for await (const chunk of answer.body ?? []) response.write(chunk);
     response.end();
   });
+  // A busy test machine must not lose its idle sockets by chance.
+  server.keepAliveTimeout = 0;
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/mcp`;
   return {
     url,
     /** As a restart does. */
     forgetSessions: () => sessions.clear(),
+    /** As when the timeout of an idle socket meets a request. */
+    closeNextSocket: () => {
+      isClosing = true;
+    },
     breakConnections: () => server.closeAllConnections(),
     stop: () => {
       server.close();
