@@ -48,7 +48,10 @@ describe('findings of a partner at a pull request', () => {
     }
     const policy = join(dir, 'acme', POLICY_FILE_NAME);
     const [rules = ''] = (await readFile(policy, 'utf8')).split('tests:');
-    await writeFile(policy, rules.replace('fields:', 'private: true\n        publish: true\n        fields:'));
+    const published = rules.replace('fields:', 'private: true\n        publish: true\n        fields:');
+    await writeFile(policy, `${published}      - { kinds: question, fields: text, private: true }\n`);
+    const theirs = join(dir, 'globex', POLICY_FILE_NAME);
+    await writeFile(theirs, (await readFile(theirs, 'utf8')).replace('[pr_created]', '[pr_created, other]'));
     for (const mesh of [orgs.acme, orgs.globex]) mesh.startAll();
     await Promise.all([orgs.acme.waitUntilReady(), orgs.globex.waitUntilReady()]);
     lab.hook({ url: `${orgs.acme.url('aggregator')}/webhook/github`, secret: orgs.acme.secret });
@@ -76,5 +79,15 @@ describe('findings of a partner at a pull request', () => {
     assert.doesNotMatch(text, /\u202e/);
     assert.equal((await comments()).length, 1);
     assert.deepEqual(lab.reviews.reviews, []);
+  });
+
+  it('e2e / partner review / a question crosses the border, and is answered as a question', async () => {
+    const client = orgs.acme.client('orchestrator');
+    const request = { question: 'Is md5 safe for tokens?', general: 'security', partner: 'globex' };
+    const { eventId, asked } = await waitFor('the partner’s general', () => client.ask(request), WAIT_MS);
+    assert.deepEqual(asked, ['security-general at globex']);
+    const result = await waitFor('the answer', async () => (await client.explain(eventId)).tasks[0]?.result, WAIT_MS);
+    assert.deepEqual([result.lentBy?.org, result.answer.summary], ['globex', 'Read.']);
+    assert.match(JSON.stringify(model.getRequests()), /<<<QUESTION \w+.{0,40}Is md5 safe for tokens\?/);
   });
 });
