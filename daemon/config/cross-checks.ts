@@ -1,6 +1,6 @@
 import { type RoleName, SOURCES, type Source } from '../../protocols/names.ts';
 import type { Settings } from './config.ts';
-import { checkLearningRoutes } from './route-checks.ts';
+import { checkLearningRoutes, checkSchedules } from './route-checks.ts';
 import { listEnabledWrites } from './sections/effects.ts';
 
 /** A conflict between keys that are each valid on their own. */
@@ -32,6 +32,7 @@ export function crossCheck(settings: Settings, sharingRoles: readonly RoleName[]
     ...checkEffects(settings),
     ...checkRuns(settings),
     ...checkRetention(settings),
+    ...checkSchedules(settings),
     ...checkLearningRoutes(settings),
   ];
 }

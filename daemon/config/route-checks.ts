@@ -28,3 +28,26 @@ function listProblems(route: Route, routes: readonly Route[]): string[] {
   ];
   return problems.flatMap(([isFound, text]) => (isFound ? [text] : []));
 }
+
+/** The event of a schedule carries its generals, strategy and priority, and nothing else of its route. */
+const SCHEDULE_KEYS: ReadonlySet<string> = new Set(['name', 'schedule', 'generals', 'strategy', 'priority', 'enabled']);
+
+export function checkSchedules({ routes, node }: Pick<Settings, 'routes' | 'node'>) {
+  return routes.flatMap((route, i) => {
+    const { name, schedule, generals, strategy } = route;
+    if (schedule === undefined) return [];
+    const conflict = (isSo: boolean, key: string, text: string) => (isSo ? [{ key: `routes[${i}].${key}`, text }] : []);
+    const isTaken = name !== undefined && routes.slice(0, i).some((each) => each.name === name && each.schedule);
+    const isSet = ([key, value]: [string, unknown]) => !SCHEDULE_KEYS.has(key) && Object.keys(value ?? {}).length > 0;
+    const idle = Object.entries(route).filter(isSet);
+    return [
+      ...conflict(name === undefined, 'name', 'is missing: a route with a schedule needs one'),
+      ...conflict(isTaken, 'name', 'is that of two schedules; rename one'),
+      ...conflict(generals.length === 0, 'generals', 'is empty: a route with a schedule needs at least one'),
+      ...conflict(strategy === 'learned', 'strategy', 'cannot be used with a schedule; use load_balanced'),
+      // A time whose event has expired would be fired again.
+      ...conflict(schedule.catchUp > node.retention, 'schedule.catchUp', 'is longer than node.retention; shorten it'),
+      ...idle.flatMap(([key]) => conflict(true, key, 'has no effect on a route with a schedule; remove it')),
+    ];
+  });
+}

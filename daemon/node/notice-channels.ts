@@ -24,7 +24,7 @@ export function listChannels({ notices, discord, git }: NoticeConfig): readonly 
   const channel = discord.channelId ?? channelName;
   const isListed = notices.channels.some((each) => each.discord?.replace(/^#/, '') === channel.replace(/^#/, ''));
   if (!enabled || isListed) return listed;
-  const wanted = { events, results: [], waiting: false };
+  const wanted = { events, results: [], schedules: [], waiting: false };
   return [...listed, { ...wanted, chat: 'discord', effect: 'notice', name: 'notice', target: { channel } }];
 }
 

@@ -6,10 +6,12 @@ import type { DoctorCheck } from '../../roles/operator/doctor.ts';
 import { Orchestrator } from '../../roles/orchestrator/orchestrator.ts';
 import type { PeopleOptions } from '../../roles/orchestrator/people.ts';
 import { mergeRoutes, type Route } from '../../roles/orchestrator/routing/routes.ts';
+import { Schedules } from '../../roles/orchestrator/schedules/schedules.ts';
 import { canOffer } from '../../roles/policy/pressure.ts';
 import type { Dispatcher } from '../../roles/ports/dispatcher.ts';
 import type { Model } from '../../roles/ports/model.ts';
 import type { Config } from '../config/config.ts';
+import { findNextTime } from '../config/cron.ts';
 import { buildApprovalPolicy, composePermissions } from './approvers.ts';
 import { composePartnerServices, type PartnerServices } from './border.ts';
 import type { Core } from './core.ts';
@@ -84,6 +86,7 @@ export async function composeRoles(config: Config, core: Core): Promise<Roles> {
       ...(orchestrator
         ? [{ name: 'orchestrator', start: () => orchestrator.start(), stop: () => orchestrator.stop() }]
         : []),
+      ...(orchestrator ? [createSchedulesStep(routes, orchestrator, core)] : []),
       ...(permissions ? [permissions] : []),
       ...(runs?.steps ?? []),
       ...(nodeTools ? [{ name: 'tools', stop: () => nodeTools.stop() }] : []),
@@ -125,6 +128,14 @@ function closeUnderPressure(aggregator: Aggregator, { pressure }: Core): void {
   });
 }
 
+function createSchedulesStep(routes: readonly Route[], orchestrator: Orchestrator, core: Core): LifecycleStep {
+  const { card, replica, store, runtime, isReady } = core;
+  const isOwner = (subject: string) => orchestrator.ownerOf(subject) === card.peer;
+  const parts = { journal: replica, tables: store.tables, runtime, findNextTime, isOwner, isReady };
+  const schedules = new Schedules({ org: card.org, routes }, parts);
+  return { name: 'schedules', start: () => schedules.start(), stop: () => schedules.stop() };
+}
+
 function createAggregatorStep(aggregator: Aggregator): LifecycleStep {
   return {
     name: 'aggregator',
@@ -157,7 +168,16 @@ function composeOrchestrator(
   const { card, replica, store, roster, runtime, metrics, late } = core;
   const { unrouted, nearFirst, deadline, waitingDeadline } = routing;
   const orchestrator = new Orchestrator(
-    { self: card, routes, unrouted, nearFirst, clusterLabel, deadlineMs: deadline, waitingDeadlineMs: waitingDeadline, people },
+    {
+      self: card,
+      routes,
+      unrouted,
+      nearFirst,
+      clusterLabel,
+      deadlineMs: deadline,
+      waitingDeadlineMs: waitingDeadline,
+      people,
+    },
     {
       journal: replica,
       tables: store.tables,

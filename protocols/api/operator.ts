@@ -202,6 +202,16 @@ const MatchViewSchema = z.record(z.string(), z.union([z.string(), z.array(z.stri
 export const RouteViewSchema = z.object({
   name: z.string(),
   match: MatchViewSchema,
+  /** The route fires by itself, and matches no event. `next`: its next time, in RFC 3339. */
+  schedule: z
+    .object({
+      cron: z.string(),
+      timeZone: z.string(),
+      ask: z.string(),
+      clusters: z.array(z.string()).optional(),
+      next: z.string().optional(),
+    })
+    .optional(),
   /** An event that matches one of these is excluded from the rule. */
   except: z.array(MatchViewSchema).optional(),
   generals: z.array(z.string()),

@@ -53,6 +53,7 @@ type MatchFacts = Readonly<Record<string, string | readonly string[] | undefined
 export interface RouteFacts {
   readonly name: string;
   readonly match: MatchFacts;
+  readonly schedule?: RouteView['schedule'];
   /** Each has the form of `match`. */
   readonly except?: readonly object[];
   readonly generals: readonly string[];
@@ -77,9 +78,24 @@ export function buildRouteViews(routes: readonly RouteFacts[], unrouted: string)
     origin: 'default',
   };
   return [...routes, last].map(
-    ({ name, match, except, generals, orgs, alsoAsk, asOpened, oneOf, variants, strategy, priority, origin }) => ({
+    ({
+      name,
+      match,
+      schedule,
+      except,
+      generals,
+      orgs,
+      alsoAsk,
+      asOpened,
+      oneOf,
+      variants,
+      strategy,
+      priority,
+      origin,
+    }) => ({
       name,
       match: toMatchView(match),
+      ...(schedule && { schedule }),
       ...(except && { except: except.map((each) => toMatchView({ ...each })) }),
       generals: [...generals],
       ...(orgs && { orgs: [...orgs] }),

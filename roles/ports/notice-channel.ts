@@ -19,6 +19,8 @@ export interface NoticeChannel {
   readonly events: readonly Kind[];
   /** Kinds of event whose results are posted. */
   readonly results: readonly Kind[];
+  /** Globs over the names of the scheduled routes whose results are posted. */
+  readonly schedules: readonly string[];
   /** Whether it gets approvals, questions and dead letters. */
   readonly waiting: boolean;
 }

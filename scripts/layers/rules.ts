@@ -160,6 +160,7 @@ export const LAYER_RULES: LayerRules = {
     'age-encryption': ['daemon/backup/'],
     cockatiel: ['daemon/github/'],
     'crc-32': ['daemon/store/'],
+    croner: ['daemon/config/cron.ts'],
     fastify: ['daemon/http/'],
     'fastify-type-provider-zod': ['daemon/http/'],
     handlebars: ['daemon/templates/'],

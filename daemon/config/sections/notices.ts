@@ -23,6 +23,9 @@ const ChannelSchema = z
     results: listOf(KindSchema)
       .default(['needs_attention'])
       .describe('Kinds of event for which the answers of generals are posted.'),
+    schedules: listOf(z.string().min(1))
+      .default(['*'])
+      .describe('Names of the scheduled routes whose answers are posted. * matches any part.'),
     waiting: z.boolean().default(true).describe('Post what waits for a person: approvals, questions and dead letters.'),
   })
   .refine(({ slack, discord }) => (slack === undefined) !== (discord === undefined), 'needs either slack or discord');

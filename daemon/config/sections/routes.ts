@@ -8,8 +8,11 @@ import {
 import { KindSchema, SeveritySchema, TrustSchema } from '../../../protocols/event.ts';
 import { READERS } from '../../../protocols/event-constants.ts';
 import { resolveGeneralName, UNROUTED_GENERAL } from '../../../protocols/generals.ts';
+import { MAX_QUESTION_CHARS } from '../../../protocols/question.ts';
 import { normalizePattern } from '../../../protocols/settings/pattern.ts';
 import { listOf } from '../../../protocols/settings/type-hints.ts';
+import { DAY_MS } from '../../../protocols/time.ts';
+import { findCronProblem, isTimeZone } from '../cron.ts';
 import type { Section } from '../section.ts';
 import { asText, duration, eventRepositoryPattern } from '../values.ts';
 import { createVariantsSchema } from './route-variants.ts';
@@ -56,6 +59,35 @@ const MatchSchema = z
   })
   .prefault({});
 
+const ScheduleSchema = z.strictObject({
+  cron: z
+    .string()
+    .trim()
+    .superRefine((cron, ctx) => {
+      const message = findCronProblem(cron);
+      if (message !== undefined) ctx.addIssue({ code: 'custom', message });
+    })
+    .describe('Minute, hour, day, month and weekday, such as "0 8 * * MON-FRI".'),
+  timeZone: z
+    .string()
+    .refine(isTimeZone, 'is not the name of a time zone, such as Europe/Berlin')
+    .default('UTC')
+    .describe('Time zone of the expression, such as Europe/Berlin.'),
+  ask: z
+    .string()
+    .trim()
+    .min(1)
+    .max(MAX_QUESTION_CHARS)
+    .describe(`What the generals are asked, in at most ${MAX_QUESTION_CHARS} characters.`),
+  clusters: listOf(z.string().min(1))
+    .refine((clusters) => clusters.length > 0, 'names no cluster; leave it out to allow any')
+    .exactOptional()
+    .describe('Clusters whose generals may answer. Default: any.'),
+  catchUp: duration('1h')
+    .refine((ms) => ms >= 60_000 && ms <= DAY_MS, 'must be between 1m and 24h')
+    .describe('How late a time is still fired, if no orchestrator was running then: 1m to 24h.'),
+});
+
 const RouteSchema = z.strictObject({
   name: z
     .string()
@@ -63,6 +95,9 @@ const RouteSchema = z.strictObject({
     .exactOptional()
     .describe('Shown by explain. A route with the name of a built-in one replaces it. Default: route-1, route-2, …'),
   match: MatchSchema.describe('Every condition must match; for a list, any item. Empty matches every event.'),
+  schedule: ScheduleSchema.exactOptional().describe(
+    'Fires the route at set times, in place of `match`: once for each time in the whole mesh (docs/scheduling.md).',
+  ),
   generals: listOf(generalNameSchema)
     .default([])
     .describe('Generals that get the event. With none, this route sends it nowhere.'),

@@ -20,6 +20,7 @@ import { createWorkApi } from '../../../roles/operator/work/work.ts';
 import { listVariants } from '../../../roles/orchestrator/routing/learning/variants.ts';
 import type { Route } from '../../../roles/orchestrator/routing/routes.ts';
 import { LentTexts } from '../../../roles/replica/queries/lent-texts.ts';
+import { findNextTime } from '../../config/cron.ts';
 import { buildConfigRows } from '../../config/view.ts';
 import type { OperatorApi } from '../../http/routes/operator.ts';
 import { createApprovalPredicate } from '../approvers.ts';
@@ -65,7 +66,11 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
     ...composePeers(core, queries),
     generals: async () => queries.generals(),
     ...composeDoctor(parts),
-    routes: async () => buildRouteViews(roles.routes.map(toRouteFacts), config.routing.unrouted),
+    routes: async () =>
+      buildRouteViews(
+        roles.routes.map((route) => toRouteFacts(route, runtime.wall())),
+        config.routing.unrouted,
+      ),
     routeTest: (request) => routing.test(request),
     events: (filter) => queries.events(filter),
     onEvent,
@@ -149,6 +154,11 @@ async function collectSelfFacts({ loaded, core, roles, queries, servers }: Opera
   };
 }
 
-function toRouteFacts(route: Route): RouteFacts {
-  return { ...route, match: { ...route.match }, variants: route.variants && listVariants(route) };
+function toRouteFacts({ schedule, ...route }: Route, now: number): RouteFacts {
+  const facts = { ...route, match: { ...route.match }, variants: route.variants && listVariants(route) };
+  if (schedule === undefined) return facts;
+  const { cron, timeZone, ask, clusters } = schedule;
+  const time = findNextTime(schedule, now);
+  const next = time === undefined ? {} : { next: new Date(time).toISOString() };
+  return { ...facts, schedule: { cron, timeZone, ask, ...(clusters && { clusters: [...clusters] }), ...next } };
 }

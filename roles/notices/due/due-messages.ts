@@ -39,7 +39,9 @@ function listTaskMessages(
   root: Message | undefined,
   { channel, since, tables }: MessageScope,
 ): readonly Message[] {
-  const wantsResult = hasResults({ eventId: event.id, kind: event.kind }, channel) && !isFromOtherOrg(event);
+  // The answer to a general's question goes to that general.
+  const isForPeople = event.data.question?.parent === undefined && !isFromOtherOrg(event);
+  const wantsResult = hasResults({ eventId: event.id, kind: event.kind }, channel) && isForPeople;
   const place = { eventId: event.id, ...(wantsResult && root && { root }) };
   if (done !== undefined) {
     const { passed, leftOut } = done.result;

@@ -1,3 +1,4 @@
+import { parseCronRoute } from '../../../protocols/cron.ts';
 import { type EventId, EventIdSchema } from '../../../protocols/ids.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { DAY_MS } from '../../../protocols/time.ts';
@@ -6,6 +7,7 @@ import { KEY_SEPARATOR, type Tables, tableKey } from '../../ports/tables.ts';
 import { getConversation } from '../../replica/queries/conversation.ts';
 import { getEventRow, iterateNewestEvents } from '../../replica/queries/subject-events.ts';
 import { eachRow, getRow, type Row } from '../../replica/tables/rows.ts';
+import { matchesGlob } from '../../text/patterns/glob.ts';
 import { isAlertNotification } from './alert-thread.ts';
 
 /** How far before the oldest news events are searched for late results: the default deadline of a task. */
@@ -77,6 +79,7 @@ function isOfInterest(event: EventName, channel: NoticeChannel): boolean {
 }
 
 /** Whether the channel gets the results of an event. */
-export function hasResults({ kind }: EventName, channel: NoticeChannel): boolean {
-  return channel.results.includes(kind);
+export function hasResults({ eventId, kind }: EventName, { results, schedules }: NoticeChannel): boolean {
+  const route = parseCronRoute(eventId);
+  return route === undefined ? results.includes(kind) : schedules.some((glob) => matchesGlob(glob, route));
 }

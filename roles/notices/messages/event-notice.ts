@@ -1,3 +1,4 @@
+import { parseCronRoute } from '../../../protocols/cron.ts';
 import type { EventData, Kind, MeshEvent } from '../../../protocols/event.ts';
 import type { Notice } from '../../../protocols/notice.ts';
 import { formatCurrentSubject } from '../../../protocols/subject-name.ts';
@@ -23,11 +24,17 @@ export function buildNotice(event: MeshEvent): Notice {
   const headline = shorten(getEventTitle(event), MAX_TEXT_CHARACTERS);
   const body = shorten(pickBodyText(data), MAX_TEXT_CHARACTERS);
   return {
-    title: `${title}: ${formatCurrentSubject(event)}`,
+    title: `${title}: ${formatTopic(event)}`,
     text: [`${headline}${actor === '' ? '' : ` (${actor})`}`, body].join('\n').trim(),
     colour,
     ...linkTo(event),
   };
+}
+
+/** Returns what people call the subject of an event. */
+export function formatTopic(event: MeshEvent): string {
+  const route = parseCronRoute(event.id);
+  return route === undefined ? formatCurrentSubject(event) : `schedule ${route}`;
 }
 
 /** `pr_closed` → `Pull request closed`. */

@@ -1,10 +1,10 @@
+import { MAX_COUNTED_MISSES, parseCronRoute } from '../../../protocols/cron.ts';
 import type { MeshEvent } from '../../../protocols/event.ts';
 import { isAtLeast, SEVERITIES } from '../../../protocols/event-constants.ts';
 import { formatCause } from '../../../protocols/incomplete.ts';
 import type { Notice } from '../../../protocols/notice.ts';
 import type { Finding, Result } from '../../../protocols/result.ts';
-import { formatCurrentSubject } from '../../../protocols/subject-name.ts';
-import { linkTo } from './event-notice.ts';
+import { formatTopic, linkTo } from './event-notice.ts';
 import { COLOURS, shorten } from './style.ts';
 
 /** Leaves room for the last line, and for escapes, in the 4,000 characters of a chat message. */
@@ -19,7 +19,8 @@ const MAX_ITEM_CHARACTERS = 600;
 export function buildResultNotice(event: MeshEvent, result: Result): Notice {
   const { answer, general, cluster, lentBy } = result;
   const summary = shorten(answer.summary, MAX_SUMMARY_CHARACTERS);
-  const head = [...describeShortfall(result), summary];
+  const shortfall = describeShortfall(result);
+  const head = [...shortfall, summary, ...describeMissedTimes(event)];
   const findings = answer.findings.toSorted(compareWorstFirst).map((each) => toItem(formatFinding(each)));
   const steps = answer.recommendations.map((each) => toItem(`Next: ${each}`));
   const kept = pickFitting([...steps.slice(0, 1), ...findings, ...steps.slice(1)], head.join('\n').length);
@@ -28,9 +29,9 @@ export function buildResultNotice(event: MeshEvent, result: Result): Notice {
   const foot = `${missing > 0 ? `${missing} more not shown. ` : ''}Details: mindmesh explain ${event.id}`;
   const isSerious = answer.findings.some(({ severity }) => isAtLeast(severity, 'high'));
   return {
-    title: `${general} (${lentBy?.org ?? cluster}) on ${event.data.alert?.name || formatCurrentSubject(event)}`,
+    title: `${general} (${lentBy?.org ?? cluster}) on ${event.data.alert?.name || formatTopic(event)}`,
     text: [...head, ...shown, foot].join('\n'),
-    colour: isSerious ? COLOURS.red : head.length > 1 ? COLOURS.grey : COLOURS.blue,
+    colour: isSerious ? COLOURS.red : shortfall.length > 0 ? COLOURS.grey : COLOURS.blue,
     ...linkTo(event),
   };
 }
@@ -39,6 +40,12 @@ export function buildResultNotice(event: MeshEvent, result: Result): Notice {
 function describeShortfall({ incomplete, engine }: Result): readonly string[] {
   if (incomplete === undefined) return engine === 'model' ? [] : ['Answered by rules, without a model.'];
   return [`${incomplete.state === 'partial' ? 'Partly done' : 'Not done'}, because ${formatCause(incomplete)}.`];
+}
+
+function describeMissedTimes({ id, data }: MeshEvent): readonly string[] {
+  const missed = parseCronRoute(id) && data.facts?.missed;
+  if (typeof missed !== 'number') return [];
+  return [`Times of this schedule that were missed before: ${missed}${missed < MAX_COUNTED_MISSES ? '' : ' or more'}.`];
 }
 
 interface Item {

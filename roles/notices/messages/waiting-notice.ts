@@ -1,9 +1,8 @@
 import type { MeshEvent } from '../../../protocols/event.ts';
 import { parseRequestingOrg } from '../../../protocols/lent-work.ts';
 import type { Notice } from '../../../protocols/notice.ts';
-import { formatCurrentSubject } from '../../../protocols/subject-name.ts';
 import { getEventTitle } from '../../policy/title.ts';
-import { linkTo } from './event-notice.ts';
+import { formatTopic, linkTo } from './event-notice.ts';
 import { COLOURS, shorten } from './style.ts';
 
 const MAX_LINE_CHARACTERS = 500;
@@ -42,7 +41,7 @@ function buildWaitingNotice(event: MeshEvent, { title, lines, action, colour }: 
   if (org !== undefined) return { title: `${title}: a task of ${org}`, text: action, colour };
   const text = [getEventTitle(event), ...lines].map((line) => shorten(line, MAX_LINE_CHARACTERS));
   return {
-    title: `${title}: ${formatCurrentSubject(event)}`,
+    title: `${title}: ${formatTopic(event)}`,
     text: [...text, action].join('\n'),
     colour,
     ...linkTo(event),

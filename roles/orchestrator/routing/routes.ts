@@ -43,6 +43,7 @@ function toRoute(rule: FileRule & { readonly name: string }): Route {
     generals: (rule.generals ?? []).map(resolveGeneralName),
     strategy: rule.strategy ?? 'round_robin',
     priority: rule.priority ?? 'normal',
+    ...(rule.schedule && { schedule: rule.schedule }),
     ...(rule.capabilities && { capabilities: rule.capabilities }),
     ...(rule.orgs && { orgs: rule.orgs }),
     ...(rule.alsoAsk && { alsoAsk: rule.alsoAsk }),

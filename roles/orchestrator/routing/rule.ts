@@ -1,3 +1,4 @@
+import type { RouteSchedule } from '../../../protocols/cron.ts';
 import type { DevelopmentStep, Priority, ReviewStep, RouteStrategy } from '../../../protocols/dispatch.ts';
 import type { MeshEvent, Trust } from '../../../protocols/event.ts';
 import { matchesGlob, matchesName, matchesRepository } from '../../text/patterns/glob.ts';
@@ -37,6 +38,8 @@ export interface EventStanding {
 export interface RouteRule {
   readonly name: string;
   readonly match: RouteMatch;
+  /** The rule fires by itself, and matches no event. */
+  readonly schedule?: RouteSchedule;
   /** An event that matches one of these does not match the rule. */
   readonly except?: readonly RouteMatch[];
   /** May be empty: the rule then sends the event to nobody, and the event does not count as unrouted. */
@@ -70,7 +73,12 @@ interface VariantRule extends Partial<Pick<RouteRule, 'generals' | 'strategy' | 
   readonly weight?: number;
 }
 
-export function matchesRule({ match, except = [] }: RouteRule, event: MeshEvent, standing: EventStanding): boolean {
+export function matchesRule(
+  { match, except = [], schedule }: RouteRule,
+  event: MeshEvent,
+  standing: EventStanding,
+): boolean {
+  if (schedule !== undefined) return false;
   return matchesEvent(match, event, standing) && !except.some((each) => matchesEvent(each, event, standing));
 }
 

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { buildCronEventId } from '../../../../protocols/cron.ts';
 import { MeshError } from '../../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../../protocols/event.ts';
 import { buildEventId, type EventId } from '../../../../protocols/ids.ts';
@@ -30,6 +31,7 @@ const CHANNEL: NoticeChannel = {
   target: { channel: '#ops' },
   events: ['needs_attention'],
   results: ['needs_attention'],
+  schedules: ['nightly-*'],
   waiting: true,
 };
 const poster = (name: string, fields: Parameters<typeof memberOf>[2] = {}) =>
@@ -189,6 +191,23 @@ test('notices / a result is posted for the chosen kinds, also hours after its ev
   await scene.write(records.doneRecord(1, pull), records.doneRecord(1, issue), records.settledRecord(1));
   await scene.boot();
   assert.deepEqual(scene.titles(), ['- security-general (prod-us) on acme/app#7']);
+});
+
+test('notices / a channel gets the answers to the schedules that it names, and none that a general waits for', async () => {
+  const scene = await startScene({ results: ['question'] });
+  await scene.boot();
+  for (const route of ['nightly-db', 'weekly']) {
+    const data = { question: { text: 'Well?' }, facts: { missed: 2 } };
+    await scene.write(
+      records.doneRecord(1, await scene.receive({ id: buildCronEventId(route, 0), kind: 'question', data })),
+    );
+  }
+  const data = { question: { text: 'Well?', parent: { slot: records.SLOT, cluster: 'eu' } } };
+  await scene.write(
+    records.doneRecord(1, await scene.receive({ id: buildEventId('question', '1'), kind: 'question', data })),
+  );
+  assert.deepEqual(scene.titles(), ['- security-general (prod-us) on schedule nightly-db']);
+  assert.match(scene.notices()[0]?.text ?? '', /missed before: 2\./);
 });
 
 test('notices / a result that arrives before its decision is posted with it', async () => {

@@ -33,7 +33,7 @@ class RecordingService implements EffectService {
 
 async function startNotices(node: ReplicaNode, service = new RecordingService(), effect: EffectKind = 'notice') {
   const { peer, replica, disk, runtime } = node;
-  const wanted = { events: ['pr_created'] as Kind[], results: [], waiting: false };
+  const wanted = { events: ['pr_created'] as Kind[], results: [], schedules: [], waiting: false };
   const channel = { effect, name: effect, target: { channel: '#prs' }, ...wanted };
   const roster = { members: () => [], onChange: () => {} };
   const parts = { journal: replica, tables: disk, roster, service, adapter: {}, runtime };

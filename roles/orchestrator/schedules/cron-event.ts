@@ -1,0 +1,44 @@
+import { buildCronEventId, buildCronSubject, type RouteSchedule } from '../../../protocols/cron.ts';
+import type { MeshEvent } from '../../../protocols/event.ts';
+import { SCHEDULE_TYPE } from '../../../protocols/node-tools.ts';
+import type { RouteRule } from '../routing/rule.ts';
+
+export type ScheduledRoute = RouteRule & { readonly schedule: RouteSchedule };
+
+export interface Firing {
+  readonly org: string;
+  /** Wall clock of the time that is fired, which may have passed. */
+  readonly time: number;
+  /** Number of times before it that were not fired. */
+  readonly missed: number;
+}
+
+/** The event names its generals itself, so that an owner with other routes decides the same. */
+export function buildCronEvent(route: ScheduledRoute, { org, time, missed }: Firing): MeshEvent {
+  const { name, generals, strategy, priority, schedule } = route;
+  const { cron, timeZone, ask, clusters } = schedule;
+  const id = buildCronEventId(name, time);
+  return {
+    specversion: '1.0',
+    id,
+    source: `urn:mindmesh:route:${name}`,
+    type: SCHEDULE_TYPE,
+    subject: buildCronSubject(name),
+    time: new Date(time).toISOString(),
+    datacontenttype: 'application/json',
+    kind: 'question',
+    org,
+    repository: '',
+    actor: 'mindmesh',
+    actortype: 'unknown',
+    // The question is part of the org's own configuration.
+    authorassociation: 'OWNER',
+    hops: 0,
+    correlationid: id,
+    data: {
+      question: { text: ask },
+      asked: { generals: [...generals], strategy, priority, ...(clusters && { clusters: [...clusters] }) },
+      facts: { title: `schedule ${name}`, cron, timeZone, ...(missed > 0 && { missed }) },
+    },
+  };
+}

@@ -1,0 +1,162 @@
+import { buildCronEventId, buildCronSubject, MAX_COUNTED_MISSES, parseCronRoute } from '../../../protocols/cron.ts';
+import { errorMessage } from '../../../protocols/errors.ts';
+import type { EventId } from '../../../protocols/ids.ts';
+import { WIRE_VERSION } from '../../../protocols/names.ts';
+import { timestamp } from '../../../protocols/time.ts';
+import type { FindNextTime } from '../../ports/calendar.ts';
+import type { Runtime } from '../../ports/runtime.ts';
+import { type EventHistoryParts, loadEventHistory } from '../../replica/queries/event-histories.ts';
+import { selectTasksForOrder } from '../../replica/queries/session-orders.ts';
+import { loadDecidedEventIds, loadOpenSubjectEventIds } from '../../replica/queries/subject-events.ts';
+import { getRow } from '../../replica/tables/rows.ts';
+import type { RouteRule } from '../routing/rule.ts';
+import { buildCronEvent, type ScheduledRoute } from './cron-event.ts';
+
+export interface SchedulesOptions {
+  readonly org: string;
+  readonly routes: readonly RouteRule[];
+}
+
+export interface SchedulesParts extends EventHistoryParts {
+  readonly runtime: Pick<Runtime, 'wall' | 'monotonic' | 'after' | 'log'>;
+  readonly findNextTime: FindNextTime;
+  readonly isOwner: (subject: string) => boolean;
+  /** Whether this node has caught up, and so knows which times were fired (W8). */
+  readonly isReady: () => boolean;
+}
+
+/** How long other orchestrators leave a time to the owner, which may be gone or may lack the route. */
+const OWNER_HEAD_START_MS = 20_000;
+/** While a time is due. */
+const DUE_POLL_MS = 1_000;
+/** Timers follow the monotonic clock, so a change of the wall clock is noticed only by looking. */
+const MAX_SLEEP_MS = 30_000;
+
+/** Where one schedule stands. Times are wall-clock milliseconds. */
+interface Cursor {
+  readonly route: ScheduledRoute;
+  checkedAt: number;
+  next: number;
+  /** The latest time that has come, until it is known to be fired. `seenAt` is monotonic. */
+  due?: { readonly time: number; readonly seenAt: number } | undefined;
+}
+
+/**
+ * Fires the routes that have a schedule. It keeps no state of its own: a time has been fired if its event exists, and
+ * two nodes that fire it write the same event.
+ */
+export class Schedules {
+  readonly #org: string;
+  readonly #parts: SchedulesParts;
+  readonly #cursors: readonly Cursor[];
+  #isRunning = false;
+  #cancelTimer = () => {};
+  #checking: Promise<void> = Promise.resolve();
+
+  constructor({ org, routes }: SchedulesOptions, parts: SchedulesParts) {
+    this.#org = org;
+    this.#parts = parts;
+    this.#cursors = routes.flatMap(({ schedule, ...route }) =>
+      schedule === undefined ? [] : [{ route: { ...route, schedule }, checkedAt: 0, next: 0 }],
+    );
+  }
+
+  start(): void {
+    this.#isRunning = this.#cursors.length > 0;
+    this.#sleep(0);
+  }
+
+  stop(): Promise<void> {
+    this.#isRunning = false;
+    this.#cancelTimer();
+    return this.#checking;
+  }
+
+  #sleep(ms: number): void {
+    if (!this.#isRunning) return;
+    this.#cancelTimer = this.#parts.runtime.after(ms, () => {
+      this.#checking = this.#checkAll();
+    });
+  }
+
+  async #checkAll(): Promise<void> {
+    const { runtime } = this.#parts;
+    for (const cursor of this.#cursors) {
+      await this.#check(cursor).catch((error: unknown) =>
+        runtime.log.error({ route: cursor.route.name, problem: errorMessage(error) }, 'cannot fire a schedule'),
+      );
+    }
+    const waits = this.#cursors.map(({ due, next }) => (due === undefined ? next - runtime.wall() : DUE_POLL_MS));
+    this.#sleep(Math.max(1, Math.min(MAX_SLEEP_MS, ...waits)));
+  }
+
+  async #check(cursor: Cursor): Promise<void> {
+    const { runtime, tables, isOwner, isReady } = this.#parts;
+    this.#advance(cursor);
+    const { route, due } = cursor;
+    if (due === undefined) return;
+    if (getRow(tables, 'ids', buildCronEventId(route.name, due.time)) === undefined) {
+      const isTurn = isOwner(buildCronSubject(route.name)) || runtime.monotonic() - due.seenAt >= OWNER_HEAD_START_MS;
+      if (!isTurn || !isReady()) return;
+      await this.#fire(route, due.time);
+    }
+    cursor.due = undefined;
+  }
+
+  /** Of the times that have come, only the latest is due, and only for as long as it may be caught up. */
+  #advance(cursor: Cursor): void {
+    const { runtime, findNextTime } = this.#parts;
+    const { schedule } = cursor.route;
+    const findAfter = (time: number) => findNextTime(schedule, time) ?? Number.POSITIVE_INFINITY;
+    const now = runtime.wall();
+    const oldest = now - schedule.catchUp;
+    if (now < cursor.checkedAt || cursor.next < oldest) [cursor.next, cursor.due] = [findAfter(oldest), undefined];
+    if (cursor.due !== undefined && cursor.due.time < oldest) cursor.due = undefined;
+    for (; cursor.next <= now; cursor.next = findAfter(cursor.next))
+      cursor.due = { time: cursor.next, seenAt: runtime.monotonic() };
+    cursor.checkedAt = now;
+  }
+
+  async #fire(route: ScheduledRoute, time: number): Promise<void> {
+    const { journal, tables, runtime } = this.#parts;
+    const subject = buildCronSubject(route.name);
+    const id = buildCronEventId(route.name, time);
+    const open = (await loadOpenSubjectEventIds(subject, tables)).filter(parseCronRoute);
+    const fired = [...open, ...(await loadDecidedEventIds(subject, tables)).filter(parseCronRoute)].sort();
+    // After a change of the expression, its latest time may lie before one that was fired.
+    const now = buildCronEventId(route.name, runtime.wall());
+    if (fired.some((each) => each >= id && each <= now)) return;
+    const missed = await this.#countMissed(
+      route,
+      fired.findLast((each) => each < id),
+      time,
+    );
+    for (const earlier of open) if (earlier < id) await this.#giveUp(earlier);
+    const event = buildCronEvent(route, { org: this.#org, time, missed });
+    await journal.append({ v: WIRE_VERSION, type: 'event', at: timestamp(runtime), event });
+    if (missed > 0) runtime.log.warn({ route: route.name, missed }, 'times of a schedule were missed');
+  }
+
+  async #countMissed({ schedule }: ScheduledRoute, lastId: EventId | undefined, time: number): Promise<number> {
+    const { event: last } = lastId === undefined ? {} : await loadEventHistory(lastId, this.#parts);
+    if (last?.data.facts?.cron !== schedule.cron || last.data.facts.timeZone !== schedule.timeZone) return 0;
+    let missed = 0;
+    for (let at = Date.parse(last.time); missed < MAX_COUNTED_MISSES; missed++) {
+      at = this.#parts.findNextTime(schedule, at) ?? time;
+      if (at >= time) break;
+    }
+    return missed;
+  }
+
+  /** Ends the tasks that no general has, so that one that was away does not answer the same question many times. */
+  async #giveUp(eventId: EventId): Promise<void> {
+    const { journal, runtime } = this.#parts;
+    const history = await loadEventHistory(eventId, this.#parts);
+    const taken = history.tasks.filter(({ state }) => state === 'accepted' || state === 'running');
+    for (const { slot, round } of selectTasksForOrder(history, 'cancel')) {
+      if (taken.some((task) => task.slot === slot)) continue;
+      const reason = 'it was not answered before the next time of its schedule';
+      await journal.append({ v: WIRE_VERSION, type: 'dead', at: timestamp(runtime), eventId, slot, reason, round });
+    }
+  }
+}
