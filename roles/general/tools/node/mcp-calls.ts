@@ -9,7 +9,7 @@ import { redactJsonText } from '../../../text/secrets/redact.ts';
 import type { StepContext } from '../../context/step-context.ts';
 import { buildActionRecord } from '../../workflow/actions.ts';
 import { requireApproval } from '../../workflow/ask-approval.ts';
-import { isWait, type Wait } from '../../workflow/waits.ts';
+import type { Wait } from '../../workflow/waits.ts';
 import { parseArguments, type TextResult } from '../tool.ts';
 import { formatTextResult } from '../tool-result.ts';
 import { readText } from './fields.ts';
@@ -95,7 +95,7 @@ async function callWithApproval(call: McpCall, step: StepContext): Promise<McpOu
   const what = `${call.tool} of the MCP server ${call.server.name} in ${self.cluster}: ${redact(args)}`;
   const textHash = computeDigest([started.eventId, started.slot, self.peer, tool, args]);
   const decision = await requireApproval({ name: `mcp-${name}`, what, textHash }, task, parts);
-  if (isWait(decision)) return decision;
+  if ('wait' in decision) return decision;
   const { verdict, by, reason } = decision;
   if (verdict !== 'approved') return { refusal: redact(`${by} does not want it${reason ? `: ${reason}` : ''}`) };
 

@@ -11,7 +11,7 @@ export const MAX_NODE_RESULT_CHARS = 8_000;
 const MAX_LINE_CHARS = 600;
 
 /** What a tool found. */
-export interface Report {
+interface Report {
   /** Untrusted, the most important first. Those at the end are left out. */
   readonly lines: readonly string[];
   /** Our own words. */
