@@ -185,7 +185,8 @@ function composeOrchestrator(
       dispatcher: createThrottledDispatcher(core),
       runtime,
       meter: metrics,
-      isShared: (org, general, event) => core.orgPolicy.share(org, general, event).allowed,
+      isShared: (org, general, event) =>
+        core.orgPolicy.rules.has(org) ? core.orgPolicy.share(org, general, event).allowed : undefined,
     },
   );
   late.note = (from, note) => orchestrator.note(from, note);

@@ -22,6 +22,7 @@ import {
 } from './routing/distribution.ts';
 import type { RouteLearner } from './routing/learning/route-learner.ts';
 import type { MeshView } from './routing/mesh-view.ts';
+import { createSharingCheck } from './routing/partners.ts';
 import { type Demand, type RoutingResult, routeEvent } from './routing/routes.ts';
 import type { RouteRule } from './routing/rule.ts';
 import { createSameActRouting } from './same-act.ts';
@@ -53,7 +54,8 @@ export interface PlannerParts {
   readonly isShared?: SharingPredicate | undefined;
 }
 
-export type SharingPredicate = (org: string, general: string, event: MeshEvent) => boolean;
+/** Returns undefined if the policy does not name the org. */
+export type SharingPredicate = (org: string, general: string, event: MeshEvent) => boolean | undefined;
 
 const NO_REVIEWS: ReviewSnapshot = { asks: [] };
 
@@ -142,7 +144,7 @@ export class Planner {
       review: reviews?.classify(event),
     };
     const isReviewer = (general: string) => clusterView.isReviewer(general);
-    const { isShared } = this.#buildOutlook(event);
+    const isShared = createSharingCheck(this.#buildOutlook(event));
     const routing = learner.route(event, (rules) =>
       routeEvent(event, rules, unrouted, standing, { isReviewer, pull, isShared }),
     );

@@ -9,6 +9,9 @@ export interface MeshView {
   offerings(general: string): readonly Offering[];
   /** How often round robin has chosen this general so far. */
   cursor(general: string): number;
-  /** Whether the policy shares the event with a general of another org. Absent: it shares nothing. */
-  readonly isShared?: ((org: string, general: string) => boolean) | undefined;
+  /**
+   * Whether the policy shares the event with a general of another org; undefined if it does not name that org. Absent: it
+   * shares nothing.
+   */
+  readonly isShared?: ((org: string, general: string) => boolean | undefined) | undefined;
 }

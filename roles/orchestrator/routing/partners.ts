@@ -1,5 +1,6 @@
 import { borrowedName } from '../../../protocols/lent-work.ts';
 import type { DistributionRecord } from '../../../protocols/records/record.ts';
+import type { MeshView } from './mesh-view.ts';
 import type { RouteRule } from './rule.ts';
 
 /** Stands for this org in the `orgs` of a rule. */
@@ -7,6 +8,11 @@ export const SELF = 'self';
 
 /** Whether the policy shares the event with a general of another org. */
 export type IsShared = (org: string, general: string) => boolean;
+
+/** An owner whose policy does not name the org leaves the decision to the node that forwards work to it, if any does. */
+export function createSharingCheck({ isShared, offerings }: MeshView): IsShared | undefined {
+  return isShared && ((org, general) => isShared(org, general) ?? offerings(borrowedName(general, org)).length > 0);
+}
 
 export type KeptHome = NonNullable<DistributionRecord['keptHome']>;
 

@@ -8,6 +8,7 @@ import {
 } from '../../../../../roles/orchestrator/routing/distribution.ts';
 import type { MeshView } from '../../../../../roles/orchestrator/routing/mesh-view.ts';
 import type { Offering } from '../../../../../roles/orchestrator/routing/offering.ts';
+import { createSharingCheck } from '../../../../../roles/orchestrator/routing/partners.ts';
 import { type FileRule, mergeRoutes, routeEvent } from '../../../../../roles/orchestrator/routing/routes.ts';
 import { eventOf, offeringOf } from '../samples.ts';
 
@@ -80,6 +81,14 @@ suite('orchestrator / an event that the policy keeps at home', () => {
   test('goes to nobody if no route names an own general', () => {
     const { slots, record } = decide([ABROAD], []);
     assert.deepEqual([slots, record.waiting], [[], []]);
+  });
+
+  test('is not kept by an owner without the policy while another node forwards to the partner', () => {
+    const offerings = (general: string) => (general === THEIRS ? [offeringOf('a')] : []);
+    const view = { org: 'acme', region: 'us-east', offerings, cursor: () => 0 };
+    const unnamed = createSharingCheck({ ...view, isShared: () => undefined });
+    assert.deepEqual([unnamed?.('globex', OWN), unnamed?.('initech', OWN)], [true, false]);
+    assert.equal(createSharingCheck({ ...view, isShared: () => false })?.('globex', OWN), false);
   });
 
   test('gets no second opinion', () => {
