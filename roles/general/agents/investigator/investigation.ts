@@ -40,7 +40,9 @@ export function createInvestigator(options: AgentOptions, parts: AgentParts): Ag
 function findBlindSpot(clusters: readonly string[], { name, cluster, tools = [] }: NodeCard): Incomplete | undefined {
   if (clusters.length > 0 && !clusters.includes(cluster))
     return markPartial('elsewhere', `it fires in ${clusters.join(', ')}, and was answered in ${cluster}`);
-  return tools.length > 0 ? undefined : markPartial('no-tools', `switch on tools.kubernetes or tools.prometheus on ${name}`);
+  return tools.length > 0
+    ? undefined
+    : markPartial('no-tools', `switch on tools.kubernetes or tools.prometheus on ${name}`);
 }
 
 function markPartial(cause: AlertCause, problem?: string): Incomplete {

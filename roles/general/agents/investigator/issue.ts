@@ -48,7 +48,8 @@ export async function openAlertIssue(analysis: Analysis, step: StepContext): Pro
     return `No issue in ${repository}: set effects.issues to on, on ${step.options.self.name}.`;
   const limits = { ms: ISSUE_TIMEOUT_MS, signal: task.signal, late: (problem: string) => new Error(problem) };
   try {
-    const open = (signal: AbortSignal) => ensureIssue(analysis, { repository, step, assignment, effects, forge, signal });
+    const open = (signal: AbortSignal) =>
+      ensureIssue(analysis, { repository, step, assignment, effects, forge, signal });
     return await runWithTimeout(open, limits, runtime);
   } catch (error) {
     if (task.signal.aborted) throw new MeshError('overloaded', { reason: 'the node is shutting down' });
@@ -81,7 +82,10 @@ async function ensureIssue(analysis: Analysis, scope: IssueScope): Promise<strin
 }
 
 /** Undefined if it was deleted or moved. */
-async function readEarlierIssue(number: number, { repository, forge, signal }: IssueScope): Promise<ForgeIssue | undefined> {
+async function readEarlierIssue(
+  number: number,
+  { repository, forge, signal }: IssueScope,
+): Promise<ForgeIssue | undefined> {
   try {
     const issue = await forge.issue({ repository, number }, signal);
     return issue.number === number ? issue : undefined;

@@ -52,13 +52,23 @@ export class IssueForge {
       issue: {
         class: 'converging',
         list: async (_target, key) =>
-          [...this.issues.values()].filter(({ body }) => parseEffectKey(body) === key).map((each) => ({ id: `${each.number}` })),
+          [...this.issues.values()]
+            .filter(({ body }) => parseEffectKey(body) === key)
+            .map((each) => ({ id: `${each.number}` })),
         write: async (target, marker, body) => {
           const { title, text } = IssueBodySchema.parse(body);
           const [repository, number] = [String(target.repository), ++this.#count];
           const url = `https://forge.test/${repository}/issues/${number}`;
           const by = { author: 'mesh-bot', association: 'NONE', labels: [], isPullRequest: false };
-          this.issues.set(number, { repository, number, title, body: withMarker(text, marker), state: 'open', url, ...by });
+          this.issues.set(number, {
+            repository,
+            number,
+            title,
+            body: withMarker(text, marker),
+            state: 'open',
+            url,
+            ...by,
+          });
           return { id: `${number}`, url };
         },
         remove: async (_target, id) => void this.issues.delete(Number(id)),
@@ -85,7 +95,18 @@ export async function offerAlert(node: GeneralNode, event: MeshEvent, at = 0, ge
   const candidates = [{ peer: node.card.peer, cluster: node.card.cluster, score: 1, rank: 0, reason: '' }];
   const plan = { slots: [{ slot, general, candidates }], waiting: [], rule: '', strategy: '', priority: 'high' };
   await node.replica.append({ v: 1, type: 'event', at, event });
-  await node.replica.append({ v: 1, type: 'distribution', at, eventId, subject, kind, revision: 0, number, deadline, ...plan });
+  await node.replica.append({
+    v: 1,
+    type: 'distribution',
+    at,
+    eventId,
+    subject,
+    kind,
+    revision: 0,
+    number,
+    deadline,
+    ...plan,
+  });
   void node.general.offer(OWNER, { ...offer, event, eventId });
 }
 

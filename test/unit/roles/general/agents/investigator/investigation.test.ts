@@ -36,9 +36,9 @@ test('investigator / the model is told to investigate, where the alert fires and
   const model = new ScriptedModel(SAID);
   await answerAlert(await bootInvestigator({ model, templates, manifests }), alertEvent([{ cluster: 'us' }]));
   const [system, user] = model.requests[0]?.messages ?? [];
-  assert.match(system?.text ?? '', /You investigate an alert[^]*show cluster eu and no other/);
+  assert.match(system?.text ?? '', /You investigate an alert[\s\S]*show cluster eu and no other/);
   assert.doesNotMatch(system?.text ?? '', /You do not solve things|read the diff/);
-  assert.match(user?.text ?? '', /"firesIn": "us",\s+"cameBefore": "The mesh knows no deployment[^]*EVENT \w+>>>/);
+  assert.match(user?.text ?? '', /"firesIn": "us",\s+"cameBefore": "The mesh knows no deployment[\s\S]*EVENT \w+>>>/);
 });
 
 const FLAPS = [
@@ -91,7 +91,12 @@ const PULL = await new MemoryForge({ pullRequest: { merged: true, title: 'Cache 
 const CHANGES = [
   {
     id: 'the deployment to production, not a later preview or the rollback after the alert',
-    events: [deployed(20, 'production'), deployed(5, 'preview'), deployed(3, 'production', 'queued'), deployed(-2, 'production')],
+    events: [
+      deployed(20, 'production'),
+      deployed(5, 'preview'),
+      deployed(3, 'production', 'queued'),
+      deployed(-2, 'production'),
+    ],
     pulls: [PULL],
     says: /deployment of acme\/api at c0ffee1 to “production”, 20 min earlier, with pull request #12 “Cache prices” https:/,
   },
@@ -106,8 +111,16 @@ const CHANGES = [
     events: [merged(30), deployed(20, 'production')],
     says: /20 min earlier\. Last merged before that: pull request #7/,
   },
-  { id: 'a merge without a deployment', events: [merged(30)], says: /no deployment of acme\/api .* 30 min earlier: pull/ },
-  { id: 'that nothing is known', events: [deployed(8 * 24 * 60, 'production')], says: /7 days before it, and no merge/ },
+  {
+    id: 'a merge without a deployment',
+    events: [merged(30)],
+    says: /no deployment of acme\/api .* 30 min earlier: pull/,
+  },
+  {
+    id: 'that nothing is known',
+    events: [deployed(8 * 24 * 60, 'production')],
+    says: /7 days before it, and no merge/,
+  },
   {
     id: 'the deployment of a service',
     labels: { repository: '', service: 'kube-state-metrics', deployment: 'api' },

@@ -23,7 +23,10 @@ test('investigator / issue / has the answer and the alert, mentions nobody, and 
   const { answer } = await answerAlert(await bootInvestigator(optionsFor(world)), alertEvent([SHOP]));
   const { title, body, labels } = world.issues.get(1) ?? assert.fail();
   assert.deepEqual([title, labels], ['Alert HighErrorRate: api', []]);
-  assert.match(body, /OOMKilled, ask @\u200balice[^]*Raise the limit[^]*service: api[^]*mindmesh explain alertmanager:/);
+  assert.match(
+    body,
+    /OOMKilled, ask @\u200balice[\s\S]*Raise the limit[\s\S]*service: api[\s\S]*mindmesh explain alertmanager:/,
+  );
   const link = 'Issue: https://forge.test/acme/shop/issues/1';
   assert.deepEqual(answer.recommendations, ['Raise the limit.', link, 'Watch it.']);
 });
@@ -100,7 +103,9 @@ for (const when of ['before', 'after'] as const) {
       const second = await bootInvestigator(optionsFor(world, { model, disk: first.kill() }));
       const { answer } = await awaitResult(second, event);
       assert.match(answer.recommendations[1] ?? '', /^Issue: .*\/1$/);
-      const comments = (await recordsOn(second.disk)).filter((each) => each.type === 'effect' && each.kind === 'comment');
+      const comments = (await recordsOn(second.disk)).filter(
+        (each) => each.type === 'effect' && each.kind === 'comment',
+      );
       assert.deepEqual([world.issues.size, comments.length], [1, 1]);
       assert.equal(model.requests.length, when === 'before' && record === 2 ? 2 : 1);
     });
