@@ -29,7 +29,7 @@ const AskResultSchema = z.object({
 export type AskResult = z.infer<typeof AskResultSchema>;
 
 /** A question of a task, or of one of its children. Each follows the one that asked it. */
-export const ChildLineSchema = z.object({
+const ChildLineSchema = z.object({
   eventId: EventIdSchema,
   /** 1 for a question of the task itself. */
   depth: z.int(),

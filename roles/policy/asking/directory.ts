@@ -1,7 +1,6 @@
 import { compareText } from '../../../protocols/ids.ts';
 import { borrowedName, isBorrowedName } from '../../../protocols/lent-work.ts';
-import type { NodeCard } from '../../../protocols/presence.ts';
-import type { Member } from '../../ports/roster.ts';
+import type { NodeCard, Presence } from '../../../protocols/presence.ts';
 
 /** A general in one cluster or at one partner. */
 export interface Addressee {
@@ -18,7 +17,7 @@ export interface Addressee {
 
 export interface DirectoryFacts {
   readonly org: string;
-  readonly members: readonly Member[];
+  readonly members: readonly { readonly live: boolean; readonly presence: Presence }[];
   /** Cards of nodes that may not have been heard of since this one started. */
   readonly cards: readonly NodeCard[];
   readonly isDisabled: (cluster: string, general: string) => boolean;
@@ -38,7 +37,9 @@ export function canRouteQuestions({ org, members }: Pick<DirectoryFacts, 'org' |
 export function listAddressees({ org, members, cards, isDisabled }: DirectoryFacts): Addressee[] {
   const nodes = [
     ...members.map(({ live, presence }) => ({ card: presence.card, live })),
-    ...cards.filter(({ peer }) => members.every((each) => each.peer !== peer)).map((card) => ({ card, live: false })),
+    ...cards
+      .filter(({ peer }) => members.every(({ presence }) => presence.card.peer !== peer))
+      .map((card) => ({ card, live: false })),
   ];
   const offers = nodes
     .filter(({ card }) => card.org === org)
