@@ -49,6 +49,10 @@ function needsOf(texts: readonly string[]): readonly Need[] {
   const isBuilt = existsSync(CACHE) && readdirSync(CACHE).some((name) => /^editor-[0-9a-f]+$/.test(name));
   const needs: readonly Need[] = [
     { sign: 'support/browser.ts', tools: { '/usr/bin/chromium': 'chromium' } },
+    {
+      sign: 'host/alertmanager-server.ts',
+      tools: { prometheus: 'prometheus', 'prometheus-alertmanager': 'prometheus-alertmanager' },
+    },
     { sign: 'images/agent-image.ts', tools: {}, get: agentImage },
     { sign: 'cluster/gateway-kinds.ts', tools: {}, get: gatewayKinds },
     { sign: 'packages/go-programs.ts', tools: {}, get: goPrograms },

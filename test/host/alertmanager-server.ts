@@ -6,6 +6,8 @@ import { waitFor } from '../support/wait-for.ts';
 import { needTool } from './need.ts';
 
 export interface Alertmanager {
+  /** `host:port`. */
+  readonly address: string;
   /** Sends an alert as Prometheus does. https://github.com/prometheus/alertmanager/blob/main/api/v2/openapi.yaml */
   alert(labels: Readonly<Record<string, string>>, fields?: object): Promise<void>;
   stop(): Promise<void>;
@@ -29,6 +31,7 @@ export async function startAlertmanager(dir: string, config: object): Promise<Al
   const ended = new Promise<void>((done) => child.once('exit', () => done()));
   await waitFor('Alertmanager', async () => (await fetch(`http://${address}/-/ready`)).ok);
   return {
+    address,
     alert: async (labels, fields) => {
       const body = JSON.stringify([{ labels, ...fields }]);
       const headers = { 'content-type': 'application/json' };

@@ -21,6 +21,7 @@ const PACKAGES = {
   mvn: 'maven default-jdk-headless',
   'nats-server': 'nats-server',
   openssl: 'openssl',
+  prometheus: 'prometheus',
   'prometheus-alertmanager': 'prometheus-alertmanager',
   promtool: 'prometheus',
   python3: 'python3 python3-pip python3-pytest python3-venv',
