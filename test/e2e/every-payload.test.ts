@@ -177,7 +177,7 @@ describe('every example payload, an OpenAI-compatible server', () => {
     assert.equal(prompts.length, tasks.length, 'one request for each task that needs one');
     for (const general of new Set(tasks.map(({ task }) => task.general))) {
       const kind = GENERALS.find(({ name }) => name === general);
-      const own = prompts.filter((prompt) => prompt.includes(general));
+      const own = prompts.filter((prompt) => prompt.includes(`You are ${general}`));
       assert.equal(
         own.length,
         tasks.filter(({ task }) => task.general === general).length,
