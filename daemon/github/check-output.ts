@@ -7,9 +7,6 @@ import { decodeReply, IdSchema, splitRepository } from './reply.ts';
 const RUNS = 'GET /repos/{owner}/{repo}/commits/{ref}/check-runs';
 const ANNOTATIONS = 'GET /repos/{owner}/{repo}/check-runs/{check_run_id}/annotations';
 const LOG = 'GET /repos/{owner}/{repo}/actions/jobs/{job_id}/logs';
-const LOG_PATH = /\/actions\/jobs\/\d+\/logs$/;
-/** A log may have gigabytes, and says at its end why the job failed. */
-const MAX_LOG_BYTES = 256 * 2 ** 10;
 
 const RunsSchema = z.object({
   check_runs: z.array(
@@ -74,20 +71,4 @@ async function readJobLog(github: GitHub, job: GitHubParameters, signal: AbortSi
     if (error instanceof MeshError) return undefined;
     throw error;
   }
-}
-
-/** Returns a `fetch` that holds only the last lines of a job's log in memory. */
-export function limitJobLogs(send: typeof fetch): typeof fetch {
-  return async (input, init) => {
-    const response = await send(input, init);
-    if (!LOG_PATH.test(String(input)) || response.status !== 200 || response.body === null) return response;
-    let [tail, isCut] = [Buffer.alloc(0), false];
-    for await (const chunk of response.body) {
-      isCut ||= tail.length + chunk.length > MAX_LOG_BYTES;
-      tail = Buffer.concat([tail, chunk]).subarray(-MAX_LOG_BYTES);
-    }
-    // Half a line may hold half a secret, which no mask recognises.
-    const text = tail.subarray(isCut ? tail.indexOf('\n') + 1 : 0).toString();
-    return new Response(text, { headers: { 'content-type': 'text/plain; charset=utf-8' } });
-  };
 }

@@ -5,7 +5,7 @@ import { isRunBranchName } from '../../policy/run-branch.ts';
 import { cleanMarkdown, cleanPlain } from '../../text/markdown/untrusted.ts';
 import { maskSecrets } from '../../text/secrets/redact.ts';
 import { beginDevelopment } from '../agents/developer/begin.ts';
-import type { ReviewParts } from '../agents/developer/begin-review.ts';
+import type { ReviewParts } from '../agents/developer/publish.ts';
 import { formatPullFeedback, formatRemark } from '../agents/developer/pull/prompt.ts';
 import { type DeveloperState, isIssueRevision, type ReviewFeedback } from '../agents/developer/state.ts';
 import type { AgentOptions, AgentParts } from '../context/agent-parts.ts';

@@ -14,7 +14,7 @@ import { isWait } from '../../workflow/waits.ts';
 import type { StepResult } from '../../workflow/workflow.ts';
 import { postAnswer, postReply, RULES_ATTRIBUTION } from './answer.ts';
 import { loadApprovedComments } from './issue-comments.ts';
-import type { AssignedTask, PublishParts } from './publish.ts';
+import type { AssignedTask, ReviewParts } from './publish.ts';
 import { findNeededMerge } from './pull/base-lag.ts';
 import { loadConversation } from './pull/conversation.ts';
 import { describeFailedChecks, listFailedChecks } from './pull/failed-checks.ts';
@@ -22,8 +22,6 @@ import { toAskedPlaces } from './pull/places.ts';
 import { takeRepair } from './pull/repair.ts';
 import { countRounds, MAX_ROUNDS, toRoundAction } from './pull/rounds.ts';
 import { createDeveloperState, type DeveloperState, type ReviewFeedback } from './state.ts';
-
-export type ReviewParts = PublishParts & { readonly forge: Forge };
 
 /**
  * Starts from a review of the developer's pull request, or a comment on it, by a person who may approve. Reads it from

@@ -5,9 +5,10 @@ import type { AgentOptions } from '../../context/agent-parts.ts';
 import { findGrant } from '../../development/grant.ts';
 import { createNoteAnalysis } from '../../workflow/analysis.ts';
 import type { StepResult, TaskContext } from '../../workflow/workflow.ts';
-import { beginReview, createStateFromPull, type ReviewParts } from './begin-review.ts';
+import { beginReview, createStateFromPull } from './begin-review.ts';
 import { loadApprovedComments } from './issue-comments.ts';
 import { findPriorWork } from './prior-work.ts';
+import type { ReviewParts } from './publish.ts';
 import { createDeveloperState, type DeveloperState } from './state.ts';
 
 /**

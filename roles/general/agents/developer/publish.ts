@@ -2,6 +2,7 @@ import type { BranchBody, CommitBody, PullRequestBody } from '../../../../protoc
 import { effectKey } from '../../../../protocols/effects.ts';
 import type { GenerationState } from '../../../../protocols/records/agent-records.ts';
 import type { EffectService } from '../../../ports/effects.ts';
+import type { Forge } from '../../../ports/forge.ts';
 import type { BaseFile } from '../../../ports/workspace.ts';
 import { PULL_REQUEST_EFFECT } from '../../../replica/tables/developed-pulls.ts';
 import { getRow } from '../../../replica/tables/rows.ts';
@@ -22,6 +23,7 @@ import { formatAddedPackages } from './writing/dependencies.ts';
 
 export type AssignedTask = TaskContext & { readonly assignment: NonNullable<TaskContext['assignment']> };
 export type PublishParts = AgentParts & { readonly effects: EffectService };
+export type ReviewParts = PublishParts & { readonly forge: Forge };
 
 export interface ChangeSet {
   readonly files: ReadonlyMap<string, string | null>;

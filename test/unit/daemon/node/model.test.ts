@@ -4,12 +4,8 @@ import type { Config } from '../../../../daemon/config/config.ts';
 import { Secret } from '../../../../daemon/config/secret.ts';
 import { modelSection } from '../../../../daemon/config/sections/model.ts';
 import { withDefaultModels } from '../../../../daemon/config/sections/model-defaults.ts';
-import {
-  buildModelPlan,
-  countSharers,
-  listConfiguredProviders,
-  resolveBudgets,
-} from '../../../../daemon/node/model-plan.ts';
+import { countSharers } from '../../../../daemon/node/accounts.ts';
+import { buildModelPlan, listConfiguredProviders, resolveBudgets } from '../../../../daemon/node/model-plan.ts';
 import { memberOf } from '../../../fakes/members.ts';
 
 const KEY = new Secret('k', 'test');

@@ -1,8 +1,7 @@
 import type { ForgePullRequest } from '../../../../ports/forge.ts';
 import { isTrustedAssociation } from '../../../context/step-context.ts';
 import { unlessRefused } from '../../../context/unless-refused.ts';
-import type { ReviewParts } from '../begin-review.ts';
-import type { AssignedTask } from '../publish.ts';
+import type { AssignedTask, ReviewParts } from '../publish.ts';
 
 /**
  * Returns why the head of a pull request is neither run nor pushed to, in words that follow "because"; undefined if it

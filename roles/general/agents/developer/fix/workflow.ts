@@ -11,10 +11,10 @@ import { type Analysis, createNoteAnalysis } from '../../../workflow/analysis.ts
 import { isWait } from '../../../workflow/waits.ts';
 import type { StepResult, TaskContext, Workflow } from '../../../workflow/workflow.ts';
 import { postAnswer } from '../answer.ts';
-import { createStateFromPull, type ReviewParts } from '../begin-review.ts';
+import { createStateFromPull } from '../begin-review.ts';
 import { createDeveloperWorkflow } from '../developer.ts';
 import { canDevelop } from '../prerequisites.ts';
-import type { AssignedTask } from '../publish.ts';
+import type { AssignedTask, ReviewParts } from '../publish.ts';
 import { type AskedPlaces, type PullAnswer, toAskedPlaces } from '../pull/places.ts';
 import { countRounds, MAX_ROUNDS, toRoundAction } from '../pull/rounds.ts';
 import { type DeveloperState, DeveloperStateSchema } from '../state.ts';
