@@ -32,7 +32,7 @@ const QUESTION_CAUSES = {
 const ALERT_CAUSES = {
   elsewhere: 'no general of the cluster where the alert fires was available, so one of another cluster answered',
   'no-tools': 'the node has no tools that see its cluster or its metrics',
-  'text-only': 'the model called no tool, and judged the alert by its text',
+  'text-only': 'no tool showed the model the cluster or its metrics, so it judged the alert by its text',
 } as const;
 export type AlertCause = keyof typeof ALERT_CAUSES;
 export type IncompleteCause = keyof typeof CAUSES;

@@ -131,6 +131,11 @@ class TurnResults {
   }
 }
 
+/** Whether the result of a call, as a transcript holds it, is a refusal or a failure. */
+export function isFailureText(text: string): boolean {
+  return /^(?:Refused|Failed):/.test(text);
+}
+
 const OVER_TURN_LIMIT: ToolResult = {
   outcome: 'refused',
   text: 'Refused: too much for one turn. Call it again in the next.',

@@ -3,9 +3,11 @@ import type { NodeCard } from '../../../../protocols/presence.ts';
 import type { Answer, Incomplete } from '../../../../protocols/result.ts';
 import { listAlertClusters } from '../../../policy/alerts.ts';
 import { fitAnswer } from '../../../policy/fit-answer.ts';
+import type { ToolCall } from '../../../ports/model.ts';
 import { clipMarkdown } from '../../../text/markdown/clip-markdown.ts';
 import type { AgentOptions, AgentParts } from '../../context/agent-parts.ts';
 import { createStepContext } from '../../context/step-context.ts';
+import { isFailureText } from '../../loop/act.ts';
 import { createToolLoop } from '../../loop/tool-loop.ts';
 import type { Transcript } from '../../loop/transcript.ts';
 import type { Analysis } from '../../workflow/analysis.ts';
@@ -49,12 +51,12 @@ function markPartial(cause: AlertCause, problem?: string): Incomplete {
   return { state: 'partial', cause, ...(problem !== undefined && { problem }) };
 }
 
-/** An answer that no tool was called for must not look like an investigation. */
+/** An answer for which no tool showed the cluster must not look like an investigation. */
 function withTextOnlyMark(loop: Workflow<Transcript>): Workflow<Transcript> {
   const { think } = loop.steps;
   if (think === undefined) return loop;
   const mark = (analysis: Analysis): Analysis =>
-    analysis.engine === 'model' ? { ...analysis, incomplete: markPartial('text-only') } : analysis;
+    analysis.engine === 'model' ? { incomplete: markPartial('text-only'), ...analysis } : analysis;
   const markResult = (result: StepResult<Transcript>): StepResult<Transcript> => {
     if ('end' in result) return { ...result, end: mark(result.end) };
     if (!('to' in result) || result.state.analysis === undefined) return result;
@@ -62,9 +64,21 @@ function withTextOnlyMark(loop: Workflow<Transcript>): Workflow<Transcript> {
   };
   const thinkAndMark: typeof think = async (transcript, context) => {
     const result = await think(transcript, context);
-    return transcript.messages.some(({ role }) => role === 'tool') ? result : markResult(result);
+    return hasEvidence(transcript) ? result : markResult(result);
   };
   return { ...loop, steps: { ...loop.steps, think: thinkAndMark } };
+}
+
+const OBSERVING_TOOL = /^(?:kube_|prometheus_|mcp__)/;
+
+/** Servers may use the same ids in every turn, so a result belongs to the calls right before it. */
+function hasEvidence({ messages }: Transcript): boolean {
+  let calls: readonly ToolCall[] = [];
+  return messages.some((message) => {
+    if (message.role === 'assistant') calls = message.calls ?? [];
+    if (message.role !== 'tool' || isFailureText(message.text)) return false;
+    return calls.some(({ id, name }) => id === message.callId && OBSERVING_TOOL.test(name));
+  });
 }
 
 /** Room for the model's summary, so that a wordy one does not push what follows it out of a notice. */

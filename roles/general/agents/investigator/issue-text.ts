@@ -25,7 +25,7 @@ export function formatIssue({ answer, incomplete }: Analysis, step: StepContext)
   const lines = [...labels].map(([name, values]) => `${name}: ${values.join(', ')}`);
   const alert = redact([`since ${time}`, ...lines, '', data.alert?.summary ?? ''].join('\n').trim());
   const body = formatAnswerBody(answer, redact);
-  const source = `A model wrote this in cluster ${renderCode(options.self.cluster)}. ${renderCode(`mindmesh explain ${id}`)} has the whole answer.`;
+  const source = `A model wrote this in cluster ${renderCode(options.self.cluster)}. ${renderCode(`mindmesh explain ${id}`)} shows where and how.`;
   return {
     title: shorten(title.replaceAll(/\s+/g, ' ').trim(), MAX_TITLE_CHARS),
     text: joinBlocks([

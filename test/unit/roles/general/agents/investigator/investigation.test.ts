@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { loadGenerals } from '../../../../../../daemon/templates/generals.ts';
+import { MeshError } from '../../../../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../../../../protocols/event.ts';
 import { buildEventId } from '../../../../../../protocols/ids.ts';
 import { HOUR_MS, MINUTE_MS } from '../../../../../../protocols/time.ts';
 import { createReplayEvent } from '../../../../../../roles/operator/events/replay.ts';
+import type { PrometheusReader } from '../../../../../../roles/ports/node-tools.ts';
 import { cardOf } from '../../../../../fakes/cards.ts';
 import { meshEvent, pullRequestEvent } from '../../../../../fakes/events.ts';
 import { MemoryForge } from '../../../../../fakes/memory-forge.ts';
@@ -16,17 +18,25 @@ const LOOK = { text: '', calls: [{ id: 'call-1', name: 'recent_changes', argumen
 const SAID = { value: { ...ANSWER, labels: [] } };
 const { templates, manifests } = await loadGenerals({});
 
+const QUERY = { text: '', calls: [{ id: 'call-1', name: 'prometheus_query', arguments: '{"query":"up"}' }] };
+const UP: PrometheusReader = { get: async () => ({ data: { resultType: 'vector', result: [] }, warnings: [] }) };
+const OUTAGE = { service: 'Prometheus', key: 'tools.prometheus', problem: 'it answers 503' };
+const DOWN: PrometheusReader = { get: () => Promise.reject(new MeshError('tool-failed', OUTAGE)) };
+
 const GAPS = [
-  { id: 'tools of its cluster were called', labels: { cluster: 'eu' }, turns: [LOOK, SAID], cause: undefined },
-  { id: 'the alert names no cluster', labels: {}, turns: [LOOK, SAID], cause: undefined },
+  { id: 'tools of its cluster were called', labels: { cluster: 'eu' }, turns: [QUERY, SAID], cause: undefined },
+  { id: 'the alert names no cluster', labels: {}, turns: [QUERY, SAID], cause: undefined },
   { id: 'the model called no tool', labels: { cluster: 'eu' }, turns: [SAID], cause: 'text-only' },
+  { id: 'it read only the mesh’s events', labels: {}, turns: [LOOK, SAID], cause: 'text-only' },
+  { id: 'its call failed', labels: {}, turns: [LOOK, QUERY, SAID], cause: 'text-only', prometheus: DOWN },
   { id: 'the alert fires elsewhere', labels: { cluster: 'us' }, turns: [LOOK, SAID], cause: 'elsewhere' },
   { id: 'the node has no tools', labels: { cluster: 'eu' }, turns: [LOOK, SAID], cause: 'no-tools', tools: [] },
 ];
-for (const { id, labels, turns, cause, tools = ['kubernetes'] } of GAPS) {
+for (const { id, labels, turns, cause, tools = ['prometheus'], prometheus = UP } of GAPS) {
   test(`investigator / is ${cause === undefined ? 'complete' : 'partial'} if ${id}`, async () => {
     const card = cardOf('node', { cluster: 'eu', tools, offers: [TRIAGE] });
-    const node = await bootInvestigator({ card, model: new ScriptedModel(...turns), templates, manifests });
+    const model = new ScriptedModel(...turns);
+    const node = await bootInvestigator({ card, model, templates, manifests, nodeTools: { prometheus } });
     const { engine, incomplete } = await answerAlert(node, alertEvent([labels]));
     assert.deepEqual([engine, incomplete?.state, incomplete?.cause], ['model', cause && 'partial', cause]);
   });
