@@ -1,11 +1,11 @@
-import { toDisplayState } from '../incomplete.ts';
+import { formatCause, toDisplayState } from '../incomplete.ts';
 import type { Answer } from '../result.ts';
 import type { AskedTree, AskResult } from './ask.ts';
 import type { ExplainView, TaskView } from './operator.ts';
 
 /** What `mindmesh ask` and the MCP tool `ask` show. */
 export interface AnswersView extends AskResult {
-  /** open: some may still answer · partial: some did not, or could not be asked. */
+  /** open: some may still answer · partial: some did not, did so in part, or could not be asked. */
   readonly state: 'open' | 'complete' | 'partial' | 'not-done';
   readonly answers: readonly AnswerLine[];
 }
@@ -15,7 +15,7 @@ export interface AnswerLine {
   readonly from: string;
   readonly state: string;
   readonly answer?: Answer;
-  /** Why there is no answer, or none yet. */
+  /** Why there is no answer, none yet, or only a partial one. */
   readonly problem?: string;
   readonly tokens: number;
   readonly costUsd: number;
@@ -31,7 +31,7 @@ export function buildAnswersView(asked: AskResult, view: ExplainView): AnswersVi
   });
   const answers = [...tasks.map((task) => toAnswerLine(task, asked)), ...pending];
   const answered = answers.filter((line) => 'answer' in line).length;
-  const isComplete = answered === answers.length && asked.notAsked.length === 0;
+  const isComplete = answers.every(({ state }) => state === 'done') && asked.notAsked.length === 0;
   // The end of an event may arrive before the records of its tasks.
   const isOpen = settled === undefined || distributedAt === undefined || !tasks.every(hasEnded);
   const state = isOpen ? 'open' : answered === 0 ? 'not-done' : isComplete ? 'complete' : 'partial';
@@ -48,7 +48,8 @@ function toAnswerLine(task: TaskView, { asked }: AskResult): AnswerLine {
   const isAnswered = result !== undefined && result.incomplete?.state !== 'not-done';
   const unanswered = result && [result.answer.summary, result.incomplete?.problem].filter(Boolean).join(' ');
   const failure = dead ?? attempts.at(-1)?.error;
-  const problem = isAnswered ? undefined : (unanswered ?? (failure && fix ? `${failure}. ${fix}` : failure));
+  const gap = result?.incomplete && `It is partial, because ${formatCause(result.incomplete)}.`;
+  const problem = isAnswered ? gap : (unanswered ?? (failure && fix ? `${failure}. ${fix}` : failure));
   return {
     // Only a question to several clusters has slots with their names.
     from: slot.includes('@') ? slot.replace('@', ' in ') : (asked[0] ?? slot),

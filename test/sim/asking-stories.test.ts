@@ -5,11 +5,13 @@ import type { AskRequest } from '../../protocols/api/ask.ts';
 import { buildSlotId, type EventId } from '../../protocols/ids.ts';
 import type { Budget } from '../../protocols/manifest.ts';
 import { buildQuestionId } from '../../protocols/question.ts';
+import { formatReply } from '../../roles/general/loop/asking/answers.ts';
 import { ask } from '../../roles/operator/asking/ask.ts';
 import { Queries } from '../../roles/operator/queries.ts';
 import { mayUseNodeTools } from '../../roles/policy/allowed-tools.ts';
 import { buildOrderRecords } from '../../roles/policy/session-order.ts';
 import type { Model, TurnRequest } from '../../roles/ports/model.ts';
+import { loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
 import { askedRecord } from '../fakes/agent-records.ts';
 import { issueEvent } from '../fakes/events.ts';
 import { manualRuntime } from '../fakes/manual-runtime.ts';
@@ -85,6 +87,27 @@ async function start(
     },
   };
 }
+
+test('sim / asking / a partial answer is not complete, for an operator and for a parent', async () => {
+  const mesh = await start(() => undefined);
+  const { eventId, asked, notAsked, state } = await mesh.askAsOperator({ question: 'why?', general: SECOND });
+  assert.equal(state, 'complete');
+  const incomplete = { state: 'partial', cause: 'budget' } as const;
+  const story = await mesh.explain(eventId);
+  const tasks = story.tasks.map((task) => ({
+    ...task,
+    ...(task.result && { result: { ...task.result, incomplete } }),
+  }));
+  const view = buildAnswersView({ eventId, asked, notAsked }, { ...story, tasks });
+  assert.equal(view.state, 'partial');
+  assert.match(view.answers[0]?.problem ?? '', /^It is partial, because/);
+
+  const [task = assert.fail()] = (await loadEventHistory(eventId, mesh.getParts('orc'))).tasks;
+  const done = task.done ?? assert.fail();
+  const partial = { ...task, done: { ...done, result: { ...done.result, incomplete } } };
+  const reply = formatReply({ child: { id: eventId, general: SECOND }, task: partial }, 2_000, String);
+  assert.match(reply, /It is partial, because/);
+});
 
 const IN_EU = { question: 'the database', general: SECOND, cluster: 'eu' };
 

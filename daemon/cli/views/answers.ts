@@ -23,7 +23,7 @@ function renderAnswer({ from, state, answer, problem, children = [] }: AnswerLin
     ...(problem === undefined ? [] : wrap(sanitize(problem), width)),
     ...(others.length === 0 ? [] : wrap(sanitize(`Also asked: ${others.join(', ')}.`), width)),
   ];
-  const head = `${paint.bold(sanitize(from))}${answer === undefined ? ` ${paint.yellow(sanitize(state))}` : ''}`;
+  const head = `${paint.bold(sanitize(from))}${state === 'done' ? '' : ` ${paint.yellow(sanitize(state))}`}`;
   return `${head}\n${indent(lines.map((line) => `${line}\n`).join(''))}`;
 }
 
