@@ -115,6 +115,8 @@ const SlotPlanSchema = z.object({
   cluster: z.string().optional(),
   /** The general is of this org, although its name has the form of a partner's. */
   own: z.literal(true).optional(),
+  /** A partner works on the event besides this org (`alsoAsk`). No review waits for it. */
+  isSecondOpinion: z.literal(true).optional(),
   ...routingFields,
   candidates: z.array(CandidateSchema),
 });

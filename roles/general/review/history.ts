@@ -1,6 +1,5 @@
 import { type EffectKey, type EffectRef, effectKey } from '../../../protocols/effects.ts';
 import { buildSlotId, type EventId } from '../../../protocols/ids.ts';
-import { isBorrowedName } from '../../../protocols/lent-work.ts';
 import type { Incomplete } from '../../../protocols/result.ts';
 import { parseReviewRetry } from '../../policy/review.ts';
 import { type Tables, tableKey } from '../../ports/tables.ts';
@@ -119,8 +118,8 @@ const PARTLY_READ: Incomplete = { state: 'partial', cause: 'size' };
 /** Returns the tasks of an event that must review a pull request. Nothing waits for a partner's second opinion. */
 export function filterReviewTasks({ event, distribution, tasks }: EventHistory): readonly Task[] {
   const isRetry = event !== undefined && parseReviewRetry(event) !== undefined;
-  const own = tasks.filter(({ general, plan }) => plan.own === true || !isBorrowedName(general));
-  return own.filter(({ general }) => isRetry || distribution?.review?.generals.includes(general));
+  const required = tasks.filter(({ plan }) => plan.isSecondOpinion !== true);
+  return required.filter(({ general }) => isRetry || distribution?.review?.generals.includes(general));
 }
 
 /** A general that no node offers is not reported as missing: many meshes run only some reviewers. */

@@ -35,6 +35,7 @@ export function planPlacement(demands: readonly Demand[], subject: string, meshV
         ({ cluster, own }) => (demand.clusters?.includes(cluster) ?? true) && (general === demand.general || !own),
       );
     const own = offerings.some((each) => each.own) && { own: true as const };
+    const opinion = demand.partner !== undefined && { isSecondOpinion: true as const };
     for (const { cluster, candidates } of SELECTORS[strategy](offerings, context).parts) {
       const base = {
         general,
@@ -45,7 +46,7 @@ export function planPlacement(demands: readonly Demand[], subject: string, meshV
         ...(model && { model }),
       };
       if (candidates.some(isRanked)) {
-        slots.push({ slot: buildSlotId(general, cluster), ...base, ...own, candidates: [...candidates] });
+        slots.push({ slot: buildSlotId(general, cluster), ...base, ...own, ...opinion, candidates: [...candidates] });
       } else {
         // Under its own name, because any org of the rule may take it later.
         waiting.push({

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { isSlotOfReviewer } from '../../../../../protocols/lent-work.ts';
+import { filterReviewTasks } from '../../../../../roles/general/review/history.ts';
 import {
   buildFirstDistribution,
   planPlacement,
@@ -60,6 +61,17 @@ suite('orchestrator / second opinion', () => {
     const { record, planAgain } = decide([{ ...ALSO, orgs: ['self', 'initech'] }], ['globex'], [OWN]);
     assert.partialDeepStrictEqual(record.waiting, [{ general: THEIRS, absentOrgs: ['globex'] }]);
     assert.deepEqual(planAgain([OWN, THEIRS]), [OWN, THEIRS]);
+  });
+
+  test('holds no review open, unlike a partner’s general that a route names itself', () => {
+    const listAwaited = (rule: FileRule) => {
+      const { record } = decide([rule], ['globex']);
+      const tasks = record.slots.map((plan) => ({ general: plan.general, plan }));
+      const distribution = { ...record, review: { generals: [OWN, THEIRS] } };
+      return filterReviewTasks(Object({ event: EVENT, distribution, tasks })).map(({ general }) => general);
+    };
+    assert.deepEqual(listAwaited(ALSO), [OWN]);
+    assert.deepEqual(listAwaited({ generals: [OWN, THEIRS] }), [OWN, THEIRS]);
   });
 
   test('does not count as the own review, unlike a general that stands in', () => {
