@@ -149,7 +149,10 @@ function formatLabels({ __name__: metric = '', ...labels }: JsonObject): string 
   return `${metric}{${pairs.join(', ')}}`;
 }
 
+const MAX_WARNINGS = 3;
+
 /** They say, for instance, that a result is incomplete. */
 function formatWarnings(warnings: readonly string[]): string[] {
-  return warnings.slice(0, 3).map((warning) => `warning: ${warning}`);
+  const more = warnings.length > MAX_WARNINGS ? [`${warnings.length - MAX_WARNINGS} more warnings`] : [];
+  return [...warnings.slice(0, MAX_WARNINGS).map((warning) => `warning: ${warning}`), ...more];
 }
