@@ -58,7 +58,7 @@ const ReplySchema = z.looseObject({
   channels: z.array(z.looseObject({ id: z.string(), name: z.string() })).optional(),
 });
 type Reply = z.infer<typeof ReplySchema>;
-type Answer = Omit<SlackFault, 'method'>;
+type SlackResponse = Omit<SlackFault, 'method'>;
 
 /** "Fewer than the requested number of items may be returned." Apps outside the Marketplace may get 15. */
 const MAX_PAGE_SIZE = 15;
@@ -79,7 +79,7 @@ export async function startSlackLab({ postIntervalMs = 1_000 } = {}): Promise<Sl
   const exists = async ({ channel = '' }: Args, ts = '') =>
     (await forward('conversations.replies', { channel, ts })).messages?.some((each) => each.ts === ts) === true;
 
-  async function post({ thread_ts: thread, ...args }: Args): Promise<Answer> {
+  async function post({ thread_ts: thread, ...args }: Args): Promise<SlackResponse> {
     const { channel = '' } = args;
     if (performance.now() - (postedAt.get(channel) ?? -Infinity) < postIntervalMs)
       return { status: 429, headers: { 'retry-after': '1' }, body: { ok: false, error: 'ratelimited' } };
@@ -93,7 +93,7 @@ export async function startSlackLab({ postIntervalMs = 1_000 } = {}): Promise<Sl
     return { body: reply };
   }
 
-  async function readThread(args: Args): Promise<Answer> {
+  async function readThread(args: Args): Promise<SlackResponse> {
     if (!(await exists(args, args.ts))) return refuse('thread_not_found');
     const [root, ...replies] = (await forward('conversations.replies', args)).messages ?? [];
     const end = Number(args.cursor ?? 0) + MAX_PAGE_SIZE;
@@ -110,7 +110,7 @@ export async function startSlackLab({ postIntervalMs = 1_000 } = {}): Promise<Sl
     return reply;
   }
 
-  async function carryOut(method: string, args: Args): Promise<Answer> {
+  async function carryOut(method: string, args: Args): Promise<SlackResponse> {
     const problem = method.startsWith('chat.') ? findProblem(method, args) : undefined;
     if (problem !== undefined) return refuse(problem);
     if (method === 'chat.postMessage') return post(args);
@@ -119,7 +119,7 @@ export async function startSlackLab({ postIntervalMs = 1_000 } = {}): Promise<Sl
     return { body: await change(method, 'limit' in args ? { ...args, limit: String(limit) } : args) };
   }
 
-  async function answer(method: string, request: IncomingMessage): Promise<Answer> {
+  async function answer(method: string, request: IncomingMessage): Promise<SlackResponse> {
     const args = Object.fromEntries(new URLSearchParams(await readText(request)));
     if (request.headers.authorization !== `Bearer ${SLACK_TOKEN}`) return refuse('invalid_auth');
     const at = lab.faults.findIndex((fault) => fault.method === method);
@@ -169,7 +169,7 @@ const SEED = {
 };
 
 /** A refusal has status 200. */
-function refuse(error: string): Answer {
+function refuse(error: string): SlackResponse {
   return { body: { ok: false, error } };
 }
 

@@ -1,3 +1,4 @@
+import { stripTerminalCodes } from '../../../text/terminal-codes.ts';
 import { TASK_PREFIX } from './testing/runner-summaries.ts';
 
 /**
@@ -27,13 +28,11 @@ export function findNewFailures(output: string, before: readonly string[]): read
   return extractFailures(output).filter((line) => !before.includes(line));
 }
 
-const ANSI_COLOR = /\p{Cc}\[[\d;]*m/gu;
 const DURATION = /\(?\b\d+(?:[.,]\d+)?\s?(?:ms|µs|s|sec)\b\)?/g;
 const FOLDER = /(^|[\s('"])\/(?:[^\s/]+\/)+/g;
 
 function normalizeLine(line: string): string {
-  const stable = line
-    .replaceAll(ANSI_COLOR, '')
+  const stable = stripTerminalCodes(line)
     .replace(TASK_PREFIX, '')
     .replaceAll(DURATION, '')
     .replaceAll(FOLDER, '$1')

@@ -3,6 +3,7 @@ import type { Forge, ForgeCheck, ForgePullRequest } from '../../../../ports/forg
 import { cleanPlain } from '../../../../text/markdown/untrusted.ts';
 import { isPathSelected } from '../../../../text/patterns/selection.ts';
 import { maskSecrets } from '../../../../text/secrets/redact.ts';
+import { stripTerminalCodes } from '../../../../text/terminal-codes.ts';
 import type { AgentParts } from '../../../context/agent-parts.ts';
 import { locateEvent } from '../../../context/tool-context.ts';
 import { unlessRefused } from '../../../context/unless-refused.ts';
@@ -20,8 +21,6 @@ const MAX_CHECKS = 5;
 const MAX_NAMES = 50;
 const MAX_ANNOTATIONS = 20;
 const MAX_CHARS = { name: 200, summary: 2_000, annotation: 500, logs: 20_000 };
-// biome-ignore lint/suspicious/noControlCharactersInRegex: terminals read colours from these
-const COLOURS = /\u001b\[[0-9;]*[A-Za-z]/g;
 
 /** Returns the checks of other tools that a change could mend. */
 export async function listFailedChecks(
@@ -46,7 +45,7 @@ export async function describeFailedChecks(
   const exclusions = read.settings.reviews.paths.filter((pattern) => pattern.startsWith('!'));
   // Masked before it is cut: a partial secret is not recognised.
   const clean = (text: string) =>
-    withoutExcluded(redact(cleanPlain(text.replaceAll(COLOURS, '')).value), exclusions).trim();
+    withoutExcluded(redact(cleanPlain(stripTerminalCodes(text)).value), exclusions).trim();
   const nameOf = ({ name }: ForgeCheck) => keepStart(clean(name), MAX_CHARS.name);
   const shown = read.lacksExclusions === true ? [] : failed.slice(0, MAX_CHECKS);
   const blocks: string[] = [];

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import type { SandboxResult } from '../../../../ports/workspace.ts';
 import { maskSecrets, type Redact } from '../../../../text/secrets/redact.ts';
+import { stripTerminalCodes } from '../../../../text/terminal-codes.ts';
 import { parseGoOutput } from './go-events.ts';
 import { parseJunitCounts } from './junit.ts';
 import { findMissingDependency } from './missing.ts';
@@ -57,8 +58,6 @@ const ZERO_COUNTS: TestCounts = { passed: 0, failed: 0, skipped: 0 };
 const MAX_DETAIL_CHARS = 160;
 /** Marker that the sandbox inserts where it truncates (daemon/sandbox/tail.ts). */
 const TRUNCATION_MARKER = /^\[\d+ bytes before this are left out\]\n/;
-/** Colours and other sequences for terminals (ECMA-48), which many runners print wherever `CI` is set. */
-export const TERMINAL_CODE = /(?![\t\n\r])\p{Cc}\[[\d;?]*[A-Za-z]/gu;
 const NO_TESTS =
   /^(?:No tests? files? found|No tests found|Error: No test files found|.*\bno tests ran\b|NO TESTS RAN|No tests executed!)/im;
 
@@ -66,7 +65,7 @@ const NO_TESTS =
 export function evaluateTestRun(result: SandboxResult, redact: Redact = maskSecrets): SuiteOutcome {
   const go = parseGoOutput(result.output);
   // Redact before truncating: a partial secret is not recognised.
-  const output = redact((go?.text ?? result.output).replaceAll(TERMINAL_CODE, ''));
+  const output = redact(stripTerminalCodes(go?.text ?? result.output));
   const counts = parseJunitCounts(result.reports ?? '') ?? go?.counts ?? parseTestCounts(output);
   const { passed, failed, skipped } = counts ?? ZERO_COUNTS;
   const report = {

@@ -1,9 +1,9 @@
 import * as z from 'zod';
 import { MeshError } from '../../../../../protocols/errors.ts';
 import type { SandboxResult } from '../../../../ports/workspace.ts';
+import { stripTerminalCodes } from '../../../../text/terminal-codes.ts';
 import { defineTool } from '../../../tools/tool.ts';
 import { formatTextResult } from '../../../tools/tool-result.ts';
-import { TERMINAL_CODE } from '../testing/report.ts';
 import type { WorkContext } from './work-context.ts';
 
 /** Runners and linters end with what matters. */
@@ -36,9 +36,7 @@ export const RUN_COMMAND = defineTool({
     const result = await workspace.run({ argv, ...where, ...limits, returnsChanges: keepChanges }, signal);
     // The command was killed by a shutdown, and runs again when the task continues.
     if (signal.aborted) throw new MeshError('overloaded', { reason: 'the node is shutting down' });
-    const output = formatTextResult('OUTPUT', result.output.replaceAll(TERMINAL_CODE, ''), redact, [
-      describeEnd(result),
-    ]);
+    const output = formatTextResult('OUTPUT', stripTerminalCodes(result.output), redact, [describeEnd(result)]);
     if (!keepChanges) return { text: output };
     return { text: `${output}\n${await adoptChanges(result, context)}`, wrote: true };
   },

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import type { JsonObject } from '../../../../../protocols/json.ts';
 import type { Redact } from '../../../../text/secrets/redact.ts';
+import { stripTerminalCodes } from '../../../../text/terminal-codes.ts';
 import { readNumber, readObjects, readText } from '../fields.ts';
 import { defineNodeTool, maskText, NOT_SERVED } from '../node-tool.ts';
 import { NameSchema, NamespaceSchema } from './arguments.ts';
@@ -63,15 +64,13 @@ interface LogLine {
 }
 
 const TIMESTAMPED_LINE = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:\.\d+)?(Z|[+-]\d\d:\d\d) (.*)$/s;
-// biome-ignore lint/suspicious/noControlCharactersInRegex: a colour begins with the escape character
-const COLOUR = /\u001b\[[\d;]{0,30}m/g;
 
 /** Masks the log as one text without times and colours, which would split a secret. */
 function maskLog(lines: readonly string[], redact: Redact): LogLine[] {
   if (lines.length === 0) return [];
   const parsed = lines.map((line) => {
     const [, second = '', zone = '', text = line] = TIMESTAMPED_LINE.exec(line) ?? [];
-    return { time: second + zone, text: text.replaceAll(COLOUR, '').trimEnd() };
+    return { time: second + zone, text: stripTerminalCodes(text).trimEnd() };
   });
   const masked = maskText(parsed.map(({ text }) => text).join('\n'), redact).split('\n');
   return masked.map((text, at) => ({ time: parsed[at]?.time ?? '', text }));
