@@ -70,7 +70,8 @@ export class Person {
 
   /** @returns the sha */
   emptyCommit(branch: string): Promise<string> {
-    return this.push({ branch, files: {}, message: 'Run the checks again' });
+    // Within one second, equal messages would give two branches the same sha, and so the same checks.
+    return this.push({ branch, files: {}, message: `Run the checks of ${branch} again` });
   }
 
   /** Moves a file of a branch, with a new text if one is given. @returns the sha */
