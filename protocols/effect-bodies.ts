@@ -4,7 +4,7 @@ import * as z from 'zod';
  * Contents of effects, by kind: `target` says where the effect goes, `body` what is written. Roles build them, adapters
  * decode them. The body of a comment is its text.
  */
-const RepositorySchema = z.string().regex(/^[^/]+\/[^/]+$/, 'is not owner/name');
+const RepositorySchema = z.string().regex(/^(?:[^/]+\/)?[^/]+\/[^/]+$/, 'is not owner/name');
 const ShaSchema = z.string().regex(/^[0-9a-f]{40}$/, 'is not a full sha');
 /** Name of a branch, without `refs/heads/`. https://git-scm.com/docs/git-check-ref-format */
 const BranchSchema = z

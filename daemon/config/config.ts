@@ -9,6 +9,7 @@ import { borderSection } from './sections/border.ts';
 import { effectsSection } from './sections/effects.ts';
 import { embeddingsSection } from './sections/embeddings.ts';
 import { generalsSection } from './sections/generals.ts';
+import { giteaSection } from './sections/gitea.ts';
 import { githubSection } from './sections/github.ts';
 import { httpSection } from './sections/http.ts';
 import { ingestSection } from './sections/ingest.ts';
@@ -46,6 +47,7 @@ export const SECTIONS: readonly Section[] = [
   discordSection,
   gitSection,
   githubSection,
+  giteaSection,
   effectsSection,
   approvalsSection,
   sandboxSection,
@@ -74,6 +76,7 @@ export const SettingsSchema = z.strictObject({
   discord: discordSection.schema,
   git: gitSection.schema,
   github: githubSection.schema,
+  gitea: giteaSection.schema,
   effects: effectsSection.schema,
   approvals: approvalsSection.schema,
   sandbox: sandboxSection.schema,
@@ -100,7 +103,7 @@ export interface Settings extends Omit<ValidatedSettings, 'node' | 'org' | 'http
 export interface Config
   extends Omit<
     Settings,
-    'mesh' | 'overlay' | 'ingest' | 'model' | 'embeddings' | 'tools' | 'slack' | 'discord' | 'github'
+    'mesh' | 'overlay' | 'ingest' | 'model' | 'embeddings' | 'tools' | 'slack' | 'discord' | 'github' | 'gitea'
   > {
   readonly mesh: Omit<Settings['mesh'], 'secret'> & { readonly secret?: Secret };
   readonly overlay: Omit<Settings['overlay'], 'apiKey'> & { readonly apiKey?: Secret };
@@ -117,6 +120,7 @@ export interface Config
   readonly slack: Omit<Settings['slack'], 'token'> & { readonly token?: Secret };
   readonly tools: ToolsConfig;
   readonly discord: Omit<Settings['discord'], 'token'> & { readonly token?: Secret };
+  readonly gitea: Omit<Settings['gitea'], 'token'> & { readonly token?: Secret };
   readonly github: Omit<Settings['github'], 'token' | 'app'> & {
     readonly token?: Secret;
     readonly app?: Omit<NonNullable<Settings['github']['app']>, 'privateKey'> & { readonly privateKey: Secret };

@@ -70,6 +70,7 @@ function withoutNodeSecrets(settings: Settings): Settings {
   const { secret: _secret, ...mesh } = settings.mesh;
   const { apiKey: _apiKey, ...overlay } = settings.overlay;
   const { token: _slackToken, ...slack } = settings.slack;
+  const { token: giteaToken, ...giteaRest } = settings.gitea;
   const { token: _token, ...discord } = settings.discord;
   const senders = Object.fromEntries(SOURCES.map((source) => [source, { ...settings.ingest[source], secrets: [] }]));
   return { ...settings, mesh, overlay, slack, discord, tools: NO_TOOLS, ingest: { ...settings.ingest, ...senders } };
@@ -180,6 +181,7 @@ async function readSecrets(settings: Settings, options: LoadOptions): Promise<Co
     discord: { ...discordRest, ...(token && { token: await read('discord.token', token, 'token') }) },
     tools: await readToolSecrets(settings.tools, read),
     github: await readGithub(github, read),
+    gitea: { ...giteaRest, ...(giteaToken && { token: await read('gitea.token', giteaToken, 'token') }) },
   };
 }
 

@@ -88,6 +88,7 @@ export function resolveSettings(
     discord: { ...validated.discord, ...(validated.discord.token && { token: absolute(validated.discord.token) }) },
     tools: resolveToolPaths(validated.tools, absolute),
     github: withAbsoluteSecrets(validated.github, absolute),
+    gitea: { ...validated.gitea, ...(validated.gitea.token && { token: absolute(validated.gitea.token) }) },
     jobs: {
       ...validated.jobs,
       ...(validated.jobs.templatesDir && { templatesDir: resolveFrom(base, validated.jobs.templatesDir) }),

@@ -24,6 +24,7 @@ export function listRotatableSecrets(config: Config): readonly Secret[] {
     ...listToolSecrets(config.tools),
     github.token,
     github.app?.privateKey,
+    config.gitea.token,
     ...SOURCES.flatMap((source) => ingest[source].secrets),
   ];
   return secrets.filter((secret) => secret !== undefined);

@@ -130,6 +130,7 @@ export const LAYER_RULES: LayerRules = {
     { path: 'daemon/launcher/', imports: [...ADAPTER, 'daemon/sandbox/'], pure: false },
     { path: 'daemon/workspace/', imports: [...ADAPTER, 'daemon/sandbox/', RANK], pure: false },
     { path: 'daemon/github/', imports: [...ADAPTER, RANK, CUT, 'roles/policy/failure.ts'], pure: false },
+    { path: 'daemon/gitea/', imports: [...ADAPTER, RANK, CUT, 'roles/policy/failure.ts'], pure: false },
     // These send texts out of the node that no role sees, so they share the roles' filter for secrets.
     {
       path: 'daemon/log.ts',
