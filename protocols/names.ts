@@ -59,5 +59,5 @@ export const ROLES = ['aggregator', 'orchestrator', 'general'] as const;
 export type RoleName = (typeof ROLES)[number];
 
 /** Senders of webhooks. Each has its own authentication and its own normaliser. */
-export const SOURCES = ['github', 'alertmanager', 'grafana', 'gitlens'] as const;
+export const SOURCES = ['github', 'gitea', 'alertmanager', 'grafana', 'gitlens'] as const;
 export type Source = (typeof SOURCES)[number];

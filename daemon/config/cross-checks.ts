@@ -157,7 +157,9 @@ function checkAck({ ingest, mesh, overlay, node }: Settings): ConfigConflict[] {
 function checkWebhookPaths({ ingest }: Settings): ConfigConflict[] {
   const taken = new Map<string, Source>();
   return SOURCES.flatMap((source) => {
-    const { path } = ingest[source];
+    const { path, secrets } = ingest[source];
+    // Released builds let another source have Gitea's default path.
+    if (source === 'gitea' && secrets.length === 0) return [];
     const other = taken.get(path);
     taken.set(path, source);
     return other === undefined

@@ -70,7 +70,6 @@ function withoutNodeSecrets(settings: Settings): Settings {
   const { secret: _secret, ...mesh } = settings.mesh;
   const { apiKey: _apiKey, ...overlay } = settings.overlay;
   const { token: _slackToken, ...slack } = settings.slack;
-  const { token: giteaToken, ...giteaRest } = settings.gitea;
   const { token: _token, ...discord } = settings.discord;
   const senders = Object.fromEntries(SOURCES.map((source) => [source, { ...settings.ingest[source], secrets: [] }]));
   return { ...settings, mesh, overlay, slack, discord, tools: NO_TOOLS, ingest: { ...settings.ingest, ...senders } };
@@ -170,6 +169,7 @@ async function readSecrets(settings: Settings, options: LoadOptions): Promise<Co
   const { apiKey, ...embeddingsRest } = embeddings;
   const { token, ...discordRest } = discord;
   const { token: slackToken, ...slackRest } = settings.slack;
+  const { token: giteaToken, ...giteaRest } = settings.gitea;
   return {
     ...settings,
     mesh: await readMesh(mesh, read),
@@ -195,6 +195,7 @@ async function readIngest(ingest: Settings['ingest'], read: SecretReader): Promi
   return {
     ...ingest,
     github: await readSender('github'),
+    gitea: await readSender('gitea'),
     alertmanager: await readSender('alertmanager'),
     grafana: await readSender('grafana'),
     gitlens: await readSender('gitlens'),

@@ -70,6 +70,7 @@ export function resolveSettings(
     ingest: {
       ...validated.ingest,
       github: withAbsoluteList(validated.ingest.github, absolute),
+      gitea: withAbsoluteList(validated.ingest.gitea, absolute),
       alertmanager: withAbsoluteList(validated.ingest.alertmanager, absolute),
       grafana: withAbsoluteList(validated.ingest.grafana, absolute),
       gitlens: withAbsoluteList(validated.ingest.gitlens, absolute),

@@ -1,4 +1,5 @@
 import { SOURCES, type Source } from '../../protocols/names.ts';
+import { toForgeHost } from '../../protocols/repository-name.ts';
 import type { Aggregator } from '../../roles/aggregator/aggregator.ts';
 import { prepareDelivery } from '../../roles/aggregator/prepare-delivery.ts';
 import type { FailingHook } from '../../roles/ports/ingest.ts';
@@ -62,10 +63,11 @@ export function resolveWebhookPaths({ ingest }: Config): Record<string, Source> 
   return { ...(served.includes('github') && { [WEBHOOK_ALIAS]: 'github' as const }), ...Object.fromEntries(paths) };
 }
 
-function buildSourceOptions({ ingest, node: { org } }: Config): OptionsBySource {
+function buildSourceOptions({ ingest, gitea, node: { org } }: Config): OptionsBySource {
   const forSource = (source: Source) => ({ secrets: ingest[source].secrets.map((secret) => secret.reveal()), org });
   return {
     github: forSource('github'),
+    gitea: { ...forSource('gitea'), ...(gitea.url !== undefined && { host: toForgeHost(gitea.url) }) },
     alertmanager: forSource('alertmanager'),
     grafana: forSource('grafana'),
     gitlens: forSource('gitlens'),

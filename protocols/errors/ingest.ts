@@ -17,7 +17,13 @@ export const INGEST_ERRORS = {
     retryable: false,
     http: 400,
     text: 'the header {header} is missing or malformed',
-    fix: 'Send the headers that GitHub sends: X-GitHub-Event and X-GitHub-Delivery.',
+    fix: 'Send the headers that GitHub sends: X-GitHub-Event and X-GitHub-Delivery. Those of Gitea begin with X-Gitea.',
+  },
+  'webhook-misdirected': {
+    retryable: false,
+    http: 400,
+    text: 'this is a webhook of Gitea or Forgejo, and its address does not end with {path}',
+    fix: 'End the address of the webhook with {path}, and put its secret into ingest.gitea.secrets.',
   },
   'body-not-json': {
     retryable: false,

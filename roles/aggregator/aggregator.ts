@@ -50,6 +50,16 @@ export interface AggregatorParts {
    * disk`).
    */
   readonly copies?: Copies;
+  /** Absent: a partial delivery is stored as it is. */
+  readonly completer?: Completer;
+}
+
+export interface Completer {
+  /**
+   * Returns the events that a partial delivery stands for, with what its payload lacks. Deliveries of one subject
+   * resolve in the order of the calls. Never rejects.
+   */
+  complete(delivery: EventDelivery): Promise<readonly [EventDelivery, ...EventDelivery[]]>;
 }
 
 /**
@@ -75,6 +85,8 @@ export class Aggregator implements Ingest {
   readonly #names = new Map<string, string>();
   /** Deliveries that are on this disk and await replication to another node. */
   readonly #unreplicated = new Set<Promise<boolean>>();
+  /** Partial deliveries that are not answered yet. */
+  readonly #completing = new Set<Promise<unknown>>();
   readonly #workflows = new ReportedWorkflows();
   readonly #closeReasons = new Set<string>();
   readonly #deliveries = { accepted: 0, duplicate: 0, ping: 0, 'not-ours': 0, refused: 0 };
@@ -108,6 +120,7 @@ export class Aggregator implements Ingest {
 
   /** Resolves once all pending writes and replications have completed or timed out. */
   async drained(): Promise<void> {
+    await Promise.allSettled(this.#completing);
     while (this.#inFlight.size + this.#unreplicated.size > 0) {
       await Promise.all([...[...this.#inFlight.values()].map(({ stored }) => stored), ...this.#unreplicated]);
     }
@@ -132,7 +145,20 @@ export class Aggregator implements Ingest {
   #admitEvent(delivery: EventDelivery): IngestOutcome | Promise<IngestOutcome> {
     const reason = this.closed;
     if (reason !== undefined) return { status: 'refused', code: 'overloaded', facts: { reason } };
+    const { completer } = this.#parts;
+    if (delivery.partial !== undefined && completer !== undefined) return this.#admitPartial(delivery, completer);
     return delivery.alerts === undefined ? this.#admitOnce(delivery) : this.#admitAlerts(delivery, delivery.alerts);
+  }
+
+  /** Acknowledges only once all its events are stored, such as a review and each of its remarks. */
+  #admitPartial(delivery: EventDelivery, completer: Completer): Promise<IngestOutcome> {
+    const admitting = completer.complete(delivery).then(async ([first, ...others]) => {
+      const outcomes = await Promise.all([this.#admitOnce(first), ...others.map((each) => this.#admitOnce(each))]);
+      const find = (wanted: IngestOutcome['status']) => outcomes.find(({ status }) => status === wanted);
+      return find('refused') ?? find('accepted') ?? outcomes[0];
+    });
+    this.#completing.add(admitting);
+    return admitting.finally(() => this.#completing.delete(admitting));
   }
 
   /** An alert notification is compared with the previous one of its group, so that one must be stored first. */

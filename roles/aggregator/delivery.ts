@@ -8,13 +8,10 @@ import type { Delivery, DeliveryOptions, DeliveryRefusal, DeliveryRequest } from
 import { hashAct } from './github/act-hash.ts';
 import { parseFormPayload } from './github/form-payload.ts';
 import { NORMALIZERS } from './normalize.ts';
-import type { DeliveryIdentity } from './sender.ts';
+import { type DeliveryIdentity, PING } from './sender.ts';
 import { SENDERS } from './senders.ts';
 
 type EventDelivery = Extract<Delivery, { status: 'event' }>;
-
-/** The event that a source sends to test the connection. */
-const PING = 'ping';
 
 /** A parser's message is truncated to this length, because it quotes the body. */
 const MAX_PROBLEM_CHARACTERS = 160;
@@ -49,11 +46,12 @@ function normalize(request: DeliveryRequest, options: DeliveryOptions, verified:
   try {
     const normalized = NORMALIZERS[request.source](event, id, payload, {
       org: options.org,
+      host: options.host,
       receivedAt: request.receivedAt,
       isDelivery: true,
     });
     if (normalized.status !== 'event') return normalized;
-    const { repeats, alerts } = normalized;
+    const { repeats, alerts, partial } = normalized;
     const dedupKey = repeats ? `${mac} ${id}` : mac;
     const act = request.source === 'github' && !repeats && { act: hashAct(event, request.body, payload) };
     return {
@@ -62,6 +60,7 @@ function normalize(request: DeliveryRequest, options: DeliveryOptions, verified:
       mac: dedupKey,
       ...act,
       ...(alerts && { alerts }),
+      ...(partial && { partial }),
     };
   } catch (error) {
     if (error instanceof MeshError) return { status: 'refused', code: error.code, facts: error.facts };

@@ -2,10 +2,13 @@ import type { MeshEvent } from '../../protocols/event.ts';
 import type { EventId } from '../../protocols/ids.ts';
 import type { JsonObject } from '../../protocols/json.ts';
 import type { AlertsState } from '../../protocols/records/record.ts';
+import type { Webhook } from '../ports/ingest.ts';
 
 export interface NormalizeOptions {
   /** Org of the node that received the event. */
   readonly org: string;
+  /** Host that begins the names of a Gitea's repositories. Default: the one that the payload names. */
+  readonly host?: string | undefined;
   /** Wall-clock milliseconds. */
   readonly receivedAt: number;
   /**
@@ -23,6 +26,8 @@ export type NormalizeResult =
       readonly repeats?: boolean;
       /** State of the group, for notifications about alerts. */
       readonly alerts?: AlertsState;
+      /** As in `Delivery`. */
+      readonly partial?: Webhook;
     }
   /** `event` is the name that people know, such as `star.created`. */
   | { readonly status: 'not-ours'; readonly event: string };

@@ -3,6 +3,11 @@ import type { JsonObject } from '../../protocols/json.ts';
 import type { DeliveryRequest } from '../ports/ingest.ts';
 import type { Verification } from './verify.ts';
 
+export const EVENT_NAME = /^[a-z][a-z0-9_]{0,63}$/;
+
+/** The event that a source sends to test the connection. */
+export const PING = 'ping';
+
 /** The source's name for the event, empty if it has none, and the event id `<source>:<delivery id>`. */
 export interface DeliveryIdentity {
   readonly event: string;

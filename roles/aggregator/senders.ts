@@ -4,15 +4,14 @@ import type { JsonObject } from '../../protocols/json.ts';
 import type { Source } from '../../protocols/names.ts';
 import type { DeliveryRequest } from '../ports/ingest.ts';
 import { hashContent } from './alerts/group.ts';
+import { GITEA_SENDER } from './gitea/sender.ts';
 import { GITHUB_SENDER } from './github/sender.ts';
 import type { DeliveryIdentity, WebhookSender } from './sender.ts';
-import { verifyBearer, verifySignature } from './verify.ts';
-
-/** Grafana sends only the digits. */
-const HEX_FORM = /^(?:sha256=)?([0-9a-f]{64})$/;
+import { HEX_FORM, verifyBearer, verifySignature } from './verify.ts';
 
 export const SENDERS: Readonly<Record<Source, WebhookSender>> = {
   github: GITHUB_SENDER,
+  gitea: GITEA_SENDER,
   // Alertmanager signs nothing: https://prometheus.io/docs/alerting/latest/configuration/#http_config
   alertmanager: { verify: verifyBearer, identify: identifyAlerts },
   grafana: { verify: createSignedOrBearerVerifier('x-grafana-alerting-signature'), identify: identifyAlerts },

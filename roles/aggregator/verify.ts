@@ -12,6 +12,8 @@ export type Verification =
 
 /** Exactly what GitHub sends: lower-case hex, all 32 bytes. */
 const GITHUB_FORM = /^sha256=([0-9a-f]{64})$/;
+/** Gitea and Grafana send only the digits. */
+export const HEX_FORM = /^(?:sha256=)?([0-9a-f]{64})$/;
 
 /**
  * Compares the HMAC-SHA256 of the raw body with every secret, in the given order. Uses node:crypto instead of

@@ -1,6 +1,7 @@
 import type { ErrorCode } from '../../protocols/errors.ts';
 import type { Kind, MeshEvent } from '../../protocols/event.ts';
 import type { EventId } from '../../protocols/ids.ts';
+import type { JsonObject } from '../../protocols/json.ts';
 import type { Source } from '../../protocols/names.ts';
 import type { AlertsState } from '../../protocols/records/record.ts';
 
@@ -24,6 +25,14 @@ export interface DeliveryOptions {
   readonly secrets: readonly string[];
   /** Org of the node that receives the event. */
   readonly org: string;
+  /** Host that begins the names of a Gitea's repositories. Default: the one that the payload names. */
+  readonly host?: string | undefined;
+}
+
+/** A payload, with the name of its event. */
+export interface Webhook {
+  readonly name: string;
+  readonly payload: JsonObject;
 }
 
 /** An error code with its facts as plain data, because a MeshError cannot be transferred between threads. */
@@ -57,6 +66,8 @@ export type Delivery =
       readonly written?: EncodedEvent;
       /** The full body, if the event is truncated. `event.dataref` names it. */
       readonly whole?: Uint8Array;
+      /** What the event was read from, if its forge leaves facts out. They are looked up before it is stored. */
+      readonly partial?: Webhook;
     }
   | { readonly status: 'ping' }
   /** Listed as not ours in the event table. `event` names it, for example `star.created`. */

@@ -22,7 +22,7 @@ const inMain: PrepareDelivery = ({ body }) => ({
 function build(t: TestContext, entry: URL, prepare: PrepareDelivery) {
   const runtime = manualRuntime();
   const own = { secrets: ['old', SECRET], org: 'acme' };
-  const options = () => ({ github: own, alertmanager: own, grafana: own, gitlens: own });
+  const options = () => ({ github: own, gitea: own, alertmanager: own, grafana: own, gitlens: own });
   const reader = new DeliveryReader({ entry, prepare, options, runtime });
   t.after(() => reader.stop());
   return { reader, runtime, own };

@@ -51,6 +51,7 @@ const schema = z
         sweep: sweepSchema,
       })
       .prefault({}),
+    gitea: senderSchema('Gitea or Forgejo', '/webhook/gitea'),
     alertmanager: senderSchema('Alertmanager', '/webhook/alertmanager'),
     grafana: senderSchema('Grafana', '/webhook/grafana'),
     gitlens: senderSchema('scripts that report events in the GitLens format', '/webhook/gitlens'),

@@ -16,6 +16,14 @@ const SENDERS: Readonly<Record<Source, { readonly name: string; readonly headers
       'x-hub-signature-256': signatureHeader('sha256= before its hex digits'),
     }),
   },
+  gitea: {
+    name: 'Gitea or Forgejo',
+    headers: z.object({
+      'x-gitea-event': z.string(),
+      'x-gitea-delivery': z.string(),
+      'x-gitea-signature': signatureHeader('in hex'),
+    }),
+  },
   alertmanager: { name: 'Alertmanager', headers: z.object({ authorization: BEARER }) },
   grafana: {
     name: 'Grafana',

@@ -47,11 +47,18 @@ const DEFAULT_BUDGET_BYTES = 256 * 1024 * 1024;
  */
 const LINGER_MS = 1_000;
 
-const WRONG_PATH = {
-  http: 404,
-  message: 'nothing is served at the path of its address',
-  fix: 'End the address with ingest.github.path, by default /webhook/github, and set ingest.github.secrets.',
-};
+function describeWrongPath(source: Source): Pick<MeshError, 'http' | 'message' | 'fix'> {
+  return {
+    http: 404,
+    message: 'nothing is served at the path of its address',
+    fix: `End the address with ingest.${source}.path, by default /webhook/${source}, and set ingest.${source}.secrets.`,
+  };
+}
+
+/** Gitea also sends GitHub's headers and signature, with payloads that mean something else. */
+function isFromGitea(headers: IncomingHttpHeaders): boolean {
+  return headers['x-gitea-event'] !== undefined || headers['x-forgejo-event'] !== undefined;
+}
 
 /** Receives webhooks ahead of the HTTP framework: each costs one body, one check and one synced record. */
 export class WebhookFront {
@@ -85,7 +92,8 @@ export class WebhookFront {
     if (request.method !== 'POST') return false;
     const endpoint = this.#endpoints.get(normalizePath(request.url ?? ''));
     if (endpoint === undefined) {
-      this.deliveries.refused('github', request.headers, WRONG_PATH);
+      const source = isFromGitea(request.headers) ? 'gitea' : 'github';
+      this.deliveries.refused(source, request.headers, describeWrongPath(source));
       return false;
     }
     this.#serve({ request, response, endpoint, startedAt: this.#parts.runtime.monotonic() });
@@ -117,6 +125,10 @@ export class WebhookFront {
     }
     const reason = this.#parts.ingest.closed;
     if (reason !== undefined) return new MeshError('overloaded', { reason });
+    if (endpoint.source === 'github' && isFromGitea(headers)) {
+      const served = [...this.#endpoints.values()].find(({ source }) => source === 'gitea');
+      return new MeshError('webhook-misdirected', { path: served?.path ?? '/webhook/gitea' });
+    }
     const type = headers['content-type'] ?? 'none';
     if (!isJson(type) && !(endpoint.source === 'github' && isForm(type)))
       return new MeshError('media-type-unsupported', { type });
@@ -158,7 +170,7 @@ export class WebhookFront {
   #refuse(call: WebhookCall, error: MeshError): void {
     const { request, response, endpoint } = call;
     this.#refusals.note(error, toRateLimitKey(this.#resolveSender(request)));
-    this.deliveries.refused(endpoint.source, request.headers, error);
+    this.deliveries.refused(isFromGitea(request.headers) ? 'gitea' : endpoint.source, request.headers, error);
     if (!request.complete && response.socket !== null) {
       this.#hangUp(call, error);
       return;

@@ -57,8 +57,10 @@ export function serveReads(port: MessagePort, prepare: PrepareDelivery): void {
 }
 
 function packResults(deliveries: readonly Delivery[]): ReadResults {
-  // A delivery with its whole body, which is rare, is sent as it is.
-  const written = deliveries.map((each) => (each.status === 'event' && !each.whole ? each.written?.bytes : undefined));
+  // A delivery with more than its record holds is sent as it is.
+  const written = deliveries.map((each) =>
+    each.status === 'event' && !each.whole && !each.partial ? each.written?.bytes : undefined,
+  );
   // A dedicated buffer, because posting a view of a larger one copies all of it.
   const records = Buffer.allocUnsafeSlow(written.reduce((sum, bytes) => sum + (bytes?.length ?? 0), 0));
   let offset = 0;

@@ -1,8 +1,6 @@
 import { isEventId } from '../../../protocols/event-id.ts';
-import type { WebhookSender } from '../sender.ts';
+import { EVENT_NAME, type WebhookSender } from '../sender.ts';
 import { verifySignature } from '../verify.ts';
-
-const EVENT_NAME = /^[a-z][a-z0-9_]{0,63}$/;
 
 export const GITHUB_SENDER: WebhookSender = {
   verify: ({ body, headers }, secrets) => verifySignature(body, headers['x-hub-signature-256'], secrets),

@@ -1,8 +1,9 @@
 import type { MeshEvent } from '../../../protocols/event.ts';
 import type { EventMeaning, ForgeTable, RouteTopic } from './forge-table.ts';
+import { GITEA } from './gitea.ts';
 import { GITHUB } from './github.ts';
 
-export const FORGES: readonly ForgeTable[] = [GITHUB];
+export const FORGES: readonly ForgeTable[] = [GITHUB, GITEA];
 
 /** The forge that made-up events imitate, such as the cases of an evaluation. */
 export const DEFAULT_FORGE: ForgeTable = GITHUB;

@@ -81,8 +81,12 @@ test('policy / forges / events of other senders keep their type, and are opened 
 });
 
 test('policy / forges / routes get a single glob as text, and several as a list', () => {
-  assert.equal(forges.listRouteTypes('all'), 'com.github.*');
-  assert.deepEqual(forges.listRouteTypes('pipelines'), ['com.github.check_suite.*', 'com.github.status']);
+  assert.equal(forges.listRouteTypes('singleChecks'), 'com.github.check_run.*');
+  assert.deepEqual(forges.listRouteTypes('pipelines'), [
+    'com.github.check_suite.*',
+    'com.github.status',
+    'com.gitea.status',
+  ]);
 });
 
 test('policy / forges / a table names only types of its own forge', () => {

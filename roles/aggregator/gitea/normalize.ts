@@ -1,0 +1,59 @@
+import type { EventData } from '../../../protocols/event.ts';
+import type { EventId } from '../../../protocols/ids.ts';
+import type { JsonObject } from '../../../protocols/json.ts';
+import { toForgeHost } from '../../../protocols/repository-name.ts';
+import { shortTypeOf } from '../../policy/forges/forges.ts';
+import { GITEA } from '../../policy/forges/gitea.ts';
+import type { Webhook } from '../../ports/ingest.ts';
+import { normalizeGithub } from '../github/normalize.ts';
+import { getCount, getObject, getString } from '../json.ts';
+import type { NormalizeOptions, NormalizeResult } from '../normalizer.ts';
+import { translateWebhook } from './translate.ts';
+
+/** Actions also report each job as a commit status, and a broken branch must raise one alarm. */
+const WORKFLOW_EVENT = /^(?:workflow_|action_run_)/;
+
+/**
+ * Turns a webhook of Gitea or Forgejo into the event that GitHub's would give, as far as its payload tells. The
+ * aggregator asks the forge for the rest.
+ * @throws MeshError `payload-invalid`
+ */
+export function normalizeGitea(
+  name: string,
+  id: EventId,
+  payload: JsonObject,
+  options: NormalizeOptions,
+): NormalizeResult {
+  if (WORKFLOW_EVENT.test(name)) return { status: 'not-ours', event: name };
+  const partial = translateWebhook({ name, payload }, options.host ?? readHost(payload));
+  const result = normalizeTranslated(partial, id, options);
+  return result.status === 'event' ? { ...result, partial } : result;
+}
+
+/** @throws MeshError `payload-invalid` */
+export function normalizeTranslated(
+  { name, payload }: Webhook,
+  id: EventId,
+  options: NormalizeOptions,
+): NormalizeResult {
+  // A comment below a pull request has it as `issue` alone.
+  const read = name === 'issue_comment' ? { ...payload, pull_request: undefined } : payload;
+  const result = normalizeGithub(name, id, read, options);
+  if (result.status !== 'event') return result;
+  const { event } = result;
+  const data = withCommitCount(event.data, getCount(payload, 'total_commits') ?? 0);
+  return { ...result, event: { ...event, type: GITEA.typePrefix + shortTypeOf(event), data } };
+}
+
+/** Gitea lists only the last few commits of a push. */
+function withCommitCount(data: EventData, commitCount: number): EventData {
+  const { push, truncated = [] } = data;
+  if (push === undefined || commitCount <= push.commitCount) return data;
+  return { ...data, push: { ...push, commitCount }, truncated: [...new Set([...truncated, 'push.commits'])] };
+}
+
+/** A name without a host would be that of a repository at GitHub. */
+function readHost(payload: JsonObject): string {
+  const page = getString(getObject(payload, 'repository'), 'html_url');
+  return (URL.canParse(page) && toForgeHost(page)) || 'gitea.invalid';
+}
