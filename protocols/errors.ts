@@ -2,6 +2,7 @@ import { CONFIGURATION_ERRORS } from './errors/configuration.ts';
 import { CREDENTIAL_ERRORS } from './errors/credentials.ts';
 import { DISCORD_ERRORS } from './errors/discord.ts';
 import type { ErrorCategory, ErrorEntry, ForgeErrorEntry } from './errors/entry.ts';
+import { GITEA_ERRORS } from './errors/gitea.ts';
 import { GITHUB_ERRORS } from './errors/github.ts';
 import { INGEST_ERRORS } from './errors/ingest.ts';
 import { KUBERNETES_ERRORS } from './errors/kubernetes.ts';
@@ -32,6 +33,7 @@ export const ERRORS = {
   ...REPOSITORY_ERRORS,
   ...KUBERNETES_ERRORS,
   ...GITHUB_ERRORS,
+  ...GITEA_ERRORS,
   ...DISCORD_ERRORS,
   ...SLACK_ERRORS,
 } as const satisfies Record<string, ErrorEntry>;

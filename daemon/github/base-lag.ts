@@ -1,7 +1,8 @@
 import * as z from 'zod';
 import type { BaseLag, IssueRef } from '../../roles/ports/forge.ts';
+import { splitRepository, toPullParameters } from '../forge/rest.ts';
 import type { GitHub } from './client.ts';
-import { decodeReply, splitRepository, toPullParameters } from './reply.ts';
+import { decodeReply } from './reply.ts';
 
 const PULL = 'GET /repos/{owner}/{repo}/pulls/{pull_number}';
 const COMPARE = 'GET /repos/{owner}/{repo}/compare/{basehead}';

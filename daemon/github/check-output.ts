@@ -1,8 +1,9 @@
 import * as z from 'zod';
 import { MeshError } from '../../protocols/errors.ts';
 import type { CheckOutput } from '../../roles/ports/forge.ts';
+import { IdSchema, splitRepository } from '../forge/rest.ts';
 import type { GitHub, GitHubParameters } from './client.ts';
-import { decodeReply, IdSchema, splitRepository } from './reply.ts';
+import { decodeReply } from './reply.ts';
 
 const RUNS = 'GET /repos/{owner}/{repo}/commits/{ref}/check-runs';
 const ANNOTATIONS = 'GET /repos/{owner}/{repo}/check-runs/{check_run_id}/annotations';

@@ -4,11 +4,11 @@ import * as z from 'zod';
 import { hasCode, MeshError } from '../../protocols/errors.ts';
 import type { GitAccess } from '../../roles/ports/platform.ts';
 import type { KeyState } from '../config/secret.ts';
+import { formatRequest, splitRepository } from '../forge/rest.ts';
 import { ConditionalFetch } from './conditional-fetch.ts';
 import { toGitHubError } from './github-error.ts';
 import type { GitHubOptions } from './github-options.ts';
 import { createOctokit, type OctokitParts } from './octokit.ts';
-import { formatRequest, splitRepository } from './reply.ts';
 import { workflowsPermissionError } from './workflows.ts';
 
 export interface GitHubParts extends Omit<OctokitParts, 'clock' | 'etags'> {

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { BoundedCache } from './bounded-cache.ts';
+import { BoundedCache } from '../forge/bounded-cache.ts';
 
 interface CachedResponse {
   readonly etag: string;

@@ -1,13 +1,6 @@
 import * as z from 'zod';
-import type {
-  ForgeCheck,
-  ForgeComment,
-  ForgeCommit,
-  ForgeIssue,
-  ForgePullRequest,
-  ForgeReview,
-} from '../../roles/ports/forge.ts';
-import { IdSchema } from './reply.ts';
+import type { ForgeCheck, ForgeComment, ForgeIssue, ForgePullRequest, ForgeReview } from '../../roles/ports/forge.ts';
+import { IdSchema } from '../forge/rest.ts';
 
 // Schemas for the fields that are read from GitHub's responses, and their conversion to the port's types.
 
@@ -99,24 +92,6 @@ export const TreeSchema = z.object({
   tree: z.array(z.object({ path: z.string(), type: z.string(), sha: z.string().optional() })),
   truncated: z.boolean(),
 });
-
-/**
- * https://docs.github.com/rest/commits/commits; the author is the account if there is one, otherwise the name in the
- * commit.
- */
-export const CommitSchema = z
-  .object({
-    sha: z.string(),
-    commit: z.object({ message: z.string(), author: z.object({ name: z.string().nullish() }).nullish() }),
-    author: z.object({ login: z.string().optional() }).nullish(),
-  })
-  .transform(
-    ({ sha, commit, author }): ForgeCommit => ({
-      sha,
-      message: commit.message,
-      author: author?.login ?? commit.author?.name ?? '',
-    }),
-  );
 
 /**
  * https://docs.github.com/rest/issues/comments · https://docs.github.com/rest/pulls/comments, which also have a path

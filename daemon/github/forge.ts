@@ -15,6 +15,8 @@ import type {
   IssueRef,
   Listing,
 } from '../../roles/ports/forge.ts';
+import { CommitSchema } from '../forge/commit-shape.ts';
+import { ifFound, splitRepository, toIssueParameters, toPullParameters } from '../forge/rest.ts';
 import { readBaseLag } from './base-lag.ts';
 import { readCheckOutput } from './check-output.ts';
 import type { GitHub, GitHubParameters } from './client.ts';
@@ -22,7 +24,6 @@ import { GitHubDiffs, type GitHubDiffsParts } from './diffs/github-diffs.ts';
 import {
   CheckRunSchema,
   CommentSchema,
-  CommitSchema,
   IssueSchema,
   PullRequestSchema,
   ReviewSchema,
@@ -33,7 +34,7 @@ import {
   toReview,
 } from './forge-shapes.ts';
 import { fetchAllPages } from './pages.ts';
-import { decodeReply, ifFound, splitRepository, toIssueParameters, toPullParameters } from './reply.ts';
+import { decodeReply } from './reply.ts';
 
 /**
  * GitHub lists at most this many commits of a pull request.

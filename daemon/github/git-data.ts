@@ -1,9 +1,10 @@
 import * as z from 'zod';
 import type { CommittedFile } from '../../protocols/effect-bodies.ts';
 import { hasCode } from '../../protocols/errors.ts';
+import { ifFound } from '../forge/rest.ts';
 import type { GitHub, GitHubParameters } from './client.ts';
 import { fetchAllPages } from './pages.ts';
-import { decodeReply, ifFound } from './reply.ts';
+import { decodeReply } from './reply.ts';
 import { WORKFLOWS_DIR, workflowsPermissionError } from './workflows.ts';
 
 /** A tree entry to write: with its content, with the sha of an existing object, or with null to delete the file. */

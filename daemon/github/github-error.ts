@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { errorMessage, MeshError } from '../../protocols/errors.ts';
+import { truncateMessage } from '../forge/rest.ts';
 
 /**
  * Octokit's errors: an HTTP status (500 for a broken connection), GitHub's message, and the response if there was one.
@@ -10,8 +11,6 @@ const FailureSchema = z.object({
     .object({ headers: z.looseObject({ 'retry-after': z.coerce.number().optional() }).default({}) })
     .optional(),
 });
-
-const MAX_MESSAGE_CHARS = 300;
 
 export interface FailureContext {
   /** Wall clock, milliseconds. */
@@ -37,9 +36,4 @@ export function toGitHubError(error: unknown, request: string, { wall, hasKey }:
   const seconds = response.headers['retry-after'] ?? 0;
   const retryAt = seconds > 0 ? wall + seconds * 1_000 : undefined;
   return new MeshError('github-unavailable', { request, problem: `${status} ${problem}` }, { ...cause, retryAt });
-}
-
-function truncateMessage(text: string): string {
-  const line = text.replaceAll(/\s+/g, ' ').trim();
-  return line.length <= MAX_MESSAGE_CHARS ? line : `${line.slice(0, MAX_MESSAGE_CHARS)}…`;
 }

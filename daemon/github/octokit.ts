@@ -3,11 +3,11 @@ import { Octokit } from '@octokit/core';
 import { handleWhen, IterableBackoff, retry } from 'cockatiel';
 import * as z from 'zod';
 import type { Logger, Runtime } from '../../roles/ports/runtime.ts';
+import { limitJobLogs } from '../forge/job-log-limit.ts';
+import { formatRequest } from '../forge/rest.ts';
 import type { ConditionalFetch } from './conditional-fetch.ts';
 import type { GitHubOptions } from './github-options.ts';
-import { limitJobLogs } from './job-log-limit.ts';
 import { RateLimit } from './rate-limit.ts';
-import { formatRequest } from './reply.ts';
 import { Throttle } from './throttle.ts';
 
 /** Credentials of a client. An App without an installation acts as itself. */

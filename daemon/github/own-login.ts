@@ -1,6 +1,9 @@
 import * as z from 'zod';
 import { hasCode } from '../../protocols/errors.ts';
+import type { OwnAccount } from '../forge/own-account.ts';
+import type { RestApi } from '../forge/rest.ts';
 import type { GitHub } from './client.ts';
+import { fetchAllPages } from './pages.ts';
 import { decodeReply } from './reply.ts';
 
 const UserSchema = z.object({ login: z.string() });
@@ -47,10 +50,13 @@ async function fetchAppLogin(github: GitHub): Promise<string> {
   return `${decodeReply(AppSchema, await github.request('GET /app'), 'GET /app').slug}[bot]`;
 }
 
-/**
- * Whether the login is our own. If our own login is unknown, every marker counts as ours: no one else knows the key
- * before it is written.
- */
-export function isSameLogin(login: string | undefined, self: string | undefined): boolean {
-  return self === undefined || login?.toLowerCase() === self.toLowerCase();
+/** Returns the parts of the effects that all forges share. */
+export function toOwnAccount({ github, self }: OwnParts): OwnAccount {
+  const api: RestApi = {
+    request: (route, parameters, signal) => github.request(route, parameters, signal),
+    fetchOne: async (route, parameters, schema, signal) =>
+      decodeReply(schema, await github.request(route, parameters, signal), route),
+    fetchAll: (options, signal) => fetchAllPages(github, options, signal),
+  };
+  return { api, self };
 }

@@ -1,9 +1,10 @@
 import * as z from 'zod';
 import { parseEffectKey } from '../../protocols/marker.ts';
+import { isSameLogin } from '../forge/own-account.ts';
+import { byId, IdSchema } from '../forge/rest.ts';
 import type { GitHubParameters } from './client.ts';
-import { isSameLogin, type OwnParts } from './own-login.ts';
+import type { OwnParts } from './own-login.ts';
 import { fetchAllPages } from './pages.ts';
-import { byId, IdSchema } from './reply.ts';
 
 /** https://docs.github.com/rest/pulls/reviews */
 export const ReviewSchema = z.object({

@@ -1,17 +1,8 @@
 import * as z from 'zod';
 import type { Listing } from '../../roles/ports/forge.ts';
-import type { GitHub, GitHubParameters } from './client.ts';
+import type { PaginationOptions } from '../forge/rest.ts';
+import type { GitHub } from './client.ts';
 import { decodeReply } from './reply.ts';
-
-export interface PaginationOptions<T> {
-  readonly route: string;
-  readonly parameters: GitHubParameters;
-  readonly schema: z.ZodType<T>;
-  /** No further page is requested after this many items; the last page is kept whole. Default: no limit. */
-  readonly limit?: number;
-  /** Name of the field that holds the list, if the response is an object. */
-  readonly listField?: string;
-}
 
 /** The maximum page size. https://docs.github.com/rest/using-the-rest-api/using-pagination-in-the-rest-api */
 export const PER_PAGE = 100;

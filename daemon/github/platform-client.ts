@@ -1,8 +1,7 @@
-import type { Diffs } from '../../roles/ports/diffs.ts';
 import type { GitAccess, GitAuth, PlatformClient } from '../../roles/ports/platform.ts';
-import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { Config } from '../config/config.ts';
 import type { SweepTarget } from '../config/sections/sweep.ts';
+import type { PlatformParts } from '../forge/platform-parts.ts';
 import { toSiteUrl } from './addresses.ts';
 import { GitHubClient } from './client.ts';
 import { createDeliveries } from './deliveries.ts';
@@ -11,16 +10,6 @@ import { createOwnLogin } from './own-login.ts';
 
 export interface PlatformOptions extends Pick<Config, 'github' | 'effects'> {
   readonly sweptHooks: readonly SweepTarget[];
-}
-
-export interface PlatformParts {
-  readonly runtime: Pick<Runtime, 'monotonic' | 'log'>;
-  /** Version of this build, for the user agent. */
-  readonly version: string;
-  /** Registers a token as a secret of this node, so that it is masked. Returns the token. */
-  readonly learnSecret: (secret: string) => string;
-  /** Creates what reads the diffs that the API omits. */
-  readonly createDiffs: (siteUrl: string, git: GitAuth) => Diffs;
 }
 
 /** A process has only one, so that rate limits are shared and a diff is fetched once. */

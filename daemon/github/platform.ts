@@ -1,6 +1,7 @@
 import type { Platform } from '../../roles/ports/platform.ts';
+import type { PlatformParts } from '../forge/platform-parts.ts';
 import { createGitHubAddresses } from './addresses.ts';
-import type { PlatformOptions, PlatformParts } from './platform-client.ts';
+import type { PlatformOptions } from './platform-client.ts';
 
 /** Without a token or an App, no module of the client is loaded. */
 export async function createGitHubPlatform(options: PlatformOptions, parts: PlatformParts): Promise<Platform> {

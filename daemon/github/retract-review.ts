@@ -1,10 +1,11 @@
 import * as z from 'zod';
 import { hasCode } from '../../protocols/errors.ts';
+import { IdSchema, ifFound, type toPullParameters } from '../forge/rest.ts';
 import type { GitHub } from './client.ts';
 import { mutate } from './graphql.ts';
 import { ReviewSchema } from './own-reviews.ts';
 import { fetchAllPages } from './pages.ts';
-import { decodeReply, IdSchema, ifFound, type toPullParameters } from './reply.ts';
+import { decodeReply } from './reply.ts';
 
 type ReviewParameters = ReturnType<typeof toPullParameters> & { readonly review_id: string };
 

@@ -3,11 +3,13 @@ import type { EffectKey } from '../../protocols/effects.ts';
 import { parseRemarkId } from '../../protocols/marker.ts';
 import type { IssueRef } from '../../roles/ports/forge.ts';
 import type { ReviewThread, ReviewThreads } from '../../roles/ports/review-threads.ts';
-import { listOwnComments } from './effects/comment.ts';
+import { listOwnComments } from '../forge/effects/comment.ts';
+import { splitRepository, toIssueParameters, toPullParameters } from '../forge/rest.ts';
 import { requestGraphql } from './graphql.ts';
 import type { OwnParts } from './own-login.ts';
+import { toOwnAccount } from './own-login.ts';
 import { getReviewEffectKey, listOwnReviews } from './own-reviews.ts';
-import { decodeReply, splitRepository, toIssueParameters, toPullParameters } from './reply.ts';
+import { decodeReply } from './reply.ts';
 
 const CommentSchema = z.object({
   body: z.string(),
@@ -94,7 +96,7 @@ export class GitHubReviewThreads implements ReviewThreads {
   }
 
   async summary(ref: IssueRef, key: EffectKey, signal: AbortSignal): Promise<string | undefined> {
-    const [comment] = await listOwnComments(this.#parts, toIssueParameters(ref), key, signal);
+    const [comment] = await listOwnComments(toOwnAccount(this.#parts), toIssueParameters(ref), key, signal);
     if (comment !== undefined) return comment.body ?? undefined;
     const reviews = await listOwnReviews(this.#parts, toPullParameters(ref), signal);
     return reviews.findLast((each) => getReviewEffectKey(each) && each.body?.startsWith('### '))?.body ?? undefined;

@@ -79,7 +79,7 @@ export interface Comparison {
 
 /** An issue or a pull request. */
 export interface IssueRef {
-  /** `owner/name`. */
+  /** `owner/name` at GitHub, else `host/owner/name`. */
   readonly repository: string;
   readonly number: number;
 }
@@ -97,7 +97,7 @@ export interface ForgePullRequest extends IssueRef {
   readonly association: string;
   readonly labels: readonly string[];
   readonly base: { readonly ref: string; readonly sha: string };
-  /** `repository`: where the branch is, `owner/name`; absent if that was deleted. */
+  /** `repository`: where the branch is; absent if that was deleted. */
   readonly head: { readonly ref: string; readonly sha: string; readonly repository?: string };
   /** Sha of the merge on the base branch; absent until merged. */
   readonly mergeSha?: string;

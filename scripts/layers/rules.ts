@@ -129,8 +129,10 @@ export const LAYER_RULES: LayerRules = {
     // Both run commands in bubblewrap.
     { path: 'daemon/launcher/', imports: [...ADAPTER, 'daemon/sandbox/'], pure: false },
     { path: 'daemon/workspace/', imports: [...ADAPTER, 'daemon/sandbox/', RANK], pure: false },
-    { path: 'daemon/github/', imports: [...ADAPTER, RANK, CUT, 'roles/policy/failure.ts'], pure: false },
-    { path: 'daemon/gitea/', imports: [...ADAPTER, RANK, CUT, 'roles/policy/failure.ts'], pure: false },
+    // What the adapters of forges share.
+    { path: 'daemon/forge/', imports: [...ADAPTER, CUT], pure: false },
+    { path: 'daemon/github/', imports: [...ADAPTER, 'daemon/forge/', RANK, 'roles/policy/failure.ts'], pure: false },
+    { path: 'daemon/gitea/', imports: [...ADAPTER, 'daemon/forge/', RANK, 'roles/policy/failure.ts'], pure: false },
     // These send texts out of the node that no role sees, so they share the roles' filter for secrets.
     {
       path: 'daemon/log.ts',

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
+import { CheckStatusEffect } from '../../daemon/forge/effects/check-status.ts';
 import type { GitHub } from '../../daemon/github/client.ts';
 import { CheckRunEffect } from '../../daemon/github/effects/check-run.ts';
-import { CheckStatusEffect } from '../../daemon/github/effects/check-status.ts';
 import { ReviewEffect } from '../../daemon/github/effects/review.ts';
-import { createOwnLogin } from '../../daemon/github/own-login.ts';
+import { createOwnLogin, toOwnAccount } from '../../daemon/github/own-login.ts';
 import type { ReviewBody } from '../../protocols/effect-bodies.ts';
 import type { EffectKey } from '../../protocols/effects.ts';
 import { buildEventId, buildSlotId } from '../../protocols/ids.ts';
@@ -69,7 +69,7 @@ describe('effects / at GitHub', () => {
     async () => {
       const github = lab.client('mesh-bot');
       const self = createOwnLogin({ as: 'token' }, { github });
-      const adapter = new CheckStatusEffect({ site: 'https://github.example' }, { github, self });
+      const adapter = new CheckStatusEffect({ site: 'https://github.example' }, toOwnAccount({ github, self }));
       return { adapter, target: await commits(), body: (title: string) => ({ ...CHECK, title }) };
     },
     'once',
@@ -208,7 +208,7 @@ describe('effects / at GitHub', () => {
     const github = lab.client('mesh-bot');
     const adapter = new CheckStatusEffect(
       { site: 'https://github.example' },
-      { github, self: createOwnLogin({ as: 'token' }, { github }) },
+      toOwnAccount({ github, self: createOwnLogin({ as: 'token' }, { github }) }),
     );
     await adapter.write({ repository, sha }, marker(1), CHECK, SIGNAL);
     const [status] = await lab.as('bob').all('GET /repos/{owner}/{repo}/commits/{ref}/statuses', { ref: sha });

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { Secret } from '../../daemon/config/secret.ts';
+import { CommentEffect } from '../../daemon/forge/effects/comment.ts';
 import type { GitHub } from '../../daemon/github/client.ts';
-import { CommentEffect } from '../../daemon/github/effects/comment.ts';
-import { createOwnLogin } from '../../daemon/github/own-login.ts';
+import { createOwnLogin, toOwnAccount } from '../../daemon/github/own-login.ts';
 import { withMarker } from '../../protocols/marker.ts';
 import { OutsideWorld } from '../fakes/effect-world.ts';
 import {
@@ -35,7 +35,7 @@ describe('effects / comments at GitHub', () => {
     const numbers = [await github.issue(), await github.issue()];
     const target = (number: number) => ({ repository: REPOSITORY, number: numbers[number - 1] ?? 0 });
     const self = createOwnLogin({ as }, { github: client });
-    return { adapter: new CommentEffect({ github: client, self }), target };
+    return { adapter: new CommentEffect(toOwnAccount({ github: client, self })), target };
   };
   const ours = () => open('token', github.by('mesh-bot'));
 
@@ -117,7 +117,7 @@ describe('effects / comments at GitHub', () => {
 test('effects / comments at GitHub / a 5xx after a write tells nothing of it, and the write is not repeated', async (t) => {
   const server = await scriptedHttp(t, ({ method }) => (method === 'POST' ? { status: 502 } : { json: '[]' }));
   const github = githubClient(server.url, { token: new Secret('t', 'test') });
-  const adapter = new CommentEffect({ github, self: createOwnLogin({ as: 'token' }, { github }) });
+  const adapter = new CommentEffect(toOwnAccount({ github, self: createOwnLogin({ as: 'token' }, { github }) }));
   await assert.rejects(adapter.write({ repository: REPOSITORY, number: 1 }, MARKER, 'text', SIGNAL), {
     retryable: true,
   });

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
+import { StatusEffect } from '../../daemon/forge/effects/status.ts';
 import { BranchEffect } from '../../daemon/github/effects/branch.ts';
 import { LabelEffect } from '../../daemon/github/effects/label.ts';
 import { MergeEffect } from '../../daemon/github/effects/merge.ts';
 import { PullRequestEffect } from '../../daemon/github/effects/pull-request.ts';
 import { ReactionEffect } from '../../daemon/github/effects/reaction.ts';
 import { ReadyEffect } from '../../daemon/github/effects/ready.ts';
-import { StatusEffect } from '../../daemon/github/effects/status.ts';
-import { createOwnLogin } from '../../daemon/github/own-login.ts';
+import { createOwnLogin, toOwnAccount } from '../../daemon/github/own-login.ts';
 import type { CommitBody } from '../../protocols/effect-bodies.ts';
 import { parseEffectKey } from '../../protocols/marker.ts';
 import { OutsideWorld } from '../fakes/effect-world.ts';
@@ -76,7 +76,7 @@ describe('effects / at GitHub', () => {
   exactSuite('statuses', async () => {
     const sha = await lab.as('alice').push({ branch: fresh(), files: { 's.txt': `${count}\n` } });
     const body = { context: 'security', state: 'failure', description: 'x'.repeat(300) };
-    return { adapter: new StatusEffect(parts()), target: { repository, sha }, body };
+    return { adapter: new StatusEffect(toOwnAccount(parts())), target: { repository, sha }, body };
   });
 
   exactSuite('branches with a commit', async () => {

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import * as z from 'zod';
+import { CheckStatusEffect } from '../../daemon/forge/effects/check-status.ts';
 import { CheckRunEffect } from '../../daemon/github/effects/check-run.ts';
-import { CheckStatusEffect } from '../../daemon/github/effects/check-status.ts';
 import { GitHubForge } from '../../daemon/github/forge.ts';
-import { createOwnLogin } from '../../daemon/github/own-login.ts';
+import { createOwnLogin, toOwnAccount } from '../../daemon/github/own-login.ts';
 import type { CheckBody } from '../../protocols/effect-bodies.ts';
 import { buildEventId, buildSlotId } from '../../protocols/ids.ts';
 import { parseEffectKey } from '../../protocols/marker.ts';
@@ -68,7 +68,10 @@ describe('effects / checks at GitHub', () => {
     status: {
       adapter: (): ConvergingAdapter => {
         const github = lab.client('mesh-bot');
-        return new CheckStatusEffect({ site: lab.url }, { github, self: createOwnLogin({ as: 'token' }, { github }) });
+        return new CheckStatusEffect(
+          { site: lab.url },
+          toOwnAccount({ github, self: createOwnLogin({ as: 'token' }, { github }) }),
+        );
       },
       shown: async ({ sha }: Target) => {
         const all = await lab.as('bob').all('GET /repos/{owner}/{repo}/commits/{ref}/statuses', { ref: sha });

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { IssueEffect } from '../../daemon/github/effects/issue.ts';
+import { IssueEffect } from '../../daemon/forge/effects/issue.ts';
 import { SubIssueEffect } from '../../daemon/github/effects/sub-issue.ts';
+import { toOwnAccount } from '../../daemon/github/own-login.ts';
 import { sharedKey } from '../../protocols/effects.ts';
 import { withMarker } from '../../protocols/marker.ts';
 import { startGitHubLab } from '../support/github-lab/lab.ts';
@@ -14,7 +15,7 @@ test('contract / issues / only our own are found by their marker, a duplicate is
   const lab = await startGitHubLab({ repositories: [{ name: 'acme/app', files: { 'README.md': '# App\n' } }] });
   t.after(() => lab.stop());
   const parts = { github: lab.client('mesh-bot'), self: async () => 'mesh-bot' };
-  const issues = new IssueEffect(parts);
+  const issues = new IssueEffect(toOwnAccount(parts));
   const target = { repository: 'acme/app', since: '2020-01-01T00:00:00Z' };
   const parent = await lab.as('alice').openIssue({ title: 'Pages' });
   await lab.as('mallory').openIssue({ title: PART.title, body: withMarker(PART.text, MARKER) });

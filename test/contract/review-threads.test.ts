@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
+import { CheckStatusEffect } from '../../daemon/forge/effects/check-status.ts';
 import { CheckRunEffect } from '../../daemon/github/effects/check-run.ts';
-import { CheckStatusEffect } from '../../daemon/github/effects/check-status.ts';
 import { ReviewEffect } from '../../daemon/github/effects/review.ts';
 import { ReviewDismissalEffect } from '../../daemon/github/effects/review-dismissal.ts';
 import { ReviewThreadEffect } from '../../daemon/github/effects/review-thread.ts';
-import { createOwnLogin } from '../../daemon/github/own-login.ts';
+import { createOwnLogin, toOwnAccount } from '../../daemon/github/own-login.ts';
 import { GitHubReviewThreads } from '../../daemon/github/review-threads.ts';
 import type { ReviewBody } from '../../protocols/effect-bodies.ts';
 import { sharedKey } from '../../protocols/effects.ts';
@@ -152,7 +152,7 @@ describe('remarks at GitHub and what comes of them', () => {
 
   test('statuses / one that says something else is the last of its context, one that says the same is left alone', async () => {
     const { sha, parts } = await reviewed('mesh-bot', { comments: [] });
-    const checks = new CheckStatusEffect({ site: 'https://github.example' }, parts);
+    const checks = new CheckStatusEffect({ site: 'https://github.example' }, toOwnAccount(parts));
     const place = { repository, sha };
     const body = { name: 'mindmesh', conclusion: 'failure', title: '1 remark', summary: 'See.' };
     const { id } = await checks.write(place, MARKER, body, SIGNAL);

@@ -1,10 +1,12 @@
 import * as z from 'zod';
 import { hasCode, type MeshError } from '../../../protocols/errors.ts';
 import type { ChangedFile, CommitRange, Comparison, IssueRef, Listing } from '../../../roles/ports/forge.ts';
+import { CommitSchema } from '../../forge/commit-shape.ts';
+import { splitRepository, toPullParameters } from '../../forge/rest.ts';
 import type { GitHub } from '../client.ts';
-import { CommitSchema, TreeSchema } from '../forge-shapes.ts';
+import { TreeSchema } from '../forge-shapes.ts';
 import { fetchAllPages, PER_PAGE } from '../pages.ts';
-import { decodeReply, splitRepository, toPullParameters } from '../reply.ts';
+import { decodeReply } from '../reply.ts';
 import { type FileEntry, FileSchema, toChangedFile } from './file-shape.ts';
 
 // Diffs as GitHub's API returns them, including their gaps.

@@ -1,11 +1,9 @@
 import * as z from 'zod';
 import type { ChangedFile } from '../../../roles/ports/forge.ts';
+import { hasBinaryName } from '../../forge/changed-files.ts';
 
 /** Git's id of the empty file. */
 const EMPTY_BLOB = 'e69de29bb2d1d6434b8b29ae775ad8c2e48c5391';
-
-const BINARY_NAME =
-  /\.(a?png|jpe?g|gif|webp|avif|heic|bmp|tiff?|ico|icns|psd|pdf|docx?|xlsx?|pptx?|od[pst]|woff2?|[ot]tf|eot|mp[34]|m4[av]|wav|ogg|flac|mov|avi|webm|mkv|zip|t?gz|bz2|xz|zst|7z|rar|tar|[jw]ar|whl|apk|class|pyc|wasm|exe|dll|so|dylib|bin|lockb|sqlite3?|parquet|onnx|gguf|safetensors)$/i;
 
 /** https://docs.github.com/rest/pulls/pulls#list-pull-requests-files */
 export const FileSchema = z.object({
@@ -32,10 +30,6 @@ export function toChangedFile(entry: FileEntry): ChangedFile {
   if (additions + deletions > 0) return { ...file, isOmitted: true };
   if (entry.sha === EMPTY_BLOB && (status === 'added' || status === 'removed')) return file;
   return hasBinaryName(file) ? { ...file, isBinary: true } : { ...file, isOmitted: true };
-}
-
-export function hasBinaryName({ path }: Pick<ChangedFile, 'path'>): boolean {
-  return BINARY_NAME.test(path);
 }
 
 function isCompletePatch(patch: string, { additions, deletions }: FileEntry): boolean {

@@ -5,7 +5,9 @@ import type { Diffs } from '../../../roles/ports/diffs.ts';
 import type { ChangedFile, CommitRange, Comparison, IssueRef, Listing } from '../../../roles/ports/forge.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import { classifyGenerated } from '../../../roles/text/diff/rank.ts';
-import { BoundedCache } from '../bounded-cache.ts';
+import { BoundedCache } from '../../forge/bounded-cache.ts';
+import { estimateSize, hasBinaryName } from '../../forge/changed-files.ts';
+import { SingleFlight } from '../../forge/single-flight.ts';
 import type { GitHub } from '../client.ts';
 import {
   type ApiComparison,
@@ -18,8 +20,7 @@ import {
   readPullFiles,
   readPullFilesInRange,
 } from './api-diffs.ts';
-import { hasBinaryName, toChangedFile } from './file-shape.ts';
-import { SingleFlight } from './single-flight.ts';
+import { toChangedFile } from './file-shape.ts';
 
 export interface GitHubDiffsParts {
   readonly github: GitHub;
@@ -201,9 +202,4 @@ async function fillGaps(
 /** Git and GitHub may differ on what is a rename. */
 function fileKey({ path, previousPath = '' }: FileName): string {
   return `${previousPath}\0${path}`;
-}
-
-function estimateSize({ files, commits }: Comparison): number {
-  const texts = [...files.items.map(({ path, patch = '' }) => path + patch), ...commits.items.map((c) => c.message)];
-  return texts.reduce((sum, text) => sum + text.length + 200, 0);
 }

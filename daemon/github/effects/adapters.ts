@@ -1,12 +1,14 @@
 import type { EffectAdapters } from '../../../roles/ports/effects.ts';
 import type { Config } from '../../config/config.ts';
+import { CheckStatusEffect } from '../../forge/effects/check-status.ts';
+import { CommentEffect } from '../../forge/effects/comment.ts';
+import { IssueEffect } from '../../forge/effects/issue.ts';
+import { StatusEffect } from '../../forge/effects/status.ts';
 import { toSiteUrl } from '../addresses.ts';
 import type { OwnParts } from '../own-login.ts';
+import { toOwnAccount } from '../own-login.ts';
 import { BranchEffect } from './branch.ts';
 import { CheckRunEffect } from './check-run.ts';
-import { CheckStatusEffect } from './check-status.ts';
-import { CommentEffect } from './comment.ts';
-import { IssueEffect } from './issue.ts';
 import { LabelEffect } from './label.ts';
 import { MergeEffect } from './merge.ts';
 import { PullRequestEffect } from './pull-request.ts';
@@ -15,7 +17,6 @@ import { ReadyEffect } from './ready.ts';
 import { ReviewEffect } from './review.ts';
 import { ReviewDismissalEffect } from './review-dismissal.ts';
 import { ReviewThreadEffect } from './review-thread.ts';
-import { StatusEffect } from './status.ts';
 import { SubIssueEffect } from './sub-issue.ts';
 import { ThreadReplyEffect } from './thread-reply.ts';
 
@@ -24,11 +25,12 @@ export function createGitHubEffects(
   { effects, github: { app, baseUrl } }: Pick<Config, 'effects' | 'github'>,
   parts: OwnParts,
 ): EffectAdapters {
+  const account = toOwnAccount(parts);
   const check =
-    app === undefined ? new CheckStatusEffect({ site: toSiteUrl(baseUrl) }, parts) : new CheckRunEffect(parts);
+    app === undefined ? new CheckStatusEffect({ site: toSiteUrl(baseUrl) }, account) : new CheckRunEffect(parts);
   return {
     ...(effects.comments === 'on' && {
-      comment: new CommentEffect(parts),
+      comment: new CommentEffect(account),
       reply: new ThreadReplyEffect(parts),
       reaction: new ReactionEffect(parts),
     }),
@@ -38,8 +40,8 @@ export function createGitHubEffects(
       dismissal: new ReviewDismissalEffect(parts),
     }),
     ...(effects.labels === 'on' && { label: new LabelEffect(parts) }),
-    ...(effects.issues === 'on' && { issue: new IssueEffect(parts), 'sub-issue': new SubIssueEffect(parts) }),
-    ...(effects.checks === 'on' && { 'check-run': check, status: new StatusEffect(parts) }),
+    ...(effects.issues === 'on' && { issue: new IssueEffect(account), 'sub-issue': new SubIssueEffect(parts) }),
+    ...(effects.checks === 'on' && { 'check-run': check, status: new StatusEffect(account) }),
     ...(effects.pullRequests === 'on' && {
       branch: new BranchEffect(parts, { isSigned: app !== undefined }),
       'pull-request': new PullRequestEffect(parts),

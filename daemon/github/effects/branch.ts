@@ -3,10 +3,10 @@ import type { EffectTarget } from '../../../protocols/effects.ts';
 import { hasCode } from '../../../protocols/errors.ts';
 import type { Marker } from '../../../protocols/marker.ts';
 import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects.ts';
+import { decodeInput, splitRepository } from '../../forge/rest.ts';
 import type { GitHub } from '../client.ts';
 import { GitData } from '../git-data.ts';
 import { prepareTip } from '../new-tip.ts';
-import { decodeInput, splitRepository } from '../reply.ts';
 
 export interface BranchEffectOptions {
   /** True for an App, whose commits GitHub signs. */

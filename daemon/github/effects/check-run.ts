@@ -3,10 +3,11 @@ import { CheckBodySchema, CommitTargetSchema } from '../../../protocols/effect-b
 import type { EffectKey, EffectRef, EffectTarget } from '../../../protocols/effects.ts';
 import { type Marker, withMarker } from '../../../protocols/marker.ts';
 import type { ConvergingAdapter } from '../../../roles/ports/effects.ts';
+import { byId, decodeInput, IdSchema, ifFound, splitRepository, toEffectRef } from '../../forge/rest.ts';
+import { truncateCheckSummary } from '../../forge/truncate.ts';
 import type { GitHub, GitHubParameters } from '../client.ts';
 import { fetchAllPages } from '../pages.ts';
-import { byId, decodeInput, decodeReply, IdSchema, ifFound, splitRepository, toEffectRef } from '../reply.ts';
-import { truncateCheckSummary } from '../truncate.ts';
+import { decodeReply } from '../reply.ts';
 
 const CheckRunSchema = z.object({
   id: IdSchema,

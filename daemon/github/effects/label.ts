@@ -3,9 +3,9 @@ import { LabelBodySchema, ThreadTargetSchema } from '../../../protocols/effect-b
 import type { EffectTarget } from '../../../protocols/effects.ts';
 import type { Marker } from '../../../protocols/marker.ts';
 import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects.ts';
+import { decodeInput, ifFound, toIssueParameters } from '../../forge/rest.ts';
 import type { GitHub } from '../client.ts';
 import { fetchAllPages } from '../pages.ts';
-import { decodeInput, ifFound, toIssueParameters } from '../reply.ts';
 
 const LABELS_PATH = '/repos/{owner}/{repo}/issues/{issue_number}/labels';
 const LabelSchema = z.object({ name: z.string() });

@@ -4,9 +4,10 @@ import type { EffectTarget } from '../../../protocols/effects.ts';
 import { hasCode } from '../../../protocols/errors.ts';
 import { type Marker, stripHtmlComments } from '../../../protocols/marker.ts';
 import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects.ts';
+import { decodeInput, toPullParameters } from '../../forge/rest.ts';
 import type { GitHub, GitHubParameters } from '../client.ts';
 import { enqueue, isQueueRequired } from '../merge-queue.ts';
-import { decodeInput, decodeReply, toPullParameters } from '../reply.ts';
+import { decodeReply } from '../reply.ts';
 
 const PullSchema = z.object({
   node_id: z.string().default(''),

@@ -4,11 +4,13 @@ import type { EffectTarget } from '../../../protocols/effects.ts';
 import { asMeshError, hasCode } from '../../../protocols/errors.ts';
 import { type Marker, parseEffectKey, withMarker } from '../../../protocols/marker.ts';
 import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects.ts';
+import { isSameLogin } from '../../forge/own-account.ts';
+import { decodeInput, splitRepository, toEffectRef } from '../../forge/rest.ts';
+import { truncateBody } from '../../forge/truncate.ts';
 import type { GitHubParameters } from '../client.ts';
-import { isSameLogin, type OwnParts } from '../own-login.ts';
+import type { OwnParts } from '../own-login.ts';
 import { fetchAllPages } from '../pages.ts';
-import { decodeInput, decodeReply, splitRepository, toEffectRef } from '../reply.ts';
-import { truncateBody } from '../truncate.ts';
+import { decodeReply } from '../reply.ts';
 
 const PullSchema = z.object({
   number: z.int(),

@@ -3,8 +3,9 @@ import { ReactionBodySchema, ReactionTargetSchema } from '../../../protocols/eff
 import type { EffectTarget } from '../../../protocols/effects.ts';
 import type { Marker } from '../../../protocols/marker.ts';
 import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects.ts';
+import { decodeInput, IdSchema, splitRepository } from '../../forge/rest.ts';
 import type { GitHub } from '../client.ts';
-import { decodeInput, decodeReply, IdSchema, splitRepository } from '../reply.ts';
+import { decodeReply } from '../reply.ts';
 
 const REACTIONS = {
   thread: 'POST /repos/{owner}/{repo}/issues/comments/{comment_id}/reactions',

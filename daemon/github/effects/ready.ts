@@ -3,9 +3,10 @@ import { ThreadTargetSchema } from '../../../protocols/effect-bodies.ts';
 import type { EffectTarget } from '../../../protocols/effects.ts';
 import type { Marker } from '../../../protocols/marker.ts';
 import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects.ts';
+import { decodeInput, toEffectRef, toPullParameters } from '../../forge/rest.ts';
 import type { GitHub } from '../client.ts';
 import { mutate } from '../graphql.ts';
-import { decodeInput, decodeReply, toEffectRef, toPullParameters } from '../reply.ts';
+import { decodeReply } from '../reply.ts';
 
 const PullSchema = z.object({
   node_id: z.string(),

@@ -2,9 +2,10 @@ import { DismissalBodySchema, ThreadTargetSchema } from '../../../protocols/effe
 import type { EffectTarget } from '../../../protocols/effects.ts';
 import type { Marker } from '../../../protocols/marker.ts';
 import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects.ts';
+import { decodeInput, ifFound, toPullParameters } from '../../forge/rest.ts';
 import type { OwnParts } from '../own-login.ts';
 import { ReviewSchema } from '../own-reviews.ts';
-import { decodeInput, decodeReply, ifFound, toPullParameters } from '../reply.ts';
+import { decodeReply } from '../reply.ts';
 
 const REVIEW_PATH = '/repos/{owner}/{repo}/pulls/{pull_number}/reviews/{review_id}';
 

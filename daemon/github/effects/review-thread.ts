@@ -2,9 +2,9 @@ import { ThreadBodySchema, ThreadTargetSchema } from '../../../protocols/effect-
 import type { EffectTarget } from '../../../protocols/effects.ts';
 import type { Marker } from '../../../protocols/marker.ts';
 import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects.ts';
+import { decodeInput, ifFound, splitRepository } from '../../forge/rest.ts';
 import { mutate } from '../graphql.ts';
 import type { OwnParts } from '../own-login.ts';
-import { decodeInput, ifFound, splitRepository } from '../reply.ts';
 
 /**
  * Resolves a review thread. Resolving it again has no effect, and a deleted thread is ignored.

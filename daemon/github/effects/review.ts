@@ -5,11 +5,12 @@ import type { EffectKey, EffectRef, EffectTarget } from '../../../protocols/effe
 import { hasCode, MeshError } from '../../../protocols/errors.ts';
 import { type Marker, withMarker, withRemarkMarker } from '../../../protocols/marker.ts';
 import type { ConvergingAdapter } from '../../../roles/ports/effects.ts';
+import { decodeInput, ifFound, toEffectRef, toPullParameters } from '../../forge/rest.ts';
+import { truncateBody } from '../../forge/truncate.ts';
 import type { OwnParts } from '../own-login.ts';
 import { type GitHubReview, getReviewEffectKey, isPending, listOwnReviews, ReviewSchema } from '../own-reviews.ts';
-import { decodeInput, decodeReply, ifFound, toEffectRef, toPullParameters } from '../reply.ts';
+import { decodeReply } from '../reply.ts';
 import { retractReview } from '../retract-review.ts';
-import { truncateBody } from '../truncate.ts';
 
 export interface ReviewEffectOptions {
   /** Whether reviews may approve and request changes. If false, they only comment, whatever the verdict. */

@@ -3,9 +3,10 @@ import { SubIssueBodySchema, ThreadTargetSchema } from '../../../protocols/effec
 import type { EffectTarget } from '../../../protocols/effects.ts';
 import type { Marker } from '../../../protocols/marker.ts';
 import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects.ts';
+import { decodeInput, IdSchema, toIssueParameters } from '../../forge/rest.ts';
 import type { GitHub } from '../client.ts';
 import { fetchAllPages } from '../pages.ts';
-import { decodeInput, decodeReply, IdSchema, toIssueParameters } from '../reply.ts';
+import { decodeReply } from '../reply.ts';
 
 const GET = 'GET /repos/{owner}/{repo}/issues/{issue_number}';
 const SUB_ISSUES_PATH = '/repos/{owner}/{repo}/issues/{issue_number}/sub_issues';

@@ -3,11 +3,13 @@ import { ReplyTargetSchema } from '../../../protocols/effect-bodies.ts';
 import type { EffectKey, EffectRef, EffectTarget } from '../../../protocols/effects.ts';
 import { type Marker, parseEffectKey, withMarker } from '../../../protocols/marker.ts';
 import type { ConvergingAdapter } from '../../../roles/ports/effects.ts';
-import { isSameLogin, type OwnParts } from '../own-login.ts';
+import { CommentSchema } from '../../forge/effects/comment.ts';
+import { isSameLogin } from '../../forge/own-account.ts';
+import { byId, decodeInput, ifFound, splitRepository, toEffectRef, toPullParameters } from '../../forge/rest.ts';
+import { truncateBody } from '../../forge/truncate.ts';
+import type { OwnParts } from '../own-login.ts';
 import { fetchAllPages } from '../pages.ts';
-import { byId, decodeInput, decodeReply, ifFound, splitRepository, toEffectRef, toPullParameters } from '../reply.ts';
-import { truncateBody } from '../truncate.ts';
-import { CommentSchema } from './comment.ts';
+import { decodeReply } from '../reply.ts';
 
 const LIST = 'GET /repos/{owner}/{repo}/pulls/{pull_number}/comments';
 const CREATE = 'POST /repos/{owner}/{repo}/pulls/{pull_number}/comments/{comment_id}/replies';

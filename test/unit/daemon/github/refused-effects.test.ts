@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { Secret } from '../../../../daemon/config/secret.ts';
+import { CheckStatusEffect } from '../../../../daemon/forge/effects/check-status.ts';
+import { StatusEffect } from '../../../../daemon/forge/effects/status.ts';
 import { BranchEffect } from '../../../../daemon/github/effects/branch.ts';
-import { CheckStatusEffect } from '../../../../daemon/github/effects/check-status.ts';
 import { MergeEffect } from '../../../../daemon/github/effects/merge.ts';
 import { PullRequestEffect } from '../../../../daemon/github/effects/pull-request.ts';
 import { ReviewEffect } from '../../../../daemon/github/effects/review.ts';
-import { StatusEffect } from '../../../../daemon/github/effects/status.ts';
+import { toOwnAccount } from '../../../../daemon/github/own-login.ts';
 import { hasCode, MeshError } from '../../../../protocols/errors.ts';
 import { keyNumber } from '../../../contract/converging.suite.ts';
 import { githubClient } from '../../../support/emulated-github.ts';
@@ -70,8 +71,13 @@ test('github / statuses / removes characters that GitHub refuses in descriptions
   const at = { repository, sha: SHA };
   const title = 'high: 🔐 a token in the log ✓ 👩‍💻';
   const check = { name: 'security', conclusion: 'failure', title, summary: '' };
-  await new CheckStatusEffect({ site: 'https://github.com' }, parts).write(at, MARKER, check, SIGNAL);
-  await new StatusEffect(parts).create(at, MARKER, { context: 'c', state: 'success', description: title }, SIGNAL);
+  await new CheckStatusEffect({ site: 'https://github.com' }, toOwnAccount(parts)).write(at, MARKER, check, SIGNAL);
+  await new StatusEffect(toOwnAccount(parts)).create(
+    at,
+    MARKER,
+    { context: 'c', state: 'success', description: title },
+    SIGNAL,
+  );
   const said = 'high: a token in the log ✓';
   assert.deepEqual(
     written().map(({ description }) => description),

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { CheckStatusEffect } from '../../../../daemon/forge/effects/check-status.ts';
 import type { GitHub } from '../../../../daemon/github/client.ts';
 import { createGitHubEffects } from '../../../../daemon/github/effects/adapters.ts';
 import { CheckRunEffect } from '../../../../daemon/github/effects/check-run.ts';
-import { CheckStatusEffect } from '../../../../daemon/github/effects/check-status.ts';
 import { EFFECT_CLASSES } from '../../../../roles/ports/effects.ts';
 import { configOf, faultOf } from '../config/loading.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { BoundedCache } from '../../../../daemon/github/bounded-cache.ts';
+import { BoundedCache } from '../../../../daemon/forge/bounded-cache.ts';
 
 test('github / bounded cache / forgets what was used least recently, and nothing for a value that cannot fit', () => {
   const cache = new BoundedCache<string>(25_000);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { truncateBody, truncateCheckSummary } from '../../../../daemon/github/truncate.ts';
+import { truncateBody, truncateCheckSummary } from '../../../../daemon/forge/truncate.ts';
 
 const LONG = 'code\n'.repeat(20_000);
 

@@ -3,18 +3,25 @@ import { CommitTargetSchema, StatusBodySchema } from '../../../protocols/effect-
 import type { EffectTarget } from '../../../protocols/effects.ts';
 import type { Marker } from '../../../protocols/marker.ts';
 import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects.ts';
-import { isSameLogin, type OwnParts } from '../own-login.ts';
-import { fetchAllPages } from '../pages.ts';
-import { decodeInput, decodeReply, IdSchema, splitRepository } from '../reply.ts';
+import type { OwnAccount } from '../own-account.ts';
+import { isSameLogin } from '../own-account.ts';
+import { byId, decodeInput, IdSchema, splitRepository } from '../rest.ts';
 
-export const StatusSchema = z.object({
+const StatusFieldsSchema = z.object({
   id: IdSchema,
   context: z.string(),
-  state: z.string(),
   description: z.string().nullish(),
   target_url: z.string().nullish(),
   creator: z.object({ login: z.string() }).nullish(),
 });
+export const StatusSchema = z.union([
+  StatusFieldsSchema.extend({ state: z.string() }),
+  // Gitea takes `state` and returns `status`.
+  StatusFieldsSchema.extend({ status: z.string() }).transform(({ status, ...fields }) => ({
+    ...fields,
+    state: status,
+  })),
+]);
 
 export const LIST_STATUSES = 'GET /repos/{owner}/{repo}/commits/{ref}/statuses';
 export const CREATE_STATUS = 'POST /repos/{owner}/{repo}/statuses/{sha}';
@@ -27,9 +34,9 @@ const MAX_DESCRIPTION_CHARS = 140;
  */
 export class StatusEffect implements ExactAdapter {
   readonly class = 'exact';
-  readonly #parts: OwnParts;
+  readonly #parts: OwnAccount;
 
-  constructor(parts: OwnParts) {
+  constructor(parts: OwnAccount) {
     this.#parts = parts;
   }
 
@@ -39,20 +46,14 @@ export class StatusEffect implements ExactAdapter {
     const repoRef = splitRepository(repository);
     const description = truncateDescription(fields.description);
     const pages = { route: LIST_STATUSES, parameters: { ...repoRef, ref: sha }, schema: StatusSchema, limit: 1_000 };
-    // GitHub lists the newest first.
-    const latest = (await fetchAllPages(this.#parts.github, pages, signal)).items.find(
-      (each) => each.context === context,
-    );
+    const { items } = await this.#parts.api.fetchAll(pages, signal);
+    const latest = items.toSorted(byId).findLast((each) => each.context === context);
     const isSame = latest?.state === state && latest.description === description;
     if (isSame && isSameLogin(latest.creator?.login, await this.#parts.self())) {
       return { outcome: 'exists', ref: { id: String(latest.id) } };
     }
     const parameters = { ...repoRef, sha, context, state, description, ...(url !== undefined && { target_url: url }) };
-    const { id } = decodeReply(
-      StatusSchema,
-      await this.#parts.github.request(CREATE_STATUS, parameters, signal),
-      CREATE_STATUS,
-    );
+    const { id } = await this.#parts.api.fetchOne(CREATE_STATUS, parameters, StatusSchema, signal);
     return { outcome: 'created', ref: { id: String(id) } };
   }
 }

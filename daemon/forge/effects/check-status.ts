@@ -1,10 +1,11 @@
 import { CheckBodySchema, CommitTargetSchema } from '../../../protocols/effect-bodies.ts';
 import type { EffectKey, EffectRef, EffectTarget } from '../../../protocols/effects.ts';
 import type { Marker } from '../../../protocols/marker.ts';
+import { withoutHost } from '../../../protocols/repository-name.ts';
 import type { ConvergingAdapter } from '../../../roles/ports/effects.ts';
-import { isSameLogin, type OwnParts } from '../own-login.ts';
-import { fetchAllPages } from '../pages.ts';
-import { byId, decodeInput, decodeReply, splitRepository } from '../reply.ts';
+import type { OwnAccount } from '../own-account.ts';
+import { isSameLogin } from '../own-account.ts';
+import { byId, decodeInput, splitRepository } from '../rest.ts';
 import { CREATE_STATUS, LIST_STATUSES, StatusSchema, truncateDescription } from './status.ts';
 
 export interface CheckStatusOptions {
@@ -13,7 +14,7 @@ export interface CheckStatusOptions {
 }
 
 /**
- * Replaces check runs where only a token is configured, because GitHub lets only Apps write them. Creates a commit
+ * Replaces check runs where there are none: Gitea lacks them, and GitHub lets only Apps write them. Creates a commit
  * status of the same name, with the key in the fragment of its URL, which browsers do not send to servers. Statuses
  * cannot be deleted, which is no problem: only the latest of a context is shown.
  * https://docs.github.com/rest/commits/statuses
@@ -21,9 +22,9 @@ export interface CheckStatusOptions {
 export class CheckStatusEffect implements ConvergingAdapter {
   readonly class = 'converging';
   readonly #options: CheckStatusOptions;
-  readonly #parts: OwnParts;
+  readonly #parts: OwnAccount;
 
-  constructor(options: CheckStatusOptions, parts: OwnParts) {
+  constructor(options: CheckStatusOptions, parts: OwnAccount) {
     this.#options = options;
     this.#parts = parts;
   }
@@ -42,21 +43,17 @@ export class CheckStatusEffect implements ConvergingAdapter {
     const { repository, sha } = decodeTarget(target);
     const parameters = { ...splitRepository(repository), ref: sha };
     const pages = { route: LIST_STATUSES, parameters, schema: StatusSchema };
-    return (await fetchAllPages(this.#parts.github, pages, signal)).items.toSorted(byId);
+    return (await this.#parts.api.fetchAll(pages, signal)).items.toSorted(byId);
   }
 
   async write(target: EffectTarget, { key }: Marker, body: unknown, signal: AbortSignal): Promise<EffectRef> {
     const { repository, sha } = decodeTarget(target);
     const { name, url } = decodeInput('check-run', CheckBodySchema, body);
-    const page = new URL(url ?? `${this.#options.site}/${repository}/commit/${sha}`);
+    const page = new URL(url ?? `${this.#options.site}/${withoutHost(repository)}/commit/${sha}`);
     page.hash = key;
     const status = { sha, context: name, target_url: page.href, ...buildStatusFields(body) };
-    const reply = await this.#parts.github.request(
-      CREATE_STATUS,
-      { ...splitRepository(repository), ...status },
-      signal,
-    );
-    return { id: String(decodeReply(StatusSchema, reply, CREATE_STATUS).id) };
+    const parameters = { ...splitRepository(repository), ...status };
+    return { id: String((await this.#parts.api.fetchOne(CREATE_STATUS, parameters, StatusSchema, signal)).id) };
   }
 
   /** Creates another status, unless the latest one of the context, whoever wrote it, is identical. */

@@ -3,10 +3,10 @@ import { ThreadTargetSchema } from '../../../protocols/effect-bodies.ts';
 import type { EffectKey, EffectRef, EffectTarget } from '../../../protocols/effects.ts';
 import { type Marker, parseEffectKey, withMarker } from '../../../protocols/marker.ts';
 import type { ConvergingAdapter } from '../../../roles/ports/effects.ts';
-import type { GitHubParameters } from '../client.ts';
-import { isSameLogin, type OwnParts } from '../own-login.ts';
-import { fetchAllPages } from '../pages.ts';
-import { byId, decodeInput, decodeReply, IdSchema, ifFound, toEffectRef, toIssueParameters } from '../reply.ts';
+import type { OwnAccount } from '../own-account.ts';
+import { isSameLogin } from '../own-account.ts';
+import type { RestParameters } from '../rest.ts';
+import { byId, decodeInput, IdSchema, ifFound, toEffectRef, toIssueParameters } from '../rest.ts';
 import { truncateBody } from '../truncate.ts';
 
 export const CommentSchema = z.object({
@@ -29,9 +29,9 @@ const DELETE = 'DELETE /repos/{owner}/{repo}/issues/comments/{comment_id}';
  */
 export class CommentEffect implements ConvergingAdapter {
   readonly class = 'converging';
-  readonly #parts: OwnParts;
+  readonly #parts: OwnAccount;
 
-  constructor(parts: OwnParts) {
+  constructor(parts: OwnAccount) {
     this.#parts = parts;
   }
 
@@ -44,36 +44,35 @@ export class CommentEffect implements ConvergingAdapter {
   async write(target: EffectTarget, marker: Marker, body: unknown, signal: AbortSignal): Promise<EffectRef> {
     const { since: _since, ...issue } = decodeTarget(target);
     const text = withMarker(truncateBody(decodeInput('comment', z.string(), body)), marker);
-    const reply = await this.#parts.github.request(CREATE, { ...issue, body: text }, signal);
-    return toEffectRef(decodeReply(CommentSchema, reply, CREATE));
+    return toEffectRef(await this.#parts.api.fetchOne(CREATE, { ...issue, body: text }, CommentSchema, signal));
   }
 
   async remove(target: EffectTarget, id: string, signal: AbortSignal): Promise<void> {
     const { owner, repo } = decodeTarget(target);
-    await ifFound(this.#parts.github.request(DELETE, { owner, repo, comment_id: id }, signal));
+    await ifFound(this.#parts.api.request(DELETE, { owner, repo, comment_id: id }, signal));
   }
 
-  /** Does not edit a comment that already has the text, because GitHub notifies all webhooks of an edit. */
+  /** Does not edit a comment that already has the text, because the forge notifies all webhooks of an edit. */
   async rewrite(target: EffectTarget, id: string, marker: Marker, body: unknown, signal: AbortSignal): Promise<void> {
     const { owner, repo } = decodeTarget(target);
-    const { github } = this.#parts;
+    const { api } = this.#parts;
     const text = withMarker(truncateBody(decodeInput('comment', z.string(), body)), marker);
     const parameters = { owner, repo, comment_id: id };
-    const current = await ifFound(github.request(GET, parameters, signal));
-    if (current === undefined || decodeReply(CommentSchema, current, GET).body === text) return;
-    await github.request(UPDATE, { ...parameters, body: text }, signal);
+    const current = await ifFound(api.fetchOne(GET, parameters, CommentSchema, signal));
+    if (current === undefined || current.body === text) return;
+    await api.request(UPDATE, { ...parameters, body: text }, signal);
   }
 }
 
 /** Returns our own comments with a key, lowest id first. */
 export async function listOwnComments(
-  { github, self }: OwnParts,
-  parameters: GitHubParameters,
+  { api, self }: OwnAccount,
+  parameters: RestParameters,
   key: EffectKey,
   signal: AbortSignal,
 ): Promise<readonly z.infer<typeof CommentSchema>[]> {
   const login = await self();
-  const { items } = await fetchAllPages(github, { route: LIST, parameters, schema: CommentSchema }, signal);
+  const { items } = await api.fetchAll({ route: LIST, parameters, schema: CommentSchema }, signal);
   return items
     .filter(({ body, user }) => parseEffectKey(body ?? '') === key && isSameLogin(user?.login, login))
     .sort(byId);

@@ -3,9 +3,9 @@ import { IssueBodySchema, IssueTargetSchema } from '../../../protocols/effect-bo
 import type { EffectKey, EffectRef, EffectTarget } from '../../../protocols/effects.ts';
 import { type Marker, parseEffectKey, withMarker } from '../../../protocols/marker.ts';
 import type { ConvergingAdapter } from '../../../roles/ports/effects.ts';
-import { isSameLogin, type OwnParts } from '../own-login.ts';
-import { fetchAllPages } from '../pages.ts';
-import { decodeInput, decodeReply, ifFound, splitRepository, toEffectRef } from '../reply.ts';
+import type { OwnAccount } from '../own-account.ts';
+import { isSameLogin } from '../own-account.ts';
+import { decodeInput, ifFound, splitRepository, toEffectRef } from '../rest.ts';
 
 const IssueSchema = z.object({
   number: z.int(),
@@ -24,9 +24,9 @@ const UPDATE = 'PATCH /repos/{owner}/{repo}/issues/{issue_number}';
  */
 export class IssueEffect implements ConvergingAdapter {
   readonly class = 'converging';
-  readonly #parts: OwnParts;
+  readonly #parts: OwnAccount;
 
-  constructor(parts: OwnParts) {
+  constructor(parts: OwnAccount) {
     this.#parts = parts;
   }
 
@@ -34,7 +34,7 @@ export class IssueEffect implements ConvergingAdapter {
     const { since, ...repository } = decodeTarget(target);
     const login = await this.#parts.self();
     const parameters = { ...repository, since, state: 'all' };
-    const { items } = await fetchAllPages(this.#parts.github, { route: LIST, parameters, schema: IssueSchema }, signal);
+    const { items } = await this.#parts.api.fetchAll({ route: LIST, parameters, schema: IssueSchema }, signal);
     const own = items.filter(({ body, user }) => parseEffectKey(body ?? '') === key && isSameLogin(user?.login, login));
     // A new issue shifts the pages, which then list one twice.
     const byNumber = new Map(own.map((issue) => [issue.number, issue]));
@@ -45,14 +45,14 @@ export class IssueEffect implements ConvergingAdapter {
     const { owner, repo } = decodeTarget(target);
     const { title, text } = decodeInput('issue', IssueBodySchema, body);
     const issue = { owner, repo, title, body: withMarker(text, marker) };
-    return toIssueRef(decodeReply(IssueSchema, await this.#parts.github.request(CREATE, issue, signal), CREATE));
+    return toIssueRef(await this.#parts.api.fetchOne(CREATE, issue, IssueSchema, signal));
   }
 
   /** Only administrators can delete an issue, so a duplicate is closed and loses its marker. */
   async remove(target: EffectTarget, id: string, signal: AbortSignal): Promise<void> {
     const { owner, repo } = decodeTarget(target);
     const change = { state: 'closed', state_reason: 'not_planned', body: 'This issue was opened twice.' };
-    await ifFound(this.#parts.github.request(UPDATE, { owner, repo, issue_number: id, ...change }, signal));
+    await ifFound(this.#parts.api.request(UPDATE, { owner, repo, issue_number: id, ...change }, signal));
   }
 }
 

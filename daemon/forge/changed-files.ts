@@ -1,0 +1,14 @@
+import type { ChangedFile, Comparison } from '../../roles/ports/forge.ts';
+
+const BINARY_NAME =
+  /\.(a?png|jpe?g|gif|webp|avif|heic|bmp|tiff?|ico|icns|psd|pdf|docx?|xlsx?|pptx?|od[pst]|woff2?|[ot]tf|eot|mp[34]|m4[av]|wav|ogg|flac|mov|avi|webm|mkv|zip|t?gz|bz2|xz|zst|7z|rar|tar|[jw]ar|whl|apk|class|pyc|wasm|exe|dll|so|dylib|bin|lockb|sqlite3?|parquet|onnx|gguf|safetensors)$/i;
+
+export function hasBinaryName({ path }: Pick<ChangedFile, 'path'>): boolean {
+  return BINARY_NAME.test(path);
+}
+
+/** Returns about how many bytes a comparison takes in a cache. */
+export function estimateSize({ files, commits }: Comparison): number {
+  const texts = [...files.items.map(({ path, patch = '' }) => path + patch), ...commits.items.map((c) => c.message)];
+  return texts.reduce((sum, text) => sum + text.length + 200, 0);
+}

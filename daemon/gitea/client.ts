@@ -1,0 +1,184 @@
+import { setTimeout as wait } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
+import * as z from 'zod';
+import { errorMessage, hasCode, MeshError } from '../../protocols/errors.ts';
+import type { Listing } from '../../roles/ports/forge.ts';
+import type { Secret } from '../config/secret.ts';
+import { limitJobLogs } from '../forge/job-log-limit.ts';
+import { formatRequest, type PaginationOptions, type RestApi, type RestParameters } from '../forge/rest.ts';
+import { createGiteaAddresses } from './addresses.ts';
+import { ifVisible, toConnectionError, toGiteaError } from './gitea-error.ts';
+import { UserSchema } from './shapes.ts';
+
+export interface GiteaOptions {
+  /** Web address of the server. */
+  readonly url: string;
+  /** Absent: only what is public can be read. */
+  readonly token?: Secret | undefined;
+  /** Timeout of one attempt. Milliseconds, default 60 000: Gitea runs git while it answers. */
+  readonly timeoutMs?: number;
+  /** Base delay of the retry backoff. Milliseconds, default 1 000. */
+  readonly retryBaseMs?: number;
+}
+
+export interface GiteaReply {
+  readonly status: number;
+  readonly headers: Headers;
+  /** Decoded JSON, or text. */
+  readonly data: unknown;
+}
+
+/** Gitea sends files of up to 10 MiB in Base64, and all comments of an issue at once. */
+const MAX_REPLY_BYTES = 32 * 2 ** 20;
+const MAX_PAGE_SIZE = 100;
+const MAX_PAGES = 1_000;
+/** Delays before a failed read is retried, in multiples of `retryBaseMs`. */
+const BACKOFF_FACTORS = [1, 4];
+const SettingsSchema = z.object({ max_response_items: z.int().positive() });
+
+/** The REST API of Gitea and Forgejo, which each server describes at `/api/swagger`. */
+export class GiteaClient implements RestApi {
+  readonly #options: GiteaOptions;
+  readonly #apiUrl: string;
+  readonly #version: string;
+  /** By the state of the token, which is replaced with it: a new token may be another account's. */
+  readonly #logins = new WeakMap<object, string>();
+  #pageSize: number | undefined;
+
+  constructor(options: GiteaOptions, { version }: { readonly version: string }) {
+    this.#options = options;
+    this.#apiUrl = createGiteaAddresses(options.url).apiUrl;
+    this.#version = version;
+  }
+
+  get isAnonymous(): boolean {
+    return this.#options.token === undefined;
+  }
+
+  async ownLogin(): Promise<string> {
+    const key = this.#options.token?.state ?? {};
+    const login = this.#logins.get(key) ?? (await this.fetchOne('GET /user', {}, UserSchema)).login;
+    this.#logins.set(key, login);
+    return login;
+  }
+
+  /** Reads are retried after 5xx and broken connections. Writes never are, because they may have been applied. */
+  async request(route: string, parameters: RestParameters = {}, signal?: AbortSignal): Promise<GiteaReply> {
+    for (const factor of route.startsWith('GET ') ? BACKOFF_FACTORS : []) {
+      try {
+        return await this.#attempt(route, parameters, signal);
+      } catch (error) {
+        if (!hasCode(error, 'gitea-unavailable') || signal?.aborted) throw error;
+        await wait(factor * (this.#options.retryBaseMs ?? 1_000), undefined, { signal });
+      }
+    }
+    return this.#attempt(route, parameters, signal);
+  }
+
+  async fetchOne<T>(route: string, parameters: RestParameters, schema: z.ZodType<T>, signal?: AbortSignal): Promise<T> {
+    return decode(schema, (await this.request(route, parameters, signal)).data, route);
+  }
+
+  /**
+   * Gitea caps the size of a page in silence, and drops hidden items after it has cut the page. Some lists ignore
+   * paging, and some count only their page. So neither a short page nor the total alone proves the end.
+   */
+  async fetchAll<T>(options: PaginationOptions<T>, signal?: AbortSignal): Promise<Listing<T>> {
+    const { route, parameters, schema, limit = Number.POSITIVE_INFINITY, listField } = options;
+    const size = Math.min(await this.#fetchPageSize(signal), limit);
+    const list = z.array(schema).nullable();
+    const items: T[] = [];
+    for (let page = 1; page <= MAX_PAGES; page++) {
+      const { data, headers } = await this.request(route, { ...parameters, limit: size, page }, signal);
+      const listed = listField === undefined ? data : decode(z.looseObject({}), data, route)[listField];
+      const pageItems = decode(list, listed, route) ?? [];
+      if (pageItems.length > size) return { items: pageItems, cut: false };
+      if (items.length > 0 && isDeepStrictEqual(pageItems, items)) return { items, cut: false };
+      items.push(...pageItems);
+      if (pageItems.length < size && page * size >= Number(headers.get('x-total-count'))) return { items, cut: false };
+      if (items.length >= limit) return { items, cut: true };
+    }
+    throw new MeshError('gitea-nonsense', { request: route, problem: `it has more than ${MAX_PAGES} pages` });
+  }
+
+  /** Whether a read succeeds without a token. */
+  async isPublic(route: string, parameters: RestParameters, signal: AbortSignal): Promise<boolean> {
+    const anonymous = new GiteaClient({ ...this.#options, token: undefined }, { version: this.#version });
+    try {
+      // A sign-in page is text.
+      return typeof (await ifVisible(anonymous.request(route, parameters, signal)))?.data === 'object';
+    } catch (error) {
+      if (hasCode(error, 'gitea-unauthorized')) return false;
+      throw error;
+    }
+  }
+
+  async #fetchPageSize(signal?: AbortSignal): Promise<number> {
+    this.#pageSize ??= (await this.fetchOne('GET /settings/api', {}, SettingsSchema, signal)).max_response_items;
+    return Math.min(this.#pageSize, MAX_PAGE_SIZE);
+  }
+
+  async #attempt(route: string, parameters: RestParameters, signal?: AbortSignal): Promise<GiteaReply> {
+    const { token, timeoutMs = 60_000 } = this.#options;
+    const request = formatRequest(route, parameters);
+    const key = token?.state ?? {};
+    const { path, ...init } = buildRequest(route, parameters);
+    const headers = {
+      'content-type': 'application/json',
+      'user-agent': `mindmesh/${this.#version}`,
+      ...(token && { authorization: `token ${token.reveal()}` }),
+    };
+    const deadline = AbortSignal.any([AbortSignal.timeout(timeoutMs), ...(signal ? [signal] : [])]);
+    try {
+      const response = await limitJobLogs(fetch)(`${this.#apiUrl}${path}`, { ...init, headers, signal: deadline });
+      const data = await readBody(response, request);
+      if (!response.ok) throw toGiteaError(response, data, request);
+      key.refusal = undefined;
+      return { status: response.status, headers: response.headers, data };
+    } catch (error) {
+      if (hasCode(error, 'gitea-unauthorized')) key.refusal = String(error.facts.problem);
+      throw error instanceof MeshError ? error : toConnectionError(error, request);
+    }
+  }
+}
+
+function buildRequest(route: string, parameters: RestParameters): RequestInit & { readonly path: string } {
+  const [method = '', template = ''] = route.split(' ');
+  const path = template.replaceAll(/\{(\w+)\}/g, (_, name: string) => encodeURIComponent(String(parameters[name])));
+  // A URL would resolve these to another route.
+  if (/\/\.\.?(\/|$)/.test(path)) {
+    throw new MeshError('gitea-not-found', { request: `${method} ${path}`, problem: '. and .. are no names' });
+  }
+  const rest = Object.entries(parameters).filter(
+    ([name, value]) => value !== undefined && !template.includes(`{${name}}`),
+  );
+  // A redirect may turn a write into a GET, which would succeed and write nothing.
+  if (method !== 'GET') return { method, path, body: JSON.stringify(Object.fromEntries(rest)), redirect: 'manual' };
+  const query = new URLSearchParams(rest.map(([name, value]): [string, string] => [name, String(value)]));
+  return { method, path: query.size === 0 ? path : `${path}?${query}` };
+}
+
+async function readBody(response: Response, request: string): Promise<unknown> {
+  const chunks: Uint8Array[] = [];
+  let bytes = 0;
+  for await (const chunk of response.body ?? []) {
+    bytes += chunk.length;
+    if (bytes > MAX_REPLY_BYTES) {
+      throw new MeshError('gitea-nonsense', { request, problem: `it has more than ${MAX_REPLY_BYTES} bytes` });
+    }
+    chunks.push(chunk);
+  }
+  const text = Buffer.concat(chunks).toString();
+  try {
+    return text !== '' && response.headers.get('content-type')?.includes('json') ? JSON.parse(text) : text;
+  } catch (error) {
+    if (!response.ok) return text;
+    throw new MeshError('gitea-nonsense', { request, problem: errorMessage(error) });
+  }
+}
+
+function decode<T>(schema: z.ZodType<T>, data: unknown, request: string): T {
+  const parsed = schema.safeParse(data);
+  if (parsed.success) return parsed.data;
+  throw new MeshError('gitea-nonsense', { request, problem: z.prettifyError(parsed.error) });
+}

@@ -1,0 +1,37 @@
+import * as z from 'zod';
+import { errorMessage, hasCategory, MeshError } from '../../protocols/errors.ts';
+import { truncateMessage } from '../forge/rest.ts';
+
+const MessageSchema = z.object({ message: z.string().min(1) });
+const DEFAULT_WAIT_SECONDS = 60;
+const MAX_WAIT_SECONDS = 3_600;
+
+/** @param request the request that failed, e.g. `GET /repos/acme/app` */
+export function toGiteaError({ status, statusText, headers }: Response, data: unknown, request: string): MeshError {
+  const problem = truncateMessage(MessageSchema.safeParse(data).data?.message ?? statusText);
+  if (status === 401) return new MeshError('gitea-unauthorized', { request, problem });
+  // 423: the repository is archived.
+  if (status === 403 || status === 423) return new MeshError('gitea-forbidden', { request, problem });
+  if (status === 404) return new MeshError('gitea-not-found', { request, problem });
+  if (status >= 500) return new MeshError('gitea-unavailable', { request, problem: `${status} ${problem}` });
+  if (status !== 429) return new MeshError('gitea-refused', { request, status, problem });
+  const seconds = Math.min(Number(headers.get('retry-after')) || DEFAULT_WAIT_SECONDS, MAX_WAIT_SECONDS);
+  return new MeshError('gitea-rate-limited', { request, seconds }, { retryAt: Date.now() + seconds * 1_000 });
+}
+
+/** `fetch` names the reason only in the cause of its error. */
+export function toConnectionError(error: unknown, request: string): MeshError {
+  const reason = error instanceof Error && error.cause !== undefined ? errorMessage(error.cause) : '';
+  const problem = truncateMessage(reason || errorMessage(error));
+  return new MeshError('gitea-unavailable', { request, problem }, { cause: error });
+}
+
+/** Returns undefined if the object does not exist, or our account may not see it. */
+export async function ifVisible<T>(request: Promise<T>): Promise<T | undefined> {
+  try {
+    return await request;
+  } catch (error) {
+    if (hasCategory(error, 'not-found') || hasCategory(error, 'forbidden')) return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,141 @@
+import * as z from 'zod';
+import { hasCode } from '../../protocols/errors.ts';
+import type { Association } from '../../protocols/event.ts';
+import type { Permission } from '../../protocols/permission.ts';
+import type { Runtime } from '../../roles/ports/runtime.ts';
+import { BoundedCache } from '../forge/bounded-cache.ts';
+import { isSameLogin } from '../forge/own-account.ts';
+import { ifFound, type RestParameters, splitRepository } from '../forge/rest.ts';
+import type { GiteaClient } from './client.ts';
+import { ifVisible } from './gitea-error.ts';
+import { REPOSITORY_PATH } from './pulls.ts';
+import { RepositorySchema, UserSchema } from './shapes.ts';
+
+interface Account {
+  readonly repository: string;
+  readonly login: string;
+}
+
+interface PermissionsParts {
+  readonly api: GiteaClient;
+  readonly runtime: Pick<Runtime, 'monotonic' | 'log'>;
+}
+
+const PermissionSchema = z.object({ permission: z.string() });
+const OwnershipSchema = z.object({ is_owner: z.boolean() });
+const TeamSchema = z.object({
+  id: z.int(),
+  permission: z.string(),
+  units_map: z.record(z.string(), z.string()).nullish(),
+});
+type Team = z.infer<typeof TeamSchema>;
+
+const WRITING_MODES: Readonly<Record<string, 'admin' | 'write'>> = { owner: 'admin', admin: 'admin', write: 'write' };
+const ASSOCIATION_TTL_MS = 60_000;
+const CACHE_BYTES = 2 ** 20;
+
+/**
+ * Finds out who may write to a repository. Gitea tells that only to its administrators, and even to them reports
+ * `read` for a team that may write code. So the answer is deduced from what is visible; in doubt it is `read`.
+ */
+export class GiteaPermissions {
+  readonly #parts: PermissionsParts;
+  readonly #associations = new BoundedCache<{ readonly value: Association; readonly at: number }>(CACHE_BYTES);
+
+  constructor(parts: PermissionsParts) {
+    this.#parts = parts;
+  }
+
+  /** Never cached: it decides who has a say. */
+  async permission(account: Account, signal: AbortSignal): Promise<Permission | undefined> {
+    const { api } = this.#parts;
+    const place = splitRepository(account.repository);
+    const user = { username: account.login };
+    const repository = await ifFound(api.fetchOne(`GET ${REPOSITORY_PATH}`, place, RepositorySchema, signal));
+    if (repository === undefined || api.isAnonymous) return undefined;
+    if (isSameLogin(account.login, repository.owner.login)) return 'admin';
+    const route = `GET ${REPOSITORY_PATH}/collaborators/{username}/permission`;
+    const reported = await ifVisible(api.fetchOne(route, { ...place, ...user }, PermissionSchema, signal));
+    const writing = WRITING_MODES[reported?.permission ?? ''] ?? (await this.#deduceWriting(account, signal));
+    if (writing !== undefined) return writing;
+    return !repository.private || (await this.#isListed('reviewers', account, signal)) ? 'read' : 'none';
+  }
+
+  /** Only those who may write have an association. */
+  async association(account: Account, signal: AbortSignal): Promise<Association> {
+    if (isSameLogin(account.login, splitRepository(account.repository).owner)) return 'OWNER';
+    const key = `${account.repository} ${account.login}`;
+    const now = this.#parts.runtime.monotonic();
+    const cached = this.#associations.get(key);
+    if (cached !== undefined && now - cached.at < ASSOCIATION_TTL_MS) return cached.value;
+    const permission = await this.permission(account, signal);
+    const value = permission === 'admin' || permission === 'write' ? 'COLLABORATOR' : 'NONE';
+    this.#associations.set(key, { value, at: now });
+    return value;
+  }
+
+  /** Issues can be assigned to those who may write, but also to members of teams that may only read. */
+  async #deduceWriting(account: Account, signal: AbortSignal): Promise<'admin' | 'write' | undefined> {
+    const { api, runtime } = this.#parts;
+    if (!(await this.#isListed('assignees', account, signal))) return undefined;
+    const teams = await this.#listTeams(account.repository, signal);
+    if (teams.length === 0) return 'write';
+    const member = { org: splitRepository(account.repository).owner, username: account.login };
+    const route = 'GET /users/{username}/orgs/{org}/permissions';
+    if ((await ifVisible(api.fetchOne(route, member, OwnershipSchema, signal)))?.is_owner) return 'admin';
+
+    const memberships: { readonly mode: 'admin' | 'write' | undefined; readonly isMember: boolean | undefined }[] = [];
+    for (const { id, permission, units_map: units } of teams) {
+      const mode = WRITING_MODES[permission] === 'admin' ? 'admin' : WRITING_MODES[units?.['repo.code'] ?? ''];
+      memberships.push({ mode, isMember: await this.#isInTeam(id, account.login, signal) });
+    }
+    const proven = memberships.flatMap(({ mode, isMember }) => (isMember && mode) || []);
+    if (proven.length > 0) return proven.includes('admin') ? 'admin' : 'write';
+    const mayBeReader = memberships.some(({ mode, isMember }) => mode === undefined && isMember !== false);
+    if (!mayBeReader || (await this.#isOutsider(member, signal))) return 'write';
+    if (memberships.every(({ isMember }) => isMember !== true)) {
+      const fix = 'add the account of gitea.token to the teams that may write';
+      runtime.log.warn({ ...account, fix }, 'Gitea hides whether this account may write, so it counts as a reader');
+    }
+    return undefined;
+  }
+
+  async #isListed(
+    list: 'assignees' | 'reviewers',
+    { repository, login }: Account,
+    signal: AbortSignal,
+  ): Promise<boolean> {
+    const route = `GET ${REPOSITORY_PATH}/${list}`;
+    const users = await ifVisible(
+      this.#parts.api.fetchOne(route, splitRepository(repository), z.array(UserSchema), signal),
+    );
+    return users?.some((user) => isSameLogin(user.login, login)) === true;
+  }
+
+  async #listTeams(repository: string, signal: AbortSignal): Promise<readonly Team[]> {
+    const route = `GET ${REPOSITORY_PATH}/teams`;
+    try {
+      return await this.#parts.api.fetchOne(route, splitRepository(repository), z.array(TeamSchema), signal);
+    } catch (error) {
+      // The repository belongs to a person.
+      if (hasCode(error, 'gitea-refused') && error.facts.status === 405) return [];
+      throw error;
+    }
+  }
+
+  /** Undefined unless our own account is in the team, or owns the organisation. */
+  async #isInTeam(id: number, login: string, signal: AbortSignal): Promise<boolean | undefined> {
+    const pages = { route: 'GET /teams/{id}/members', parameters: { id }, schema: UserSchema };
+    return (await ifVisible(this.#parts.api.fetchAll(pages, signal)))?.items.some((user) =>
+      isSameLogin(user.login, login),
+    );
+  }
+
+  /** Whether an account is known to be in no team at all. Only a member sees all members. */
+  async #isOutsider(member: RestParameters, signal: AbortSignal): Promise<boolean> {
+    const { api } = this.#parts;
+    const route = 'GET /orgs/{org}/members/{username}';
+    const own = await ifVisible(api.request(route, { ...member, username: await api.ownLogin() }, signal));
+    return own !== undefined && (await ifFound(api.request(route, member, signal))) === undefined;
+  }
+}

@@ -1,0 +1,47 @@
+import type { GitAuth, PlatformClient } from '../../roles/ports/platform.ts';
+import type { Config } from '../config/config.ts';
+import type { Secret } from '../config/secret.ts';
+import type { PlatformParts } from '../forge/platform-parts.ts';
+import { createGiteaAddresses } from './addresses.ts';
+import { GiteaClient, type GiteaOptions } from './client.ts';
+import { GiteaForge } from './forge.ts';
+import { UserSchema } from './shapes.ts';
+
+export interface GiteaPlatformOptions extends Pick<Config, 'effects'> {
+  readonly gitea: GiteaOptions;
+}
+
+export type GiteaPlatformParts = PlatformParts;
+
+/** A process has only one, so that a diff is fetched once and reviews are written in turn. */
+export function createPlatformClient(
+  { gitea }: GiteaPlatformOptions,
+  token: Secret,
+  parts: GiteaPlatformParts,
+): PlatformClient {
+  const { siteUrl } = createGiteaAddresses(gitea.url);
+  const api = new GiteaClient(gitea, parts);
+  const self = () => api.ownLogin();
+  const git: GitAuth = {
+    // Gitea accepts any user name with a token.
+    credentials: async () => ({ username: 'x-access-token', password: parts.learnSecret(token.reveal()) }),
+    // No token can be limited to one repository.
+    issueToken: async () => undefined,
+  };
+  const forge = new GiteaForge({ siteUrl }, { api, diffs: parts.createDiffs(siteUrl, git), runtime: parts.runtime });
+  return {
+    forge,
+    git,
+    // The API does not list deliveries.
+    webhooks: [],
+    ownLogin: self,
+    probe: async () => {
+      await api.fetchOne('GET /user', {}, UserSchema);
+    },
+    loadThreads: async () => {
+      const { GiteaReviewThreads } = await import('./review-threads.ts');
+      return new GiteaReviewThreads({ api, self });
+    },
+    loadEffects: async () => ({}),
+  };
+}

@@ -1,0 +1,68 @@
+import type { ForgeErrorEntry } from './entry.ts';
+
+export const GITEA_ERRORS = {
+  'gitea-unauthorized': {
+    forge: 'gitea',
+    category: 'unauthorized',
+    retryable: false,
+    http: 502,
+    text: 'Gitea rejected the token ({request}): {problem}',
+    fix: 'Check gitea.token: it may be deleted, or issued by a server other than gitea.url.',
+  },
+  'gitea-forbidden': {
+    forge: 'gitea',
+    category: 'forbidden',
+    retryable: false,
+    http: 502,
+    text: 'Gitea does not allow {request}: {problem}',
+    fix: 'Give the account write access to the repository, and its token the scopes write:repository, write:issue, read:user and read:organization.',
+  },
+  'gitea-not-found': {
+    forge: 'gitea',
+    category: 'not-found',
+    retryable: false,
+    http: 502,
+    text: 'Gitea answered 404 to {request}: {problem}',
+    fix: 'Check the name, and that the account of gitea.token has access: Gitea also answers 404 for private repositories.',
+  },
+  'gitea-head-gone': {
+    forge: 'gitea',
+    category: 'head-gone',
+    retryable: false,
+    http: 502,
+    text: 'the commit {sha} is no longer part of {repository}#{number}: its branch has moved',
+    fix: 'Nothing to do: the new head is reviewed automatically.',
+  },
+  'gitea-refused': {
+    forge: 'gitea',
+    category: 'refused',
+    retryable: false,
+    http: 502,
+    text: 'Gitea refused {request} with {status}: {problem}',
+    fix: 'Compare the request with /api/swagger of the server. After a redirect (3xx), correct gitea.url or the name of the repository.',
+  },
+  'gitea-rate-limited': {
+    forge: 'gitea',
+    category: 'rate-limited',
+    retryable: true,
+    http: 503,
+    text: 'a rate limit of the Gitea server blocks requests for {seconds} s ({request})',
+    fix: 'Wait: the request is retried. The limit is usually that of a proxy in front of Gitea.',
+  },
+  'gitea-unavailable': {
+    forge: 'gitea',
+    category: 'unavailable',
+    retryable: true,
+    http: 503,
+    text: 'Gitea is unavailable ({request}): {problem}',
+    fix: 'The request is retried. If the error persists, check gitea.url, the network and the log of the server.',
+  },
+  'gitea-nonsense': {
+    forge: 'gitea',
+    category: 'invalid-response',
+    retryable: true,
+    http: 502,
+    text: 'Gitea’s response to {request} has an unexpected format: {problem}',
+    fix: 'Check that gitea.url is the web address of the server, without /api/v1, and that no sign-in page is in front of it.',
+  },
+} as const satisfies Record<string, ForgeErrorEntry>;
