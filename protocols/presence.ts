@@ -34,6 +34,8 @@ export const NodeCardSchema = z.object({
    * older build.
    */
   asksGitHub: z.literal(true).optional(),
+  /** Hosts of the other forges for which it has credentials. Absent: it runs an older build, which knows only GitHub. */
+  forges: z.array(z.string()).optional(),
   /**
    * Kinds of effects that the node can write on pull requests for all generals. Absent: none, or its generals write for
    * themselves.

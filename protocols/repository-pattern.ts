@@ -1,3 +1,4 @@
+import { withoutHost } from './repository-name.ts';
 import { mapPattern, normalizePattern } from './settings/pattern.ts';
 
 /** The part before `owner/name` in a web or clone URL. */
@@ -23,9 +24,9 @@ export function readRepositoryPattern(text: string): string {
 const OWNER_AND_NAME = /^[\w.*?-]+\/[\w.*?-]+$/;
 const ANY_DEPTH = /^(?!\/)[\w.*?-]*\*\*[\w.*?-]*\/?[\w.*?-]*(?<!\/)$/;
 
-/** Whether a parsed pattern can match a repository on GitHub. */
+/** Whether a parsed pattern can match a repository of a forge. */
 export function isOwnerAndName(pattern: string): boolean {
-  return OWNER_AND_NAME.test(pattern) || ANY_DEPTH.test(pattern);
+  return OWNER_AND_NAME.test(withoutHost(pattern)) || ANY_DEPTH.test(pattern);
 }
 
 /** Whether it can match the repository of any event: scripts may name repositories that are not on GitHub. */

@@ -56,9 +56,7 @@ const paths = patternListSchema(
   findPathProblem,
 );
 const labels = patternListSchema(/^!?\s*[^,\s][^,]*$/, 'is not a label; write each on its own line');
-const authors = patternListSchema(/^!?\s*@?[\w*-]+(?:\[bot\])?$/, 'is not a GitHub login', (text) =>
-  text.replace(/^@/, ''),
-);
+const authors = patternListSchema(/^!?\s*@?[\w*.-]+(?:\[bot\])?$/, 'is not a login', (text) => text.replace(/^@/, ''));
 
 /** Ways to write that reviews never pause, or that there are none. */
 const NEVER = /^(?:off|no|never|false)$/i;

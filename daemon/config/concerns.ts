@@ -1,5 +1,6 @@
 import type { Concern } from '../../protocols/api/operator.ts';
 import { GENERALS, resolveGeneralName } from '../../protocols/generals.ts';
+import { toForgeHost, withoutHost } from '../../protocols/repository-name.ts';
 import { isOwnerAndName, readRepositoryPattern } from '../../protocols/repository-pattern.ts';
 import { findNearest } from '../../protocols/settings/nearest.ts';
 import type { Settings } from './config.ts';
@@ -17,6 +18,7 @@ export function findSettingsConcerns(settings: Settings, offered: readonly strin
     ...checkBudgetRepositories(settings),
     ...checkUnexpandedPaths(settings),
     ...checkTools(settings),
+    ...checkForgeHosts(settings),
   ];
 }
 
@@ -37,6 +39,25 @@ function checkBudgetRepositories({ model }: Settings): Concern[] {
   return Object.keys(model.budgets.repositories)
     .filter((name) => !isOwnerAndName(readRepositoryPattern(name)))
     .map((name) => warning(`model.budgets.repositories.${name} limits no repository at GitHub`, fix));
+}
+
+/** A name without a host is at GitHub, which is easily overlooked where there is only Gitea. */
+function checkForgeHosts({ gitea, github, ingest, approvals, runs, routes, model }: Settings): Concern[] {
+  const host = gitea.url && toForgeHost(gitea.url);
+  const hasGitHub = (github.app ?? github.token ?? ingest.github.secrets[0]) !== undefined;
+  const names = {
+    'approvals.always': approvals.always,
+    'approvals.autoMerge': approvals.autoMerge,
+    'model.budgets.repositories': Object.keys(model.budgets.repositories),
+    routes: routes.flatMap(({ match }) => match.repository ?? []),
+    runs: runs.map(({ repository }) => repository),
+  };
+  const findProblem = (key: string, name: string): Concern[] => {
+    const pattern = readRepositoryPattern(name).replace(/^!/, '');
+    if (host === undefined || hasGitHub || pattern.startsWith('**') || name.toLowerCase().includes(host)) return [];
+    return [warning(`${key}: ${name} names nothing at ${host}`, `Write ${host}/${withoutHost(pattern)}.`)];
+  };
+  return Object.entries(names).flatMap(([key, list]) => list.flatMap((name) => findProblem(key, name)));
 }
 
 function checkUnexpandedPaths(settings: Settings): Concern[] {

@@ -178,11 +178,11 @@ function checkRetention({ node, routing }: Settings): ConfigConflict[] {
 }
 
 /** Effects need credentials. */
-function checkEffects({ effects, github, node }: Settings): ConfigConflict[] {
-  const hasCredentials = github.token !== undefined || github.app !== undefined;
+function checkEffects({ effects, github, gitea, node }: Settings): ConfigConflict[] {
+  const hasCredentials = (github.token ?? github.app ?? gitea.token) !== undefined;
   if (hasCredentials || !node.roles.includes('general')) return [];
   return listEnabledWrites(effects).map((name) => {
-    return { key: `effects.${name}`, text: 'is on, but requires github.token or github.app' };
+    return { key: `effects.${name}`, text: 'is on, but requires github.token or github.app, or gitea.token' };
   });
 }
 

@@ -67,10 +67,10 @@ function repositorySchema(isValid: (pattern: string) => boolean) {
 export const repositoryPattern = repositorySchema(isOwnerAndName);
 export const eventRepositoryPattern = repositorySchema(isEventRepository);
 
-/** A GitHub login; people may write it with an @. */
+/** A login, after its host unless it is at GitHub; people may write it with an @. */
 export const login = z
   .string()
-  .regex(/^@?[\w-]+(\[bot\])?$/, 'is not a GitHub login')
+  .regex(/^@?(?:[\w-]+(\[bot\])?|[\w-]+\.[\w.-]+\/[\w.-]+)$/, 'is not a GitHub login, or HOST/LOGIN at Gitea')
   .transform((text) => text.replace(/^@/, ''));
 
 export const host = z

@@ -2,23 +2,33 @@ import { errorMessage } from '../../protocols/errors.ts';
 import type { PeopleOptions } from '../../roles/orchestrator/people.ts';
 import { Permissions } from '../../roles/people/permissions.ts';
 import type { ApproverOptions } from '../../roles/policy/approvers.ts';
+import type { Platform } from '../../roles/ports/platform.ts';
 import { loadCodeKey } from '../../roles/replica/queries/code-key.ts';
-import { matchesRepository } from '../../roles/text/patterns/glob.ts';
+import { matchesRepository, restrictsRepository } from '../../roles/text/patterns/glob.ts';
 import type { Config } from '../config/config.ts';
 import type { Core } from './core.ts';
 import type { LifecycleStep } from './lifecycle.ts';
 
 /** Reads from the configuration who may approve in comments, and where an approval is required. */
 export function buildApprovalPolicy({ approvals }: Config, core: Core): PeopleOptions {
-  const own = new Set(approvals.never.map((login) => login.toLowerCase()));
+  const own = new Set<string>();
+  const never = new Set(approvals.never.map((login) => login.toLowerCase()));
   const always = new Set(approvals.always.map((login) => login.toLowerCase()));
-  void loadOwnLogin(own, core);
+  const { github, others } = core.platform;
+  const learn = async (platform: Platform, prefix: string) => {
+    const login = await loadOwnLogin(platform, core);
+    if (login !== undefined) own.add(`${prefix}${login}`.toLowerCase());
+  };
+  void learn(github, '');
+  for (const [host, platform] of others) void learn(platform, `${host}/`);
+  // A restriction without a host holds at every forge.
+  const isOwn = (account: string) => own.has(account) || never.has(account) || never.has(account.replace(/^.*\//, ''));
   return {
     isWanted: createApprovalPredicate({ approvals }),
-    isMergeWanted: createRepositoryMatcher(approvals.autoMerge),
+    isMergeWanted: (repository) => approvals.autoMerge.some((pattern) => matchesRepository(pattern, repository)),
     by: approvals.by,
-    isOwn: (login) => own.has(login.toLowerCase()),
-    isAlways: (login) => always.has(login.toLowerCase()),
+    isOwn: (account) => isOwn(account.toLowerCase()),
+    isAlways: (account) => always.has(account.toLowerCase()),
   };
 }
 
@@ -51,25 +61,21 @@ export function composePermissions(approvers: ApproverOptions, core: Core): Life
 
 /** Whether development in a repository requires an approval. */
 export function createApprovalPredicate({ approvals }: Pick<Config, 'approvals'>): (repository: string) => boolean {
-  return createRepositoryMatcher(approvals.wanted);
-}
-
-function createRepositoryMatcher(patterns: readonly string[]): (repository: string) => boolean {
-  return (repository) => patterns.some((pattern) => matchesRepository(pattern, repository));
+  return (repository) => approvals.wanted.some((pattern) => restrictsRepository(pattern, repository));
 }
 
 /**
- * Excludes the mesh's own account from approvers. Comments that the mesh writes carry a marker and never count; this
+ * The mesh's own account is no approver. Comments that the mesh writes carry a marker and never count; this
  * covers those that people write with the same account.
  */
-async function loadOwnLogin(own: Set<string>, { platform, runtime }: Core): Promise<void> {
+async function loadOwnLogin(platform: Platform, { runtime }: Core): Promise<string | undefined> {
   try {
-    const login = await platform.client?.ownLogin();
-    if (login !== undefined) own.add(login.toLowerCase());
+    return await platform.client?.ownLogin();
   } catch (error) {
     runtime.log.warn(
       { problem: errorMessage(error) },
       `cannot read own login at ${platform.name}: add it to approvals.never`,
     );
+    return undefined;
   }
 }

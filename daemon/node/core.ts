@@ -10,7 +10,7 @@ import { MeshRoster } from '../../roles/membership/roster.ts';
 import { PressureWatch, shouldReleaseBallast } from '../../roles/operator/pressure-watch.ts';
 import type { Blobs } from '../../roles/ports/blobs.ts';
 import type { DispatchHandler } from '../../roles/ports/dispatcher.ts';
-import type { Platform } from '../../roles/ports/platform.ts';
+import type { Platforms } from '../../roles/ports/platform.ts';
 import type { Identity, Runtime } from '../../roles/ports/runtime.ts';
 import { replicateKeys } from '../../roles/replica/queries/lent-texts.ts';
 import { OpenCount } from '../../roles/replica/queries/open-count.ts';
@@ -76,7 +76,7 @@ export interface Core extends OrgMembership {
   readonly blobs: Blobs;
   /** Only aggregators have one. */
   readonly bodies: BodyReplicator | undefined;
-  readonly platform: Platform;
+  readonly platform: Platforms;
   /** What is shared with other orgs, and what they may request. */
   readonly orgPolicy: FilePolicy;
   readonly overlay: Overlay;
@@ -331,7 +331,7 @@ async function replicateLastRecords({ logSync, mesh, runtime }: Core): Promise<v
 async function buildCard(
   config: Config,
   { peer }: Identity,
-  { client }: Platform,
+  { client, github, others }: Platforms,
   version: string,
   commit?: string,
 ): Promise<NodeCard> {
@@ -358,7 +358,8 @@ async function buildCard(
       ...(isAmbiguousName(name) && { own: true as const }),
       ...(reviewers?.has(name) && { reviews: true as const }),
     })),
-    ...(client && { asksGitHub: true as const }),
+    ...(github.client && { asksGitHub: true as const }),
+    forges: [...others].flatMap(([host, platform]) => (platform.client ? [host] : [])),
     ...(writes.length > 0 && { writes }),
     ...(writes.includes('comment') && { answersQuestions: true as const }),
     ...describeChannels(config),

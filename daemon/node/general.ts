@@ -74,7 +74,7 @@ export async function composeGeneral(
       effects: effects?.service,
       forge: platform.client?.forge,
       sample: { repository: SAMPLE_PULL.repository, forge: createSampleForge() },
-      addresses: platform.addresses,
+      addressesOf: (repository) => platform.of(repository).addresses,
       threads: await platform.client?.loadThreads(),
       ...access,
       nodeTools,
@@ -85,7 +85,7 @@ export async function composeGeneral(
       approvers,
       codeKey: createCodeKeyLoader(core),
       homeOf: composeHomeClusters(config, core),
-      runTerms: composeRunTerms(config, platform.addresses),
+      runTerms: composeRunTerms(config, platform),
     },
   );
   copyCheckpoints(card.peer, logs);

@@ -1,9 +1,11 @@
 import { join } from 'node:path';
-import type { GitAuth, Platform } from '../../roles/ports/platform.ts';
+import { toForgeHost } from '../../protocols/repository-name.ts';
+import type { GitAuth, Platforms } from '../../roles/ports/platform.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { Config } from '../config/config.ts';
 import { createGitHubPlatform } from '../github/platform.ts';
 import { GitDiffs } from '../workspace/diffs/git-diffs.ts';
+import { joinPlatforms } from './join-platforms.ts';
 import { listSweptHooks } from './swept-hooks.ts';
 
 interface PlatformParts {
@@ -12,13 +14,24 @@ interface PlatformParts {
   readonly learnSecret: (secret: string) => string;
 }
 
-/** Builds this node's forge. No other file of the composition imports a forge's folder. */
-export function composePlatform(config: Config, parts: PlatformParts): Promise<Platform> {
-  const { github, effects, node } = config;
-  const createDiffs = (baseUrl: string, git: GitAuth) =>
+/** Builds this node's forges. No other file of the composition imports a forge's folder. */
+export async function composePlatform(config: Config, parts: PlatformParts): Promise<Platforms> {
+  const { github, gitea, effects, node } = config;
+  const diffsIn = (folder: string) => (baseUrl: string, git: GitAuth) =>
     new GitDiffs(
-      { dir: join(node.dataDir, 'diffs'), baseUrl },
+      { dir: join(node.dataDir, folder), baseUrl },
       { credentials: (repository) => git.credentials(repository, 'read'), clock: parts.runtime },
     );
-  return createGitHubPlatform({ github, effects, sweptHooks: listSweptHooks(config) }, { ...parts, createDiffs });
+  const first = await createGitHubPlatform(
+    { github, effects, sweptHooks: listSweptHooks(config) },
+    { ...parts, createDiffs: diffsIn('diffs') },
+  );
+  const { url } = gitea;
+  if (url === undefined) return joinPlatforms(first);
+  const { createGiteaPlatform } = await import('../gitea/platform.ts');
+  const second = await createGiteaPlatform(
+    { gitea: { ...gitea, url }, effects },
+    { ...parts, createDiffs: diffsIn('gitea-diffs') },
+  );
+  return joinPlatforms(first, new Map([[toForgeHost(url), second]]));
 }

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { errorMessage } from '../../protocols/errors.ts';
 import type { AgentParts } from '../../roles/general/context/agent-parts.ts';
 import { IndexedCodeSearch } from '../../roles/general/tools/code-search.ts';
-import type { Platform } from '../../roles/ports/platform.ts';
+import type { Platforms } from '../../roles/ports/platform.ts';
 import type { Logger, Runtime } from '../../roles/ports/runtime.ts';
 import type { Redact } from '../../roles/text/secrets/redact.ts';
 import type { Config } from '../config/config.ts';
@@ -16,7 +16,7 @@ const PACKAGE_ACCESS = { on: 'all', npm: 'npm', off: 'none' } as const;
 export type RepositoryAccess = Pick<AgentParts, 'search' | 'git' | 'retrieval' | 'workspaces' | 'syntax'>;
 
 interface RepositoryAccessParts {
-  readonly platform: Platform;
+  readonly platform: Platforms;
   readonly runtime: Runtime;
   readonly redact: Redact;
 }
@@ -27,13 +27,13 @@ interface RepositoryAccessParts {
  */
 export async function composeRepositoryAccess(
   config: Config,
-  { platform: { addresses, client }, runtime, redact }: RepositoryAccessParts,
+  { platform: { of, client }, runtime, redact }: RepositoryAccessParts,
 ): Promise<RepositoryAccess> {
   if (client === undefined) return {};
   const { CloneCache } = await import('../workspace/reader/clone-cache.ts');
-  const baseUrl = addresses.siteUrl;
+  const siteUrlOf = (repository: string) => of(repository).addresses.siteUrl;
   const clones = new CloneCache(
-    { dir: join(config.node.dataDir, 'sources'), baseUrl },
+    { dir: join(config.node.dataDir, 'sources'), siteUrlOf },
     { credentials: (repository) => client.git.credentials(repository, 'read'), clock: runtime },
   );
   const { search, git, retrieval, syntax } = await composeCodeReaders(config, clones, { runtime, redact });
@@ -41,7 +41,7 @@ export async function composeRepositoryAccess(
   if (sandbox === undefined) return { search, git, syntax };
   const { GitWorkspaces } = await import('../workspace/git-workspaces.ts');
   const workspaces = new GitWorkspaces(
-    { dir: join(config.node.dataDir, 'workspaces'), baseUrl, packages: PACKAGE_ACCESS[config.sandbox.packages] },
+    { dir: join(config.node.dataDir, 'workspaces'), siteUrlOf, packages: PACKAGE_ACCESS[config.sandbox.packages] },
     { sandbox, credentials: (repository) => client.git.credentials(repository, 'write') },
   );
   return { search, git, retrieval, syntax, workspaces };

@@ -1,14 +1,14 @@
 import type { RunSource } from '../../protocols/run.ts';
 import { type RunTerms, resolveRunTerms } from '../../roles/general/context/run-terms.ts';
-import type { ForgeAddresses } from '../../roles/ports/platform.ts';
+import type { Platforms } from '../../roles/ports/platform.ts';
 import { chooseHomeCluster } from '../../roles/runs/home-cluster.ts';
 import type { Config } from '../config/config.ts';
 import type { Core } from './core.ts';
 
 /** Returns a lookup of which work of a repository goes to coding agents, and under which terms. */
-export function composeRunTerms({ runs }: Pick<Config, 'runs'>, { siteUrl }: ForgeAddresses) {
-  const context = { rules: runs, gitUrl: siteUrl };
-  return (repository: string, source: RunSource): RunTerms | undefined => resolveRunTerms(repository, source, context);
+export function composeRunTerms({ runs }: Pick<Config, 'runs'>, { of }: Platforms) {
+  return (repository: string, source: RunSource): RunTerms | undefined =>
+    resolveRunTerms(repository, source, { rules: runs, gitUrl: of(repository).addresses.siteUrl });
 }
 
 /**

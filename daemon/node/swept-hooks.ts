@@ -1,6 +1,6 @@
 import type { NodeCard } from '../../protocols/presence.ts';
 import { digestHookName } from '../../roles/aggregator/github/sweeper.ts';
-import type { Platform } from '../../roles/ports/platform.ts';
+import type { Platforms } from '../../roles/ports/platform.ts';
 import type { Tables } from '../../roles/ports/tables.ts';
 import { getRow, rangeRows } from '../../roles/replica/tables/rows.ts';
 import type { Config } from '../config/config.ts';
@@ -20,7 +20,7 @@ export function listSweptHooks(config: Config): readonly SweepTarget[] {
 }
 
 interface SweepParts {
-  readonly platform: Platform;
+  readonly platform: Platforms;
   readonly tables: Tables;
   readonly now: number;
 }

@@ -59,7 +59,7 @@ export async function openPullTarget(url: string, post: boolean, parts: TargetPa
     adapters: await client.loadEffects(),
   };
   const clones = new CloneCache(
-    { dir: join(dir, 'sources'), baseUrl: siteUrl },
+    { dir: join(dir, 'sources'), siteUrlOf: () => siteUrl },
     { credentials: loginWith(client.git), clock: runtime },
   );
   const name = `${repository}#${number}`;

@@ -2,12 +2,13 @@ import { createHash } from 'node:crypto';
 import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as z from 'zod';
+import { withoutHost } from '../../protocols/repository-name.ts';
 import type { WorkspaceSpec, Workspaces } from '../../roles/ports/workspace.ts';
 import { Git, type GitCredential } from './git.ts';
 import { GitWorkspace } from './git-workspace.ts';
 import { Installer, type PackageKinds } from './packages/installer.ts';
 import { PackageCache } from './packages/package-cache.ts';
-import { toBranchRef, validateRepository, validateSha } from './refs.ts';
+import { toBranchRef, toCloneUrl, validateSha } from './refs.ts';
 import type { Sandbox } from './sandbox.ts';
 import { checkOut } from './shallow-clone.ts';
 import { DEFAULT_WORKSPACE_BOUNDS, type WorkspaceBounds } from './workspace-bounds.ts';
@@ -15,8 +16,8 @@ import { DEFAULT_WORKSPACE_BOUNDS, type WorkspaceBounds } from './workspace-boun
 export interface WorkspacesOptions {
   /** Parent of the workspaces, readable only by this user. */
   readonly dir: string;
-  /** Git server of the forge, e.g. `https://github.com`. */
-  readonly baseUrl: string;
+  /** Returns the git server of a repository's forge, e.g. `https://github.com`. */
+  readonly siteUrlOf: (repository: string) => string;
   readonly bounds?: Partial<WorkspaceBounds>;
   /** Languages whose packages are installed for the tests of a repository. Default: `none`. */
   readonly packages?: PackageKinds;
@@ -56,11 +57,11 @@ export class GitWorkspaces implements Workspaces {
   }
 
   async open(spec: WorkspaceSpec, signal: AbortSignal): Promise<GitWorkspace> {
-    const url = `${this.#options.baseUrl.replace(/\/$/, '')}/${validateRepository(spec.repository)}.git`;
+    const url = toCloneUrl(this.#options.siteUrlOf(spec.repository), spec.repository);
     const ref = spec.baseSha === undefined ? toBranchRef(spec.base) : validateSha(spec.baseSha);
     const dir = join(this.#options.dir, createHash('sha256').update(spec.key).digest('hex').slice(0, 32));
     const state = await readState(dir);
-    const git = await this.#createGit(dir);
+    const git = await this.#createGit(dir, url);
     const isSame = state?.repository === spec.repository && state.base === spec.base;
     const isReusable = isSame && (spec.baseSha ?? state.baseSha) === state.baseSha;
     const baseSha = isReusable ? state.baseSha : await this.#clone({ spec, url, ref, dir, git }, signal);
@@ -72,16 +73,16 @@ export class GitWorkspaces implements Workspaces {
       { sandbox, cache: this.#cache },
     );
     return new GitWorkspace(
-      { dir, url, baseSha, repository: spec.repository, bounds: this.#bounds },
+      { dir, url, baseSha, repository: withoutHost(spec.repository), bounds: this.#bounds },
       { git, installer, credential },
     );
   }
 
-  async #createGit(dir: string): Promise<Git> {
+  async #createGit(dir: string, url: string): Promise<Git> {
     const home = join(dir, 'home');
     for (const each of [this.#options.dir, dir, home, join(dir, 'tree')])
       await mkdir(each, { recursive: true, mode: 0o700 });
-    const protocol = this.#options.baseUrl.startsWith('http://') ? 'http' : 'https';
+    const protocol = url.startsWith('http://') ? 'http' : 'https';
     return new Git({ home, gitDir: join(dir, 'git'), workTree: join(dir, 'tree'), protocol });
   }
 

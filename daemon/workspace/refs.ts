@@ -1,15 +1,21 @@
 import { MeshError } from '../../protocols/errors.ts';
+import { withoutHost } from '../../protocols/repository-name.ts';
 
-/** `owner/name` as GitHub allows it: never an option or a path that leads elsewhere. */
-const REPOSITORY = /^[A-Za-z0-9][A-Za-z0-9-]*\/[A-Za-z0-9._][A-Za-z0-9._-]*$/;
+/** `owner/name` as forges allow it: never an option or a path that leads elsewhere. */
+const REPOSITORY = /^[A-Za-z0-9][\w.-]*\/[A-Za-z0-9._][A-Za-z0-9._-]*$/;
 /** Stricter than `git check-ref-format`: nothing that has another meaning in a shell, a URL or an option. */
 const BRANCH = /^[A-Za-z0-9_][A-Za-z0-9._+@-]*(\/[A-Za-z0-9_][A-Za-z0-9._+@-]*)*$/;
 const SHA = /^[0-9a-f]{40}([0-9a-f]{24})?$/;
 
 /** @throws MeshError `git-failed` */
 export function validateRepository(name: string): string {
-  if (REPOSITORY.test(name) && !name.includes('..')) return name;
+  if (REPOSITORY.test(withoutHost(name)) && !name.includes('..')) return name;
   throw new MeshError('git-failed', { what: 'clone', problem: `${quote(name)} is not a repository like owner/name` });
+}
+
+/** @throws MeshError `git-failed` */
+export function toCloneUrl(siteUrl: string, repository: string): string {
+  return `${siteUrl.replace(/\/$/, '')}/${withoutHost(validateRepository(repository))}.git`;
 }
 
 /**

@@ -5,7 +5,13 @@ export const REPOSITORY_ERRORS = {
     retryable: false,
     http: 501,
     text: 'this node cannot perform effects of kind {kind}',
-    fix: 'Configure what the effect needs: comments, for example, need github.token or github.app.',
+    fix: 'Configure what the effect needs: comments, for example, need github.app, github.token or gitea.token.',
+  },
+  'forge-unconfigured': {
+    retryable: false,
+    http: 501,
+    text: 'this node has no credentials for the forge of {repository}',
+    fix: 'For OWNER/NAME set github.app or github.token. For HOST/OWNER/NAME set gitea.url, with that host, and gitea.token.',
   },
   'effect-invalid': {
     retryable: false,
@@ -66,7 +72,7 @@ export const REPOSITORY_ERRORS = {
     retryable: true,
     http: 501,
     text: 'this node is not configured to develop {subject}: it needs {missing}',
-    fix: 'The task is retried on another node. At least one node that offers developer-general needs a model, github.app or github.token, effects.pullRequests: on, and bubblewrap (docs/developer.md). Then run `mindmesh dlq retry EVENT`.',
+    fix: 'The task is retried on another node. At least one node that offers developer-general needs a model, credentials for the forge, effects.pullRequests: on, and bubblewrap (docs/developer.md). Then run `mindmesh dlq retry EVENT`.',
   },
   'edit-refused': {
     retryable: false,

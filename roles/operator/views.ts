@@ -22,6 +22,7 @@ export function buildStatusView(facts: SelfFacts, members: readonly Member[], he
   const { card, rssBytes, generals, ...rest } = facts;
   const {
     generals: _,
+    forges: _forges,
     knowsAsking: _knowsAsking,
     models: _models,
     opensTexts: _opensTexts,

@@ -8,8 +8,8 @@ import { getNewCommentOrReview, getPermissionLookup, needsPermissionLookup } fro
 export interface AwaitedPermissionsParts {
   readonly tables: Pick<Tables, 'get'>;
   readonly runtime: Pick<Runtime, 'monotonic'>;
-  /** True if some node of the org can ask GitHub. */
-  readonly canAsk: () => boolean;
+  /** True if some node of the org can ask the repository's forge. */
+  readonly canAsk: (repository: string) => boolean;
 }
 
 /**
@@ -39,7 +39,7 @@ export class AwaitedPermissions {
   waitDeadline(event: MeshEvent): number | undefined {
     const { tables, runtime, canAsk } = this.#parts;
     if (!needsPermissionLookup(event, tables, this.#approvers)) return undefined;
-    if (getPermissionLookup(event.id, tables) !== undefined || !canAsk()) {
+    if (getPermissionLookup(event.id, tables) !== undefined || !canAsk(event.repository)) {
       this.#since.delete(event.id);
       return undefined;
     }

@@ -1,9 +1,11 @@
+import type { MeshEvent } from '../../protocols/event.ts';
 import { findGeneralKind, isShippedReviewer } from '../../protocols/generals.ts';
-import { type EventId, type PeerId, SlotIdSchema } from '../../protocols/ids.ts';
+import { type PeerId, SlotIdSchema } from '../../protocols/ids.ts';
 import { borrowedName, parseRequestingOrg } from '../../protocols/lent-work.ts';
 import type { NodeCard, OfferedGeneral } from '../../protocols/presence.ts';
 import { isQuestionSubject } from '../../protocols/question.ts';
 import { DAY_MS } from '../../protocols/time.ts';
+import { filterByForge, hasForgeAccess } from '../policy/forge-access.ts';
 import { canAnswerQuestions } from '../policy/question.ts';
 import type { Member, Roster } from '../ports/roster.ts';
 import type { Runtime } from '../ports/runtime.ts';
@@ -39,6 +41,7 @@ export class ClusterView {
   readonly #parts: ClusterViewParts;
   readonly #loads = new LoadEstimate();
   readonly #cards = new Map<PeerId, { readonly card: NodeCard; readonly at: number }>();
+  readonly #forgeHosts = new Set<string>();
   #members = new Map<PeerId, Member>();
   #readAt = Number.NEGATIVE_INFINITY;
   #owners = NO_OWNERS;
@@ -57,6 +60,7 @@ export class ClusterView {
 
   addCard(card: NodeCard, at: number): void {
     this.#cards.set(card.peer, { card, at });
+    for (const host of card.forges ?? []) this.#forgeHosts.add(host);
     this.#offeringCache.clear();
   }
 
@@ -71,14 +75,14 @@ export class ClusterView {
     return this.#owners;
   }
 
-  /** True if some node of the org can query GitHub for the others, now or soon. */
-  get canAskGitHub(): boolean {
+  /** True if some node of the org can query a repository's forge for the others, now or soon. */
+  canAskForge(repository: string): boolean {
     const since = this.#parts.runtime.monotonic() - RESTART_GRACE_MS;
     return this.#parts.roster
       .members()
       .some(
         ({ live, heardAt, presence: { card } }) =>
-          card.asksGitHub === true && card.org === this.#self.org && (live || heardAt >= since),
+          hasForgeAccess(card, repository) && card.org === this.#self.org && (live || heardAt >= since),
       );
   }
 
@@ -100,11 +104,15 @@ export class ClusterView {
   }
 
   /**
-   * Returns the nodes that can do the work on an event: older builds see no text in events of other orgs,
-   * would take a question at a pull request for a change to review, and cannot read any other.
+   * Returns the nodes that can do the work on an event. They need its forge. Older builds see no text in events of
+   * other orgs, would take a question at a pull request for a change to review, and cannot read any other.
    */
-  eligibleOfferings(eventId: EventId, general: string, isQuestion = false): readonly Offering[] {
-    const all = this.offerings(general);
+  eligibleOfferings(
+    { id: eventId, subject }: Pick<MeshEvent, 'id' | 'subject'>,
+    general: string,
+    isQuestion = false,
+  ): readonly Offering[] {
+    const all = filterByForge(this.offerings(general), subject, this.#forgeHosts);
     if (isQuestionSubject(eventId)) return this.#filterForQuestion(all);
     if (isQuestion && canAnswerQuestions(general))
       return all.filter(({ answersQuestions }) => answersQuestions === true);
@@ -159,7 +167,7 @@ export class ClusterView {
       this.#listAliases(general).flatMap((name) => {
         const available = this.offerings(name).filter((each) => this.canTake(each));
         if (name !== general) return available.map((each) => `${name} in ${each.cluster}`);
-        return available.flatMap((each) => [formatTarget(each), ...listModelTargets(each)]);
+        return available.flatMap((each) => [formatTarget(each), ...listEquipment(each)]);
       });
     return new Map([...generals].map((general) => [general, [...new Set(listTargets(general))].sort().join(' ')]));
   }
@@ -243,10 +251,9 @@ export class ClusterView {
     ];
   }
 
-  #staticFields(
-    { peer, name, cluster, region, org, tools = [], opensTexts, knowsAsking, answersQuestions, models }: NodeCard,
-    { name: general, specialisations, own }: OfferedGeneral,
-  ) {
+  #staticFields(card: NodeCard, { name: general, specialisations, own }: OfferedGeneral) {
+    const { peer, name, cluster, region, org, tools = [], models, asksGitHub, forges } = card;
+    const { opensTexts, knowsAsking, answersQuestions } = card;
     const status = getRow(this.#parts.tables, 'generals', tableKey(cluster, general))?.status ?? 'active';
     return {
       peer,
@@ -261,6 +268,8 @@ export class ClusterView {
       ...(tools.length > 0 && { hasTools: true }),
       ...(knowsAsking && { knowsAsking }),
       ...(models && { models }),
+      ...(asksGitHub && { asksGitHub }),
+      ...(forges && { forges }),
       ...(own && { own }),
     };
   }
@@ -276,9 +285,9 @@ function formatTarget({ cluster, opensTexts, knowsAsking, answersQuestions }: Of
   return answersQuestions === true ? `${build} with answers` : build;
 }
 
-/** A cluster's first node with a model is a change for the tasks of variants that wait for it. */
-function listModelTargets({ cluster, models = [] }: Offering): string[] {
-  return models.map((model) => `${model} in ${cluster}`);
+/** A cluster's first node with a model or a forge is a change for the tasks that wait for it. */
+function listEquipment({ cluster, models = [], forges = [], asksGitHub }: Offering): string[] {
+  return [...models, ...forges, ...(asksGitHub ? ['GitHub'] : [])].map((each) => `${each} in ${cluster}`);
 }
 
 function isSlot(general: string, cluster: string): boolean {

@@ -130,7 +130,7 @@ export class Orchestrator {
     const awaited = new AwaitedPermissions(options.people ?? {}, {
       tables,
       runtime,
-      canAsk: () => clusterView.canAskGitHub,
+      canAsk: (repository) => clusterView.canAskForge(repository),
     });
     const people = new PeopleCommands(options.people ?? {}, { journal, tables, awaited });
     const reviews = new Reviews(options.people ?? {}, { journal, tables });

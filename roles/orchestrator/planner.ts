@@ -150,7 +150,7 @@ export class Planner {
     );
     // Most replies are not for the mesh, so none waits for a general that no node offers.
     const demands = routing.demands.filter(
-      (demand) => !this.#isQuestion(demand) || clusterView.eligibleOfferings(event.id, demand.general, true).length > 0,
+      (demand) => !this.#isQuestion(demand) || clusterView.eligibleOfferings(event, demand.general, true).length > 0,
     );
     const narrow = (demand: Demand) => narrowAlertBroadcast(demand, event, this.#buildOutlook(event), this.#options);
     return { ...routing, demands: this.#resolveOneOf(isMonitoringAlert(event) ? demands.map(narrow) : demands, event) };
@@ -174,13 +174,13 @@ export class Planner {
   }
 
   /** Keeps one of the `oneOf` generals: an available one, preferably on a node that can write comments. */
-  #resolveOneOf(demands: readonly Demand[], { id }: MeshEvent): readonly Demand[] {
+  #resolveOneOf(demands: readonly Demand[], event: MeshEvent): readonly Demand[] {
     const alternatives = demands.filter(({ oneOf }) => oneOf);
     if (alternatives.length === 0) return demands;
     const { clusterView } = this.#parts;
     const isAvailable = (demand: Demand) =>
       clusterView
-        .eligibleOfferings(id, demand.general, this.#isQuestion(demand))
+        .eligibleOfferings(event, demand.general, this.#isQuestion(demand))
         .some((each) => clusterView.canTake(each));
     const chosen =
       alternatives.find((demand) => isAvailable(demand) && clusterView.canComment(demand.general)) ??
@@ -216,7 +216,7 @@ export class Planner {
       org: clusterView.org,
       region: clusterView.region,
       nearFirst: this.#options.nearFirst,
-      offerings: (general: string) => clusterView.eligibleOfferings(event.id, general, isQuestion),
+      offerings: (general: string) => clusterView.eligibleOfferings(event, general, isQuestion),
       cursor: (general: string) => this.#cursors.get(general) ?? 0,
     };
   }

@@ -3,7 +3,7 @@ import { buildSlotId, type EventId, type PeerId } from '../../protocols/ids.ts';
 import { MAX_HOPS } from '../../protocols/marker.ts';
 import { DAY_MS, HOUR_MS } from '../../protocols/time.ts';
 import { CODE_DIGITS } from '../policy/approval-code.ts';
-import { type ApproverOptions, isWrittenByPerson } from '../policy/approvers.ts';
+import { type ApproverOptions, isWrittenByPerson, scopeApprovers } from '../policy/approvers.ts';
 import { findMisspeltCommand, isAddressed, parseCommands } from '../policy/commands.ts';
 import { TurnTaking } from '../policy/turn-taking.ts';
 import { rankWriters } from '../policy/writing-order.ts';
@@ -16,6 +16,7 @@ import { getConversation } from '../replica/queries/conversation.ts';
 import { loadEventHistory } from '../replica/queries/event-histories.ts';
 import { getLessonRow } from '../replica/queries/lessons.ts';
 import { canActorApprove, getNewCommentOrReview } from '../replica/queries/permissions.ts';
+import { getEventRow } from '../replica/queries/subject-events.ts';
 import { rangeRows } from '../replica/tables/rows.ts';
 import { type CommandReply, chooseReply, OWN_ACCOUNT_REPLY } from './command-reply.ts';
 import { type DecidedComment, explainUnmetCommands } from './unmet-commands.ts';
@@ -82,11 +83,12 @@ export class CommandReplies {
   }
 
   #scheduleReply(eventId: EventId, at: number): void {
-    const { roster, runtime, service } = this.#parts;
+    const { roster, runtime, service, tables } = this.#parts;
     if (at < runtime.wall() - MAX_REPLY_AGE_MS || !service.serves('reaction')) return;
+    const subject = getEventRow(eventId, tables)?.subject ?? '';
     this.#turns.add({
       key: eventId,
-      order: rankWriters(eventId, 'comment', roster.members()),
+      order: rankWriters(eventId, { kind: 'comment', subject }, roster.members()),
       facts: { eventId },
       run: async ({ signal }) => {
         await this.#write(eventId, signal);
@@ -114,7 +116,11 @@ export class CommandReplies {
     const statement = isCommandComment(event) ? getNewCommentOrReview(event) : undefined;
     if (statement === undefined) return undefined;
     const { approvers } = this.#options;
-    if (isWrittenByPerson(event, statement) && approvers?.isOwn?.(event.actor) === true) return OWN_ACCOUNT_REPLY;
+    if (
+      isWrittenByPerson(event, statement) &&
+      scopeApprovers(approvers, event.repository).isOwn?.(event.actor) === true
+    )
+      return OWN_ACCOUNT_REPLY;
     if (!canActorApprove(event, statement, tables, approvers)) return undefined;
     const approvals = await rangeRows(tables, 'approvals', { prefix: tableKey(event.subject, '') });
     // A newer one may have replaced it.

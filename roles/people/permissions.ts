@@ -4,6 +4,7 @@ import { type EventId, EventIdSchema, type PeerId } from '../../protocols/ids.ts
 import type { Permission } from '../../protocols/permission.ts';
 import { HOUR_MS, timestamp } from '../../protocols/time.ts';
 import type { ApproverOptions } from '../policy/approvers.ts';
+import { hasForgeAccess } from '../policy/forge-access.ts';
 import { rendezvousOrder } from '../policy/rendezvous.ts';
 import { TurnTaking } from '../policy/turn-taking.ts';
 import type { Forge } from '../ports/forge.ts';
@@ -40,7 +41,7 @@ const CACHE_TTL_MS = 60_000;
 const MAX_CACHE_ENTRIES = 1_000;
 
 /**
- * Asks GitHub what the person behind an event may do in its repository, and records the answer, so that every owner
+ * Asks the forge what the person behind an event may do in its repository, and records the answer, so that every owner
  * decides alike. The live nodes of the org that can ask take turns: the next one replaces a node that ends meanwhile,
  * or whose token does not cover the repository.
  */
@@ -86,7 +87,7 @@ export class Permissions {
       return;
     this.#turns.add({
       key: event.id,
-      order: this.#turnOrder(event.id),
+      order: this.#turnOrder(event),
       facts: { eventId: event.id },
       run: async ({ signal }) => {
         await this.#fetchAndRecord(event, signal);
@@ -100,11 +101,11 @@ export class Permissions {
     if (getPermissionLookup(event.id, tables) !== undefined || this.#isDecided(event.id)) return;
     const permission = await this.#fetchPermission(event, signal);
     // Another node's token may cover the repository.
-    if (permission === undefined && this.#turnOrder(event.id).at(-1) !== this.#options.self) return;
+    if (permission === undefined && this.#turnOrder(event).at(-1) !== this.#options.self) return;
     await journal.append(buildPermissionRecord(event, permission, timestamp(runtime)));
   }
 
-  /** Undefined if GitHub refuses this node's request. @throws MeshError a transient one */
+  /** Undefined if the forge refuses this node's request. @throws MeshError a transient one */
   async #fetchPermission(
     { repository, actor: login }: MeshEvent,
     signal: AbortSignal,
@@ -135,12 +136,14 @@ export class Permissions {
   }
 
   /** Nodes that can ask, in the order of their turns. */
-  #turnOrder(eventId: EventId): PeerId[] {
+  #turnOrder({ id, repository }: MeshEvent): PeerId[] {
     const eligible = this.#parts.roster
       .members()
-      .filter(({ live, presence: { card } }) => live && card.org === this.#options.org && card.asksGitHub === true);
+      .filter(
+        ({ live, presence: { card } }) => live && card.org === this.#options.org && hasForgeAccess(card, repository),
+      );
     return rendezvousOrder(
-      eventId,
+      id,
       eligible.map(({ peer }) => peer),
     );
   }

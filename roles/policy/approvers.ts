@@ -1,20 +1,31 @@
 import type { Association, MeshEvent, Trust } from '../../protocols/event.ts';
 import { parseHops } from '../../protocols/marker.ts';
 import type { Permission } from '../../protocols/permission.ts';
+import { withHostOf } from '../../protocols/repository-name.ts';
 import { isFromForge } from './forges/forges.ts';
 import { getTrustLevel } from './trust.ts';
 
-/** Who may approve. */
+/** Who may approve. An account is a login at GitHub, or `host/login`: see `scopeApprovers`. */
 export interface ApproverOptions {
   /** Used if GitHub does not report somebody's permission. Default: owners and members. */
   readonly by?: readonly Trust[];
   /** Accounts that the mesh itself writes as. Default: none; texts with the mesh's marker never count. */
-  readonly isOwn?: (login: string) => boolean;
+  readonly isOwn?: (account: string) => boolean;
   /** People listed by name may approve whatever GitHub reports. Default: nobody. */
-  readonly isAlways?: (login: string) => boolean;
+  readonly isAlways?: (account: string) => boolean;
 }
 
 const DEFAULT_APPROVER_TRUST: readonly Trust[] = ['owner', 'member'];
+
+/** Returns options that take the logins of a repository's forge: at another one, anybody may have the same login. */
+export function scopeApprovers(options: ApproverOptions | undefined, repository: string): ApproverOptions {
+  const toAccount = (login: string) => (login.includes('/') ? login : withHostOf(repository, login));
+  return {
+    ...options,
+    isOwn: (login) => options?.isOwn?.(toAccount(login)) === true,
+    isAlways: (login) => options?.isAlways?.(toAccount(login)) === true,
+  };
+}
 
 /**
  * Whether a person who may approve wrote this: in a verified delivery, and from no account or agent of the mesh.
@@ -28,7 +39,8 @@ export function canApprove(
   permission?: Permission,
 ): boolean {
   return (
-    isWrittenByPerson(event, comment) && isApprover(event.actor, { trust: getTrustLevel(event), permission }, options)
+    isWrittenByPerson(event, comment) &&
+    isApprover(event.actor, { trust: getTrustLevel(event), permission }, scopeApprovers(options, event.repository))
   );
 }
 
@@ -38,7 +50,7 @@ export function isWrittenByPerson(event: MeshEvent, { author }: { readonly autho
   return isFromForge(event) && actortype === 'user' && hops === 0 && author === actor;
 }
 
-/** Like `canApprove()`, for a comment read from the forge instead of an event. */
+/** Like `canApprove()`, for a comment read from the forge instead of an event. @param options of `scopeApprovers` */
 export function canCommentApprove(
   comment: { readonly author: string; readonly association: string; readonly isBot: boolean; readonly body: string },
   options: ApproverOptions = {},

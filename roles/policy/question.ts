@@ -1,6 +1,6 @@
 import type { MeshEvent } from '../../protocols/event.ts';
 import { findGeneralKind } from '../../protocols/generals.ts';
-import { type ApproverOptions, isWrittenByPerson } from './approvers.ts';
+import { type ApproverOptions, isWrittenByPerson, scopeApprovers } from './approvers.ts';
 import { isAddressed, parseCommands } from './commands.ts';
 import { parseReviewCommand } from './review.ts';
 
@@ -20,11 +20,12 @@ const COURTESIES: ReadonlySet<string> = new Set(
 const SHA = /^[0-9a-f]{7,40}$/;
 
 /** Bots, texts with a marker of any mesh, the mesh's own account and edits ask nothing (T6). */
-export function parseQuestion(event: MeshEvent, { isOwn }: ApproverOptions = {}): Question | undefined {
+export function parseQuestion(event: MeshEvent, approvers: ApproverOptions = {}): Question | undefined {
   const { comment, issue, pullRequest, readers } = event.data;
   if ((event.kind !== 'pr_commented' && event.kind !== 'review_commented') || comment === undefined) return undefined;
   if ((pullRequest === undefined && issue?.isPullRequest !== true) || readers === 'nobody') return undefined;
-  if (!isWrittenByPerson(event, comment) || isOwn?.(event.actor) === true) return undefined;
+  if (!isWrittenByPerson(event, comment) || scopeApprovers(approvers, event.repository).isOwn?.(event.actor) === true)
+    return undefined;
   if (isAddressed(comment.body)) {
     const isAsking = parseCommands(comment.body).some(({ name }) => name === 'ask');
     return isAsking && parseReviewCommand(event) === undefined ? { comment, isCommand: true } : undefined;

@@ -1,3 +1,4 @@
+import { toForgeHost } from '../../protocols/repository-name.ts';
 import type { CodeRunSpec, RunTask } from '../../protocols/run.ts';
 
 /**
@@ -29,8 +30,19 @@ export function isRunBranchName(kind: 'issue' | 'docs', branch: string): boolean
   return kind === 'docs' ? branch.startsWith(DOCS_BRANCH_PREFIX) : /^feature\/issue-\d+-implementation$/.test(branch);
 }
 
-/** Returns `owner/name` from any form of a repository URL; longer paths are kept in full. */
-export function parseRepositoryUrl(url: string): string {
+/**
+ * Returns `owner/name` from any form of a repository URL; longer paths are kept in full.
+ * @param forges hosts that begin the names of their repositories
+ */
+export function parseRepositoryUrl(url: string, forges: Iterable<string> = []): string {
+  const path = parsePath(url);
+  const address = url.includes('://') ? url : `ssh://${url.replace(':', '/')}`;
+  const host = [...forges].find((each) => URL.canParse(address) && toForgeHost(address) === each);
+  // The forge may be served below a path.
+  return host === undefined ? path : [host, ...path.split('/').slice(-2)].join('/');
+}
+
+function parsePath(url: string): string {
   const path = /^[a-z]+:\/\//.test(url) ? new URL(url).pathname : url.slice(url.indexOf(':') + 1);
   return path
     .replace(/^\/+/, '')

@@ -12,11 +12,23 @@ export interface Platform {
   readonly client?: PlatformClient;
 }
 
+/** All forges of a node. `addresses` and `client` choose one by the name of the repository. */
+export interface Platforms {
+  readonly github: Platform;
+  /** By the host that begins the names of their repositories. */
+  readonly others: ReadonlyMap<string, Platform>;
+  of(repository: string): Platform;
+  readonly addresses: RepositoryAddresses;
+  /** Absent if this node has credentials for none. */
+  readonly client?: Pick<PlatformClient, 'forge' | 'git' | 'webhooks' | 'loadThreads' | 'loadEffects'>;
+}
+
+export type RepositoryAddresses = Pick<ForgeAddresses, 'repositoryUrl' | 'pullRequestUrl'>;
+
 export interface ForgeAddresses {
   readonly apiUrl: string;
   /** Base of web pages and git remotes, without a final slash. */
   readonly siteUrl: string;
-  /** @param repository `owner/name` */
   repositoryUrl(repository: string): string;
   pullRequestUrl(at: IssueRef): string;
   /** Returns an author address by which the forge attributes a commit to the account. */

@@ -26,7 +26,7 @@ export interface ReviewThread {
 /** Reads back what our own account wrote at a pull request. Resolving a thread is an effect. */
 export interface ReviewThreads {
   /** Returns the login of our own account; undefined if the forge does not reveal it. @throws MeshError */
-  ownLogin?(): Promise<string | undefined>;
+  ownLogin?(repository: string): Promise<string | undefined>;
   /** Returns the threads that our own account started, oldest first. @throws MeshError with a category */
   ours(ref: IssueRef, signal: AbortSignal): Promise<readonly ReviewThread[]>;
   /**

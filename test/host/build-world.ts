@@ -34,7 +34,7 @@ export async function withBuilds(files: Files, body: (world: BuildWorld) => Prom
   makeBareRepository(dir, 'acme/app', files);
   const server = await startGitServer(dir);
   const workspaces = new GitWorkspaces(
-    { dir: join(dir, 'workspaces'), baseUrl: server.url, packages: 'all' },
+    { dir: join(dir, 'workspaces'), siteUrlOf: () => server.url, packages: 'all' },
     { sandbox: new Sandbox({ hidden: [] }), credentials: async () => undefined },
   );
   let tasks = 0;

@@ -37,7 +37,7 @@ async function withSources(
   const runtime = manualRuntime();
   const parts = { credentials: async () => login, clock: runtime };
   const sourcesWith = (options: object = {}) =>
-    new GitSources(new CloneCache({ dir: join(dir, 'sources'), baseUrl: url, ...options }, parts));
+    new GitSources(new CloneCache({ dir: join(dir, 'sources'), siteUrlOf: () => url, ...options }, parts));
   try {
     await body({ bare, runtime, sourcesWith });
   } finally {

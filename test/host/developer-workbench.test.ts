@@ -45,7 +45,7 @@ test('host / developer / the first patch fails the real tests of the repository,
   const server = await startGitServer(dir);
   try {
     const parts = { sandbox: new Sandbox({ hidden: [] }), credentials: async () => undefined };
-    const workspaces = new GitWorkspaces({ dir: join(dir, 'work'), baseUrl: server.url }, parts);
+    const workspaces = new GitWorkspaces({ dir: join(dir, 'work'), siteUrlOf: () => server.url }, parts);
     const open = () => workspaces.open({ key: 'mm-1', repository: 'acme/app', base: 'main' }, never);
     const grammars = new Grammars();
     const syntax = new GrammarSyntax({ grammars });

@@ -291,7 +291,7 @@ async function makeWorld(files: Readonly<Record<string, string>>, packages: Pack
         retrieval: new CodeRetrieval({}, { grammars }),
         syntax: new GrammarSyntax({ grammars }),
         workspaces: new GitWorkspaces(
-          { dir: join(dir, folder), baseUrl: server.url, packages },
+          { dir: join(dir, folder), siteUrlOf: () => server.url, packages },
           { sandbox: new Sandbox({ hidden: [] }), credentials: async () => undefined },
         ),
       },

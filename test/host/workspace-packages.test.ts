@@ -36,7 +36,7 @@ test('host / workspace / tests have the packages that the branch requires, fetch
   makeBareRepository(dir, 'acme/lost', { 'package.json': manifest({ nowhere: '1.0.0' }), 'a.test.js': TEST });
   const server = await startGitServer(dir);
   const workspaces = new GitWorkspaces(
-    { dir: join(dir, 'workspaces'), baseUrl: server.url, packages: 'npm' },
+    { dir: join(dir, 'workspaces'), siteUrlOf: () => server.url, packages: 'npm' },
     { sandbox: new Sandbox({ hidden: [] }), credentials: async () => undefined },
   );
   const open = (repository: string) => workspaces.open({ key: repository, repository, base: 'main' }, never);
@@ -81,7 +81,7 @@ test('host / workspace / Python tests have the wheels that the branch requires a
   });
   const server = await startGitServer(dir);
   const workspaces = new GitWorkspaces(
-    { dir: join(dir, 'workspaces'), baseUrl: server.url, packages: 'all' },
+    { dir: join(dir, 'workspaces'), siteUrlOf: () => server.url, packages: 'all' },
     { sandbox: new Sandbox({ hidden: [] }), credentials: async () => undefined },
   );
   try {

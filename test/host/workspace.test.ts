@@ -37,7 +37,7 @@ async function withForge(
   const bare = makeBareRepository(dir, OF.repository, FILES, { 'link.txt': '/etc/passwd', 'src/out': '/etc' });
   const { url, credentials, close } = await startGitServer(dir, PASSWORD);
   try {
-    const options = { dir: join(dir, 'workspaces'), baseUrl: url, bounds };
+    const options = { dir: join(dir, 'workspaces'), siteUrlOf: () => url, bounds };
     const workspaces = new GitWorkspaces(options, {
       sandbox: new Sandbox({ hidden: [] }),
       credentials: async () => ({ username: 'x-access-token', password }),
@@ -188,7 +188,7 @@ describe('a workspace', () => {
         await assert.rejects(workspace.push({ ...COMMIT, branch }, never), fails('git-failed'), branch);
       }
       const parts = { sandbox: new Sandbox({ hidden: [] }), credentials: async () => undefined };
-      const workspaces = new GitWorkspaces({ dir: join(dir, 'w'), baseUrl: url }, parts);
+      const workspaces = new GitWorkspaces({ dir: join(dir, 'w'), siteUrlOf: () => url }, parts);
       for (const repository of ['--upload-pack=id/x', 'a/b/c', '../x', 'a/..', 'a']) {
         await assert.rejects(workspaces.open({ ...OF, repository }, never), fails('git-failed'), repository);
       }

@@ -1,9 +1,9 @@
 import type { Config } from '../../daemon/config/config.ts';
 import { composePlatform } from '../../daemon/node/platform.ts';
-import type { Platform } from '../../roles/ports/platform.ts';
+import type { Platforms } from '../../roles/ports/platform.ts';
 import { liteRuntime } from '../fakes/runtime-lite.ts';
 
 /** Builds the forge as a node with this configuration does. Building sends no request. */
-export function createPlatform(config: Config, learnSecret = (secret: string) => secret): Promise<Platform> {
+export function createPlatform(config: Config, learnSecret = (secret: string) => secret): Promise<Platforms> {
   return composePlatform(config, { runtime: liteRuntime(), version: '0.0.0', learnSecret });
 }

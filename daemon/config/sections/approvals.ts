@@ -18,17 +18,17 @@ const schema = z
     by: listOf(z.enum(['owner', 'member', 'collaborator']))
       .default(['owner', 'member'])
       .describe(
-        'Roles whose `/mindmesh …` comments and reviews are accepted. A node with `github.token` or `github.app` asks GitHub: anyone with write access is authorised, or only administrators if just `owner` is listed. If GitHub cannot be queried, the author association in the event is used, which omits private memberships. Bots are never authorised.',
+        'Roles whose `/mindmesh …` comments and reviews are accepted. A node with credentials asks the forge: anyone with write access is authorised, or only administrators if just `owner` is listed. If it cannot be queried, the author association in the event is used, which omits private memberships. Bots are never authorised.',
       ),
     always: listOf(login)
       .default([])
       .describe(
-        'Logins that are always authorised, whatever GitHub reports: members with private membership where no node can ask GitHub, or people who approve without write access.',
+        'Logins that are always authorised, whatever GitHub reports: members with private membership where no node can ask GitHub, or people who approve without write access. An account at Gitea is `HOST/LOGIN`.',
       ),
     never: listOf(login)
       .default([])
       .describe(
-        'Logins whose comments are always ignored, whatever their role in the repository: accounts whose keys the mesh holds. The account of this node’s github.token or github.app need not be listed.',
+        'Logins whose comments are always ignored, whatever their role in the repository: accounts whose keys the mesh holds. The account of this node’s credentials for a forge need not be listed.',
       ),
   })
   .prefault({});

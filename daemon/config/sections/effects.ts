@@ -3,7 +3,7 @@ import type { Section } from '../section.ts';
 
 /** A switch for each permission of a token or App; all are off by default. */
 function permissionSwitch(what: string) {
-  return z.enum(['off', 'on']).default('off').describe(`${what} Requires github.token or github.app.`);
+  return z.enum(['off', 'on']).default('off').describe(`${what} Requires credentials for a forge.`);
 }
 
 const schema = z

@@ -8,7 +8,7 @@ import { resolveProxy } from '../../network/process-wide.ts';
 import { decodeCredentials, getProcessNetwork, type NetworkProblem, PROXY_VARIABLES } from '../../network/settings.ts';
 
 /** Names the proxies, and which of the configured servers are reached through one. */
-export async function checkProxy(config: Config, platform: Platform): Promise<string> {
+export async function checkProxy(config: Config, forges: readonly Platform[]): Promise<string> {
   assertUsable('proxy');
   const { proxies } = getProcessNetwork();
   const configured = (['https:', 'http:'] as const).flatMap((protocol) => {
@@ -20,7 +20,7 @@ export async function checkProxy(config: Config, platform: Platform): Promise<st
   });
   if (configured.length === 0) return 'none: HTTPS_PROXY and HTTP_PROXY are not set';
   const servers = await Promise.all(
-    listServerUrls(config, platform).map(async (url) => ({ url, via: await resolveProxy(url) })),
+    listServerUrls(config, forges).map(async (url) => ({ url, via: await resolveProxy(url) })),
   );
   const list = (label: string, isProxied: boolean) => {
     const hosts = servers.filter(({ via }) => (via !== undefined) === isProxied).map(({ url }) => url.host);
@@ -72,11 +72,11 @@ function assertUsable(topic: NetworkProblem['topic']): void {
 
 function listServerUrls(
   { model, embeddings, slack, discord, overlay }: Config,
-  { addresses, client }: Platform,
+  forges: readonly Platform[],
 ): readonly URL[] {
   const providers = [...((model.apiKey ?? model.baseUrl) ? [model] : []), ...model.providers];
   const urls = [
-    ...(client ? [addresses.apiUrl, addresses.siteUrl] : []),
+    ...forges.flatMap(({ addresses }) => [addresses.apiUrl, addresses.siteUrl]),
     ...providers.map((provider) => buildProviderUrl(provider, '').href),
     embeddings.enabled === 'on' ? embeddings.baseUrl : undefined,
     slack.token && slack.baseUrl,

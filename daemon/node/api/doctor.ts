@@ -13,6 +13,7 @@ import { detectEncryption } from '../../store/encryption.ts';
 import type { Core } from '../core.ts';
 import { loadOrgHealth } from '../health/health.ts';
 import type { HealthParts } from '../health/parts.ts';
+import { listConnected } from '../join-platforms.ts';
 import { findOwnCredentialGap, findPartnerCredentialGap } from '../org-nodes.ts';
 import { findOwnRevocation } from '../retirement.ts';
 import { buildClusterChecks, type DoctorParts } from './doctor-cluster.ts';
@@ -22,7 +23,7 @@ import { assertPartnerClocks, buildPartnerChecks } from './doctor-partners.ts';
 export function composeDoctor(parts: DoctorParts): Handlers<typeof DOCTOR_ENDPOINTS> {
   const { core, roles } = parts;
   const { config } = parts.loaded;
-  const { platform } = core;
+  const forges = listConnected(core.platform);
   const checks = [
     ...buildOverlayChecks(core),
     { name: 'peers', run: () => checkPeers(core) },
@@ -31,13 +32,18 @@ export function composeDoctor(parts: DoctorParts): Handlers<typeof DOCTOR_ENDPOI
     { name: 'policy', run: async () => checkPolicy(core) },
     { name: 'store', run: () => checkStore(config, core) },
     { name: 'encryption', run: () => checkEncryption(config) },
-    { name: 'proxy', run: () => checkProxy(config, platform) },
+    { name: 'proxy', run: () => checkProxy(config, forges) },
     { name: 'authorities', run: async () => checkAuthorities() },
     ...buildClusterChecks(parts),
     ...(roles.model === undefined ? [] : buildModelChecks(config)),
-    ...(platform.client ? [{ name: platform.name, run: () => probeForge(platform) }] : []),
-    ...(platform.client && config.node.roles.includes('general')
-      ? [{ name: 'git', run: () => checkGit(config, platform) }]
+    ...forges.map((forge) => ({ name: forge.name, run: () => probeForge(forge) })),
+    ...(forges.length > 0 && config.node.roles.includes('general')
+      ? [
+          {
+            name: 'git',
+            run: async () => (await Promise.all(forges.map((forge) => checkGit(config, forge)))).join(', '),
+          },
+        ]
       : []),
     ...(roles.toolChecks ?? []),
     { name: 'health', run: () => checkHealth(parts) },

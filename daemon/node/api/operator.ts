@@ -122,7 +122,7 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
 
 function buildScheduleContext({ card, runtime, orgPolicy, platform }: Core) {
   const partners = orgPolicy.orgs().map(({ name }) => name);
-  return { org: card.org, partners, gitUrl: platform.addresses.siteUrl, unique: runtime.ulid() };
+  return { org: card.org, partners, gitUrl: platform.github.addresses.siteUrl, unique: runtime.ulid() };
 }
 
 async function loadStatus(parts: OperatorParts): Promise<StatusView> {

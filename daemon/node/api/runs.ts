@@ -17,7 +17,15 @@ export function composeRunsApi(
   host?: RunHostQueries,
 ): Handlers<typeof RUN_ENDPOINTS> & Pick<OperatorApi, 'runLogs' | 'runOutput'> {
   const inspect = host && { inspect: host.inspect };
-  const service = new RunService({ journal, tables: store.tables, blobs, runtime, org: card.org, ...inspect });
+  const service = new RunService({
+    journal,
+    tables: store.tables,
+    blobs,
+    runtime,
+    org: card.org,
+    forges: card.forges,
+    ...inspect,
+  });
   return {
     wantRun: ({ task, by }) => service.request(task, by),
     renderRun: async (task) => {

@@ -1,5 +1,6 @@
 import { HOUR_MS } from '../../../protocols/time.ts';
 import type { RefusedKey } from '../../../roles/operator/concerns/concern.ts';
+import type { Platform } from '../../../roles/ports/platform.ts';
 import type { Config } from '../../config/config.ts';
 import type { KeyState, Secret } from '../../config/secret.ts';
 import { fetchModelIds } from '../../model/fetch-models.ts';
@@ -26,7 +27,7 @@ export class ServiceKeys {
   readonly #probedAt = new WeakMap<KeyState, number>();
 
   constructor(config: Config, core: Pick<Core, 'platform' | 'runtime'>) {
-    this.#keys = [...listModelKeys(config), ...listGitHubKeys(config, core)];
+    this.#keys = [...listModelKeys(config), ...listForgeKeys(config, core)];
     this.#now = core.runtime.monotonic;
   }
 
@@ -58,10 +59,20 @@ function listModelKeys({ model, node, runs }: Config): ServiceKey[] {
   });
 }
 
-function listGitHubKeys(config: Config, { platform: { name, client } }: Pick<Core, 'platform'>): ServiceKey[] {
-  const secret = config.github.app?.privateKey ?? config.github.token;
+function listForgeKeys({ github, gitea }: Config, { platform }: Pick<Core, 'platform'>): ServiceKey[] {
+  return [
+    ...describeForgeKey('github', github.app?.privateKey ?? github.token, platform.github),
+    ...[...platform.others.values()].flatMap((other) => describeForgeKey('gitea', gitea.token, other)),
+  ];
+}
+
+function describeForgeKey(
+  about: ServiceKey['about'],
+  secret: Secret | undefined,
+  { name, client }: Platform,
+): ServiceKey[] {
   if (secret === undefined || client === undefined) return [];
   const probe = () => client.probe();
   const everyMs = ({ refusal }: KeyState) => (refusal === undefined ? HOUR_MS : REFUSED_PROBE_INTERVAL_MS);
-  return [{ about: 'github', service: name, secret, probe, everyMs }];
+  return [{ about, service: name, secret, probe, everyMs }];
 }

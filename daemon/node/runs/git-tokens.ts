@@ -1,7 +1,7 @@
 import { parseRequestingOrg } from '../../../protocols/lent-work.ts';
 import type { RunTask } from '../../../protocols/run.ts';
 import { parseRepositoryUrl } from '../../../roles/policy/run-branch.ts';
-import type { Platform } from '../../../roles/ports/platform.ts';
+import type { Platforms } from '../../../roles/ports/platform.ts';
 import { findRunByToken } from '../../../roles/replica/queries/open-runs.ts';
 import { loadRunRequest } from '../../../roles/runs/begin-job.ts';
 import { isHostedAt, type RepositoryGrant, resolveGrant } from '../../../roles/runs/repository-grants.ts';
@@ -29,24 +29,24 @@ export function composeGitTokens(
  * Returns the token that a job starts with. It covers the repository that the run writes to, so that work can be pushed
  * while no daemon is reachable.
  */
-export async function issueInitialGitToken({ spec }: RunTask, platform: Platform) {
+export async function issueInitialGitToken({ spec }: RunTask, platform: Platforms) {
   return issueGitToken({ url: spec.repositoryUrl, access: 'write' }, platform);
 }
 
 /** Returns the URL of a repository and a read-only token; without an App there is no token. */
 export async function grantRepositoryRead(
   repository: string,
-  platform: Platform,
+  platform: Platforms,
 ): Promise<{ readonly url: string; readonly token?: string }> {
   const url = `${platform.addresses.repositoryUrl(repository)}.git`;
   const token = await issueGitToken({ url, access: 'read' }, platform);
   return { url, ...(token !== undefined && { token }) };
 }
 
-/** A forge issues tokens only for its own host. */
+/** Only GitHub issues tokens, and only for its own host. */
 async function issueGitToken(
   { url, access }: RepositoryGrant,
-  { addresses, client }: Platform,
+  { github: { addresses, client } }: Platforms,
 ): Promise<string | undefined> {
   return isHostedAt(url, addresses.siteUrl) ? client?.git.issueToken(parseRepositoryUrl(url), access) : undefined;
 }

@@ -7,7 +7,7 @@ import { deriveRunId } from '../../../protocols/run.ts';
 import { resolveRunModel } from '../../../roles/models/model-for-run.ts';
 import { parseRepositoryUrl } from '../../../roles/policy/run-branch.ts';
 import type { Spender } from '../../../roles/ports/model.ts';
-import type { Platform } from '../../../roles/ports/platform.ts';
+import type { Platforms } from '../../../roles/ports/platform.ts';
 import type { PreparedJob } from '../../../roles/runs/begin-job.ts';
 import { chooseAgent } from '../../../roles/runs/choose-agent.ts';
 import type { RunSettings } from '../../../roles/runs/render.ts';
@@ -22,7 +22,7 @@ import { usesKubernetes } from './kube.ts';
 import type { LentRuns } from './lent-runs.ts';
 
 interface JobSpecParts {
-  readonly platform: Platform;
+  readonly platform: Platforms;
   readonly gatewayUrl: () => string;
   readonly lent: Pick<LentRuns, 'loadTask'>;
 }
@@ -47,9 +47,9 @@ export function composeJobSpecs(config: Config, { platform, gatewayUrl, lent }: 
 }
 
 /** Has the forge sign what a job commits for an issue with the token of an App. A task's commits stay its user's. */
-function withSigning(job: PreparedJob, { task, repository }: RunRequestedRecord, { addresses }: Platform): PreparedJob {
+function withSigning(job: PreparedJob, { task, repository }: RunRequestedRecord, { github }: Platforms): PreparedJob {
   if (task?.kind !== 'code' || task.spec.issue === undefined || !task.spec.repositoryUrl.startsWith('http')) return job;
-  return { ...job, env: { ...job.env, SIGNING_URL: `${addresses.apiUrl}/repos/${repository}/git` } };
+  return { ...job, env: { ...job.env, SIGNING_URL: `${github.addresses.apiUrl}/repos/${repository}/git` } };
 }
 
 /** A job for another org gets no Secret of this one, pushes nothing, and leaves no workspace. */
@@ -82,13 +82,14 @@ export function composeRunRenderer(config: Config, { platform, gatewayUrl }: Omi
     const run = deriveRunId(eventId, slot);
     const model = task.spec.model ?? defaultModel;
     const org = parseRequestingOrg(eventId);
-    const repository = org === undefined ? parseRepositoryUrl(task.spec.repositoryUrl) : orgUsageAccount(org);
+    const repository =
+      org === undefined ? parseRepositoryUrl(task.spec.repositoryUrl, platform.others.keys()) : orgUsageAccount(org);
     const spender = { general: generalOfSlot(slot), repository };
     const settings = {
       ...buildToolSettings(config),
       run,
       branch,
-      commitEmail: platform.addresses.commitEmail(task.spec.githubUser.toLowerCase()),
+      commitEmail: platform.of(repository).addresses.commitEmail(task.spec.githubUser.toLowerCase()),
       agent,
       model,
       gatewayUrl: gatewayUrl(),

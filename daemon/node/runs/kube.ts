@@ -82,7 +82,13 @@ export function composeRunResourceSync(
       runtime,
       request: async (note) => {
         const unique = note.eventId.slice(note.eventId.indexOf(':') + 1);
-        const event = createRunEvent(note.task, { by: KUBERNETES_ACTOR, at: note.at, org: self.org, unique });
+        const event = createRunEvent(note.task, {
+          by: KUBERNETES_ACTOR,
+          at: note.at,
+          org: self.org,
+          forges: self.forges,
+          unique,
+        });
         await journal.append({ v: WIRE_VERSION, type: 'event', at: timestamp(runtime), event });
       },
       cancel: async (id) => {

@@ -29,7 +29,7 @@ export function composeLentRuns(
   codes: Pick<LentCodes, 'fetchCode'>,
 ): LentRuns {
   const texts = new LentTexts({ blobs, tables, runtime });
-  const gitUrl = platform.addresses.siteUrl;
+  const gitUrl = platform.github.addresses.siteUrl;
   const loadEvent = async (id: EventId) => {
     const { event } = await loadEventHistory(id, { journal, tables });
     if (event === undefined) throw new MeshError('not-found', { what: 'event', id });

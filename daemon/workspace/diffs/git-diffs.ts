@@ -2,7 +2,7 @@ import type { CommitHistory, DiffRequest, Diffs } from '../../../roles/ports/dif
 import type { ChangedFile, CommitRange, Listing } from '../../../roles/ports/forge.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import type { GitCredentialProvider } from '../git-workspaces.ts';
-import { validateRepository, validateSha } from '../refs.ts';
+import { toCloneUrl, validateSha } from '../refs.ts';
 import { type ChangeBounds, computeChanges } from './changes.ts';
 import { loadCommitHistory } from './history.ts';
 import { type ScratchClone, withScratchClone } from './scratch-clone.ts';
@@ -63,7 +63,7 @@ export class GitDiffs implements Diffs {
   ): Promise<T> {
     const { dir, baseUrl } = this.#options;
     const { diskBytes, timeMs } = this.#bounds;
-    const url = `${baseUrl.replace(/\/$/, '')}/${validateRepository(repository)}.git`;
+    const url = toCloneUrl(baseUrl, repository);
     for (const sha of [base, head]) validateSha(sha, 'diff');
     const done = this.#queue.then(async () => {
       signal.throwIfAborted();

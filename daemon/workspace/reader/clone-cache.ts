@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { hasCode, MeshError } from '../../../protocols/errors.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import type { GitCredentialProvider } from '../git-workspaces.ts';
-import { isSha, toBranchRef, validateRepository } from '../refs.ts';
+import { isSha, toBranchRef, toCloneUrl, validateRepository } from '../refs.ts';
 import { assertWithinBounds } from '../shallow-clone.ts';
 import { DEFAULT_WORKSPACE_BOUNDS, type WorkspaceBounds } from '../workspace-bounds.ts';
 import { Clone } from './clone.ts';
@@ -14,7 +14,7 @@ export interface CloneCacheOptions {
   /** Parent of the clones, readable only by this user. What an earlier process left there is deleted. */
   readonly dir: string;
   /** Git server of the forge, e.g. `https://github.com`. */
-  readonly baseUrl: string;
+  readonly siteUrlOf: (repository: string) => string;
   /** `treeBytes` also limits one fetch, and is the size at which a clone is replaced. */
   readonly bounds?: Partial<WorkspaceBounds>;
   /** Number of clones to keep; the least recently used one goes first. Default: 8, as many as there are indexes. */
@@ -176,7 +176,7 @@ export class CloneCache implements GitDirectories {
   }
 
   #toUrl(repository: string): string {
-    return `${this.#options.baseUrl.replace(/\/$/, '')}/${repository}.git`;
+    return toCloneUrl(this.#options.siteUrlOf(repository), repository);
   }
 }
 

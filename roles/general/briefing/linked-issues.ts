@@ -1,3 +1,4 @@
+import { withoutHost } from '../../../protocols/repository-name.ts';
 import type { Forge } from '../../ports/forge.ts';
 import { cleanMarkdown, cleanPlain } from '../../text/markdown/untrusted.ts';
 import { isTrustedAssociation } from '../context/step-context.ts';
@@ -16,9 +17,10 @@ const HEADING = 'Issues that the description names. Judge whether the change doe
 
 /** Returns the numbers that a text names in this repository, those that it closes first. */
 export function findLinkedIssues(text: string, repository: string): readonly number[] {
+  const own = withoutHost(repository).toLowerCase();
   const references = [...text.matchAll(REFERENCE)]
     .map(({ groups = {} }) => groups)
-    .filter(({ linked, named = linked ?? repository }) => named.toLowerCase() === repository.toLowerCase())
+    .filter(({ linked, named = linked ?? own }) => named.toLowerCase() === own)
     .toSorted((a, b) => Number(b.closes !== undefined) - Number(a.closes !== undefined));
   return [...new Set(references.map(({ number }) => Number(number)))];
 }

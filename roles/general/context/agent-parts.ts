@@ -52,7 +52,7 @@ export interface AgentParts {
   /** A made-up repository that is read from a forge of its own, and nowhere else. */
   readonly sample?: { readonly repository: string; readonly forge: Forge } | undefined;
   /** Absent: commits get an author address that belongs to no account. */
-  readonly addresses?: Pick<ForgeAddresses, 'commitEmail'> | undefined;
+  readonly addressesOf?: ((repository: string) => Pick<ForgeAddresses, 'commitEmail'>) | undefined;
   /** Reads review threads at pull requests. Absent: only the records show what became of remarks. */
   readonly threads?: ReviewThreads | undefined;
   /** Absent: this node cannot read repositories. */

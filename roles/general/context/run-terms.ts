@@ -1,3 +1,4 @@
+import { withoutHost } from '../../../protocols/repository-name.ts';
 import type { CodeRunSpec, RunSource } from '../../../protocols/run.ts';
 import { matchesRepository } from '../../text/patterns/glob.ts';
 
@@ -26,7 +27,7 @@ export function resolveRunTerms(
   const rule = rules.find((each) => matchesRepository(each.repository, repository));
   if (rule?.from.includes(source) !== true) return undefined;
   const { githubUser, signIn, model } = rule;
-  const repositoryUrl =
-    signIn === 'key' ? `git@${new URL(gitUrl).hostname}:${repository}.git` : `${gitUrl}/${repository}.git`;
+  const path = withoutHost(repository);
+  const repositoryUrl = signIn === 'key' ? `git@${new URL(gitUrl).hostname}:${path}.git` : `${gitUrl}/${path}.git`;
   return { repositoryUrl, githubUser, ...(model !== undefined && { model }) };
 }

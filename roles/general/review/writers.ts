@@ -1,4 +1,5 @@
 import type { PeerId } from '../../../protocols/ids.ts';
+import { writesToForge } from '../../policy/forge-access.ts';
 import { rendezvousOrder } from '../../policy/rendezvous.ts';
 import type { Member } from '../../ports/roster.ts';
 
@@ -9,7 +10,8 @@ import type { Member } from '../../ports/roster.ts';
  */
 export function rankReviewWriters(subject: string, members: readonly Member[]): readonly PeerId[] {
   const eligible = members.filter(
-    ({ live, presence }) => live && !presence.draining && writableKindsOf(presence.card).length > 0,
+    ({ live, presence }) =>
+      live && !presence.draining && writableKindsOf(presence.card).length > 0 && writesToForge(presence.card, subject),
   );
   const kinds = new Map(eligible.map(({ peer, presence }) => [peer, writableKindsOf(presence.card).length]));
   const order = rendezvousOrder(subject, [...kinds.keys()]);

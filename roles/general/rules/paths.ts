@@ -7,7 +7,7 @@ type PathChange = 'added' | 'modified' | 'removed';
 const PATH_PATTERNS = {
   secret:
     /(^|\/)(\.env(\.(?!example|sample|template|dist)[\w.-]+)?|\.netrc|\.npmrc|\.pypirc|\.htpasswd|id_(rsa|dsa|ecdsa|ed25519)|credentials(\.\w+)?|secrets?\.(ya?ml|json|toml|env|txt)|[^/]+\.(pem|key|p12|pfx|jks|keystore|kdbx))$/i,
-  ci: /(^|\/)(\.github\/(workflows|actions)\/|\.gitlab-ci|\.circleci\/|\.buildkite\/|\.ci\/|Jenkinsfile$|azure-pipelines|\.travis\.yml$|\.drone\.yml$|bitbucket-pipelines)/i,
+  ci: /(^|\/)(\.(github|gitea|forgejo)\/(workflows|actions)\/|\.gitlab-ci|\.circleci\/|\.buildkite\/|\.ci\/|Jenkinsfile$|azure-pipelines|\.travis\.yml$|\.drone\.yml$|bitbucket-pipelines)/i,
   infra:
     /(^|\/)((Dockerfile|Containerfile)(\.[\w-]+)?$|docker-compose|compose\.ya?ml$|helm\/|charts?\/|k8s\/|kubernetes\/|manifests\/|deploy(ment)?\/|terraform\/|ansible\/|infra(structure)?\/|kustomization\.ya?ml$|[^/]+\.tf(vars)?$)/i,
   lock: /(^|\/)(package-lock\.json|npm-shrinkwrap\.json|yarn\.lock|pnpm-lock\.yaml|bun\.lockb?|Cargo\.lock|poetry\.lock|uv\.lock|Pipfile\.lock|Gemfile\.lock|composer\.lock|go\.sum|gradle\.lockfile|flake\.lock)$/,

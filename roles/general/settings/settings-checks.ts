@@ -81,18 +81,18 @@ export class SettingsChecks {
       key: event.id,
       // A push and its pull request are about the same commit.
       group: commit.sha,
-      order: this.#writers(commit),
+      order: this.#writers(event, commit),
       facts: { eventId: event.id },
       run: async ({ signal }) => {
         // As long as the first node lives, it retries.
-        if (this.#writers(commit)[0] === this.#self) await this.#write(event, commit, signal);
+        if (this.#writers(event, commit)[0] === this.#self) await this.#write(event, commit, signal);
         return undefined;
       },
     });
   }
 
-  #writers({ sha }: SettingsCommit): readonly PeerId[] {
-    return rankWriters(sha, 'check-run', this.#parts.roster.members());
+  #writers({ subject }: MeshEvent, { sha }: SettingsCommit): readonly PeerId[] {
+    return rankWriters(sha, { kind: 'check-run', subject }, this.#parts.roster.members());
   }
 
   async #write(event: MeshEvent, { sha, number }: SettingsCommit, signal: AbortSignal): Promise<void> {

@@ -11,7 +11,7 @@ import type { RetentionHold } from '../../replica/retention/holds.ts';
 import type { PressureFacts } from '../pressure-watch.ts';
 
 export interface RefusedKey {
-  readonly about: 'model' | 'github';
+  readonly about: 'model' | 'github' | 'gitea';
   readonly service: string;
   /** A path, or `$NAME`. */
   readonly origin: string;

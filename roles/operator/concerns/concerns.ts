@@ -10,7 +10,7 @@ import {
   checkSweeps,
   checkUselessForward,
 } from './ingest.ts';
-import { checkExpiringKeys, checkGitHubCredentials, checkRefusedKeys } from './keys.ts';
+import { checkExpiringKeys, checkGiteaCredentials, checkGitHubCredentials, checkRefusedKeys } from './keys.ts';
 import {
   checkAbsentPeers,
   checkClockDrift,
@@ -67,6 +67,7 @@ const NODE_CHECKS: readonly ConcernCheck[] = [
   checkRefusedKeys,
   checkExpiringKeys,
   checkGitHubCredentials,
+  checkGiteaCredentials,
   checkRefusedDeliveries,
   checkMissingSweep,
   checkModel,

@@ -1,6 +1,6 @@
 import type { Concern } from '../../../protocols/api/operator.ts';
 import { isShippedReviewer } from '../../../protocols/generals.ts';
-import type { OfferedGeneral } from '../../../protocols/presence.ts';
+import type { NodeCard, OfferedGeneral } from '../../../protocols/presence.ts';
 import { DAY_MS } from '../../../protocols/time.ts';
 import { type ConcernFacts, error, warning } from './concern.ts';
 
@@ -37,13 +37,39 @@ export function checkGitHubCredentials({ self, members, servesGitHub }: ConcernF
     // Builds that announce no health may not announce their credential either.
     .filter(({ live, presence }) => live && !presence.draining && presence.health !== undefined)
     .map(({ presence }) => presence.card)
-    .filter(({ org, asksGitHub, generals }) => org === self.org && !asksGitHub && generals.some(needsGitHub));
+    .filter(({ org, asksGitHub, generals }) => org === self.org && !asksGitHub && generals.some(needsForge));
   if (withoutCredential.length === 0) return [];
   const names = withoutCredential.map(({ name }) => name).sort();
   const problem = `there is no GitHub credential on ${names.join(', ')}: generals there cannot read diffs or write to GitHub`;
   return [warning('github', problem, 'Set github.app or github.token there, and restart: docs/github.md.')];
 }
 
-function needsGitHub({ name, reviews }: OfferedGeneral): boolean {
+/** Checked by the aggregators that have a token, for the same reason. */
+export function checkGiteaCredentials({ self, members }: ConcernFacts): Concern[] {
+  const hosts = self.roles.includes('aggregator') ? (self.forges ?? []) : [];
+  const cards = members.flatMap(({ live, presence: { card } }) => (live && card.org === self.org ? [card] : []));
+  return hosts.flatMap((host) => [...checkOlderBuilds(host, cards), ...checkServedGenerals(host, cards)]);
+}
+
+function checkOlderBuilds(host: string, cards: readonly NodeCard[]): Concern[] {
+  const names = cards.filter(({ forges, roles }) => !forges && roles.includes('orchestrator')).map(({ name }) => name);
+  const problem = `older orchestrators misread the events of ${host}: ${names.sort().join(', ')}`;
+  return names.length === 0 ? [] : [error('gitea', problem, 'Upgrade them: docs/running.md.')];
+}
+
+function checkServedGenerals(host: string, cards: readonly NodeCard[]): Concern[] {
+  const listOffered = (nodes: readonly NodeCard[]) =>
+    new Set(
+      nodes
+        .filter(({ roles }) => roles.includes('general'))
+        .flatMap(({ generals }) => generals.filter(needsForge).map(({ name }) => name)),
+    );
+  const unserved = listOffered(cards).difference(listOffered(cards.filter(({ forges }) => forges?.includes(host))));
+  const problem = `work for ${host} waits: no node with a token for it offers ${[...unserved].sort().join(', ')}`;
+  const fix = 'Set the same gitea.url, and gitea.token, on their nodes, and restart: docs/gitea.md.';
+  return unserved.size === 0 ? [] : [warning('gitea', problem, fix)];
+}
+
+function needsForge({ name, reviews }: OfferedGeneral): boolean {
   return reviews === true || isShippedReviewer(name) || name === 'product-owner-general';
 }

@@ -2,7 +2,7 @@ import type { DistributeRequest, SourceEvent, SubmittedEvent } from '../../../pr
 import type { EventData, MeshEvent, Severity } from '../../../protocols/event.ts';
 import { buildEventId, computeDigest, type EventId } from '../../../protocols/ids.ts';
 import { parseSeverity } from '../../policy/severity-aliases.ts';
-import type { ForgeAddresses } from '../../ports/platform.ts';
+import type { RepositoryAddresses } from '../../ports/platform.ts';
 import { truncateGraphemes } from '../../text/markdown/clip-markdown.ts';
 import { EventTruncator } from '../../text/truncate.ts';
 
@@ -14,7 +14,7 @@ export interface ApiEventContext {
   /** Makes the id of an event without a time unique. */
   readonly unique: string;
   /** Scripts name a repository, but no server. */
-  readonly addresses: ForgeAddresses;
+  readonly addresses: RepositoryAddresses;
 }
 
 /** The aggregator's normaliser for GitHub. */
@@ -94,7 +94,7 @@ function readSeverity({ type, metadata, severity = metadata.severity }: SourceEv
   return declared ?? (type === 'needs_attention' ? 'high' : undefined);
 }
 
-function buildEventData(input: SourceEvent, addresses: ForgeAddresses): EventData {
+function buildEventData(input: SourceEvent, addresses: RepositoryAddresses): EventData {
   const { pr_number: number, title = '', description = '', ...others } = input.metadata;
   const clip = new EventTruncator();
   const texts = {

@@ -8,7 +8,7 @@ import { CODE_DIGITS } from '../../policy/approval-code.ts';
 import { computePlanHash, parseSplit } from '../../policy/issue-plan.ts';
 import { isHashPrefix, issueTextHash, MIN_HASH_PREFIX } from '../../policy/text-hash.ts';
 import type { Journal } from '../../ports/journal.ts';
-import type { ForgeAddresses } from '../../ports/platform.ts';
+import type { RepositoryAddresses } from '../../ports/platform.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import { KEY_SEPARATOR, sortable, type Tables, tableKey } from '../../ports/tables.ts';
 import { describeWantedApproval, findDecision, type WantedApproval } from '../../replica/queries/approval-decision.ts';
@@ -29,7 +29,7 @@ export interface ApprovalsParts {
   readonly tables: Tables;
   readonly runtime: Pick<Runtime, 'wall' | 'ulid'>;
   readonly org: string;
-  readonly addresses: ForgeAddresses;
+  readonly addresses: RepositoryAddresses;
   /** Returns true if development in the repository requires approval. */
   readonly isWanted: (repository: string) => boolean;
 }

@@ -10,16 +10,18 @@ export interface RunEventOptions {
   readonly org: string;
   /** Makes the event id unique. */
   readonly unique: string;
+  /** Hosts of the forges other than GitHub. */
+  readonly forges?: readonly string[] | undefined;
 }
 
 /**
  * Returns the event of a person's request for a coding agent. It is routed, ordered and explained like any other event.
  * Its subject is the branch that the agent will write to.
  */
-export function createRunEvent(task: RunTask, { by, at, org, unique }: RunEventOptions): MeshEvent {
+export function createRunEvent(task: RunTask, { by, at, org, unique, forges }: RunEventOptions): MeshEvent {
   const id = buildEventId('run', unique);
   const time = new Date(at).toISOString();
-  const repository = parseRepositoryUrl(task.spec.repositoryUrl);
+  const repository = parseRepositoryUrl(task.spec.repositoryUrl, forges);
   return {
     specversion: '1.0',
     id,

@@ -12,7 +12,7 @@ import type { Runtime } from '../../ports/runtime.ts';
 import { newestFirst, type Tables, tableKey } from '../../ports/tables.ts';
 import { type Row, rangeRows } from '../../replica/tables/rows.ts';
 import { paginate, sortAfter } from '../paging.ts';
-import { createRunEvent } from './run-event.ts';
+import { createRunEvent, type RunEventOptions } from './run-event.ts';
 import { describeRuns, type RunInspector, readRunEnd, toRunLine } from './run-lines.ts';
 
 export interface RunServiceParts {
@@ -21,6 +21,7 @@ export interface RunServiceParts {
   readonly blobs: Pick<Blobs, 'get'>;
   readonly runtime: Runtime;
   readonly org: string;
+  readonly forges?: RunEventOptions['forges'];
   /** Absent if no coding agents run here. */
   readonly inspect?: RunInspector;
 }
@@ -38,9 +39,9 @@ export class RunService {
 
   /** Resolves once the request is recorded. */
   async request(task: RunTask, by = DEFAULT_OPERATOR): Promise<RunRequestResult> {
-    const { journal, runtime, org } = this.#parts;
+    const { journal, runtime, org, forges } = this.#parts;
     const at = timestamp(runtime);
-    const event = createRunEvent(task, { by, at, org, unique: runtime.ulid() });
+    const event = createRunEvent(task, { by, at, org, forges, unique: runtime.ulid() });
     await journal.append({ v: WIRE_VERSION, type: 'event', at, event });
     return { eventId: event.id, branch: deriveRunBranch(task, event.time) };
   }

@@ -1,7 +1,8 @@
 import type { PeerId } from '../../../protocols/ids.ts';
+import type { ForgeAccess } from '../../policy/forge-access.ts';
 
 /** One node that offers a general, as this node currently sees it. */
-export interface Offering {
+export interface Offering extends ForgeAccess {
   readonly peer: PeerId;
   /** Display name. */
   readonly node: string;

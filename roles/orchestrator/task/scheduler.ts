@@ -205,8 +205,9 @@ export class TaskScheduler {
     // first.
     const gate = this.#resolveGate(entry);
     const only = pinnedPeer(gate);
+    const { eventId: id, subject, isQuestion } = entry.assignment;
     const offerings = clusterView
-      .eligibleOfferings(entry.assignment.eventId, state.general, entry.assignment.isQuestion)
+      .eligibleOfferings({ id, subject }, state.general, isQuestion)
       .filter((each) => each.org === clusterView.org && (cluster === undefined || each.cluster === cluster));
     const takers = offerings.filter((each) => clusterView.canTake(each, entry.assignment.model));
     const isInTurn = gate !== 'wait' && !this.#isBehind(entry, takers);

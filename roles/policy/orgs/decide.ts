@@ -2,7 +2,7 @@ import type { BorderOffer } from '../../../protocols/border.ts';
 import type { MeshEvent } from '../../../protocols/event.ts';
 import { INTERNAL_QUESTION_TYPE } from '../../../protocols/node-tools.ts';
 import type { AcceptDecision, PolicyDenial, ShareDecision } from '../../ports/org-policy.ts';
-import { matchesName, matchesRepository } from '../../text/patterns/glob.ts';
+import { matchesName, matchesRepository, restrictsRepository } from '../../text/patterns/glob.ts';
 import { isSelected } from '../../text/patterns/selection.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
 import { type AcceptQuestion, isFromOtherOrg, isPrivate, type ShareQuestion, toShareQuestion } from './questions.ts';
@@ -144,6 +144,7 @@ function isRepositorySelected(patterns: readonly string[], { repository, knownAs
   const excluded = patterns.filter((pattern) => pattern.startsWith('!'));
   return (
     isSelected(patterns, [repository], matchesRepository) &&
-    (knownAs === undefined || excluded.length === 0 || isSelected(excluded, [knownAs], matchesRepository))
+    (excluded.length === 0 ||
+      [repository, knownAs ?? repository].every((name) => isSelected(excluded, [name], restrictsRepository)))
   );
 }

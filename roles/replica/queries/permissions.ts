@@ -8,7 +8,7 @@ import {
   PermissionLookupSchema,
 } from '../../../protocols/permission.ts';
 import type { ActionRecord } from '../../../protocols/records/agent-records.ts';
-import { type ApproverOptions, canApprove, isWrittenByPerson } from '../../policy/approvers.ts';
+import { type ApproverOptions, canApprove, isWrittenByPerson, scopeApprovers } from '../../policy/approvers.ts';
 import { isAddressed, isOnlyCommands } from '../../policy/commands.ts';
 import { computeEventTextHash } from '../../policy/development.ts';
 import { type Tables, tableKey } from '../../ports/tables.ts';
@@ -65,7 +65,8 @@ export function needsPermissionLookup(
 ): boolean {
   const comment = getNewCommentOrReview(event) ?? getIssueAddition(event);
   if (comment === undefined || event.repository === '' || !isWrittenByPerson(event, comment)) return false;
-  if (approvers.isOwn?.(event.actor) === true || approvers.isAlways?.(event.actor) === true) return false;
+  const { isOwn, isAlways } = scopeApprovers(approvers, event.repository);
+  if (isOwn?.(event.actor) === true || isAlways?.(event.actor) === true) return false;
   if (event.kind === 'pr_commented' && lookupEventPull(event, tables) !== undefined) return true;
   if (event.kind !== 'review_submitted') {
     return (

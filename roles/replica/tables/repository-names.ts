@@ -1,4 +1,5 @@
 import type { MeshEvent } from '../../../protocols/event.ts';
+import { parseRepositoryName, withHostOf, withoutHost } from '../../../protocols/repository-name.ts';
 import { parseSubjectSuffix } from '../../../protocols/subject-name.ts';
 import { isRepositoryRenamed } from '../../policy/forges/forges.ts';
 import type { Tables } from '../../ports/tables.ts';
@@ -50,8 +51,8 @@ function resolveSubjectName(event: MeshEvent, tables: TableReader): string {
  */
 function getFormerName({ type, repository, data: { facts = {} } }: MeshEvent): string {
   if (!isRepositoryRenamed({ type })) return repository;
-  const [owner = '', name = ''] = repository.split('/');
-  return `${facts.oldOwner ?? facts.oldOrganization ?? owner}/${facts.oldName ?? name}`;
+  const { owner, name } = parseRepositoryName(repository);
+  return withHostOf(repository, `${facts.oldOwner ?? facts.oldOrganization ?? owner}/${facts.oldName ?? name}`);
 }
 
 /** Returns the name that subjects use for the repository that now has, or last had, the given name. */
@@ -64,8 +65,10 @@ export function resolveKnownName(name: string, tables: TableReader): string {
  * Returns the stored form of a subject such as `acme/app#7`, which people may write with any name of its repository.
  */
 export function resolveKnownSubject(subject: string, tables: TableReader): string {
-  const name = /^[^/#@\s]+\/[^/#@\s]+/.exec(subject)?.[0];
-  return name === undefined ? subject : resolveKnownName(name, tables) + subject.slice(name.length);
+  const path = /^[^/#@\s]+\/[^/#@\s]+/.exec(withoutHost(subject))?.[0];
+  if (path === undefined) return subject;
+  const name = withHostOf(subject, path);
+  return resolveKnownName(name, tables) + subject.slice(name.length);
 }
 
 /** True if something belongs to the repository that people call `name`, whichever of its names either side uses. */

@@ -36,7 +36,7 @@ const KIND_WEIGHTS: readonly { readonly form: RegExp; readonly weight: number }[
     weight: 10,
   },
   {
-    form: /(^|\/)\.github\/|(^|\/)(Docker|Container|Make)file|(^|\/)(deploy|infra|charts?|k8s|terraform)\/|\.tf$/i,
+    form: /(^|\/)\.(github|gitea|forgejo)\/|(^|\/)(Docker|Container|Make)file|(^|\/)(deploy|infra|charts?|k8s|terraform)\/|\.tf$/i,
     weight: 9,
   },
   { form: /(^|\/)migrations?\/|\.(sql|proto|graphql|prisma)$|(^|\/)(openapi|swagger)[^/]*$/i, weight: 9 },

@@ -1,3 +1,4 @@
+import { parseForgeHost, toForgeHost, withoutHost } from '../../../protocols/repository-name.ts';
 import { readRepositoryPattern, repositoryKey } from '../../../protocols/repository-pattern.ts';
 
 /**
@@ -32,8 +33,16 @@ export function matchesName(pattern: string, name: string): boolean {
   return matchesGlob(pattern.toLowerCase().replaceAll(/[[\\]/g, '\\$&'), name.toLowerCase());
 }
 
+/** `owner/name` is at GitHub. At another forge a pattern needs its host, or is a URL. */
 export function matchesRepository(pattern: string, repository: string): boolean {
-  return matchesGlob(readRepositoryPattern(pattern), repositoryKey(repository));
+  const host = parseForgeHost(repository);
+  const isItsUrl = host !== undefined && URL.canParse(pattern) && toForgeHost(pattern) === host;
+  return matchesGlob(readRepositoryPattern(pattern), repositoryKey(isItsUrl ? withoutHost(repository) : repository));
+}
+
+/** For patterns that protect a repository: they hold at every forge, so that a wrong or missing host exposes nothing. */
+export function restrictsRepository(pattern: string, repository: string): boolean {
+  return matchesRepository(pattern, repository) || matchesRepository(withoutHost(pattern), withoutHost(repository));
 }
 
 function tokenize(pattern: string): Token[] {

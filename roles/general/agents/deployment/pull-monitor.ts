@@ -1,5 +1,5 @@
 import { MAX_HOPS } from '../../../../protocols/marker.ts';
-import { canCommentApprove } from '../../../policy/approvers.ts';
+import { canCommentApprove, scopeApprovers } from '../../../policy/approvers.ts';
 import { CHECKS_ENDED, type ChecksEnd, isMendable } from '../../../policy/repair.ts';
 import type { ForgeCheck, ForgePullRequest, ForgeReview, Listing } from '../../../ports/forge.ts';
 import { type DevelopedPull, lookupDevelopedPull } from '../../../replica/tables/developed-pulls.ts';
@@ -151,7 +151,8 @@ async function planMerge(
   step: StepContext,
 ): Promise<readonly Output[]> {
   const { forge, repository, signal } = step.toolContext;
-  const { isMergeWanted = () => false, effects, approvers, runtime } = step.parts;
+  const { isMergeWanted = () => false, effects, runtime } = step.parts;
+  const approvers = scopeApprovers(step.parts.approvers, step.task.event.repository);
   if (forge === undefined || !isMergeWanted(repository)) return [];
   if (effects?.serves('merge') !== true) {
     runtime.log.warn({ repository, number: pull.number }, 'approvals.autoMerge requires effects.merges on this node');

@@ -1,6 +1,6 @@
 import { parseHops } from '../../../../protocols/marker.ts';
 import type { Permission } from '../../../../protocols/permission.ts';
-import { type ApproverOptions, canCommentApprove } from '../../../policy/approvers.ts';
+import { type ApproverOptions, canCommentApprove, scopeApprovers } from '../../../policy/approvers.ts';
 import { isOnlyCommands } from '../../../policy/commands.ts';
 import type { Forge, ForgeComment } from '../../../ports/forge.ts';
 import type { Journal } from '../../../ports/journal.ts';
@@ -41,7 +41,8 @@ export async function loadApprovedComments(
   { event: { repository }, signal }: Pick<TaskContext, 'event' | 'signal'>,
   parts: ApprovedCommentsParts,
 ): Promise<ApprovedComments> {
-  const { forge, tables, approvers } = parts;
+  const { forge, tables } = parts;
+  const approvers = scopeApprovers(parts.approvers, repository);
   const key = tableKey(subject, textHash);
   const development = getRow(
     tables,

@@ -3,6 +3,7 @@ import { IssuePlanSchema } from '../../../../protocols/issue-plan.ts';
 import { parseHops } from '../../../../protocols/marker.ts';
 import { CONVERSATION_STATES, type ConversationState } from '../../../../protocols/records/agent-records.ts';
 import { ResultSchema } from '../../../../protocols/result.ts';
+import { scopeApprovers } from '../../../policy/approvers.ts';
 import { parseRelayFacts } from '../../../policy/development.ts';
 import { getTrustLevel } from '../../../policy/trust.ts';
 import { tableKey } from '../../../ports/tables.ts';
@@ -150,12 +151,13 @@ async function readAndPlan(
   if (parts.forge === undefined && Object.keys(relayed ?? {}).length > 0)
     return { end: createNoteAnalysis('This node cannot read the issue.') };
   const known = loadStoredConversation(event.subject, parts.tables);
-  const reading = await readIssue(context, parts.forge, { approvers: parts.approvers, heard: known?.heard });
+  const approvers = scopeApprovers(parts.approvers, context.event.repository);
+  const reading = await readIssue(context, parts.forge, { approvers, heard: known?.heard });
   if (reading === undefined) return { end: createNoteAnalysis('The event is not about an issue.') };
   if (reading.isLocked === true) return { end: createNoteAnalysis('The issue is locked: nobody can comment there.') };
   const scope = { context, reading, known };
   if (known?.partOf !== undefined) return followPart(known.partOf, scope, options, parts);
-  if (parseHops(reading.body) > 0 && parts.approvers?.isOwn?.(reading.author) === true)
+  if (parseHops(reading.body) > 0 && approvers.isOwn?.(reading.author) === true)
     return { end: createNoteAnalysis('The mesh opened this issue itself.') };
   const decidedAt = relayed?.decidedAt;
   if (decidedAt !== undefined) {

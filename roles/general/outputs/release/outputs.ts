@@ -58,7 +58,8 @@ async function buildRevertOutputs(deployment: Deployment, pulls: readonly ForgeP
     toolContext.signal,
   );
   if (parent === undefined) return [];
-  const author = { name: 'mindmesh', email: parts.addresses?.commitEmail('mindmesh') ?? 'mindmesh@mindmesh.invalid' };
+  const email = parts.addressesOf?.(toolContext.repository).commitEmail('mindmesh');
+  const author = { name: 'mindmesh', email: email ?? 'mindmesh@mindmesh.invalid' };
   const planned = planRevertEffects({ decision, deployment, parent, at: task.event.time, author });
   return planned.map(({ name, ...intent }): Output => ({ name, intent }));
 }

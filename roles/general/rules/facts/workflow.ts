@@ -3,7 +3,7 @@ import { parseSettings, type SettingsDocument } from '../../../../protocols/sett
 import type { ChangedFile } from '../../../ports/forge.ts';
 import type { ChangeUnderReview } from './change.ts';
 
-const WORKFLOW_PATH = /^\.github\/workflows\/[^/]+\.ya?ml$/;
+const WORKFLOW_PATH = /^\.(?:github|gitea|forgejo)\/workflows\/[^/]+\.ya?ml$/;
 
 const TextSchema = z.string().catch('');
 const ScopesSchema = z

@@ -6,8 +6,8 @@ import { configOf } from '../config/loading.ts';
 const yaml = 'github: {baseUrl: "http://127.0.0.1:9/api/v3"}\n';
 
 test('node / platform / without a token and an App it has addresses, but no client', async () => {
-  const { addresses, client } = await createPlatform((await configOf({ yaml })).config);
-  assert.equal(addresses.siteUrl, 'http://127.0.0.1:9');
+  const { github, client } = await createPlatform((await configOf({ yaml })).config);
+  assert.equal(github.addresses.siteUrl, 'http://127.0.0.1:9');
   assert.equal(client, undefined);
 });
 
@@ -25,4 +25,15 @@ test('node / platform / a configured token serves the node’s own git, is maske
     password: 'a-token',
   });
   assert.deepEqual(learned, ['a-token']);
+});
+
+test('node / platform / a token is used only for the repositories of its forge', async () => {
+  const gitea = 'gitea: {url: "http://127.0.0.1:9/forge", token: {env: TOKEN}}\n';
+  const { config } = await configOf({ yaml: yaml + gitea, env: { TOKEN: 'of-gitea' } });
+  const { client, addresses } = await createPlatform(config);
+  assert.ok(client);
+  assert.equal(addresses.repositoryUrl('127.0.0.1/acme/app'), 'http://127.0.0.1:9/forge/acme/app');
+  assert.equal((await client.git.credentials('127.0.0.1/acme/app', 'read')).password, 'of-gitea');
+  for (const repository of ['acme/app', 'other.example/acme/app'])
+    await assert.rejects(client.git.credentials(repository, 'read'), { code: 'forge-unconfigured' });
 });

@@ -27,7 +27,7 @@ async function startWorld(context: TestContext, options: Partial<CloneCacheOptio
     return { username: 'x-access-token', password: 'made-up' };
   };
   const dir = join(checkout.root, 'clones');
-  const cache = new CloneCache({ dir, baseUrl: server.url, ...options }, { credentials, clock });
+  const cache = new CloneCache({ dir, siteUrlOf: () => server.url, ...options }, { credentials, clock });
   const reader = new CommitReader(cache);
   const read = async (ref: string, signal = never, name = repository) =>
     (await reader.readFiles({ repository: name, ref, paths: ['a.txt'] }, signal)).get('a.txt');

@@ -143,15 +143,37 @@ test('orchestrator / cluster view / events of other orgs go only to nodes that c
   const old = cardOf('old', { offers: ['triage-general'], opensTexts: undefined });
   const { clusterView } = await see({ members: [member(GEN), member(old)] });
   const nodesFor = (source: string) =>
-    clusterView.eligibleOfferings(buildEventId(source, '1'), 'triage-general').map(({ node }) => node);
+    clusterView
+      .eligibleOfferings({ id: buildEventId(source, '1'), subject: 'acme/app#1' }, 'triage-general')
+      .map(({ node }) => node);
   assert.deepEqual([nodesFor('github'), nodesFor('org-acme')], [['gen', 'old'], ['gen']]);
+});
+
+test('orchestrator / cluster view / work goes to nodes with its forge, and waits while they are away', async () => {
+  const offers = ['triage-general'];
+  const [gitea, github] = [
+    cardOf('gitea', { offers, forges: ['git.example'] }),
+    cardOf('github', { offers, asksGitHub: true }),
+  ];
+  const nodesFor = async (subject: string, live: NodeCard[]) => {
+    const { clusterView } = await see({ members: live.map((card) => member(card)), cards: [[gitea, 1]] });
+    const eligible = clusterView.eligibleOfferings({ id: buildEventId('api', '1'), subject }, 'triage-general');
+    return eligible.filter((each) => clusterView.canTake(each)).map(({ node }) => node);
+  };
+  assert.deepEqual(await nodesFor('git.example/acme/app#1', [gitea, github, GEN]), ['gitea']);
+  assert.deepEqual(await nodesFor('git.example/acme/app#1', [github, GEN]), []);
+  assert.deepEqual(await nodesFor('acme/app#1', [gitea, github]), ['github']);
+  for (const subject of ['alerts/disk', 'other.example/acme/app#1'])
+    assert.deepEqual(await nodesFor(subject, [gitea, github]), ['gitea', 'github']);
 });
 
 test('orchestrator / cluster view / questions go only to nodes that answer them', async () => {
   const answering = cardOf('new', { offers: ['triage-general'], answersQuestions: true });
   const { clusterView } = await see({ members: [member(GEN), member(answering)] });
   const nodesFor = (isQuestion: boolean) =>
-    clusterView.eligibleOfferings(buildEventId('github', '1'), 'triage-general', isQuestion).map(({ node }) => node);
+    clusterView
+      .eligibleOfferings({ id: buildEventId('github', '1'), subject: 'acme/app#1' }, 'triage-general', isQuestion)
+      .map(({ node }) => node);
   assert.deepEqual([nodesFor(false), nodesFor(true)], [['gen', 'new'], ['new']]);
 });
 

@@ -69,3 +69,15 @@ test('policy / say / lists of names go before what GitHub says, and more access 
     assert.equal(says(association, { by, isOwn: () => true, isAlways: () => true }, permission), false);
   }
 });
+
+test('approvers / a login that is listed for one forge has no say at another', () => {
+  const counts = (listed: string, repository: string) => {
+    const event = issueEvent({}, { actor: 'eli', authorassociation: 'NONE', repository });
+    return canApprove(event, { author: 'eli' }, { isAlways: (account) => account === listed });
+  };
+  assert.deepEqual([counts('eli', 'acme/app'), counts('eli', 'git.example/acme/app')], [true, false]);
+  assert.deepEqual(
+    [counts('git.example/eli', 'acme/app'), counts('git.example/eli', 'git.example/acme/app')],
+    [false, true],
+  );
+});

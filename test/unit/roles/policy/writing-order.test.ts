@@ -12,7 +12,10 @@ function member(name: string, writes: readonly string[] | undefined, live = true
 test('policy / writing order / only live nodes that may write it, the same order whoever asks', () => {
   const members = [member('a', ['comment']), member('b', ['comment', 'review']), member('c', ['comment'], false)];
   const others = [member('d', ['review']), member('e', undefined)];
-  const order = rankWriters('acme/app#7', 'comment', [...members, ...others]);
+  const order = rankWriters('acme/app#7', { kind: 'comment', subject: 'acme/app#7' }, [...members, ...others]);
   assert.deepEqual([...order].sort(), [peerNamed('a'), peerNamed('b')].sort());
-  assert.deepEqual(rankWriters('acme/app#7', 'comment', [...others, ...members].reverse()), order);
+  assert.deepEqual(
+    rankWriters('acme/app#7', { kind: 'comment', subject: 'acme/app#7' }, [...others, ...members].reverse()),
+    order,
+  );
 });

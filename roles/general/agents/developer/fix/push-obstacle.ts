@@ -1,3 +1,4 @@
+import { scopeApprovers } from '../../../../policy/approvers.ts';
 import type { ForgePullRequest } from '../../../../ports/forge.ts';
 import { isTrustedAssociation } from '../../../context/step-context.ts';
 import { unlessRefused } from '../../../context/unless-refused.ts';
@@ -13,7 +14,8 @@ export async function findPushObstacle(
   parts: ReviewParts,
 ): Promise<string | undefined> {
   if (head.repository !== repository) return 'its branch is in a fork';
-  if (author.endsWith('[bot]') || parts.approvers?.isOwn?.(author) === true) return 'a bot opened this pull request';
+  if (author.endsWith('[bot]') || scopeApprovers(parts.approvers, repository).isOwn?.(author) === true)
+    return 'a bot opened this pull request';
   const permission = await unlessRefused(parts.forge.permission({ repository, login: author }, signal), signal);
   const mayWrite =
     permission === undefined ? isTrustedAssociation(association) : permission === 'admin' || permission === 'write';

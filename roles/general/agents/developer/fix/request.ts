@@ -25,7 +25,7 @@ export async function loadFixRequest(
 ): Promise<FixRequest | string> {
   const { event, signal } = work;
   // A conversation takes the author of the pull request for the mesh.
-  const author = (await parts.threads?.ownLogin?.()) ?? '';
+  const author = (await parts.threads?.ownLogin?.(event.repository)) ?? '';
   const conversation = await loadConversation({ ...pull, author }, event, parts, signal);
   const checks = await describeFailedChecks(await listFailedChecks(pull, parts.forge, signal), pull, work, parts);
   const request = { ...conversation, checks };

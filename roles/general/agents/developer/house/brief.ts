@@ -25,8 +25,8 @@ const MAX_BRIEF_CHARS = 24_000;
 const MAX_TEMPLATE_CHARS = 4_000;
 const SHOWN_SUBJECTS = 12;
 
-/** In the order in which GitHub looks. The name has any case. */
-const TEMPLATE_FOLDERS = ['.github/', '', 'docs/'];
+/** In the order in which GitHub looks, then those of Gitea and Forgejo. The name has any case. */
+const TEMPLATE_FOLDERS = ['.github/', '', 'docs/', '.gitea/', '.forgejo/'];
 const TEMPLATE_NAME = /^pull_request_template(?:\.md|\.txt)?$/i;
 
 const RULES_HEADING =

@@ -1,6 +1,6 @@
 import type { MeshEvent } from '../../../../../protocols/event.ts';
 import { parseEffectKey, parseHops } from '../../../../../protocols/marker.ts';
-import { canCommentApprove } from '../../../../policy/approvers.ts';
+import { canCommentApprove, scopeApprovers } from '../../../../policy/approvers.ts';
 import { isAddressed, isOnlyCommands } from '../../../../policy/commands.ts';
 import { isForDeveloper } from '../../../../policy/pull-feedback.ts';
 import { isReply } from '../../../../policy/review.ts';
@@ -67,7 +67,9 @@ export async function loadConversation(
     .filter(({ body }) => !isOnlyCommands(body) || isForDeveloper(body, pull.author));
   const permissions = await fetchPermissions(before, pull.repository, forge, signal);
   const heard = before.filter(
-    (each) => isOwn(each) || canCommentApprove(each, parts.approvers, permissions.get(each.author)),
+    (each) =>
+      isOwn(each) ||
+      canCommentApprove(each, scopeApprovers(parts.approvers, event.repository), permissions.get(each.author)),
   );
   const rank = (each: Statement) => (isInAskedThread(each) ? 2 : Number(findThread(each) === undefined));
   const talk = fit(heard, MAX_TALK_CHARS, rank, parts);

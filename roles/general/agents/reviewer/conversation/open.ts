@@ -36,7 +36,7 @@ export async function openConversation(
 ): Promise<OpenedConversation | { readonly skip: string }> {
   const { event, signal } = step.task;
   const { redact } = step.toolContext;
-  const isOwn = createOwnPredicate(await step.parts.threads?.ownLogin?.());
+  const isOwn = createOwnPredicate(await step.parts.threads?.ownLogin?.(event.repository));
   const onLines = (await forge.reviewComments(ref, signal)).items;
   const isInThread = event.kind === 'review_commented';
   // An older node does not record which thread a comment is in.
@@ -100,7 +100,7 @@ async function resolveStanding(forge: Forge, { task, parts }: StepContext): Prom
   const { event, signal } = task;
   const { actor: login, repository, data } = event;
   // `approvers` learns it in the background, which may not have ended after a start.
-  if (login.toLowerCase() === (await parts.threads?.ownLogin?.())?.toLowerCase()) return undefined;
+  if (login.toLowerCase() === (await parts.threads?.ownLogin?.(event.repository))?.toLowerCase()) return undefined;
   const permission =
     getPermissionLookup(event.id, parts.tables)?.permission ??
     (await unlessRefused(forge.permission({ repository, login }, signal), signal));

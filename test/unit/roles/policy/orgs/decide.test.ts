@@ -47,6 +47,26 @@ const SHARE: readonly Case[] = [
     asked: { knownAs: 'acme/site' },
     allowed: false,
   },
+  ...(
+    [
+      ['acme/*', false],
+      ['git.example/acme/*', true],
+      ['["*", "!git.example/acme/app"]', false],
+      ['["*", "!acme/app"]', false],
+      ['["*", "!https://git.example/acme/app"]', false],
+      ['["*", "!git.example/acme/other"]', true],
+    ] as const
+  ).map(([list, allowed]) => ({
+    id: `a repository at Gitea, and ${list}`,
+    rule: `{ repositories: ${list} }`,
+    asked: { repository: 'git.example/acme/app' },
+    allowed,
+  })),
+  {
+    id: 'excluded with the host of an Enterprise Server',
+    rule: '{ repositories: [acme/*, "!ghe.example/acme/app"] }',
+    allowed: false,
+  },
   { id: 'a missing label', rule: '{ labels: partner }', allowed: false },
   { id: 'a label', rule: '{ labels: partner }', asked: { labels: ['bug', 'Partner'] }, allowed: true },
   { id: 'an excluded label', rule: '{ labels: "!embargo" }', asked: { labels: ['bug', 'Embargo'] }, allowed: false },

@@ -1,0 +1,17 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { findSettingsConcerns } from '../../../../daemon/config/concerns.ts';
+import { configOf } from './loading.ts';
+
+const yaml = `gitea: { url: "https://git.example" }
+approvals:
+  always: [eli, git.example/ada.l]
+  autoMerge: [acme/*, git.example/acme/app, "https://git.example/acme/site", "*"]
+`;
+
+test('config / forge hosts / with Gitea alone, a grant without its host is named', async () => {
+  const listFixes = async (env: Record<string, string>) =>
+    findSettingsConcerns((await configOf({ yaml, env })).settings).map(({ fix }) => fix);
+  assert.deepEqual(await listFixes({}), ['Write git.example/eli.', 'Write git.example/acme/*.']);
+  assert.deepEqual(await listFixes({ GITHUB_TOKEN: 'a-token' }), []);
+});
