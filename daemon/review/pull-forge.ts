@@ -1,0 +1,95 @@
+import { join } from 'node:path';
+import packageJson from '../../package.json' with { type: 'json' };
+import { MeshError } from '../../protocols/errors.ts';
+import { toForgeHost } from '../../protocols/repository-name.ts';
+import type { IssueRef } from '../../roles/ports/forge.ts';
+import type { GitAuth, PlatformClient } from '../../roles/ports/platform.ts';
+import type { Config } from '../config/config.ts';
+import { toSiteUrl } from '../github/addresses.ts';
+import { GitDiffs } from '../workspace/diffs/git-diffs.ts';
+import type { GitCredentialProvider } from '../workspace/git-workspaces.ts';
+import type { TargetParts } from './target.ts';
+
+/** GitHub writes `pull`, Gitea `pulls`. */
+const PULL_PATH = /^(?<site>.*?)\/(?<repository>[\w.-]+\/[\w.-]+)\/(?<word>pulls?)\/(?<number>[1-9]\d{0,8})(?:\/.*)?$/;
+
+interface PullAddress {
+  readonly siteUrl: string;
+  readonly at: IssueRef;
+}
+
+export interface PullForge extends PullAddress {
+  readonly client: PlatformClient;
+  readonly isAnonymous: boolean;
+}
+
+/**
+ * Connects to the forge of a pull request. A token goes only to its configured server, whatever the address says.
+ * @throws MeshError `usage`
+ */
+export async function connectToPull(text: string, parts: TargetParts): Promise<PullForge> {
+  const url = URL.parse(/^[\w.-]+\.\w+\//.test(text) ? `https://${text}` : text);
+  const { site, repository, word, number } = PULL_PATH.exec(url ? `${url.origin}${url.pathname}` : '')?.groups ?? {};
+  if (site === undefined || repository === undefined) {
+    const example = `${toSiteUrl(parts.config.github.baseUrl)}/OWNER/NAME/pull/7`;
+    const fix = `Give an address like ${example}. For a branch or commit, use --base.`;
+    throw new MeshError('usage', { problem: `${text} is not the address of a pull request` }, { fix });
+  }
+  const connect = word === 'pulls' ? connectToGitea : connectToGitHub;
+  return connect(text, { siteUrl: site, at: { repository, number: Number(number) } }, parts);
+}
+
+/** GitHub refuses an empty password, even for a public repository. */
+export function toReadCredentials(git: GitAuth, isAnonymous: boolean): GitCredentialProvider {
+  return async (repository) => (isAnonymous ? undefined : git.credentials(repository, 'read'));
+}
+
+async function connectToGitHub(text: string, address: PullAddress, parts: TargetParts): Promise<PullForge> {
+  const { github } = parts.config;
+  const siteUrl = toSiteUrl(github.baseUrl);
+  if (address.siteUrl.replace('://www.', '://') !== siteUrl) {
+    const fix = 'Set github.baseUrl in mindmesh.yaml to the API of that server: https://HOST/api/v3.';
+    throw new MeshError('usage', { problem: `${text} is not at ${siteUrl}` }, { fix });
+  }
+  const { createPlatformClient } = await import('../github/platform-client.ts');
+  const isAnonymous = github.token === undefined && github.app === undefined;
+  const options = { github, effects: allowReviews(parts.config), sweptHooks: [] };
+  return { ...address, siteUrl, isAnonymous, client: createPlatformClient(options, toClientParts(parts, isAnonymous)) };
+}
+
+async function connectToGitea(text: string, { siteUrl, at }: PullAddress, parts: TargetParts): Promise<PullForge> {
+  const { gitea } = parts.config;
+  const { createGiteaPlatform } = await import('../gitea/platform.ts');
+  const isConfigured = URL.parse(gitea.url ?? '')?.href.replace(/\/+$/, '') === siteUrl;
+  const options = { gitea: { ...gitea, url: siteUrl }, effects: allowReviews(parts.config) };
+  const { client } = isConfigured ? await createGiteaPlatform(options, toClientParts(parts, false)) : {};
+  if (client === undefined) {
+    const fix = `Set gitea.url to ${siteUrl}, and gitea.token, in the file of --config; \`mindmesh init\` writes both.`;
+    throw new MeshError('usage', { problem: `there is no token for the Gitea of ${text}` }, { fix });
+  }
+  return { siteUrl, at: { ...at, repository: `${toForgeHost(siteUrl)}/${at.repository}` }, isAnonymous: false, client };
+}
+
+function toClientParts({ dir, runtime, learnSecret }: TargetParts, isAnonymous: boolean) {
+  const createDiffs = (baseUrl: string, git: GitAuth) =>
+    new GitDiffs(
+      { dir: join(dir, 'diffs'), baseUrl },
+      { credentials: toReadCredentials(git, isAnonymous), clock: runtime },
+    );
+  return { runtime, version: packageJson.version, learnSecret, createDiffs };
+}
+
+/** `--post` allows a review and its summary, and nothing else that a node may write. */
+function allowReviews({ effects }: Config): Config['effects'] {
+  const reviews = effects.reviews === 'off' ? 'on' : effects.reviews;
+  return {
+    ...effects,
+    comments: 'on',
+    reviews,
+    labels: 'off',
+    issues: 'off',
+    checks: 'off',
+    pullRequests: 'off',
+    merges: 'off',
+  };
+}
