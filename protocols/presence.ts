@@ -29,6 +29,8 @@ export const NodeCardSchema = z.object({
   sweeps: z.array(z.string()).optional(),
   /** Start of its default sweep, in wall-clock milliseconds. Earlier missed deliveries are not backfilled (I3). */
   sweepsSince: z.int().optional(),
+  /** Repositories that this aggregator polls, each as 8 hex digits of the sha256 of its name (I5). */
+  polls: z.array(z.string()).optional(),
   /**
    * The node can query GitHub for others, e.g. a person's permission in a repository. Absent: it cannot, or it runs an
    * older build.

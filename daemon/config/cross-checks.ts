@@ -1,4 +1,5 @@
 import { type RoleName, SOURCES, type Source } from '../../protocols/names.ts';
+import { parseRepositoryName, toForgeHost } from '../../protocols/repository-name.ts';
 import type { Settings } from './config.ts';
 import { checkLearningRoutes, checkSchedules } from './route-checks.ts';
 import { listEnabledWrites } from './sections/effects.ts';
@@ -29,6 +30,7 @@ export function crossCheck(settings: Settings, sharingRoles: readonly RoleName[]
     ...checkAck(settings),
     ...checkWebhookPaths(settings),
     ...checkSweep(settings),
+    ...checkPoll(settings),
     ...checkEffects(settings),
     ...checkRuns(settings),
     ...checkRetention(settings),
@@ -190,6 +192,20 @@ function checkEffects({ effects, github, gitea, node }: Settings): ConfigConflic
 function checkRuns({ runs, effects, node }: Settings): ConfigConflict[] {
   if (runs.length === 0 || effects.pullRequests === 'on' || !node.roles.includes('general')) return [];
   return [{ key: 'runs', text: 'requires effects.pullRequests: on, to open pull requests for what agents push' }];
+}
+
+/** A repository is polled with the credentials of its forge. Other roles may share the file, without the secrets. */
+function checkPoll({ node, ingest, github, gitea }: Settings): ConfigConflict[] {
+  const findProblem = (host: string | undefined): string | undefined => {
+    if (host === undefined) return (github.token ?? github.app) ? undefined : 'requires github.token or github.app';
+    if (gitea.url === undefined || host !== toForgeHost(gitea.url))
+      return 'is not at the host of gitea.url; one at GitHub is written OWNER/NAME';
+    return gitea.token ? undefined : 'requires gitea.token';
+  };
+  return (node.roles.includes('aggregator') ? ingest.poll.repositories : []).flatMap((repository) => {
+    const problem = findProblem(parseRepositoryName(repository).host);
+    return problem ? [{ key: 'ingest.poll.repositories', text: `names ${repository}, which ${problem}` }] : [];
+  });
 }
 
 /** A sweep needs credentials to list deliveries. */

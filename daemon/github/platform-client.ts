@@ -39,6 +39,7 @@ export function createPlatformClient(
       // https://docs.github.com/rest/apps/apps#get-the-authenticated-app
       await github.request(isApp ? 'GET /app' : 'GET /rate_limit');
     },
+    openFeed: async (repository) => (await import('./poll/feed.ts')).createGitHubFeed(github, repository),
     loadThreads: async () => {
       const { GitHubReviewThreads } = await import('./review-threads.ts');
       return new GitHubReviewThreads({ github, self });

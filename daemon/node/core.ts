@@ -5,6 +5,7 @@ import type { EventId, PeerId } from '../../protocols/ids.ts';
 import type { GeneralLoad, Health, NodeCard } from '../../protocols/presence.ts';
 import { isAmbiguousName } from '../../protocols/reserved-names.ts';
 import { BodyReplicator } from '../../roles/aggregator/body-replicator.ts';
+import { withPolls } from '../../roles/aggregator/poll/polled-repositories.ts';
 import { Announcer } from '../../roles/membership/announcer.ts';
 import { MeshRoster } from '../../roles/membership/roster.ts';
 import { PressureWatch, shouldReleaseBallast } from '../../roles/operator/pressure-watch.ts';
@@ -113,7 +114,8 @@ export async function composeCore(config: Config, version: string, commit?: stri
   const { ballast, dir } = await prepareDiskSpace(config, runtime);
   const opened = await openStore({ dir }, { runtime });
   const { disk } = opened;
-  const card = withSweeps(configured, config, { platform, tables: opened.tables, now: runtime.wall() });
+  const polling = withPolls(configured, config.ingest.poll.repositories);
+  const card = withSweeps(polling, config, { platform, tables: opened.tables, now: runtime.wall() });
   const findOrg = (org: string) => orgPolicy.orgs().find(({ name }) => name === org);
   const keysOf = (org: string) => findOrg(org)?.keys ?? [];
   const networkOf = (org: string) => findOrg(org)?.network;

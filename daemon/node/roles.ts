@@ -1,6 +1,7 @@
 import { MeshError } from '../../protocols/errors.ts';
 import { Aggregator } from '../../roles/aggregator/aggregator.ts';
 import type { Sweeper } from '../../roles/aggregator/github/sweeper.ts';
+import type { Poller } from '../../roles/aggregator/poll/poller.ts';
 import type { General } from '../../roles/general/general.ts';
 import type { DoctorCheck } from '../../roles/operator/doctor.ts';
 import { Orchestrator } from '../../roles/orchestrator/orchestrator.ts';
@@ -19,6 +20,7 @@ import type { Core } from './core.ts';
 import type { GeneralDependencies } from './general.ts';
 import type { LifecycleStep } from './lifecycle.ts';
 import { composeNotices, type NoticesStep } from './notices.ts';
+import { composeActMatcher, composePoller } from './poller.ts';
 import type { RunHostQueries } from './runs/host-queries.ts';
 import { composeRuns, type Runs } from './runs/runs.ts';
 import { composeSweeper } from './sweeper.ts';
@@ -28,6 +30,7 @@ export interface Roles {
   readonly aggregator?: Aggregator;
   /** Absent if there is no webhook to sweep. */
   readonly sweeper?: Sweeper;
+  readonly poller?: Poller | undefined;
   /** Absent if notices are switched off. */
   readonly notices?: NoticesStep;
   readonly orchestrator?: Orchestrator;
@@ -54,8 +57,9 @@ export interface Roles {
 export async function composeRoles(config: Config, core: Core): Promise<Roles> {
   const routes = mergeRoutes(config.routes, { defaults: config.routing.defaults });
   const has = (role: string) => config.node.roles.some((each) => each === role);
-  const aggregator = has('aggregator') ? composeAggregator(config, core) : undefined;
+  const aggregator = has('aggregator') ? await composeAggregator(config, core) : undefined;
   const sweeper = aggregator && composeSweeper(config, core);
+  const poller = aggregator && composePoller(config, core, aggregator);
   const notices = aggregator && (await composeNotices(config, core));
   const approvals = buildApprovalPolicy(config, core);
   const permissions = composePermissions(approvals, core);
@@ -69,6 +73,7 @@ export async function composeRoles(config: Config, core: Core): Promise<Roles> {
   return {
     ...(aggregator && { aggregator }),
     ...(sweeper && { sweeper }),
+    poller,
     ...(notices && { notices }),
     ...(orchestrator && { orchestrator }),
     ...(runs && { runs: runs.queries, runObstacle: runs.obstacle, gatewayUrl: runs.gatewayUrl }),
@@ -81,7 +86,8 @@ export async function composeRoles(config: Config, core: Core): Promise<Roles> {
     routes,
     steps: [
       ...(aggregator ? [createAggregatorStep(aggregator)] : []),
-      ...(sweeper ? [{ name: 'sweeper', start: () => sweeper.start(), stop: () => sweeper.stop() }] : []),
+      ...toSteps('sweeper', sweeper),
+      ...toSteps('poller', poller),
       ...(notices ? [notices] : []),
       ...(orchestrator
         ? [{ name: 'orchestrator', start: () => orchestrator.start(), stop: () => orchestrator.stop() }]
@@ -109,11 +115,15 @@ async function loadGeneral(config: Config, core: Core, parts: GeneralDependencie
   return composeGeneral(config, core, parts);
 }
 
-function composeAggregator({ ingest }: Config, core: Core): Aggregator {
+function toSteps(name: string, service: Sweeper | Poller | undefined): LifecycleStep[] {
+  return service ? [{ name, start: () => service.start(), stop: () => service.stop() }] : [];
+}
+
+async function composeAggregator({ ingest }: Config, core: Core): Promise<Aggregator> {
   const { replica, store, blobs, runtime, metrics, logSync } = core;
   const copies = ingest.ack === 'peer' ? { copies: logSync.copies } : {};
   const parts = { journal: replica, tables: store.tables, blobs, runtime, meter: metrics, ...copies };
-  const aggregator = new Aggregator({}, parts);
+  const aggregator = new Aggregator({}, { ...parts, matcher: await composeActMatcher(core) });
   closeUnderPressure(aggregator, core);
   return aggregator;
 }

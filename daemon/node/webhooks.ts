@@ -30,7 +30,8 @@ export function composeWebhooks(config: Config, core: Core, aggregator: Aggregat
   const { runtime, metrics: meter } = core;
   const paths = resolveWebhookPaths(config);
   if (Object.keys(paths).length === 0) {
-    runtime.log.warn({ fix: 'set ingest.github.secrets' }, 'no webhook is served: no secret is configured');
+    if (config.ingest.poll.repositories.length === 0)
+      runtime.log.warn({ fix: 'set ingest.github.secrets' }, 'no webhook is served: no secret is configured');
     return undefined;
   }
   let options = buildSourceOptions(config);

@@ -14,6 +14,7 @@ import { repositoryIdKey, withKnownName } from '../replica/tables/repository-nam
 import { getRow } from '../replica/tables/rows.ts';
 import { dedupeAlerts } from './alerts/known-alerts.ts';
 import { ReportedWorkflows } from './github/reported-workflows.ts';
+import type { ActMatcher } from './poll/act-matcher.ts';
 import { type EventDelivery, toEventRecord } from './prepare-delivery.ts';
 import { readStats } from './stats.ts';
 
@@ -52,6 +53,8 @@ export interface AggregatorParts {
   readonly copies?: Copies;
   /** Absent: a partial delivery is stored as it is. */
   readonly completer?: Completer;
+  /** Absent: nothing is polled. */
+  readonly matcher?: ActMatcher;
 }
 
 export interface Completer {
@@ -121,6 +124,7 @@ export class Aggregator implements Ingest {
   /** Resolves once all pending writes and replications have completed or timed out. */
   async drained(): Promise<void> {
     await Promise.allSettled(this.#completing);
+    await this.#parts.matcher?.drained();
     while (this.#inFlight.size + this.#unreplicated.size > 0) {
       await Promise.all([...[...this.#inFlight.values()].map(({ stored }) => stored), ...this.#unreplicated]);
     }
@@ -147,13 +151,15 @@ export class Aggregator implements Ingest {
     if (reason !== undefined) return { status: 'refused', code: 'overloaded', facts: { reason } };
     const { completer } = this.#parts;
     if (delivery.partial !== undefined && completer !== undefined) return this.#admitPartial(delivery, completer);
-    return delivery.alerts === undefined ? this.#admitOnce(delivery) : this.#admitAlerts(delivery, delivery.alerts);
+    return delivery.alerts === undefined ? this.#admitAct(delivery) : this.#admitAlerts(delivery, delivery.alerts);
   }
 
   /** Acknowledges only once all its events are stored, such as a review and each of its remarks. */
   #admitPartial(delivery: EventDelivery, completer: Completer): Promise<IngestOutcome> {
     const admitting = completer.complete(delivery).then(async ([first, ...others]) => {
-      const outcomes = await Promise.all([this.#admitOnce(first), ...others.map((each) => this.#admitOnce(each))]);
+      const admit = (each: EventDelivery) =>
+        this.#admitAct({ ...each, ...(delivery.polled && { polled: delivery.polled }) });
+      const outcomes = await Promise.all([admit(first), ...others.map(admit)]);
       const find = (wanted: IngestOutcome['status']) => outcomes.find(({ status }) => status === wanted);
       return find('refused') ?? find('accepted') ?? outcomes[0];
     });
@@ -172,6 +178,10 @@ export class Aggregator implements Ingest {
     const changed = dedupeAlerts({ ...delivery, alerts }, { last, isKnown, now: timestamp(runtime) });
     if (changed !== undefined || last === undefined) return this.#admitOnce(changed ?? delivery);
     return this.#acknowledge(last, { status: 'duplicate', eventId: last.eventId });
+  }
+
+  #admitAct(delivery: EventDelivery): IngestOutcome | Promise<IngestOutcome> {
+    return this.#parts.matcher?.run(delivery, (keyed) => this.#admitOnce(keyed)) ?? this.#admitOnce(delivery);
   }
 
   #admitOnce(delivery: EventDelivery): IngestOutcome | Promise<IngestOutcome> {

@@ -69,7 +69,7 @@ function normalize(request: DeliveryRequest, options: DeliveryOptions, verified:
 }
 
 /** Keeps the full body of a truncated event, so that the missing parts can be read there. */
-function attachFullBody(event: MeshEvent, body: Uint8Array): Pick<EventDelivery, 'event' | 'whole'> {
+export function attachFullBody(event: MeshEvent, body: Uint8Array): Pick<EventDelivery, 'event' | 'whole'> {
   if (event.data.truncated === undefined) return { event };
   // Copied, because the body's buffer may be reused.
   const whole = new Uint8Array(body);

@@ -49,6 +49,14 @@ interface EncodedEvent {
   readonly bytes: Uint8Array;
 }
 
+/** What tells a polled act from earlier repeats of it (I5). */
+export interface PollOrigin {
+  /** Ids of the events that stand for other acts. */
+  readonly paired: readonly string[];
+  /** For an act whose time is unknown, such as an edit: when the state before it held, by the forge's clock. */
+  readonly changedAfter: number | undefined;
+}
+
 /** The result of reading a request. Contains only plain values. */
 export type Delivery =
   | {
@@ -68,6 +76,8 @@ export type Delivery =
       readonly whole?: Uint8Array;
       /** What the event was read from, if its forge leaves facts out. They are looked up before it is stored. */
       readonly partial?: Webhook;
+      /** Absent for a webhook. */
+      readonly polled?: PollOrigin;
     }
   | { readonly status: 'ping' }
   /** Listed as not ours in the event table. `event` names it, for example `star.created`. */

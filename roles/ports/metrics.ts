@@ -36,6 +36,7 @@ export const METRICS = {
   mindmesh_ingest_buffered_bytes: gauge('Bytes of request bodies currently being received.'),
   mindmesh_ingest_waiting_events: gauge('Events not acknowledged yet, by what they wait for.', 'for'),
   mindmesh_ingest_copy_seconds: histogram('Time until another node has a copy (with `ack: peer`).'),
+  mindmesh_polls_total: counter('Polls of a repository, by outcome.', 'outcome'),
   mindmesh_sweeps_total: counter('Sweeps of GitHub’s list of recent deliveries, by outcome.', 'outcome'),
   mindmesh_sweep_redeliveries_total: counter('Redeliveries requested from GitHub, by outcome.', 'outcome'),
   mindmesh_sweep_missing_events: gauge('Events that GitHub sent but the log lacks, as of the last sweep of this node.'),

@@ -1,5 +1,6 @@
 import type { Deliveries } from './deliveries.ts';
 import type { EffectAdapters } from './effects.ts';
+import type { Feed } from './feed.ts';
 import type { Forge, IssueRef } from './forge.ts';
 import type { ReviewThreads } from './review-threads.ts';
 
@@ -45,6 +46,8 @@ export interface PlatformClient {
   ownLogin(): Promise<string | undefined>;
   /** Tests the credentials with a request that costs nothing. */
   probe(): Promise<void>;
+  /** Loaded on demand: only aggregators that poll need it. */
+  readonly openFeed?: (repository: string) => Promise<Feed>;
   /** Loaded on demand, like the effects: only nodes with generals need them. */
   loadThreads(): Promise<ReviewThreads>;
   /** Returns adapters for the effects that the configuration allows. */

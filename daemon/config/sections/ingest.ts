@@ -3,6 +3,7 @@ import { listOf } from '../../../protocols/settings/type-hints.ts';
 import { SecretRefSchema, secretFile, secretFromEnv } from '../secret.ts';
 import type { Section } from '../section.ts';
 import { asText, cidr, duration, size, webUrl } from '../values.ts';
+import { pollSchema } from './poll.ts';
 import { sweepSchema } from './sweep.ts';
 
 /** Schema of a webhook source without special settings. @param sender its display name */
@@ -55,6 +56,7 @@ const schema = z
     alertmanager: senderSchema('Alertmanager', '/webhook/alertmanager'),
     grafana: senderSchema('Grafana', '/webhook/grafana'),
     gitlens: senderSchema('scripts that report events in the GitLens format', '/webhook/gitlens'),
+    poll: pollSchema,
     maxBodyBytes: size('25MiB').describe('Maximum body size, enforced while reading. GitHub sends at most 25 MB.'),
     readDeadline: duration('10s').describe('Timeout for reading the request body.'),
     rate: z
@@ -107,7 +109,7 @@ const schema = z
 
 export const ingestSection = {
   name: 'ingest',
-  about: 'How webhooks are received. Used by aggregators.',
+  about: 'How events are received, by webhooks and by polling. Used by aggregators.',
   schema,
   variables: [
     ...secretVariables('GITHUB_WEBHOOK_SECRET', 'ingest.github.secrets'),

@@ -67,6 +67,7 @@ export async function collectNodeFacts(parts: HealthParts): Promise<ConcernFacts
     sweeps: (roles.sweeper?.report() ?? []).flatMap(({ hook, problem, fix }) =>
       problem === undefined || fix === undefined ? [] : [{ hook, problem, fix }],
     ),
+    polls: roles.poller?.problems(),
     notices: roles.notices?.problem(),
     publishProblem: roles.publishProblem?.(),
     settings: [...findSettingsConcerns(loaded.settings, offered), ...core.orgPolicy.concerns],

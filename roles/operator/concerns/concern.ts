@@ -93,6 +93,10 @@ export interface ConcernFacts {
   readonly closed?: string | undefined;
   /** Webhooks whose missed deliveries this node cannot query at GitHub (I3). */
   readonly sweeps?: readonly { readonly hook: string; readonly problem: string; readonly fix: string }[];
+  /** Repositories that this node fails to poll (I5); absent if it is to poll none. */
+  readonly polls?:
+    | readonly { readonly repository: string; readonly problem: string; readonly fix: string }[]
+    | undefined;
   /** Why people are not notified of events. */
   readonly notices?: { readonly text: string; readonly fix: string } | undefined;
   /** Why findings of generals do not appear on pull requests. */

@@ -2,10 +2,12 @@ import type { Concern } from '../../../protocols/api/operator.ts';
 import { type ConcernFacts, error, STARTUP_GRACE_MS, warning } from './concern.ts';
 import { lacksOrchestrator } from './work.ts';
 
-export function checkIngest({ self, webhookSecrets, closed, draining }: ConcernFacts): Concern[] {
+const MAX_NAMED_REPOSITORIES = 5;
+
+export function checkIngest({ self, webhookSecrets, polls, closed, draining }: ConcernFacts): Concern[] {
   if (!self.roles.includes('aggregator')) return [];
   return [
-    ...(webhookSecrets > 0
+    ...(webhookSecrets > 0 || polls !== undefined
       ? []
       : [
           error(
@@ -57,6 +59,15 @@ export function checkSweeps({ sweeps = [] }: ConcernFacts): Concern[] {
   return sweeps.map(({ hook, problem, fix }) =>
     warning('ingest', `cannot check for missed deliveries of the webhook ${hook}: ${problem}`, fix),
   );
+}
+
+/** Repositories with the same fix are one concern: a forge that is down fails them all. */
+export function checkPolls({ polls = [] }: ConcernFacts): Concern[] {
+  return [...Map.groupBy(polls, ({ fix }) => fix)].map(([fix, failed]) => {
+    const names = failed.slice(0, MAX_NAMED_REPOSITORIES).map(({ repository }) => repository);
+    const more = failed.length > names.length ? ` and ${failed.length - names.length} more` : '';
+    return error('ingest', `cannot poll ${names.join(', ')}${more}: ${failed[0]?.problem}`, fix);
+  });
 }
 
 export function checkMissingCopies({ self, members, copiesWanted, uptimeMs }: ConcernFacts): Concern[] {

@@ -11,6 +11,7 @@ import type { ActionRecord } from '../../../protocols/records/agent-records.ts';
 import { type ApproverOptions, canApprove, isWrittenByPerson, scopeApprovers } from '../../policy/approvers.ts';
 import { isAddressed, isOnlyCommands } from '../../policy/commands.ts';
 import { computeEventTextHash } from '../../policy/development.ts';
+import { isFromForge } from '../../policy/forges/forges.ts';
 import { type Tables, tableKey } from '../../ports/tables.ts';
 import { lookupEventPull } from '../tables/developed-pulls.ts';
 import { developmentKey } from '../tables/developments.ts';
@@ -44,7 +45,10 @@ export function isAddedByNonApprover(
   approvers: ApproverOptions = {},
 ): boolean {
   const added = getIssueAddition(event);
-  return added !== undefined && isWrittenByPerson(event, added) && !canActorApprove(event, added, tables, approvers);
+  if (added === undefined) return false;
+  // A poll cannot tell who edited a comment.
+  if (event.actortype === 'unknown' && event.hops === 0 && isFromForge(event)) return true;
+  return isWrittenByPerson(event, added) && !canActorApprove(event, added, tables, approvers);
 }
 
 /** Returns the hash of an issue's text that was approved before it was ready and whose development has not begun. */

@@ -1,4 +1,4 @@
-import type { Account } from './accounts.ts';
+import { ACCOUNTS, type Account } from './accounts.ts';
 import { appOf, withApp } from './apps.ts';
 import { frameOf } from './events.ts';
 import type { LabParts } from './proxy.ts';
@@ -69,6 +69,12 @@ export class CheckRuns {
           check_runs: items,
         }));
       },
+      'GET /repos/{owner}/{repo}/commits/{sha}/check-suites': async (ask) => {
+        const { sha = '' } = ask.params;
+        const owners = new Set(this.#kept.get(`${ask.repository} ${sha}`)?.owners.values());
+        const suites = await Promise.all([...owners].map((owner) => this.#suite(ask.repository, sha, owner)));
+        return paged(ask, suites, (items) => ({ total_count: suites.length, check_suites: items }));
+      },
       // `emulate` wraps the list in an object.
       [`GET ${one}/annotations`]: async (ask) => {
         const answer = await ask.pass();
@@ -112,25 +118,31 @@ export class CheckRuns {
   /** Sends the event of a suite once all checks of an App on a commit have ended. */
   #tellSuite(repository: string, sha: string, by: Account): void {
     this.#lab.deliveries.sendIf('check_suite', async () => {
-      const app = appOf(by.login);
-      const all = chosen(await this.#runs(repository, sha, by), new URLSearchParams());
-      const runs = all.filter((run) => isJson(run.app) && run.app.slug === app.slug);
-      if (runs.some(({ status }) => status !== 'completed')) return undefined;
-      const worst = Math.max(...runs.map(({ conclusion }) => CONCLUSIONS.indexOf(textOf(conclusion))));
-      const { check_suite: suite, pull_requests } = await this.#pulls.asCheckRun(repository, { head_sha: sha });
-      const check_suite = {
-        ...(isJson(suite) && suite),
-
-        id: this.#kept.get(`${repository} ${sha}`)?.suite,
-        head_sha: sha,
-        status: 'completed',
-        app,
-        pull_requests,
-        conclusion: CONCLUSIONS[worst] ?? 'failure',
-        url: `${this.#lab.url}/repos/${repository}/check-suites`,
-      };
+      const check_suite = await this.#suite(repository, sha, by.login);
+      if (check_suite.status !== 'completed') return undefined;
       return { action: 'completed', check_suite, ...(await frameOf(this.#lab, repository, by)) };
     });
+  }
+
+  async #suite(repository: string, sha: string, owner: string): Promise<Json> {
+    const app = appOf(owner);
+    const all = chosen(await this.#runs(repository, sha, ACCOUNTS.alice), new URLSearchParams());
+    const runs = all.filter((run) => isJson(run.app) && run.app.slug === app.slug);
+    const isCompleted = runs.every(({ status }) => status === 'completed');
+    const worst = Math.max(...runs.map(({ conclusion }) => CONCLUSIONS.indexOf(textOf(conclusion))));
+    const times = runs.flatMap((run) => textOf(run.completed_at ?? run.started_at) || []);
+    const { check_suite: suite, pull_requests } = await this.#pulls.asCheckRun(repository, { head_sha: sha });
+    return {
+      ...(isJson(suite) && suite),
+      id: this.#kept.get(`${repository} ${sha}`)?.suite,
+      head_sha: sha,
+      status: isCompleted ? 'completed' : 'in_progress',
+      app,
+      pull_requests,
+      conclusion: isCompleted ? (CONCLUSIONS[worst] ?? 'failure') : null,
+      updated_at: times.sort().at(-1) ?? null,
+      url: `${this.#lab.url}/repos/${repository}/check-suites`,
+    };
   }
 
   async #runs(repository: string, sha: string, as: Account): Promise<Json[]> {

@@ -34,6 +34,8 @@ const DEADLINE_MS = 10_000;
  * https://docs.github.com/rest/repos/webhooks#redeliver-a-delivery-for-a-repository-webhook
  */
 export class Deliveries {
+  /** Called for each event, also without a hook. */
+  onEvent: (event: string, payload: Json) => void = () => {};
   readonly #hooks: LabHook[] = [];
   readonly #tries: Try[] = [];
   readonly #stopping = new AbortController();
@@ -73,6 +75,7 @@ export class Deliveries {
       const told = await what();
       if (told === undefined) return;
       const { event, payload } = told;
+      this.onEvent(event, payload);
       const body = JSON.stringify(payload);
       const guid = randomUUID();
       for (const i of this.#hooks.keys()) await this.#try(i + 1, { guid, event, body, redelivery: false });

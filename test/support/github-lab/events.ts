@@ -90,6 +90,7 @@ async function pushedCommit(of: BareRepository, url: string, sha: string, by: Ac
 export async function corrected(pulls: Pulls, event: string, payload: Json): Promise<{ event: string; payload: Json }> {
   const repository = isJson(payload.repository) ? textOf(payload.repository.full_name) : '';
   const { issue, ...rest } = payload;
+  if (isJson(issue)) pulls.touch(repository, Number(issue.number));
   if (event === 'issues' && isJson(issue) && isJson(issue.head)) {
     return {
       event: 'pull_request',

@@ -33,6 +33,7 @@ import { type Answer, findRoute, isJson, type Json, LabProblem, readRoutes } fro
 import { statusRoutes } from './statuses.ts';
 import { subIssueRoutes } from './sub-issues.ts';
 import { refuseLongTexts } from './text-limits.ts';
+import { Timelines } from './timelines.ts';
 
 export interface GitHubLabOptions {
   /**
@@ -138,6 +139,7 @@ export async function startGitHubLab({ repositories, webhook, observe, host = '1
     ...permissions.routes(),
     ...reactions.routes(),
     ...new CheckRuns(lab, pulls).routes(),
+    ...new Timelines(lab, pulls).routes(),
     ...statusRoutes(lab),
     ...mergeRoutes(lab, pulls, mergeability),
     ...jobLogs.routes(url),

@@ -27,6 +27,8 @@ interface Pull {
   /** Shas at the time of closing; they no longer change. */
   closedAt?: Shas;
   mergeCommit?: string;
+  /** Time of the last push, review, comment or label, which `emulate` does not count as updates. */
+  touchedAt?: string;
 }
 
 export interface Shas {
@@ -144,6 +146,17 @@ export class Pulls {
     };
   }
 
+  /** Does nothing for an issue. */
+  touch(repository: string, number: number): void {
+    const pull = this.#pulls.get(`${repository}#${number}`);
+    if (pull !== undefined) pull.touchedAt = new Date().toISOString();
+  }
+
+  withUpdate(repository: string, json: Json): Json {
+    const { touchedAt = '' } = this.#pulls.get(`${repository}#${json.number}`) ?? {};
+    return touchedAt > textOf(json.updated_at) ? { ...json, updated_at: touchedAt } : json;
+  }
+
   /** Marks an issue that is a pull request as such. */
   asIssue(repository: string, issue: Json): Json {
     const number = Number(issue.number);
@@ -187,6 +200,7 @@ export class Pulls {
     more: Json | (() => Promise<Json>),
     event = 'pull_request',
   ): void {
+    this.touch(repository, number);
     this.#lab.deliveries.send(event, async () => {
       const { json } = await this.#lab.emulate(by, 'GET', `/repos/${repository}/pulls/${number}`);
       const pull_request = isJson(json) ? await this.full(repository, json) : undefined;
@@ -218,7 +232,8 @@ export class Pulls {
     const stale = this.#pulls.get(`${ask.repository}#${numberOf(ask)}`)?.stale;
     if (stale === undefined || stale.only !== undefined || !isJson(json)) return this.#one(ask, answer);
     const base = { ...(isJson(json.base) && json.base), ref: stale.baseRef };
-    return { ...answer, json: await this.full(ask.repository, { ...json, base }, stale.shas) };
+    const shown = await this.full(ask.repository, { ...json, base }, stale.shas);
+    return { ...answer, json: { ...shown, updated_at: json.updated_at } };
   }
 
   async #read(repository: string, number: number): Promise<Json> {
@@ -293,7 +308,7 @@ export class Pulls {
     const { head, base } = shas ?? (await this.shas(repository, number));
     const { mergeCommit = null } = this.of(repository, number);
     return {
-      ...json,
+      ...this.withUpdate(repository, json),
       head: { ...(isJson(json.head) && json.head), sha: head },
       base: { ...(isJson(json.base) && json.base), sha: base },
       merge_commit_sha: mergeCommit,

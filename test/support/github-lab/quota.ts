@@ -7,7 +7,7 @@ type Resource = 'core' | 'graphql';
 interface Metered {
   readonly login: string;
   readonly path: string;
-  readonly request: Pick<IncomingMessage, 'method' | 'headers'>;
+  readonly request: Pick<IncomingMessage, 'method' | 'headers' | 'url'>;
 }
 
 /**
@@ -21,6 +21,9 @@ export class Quota {
   readonly limits: Partial<Record<Resource, number>> = {};
   /** While set, comments and reviews are refused with 422 "was submitted too quickly". */
   isTooQuick = false;
+  /** While set, nothing may change: each answer to a GET is computed once, which makes thousands of them cheap. */
+  isFrozen = false;
+  readonly #frozen = new Map<string | undefined, Answer>();
   readonly #used = new Map<string, number>();
 
   /** Returns the number of requests that counted against the limit; a 304 does not. */
@@ -33,7 +36,8 @@ export class Quota {
     const count = (by: number) => this.#used.set(`${resource} ${login}`, this.used(login, resource) + by);
     const withLimit = (reply: Answer) => ({
       ...reply,
-      headers: { ...reply.headers, ...this.#headers(login, resource) },
+      // Node's own header would ignore a test's clock.
+      headers: { date: new Date().toUTCString(), ...reply.headers, ...this.#headers(login, resource) },
     });
     if (this.used(login, resource) >= (this.limits[resource] ?? Number.POSITIVE_INFINITY)) {
       const message = 'API rate limit exceeded';
@@ -46,10 +50,13 @@ export class Quota {
         { code: 'abuse', field: 'base', message: 'was submitted too quickly' },
       ]);
     }
-    const reply = await answer();
+    const isFrozen = this.isFrozen && request.method === 'GET';
+    const reply = (isFrozen && this.#frozen.get(request.url)) || (await answer());
+    if (isFrozen) this.#frozen.set(request.url, reply);
     if (request.method !== 'GET' || reply.status !== 200) return withLimit(reply);
-    // An ETag is of the body alone: a page keeps it when another page is added behind it.
+    // An ETag is of the token and the body alone: a page keeps it when another page is added behind it.
     const etag = `W/"${createHash('sha256')
+      .update(request.headers.authorization ?? '')
       .update(JSON.stringify(reply.json ?? null))
       .digest('hex')}"`;
     if (request.headers['if-none-match'] !== etag) return withLimit({ ...reply, headers: { ...reply.headers, etag } });

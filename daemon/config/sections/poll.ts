@@ -1,0 +1,26 @@
+import * as z from 'zod';
+import { listOf } from '../../../protocols/settings/type-hints.ts';
+import { HOUR_MS } from '../../../protocols/time.ts';
+import { duration } from '../values.ts';
+
+const MAX_REPOSITORIES = 500;
+const MIN_INTERVAL_MS = 100;
+
+const repository = z
+  .string()
+  .regex(/^(?:[\w.-]+\/){1,2}[\w.-]+(?<!\.git)$/, 'is not a repository like acme/app or git.example.com/acme/app');
+
+export const pollSchema = z
+  .strictObject({
+    repositories: listOf(repository)
+      .refine((names) => names.length <= MAX_REPOSITORIES, `has more than ${MAX_REPOSITORIES} entries: use webhooks`)
+      .refine((names) => new Set(names.map((name) => name.toLowerCase())).size === names.length, 'names one twice')
+      .default([])
+      .describe(
+        'Repositories that this aggregator polls for events, so that it needs no public address: OWNER/NAME at GitHub, HOST/OWNER/NAME at Gitea. Webhooks may be on as well.',
+      ),
+    interval: duration('30s')
+      .refine((ms) => ms >= MIN_INTERVAL_MS && ms <= HOUR_MS, 'is not between 100ms and 1h')
+      .describe('Pause between two rounds over all repositories. A shorter one sends the forge more requests.'),
+  })
+  .prefault({});

@@ -1,0 +1,32 @@
+import type { Feed } from '../../../roles/ports/feed.ts';
+import { POLL_LIMITS, ThreadSchema, toFeedThread, toThreadState, UpdateSchema } from '../../forge/polled-thread.ts';
+import type { GitHub } from '../client.ts';
+import { listFinalStatuses, listFinishedSuites } from './checks.ts';
+import { formatSince, RepositoryReader } from './reader.ts';
+import { readTimeline } from './timeline.ts';
+
+/** A thread that is updated between two pages moves to the front, so no other is skipped. */
+const NEWEST_FIRST = { sort: 'updated', direction: 'desc' } as const;
+
+/** GitHub's own feed of events is not used: it lags by up to six hours, and keeps only 300 events. */
+export function createGitHubFeed(github: GitHub, repository: string): Feed {
+  const read = (signal: AbortSignal) => new RepositoryReader(github, repository, signal);
+  return {
+    source: 'github',
+    listOpenPulls: (signal) =>
+      read(signal).list('/pulls', ThreadSchema.transform(toThreadState), {
+        ...NEWEST_FIRST,
+        limit: POLL_LIMITS.openPulls,
+      }),
+    listUpdated: async (since, signal) => {
+      const query = { ...NEWEST_FIRST, state: 'all', since: formatSince(since), limit: POLL_LIMITS.updates };
+      const updates = await read(signal).list('/issues', UpdateSchema, query);
+      return { ...updates, items: updates.items.filter(({ updatedAt }) => updatedAt >= since) };
+    },
+    readThread: async ({ number, isPull }, signal) => {
+      const thread = await read(signal).get(`/${isPull ? 'pulls' : 'issues'}/${number}`, ThreadSchema);
+      return toFeedThread(thread, (since) => readTimeline(read(signal), thread, since));
+    },
+    listChecks: (pull, signal) => [listFinishedSuites(read(signal), pull), listFinalStatuses(read(signal), pull)],
+  };
+}

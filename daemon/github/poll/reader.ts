@@ -1,0 +1,51 @@
+import * as z from 'zod';
+import type { JsonObject } from '../../../protocols/json.ts';
+import type { DatedListing } from '../../../roles/ports/feed.ts';
+import { parseForgeTime } from '../../forge/polled-thread.ts';
+import type { GitHub, GitHubParameters } from '../client.ts';
+import { fetchAllPages, type PaginationOptions } from '../pages.ts';
+import { decodeReply, splitRepository } from '../reply.ts';
+
+const ROUTE = 'GET /repos/{owner}/{repo}';
+
+type ListOptions = Pick<PaginationOptions<unknown>, 'listField'> & { readonly limit: number } & GitHubParameters;
+
+/** Reads paths below one repository. The client makes each repeated request conditional. */
+export class RepositoryReader {
+  readonly #github: GitHub;
+  readonly #where: GitHubParameters;
+  readonly #signal: AbortSignal;
+
+  constructor(github: GitHub, repository: string, signal: AbortSignal) {
+    this.#github = github;
+    this.#where = splitRepository(repository);
+    this.#signal = signal;
+  }
+
+  async get<T>(path: string, schema: z.ZodType<T>, query: GitHubParameters = {}): Promise<T> {
+    const route = ROUTE + path;
+    return decodeReply(schema, await this.#github.request(route, { ...this.#where, ...query }, this.#signal), route);
+  }
+
+  getRepository(): Promise<JsonObject> {
+    return this.get('', z.looseObject({ full_name: z.string() }));
+  }
+
+  async list<T>(path: string, schema: z.ZodType<T>, options: ListOptions): Promise<DatedListing<T>> {
+    const { limit, listField, ...query } = options;
+    let date: unknown;
+    const request: GitHub['request'] = async (...args) => {
+      const reply = await this.#github.request(...args);
+      date ??= reply.headers.date;
+      return reply;
+    };
+    const parameters = { ...this.#where, ...query };
+    const pages = { route: ROUTE + path, parameters, schema, limit, ...(listField && { listField }) };
+    return { ...(await fetchAllPages({ request }, pages, this.#signal)), now: parseForgeTime(date) };
+  }
+}
+
+/** GitHub takes whole seconds, and documents `since` as exclusive. */
+export function formatSince(since: number): string {
+  return `${new Date(since - 1_000).toISOString().slice(0, 19)}Z`;
+}

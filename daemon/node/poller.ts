@@ -1,0 +1,45 @@
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { errorMessage, MeshError } from '../../protocols/errors.ts';
+import { ActMatcher } from '../../roles/aggregator/poll/act-matcher.ts';
+import { watchPolledRepositories } from '../../roles/aggregator/poll/polled-repositories.ts';
+import { Poller } from '../../roles/aggregator/poll/poller.ts';
+import type { CursorStore } from '../../roles/ports/feed.ts';
+import type { Ingest } from '../../roles/ports/ingest.ts';
+import type { Config } from '../config/config.ts';
+import { writeFileAtomic } from '../config/write-file.ts';
+import type { Core } from './core.ts';
+
+/** Builds the poller; undefined if there is no repository to poll. */
+export function composePoller(config: Config, core: Core, ingest: Ingest): Poller | undefined {
+  const { repositories, interval } = config.ingest.poll;
+  const { card, replica, store, runtime, metrics, platform, isReady } = core;
+  const openFeed = platform.client?.openFeed;
+  if (repositories.length === 0 || openFeed === undefined) return undefined;
+  const cursors = createCursorFiles(join(config.node.dataDir, 'poll'));
+  return new Poller(
+    { org: card.org, repositories, intervalMs: interval, horizonMs: config.node.retention },
+    { openFeed, cursors, ingest, journal: replica, tables: store.tables, runtime, meter: metrics, isReady },
+  );
+}
+
+/** Every aggregator needs one, because another may poll what it receives webhooks for. */
+export async function composeActMatcher({ card, roster, replica, store: { tables } }: Core): Promise<ActMatcher> {
+  return new ActMatcher({
+    journal: replica,
+    tables,
+    isPolled: await watchPolledRepositories(card, { roster, tables }),
+  });
+}
+
+function createCursorFiles(dir: string): CursorStore {
+  const toFile = (repository: string) => join(dir, `${encodeURIComponent(repository.toLowerCase())}.json`);
+  return {
+    load: (repository) =>
+      readFile(toFile(repository), 'utf8').catch((error: NodeJS.ErrnoException) => {
+        if (error.code === 'ENOENT') return undefined;
+        throw new MeshError('file-unusable', { file: toFile(repository), problem: errorMessage(error) });
+      }),
+    save: (repository, cursor) => writeFileAtomic(toFile(repository), cursor),
+  };
+}

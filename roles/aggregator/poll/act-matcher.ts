@@ -1,0 +1,137 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { MeshEvent } from '../../../protocols/event.ts';
+import { computeDigest, type EventId } from '../../../protocols/ids.ts';
+import type { Source } from '../../../protocols/names.ts';
+import { isFromForge } from '../../policy/forges/forges.ts';
+import type { IngestOutcome, PollOrigin } from '../../ports/ingest.ts';
+import type { Journal } from '../../ports/journal.ts';
+import type { Tables } from '../../ports/tables.ts';
+import { getRow } from '../../replica/tables/rows.ts';
+import type { EventDelivery } from '../prepare-delivery.ts';
+import { type ActSignature, computeActSignature } from './act-signature.ts';
+
+/** How far the time in a webhook may be from the time that the API gives for the same act. */
+const TOLERANCE_MS = 10_000;
+/** Only the latest repeats of an act are compared. */
+const MAX_COMPARED = 100;
+/** Retention frees the ordinals of old repeats, so a free ordinal need not be the last. */
+const MAX_ORDINAL_GAP = 16;
+const MAX_PAIRS = 10_000;
+const POLLED_ID_MARK = ':poll-';
+
+export interface ActMatcherParts {
+  readonly journal: Pick<Journal, 'read'>;
+  readonly tables: Tables;
+  /** Whether any aggregator of the org polls the repository. */
+  isPolled(repository: string): boolean;
+}
+
+type Admit = (delivery: EventDelivery) => IngestOutcome | Promise<IngestOutcome>;
+
+interface StoredAct {
+  readonly key: string;
+  readonly eventIds: readonly EventId[];
+  readonly event: MeshEvent;
+}
+
+/** The id is the same on every aggregator, and after a crash (I2). */
+export function derivePolledId(source: Source, repository: string, actId: string): EventId {
+  return `${source}${POLLED_ID_MARK}${computeDigest([repository.toLowerCase(), actId], 32)}` as EventId;
+}
+
+export async function loadStoredEvent(
+  id: EventId,
+  { journal, tables }: Pick<ActMatcherParts, 'journal' | 'tables'>,
+): Promise<MeshEvent | undefined> {
+  const position = getRow(tables, 'ids', id);
+  const decoded = position && (await journal.read(position));
+  return decoded?.ok && decoded.record.type === 'event' ? decoded.record.event : undefined;
+}
+
+/**
+ * Pairs webhooks with polled acts, one to one (I5). The two share neither an id nor their bytes, so in a polled
+ * repository the key of an act is its signature and the ordinal of its repeat. Aggregators that take in both reports at
+ * the same moment choose the same key, and the orchestrator drops one.
+ */
+export class ActMatcher {
+  readonly #parts: ActMatcherParts;
+  /** By subject: the last admission under way. Each must see the one before it stored. */
+  readonly #queues = new Map<string, Promise<unknown>>();
+  /** Polled event → digest of the webhook that was its duplicate. A different webhook is a repeat of the act. */
+  readonly #pairs = new Map<EventId, string>();
+
+  constructor(parts: ActMatcherParts) {
+    this.#parts = parts;
+  }
+
+  /** Admits the delivery under the key of its act. Those of repositories that nobody polls pass unchanged. */
+  run(delivery: EventDelivery, admit: Admit): ReturnType<Admit> {
+    const signature = this.#isPolled(delivery) ? computeActSignature(delivery.event) : undefined;
+    if (signature === undefined) return admit(delivery);
+    const { subject } = delivery.event;
+    const { written, ...rest } = delivery;
+    const step = async () =>
+      admit({ ...rest, ...(written && { at: written.at }), act: await this.#chooseKey(delivery, signature) });
+    const outcome = (this.#queues.get(subject) ?? Promise.resolve()).then(step, step);
+    this.#queues.set(subject, outcome);
+    return outcome.finally(() => {
+      if (this.#queues.get(subject) === outcome) this.#queues.delete(subject);
+    });
+  }
+
+  async drained(): Promise<void> {
+    await Promise.allSettled(this.#queues.values());
+  }
+
+  #isPolled({ event, polled }: EventDelivery): boolean {
+    return polled !== undefined || (isFromForge(event) && this.#parts.isPolled(event.repository));
+  }
+
+  async #chooseKey({ event, polled }: EventDelivery, { digest, nature }: ActSignature): Promise<string> {
+    if (nature === 'unique') return digest;
+    const { stored, nextKey } = await this.#loadRepeats(digest);
+    const match = polled ? matchPolled(event, polled, stored) : this.#matchWebhook(event, nature, stored);
+    return match?.key ?? nextKey;
+  }
+
+  async #loadRepeats(digest: string): Promise<{ readonly stored: readonly StoredAct[]; readonly nextKey: string }> {
+    const rows: Omit<StoredAct, 'event'>[] = [];
+    let next = 0;
+    for (let ordinal = 0; ordinal < next + MAX_ORDINAL_GAP; ordinal++) {
+      const key = `${digest}.${ordinal}`;
+      const eventIds = getRow(this.#parts.tables, 'acts', key);
+      if (eventIds === undefined) continue;
+      rows.push({ key, eventIds });
+      next = ordinal + 1;
+    }
+    const stored: StoredAct[] = [];
+    for (const row of rows.slice(-MAX_COMPARED)) {
+      const event = row.eventIds[0] && (await loadStoredEvent(row.eventIds[0], this.#parts));
+      if (event) stored.push({ ...row, event });
+    }
+    return { stored, nextKey: `${digest}.${next}` };
+  }
+
+  #matchWebhook(event: MeshEvent, nature: ActSignature['nature'], stored: readonly StoredAct[]): StoredAct | undefined {
+    // An App and the repository may each have a hook.
+    const twin = stored.find((act) => act.event.time === event.time && isDeepStrictEqual(act.event.data, event.data));
+    if (twin !== undefined) return twin;
+    const webhook = computeDigest([event.time, JSON.stringify(event.data)]);
+    const match = stored.find(({ event: { id, time } }) => {
+      const isUnpaired = id.includes(POLLED_ID_MARK) && (this.#pairs.get(id) ?? webhook) === webhook;
+      const laterMs = Date.parse(time) - Date.parse(event.time);
+      return isUnpaired && laterMs >= -TOLERANCE_MS && (nature === 'state' || laterMs <= TOLERANCE_MS);
+    });
+    if (this.#pairs.size >= MAX_PAIRS) this.#pairs.clear();
+    if (match !== undefined) this.#pairs.set(match.event.id, webhook);
+    return match;
+  }
+}
+
+function matchPolled(event: MeshEvent, polled: PollOrigin, stored: readonly StoredAct[]): StoredAct | undefined {
+  const { paired, changedAfter } = polled;
+  const unpaired = stored.filter(({ eventIds }) => !eventIds.some((id) => paired.includes(id)));
+  if (changedAfter !== undefined)
+    return unpaired.findLast((act) => Date.parse(act.event.time) >= changedAfter - TOLERANCE_MS);
+  return unpaired.find((act) => Math.abs(Date.parse(act.event.time) - Date.parse(event.time)) <= TOLERANCE_MS);
+}

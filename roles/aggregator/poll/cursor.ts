@@ -1,0 +1,43 @@
+import * as z from 'zod';
+
+/** Ids of reported acts → their time, and the event that stands for each. */
+const ReportedSchema = z.record(z.string(), z.object({ at: z.number(), eventId: z.string() }));
+export type ReportedActs = z.infer<typeof ReportedSchema>;
+
+const ThreadCursorSchema = z.object({
+  state: z.object({
+    number: z.int(),
+    updatedAt: z.number(),
+    isOpen: z.boolean(),
+    text: z.string(),
+    pull: z.object({ head: z.string(), branch: z.string().optional(), base: z.string() }).optional(),
+  }),
+  /** 0 if its timeline was never read. */
+  readAt: z.number(),
+  acts: ReportedSchema,
+  checks: ReportedSchema,
+  /** When the thread or one of its checks was last seen to change. */
+  activeAt: z.number(),
+  /** When a new head was first seen whose pusher the forge does not name yet. */
+  pushSeenAt: z.number().optional(),
+});
+export type ThreadCursor = z.infer<typeof ThreadCursorSchema>;
+
+/** How far a repository was polled. Times are milliseconds by the forge's clock. */
+const CursorSchema = z.object({
+  startedAt: z.number(),
+  /** Every update of a thread before this time has been reported. */
+  since: z.number(),
+  /** By number. */
+  threads: z.record(z.string(), ThreadCursorSchema),
+});
+export type Cursor = z.infer<typeof CursorSchema>;
+
+/** Returns undefined if the text is damaged. */
+export function parseCursor(text: string): Cursor | undefined {
+  try {
+    return CursorSchema.parse(JSON.parse(text));
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,29 @@
+import { computeDigest } from '../../../protocols/ids.ts';
+import type { NodeCard } from '../../../protocols/presence.ts';
+import type { Roster } from '../../ports/roster.ts';
+import type { Tables } from '../../ports/tables.ts';
+import { rangeRows } from '../../replica/tables/rows.ts';
+
+/** Announces the repositories that an aggregator polls. */
+export function withPolls(card: NodeCard, repositories: readonly string[]): NodeCard {
+  const isPolling = card.roles.includes('aggregator') && repositories.length > 0;
+  return isPolling ? { ...card, polls: repositories.map(digestName) } : card;
+}
+
+/** Returns a test for whether a node of the org polls a repository. One that is down counts: it will catch up. */
+export async function watchPolledRepositories(
+  self: NodeCard,
+  { roster, tables }: { readonly roster: Roster; readonly tables: Tables },
+): Promise<(repository: string) => boolean> {
+  const digests = new Set<string>();
+  const learn = (cards: readonly NodeCard[]) => {
+    for (const digest of cards.flatMap(({ org, polls = [] }) => (org === self.org ? polls : []))) digests.add(digest);
+  };
+  roster.onChange(() => learn(roster.members().map(({ presence }) => presence.card)));
+  learn([self, ...(await rangeRows(tables, 'cards', {})).map(([, { card }]) => card)]);
+  return (repository) => digests.size > 0 && digests.has(digestName(repository));
+}
+
+function digestName(repository: string): string {
+  return computeDigest([repository.toLowerCase()], 8);
+}

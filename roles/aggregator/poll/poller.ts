@@ -1,0 +1,126 @@
+import { asMeshError, errorMessage, hasCategory } from '../../../protocols/errors.ts';
+import type { CursorStore, Feed } from '../../ports/feed.ts';
+import type { Meter } from '../../ports/runtime.ts';
+import type { ReporterParts } from './reporter.ts';
+import { RepositoryPoll, type RepositoryPollOptions } from './repository-poll.ts';
+
+/** Requests that fail count against the rate limit, so a repository that keeps failing sits out up to so many rounds. */
+const MAX_SKIPPED_ROUNDS = 4;
+
+export interface PollerOptions extends Omit<RepositoryPollOptions, 'repository'> {
+  readonly repositories: readonly string[];
+  /** Pause between two rounds. */
+  readonly intervalMs: number;
+}
+
+export interface PollerParts extends ReporterParts {
+  openFeed(repository: string): Promise<Feed>;
+  readonly cursors: CursorStore;
+  readonly meter: Meter;
+  /** True once this node has caught up with the logs, and so knows which acts have an event. */
+  isReady(): boolean;
+}
+
+export interface PollProblem {
+  readonly repository: string;
+  readonly problem: string;
+  readonly fix: string;
+}
+
+interface Watch {
+  readonly repository: string;
+  poll?: RepositoryPoll;
+  /** `retryAt` is in monotonic milliseconds. */
+  failure?: (Omit<PollProblem, 'repository'> & { readonly count: number; readonly retryAt: number }) | undefined;
+}
+
+/** Polls repositories in rounds, one after the other, as forges ask of their clients (I5). */
+export class Poller {
+  readonly #options: PollerOptions;
+  readonly #parts: PollerParts;
+  readonly #watches: readonly Watch[];
+  readonly #shutdown = new AbortController();
+  /** Idle pull requests take turns, one in each round, so that their number does not raise the cost of a round. */
+  #idlePulls: { readonly watch: Watch; readonly number: number }[] = [];
+  #round: Promise<void> = Promise.resolve();
+  #cancel: () => void = () => undefined;
+
+  constructor(options: PollerOptions, parts: PollerParts) {
+    this.#options = options;
+    this.#parts = parts;
+    this.#watches = options.repositories.map((repository) => ({ repository }));
+  }
+
+  start(): void {
+    this.#round = this.#runRound().then(() => {
+      this.#cancel = this.#parts.runtime.after(this.#options.intervalMs, () => this.start());
+    });
+  }
+
+  async stop(): Promise<void> {
+    this.#shutdown.abort();
+    await this.#round;
+    this.#cancel();
+  }
+
+  /** Resolves when the current round has ended. */
+  drained(): Promise<void> {
+    return this.#round;
+  }
+
+  problems(): PollProblem[] {
+    return this.#watches.flatMap(({ repository, failure }) =>
+      failure === undefined ? [] : [{ repository, problem: failure.problem, fix: failure.fix }],
+    );
+  }
+
+  async #runRound(): Promise<void> {
+    if (this.#idlePulls.length === 0) {
+      this.#idlePulls = this.#watches.flatMap(
+        (watch) => watch.poll?.listIdlePulls().map((number) => ({ watch, number })) ?? [],
+      );
+    }
+    const idle = this.#idlePulls.shift();
+    for (const watch of this.#watches) {
+      if (this.#shutdown.signal.aborted) return;
+      if (watch.failure !== undefined && this.#parts.runtime.monotonic() < watch.failure.retryAt) continue;
+      const idlePull = idle?.watch === watch ? idle.number : undefined;
+      await this.#poll(watch, idlePull).catch((error: unknown) => this.#recordFailure(watch, error));
+    }
+  }
+
+  async #poll(watch: Watch, idlePull: number | undefined): Promise<void> {
+    const { repository } = watch;
+    watch.poll ??= new RepositoryPoll(
+      { ...this.#options, repository },
+      { ...this.#parts, feed: await this.#parts.openFeed(repository), signal: this.#shutdown.signal },
+    );
+    await watch.poll.open();
+    if (!this.#parts.isReady()) return;
+    const [failure] = await watch.poll.run(idlePull);
+    // The rest of the repository works, so it does not back off.
+    if (failure !== undefined) return this.#recordFailure(watch, failure, 1);
+    watch.failure = undefined;
+    this.#parts.meter.count('mindmesh_polls_total', { outcome: 'done' });
+  }
+
+  #recordFailure(watch: Watch, error: unknown, count = (watch.failure?.count ?? 0) + 1): void {
+    if (this.#shutdown.signal.aborted) return;
+    const { runtime, meter } = this.#parts;
+    const backoffMs = Math.min(count - 1, MAX_SKIPPED_ROUNDS) * this.#options.intervalMs;
+    const waitMs = Math.max(backoffMs, (asMeshError(error).retryAt ?? 0) - runtime.wall());
+    const failure = { problem: errorMessage(error), fix: suggestFix(error) };
+    if (failure.problem !== watch.failure?.problem)
+      runtime.log.warn({ repository: watch.repository, ...failure }, 'cannot poll repository');
+    watch.failure = { ...failure, count, retryAt: runtime.monotonic() + waitMs };
+    meter.count('mindmesh_polls_total', { outcome: 'failed' });
+  }
+}
+
+function suggestFix(error: unknown): string {
+  if (hasCategory(error, 'not-found'))
+    return 'Check its name in ingest.poll.repositories, and give the App or token of this node access to it.';
+  if (hasCategory(error, 'forbidden'))
+    return 'Let the App or token of this node read its issues, pull requests, checks and statuses: docs/polling.md.';
+  return asMeshError(error).fix;
+}

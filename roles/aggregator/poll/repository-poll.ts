@@ -1,0 +1,166 @@
+import { HOUR_MS } from '../../../protocols/time.ts';
+import { isUnavailable } from '../../policy/failure.ts';
+import type { CursorStore, Feed, ThreadUpdate } from '../../ports/feed.ts';
+import type { Logger } from '../../ports/runtime.ts';
+import { type Cursor, parseCursor, type ThreadCursor } from './cursor.ts';
+import { createReporter, type Reporter, type ReporterParts, selectNewActs } from './reporter.ts';
+import { isUpToDate, OVERLAP_MS, pollThread } from './thread-poll.ts';
+
+/** For this long after a pull request or one of its checks has changed, its checks are read in every round. */
+const ACTIVE_MS = HOUR_MS;
+const MAX_ACTIVE_PULLS = 20;
+const MAX_REMEMBERED_ISSUES = 2_000;
+/** One thread that the forge cannot serve must not hold up the others; after this many, the forge itself is down. */
+const MAX_OUTAGES = 3;
+
+export interface RepositoryPollOptions {
+  readonly org: string;
+  readonly repository: string;
+  /** Older acts are skipped: their events may have expired, so a duplicate would not be recognised. */
+  readonly horizonMs: number;
+}
+
+export interface RepositoryPollParts extends ReporterParts {
+  readonly feed: Feed;
+  readonly cursors: CursorStore;
+  readonly signal: AbortSignal;
+}
+
+/** Polls one repository. The cursor is saved after the events, so a crash leads only to duplicates (I2, I5). */
+export class RepositoryPoll {
+  readonly #options: RepositoryPollOptions;
+  readonly #parts: RepositoryPollParts;
+  readonly #report: Reporter;
+  readonly #log: Logger;
+  #cursor: Cursor | undefined;
+  #saved: string | undefined;
+  /** The forge's time in the latest round. */
+  #now = 0;
+  /** Kept until checks are read again. */
+  #checkFailures: readonly unknown[] = [];
+
+  constructor(options: RepositoryPollOptions, parts: RepositoryPollParts) {
+    this.#options = options;
+    this.#parts = parts;
+    this.#report = createReporter({ ...options, source: parts.feed.source }, parts);
+    this.#log = parts.runtime.log.child({ repository: options.repository });
+  }
+
+  /** Returns the numbers of the open pull requests whose checks are not read in every round. */
+  listIdlePulls(): number[] {
+    return this.#listOpenPulls()
+      .slice(this.#listActivePulls().length)
+      .map(({ state }) => state.number);
+  }
+
+  /** Loads the cursor, or begins at the forge's present time. */
+  async open(): Promise<Cursor> {
+    this.#cursor ??= (await this.#load()) ?? (await this.#begin());
+    await this.#save();
+    return this.#cursor;
+  }
+
+  /**
+   * Reports what is new. @param idlePull a pull request whose checks are read besides the active ones
+   * @returns the failures of single threads and checks, which are tried again in the next round
+   */
+  async run(idlePull?: number): Promise<readonly unknown[]> {
+    const cursor = await this.open();
+    const { items, now, cut } = await this.#parts.feed.listUpdated(cursor.since, this.#parts.signal);
+    this.#now = now;
+    const since = Math.max(cursor.since, now - this.#options.horizonMs);
+    const updates = items.filter(({ updatedAt }) => updatedAt >= since).sort((a, b) => a.updatedAt - b.updatedAt);
+    if (cut || updates.length < items.length) this.#log.warn({}, 'updates are skipped: too old, or too many');
+    const failures = await this.#tryEach(updates, (update) => this.#pollThread(update, cursor, since));
+    if (updates.every((update) => isUpToDate(cursor.threads[update.number], update))) advance(cursor, items, now);
+    const idle = this.#listOpenPulls().filter(({ state }) => state.number === idlePull);
+    const checked = new Set([...this.#listActivePulls(), ...idle]);
+    if (checked.size > 0 || this.#listOpenPulls().length === 0)
+      this.#checkFailures = await this.#tryEach(checked, (pull) => this.#pollChecks(pull, cursor));
+    await this.#save();
+    return [...failures, ...this.#checkFailures];
+  }
+
+  async #load(): Promise<Cursor | undefined> {
+    this.#saved = await this.#parts.cursors.load(this.#options.repository);
+    if (this.#saved === undefined) return undefined;
+    const cursor = parseCursor(this.#saved);
+    if (cursor === undefined) this.#log.warn({}, 'cursor is damaged: acts since the last poll are skipped');
+    return cursor;
+  }
+
+  async #begin(): Promise<Cursor> {
+    const { items, now, cut } = await this.#parts.feed.listOpenPulls(this.#parts.signal);
+    if (cut) this.#log.warn({ followed: items.length }, 'too many open pull requests to follow all their heads');
+    this.#log.info({ since: new Date(now).toISOString() }, 'polling begins');
+    const threads = items.map((state) => [state.number, { state, readAt: 0, activeAt: 0, acts: {}, checks: {} }]);
+    return { startedAt: now, since: now, threads: Object.fromEntries(threads) };
+  }
+
+  async #save(): Promise<void> {
+    const text = JSON.stringify(this.#cursor);
+    if (text !== this.#saved) await this.#parts.cursors.save(this.#options.repository, text);
+    this.#saved = text;
+  }
+
+  /** Returns the failures. */
+  async #tryEach<T>(items: Iterable<T>, poll: (item: T) => Promise<void>): Promise<unknown[]> {
+    const failures: unknown[] = [];
+    for (const item of items) {
+      if (this.#parts.signal.aborted || failures.filter(isUnavailable).length >= MAX_OUTAGES) break;
+      await poll(item).catch((error: unknown) => failures.push(error));
+    }
+    return failures;
+  }
+
+  async #pollThread(update: ThreadUpdate, { threads }: Cursor, since: number): Promise<void> {
+    const known = threads[update.number];
+    if (isUpToDate(known, update)) return;
+    const context = { ...this.#parts, report: this.#report, log: this.#log, since, now: this.#now };
+    const next = await pollThread(update, known, context);
+    if (next !== undefined) threads[update.number] = next;
+  }
+
+  async #pollChecks(thread: ThreadCursor, { startedAt }: Cursor): Promise<void> {
+    if (thread.state.pull === undefined) return;
+    const lists = await Promise.allSettled(this.#parts.feed.listChecks(thread.state.pull, this.#parts.signal));
+    const acts = lists.flatMap((list) => (list.status === 'fulfilled' ? list.value : []));
+    const since = Math.max(startedAt, this.#now - this.#options.horizonMs);
+    thread.checks = Object.fromEntries(Object.entries(thread.checks).filter(([, { at }]) => at >= since));
+    for (const act of selectNewActs(acts, since, thread.checks)) {
+      await this.#report(act, thread.checks);
+      thread.activeAt = this.#now;
+    }
+    const failed = lists.find((list) => list.status === 'rejected');
+    if (failed !== undefined) throw failed.reason;
+  }
+
+  /** Most recently active first. */
+  #listOpenPulls(): ThreadCursor[] {
+    return listByActivity(this.#cursor?.threads ?? {}).filter(({ state }) => state.isOpen && state.pull !== undefined);
+  }
+
+  #listActivePulls(): ThreadCursor[] {
+    return this.#listOpenPulls()
+      .filter(({ activeAt }) => activeAt > this.#now - ACTIVE_MS)
+      .slice(0, MAX_ACTIVE_PULLS);
+  }
+}
+
+function listByActivity(threads: Cursor['threads']): ThreadCursor[] {
+  return Object.values(threads).sort((a, b) => b.activeAt - a.activeAt);
+}
+
+/**
+ * Moves the cursor past the updates that have left the overlap, and forgets what is behind it. In a quiet repository
+ * it stays, so that the request stays the same and can be conditional.
+ */
+function advance(cursor: Cursor, updates: readonly ThreadUpdate[], now: number): void {
+  for (const { updatedAt } of updates) {
+    if (updatedAt < now - OVERLAP_MS) cursor.since = Math.max(cursor.since, updatedAt + 1_000);
+  }
+  const behind = listByActivity(cursor.threads).filter(({ state }) => state.updatedAt < cursor.since);
+  const closed = behind.filter(({ state }) => !state.isOpen);
+  const issues = behind.filter(({ state }) => state.isOpen && state.pull === undefined);
+  for (const { state } of [...closed, ...issues.slice(MAX_REMEMBERED_ISSUES)]) delete cursor.threads[state.number];
+}

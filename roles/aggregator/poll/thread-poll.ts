@@ -1,0 +1,110 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { Feed, FeedThread, ThreadState, ThreadUpdate, Timeline } from '../../ports/feed.ts';
+import type { Webhook } from '../../ports/ingest.ts';
+import type { Logger } from '../../ports/runtime.ts';
+import type { ReportedActs, ThreadCursor } from './cursor.ts';
+import { type Reporter, selectNewActs } from './reporter.ts';
+
+/** A forge may list an update late. Polls look back this far. */
+export const OVERLAP_MS = 10 * 60_000;
+/** Times are whole seconds, and an act is written in several steps: a thread is read again until this has passed. */
+const SETTLE_MS = 10_000;
+
+export interface ThreadPollContext {
+  readonly feed: Feed;
+  readonly report: Reporter;
+  readonly log: Logger;
+  readonly since: number;
+  readonly now: number;
+  readonly signal: AbortSignal;
+}
+
+interface ThreadRead extends ThreadPollContext {
+  readonly state: ThreadState;
+  readonly timeline: Timeline;
+  readonly acts: ReportedActs;
+}
+
+/** Whether everything up to this update has been reported. */
+export function isUpToDate(known: ThreadCursor | undefined, { updatedAt }: ThreadUpdate): boolean {
+  return known !== undefined && known.pushSeenAt === undefined && known.readAt >= updatedAt + SETTLE_MS;
+}
+
+/** Reports what has happened in a thread, and returns its new cursor; undefined if it must be read again first. */
+export async function pollThread(
+  update: ThreadUpdate,
+  known: ThreadCursor | undefined,
+  context: ThreadPollContext,
+): Promise<ThreadCursor | undefined> {
+  const { feed, report, now, signal } = context;
+  const thread = await feed.readThread(update, signal);
+  const { state } = thread;
+  const timeline = await thread.readTimeline(context.since);
+  const isStale = state.updatedAt < Math.max(update.updatedAt - SETTLE_MS, known?.state.updatedAt ?? 0);
+  // An event must not carry a thread that is older than its act.
+  if (isStale || !isUnchanged(thread, await feed.readThread(update, signal))) return undefined;
+  if (timeline.cut) context.log.warn({ number: state.number }, 'timeline is too long to be polled in full');
+
+  const since = Math.max(context.since, (known?.readAt ?? 0) - OVERLAP_MS);
+  const acts = Object.fromEntries(Object.entries(known?.acts ?? {}).filter(([, { at }]) => at >= since - OVERLAP_MS));
+  const read = { ...context, state, timeline, acts };
+  const before = known?.state ?? (thread.createdAt >= since ? await reportOpening(thread.createdAt, read) : undefined);
+  const pushSeenAt = known?.pushSeenAt ?? now;
+  const isPushReported = await reportPush(before, pushSeenAt, read);
+  const cursor = { acts, checks: known?.checks ?? {}, activeAt: now };
+  if (before && !isPushReported) return { ...cursor, state: before, readAt: known?.readAt ?? 0, pushSeenAt };
+  for (const act of selectNewActs(timeline.items, since, acts)) await report(act, acts);
+  // Last, because its time is unknown: an approval must not count for a text that was written after it.
+  await reportEdit(before, read);
+  return { ...cursor, state, readAt: now };
+}
+
+function isUnchanged(first: FeedThread, second: FeedThread): boolean {
+  const toContent = ({ state, labels }: FeedThread) => ({ ...state, labels, updatedAt: 0 });
+  return isDeepStrictEqual(toContent(first), toContent(second));
+}
+
+/** Returns the thread as the event of its opening shows it, which a webhook or an earlier poll may have brought. */
+async function reportOpening(at: number, { state, timeline, acts, report }: ThreadRead): Promise<ThreadState> {
+  const duplicate = await report({ id: `opened ${state.number}`, at, describe: timeline.describeOpening }, acts);
+  if (duplicate === undefined) return state;
+  const [stored, polled] = [duplicate.stored, duplicate.polled].map(({ data }) => data.pullRequest ?? data.issue);
+  const isSameText = stored?.title === polled?.title && stored?.body === polled?.body;
+  const { pullRequest } = duplicate.stored.data;
+  const pull = pullRequest && { ...state.pull, head: pullRequest.head.sha, base: pullRequest.base.ref };
+  return { number: state.number, updatedAt: at, isOpen: true, text: isSameText ? state.text : '', pull };
+}
+
+/** Reports a new head, if there is one. Returns false while the forge may still come to name its pusher. */
+async function reportPush(before: ThreadState | undefined, seenAt: number, read: ThreadRead): Promise<boolean> {
+  const { pull } = read.state;
+  // A pull request that is reopened brings its head with that event.
+  if (!before?.isOpen || before.pull?.head === pull?.head) return true;
+  const push = await read.timeline.describePush(before.pull?.head);
+  if (!push.isPusherKnown && read.now < seenAt + SETTLE_MS) return false;
+  await reportChange(`pushed ${pull?.head}`, push, before, read);
+  return true;
+}
+
+async function reportEdit(before: ThreadState | undefined, read: ThreadRead): Promise<void> {
+  const { state, timeline } = read;
+  const { text, pull, updatedAt: at } = state;
+  const oldBase = before?.pull?.base === pull?.base ? undefined : before?.pull?.base;
+  // Without an earlier text to compare, an update that no entry explains is an edit.
+  const isEdited = before ? before.text !== text : state.isOpen && at > timeline.lastEntryAt + SETTLE_MS;
+  if (!isEdited && oldBase === undefined) return;
+  await reportChange(`edited ${text} ${pull?.base}`, timeline.describeEdit(oldBase), before, read);
+}
+
+/** Reports an act that has no id at the forge. It is named after its result, which may recur within a second. */
+async function reportChange(
+  result: string,
+  webhook: Webhook,
+  before: ThreadState | undefined,
+  read: ThreadRead,
+): Promise<void> {
+  const { number, updatedAt: at } = read.state;
+  const name = `${result} ${number} ${at} `;
+  const repeats = Object.keys(read.acts).filter((id) => id.startsWith(name)).length;
+  await read.report({ id: name + repeats, at, describe: () => webhook }, read.acts, before?.updatedAt ?? read.since);
+}
