@@ -30,7 +30,7 @@ function* listNextSteps({ objects, nodes }: Outcome): Generator<string> {
     ({ settings }) => settings.node.roles.includes('orchestrator') && settings.jobs.host !== 'off',
   );
   if (launchers.some(({ settings }) => lacksModel(settings))) yield `Coding agents have no model, so runs fail: ${fix}`;
-  if (generals.some(({ github }) => !github.token && !github.app)) {
+  if (generals.some(({ github, gitea }) => !github.token && !github.app && !gitea.token)) {
     yield 'Generals cannot read GitHub: write keys/github-token, or name an App in the settings.';
   }
   const ingress: V1Ingress | undefined = objects.find(

@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { copyFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { cached } from '../cached.ts';
@@ -12,11 +13,10 @@ export async function installGitea(): Promise<string> {
 
 function download(folder: string): void {
   const prefix = join(folder, 'prefix');
-  try {
-    runProgram('micromamba', ['create', '--yes', '--prefix', prefix, '--channel', 'conda-forge', `gitea=${VERSION}`]);
-  } catch (cause) {
-    throw new Error(`cannot fetch Gitea ${VERSION}: install micromamba, or set GITEA_BINARY to the program`, { cause });
-  }
+  const manager = ['micromamba', 'conda'].find((name) => spawnSync(name, ['--version']).status === 0);
+  if (manager === undefined) throw new Error('cannot fetch Gitea: install micromamba, or set GITEA_BINARY');
+  const channel = ['--override-channels', '--channel', 'conda-forge'];
+  runProgram(manager, ['create', '--yes', '--prefix', prefix, ...channel, `gitea=${VERSION}`]);
   copyFileSync(join(prefix, 'bin/gitea'), join(folder, 'gitea'));
   rmSync(prefix, { recursive: true });
 }
