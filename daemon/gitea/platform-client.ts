@@ -1,3 +1,4 @@
+import type { Clones } from '../../roles/ports/clones.ts';
 import type { GitAuth, PlatformClient } from '../../roles/ports/platform.ts';
 import type { Config } from '../config/config.ts';
 import type { Secret } from '../config/secret.ts';
@@ -11,11 +12,14 @@ export interface GiteaPlatformOptions extends Pick<Config, 'effects'> {
   readonly gitea: GiteaOptions;
 }
 
-export type GiteaPlatformParts = PlatformParts;
+export interface GiteaPlatformParts extends PlatformParts {
+  /** Creates what pushes commits. Absent: this process writes no branches. */
+  readonly createClones?: (siteUrl: string, git: GitAuth) => Clones;
+}
 
 /** A process has only one, so that a diff is fetched once and reviews are written in turn. */
 export function createPlatformClient(
-  { gitea }: GiteaPlatformOptions,
+  { gitea, effects }: GiteaPlatformOptions,
   token: Secret,
   parts: GiteaPlatformParts,
 ): PlatformClient {
@@ -42,6 +46,9 @@ export function createPlatformClient(
       const { GiteaReviewThreads } = await import('./review-threads.ts');
       return new GiteaReviewThreads({ api, self });
     },
-    loadEffects: async () => ({}),
+    loadEffects: async () => {
+      const { createGiteaEffects } = await import('./effects/adapters.ts');
+      return createGiteaEffects({ siteUrl, effects }, { api, self, forge, clones: parts.createClones?.(siteUrl, git) });
+    },
   };
 }

@@ -1,27 +1,11 @@
 import * as z from 'zod';
-import type { CommittedFile } from '../../protocols/effect-bodies.ts';
 import { hasCode } from '../../protocols/errors.ts';
+import type { GitObjects, ListedCommit, NewCommit, TreeEntry } from '../forge/branches/git-objects.ts';
 import { ifFound } from '../forge/rest.ts';
 import type { GitHub, GitHubParameters } from './client.ts';
 import { fetchAllPages } from './pages.ts';
 import { decodeReply } from './reply.ts';
 import { WORKFLOWS_DIR, workflowsPermissionError } from './workflows.ts';
-
-/** A tree entry to write: with its content, with the sha of an existing object, or with null to delete the file. */
-export interface TreeEntry {
-  readonly path: string;
-  readonly mode: string;
-  readonly type: string;
-  readonly content?: string;
-  readonly sha?: string | null;
-}
-
-export interface NewCommit {
-  readonly message: string;
-  readonly tree: string;
-  readonly parents: readonly string[];
-  readonly author?: { readonly name: string; readonly email: string; readonly date: string } | undefined;
-}
 
 interface RepoRef {
   readonly owner: string;
@@ -36,7 +20,6 @@ const ListedCommitSchema = z.object({
   commit: z.object({ message: z.string(), tree: ShaSchema }),
   parents: z.array(ShaSchema),
 });
-export type ListedCommit = z.infer<typeof ListedCommitSchema>;
 const MAX_LISTED_COMMITS = 1_000;
 const RefSchema = z.object({ object: ShaSchema });
 const ComparisonSchema = z.object({ status: z.string() });
@@ -49,7 +32,7 @@ const TreeSchema = z.object({
  * Reads and writes git objects over REST.
  * https://docs.github.com/rest/git
  */
-export class GitData {
+export class GitData implements GitObjects {
   readonly #github: GitHub;
   readonly #repoRef: RepoRef;
   readonly #signal: AbortSignal;
@@ -64,7 +47,6 @@ export class GitData {
     return this.#request('GET /repos/{owner}/{repo}/git/commits/{commit_sha}', { commit_sha: sha }, CommitSchema);
   }
 
-  /** Returns the entry of every file by path, or undefined if GitHub truncates the list. */
   async files(tree: string): Promise<ReadonlyMap<string, TreeEntry & { readonly sha: string }> | undefined> {
     const query = { tree_sha: tree, recursive: '1' };
     const listing = await this.#request('GET /repos/{owner}/{repo}/git/trees/{tree_sha}', query, TreeSchema);
@@ -72,7 +54,6 @@ export class GitData {
     return new Map(listing.tree.filter(({ type }) => type !== 'tree').map((entry) => [entry.path, entry]));
   }
 
-  /** Returns the sha of the tree of a commit with these changes. */
   async writeTree(parent: string, entries: readonly TreeEntry[]): Promise<string> {
     const { tree: base } = await this.commit(parent);
     // GitHub refuses an empty list of entries.
@@ -111,7 +92,6 @@ export class GitData {
     }
   }
 
-  /** Returns the sha of a branch's tip, or undefined if the branch does not exist. */
   async tip(branch: string): Promise<string | undefined> {
     const ref = { ref: `heads/${branch}` };
     return (await ifFound(this.#request('GET /repos/{owner}/{repo}/git/ref/{ref}', ref, RefSchema)))?.object.sha;
@@ -145,9 +125,4 @@ export class GitData {
       route,
     );
   }
-}
-
-export function toTreeEntry({ path, text, executable = false }: CommittedFile): TreeEntry {
-  const entry = { path, mode: executable ? '100755' : '100644', type: 'blob' };
-  return text === null ? { ...entry, sha: null } : { ...entry, content: text };
 }

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { hasCode } from '../../protocols/errors.ts';
+import { RETRACTION_NOTE } from '../forge/effects/review-text.ts';
 import { IdSchema, ifFound, type toPullParameters } from '../forge/rest.ts';
 import type { GitHub } from './client.ts';
 import { mutate } from './graphql.ts';
@@ -12,9 +13,6 @@ type ReviewParameters = ReturnType<typeof toPullParameters> & { readonly review_
 const REVIEW_PATH = '/repos/{owner}/{repo}/pulls/{pull_number}/reviews/{review_id}';
 const DELETE_COMMENT = 'DELETE /repos/{owner}/{repo}/pulls/comments/{comment_id}';
 const CommentSchema = z.object({ id: IdSchema });
-
-/** Replaces the text of a duplicate review. Without a marker no node looks at the review again. */
-const RETRACTION_NOTE = 'Posted twice by mistake: the other review says the same.';
 
 /**
  * Retracts a duplicate review. A pending one is deleted. A submitted one cannot be deleted, so its line comments are

@@ -1,5 +1,6 @@
 import type { EffectAdapters } from '../../../roles/ports/effects.ts';
 import type { Config } from '../../config/config.ts';
+import { selectAllowed } from '../../forge/effects/allowed.ts';
 import { CheckStatusEffect } from '../../forge/effects/check-status.ts';
 import { CommentEffect } from '../../forge/effects/comment.ts';
 import { IssueEffect } from '../../forge/effects/issue.ts';
@@ -28,25 +29,21 @@ export function createGitHubEffects(
   const account = toOwnAccount(parts);
   const check =
     app === undefined ? new CheckStatusEffect({ site: toSiteUrl(baseUrl) }, account) : new CheckRunEffect(parts);
-  return {
-    ...(effects.comments === 'on' && {
-      comment: new CommentEffect(account),
-      reply: new ThreadReplyEffect(parts),
-      reaction: new ReactionEffect(parts),
-    }),
-    ...(effects.reviews !== 'off' && {
-      review: new ReviewEffect({ verdicts: effects.reviews === 'verdicts' }, parts),
-      'resolved-thread': new ReviewThreadEffect(parts),
-      dismissal: new ReviewDismissalEffect(parts),
-    }),
-    ...(effects.labels === 'on' && { label: new LabelEffect(parts) }),
-    ...(effects.issues === 'on' && { issue: new IssueEffect(account), 'sub-issue': new SubIssueEffect(parts) }),
-    ...(effects.checks === 'on' && { 'check-run': check, status: new StatusEffect(account) }),
-    ...(effects.pullRequests === 'on' && {
-      branch: new BranchEffect(parts, { isSigned: app !== undefined }),
-      'pull-request': new PullRequestEffect(parts),
-      'ready-for-review': new ReadyEffect(parts),
-    }),
-    ...(effects.merges === 'on' && { merge: new MergeEffect(parts) }),
-  };
+  return selectAllowed(effects, {
+    comment: new CommentEffect(account),
+    reply: new ThreadReplyEffect(parts),
+    reaction: new ReactionEffect(parts),
+    review: new ReviewEffect({ verdicts: effects.reviews === 'verdicts' }, parts),
+    'resolved-thread': new ReviewThreadEffect(parts),
+    dismissal: new ReviewDismissalEffect(parts),
+    label: new LabelEffect(parts),
+    issue: new IssueEffect(account),
+    'sub-issue': new SubIssueEffect(parts),
+    'check-run': check,
+    status: new StatusEffect(account),
+    branch: new BranchEffect(parts, { isSigned: app !== undefined }),
+    'pull-request': new PullRequestEffect(parts),
+    'ready-for-review': new ReadyEffect(parts),
+    merge: new MergeEffect(parts),
+  });
 }

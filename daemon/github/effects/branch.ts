@@ -1,12 +1,11 @@
 import { BranchBodySchema, BranchTargetSchema } from '../../../protocols/effect-bodies.ts';
 import type { EffectTarget } from '../../../protocols/effects.ts';
-import { hasCode } from '../../../protocols/errors.ts';
 import type { Marker } from '../../../protocols/marker.ts';
 import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects.ts';
+import { setBranch } from '../../forge/branches/set-branch.ts';
 import { decodeInput, splitRepository } from '../../forge/rest.ts';
 import type { GitHub } from '../client.ts';
 import { GitData } from '../git-data.ts';
-import { prepareTip } from '../new-tip.ts';
 
 export interface BranchEffectOptions {
   /** True for an App, whose commits GitHub signs. */
@@ -34,30 +33,6 @@ export class BranchEffect implements ExactAdapter {
     const { repository, branch } = decodeInput('branch', BranchTargetSchema, target);
     const spec = decodeInput('branch', BranchBodySchema, body);
     const git = new GitData({ place: splitRepository(repository), signal }, { github: this.#github });
-    const wanted = await prepareTip(spec, { marker, isSigned: this.#isSigned }, git);
-    if ('problem' in wanted) return { outcome: 'conflict', problem: wanted.problem };
-    const explain = async (tip: string | undefined): Promise<CreationOutcome> => {
-      const id = tip === undefined ? undefined : await wanted.findIn(tip);
-      if (id !== undefined) return { outcome: 'exists', ref: { id } };
-      return { outcome: 'conflict', problem: describeTip(branch, tip, spec.expected) };
-    };
-    const tip = await git.tip(branch);
-    if ((tip ?? null) !== spec.expected) return explain(tip);
-    const sha = await wanted.write();
-    if (sha === tip) return { outcome: 'exists', ref: { id: sha } };
-    try {
-      await (tip === undefined ? git.createBranch(branch, sha) : git.moveBranch(branch, sha));
-      return { outcome: 'created', ref: { id: sha } };
-    } catch (error) {
-      if (!hasCode(error, 'github-refused')) throw error;
-      // The branch changed between the read and the write.
-      const currentTip = await git.tip(branch);
-      return currentTip === tip ? Promise.reject(error) : explain(currentTip);
-    }
+    return setBranch(git, branch, spec, { marker, isSigned: this.#isSigned });
   }
-}
-
-function describeTip(branch: string, tip: string | undefined, expected: string | null): string {
-  const state = tip === undefined ? 'does not exist' : `is at ${tip}`;
-  return `the branch ${branch} ${state}, and ${expected === null ? 'nothing' : expected} was expected`;
 }

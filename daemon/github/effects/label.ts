@@ -3,6 +3,7 @@ import { LabelBodySchema, ThreadTargetSchema } from '../../../protocols/effect-b
 import type { EffectTarget } from '../../../protocols/effects.ts';
 import type { Marker } from '../../../protocols/marker.ts';
 import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects.ts';
+import { planLabels } from '../../forge/effects/label-plan.ts';
 import { decodeInput, ifFound, toIssueParameters } from '../../forge/rest.ts';
 import type { GitHub } from '../client.ts';
 import { fetchAllPages } from '../pages.ts';
@@ -24,20 +25,13 @@ export class LabelEffect implements ExactAdapter {
   }
 
   async create(target: EffectTarget, _marker: Marker, body: unknown, signal: AbortSignal): Promise<CreationOutcome> {
-    const { add, remove } = decodeInput('label', LabelBodySchema, body);
+    const change = decodeInput('label', LabelBodySchema, body);
     const issue = toIssueParameters(decodeInput('label', ThreadTargetSchema, target));
     const pages = { route: `GET ${LABELS_PATH}`, parameters: issue, schema: LabelSchema, limit: 1_000 };
-    const existing = (await fetchAllPages(this.#github, pages, signal)).items.map(({ name }) => name);
-    const missing = add.filter((name) => !hasName(existing, name));
-    const surplus = existing.filter((name) => hasName(remove, name) && !hasName(add, name));
+    const { missing, surplus, outcome } = planLabels(change, (await fetchAllPages(this.#github, pages, signal)).items);
     if (missing.length > 0) await this.#github.request(`POST ${LABELS_PATH}`, { ...issue, labels: missing }, signal);
-    for (const name of surplus)
+    for (const { name } of surplus)
       await ifFound(this.#github.request(`DELETE ${LABELS_PATH}/{name}`, { ...issue, name }, signal));
-    const id = [...add.map((name) => `+${name}`), ...remove.map((name) => `-${name}`)].join(' ');
-    return { outcome: missing.length + surplus.length > 0 ? 'created' : 'exists', ref: { id } };
+    return outcome;
   }
-}
-
-function hasName(names: readonly string[], wanted: string): boolean {
-  return names.some((name) => name.toLowerCase() === wanted.toLowerCase());
 }

@@ -4,6 +4,7 @@ import type { EffectTarget } from '../../../protocols/effects.ts';
 import { hasCode } from '../../../protocols/errors.ts';
 import { type Marker, stripHtmlComments } from '../../../protocols/marker.ts';
 import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects.ts';
+import { findClosedOutcome } from '../../forge/effects/pull-request.ts';
 import { decodeInput, toPullParameters } from '../../forge/rest.ts';
 import type { GitHub, GitHubParameters } from '../client.ts';
 import { enqueue, isQueueRequired } from '../merge-queue.ts';
@@ -128,15 +129,4 @@ function buildCommitMessage(
   const settingNames = { merge: 'merge_commit_message', squash: 'squash_merge_commit_message' } as const;
   const isBody = method !== 'rebase' && settings[settingNames[method]] === 'PR_BODY';
   return isBody ? { commit_message: stripHtmlComments(body).trim() } : {};
-}
-
-function findClosedOutcome(
-  { state, merged, merge_commit_sha, head }: Pull,
-  number: number,
-  sha: string,
-): CreationOutcome | undefined {
-  if (state === 'open') return undefined;
-  if (!merged) return { outcome: 'conflict', problem: `#${number} was closed` };
-  if (head.sha !== sha) return { outcome: 'conflict', problem: `#${number} was merged at ${head.sha}, not at ${sha}` };
-  return { outcome: 'exists', ref: { id: merge_commit_sha ?? sha } };
 }

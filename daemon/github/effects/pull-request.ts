@@ -1,14 +1,15 @@
 import * as z from 'zod';
 import { PullRequestBodySchema, PullRequestTargetSchema } from '../../../protocols/effect-bodies.ts';
 import type { EffectTarget } from '../../../protocols/effects.ts';
-import { asMeshError, hasCode } from '../../../protocols/errors.ts';
+import { hasCode } from '../../../protocols/errors.ts';
 import { type Marker, parseEffectKey, withMarker } from '../../../protocols/marker.ts';
 import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects.ts';
+import { formatTitle, requestReviews } from '../../forge/effects/pull-request.ts';
 import { isSameLogin } from '../../forge/own-account.ts';
 import { decodeInput, splitRepository, toEffectRef } from '../../forge/rest.ts';
 import { truncateBody } from '../../forge/truncate.ts';
-import type { GitHubParameters } from '../client.ts';
 import type { OwnParts } from '../own-login.ts';
+import { toOwnAccount } from '../own-login.ts';
 import { fetchAllPages } from '../pages.ts';
 import { decodeReply } from '../reply.ts';
 
@@ -19,8 +20,6 @@ const PullSchema = z.object({
   body: z.string().nullish(),
   user: z.object({ login: z.string() }).nullish(),
 });
-
-const ReviewSchema = PullSchema.pick({ user: true });
 
 const PULLS_PATH = '/repos/{owner}/{repo}/pulls';
 const MAX_TITLE_CHARS = 256;
@@ -47,35 +46,13 @@ export class PullRequestEffect implements ExactAdapter {
     const opened = await this.#open(pullTarget, marker, pull, signal);
     if (opened.outcome === 'conflict' || reviewers.length === 0) return opened;
     const number = Number(opened.ref.id);
-    await this.#requestReviews({ ...splitRepository(pullTarget.repository), pull_number: number }, reviewers, signal);
-    return opened;
-  }
-
-  /**
-   * Asking twice changes nothing, unless the person has reviewed meanwhile.
-   * https://docs.github.com/rest/pulls/review-requests
-   */
-  async #requestReviews(pull: GitHubParameters, logins: readonly string[], signal: AbortSignal): Promise<void> {
-    const { github } = this.#parts;
-    const route = `GET ${PULLS_PATH}/{pull_number}/reviews`;
-    const reviews = await fetchAllPages(
-      github,
-      { route, parameters: pull, schema: ReviewSchema, limit: 1_000 },
+    await requestReviews(
+      toOwnAccount(this.#parts).api,
+      { repository: pullTarget.repository, number },
+      reviewers,
       signal,
     );
-    for (const login of logins) {
-      if (reviews.items.some(({ user }) => isSameLogin(user?.login, login))) continue;
-      try {
-        await github.request(
-          `POST ${PULLS_PATH}/{pull_number}/requested_reviewers`,
-          { ...pull, reviewers: [login] },
-          signal,
-        );
-      } catch (error) {
-        // GitHub refuses the author and whoever is no collaborator. The pull request is open all the same.
-        if (signal.aborted || asMeshError(error).retryable) throw error;
-      }
-    }
+    return opened;
   }
 
   async #open(
@@ -90,7 +67,7 @@ export class PullRequestEffect implements ExactAdapter {
       ...splitRepository(pullTarget.repository),
       head: pullTarget.head,
       base: pullTarget.base,
-      title: formatTitle(title),
+      title: formatTitle(title, MAX_TITLE_CHARS),
     };
     const open = async (isDraft: boolean, description: string): Promise<CreationOutcome> => {
       const parameters = { ...fields, body: withMarker(truncateBody(description), marker), draft: isDraft };
@@ -133,16 +110,6 @@ export class PullRequestEffect implements ExactAdapter {
 
 function isDraftUnsupported(error: unknown): boolean {
   return hasCode(error, 'github-refused') && /draft pull requests are not supported/i.test(error.message);
-}
-
-function formatTitle(title: string): string {
-  const line = [...title.replaceAll(/\s+/g, ' ').trim()];
-  return line.length <= MAX_TITLE_CHARS
-    ? line.join('')
-    : `${line
-        .slice(0, MAX_TITLE_CHARS - 1)
-        .join('')
-        .trimEnd()}…`;
 }
 
 function toRef({ number, html_url }: z.infer<typeof PullSchema>) {

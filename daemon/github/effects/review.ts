@@ -1,12 +1,13 @@
 import { setTimeout as wait } from 'node:timers/promises';
-import type * as z from 'zod';
 import { ReviewBodySchema, ThreadTargetSchema } from '../../../protocols/effect-bodies.ts';
 import type { EffectKey, EffectRef, EffectTarget } from '../../../protocols/effects.ts';
 import { hasCode, MeshError } from '../../../protocols/errors.ts';
 import { type Marker, withMarker, withRemarkMarker } from '../../../protocols/marker.ts';
 import type { ConvergingAdapter } from '../../../roles/ports/effects.ts';
+import { inlineLineComments, type ReviewBody } from '../../forge/effects/review-text.ts';
 import { decodeInput, ifFound, toEffectRef, toPullParameters } from '../../forge/rest.ts';
 import { truncateBody } from '../../forge/truncate.ts';
+import { Turns } from '../../forge/turns.ts';
 import type { OwnParts } from '../own-login.ts';
 import { type GitHubReview, getReviewEffectKey, isPending, listOwnReviews, ReviewSchema } from '../own-reviews.ts';
 import { decodeReply } from '../reply.ts';
@@ -24,7 +25,6 @@ export interface ReviewEffectOptions {
   readonly pollMs?: number;
 }
 
-type ReviewBody = z.infer<typeof ReviewBodySchema>;
 type PullParameters = ReturnType<typeof toPullParameters>;
 
 const CREATE = 'POST /repos/{owner}/{repo}/pulls/{pull_number}/reviews';
@@ -50,11 +50,8 @@ export class ReviewEffect implements ConvergingAdapter {
   readonly class = 'converging';
   readonly #options: ReviewEffectOptions;
   readonly #parts: OwnParts;
-  /**
-   * Pull request → the last write of this process. Writes of one node are serialized here, so that only different nodes
-   * contend at GitHub.
-   */
-  readonly #writeQueues = new Map<string, Promise<unknown>>();
+  /** Writes of one node take turns at a pull request, so that only different nodes contend at GitHub. */
+  readonly #turns = new Turns();
 
   constructor(options: ReviewEffectOptions, parts: OwnParts) {
     this.#options = options;
@@ -70,15 +67,7 @@ export class ReviewEffect implements ConvergingAdapter {
     const pull = decodeTarget(target);
     const review = decodeInput('review', ReviewBodySchema, body);
     const name = `${pull.owner}/${pull.repo}#${pull.pull_number}`;
-    const previous = this.#writeQueues.get(name) ?? Promise.resolve();
-    const writing = previous.then(() => this.#write(pull, marker, review, signal));
-    const tail = writing.catch(() => {});
-    this.#writeQueues.set(name, tail);
-    try {
-      return toEffectRef(await writing);
-    } finally {
-      if (this.#writeQueues.get(name) === tail) this.#writeQueues.delete(name);
-    }
+    return toEffectRef(await this.#turns.run(name, () => this.#write(pull, marker, review, signal)));
   }
 
   /** Changes only the text; line comments stay as people have read them. */
@@ -225,16 +214,6 @@ export class ReviewEffect implements ConvergingAdapter {
 
 function decodeTarget(target: EffectTarget): PullParameters {
   return toPullParameters(decodeInput('review', ThreadTargetSchema, target));
-}
-
-function inlineLineComments({ text, comments }: ReviewBody): string {
-  const lines = comments.map(({ path, line, startLine, text: commentText }) => {
-    // Away from its lines, a suggestion is only code.
-    const plain = commentText.replaceAll(/^(`{3,})suggestion$/gm, '$1');
-    const range = startLine === undefined ? line : `${startLine}-${line}`;
-    return `- \`${path}:${range}\` ${plain.replaceAll('\n', '\n  ')}`;
-  });
-  return `${text.trimEnd()}\n\n${lines.join('\n')}`;
 }
 
 function isInvalid(error: unknown): error is MeshError {

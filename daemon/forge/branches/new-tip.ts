@@ -1,10 +1,10 @@
 import type * as z from 'zod';
-import type { BranchBodySchema } from '../../protocols/effect-bodies.ts';
-import { appendTrailer, type Marker, parseEffectKey, withTrailer } from '../../protocols/marker.ts';
-import { type GitData, type ListedCommit, type TreeEntry, toTreeEntry } from './git-data.ts';
+import type { BranchBodySchema } from '../../../protocols/effect-bodies.ts';
+import { appendTrailer, type Marker, parseEffectKey, withTrailer } from '../../../protocols/marker.ts';
+import { type GitObjects, type ListedCommit, type TreeEntry, toTreeEntry } from './git-objects.ts';
 import { buildRevertEntries } from './revert-entries.ts';
 
-type BranchBody = z.infer<typeof BranchBodySchema>;
+export type BranchBody = z.infer<typeof BranchBodySchema>;
 type CommitHeader = Omit<Extract<BranchBody, { commit: unknown }>['commit'], 'files'>;
 
 /** The commit that a branch is to get. */
@@ -15,7 +15,7 @@ export interface NewTip {
   findIn(tip: string): Promise<string | undefined>;
 }
 
-interface Signing {
+export interface Signing {
   readonly marker: Marker;
   readonly isSigned: boolean;
 }
@@ -23,7 +23,7 @@ interface Signing {
 export async function prepareTip(
   body: BranchBody,
   signing: Signing,
-  git: GitData,
+  git: GitObjects,
 ): Promise<NewTip | { readonly problem: string }> {
   if ('sha' in body) {
     const { sha } = body;
@@ -42,7 +42,7 @@ async function prepareCommit(
   { parent, merged, message, author, at, signOff }: CommitHeader,
   entries: readonly TreeEntry[],
   { marker, isSigned }: Signing,
-  git: GitData,
+  git: GitObjects,
 ): Promise<NewTip> {
   const tree = await git.writeTree(merged ?? parent, entries);
   const parents = merged === undefined ? [parent] : [parent, merged];

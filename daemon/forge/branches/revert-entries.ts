@@ -1,4 +1,4 @@
-import type { GitData, TreeEntry } from './git-data.ts';
+import type { GitObjects, TreeEntry } from './git-objects.ts';
 
 export type RevertResult =
   | { readonly entries: readonly TreeEntry[] }
@@ -9,14 +9,14 @@ export type RevertResult =
  * Returns the changes that revert a commit on top of `parent`: each file as it was in the commit's first parent. A file
  * that has changed again since is not overwritten; a person has to merge it.
  */
-export async function buildRevertEntries(git: GitData, commit: string, parent: string): Promise<RevertResult> {
+export async function buildRevertEntries(git: GitObjects, commit: string, parent: string): Promise<RevertResult> {
   const [before] = (await git.commit(commit)).parents;
   if (before === undefined) return { problem: `${commit} is the first commit` };
   const [filesBefore, filesAfter, filesNow] = await Promise.all(
     [before.sha, commit, parent].map((sha) => readCommitFiles(git, sha)),
   );
   if (filesBefore === undefined || filesAfter === undefined || filesNow === undefined) {
-    return { problem: 'the repository has more files than GitHub lists at once' };
+    return { problem: 'the repository has more files than the forge lists at once' };
   }
   const entries: TreeEntry[] = [];
   for (const path of new Set([...filesBefore.keys(), ...filesAfter.keys()])) {
@@ -30,7 +30,7 @@ export async function buildRevertEntries(git: GitData, commit: string, parent: s
   return entries.length > 0 ? { entries } : { problem: 'nothing of it is there any more' };
 }
 
-async function readCommitFiles(git: GitData, sha: string) {
+async function readCommitFiles(git: GitObjects, sha: string) {
   return git.files((await git.commit(sha)).tree.sha);
 }
 

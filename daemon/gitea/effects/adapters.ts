@@ -1,0 +1,53 @@
+import type { Clones } from '../../../roles/ports/clones.ts';
+import type { EffectAdapters } from '../../../roles/ports/effects.ts';
+import type { Forge } from '../../../roles/ports/forge.ts';
+import type { Config } from '../../config/config.ts';
+import { selectAllowed } from '../../forge/effects/allowed.ts';
+import { CheckStatusEffect } from '../../forge/effects/check-status.ts';
+import { CommentEffect } from '../../forge/effects/comment.ts';
+import { IssueEffect } from '../../forge/effects/issue.ts';
+import { StatusEffect } from '../../forge/effects/status.ts';
+import type { OwnAccount } from '../../forge/own-account.ts';
+import { BranchEffect } from './branch.ts';
+import { LabelEffect } from './label.ts';
+import { MergeEffect } from './merge.ts';
+import { PullRequestEffect } from './pull-request.ts';
+import { ReactionEffect } from './reaction.ts';
+import { ReadyEffect } from './ready.ts';
+import { ReviewEffect } from './review.ts';
+import { ReviewDismissalEffect } from './review-dismissal.ts';
+import { ReviewThreadEffect } from './review-thread.ts';
+import { ReviewWriter } from './review-writer.ts';
+import { SubIssueEffect } from './sub-issue.ts';
+import { ThreadReplyEffect } from './thread-reply.ts';
+
+interface EffectsParts extends OwnAccount {
+  readonly forge: Forge;
+  readonly clones: Clones | undefined;
+}
+
+/** Returns adapters for the effects that the configuration allows. */
+export function createGiteaEffects(
+  { siteUrl, effects }: Pick<Config, 'effects'> & { readonly siteUrl: string },
+  parts: EffectsParts,
+): EffectAdapters {
+  const { api, clones } = parts;
+  const writer = new ReviewWriter({}, parts);
+  return selectAllowed(effects, {
+    comment: new CommentEffect(parts),
+    reply: new ThreadReplyEffect(api, writer),
+    reaction: new ReactionEffect(api),
+    review: new ReviewEffect({ verdicts: effects.reviews === 'verdicts' }, { ...parts, writer }),
+    'resolved-thread': new ReviewThreadEffect(api),
+    dismissal: new ReviewDismissalEffect(parts),
+    label: new LabelEffect(api),
+    issue: new IssueEffect(parts),
+    'sub-issue': new SubIssueEffect(api),
+    'check-run': new CheckStatusEffect({ site: siteUrl }, parts),
+    status: new StatusEffect(parts),
+    ...(clones && { branch: new BranchEffect(clones) }),
+    'pull-request': new PullRequestEffect(parts),
+    'ready-for-review': new ReadyEffect(api),
+    merge: new MergeEffect(api),
+  });
+}

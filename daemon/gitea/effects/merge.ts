@@ -1,0 +1,82 @@
+import { setTimeout as wait } from 'node:timers/promises';
+import * as z from 'zod';
+import { MergeBodySchema, ThreadTargetSchema } from '../../../protocols/effect-bodies.ts';
+import type { EffectTarget } from '../../../protocols/effects.ts';
+import { hasCode, MeshError } from '../../../protocols/errors.ts';
+import type { Marker } from '../../../protocols/marker.ts';
+import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects.ts';
+import type { IssueRef } from '../../../roles/ports/forge.ts';
+import { findClosedOutcome } from '../../forge/effects/pull-request.ts';
+import { decodeInput, type RestApi, type RestParameters, splitRepository, toPullParameters } from '../../forge/rest.ts';
+import { PULL_PATH, REPOSITORY_PATH, readPull } from '../pulls.ts';
+
+/** Gitea's styles of merging in the order of preference, each with the setting that allows it. */
+const STYLES = [
+  ['merge', 'allow_merge_commits'],
+  ['squash', 'allow_squash_merge'],
+  ['rebase', 'allow_rebase'],
+  ['rebase-merge', 'allow_rebase_explicit'],
+  ['fast-forward-only', 'allow_fast_forward_only_merge'],
+] as const;
+/** 405: the pull request cannot be merged now; 409: its head has changed, or git found a conflict. */
+const CONFLICT_STATUSES: readonly unknown[] = [405, 409];
+/** Gitea's answer while it checks a pull request after a push, and also once it has found a conflict. */
+const NOT_MERGEABLE = /try again later/i;
+const RETRY_DELAYS_MS = [500, 1_000, 2_000, 4_000, 8_000, 15_000];
+
+/** Merges a pull request if its head is still the approved one (E1). The id of the effect is the commit on the base. */
+export class MergeEffect implements ExactAdapter {
+  readonly class = 'exact';
+  readonly #api: RestApi;
+
+  constructor(api: RestApi) {
+    this.#api = api;
+  }
+
+  async create(target: EffectTarget, _marker: Marker, body: unknown, signal: AbortSignal): Promise<CreationOutcome> {
+    const ref = decodeInput('merge', ThreadTargetSchema, target);
+    const { sha, method, title } = decodeInput('merge', MergeBodySchema, body);
+    const findOutcome = async () => findClosedOutcome(await readPull(this.#api, ref, signal), ref.number, sha);
+    const earlier = await findOutcome();
+    if (earlier !== undefined) return earlier;
+    const fields = {
+      Do: method ?? (await this.#chooseStyle(ref, signal)),
+      head_commit_id: sha,
+      MergeTitleField: title,
+    };
+    const problem = await this.#merge({ ...toPullParameters(ref), ...fields }, RETRY_DELAYS_MS, signal);
+    const outcome = await findOutcome();
+    if (problem !== undefined) return outcome ?? { outcome: 'conflict', problem };
+    if (outcome === undefined)
+      throw new MeshError('gitea-nonsense', { request: `the merge of #${ref.number}`, problem: 'it is still open' });
+    return outcome.outcome === 'exists' ? { ...outcome, outcome: 'created' } : outcome;
+  }
+
+  /** Returns why Gitea does not merge, or undefined if it did. */
+  async #merge(
+    parameters: RestParameters,
+    [delayMs, ...later]: readonly number[],
+    signal: AbortSignal,
+  ): Promise<string | undefined> {
+    try {
+      await this.#api.request(`POST ${PULL_PATH}/merge`, parameters, signal);
+      return undefined;
+    } catch (error) {
+      if (!hasCode(error, 'gitea-refused') || !CONFLICT_STATUSES.includes(error.facts.status)) throw error;
+      if (!NOT_MERGEABLE.test(error.message)) return String(error.facts.problem);
+      if (delayMs === undefined) return 'it has conflicts with its base, or Gitea is still checking that';
+      await wait(delayMs, undefined, { signal });
+      return this.#merge(parameters, later, signal);
+    }
+  }
+
+  async #chooseStyle({ repository }: IssueRef, signal: AbortSignal): Promise<string> {
+    const settings = await this.#api.fetchOne(
+      `GET ${REPOSITORY_PATH}`,
+      splitRepository(repository),
+      z.looseObject({}),
+      signal,
+    );
+    return STYLES.find(([, setting]) => settings[setting] === true)?.[0] ?? 'merge';
+  }
+}

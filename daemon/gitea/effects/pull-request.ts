@@ -1,0 +1,78 @@
+import { PullRequestBodySchema, PullRequestTargetSchema } from '../../../protocols/effect-bodies.ts';
+import type { EffectTarget } from '../../../protocols/effects.ts';
+import { hasCode } from '../../../protocols/errors.ts';
+import { type Marker, parseEffectKey, withMarker } from '../../../protocols/marker.ts';
+import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects.ts';
+import { formatTitle, requestReviews } from '../../forge/effects/pull-request.ts';
+import { isSameLogin, type OwnAccount } from '../../forge/own-account.ts';
+import { decodeInput, type RestParameters, splitRepository, toPullParameters } from '../../forge/rest.ts';
+import { truncateBody } from '../../forge/truncate.ts';
+import { type BranchPair, listPullsBetween, PULL_PATH, REPOSITORY_PATH } from '../pulls.ts';
+import { type GiteaPull, PullSchema } from '../shapes.ts';
+
+const MAX_TITLE_CHARS = 255;
+
+/**
+ * Opens pull requests (E1); a draft has a title that begins with `WIP:`. Gitea refuses a second open one between two
+ * branches, unless both requests arrive together. Then the lowest number stays, and the others are closed.
+ */
+export class PullRequestEffect implements ExactAdapter {
+  readonly class = 'exact';
+  readonly #account: OwnAccount;
+
+  constructor(account: OwnAccount) {
+    this.#account = account;
+  }
+
+  async create(target: EffectTarget, marker: Marker, body: unknown, signal: AbortSignal): Promise<CreationOutcome> {
+    const { api } = this.#account;
+    const pair = decodeInput('pull-request', PullRequestTargetSchema, target);
+    const { title, text, draft, reviewers = [] } = decodeInput('pull-request', PullRequestBodySchema, body);
+    const { repository, head, base } = pair;
+    let created: GiteaPull | undefined;
+    let pull = await this.#keepLowest(pair, marker, signal);
+    if (pull === undefined) {
+      const fields = {
+        title: formatTitle(draft ? `WIP: ${title}` : title, MAX_TITLE_CHARS),
+        body: withMarker(truncateBody(text), marker),
+      };
+      created = await this.#open({ ...splitRepository(repository), head, base, ...fields }, signal);
+      pull = (await this.#keepLowest(pair, marker, signal, 'open')) ?? created;
+    }
+    if (pull === undefined)
+      return { outcome: 'conflict', problem: `another pull request is open from ${head} to ${base}` };
+    const { number, html_url: url } = pull;
+    if (reviewers.length > 0) await requestReviews(api, { repository, number }, reviewers, signal);
+    return { outcome: number === created?.number ? 'created' : 'exists', ref: { id: String(number), url } };
+  }
+
+  /** Returns undefined if one is open already. */
+  async #open(parameters: RestParameters, signal: AbortSignal): Promise<GiteaPull | undefined> {
+    try {
+      return await this.#account.api.fetchOne(`POST ${REPOSITORY_PATH}/pulls`, parameters, PullSchema, signal);
+    } catch (error) {
+      if (hasCode(error, 'gitea-refused') && error.facts.status === 409) return undefined;
+      throw error;
+    }
+  }
+
+  /** Closed ones count by default: that of an earlier attempt may have been merged since. */
+  async #keepLowest(
+    pair: BranchPair,
+    { key }: Marker,
+    signal: AbortSignal,
+    state = 'all',
+  ): Promise<GiteaPull | undefined> {
+    const { api, self } = this.#account;
+    const poster = await self();
+    const pulls = await listPullsBetween(api, pair, { state, poster }, signal);
+    const [first, ...surplus] = pulls.filter(
+      ({ body, user }) => parseEffectKey(body) === key && isSameLogin(user?.login, poster),
+    );
+    for (const { number } of surplus.filter((pull) => pull.state === 'open')) {
+      const change = { state: 'closed', body: 'This pull request was opened twice.' };
+      await api.request(`PATCH ${PULL_PATH}`, { ...toPullParameters({ ...pair, number }), ...change }, signal);
+    }
+    return first;
+  }
+}

@@ -1,0 +1,15 @@
+/** Short-lived clones, for what the API of a forge cannot do. */
+export interface Clones {
+  /**
+   * Runs work in an empty clone whose `origin` is the repository, and deletes that afterwards.
+   * @throws MeshError `git-failed`, or `workspace-full` at a disk or time limit
+   */
+  withClone<T>(repository: string, signal: AbortSignal, work: (clone: Clone) => Promise<T>): Promise<T>;
+}
+
+export interface Clone {
+  /** Runs git and returns its output. */
+  run(args: readonly [string, ...string[]], input?: string): Promise<string>;
+  /** Fetches objects by their ids, with the options given. */
+  fetch(ids: readonly string[], ...options: readonly string[]): Promise<void>;
+}
