@@ -5,6 +5,7 @@ import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { Config } from '../config/config.ts';
 import { createGitHubPlatform } from '../github/platform.ts';
 import { GitDiffs } from '../workspace/diffs/git-diffs.ts';
+import { GitClones } from '../workspace/git-clones.ts';
 import { joinPlatforms } from './join-platforms.ts';
 import { listSweptHooks } from './swept-hooks.ts';
 
@@ -29,9 +30,14 @@ export async function composePlatform(config: Config, parts: PlatformParts): Pro
   const { url } = gitea;
   if (url === undefined) return joinPlatforms(first);
   const { createGiteaPlatform } = await import('../gitea/platform.ts');
+  const createClones = (baseUrl: string, git: GitAuth) =>
+    new GitClones(
+      { dir: join(node.dataDir, 'gitea-branches'), baseUrl },
+      { credentials: (repository) => git.credentials(repository, 'write'), clock: parts.runtime },
+    );
   const second = await createGiteaPlatform(
     { gitea: { ...gitea, url }, effects },
-    { ...parts, createDiffs: diffsIn('gitea-diffs') },
+    { ...parts, createDiffs: diffsIn('gitea-diffs'), createClones },
   );
   return joinPlatforms(first, new Map([[toForgeHost(url), second]]));
 }
