@@ -6,7 +6,9 @@ import type { PlatformParts } from '../forge/platform-parts.ts';
 import { createGiteaAddresses } from './addresses.ts';
 import { GiteaClient, type GiteaOptions } from './client.ts';
 import { GiteaForge } from './forge.ts';
+import { GiteaPermissions } from './permissions.ts';
 import { UserSchema } from './shapes.ts';
+import { createWebhookLookups } from './webhook-lookups.ts';
 
 export interface GiteaPlatformOptions extends Pick<Config, 'effects'> {
   readonly gitea: GiteaOptions;
@@ -38,6 +40,7 @@ export function createPlatformClient(
     git,
     // The API does not list deliveries.
     webhooks: [],
+    lookups: createWebhookLookups(api, new GiteaPermissions({ api, runtime: parts.runtime })),
     ownLogin: self,
     probe: async () => {
       await api.fetchOne('GET /user', {}, UserSchema);

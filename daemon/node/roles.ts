@@ -24,6 +24,7 @@ import { composeActMatcher, composePoller } from './poller.ts';
 import type { RunHostQueries } from './runs/host-queries.ts';
 import { composeRuns, type Runs } from './runs/runs.ts';
 import { composeSweeper } from './sweeper.ts';
+import { composeCompleter } from './webhooks.ts';
 
 /** The roles of this node. Those that it does not have are absent. */
 export interface Roles {
@@ -123,7 +124,10 @@ async function composeAggregator({ ingest }: Config, core: Core): Promise<Aggreg
   const { replica, store, blobs, runtime, metrics, logSync } = core;
   const copies = ingest.ack === 'peer' ? { copies: logSync.copies } : {};
   const parts = { journal: replica, tables: store.tables, blobs, runtime, meter: metrics, ...copies };
-  const aggregator = new Aggregator({}, { ...parts, matcher: await composeActMatcher(core) });
+  const aggregator = new Aggregator(
+    {},
+    { ...parts, completer: composeCompleter(core), matcher: await composeActMatcher(core) },
+  );
   closeUnderPressure(aggregator, core);
   return aggregator;
 }

@@ -1,6 +1,7 @@
 import { SOURCES, type Source } from '../../protocols/names.ts';
 import { toForgeHost } from '../../protocols/repository-name.ts';
-import type { Aggregator } from '../../roles/aggregator/aggregator.ts';
+import type { Aggregator, Completer } from '../../roles/aggregator/aggregator.ts';
+import { GiteaCompleter } from '../../roles/aggregator/gitea/completer.ts';
 import { prepareDelivery } from '../../roles/aggregator/prepare-delivery.ts';
 import type { FailingHook } from '../../roles/ports/ingest.ts';
 import type { Config } from '../config/config.ts';
@@ -55,6 +56,14 @@ export function composeWebhooks(config: Config, core: Core, aggregator: Aggregat
       options = buildSourceOptions(config);
     },
   };
+}
+
+/** Builds what completes Gitea's payloads, whether they were delivered or polled. */
+export function composeCompleter({ platform, runtime }: Core): Completer {
+  const [gitea] = [...platform.others.values()].flatMap(({ client }) =>
+    client?.lookups === undefined ? [] : { forge: client.forge, lookups: client.lookups },
+  );
+  return new GiteaCompleter({ gitea, runtime });
 }
 
 /** Sources without a secret are not served, because anyone could post to them (T8). */

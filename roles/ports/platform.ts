@@ -3,6 +3,7 @@ import type { EffectAdapters } from './effects.ts';
 import type { Feed } from './feed.ts';
 import type { Forge, IssueRef } from './forge.ts';
 import type { ReviewThreads } from './review-threads.ts';
+import type { WebhookLookups } from './webhook-lookups.ts';
 
 /** Everything that a node uses of one forge. Each forge implements it in its own folder of daemon/. */
 export interface Platform {
@@ -42,6 +43,8 @@ export interface PlatformClient {
   readonly git: GitAuth;
   /** The webhooks that this node sweeps. */
   readonly webhooks: readonly Deliveries[];
+  /** Absent if the forge's webhooks leave nothing out. */
+  readonly lookups?: WebhookLookups;
   /** Returns the account that this node writes as; undefined if the forge does not reveal it. */
   ownLogin(): Promise<string | undefined>;
   /** Tests the credentials with a request that costs nothing. */

@@ -46,7 +46,7 @@ export function isBot(account: JsonObject): boolean {
 }
 
 /** Parts with an `author_association`, beginning with the one that the event is about. */
-const AUTHORED_PARTS = ['comment', 'review', 'pull_request', 'issue', 'discussion'] as const;
+export const AUTHORED_PARTS = ['comment', 'review', 'pull_request', 'issue', 'discussion'] as const;
 
 /**
  * Returns GitHub's association of the author of what the event is about: a stranger's pull request stays a stranger's

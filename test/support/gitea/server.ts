@@ -81,7 +81,7 @@ function createRequest(url: string, authorization: string): GiteaAccount['reques
 }
 
 /** Gitea must know its own address before it starts. */
-async function findFreePort(): Promise<number> {
+export async function findFreePort(): Promise<number> {
   const server = createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');
   const { port } = server.address() as AddressInfo;

@@ -42,14 +42,16 @@ export async function loadConversation(
   // Whatever a review with a text or a verdict contains is meant for the author, unless it is a command.
   const isMeant = ({ body }: Statement) =>
     isReply(event) || isAddressed(body) ? isForDeveloper(body, pull.author) : hasText({ body });
-  const isOfEvent = ({ id, reviewId }: ForgeComment) =>
-    event.kind === 'review_commented' ? id === `${comment?.id}` : review !== undefined && reviewId === `${review.id}`;
+  const isOfEvent = (each: ForgeComment) =>
+    comment === undefined || event.kind === 'pr_commented'
+      ? review !== undefined && isPartOf(review, each)
+      : each.id === `${comment.id}`;
   const inThreads = onLines.filter((each) => isOfEvent(each) && isMeant(each));
   const isOwn = ({ author, body }: Statement) => author === pull.author && parseEffectKey(body) !== undefined;
   const ownReviews = reviews.filter(
     ({ author, body, sha }) => author === pull.author && sha === pull.head.sha && parseHops(body) > 0,
   );
-  const findings = ownReviews.flatMap((each) => [each, ...onLines.filter(({ reviewId }) => reviewId === each.id)]);
+  const findings = ownReviews.flatMap((each) => [each, ...onLines.filter((onLine) => isPartOf(each, onLine))]);
   const asked = [...general, ...inThreads];
   // A single comment is about one thing, but a review asks for the whole to be right.
   const shown = [...asked, ...(review === undefined || isReply(event) || asked.length === 0 ? [] : findings)];
@@ -102,6 +104,11 @@ function fit(
   const ranked = statements.map((each) => ({ text: each.body, rank: rank(each) }));
   const texts = fitComments(ranked, maxChars, redact);
   return statements.flatMap((each, i) => (texts[i] === undefined ? [] : [[each, texts[i]] as const]));
+}
+
+/** At Gitea, anybody's reply joins the review that it answers. */
+function isPartOf(review: { readonly id: string | number; readonly author: string }, comment: ForgeComment): boolean {
+  return comment.reviewId === `${review.id}` && comment.author === review.author;
 }
 
 function hasText({ body }: Pick<Statement, 'body'>): boolean {

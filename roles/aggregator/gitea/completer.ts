@@ -1,0 +1,127 @@
+import { asMeshError, errorMessage, MeshError } from '../../../protocols/errors.ts';
+import { buildEventId, computeDigest } from '../../../protocols/ids.ts';
+import { backoffMs } from '../../policy/backoff.ts';
+import type { Webhook } from '../../ports/ingest.ts';
+import { pause } from '../../ports/pause.ts';
+import type { Runtime } from '../../ports/runtime.ts';
+import type { Completer } from '../aggregator.ts';
+import { AUTHORED_PARTS } from '../github/envelope.ts';
+import { getObject, getString } from '../json.ts';
+import type { EventDelivery } from '../prepare-delivery.ts';
+import { type Act, type ActParts, findActs } from './find-acts.ts';
+import { normalizeTranslated } from './normalize.ts';
+
+/**
+ * Gitea hangs up after 5 s, but never sends a webhook again, so a late event is better than an incomplete one. A
+ * shutdown waits for it.
+ */
+const DEADLINE_MS = 15_000;
+
+type Deliveries = Awaited<ReturnType<Completer['complete']>>;
+
+export interface GiteaCompleterParts {
+  /** Absent if this node has no token. */
+  readonly gitea: ActParts | undefined;
+  readonly runtime: Pick<Runtime, 'after' | 'random' | 'log'>;
+}
+
+/** Asks Gitea for what its payloads leave out. Without an answer the event is kept, and its author is not trusted. */
+export class GiteaCompleter implements Completer {
+  readonly #parts: GiteaCompleterParts;
+  /** By subject: the last delivery under way. */
+  readonly #last = new Map<string, Promise<unknown>>();
+
+  constructor(parts: GiteaCompleterParts) {
+    this.#parts = parts;
+  }
+
+  async complete(delivery: EventDelivery): Promise<Deliveries> {
+    const { subject } = delivery.event;
+    const inTurn = Promise.all([this.#completeInTime(delivery), this.#last.get(subject)]).then(([own]) => own);
+    this.#last.set(subject, inTurn);
+    const deliveries = await inTurn;
+    if (this.#last.get(subject) === inTurn) this.#last.delete(subject);
+    return deliveries;
+  }
+
+  async #completeInTime({ partial, written: _stale, ...delivery }: EventDelivery): Promise<Deliveries> {
+    if (partial === undefined) return [delivery];
+    const { runtime } = this.#parts;
+    const deadline = new AbortController();
+    const cancel = runtime.after(DEADLINE_MS, () => deadline.abort(new Error(`no answer within ${DEADLINE_MS} ms`)));
+    try {
+      const acts = await this.#retry(() => this.#lookUp(delivery, partial, deadline.signal), deadline.signal);
+      const [first = delivery, ...others] = acts.flatMap((act, i) => toDelivery(act, delivery, i === 0) ?? []);
+      return [first, ...others];
+    } catch (error) {
+      const fix = 'check gitea.url and gitea.token of this node';
+      const facts = { eventId: delivery.event.id, problem: errorMessage(error), fix };
+      runtime.log.warn(facts, 'cannot complete an event of Gitea: its author counts as a stranger');
+      return [markIncomplete(delivery)];
+    } finally {
+      cancel();
+    }
+  }
+
+  async #retry<T>(attempt: () => Promise<T>, signal: AbortSignal): Promise<T> {
+    const { runtime } = this.#parts;
+    for (let tries = 0; ; tries++) {
+      try {
+        return await attempt();
+      } catch (error) {
+        if (!asMeshError(error).retryable) throw error;
+        await pause(runtime, backoffMs(tries, runtime.random()), signal);
+        if (signal.aborted) throw error;
+      }
+    }
+  }
+
+  async #lookUp({ event }: EventDelivery, partial: Webhook, signal: AbortSignal): Promise<Act[]> {
+    const { gitea } = this.#parts;
+    const { repository } = event;
+    if (gitea === undefined && listAuthoredParts(partial).length === 0) return [partial];
+    if (gitea === undefined) throw new MeshError('forge-unconfigured', { repository });
+    const found = await findActs({ ...gitea, ...partial, event, signal });
+    const acts = found.length > 0 ? found : [partial];
+    const associations = new Map<string, string>();
+    for (const login of new Set(acts.flatMap(listAuthoredParts).map(({ author }) => author))) {
+      associations.set(login, await gitea.lookups.association({ repository, login }, signal));
+    }
+    return acts.map((act) => withAssociations(act, associations));
+  }
+}
+
+function listAuthoredParts({ payload }: Webhook): { readonly key: string; readonly author: string }[] {
+  return AUTHORED_PARTS.flatMap((key) => {
+    const part = getObject(payload, key);
+    const author = getString(getObject(part, 'user'), 'login');
+    // What was migrated from another forge is attributed to whoever migrated it.
+    return author === '' || getString(part, 'original_author') !== '' ? [] : [{ key, author }];
+  });
+}
+
+function withAssociations(act: Act, associations: ReadonlyMap<string, string>): Act {
+  const parts = listAuthoredParts(act).map(({ key, author }) => [
+    key,
+    { ...getObject(act.payload, key), author_association: associations.get(author) },
+  ]);
+  return { ...act, payload: { ...act.payload, ...Object.fromEntries(parts) } };
+}
+
+/** The first event keeps the id of the delivery, by which people look for it. */
+function toDelivery(act: Act, delivery: EventDelivery, isFirst: boolean): EventDelivery | undefined {
+  const { id, org, time, repository, dataref } = delivery.event;
+  const digest = act.key && computeDigest([repository, act.key], 32);
+  const ownId = isFirst || digest === undefined ? id : buildEventId('gitea', digest);
+  const result = normalizeTranslated(act, ownId, { org, receivedAt: Date.parse(time), isDelivery: true });
+  if (result.status !== 'event') return undefined;
+  const event = { ...result.event, ...(dataref && { dataref }) };
+  return { ...delivery, event, ...(digest && { mac: digest, act: digest }) };
+}
+
+/** `mindmesh explain` shows what an event lacks. */
+function markIncomplete(delivery: EventDelivery): EventDelivery {
+  const { event } = delivery;
+  const truncated = [...(event.data.truncated ?? []), 'authorassociation'];
+  return { ...delivery, event: { ...event, data: { ...event.data, truncated } } };
+}
