@@ -3,6 +3,7 @@ import { computeDigest } from '../../protocols/ids.ts';
 import type { JsonObject } from '../../protocols/json.ts';
 import type { Act, FeedThread, ThreadState, ThreadUpdate, Timeline } from '../../roles/ports/feed.ts';
 import type { Webhook } from '../../roles/ports/ingest.ts';
+import { IdSchema } from './rest.ts';
 
 /** Limits of the lists that a poll reads. */
 export const POLL_LIMITS = { openPulls: 1_000, updates: 10_000, entries: 3_000, checks: 1_000 } as const;
@@ -42,7 +43,7 @@ export const ThreadSchema = z.looseObject({
 export type Thread = z.infer<typeof ThreadSchema>;
 
 export const CommentSchema = z.looseObject({
-  id: z.union([z.int(), z.bigint()]),
+  id: IdSchema,
   user: AccountSchema,
   created_at: TimeSchema,
   updated_at: TimeSchema,
@@ -130,11 +131,16 @@ export class ThreadActs {
   /** @param publishedAt until its review is submitted, only its author can see and change a comment */
   reviewComment(comment: Comment, publishedAt: number): Act {
     const webhook = { name: 'pull_request_review_comment', payload: { pull_request: this.#thread } };
-    return this.#toCommentAct(webhook, comment, Math.max(publishedAt, Date.parse(comment.created_at)));
+    const at = Math.max(publishedAt, Date.parse(comment.created_at));
+    // A push that outdates the comment may update it too, so later updates are no acts.
+    return { ...this.#toCommentAct(webhook, comment, at), id: `review comment ${comment.id}`, at };
   }
 
-  review(review: Pick<Comment, 'id' | 'user'> & JsonObject & { readonly submitted_at: string }): Act {
-    const fields = { action: 'submitted', review, sender: review.user };
+  review(
+    review: Pick<Comment, 'id' | 'user'> & JsonObject & { readonly submitted_at: string },
+    more: JsonObject = {},
+  ): Act {
+    const fields = { ...more, action: 'submitted', review, sender: review.user };
     const webhook = { ...this.#describe(fields), name: 'pull_request_review' };
     return { id: `review ${review.id}`, at: Date.parse(review.submitted_at), describe: () => webhook };
   }

@@ -45,6 +45,7 @@ export function createPlatformClient(
     probe: async () => {
       await api.fetchOne('GET /user', {}, UserSchema);
     },
+    openFeed: async (repository) => (await import('./poll/feed.ts')).createGiteaFeed(repository, { ...parts, api }),
     loadThreads: async () => {
       const { GiteaReviewThreads } = await import('./review-threads.ts');
       return new GiteaReviewThreads({ api, self });

@@ -14,8 +14,10 @@ import type { Core } from './core.ts';
 export function composePoller(config: Config, core: Core, ingest: Ingest): Poller | undefined {
   const { repositories, interval } = config.ingest.poll;
   const { card, replica, store, runtime, metrics, platform, isReady } = core;
-  const openFeed = platform.client?.openFeed;
-  if (repositories.length === 0 || openFeed === undefined) return undefined;
+  if (repositories.length === 0) return undefined;
+  const openFeed = (repository: string) =>
+    platform.of(repository).client?.openFeed?.(repository) ??
+    Promise.reject(new MeshError('forge-unconfigured', { repository }));
   const cursors = createCursorFiles(join(config.node.dataDir, 'poll'));
   return new Poller(
     { org: card.org, repositories, intervalMs: interval, horizonMs: config.node.retention },

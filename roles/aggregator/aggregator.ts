@@ -157,9 +157,7 @@ export class Aggregator implements Ingest {
   /** Acknowledges only once all its events are stored, such as a review and each of its remarks. */
   #admitPartial(delivery: EventDelivery, completer: Completer): Promise<IngestOutcome> {
     const admitting = completer.complete(delivery).then(async ([first, ...others]) => {
-      const admit = (each: EventDelivery) =>
-        this.#admitAct({ ...each, ...(delivery.polled && { polled: delivery.polled }) });
-      const outcomes = await Promise.all([admit(first), ...others.map(admit)]);
+      const outcomes = await Promise.all([this.#admitAct(first), ...others.map((each) => this.#admitAct(each))]);
       const find = (wanted: IngestOutcome['status']) => outcomes.find(({ status }) => status === wanted);
       return find('refused') ?? find('accepted') ?? outcomes[0];
     });

@@ -66,6 +66,8 @@ export interface Timeline extends Listing<Act> {
 export interface Act {
   /** Unique in the repository, and the same for every reader. */
   readonly id: string;
+  /** Set if its webhook is traced to the same entry at the forge, so that the two need no matching. */
+  readonly key?: string;
   readonly at: number;
   /** Returns it as a webhook would report it. Called only for new acts, because it may cost requests. */
   describe(): Webhook | Promise<Webhook>;

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import type { Act, PullState } from '../../../roles/ports/feed.ts';
 import { POLL_LIMITS, StatusSchema, TimeSchema, toStatusAct } from '../../forge/polled-thread.ts';
-import { IdSchema } from '../reply.ts';
+import { IdSchema } from '../../forge/rest.ts';
 import type { RepositoryReader } from './reader.ts';
 
 const SuiteSchema = z.looseObject({

@@ -2,9 +2,10 @@ import * as z from 'zod';
 import type { JsonObject } from '../../../protocols/json.ts';
 import type { DatedListing } from '../../../roles/ports/feed.ts';
 import { parseForgeTime } from '../../forge/polled-thread.ts';
+import { type PaginationOptions, splitRepository } from '../../forge/rest.ts';
 import type { GitHub, GitHubParameters } from '../client.ts';
-import { fetchAllPages, type PaginationOptions } from '../pages.ts';
-import { decodeReply, splitRepository } from '../reply.ts';
+import { fetchAllPages } from '../pages.ts';
+import { decodeReply } from '../reply.ts';
 
 const ROUTE = 'GET /repos/{owner}/{repo}';
 

@@ -12,7 +12,7 @@ import {
   ThreadActs,
   TimeSchema,
 } from '../../forge/polled-thread.ts';
-import { IdSchema, splitRepository } from '../reply.ts';
+import { IdSchema, splitRepository } from '../../forge/rest.ts';
 import { formatSince, type RepositoryReader } from './reader.ts';
 
 /** https://docs.github.com/rest/using-the-rest-api/issue-event-types */

@@ -87,7 +87,9 @@ export class ActMatcher {
     return polled !== undefined || (isFromForge(event) && this.#parts.isPolled(event.repository));
   }
 
-  async #chooseKey({ event, polled }: EventDelivery, { digest, nature }: ActSignature): Promise<string> {
+  async #chooseKey({ event, polled, act, mac }: EventDelivery, { digest, nature }: ActSignature): Promise<string> {
+    // An act that was traced to its entry at the forge has that as its only key.
+    if (act === mac) return act;
     if (nature === 'unique') return digest;
     const { stored, nextKey } = await this.#loadRepeats(digest);
     const match = polled ? matchPolled(event, polled, stored) : this.#matchWebhook(event, nature, stored);

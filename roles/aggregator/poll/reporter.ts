@@ -1,5 +1,6 @@
 import { type ErrorCode, type Facts, MeshError } from '../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../protocols/event.ts';
+import { computeDigest } from '../../../protocols/ids.ts';
 import type { Source } from '../../../protocols/names.ts';
 import { parseRepositoryName } from '../../../protocols/repository-name.ts';
 import type { Act } from '../../ports/feed.ts';
@@ -47,8 +48,8 @@ export function createReporter({ org, source, repository }: ReporterOptions, par
     if (normalized.status !== 'event') return undefined;
     const content = attachFullBody(normalized.event, Buffer.from(JSON.stringify(payload, stringifyBigInt)));
     const polled = { paired: Object.values(reported).map(({ eventId }) => eventId), changedAfter };
-    const partial = normalized.partial && { partial: normalized.partial };
-    const outcome = await parts.ingest.admit({ status: 'event', ...content, ...partial, mac: id, polled }, source);
+    const key = act.key && computeDigest([normalized.event.repository, act.key], 32);
+    const outcome = await parts.ingest.admit({ status: 'event', ...content, mac: key ?? id, act: key, polled }, source);
     if (outcome.status === 'refused') throw new MeshError(outcome.code, outcome.facts as Facts<ErrorCode>);
     const eventId = 'eventId' in outcome ? outcome.eventId : id;
     reported[act.id] = { at: act.at, eventId };

@@ -69,8 +69,11 @@ async function reportOpening(at: number, { state, timeline, acts, report }: Thre
   const duplicate = await report({ id: `opened ${state.number}`, at, describe: timeline.describeOpening }, acts);
   if (duplicate === undefined) return state;
   const [stored, polled] = [duplicate.stored, duplicate.polled].map(({ data }) => data.pullRequest ?? data.issue);
-  const isSameText = stored?.title === polled?.title && stored?.body === polled?.body;
   const { pullRequest } = duplicate.stored.data;
+  // A forge may mark a draft in its title.
+  const isSameTitle =
+    stored?.title === polled?.title || pullRequest?.draft !== duplicate.polled.data.pullRequest?.draft;
+  const isSameText = isSameTitle && stored?.body === polled?.body;
   const pull = pullRequest && { ...state.pull, head: pullRequest.head.sha, base: pullRequest.base.ref };
   return { number: state.number, updatedAt: at, isOpen: true, text: isSameText ? state.text : '', pull };
 }
@@ -81,6 +84,8 @@ async function reportPush(before: ThreadState | undefined, seenAt: number, read:
   // A pull request that is reopened brings its head with that event.
   if (!before?.isOpen || before.pull?.head === pull?.head) return true;
   const push = await read.timeline.describePush(before.pull?.head);
+  // The branch of a closed pull request may move on.
+  if (!push.isPusherKnown && !read.state.isOpen) return true;
   if (!push.isPusherKnown && read.now < seenAt + SETTLE_MS) return false;
   await reportChange(`pushed ${pull?.head}`, push, before, read);
   return true;
