@@ -33,6 +33,14 @@ interface Input {
   readonly isTTY: boolean;
   /** Reads to the end. */
   read(): Promise<Buffer>;
+  /** Asks at a terminal. Undefined if the person ends the input instead of answering. */
+  prompt(question: string, options: PromptOptions): Promise<string | undefined>;
+}
+
+export interface PromptOptions {
+  /** The answer is not echoed. */
+  readonly isSecret: boolean;
+  readonly signal: AbortSignal;
 }
 
 export interface OutputStream {
@@ -58,6 +66,7 @@ export function processTerminal(): Terminal {
         return process.stdin.isTTY === true;
       },
       read: readStdin,
+      prompt: async (question, options) => (await import('./prompt.ts')).promptLine(question, options),
     },
     stdout: wrapStream(process.stdout),
     stderr: wrapStream(process.stderr),

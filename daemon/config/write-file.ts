@@ -3,12 +3,23 @@ import { link, mkdir, open, rename, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { errorMessage, MeshError } from '../../protocols/errors.ts';
 
+export interface FileOwner {
+  readonly uid: number;
+  readonly gid: number;
+}
+
+/** Default: mode 0600, and the user of this process. */
+interface FileAccess {
+  readonly mode?: number;
+  readonly owner?: FileOwner | undefined;
+}
+
 /**
- * Replaces a file atomically, with mode 0600 and fsync: after a crash it has either the old or the new content.
+ * Replaces a file atomically, with fsync: after a crash it has either the old or the new content.
  * @throws MeshError `file-unusable`
  */
-export function writeFileAtomic(file: string, content: Content): Promise<void> {
-  return writeViaTemporary(file, content, (temporary) => rename(temporary, file));
+export function writeFileAtomic(file: string, content: Content, access?: FileAccess): Promise<void> {
+  return writeViaTemporary(file, content, (temporary) => rename(temporary, file), access);
 }
 
 /**
@@ -33,13 +44,14 @@ async function writeViaTemporary(
   file: string,
   content: Content,
   commit: (temporary: string) => Promise<void>,
+  access: FileAccess = {},
 ): Promise<void> {
   const dir = dirname(file);
   const temporary = join(dir, `.${basename(file)}.${randomUUID()}.tmp`);
   try {
     await mkdir(dir, { recursive: true, mode: 0o700 });
     try {
-      await writeSynced(temporary, content);
+      await writeSynced(temporary, content, access);
       await commit(temporary);
     } finally {
       await rm(temporary, { force: true });
@@ -50,9 +62,11 @@ async function writeViaTemporary(
   }
 }
 
-async function writeSynced(file: string, content: Content): Promise<void> {
+async function writeSynced(file: string, content: Content, { mode, owner }: FileAccess): Promise<void> {
   const handle = await open(file, 'wx', 0o600);
   try {
+    if (owner !== undefined) await handle.chown(owner.uid, owner.gid);
+    if (mode !== undefined) await handle.chmod(mode);
     await handle.writeFile(content);
     await handle.sync();
   } finally {

@@ -37,6 +37,12 @@ export const CONFIGURATION_ERRORS = {
     text: 'the secret {name} cannot be read from {file}: {problem}',
     fix: 'Create the file with only the secret in it, mode 0600, or set the variable instead.',
   },
+  'setup-failed': {
+    retryable: false,
+    http: 422,
+    text: 'the setup is not finished: {problem}',
+    fix: '{fix}',
+  },
   usage: {
     retryable: false,
     http: 400,

@@ -79,7 +79,7 @@ export const LAYER_RULES: LayerRules = {
     { path: 'roles/*/', imports: [OWN, ...RULES_AND_PORTS, 'roles/replica/', 'roles/role.ts'], pure: true },
     { path: 'daemon/config/', imports: [OWN, 'protocols/', 'package.json'], pure: false },
     { path: 'daemon/node/', ...COMPOSITION },
-    { path: 'daemon/offline/', ...COMPOSITION },
+    { path: 'daemon/offline/', ...COMPOSITION, imports: [...COMPOSITION.imports, 'package.json'] },
     { path: 'daemon/review/', ...COMPOSITION, imports: [...COMPOSITION.imports, 'package.json'] },
     // Custom templates are tried out before a node uses them.
     { path: 'daemon/templates/', imports: [...ADAPTER, 'roles/general/eval/try-templates.ts'], pure: false },
@@ -119,6 +119,17 @@ export const LAYER_RULES: LayerRules = {
     },
     { path: 'daemon/cli/commands/node/mcp.ts', imports: [...COMMAND, 'daemon/mcp/'], pure: false },
     { path: 'daemon/cli/commands/review/', imports: [...COMMAND, 'daemon/review/review.ts'], pure: false },
+    {
+      path: 'daemon/cli/commands/init/',
+      imports: [
+        ...COMMAND,
+        'roles/ports/',
+        'daemon/offline/setup.ts',
+        'daemon/github/setup/',
+        'daemon/github/addresses.ts',
+      ],
+      pure: false,
+    },
     { path: 'daemon/cli/commands/policy/', imports: [...COMMAND, 'daemon/orgs/'], pure: false },
     { path: 'daemon/cli/commands/generals/eval.ts', imports: [...COMMAND, 'daemon/offline/evaluate.ts'], pure: false },
     { path: 'daemon/cli/commands/backup-keys.ts', imports: [...COMMAND, 'daemon/backup/'], pure: false },

@@ -81,7 +81,7 @@ const SCRIPTS = {
     fi
   fi
   if [ -z "$2" ]; then
-    echo "mindmesh is installed. See /etc/mindmesh/mindmesh.yaml, then start it: systemctl enable --now mindmesh"
+    echo "mindmesh is installed. Connect it with 'sudo mindmesh init', then start it: systemctl enable --now mindmesh"
   fi
 fi
 `,

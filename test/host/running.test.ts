@@ -20,11 +20,26 @@ const LOCAL = `sed -i '1i {\\nlocal_certs\\n}' /etc/caddy/Caddyfile
 echo 127.0.0.1 hooks.example.com server-1 server-2 >> /etc/hosts
 `;
 
+/** The machine has no network, so Caddy plays as much of GitHub as `init` asks with a token. */
+const INIT = `cat > forge <<'END'
+{
+admin off
+}
+http://127.0.0.1:8999 {
+bind 127.0.0.1
+header content-type application/json
+respond */hooks []
+respond \`{"login": "mesh", "permissions": {"push": true}}\`
+}
+END
+caddy start --adapter caddyfile --config forge > /dev/null 2>&1
+echo token-of-mesh | mindmesh init http://127.0.0.1:8999/acme/app --forge github --token-file - --provider none`;
+
 const WEBHOOK = `
 export NODE_EXTRA_CA_CERTS=/var/lib/caddy/.local/share/caddy/pki/authorities/local/root.crt
 for try in $(seq 100); do [ -e $NODE_EXTRA_CA_CERTS ] && break; sleep 0.1; done
 mindmesh emit --event pull_request --url https://hooks.example.com/webhook/github \\
-  --secret-file /etc/mindmesh/webhook-secret /usr/lib/mindmesh/templates/samples/pull-request-opened.json
+  --secret-file /etc/mindmesh/github-webhook-secret /usr/lib/mindmesh/templates/samples/pull-request-opened.json
 `;
 
 /** Without an address, in a folder without a configuration: it goes to the service, like other commands. */
@@ -48,6 +63,8 @@ test('host / running / every command of the page works on a server, in its order
         line.includes('disable') ? line : `${line}\nready`,
       )
       .replaceAll(/^apt install /gm, 'apt install --yes --no-install-recommends ')
+      .replace('mindmesh init acme/app', INIT)
+      .replace('mindmesh config validate', `stat -c '%U %a %n' /etc/mindmesh/*\n$&`)
       .replace('systemctl restart caddy', `${LOCAL}systemctl restart caddy${WEBHOOK}`);
     const printed = onSystemdMachine(
       dir,
@@ -58,6 +75,7 @@ test('host / running / every command of the page works on a server, in its order
       },
     );
     assert.match(printed, /^202 accepted: (github:\S+)$/m, printed);
+    assert.match(printed, /^mindmesh 600 \S+github-token\nmindmesh 600 \S+webhook-secret\nroot 644 \S+yaml$/m);
     assert.match(printed, /^200 duplicate/m);
     const [, id = ''] = /^202 accepted: (github:\S+)$/m.exec(printed) ?? [];
     assert.ok(printed.endsWith(`${id}\ndone\n`), `it ends at command ${printed.split('\n== ').at(-1)}`);

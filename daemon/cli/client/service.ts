@@ -90,7 +90,7 @@ export async function runAsServiceUser<T>(service: Service | undefined, read: ()
   }
 }
 
-function getExplicitConfigPath(args: Args, environment: CliEnvironment): string | undefined {
+export function getExplicitConfigPath(args: Args, environment: CliEnvironment): string | undefined {
   const named = getString(args, 'config') ?? (environment.env.MINDMESH_CONFIG || undefined);
   return named && resolveArgPath(named, environment);
 }

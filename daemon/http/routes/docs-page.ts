@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { escapeHtml } from '../../../protocols/html.ts';
 
 /** The part of an OpenAPI document that the page shows. */
 interface OpenApiDocument {
@@ -43,8 +44,4 @@ const OperationSchema = z.object({
 function readOperation(operation: unknown): { readonly summary: string; readonly role: string } {
   const { data } = OperationSchema.safeParse(operation);
   return { summary: data?.summary ?? '', role: data?.security.flatMap(({ token }) => token).join(', ') || 'none' };
-}
-
-function escapeHtml(text: string): string {
-  return text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;').replaceAll('"', '&quot;');
 }

@@ -33,7 +33,7 @@ export function fakeTerminal({ env = {}, cwd = '/nowhere', stdin, isTTY = false,
   return {
     env: { XDG_RUNTIME_DIR: '/nowhere', ...env },
     cwd,
-    stdin: { isTTY: stdin === undefined, read: async () => Buffer.from(stdin ?? '') },
+    stdin: { isTTY: stdin === undefined, read: async () => Buffer.from(stdin ?? ''), prompt: async () => undefined },
     stdout: output('out'),
     stderr: output('err'),
     now: () => NOW,

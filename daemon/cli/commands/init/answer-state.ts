@@ -1,0 +1,42 @@
+import type { ExplainView, TaskView } from '../../../../protocols/api/operator.ts';
+import { formatCause } from '../../../../protocols/incomplete.ts';
+import type { Settings } from '../../../config/config.ts';
+import type { StepState } from './checklist.ts';
+
+/** An event is answered once all its work is complete and posted. Undefined if it is no general's business. */
+export function judgeAnswer(
+  view: ExplainView,
+  { comments, reviews }: Pick<Settings['effects'], 'comments' | 'reviews'>,
+): StepState | undefined {
+  const { subject, waiting, settled } = view;
+  const tasks = view.tasks.filter(({ supersededBy }) => supersededBy === undefined);
+  if (settled !== undefined && tasks.length + waiting.length === 0) return undefined;
+  const explain = `mindmesh explain ${view.eventId}`;
+  const blocked = (...reasons: string[]) => ({ blockers: [...new Set(reasons), `Details: ${explain}`] });
+  const problems = [...waiting.map(({ general, reason }) => `${general}: ${reason}`), ...tasks.flatMap(listProblems)];
+  if (problems.length > 0) return blocked(...problems);
+  if (settled === undefined) return blocked(`The generals are working on ${subject}.`);
+  if (settled.outcome !== 'done') return blocked(`The work on ${subject} has ended as: ${settled.outcome}`);
+
+  const texts = [view, ...tasks]
+    .flatMap(({ effects = [] }) => effects)
+    .filter(({ kind }) => kind === 'review' || kind === 'comment');
+  const dropped = (view.judgements ?? [])
+    .flatMap(({ verdicts }) => verdicts)
+    .filter(({ outcome }) => outcome !== 'wrong-fix');
+  const hasFindings = tasks.flatMap(({ result }) => result?.answer.findings ?? []).length > dropped.length;
+  const isOwed = texts.length === 0 && hasFindings && (comments !== 'off' || reviews !== 'off');
+  if (isOwed || texts.some(({ doneAt }) => doneAt === undefined))
+    return blocked(`The findings in ${subject} are not posted yet.`);
+  if (texts.length > 0) return { done: `${subject} is answered: ${texts[0]?.ref?.url ?? explain}` };
+  return {
+    done: `${subject} is answered without a comment, as ${hasFindings ? 'those are off' : 'nothing was found'}: ${explain}`,
+  };
+}
+
+function listProblems({ result, dead, attempts, waitsFor, fix }: TaskView): string[] {
+  if (result?.incomplete) return [`The work is incomplete, because ${formatCause(result.incomplete)}.`];
+  if (result) return [];
+  const problem = dead ?? attempts.at(-1)?.error ?? (waitsFor?.service && `The work waits for ${waitsFor.service}.`);
+  return problem ? [problem, ...(fix === undefined ? [] : [fix])] : [];
+}

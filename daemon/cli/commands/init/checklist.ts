@@ -1,0 +1,109 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { MeshError } from '../../../../protocols/errors.ts';
+import { type Paint, selectPaint } from '../../output/paint.ts';
+import { sanitize } from '../../output/sanitize.ts';
+import type { Terminal } from '../../terminal.ts';
+
+/** A step is done, or these lines say what it waits for. */
+export type StepState = { readonly done: string } | { readonly blockers: readonly string[] };
+
+const POLL_MS = 1_000;
+
+/** Prints the steps of a setup. Their texts may be untrusted. */
+export class Checklist {
+  readonly #stdout: Terminal['stdout'];
+  readonly #paint: Paint;
+  readonly #canErase: boolean;
+  readonly #timeoutMs: number;
+  readonly #signal: AbortSignal;
+  #isComplete = true;
+  #hasChanges = false;
+
+  constructor({ stdout, env }: Terminal, timeoutMs: number, signal: AbortSignal) {
+    this.#stdout = stdout;
+    this.#paint = selectPaint(stdout, env);
+    this.#canErase = stdout.isTTY && env.TERM !== 'dumb';
+    this.#timeoutMs = timeoutMs;
+    this.#signal = signal;
+  }
+
+  get isComplete(): boolean {
+    return this.#isComplete;
+  }
+
+  get hasChanges(): boolean {
+    return this.#hasChanges;
+  }
+
+  get canWait(): boolean {
+    return this.#timeoutMs > 0;
+  }
+
+  tick(text: string): void {
+    this.#stdout.write(format(this.#paint.green('✓'), text));
+  }
+
+  /** Ticks a step that has changed something at the forge. */
+  tickChange(text: string): void {
+    this.#hasChanges = true;
+    this.tick(text);
+  }
+
+  /** Prints a step that the command does not wait for. */
+  show(state: StepState): void {
+    if ('done' in state) this.tick(state.done);
+    else this.#stdout.write(format('○', state.blockers.join(' ')));
+  }
+
+  warn(text: string, ...details: string[]): void {
+    this.#stdout.write(format(this.#paint.yellow('!'), text, details));
+  }
+
+  /** Prints a step that could not be done, and lets the others go on. */
+  fail(problem: string, ...fixes: string[]): void {
+    this.#isComplete = false;
+    this.#stdout.write(format(this.#paint.red('✗'), problem, fixes));
+  }
+
+  /**
+   * Shows an open step with what blocks it, until it can be ticked.
+   * @param what continues "Waiting for"
+   * @throws MeshError `setup-failed` at the timeout
+   */
+  async waitFor(what: string, probe: () => Promise<StepState>): Promise<void> {
+    const deadline = performance.now() + this.#timeoutMs;
+    for (let shown = ''; ; await delay(POLL_MS, undefined, { signal: this.#signal })) {
+      const state = await probe().catch(toBlocked);
+      if ('done' in state) {
+        this.#erase(shown);
+        return this.tick(state.done);
+      }
+      this.#signal.throwIfAborted();
+      const text = format('○', `Waiting for ${what}`, state.blockers);
+      if (text !== shown) {
+        this.#erase(shown);
+        this.#stdout.write(text);
+        shown = text;
+      }
+      if (performance.now() < deadline) continue;
+      const fix = 'Run the command again: it keeps what is ticked. --timeout says how long it waits.';
+      throw new MeshError('setup-failed', { problem: `stopped waiting for ${what}`, fix });
+    }
+  }
+
+  #erase(text: string): void {
+    const { columns } = this.#stdout;
+    if (!this.#canErase || !columns || text === '') return;
+    const rows = text.split('\n').reduce((sum, line) => sum + Math.ceil(line.length / columns), 0);
+    this.#stdout.write(`\r\u001b[${rows}A\u001b[J`);
+  }
+}
+
+function format(mark: string, text: string, details: readonly string[] = []): string {
+  return `${mark} ${[text, ...details].map((line) => sanitize(line)).join('\n    ')}\n`;
+}
+
+function toBlocked(error: unknown): StepState {
+  if (error instanceof MeshError && error.retryable) return { blockers: [error.message, error.fix] };
+  throw error;
+}

@@ -1,0 +1,45 @@
+import type { Settings } from '../../../config/config.ts';
+import { usageError } from '../../args.ts';
+import type { InitContext } from './context.ts';
+import type { Changes } from './edit-yaml.ts';
+
+const DEFAULT_EFFECTS = 'comments,reviews,checks';
+
+export interface EffectChoice {
+  /** State of each switch. */
+  readonly switches: Readonly<Record<string, string>>;
+  /** Valid only together with a credential. */
+  readonly changes: Changes;
+}
+
+/** A connected node keeps its effects, unless the option names others. */
+export async function chooseEffects(
+  { args, questions }: InitContext,
+  { offline: _, ...current }: Settings['effects'],
+  isConnected: boolean,
+): Promise<EffectChoice> {
+  if (isConnected && args.effects === undefined) return { switches: current, changes: {} };
+  const names = Object.keys(current);
+  const chosen = await questions.ask({
+    option: 'effects',
+    text: `What the mesh may write (all, none, or some of ${names.join(', ')})`,
+    fallback: DEFAULT_EFFECTS,
+    parse: (answer) => parseEffects(answer, names),
+  });
+  const toggled = Object.entries(current)
+    .filter(([name, state]) => chosen.includes(name) === (state === 'off'))
+    .map(([name, state]) => [name, state === 'off' ? 'on' : 'off'] as const);
+  return {
+    switches: { ...current, ...Object.fromEntries(toggled) },
+    changes: Object.fromEntries(toggled.map(([name, state]) => [`effects.${name}`, state])),
+  };
+}
+
+function parseEffects(answer: string, names: readonly string[]): readonly string[] {
+  if (answer === 'all') return names;
+  if (answer === 'none') return [];
+  const chosen = answer.split(/[\s,]+/).filter(Boolean);
+  const unknown = chosen.find((name) => !names.includes(name));
+  if (unknown !== undefined) throw usageError(`${unknown} is no effect: there are ${names.join(', ')}`);
+  return chosen;
+}

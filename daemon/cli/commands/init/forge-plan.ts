@@ -1,0 +1,184 @@
+import { MeshError } from '../../../../protocols/errors.ts';
+import { parseRepositoryName, toForgeHost, withoutHost } from '../../../../protocols/repository-name.ts';
+import { repositoryKey } from '../../../../protocols/repository-pattern.ts';
+import type { Settings } from '../../../config/config.ts';
+import type { LoadedSettings } from '../../../config/load.ts';
+import { listEnabledWrites } from '../../../config/sections/effects.ts';
+import { toSiteUrl } from '../../../github/addresses.ts';
+import { isLoopback } from '../../../network/proxy-router.ts';
+import { getList, getString, isOn, usageError } from '../../args.ts';
+import type { InitContext } from './context.ts';
+import type { Changes } from './edit-yaml.ts';
+
+export const FORGE_NAMES = { github: 'GitHub', gitea: 'Gitea' } as const;
+export type ForgeKind = keyof typeof FORGE_NAMES;
+
+interface Repositories {
+  readonly siteUrl: string;
+  /** `owner/name`. Empty if only webhooks name them. */
+  readonly repositories: readonly string[];
+}
+
+interface ForgeTarget extends Repositories {
+  readonly forge: ForgeKind;
+  /** The node already has a credential for it. */
+  readonly isConnected: boolean;
+}
+
+export interface ForgePlan extends ForgeTarget {
+  /** Undefined if webhooks stay as they are. */
+  readonly webhookUrl: string | undefined;
+  readonly polls: boolean;
+  /** The address of the forge, if it is new. */
+  readonly address: Changes;
+  /** Also the repositories to poll. Valid only together with a credential. */
+  readonly changes: Changes;
+}
+
+const GITHUB_SITE = 'https://github.com';
+const MAX_REPOSITORIES = 100;
+const REPOSITORY_PATH = /^(.*)\/(\w[\w.-]{0,99}\/[\w.-]{1,100}?)(?:\.git)?\/?$/;
+
+export function listConnectedForges({ settings, sources }: LoadedSettings, isService: boolean): ForgeKind[] {
+  const { github, gitea, effects } = settings;
+  // The GITHUB_TOKEN of a shell is usually its user's, and meant for other programs.
+  const isRelied = isService || (gitea.token === undefined && listEnabledWrites(effects).length > 0);
+  const hasToken = github.token !== undefined && (isRelied || sources.get('github.token')?.from === 'file');
+  return [...(github.app || hasToken ? ['github' as const] : []), ...(gitea.token ? ['gitea' as const] : [])];
+}
+
+/** Plans for the forge of the named repositories; without any, for those that are connected. */
+export async function planForges(
+  context: InitContext,
+  settings: Settings,
+  connected: readonly ForgeKind[],
+): Promise<ForgePlan[]> {
+  const { args } = context;
+  const known = connected.filter((forge) => forge === (getString(args, 'forge') ?? forge));
+  if (getList(args, 'repository').length > 0 || known.length === 0)
+    return [await planDelivery(context, settings, await askTarget(context, settings, connected))];
+  if (known.length > 1 && args['token-file'] !== undefined)
+    throw usageError('two forges are connected: say with --forge which one the token is for');
+  const plans: ForgePlan[] = [];
+  for (const forge of known) {
+    const target = { forge, siteUrl: findSiteUrl(settings, forge) ?? '', repositories: listPolled(settings, forge) };
+    plans.push(await planDelivery(context, settings, { ...target, isConnected: true }));
+  }
+  return plans;
+}
+
+/** Returns the names of the repositories inside the mesh. */
+export function toMeshNames({ forge, siteUrl, repositories }: ForgeTarget): string[] {
+  return repositories.map((name) => (forge === 'github' ? name : `${toForgeHost(siteUrl)}/${name}`));
+}
+
+async function askTarget(
+  { args, questions }: InitContext,
+  settings: Settings,
+  connected: readonly ForgeKind[],
+): Promise<ForgeTarget> {
+  const named = getString(args, 'forge');
+  const { siteUrl, repositories } = await questions.ask({
+    option: 'repository',
+    text: 'Repository (OWNER/NAME at GitHub, or its address)',
+    parse: (answer) => parseRepositories(answer, findSiteUrl(settings, named === 'gitea' ? 'gitea' : 'github')),
+  });
+  const kinds = ['gitea', 'github'] as const;
+  const forge =
+    kinds.find((kind) => findSiteUrl(settings, kind) === siteUrl && kind === (named ?? kind)) ??
+    (await questions.choose({ option: 'forge', text: `What runs at ${siteUrl}` }, kinds));
+  const isConnected = connected.includes(forge);
+  const current = findSiteUrl(settings, forge);
+  if (isConnected && current !== siteUrl) {
+    const problem = `this node is connected to the ${FORGE_NAMES[forge]} at ${current}, and cannot have a second one`;
+    throw new MeshError('setup-failed', { problem, fix: `To move it, remove \`${forge}\` from its configuration.` });
+  }
+  return { forge, siteUrl, repositories, isConnected };
+}
+
+function parseRepositories(answer: string, defaultSite: string | undefined): Repositories {
+  const found = answer.split(/[\s,]+/).map((text) => {
+    const site = text.split('/').length === 2 ? (defaultSite ?? '') : 'https:/';
+    const url = parseWebUrl(text.includes('://') ? text : `${site}/${text}`);
+    const [, folder, name] = REPOSITORY_PATH.exec(url?.pathname ?? '') ?? [];
+    if (url === undefined || name === undefined || (url.origin === GITHUB_SITE && folder !== ''))
+      throw usageError('a repository is like acme/app at GitHub, else like https://git.example.com/acme/app');
+    return { siteUrl: `${url.origin}${folder}`, name };
+  });
+  const [siteUrl = '', other] = new Set(found.map((each) => each.siteUrl));
+  if (other !== undefined)
+    throw usageError(`name the repositories of ${siteUrl} now, and those of ${other} in a second run`);
+  if (found.length > MAX_REPOSITORIES) throw usageError(`name at most ${MAX_REPOSITORIES} repositories in one run`);
+  return { siteUrl, repositories: [...new Set(found.map(({ name }) => name))] };
+}
+
+async function planDelivery(
+  { args, questions }: InitContext,
+  settings: Settings,
+  target: ForgeTarget,
+): Promise<ForgePlan> {
+  const { forge, siteUrl, repositories } = target;
+  const { secrets, path } = settings.ingest[forge];
+  const wasPolling = listPolled(settings, forge).length > 0;
+  const hadWebhook = target.isConnected && secrets.length > 0;
+  const isSettled = args['webhook-url'] === undefined && (isOn(args, 'poll') || wasPolling || hadWebhook);
+  const webhookUrl = isSettled
+    ? undefined
+    : await questions.ask({
+        option: 'webhook-url',
+        text: `Address at which ${FORGE_NAMES[forge]} reaches this machine (none: the node polls)`,
+        fallback: 'none',
+        parse: (answer) => (answer === 'none' ? undefined : parseWebhookUrl(answer, path, siteUrl)),
+      });
+  const polls = isOn(args, 'poll') || (webhookUrl === undefined && (wasPolling || !hadWebhook));
+  const isApp = forge === 'github' && settings.github.app !== undefined;
+  if (repositories.length === 0 && (polls || (webhookUrl !== undefined && !isApp)))
+    throw usageError(`name the repositories: mindmesh init ${siteUrl}/OWNER/NAME`);
+  const site = forge === 'gitea' ? { 'gitea.url': siteUrl } : { 'github.baseUrl': toApiUrl(siteUrl) };
+  const address = findSiteUrl(settings, forge) === siteUrl ? {} : site;
+  return {
+    ...target,
+    webhookUrl,
+    polls,
+    address,
+    changes: { ...address, ...(polls && planPolling(settings, target)) },
+  };
+}
+
+function planPolling({ ingest: { poll } }: Settings, target: ForgeTarget): Changes {
+  const added = toMeshNames(target).filter(
+    (name) => !poll.repositories.map(repositoryKey).includes(repositoryKey(name)),
+  );
+  return added.length === 0 ? {} : { 'ingest.poll.repositories': [...poll.repositories, ...added] };
+}
+
+function parseWebhookUrl(answer: string, path: string, siteUrl: string): string {
+  const url = parseWebUrl(answer);
+  if (url === undefined) throw usageError('the address of a webhook is like https://hooks.example.com');
+  if (siteUrl === GITHUB_SITE && isLoopback(url))
+    throw usageError(`GitHub cannot reach ${url.host}: give no address, and the node polls`);
+  const folder = url.pathname.replace(/\/+$/, '');
+  return `${url.origin}${folder.endsWith(path) ? folder : folder + path}`;
+}
+
+/** Refuses credentials, which would be printed and stored. */
+export function parseWebUrl(text: string): URL | undefined {
+  const url = URL.parse(text);
+  return url !== null && /^https?:$/.test(url.protocol) && url.username + url.password === '' ? url : undefined;
+}
+
+function findSiteUrl({ github, gitea }: Settings, forge: ForgeKind): string | undefined {
+  return forge === 'github' ? toSiteUrl(github.baseUrl) : gitea.url?.replace(/\/+$/, '');
+}
+
+/** GitHub's clouds have their API on a host of its own. */
+function toApiUrl(siteUrl: string): string {
+  const isCloud = siteUrl === GITHUB_SITE || siteUrl.endsWith('.ghe.com');
+  return isCloud ? siteUrl.replace('://', '://api.') : `${siteUrl}/api/v3`;
+}
+
+function listPolled({ ingest }: Settings, forge: ForgeKind): string[] {
+  return ingest.poll.repositories
+    .filter((name) => (parseRepositoryName(name).host === undefined) === (forge === 'github'))
+    .map(withoutHost);
+}

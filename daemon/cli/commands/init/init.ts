@@ -1,0 +1,85 @@
+import { DAY_MS, HOUR_MS } from '../../../../protocols/time.ts';
+import { readFlags } from '../../../config/flags.ts';
+import { listEnabledWrites } from '../../../config/sections/effects.ts';
+import { formatDuration, parseDuration } from '../../../config/units.ts';
+import { type Args, getString, isOn, usageError } from '../../args.ts';
+import type { CommandHandler } from '../../command.ts';
+import { toLoadOptions } from '../../config-flags.ts';
+import { EXIT, REVIEW_EXIT } from '../../exit-codes.ts';
+import { useNetwork } from '../../network.ts';
+import { Checklist } from './checklist.ts';
+import type { InitContext } from './context.ts';
+import { chooseEffects, type EffectChoice } from './effects.ts';
+import { awaitFirstAnswer, checkNode } from './first-event.ts';
+import { type ForgePlan, listConnectedForges, planForges, toMeshNames } from './forge-plan.ts';
+import { connectApp } from './github-app.ts';
+import { setUpModel } from './model.ts';
+import { NodeFiles } from './node-files.ts';
+import { Questions } from './questions.ts';
+import { askToken, connectToken } from './token.ts';
+
+/** Each step saves what it has achieved, so that another run continues where this one ends. */
+export const run: CommandHandler = async (args, terminal) => {
+  if (getString(args, 'token-file') === '-' && getString(args, 'model-key-file') === '-' && !terminal.stdin.isTTY)
+    throw usageError('standard input can carry the token or the model’s key, not both');
+  useNetwork(terminal);
+  const interruption = new AbortController();
+  const { signal } = interruption;
+  terminal.interrupted().addEventListener('abort', () => interruption.abort());
+  const questions = new Questions(args, terminal, interruption);
+  const checklist = new Checklist(terminal, readTimeout(args) ?? (questions.isInteractive ? HOUR_MS : 0), signal);
+  try {
+    await setUp({ args, terminal, questions, checklist, signal, files: await NodeFiles.open(args, terminal) });
+    return checklist.isComplete ? EXIT.ok : EXIT.failed;
+  } catch (error) {
+    if (!signal.aborted) throw error;
+    terminal.stderr.write('\nInterrupted. The same command continues from here.\n');
+    return REVIEW_EXIT.interrupted;
+  }
+};
+
+async function setUp(context: InitContext): Promise<void> {
+  const { args, terminal, files, checklist } = context;
+  const startedAt = terminal.now();
+  const loaded = await files.load();
+  const connected = listConnectedForges(loaded, files.service !== undefined);
+  const plans = await planForges(context, loaded.settings, connected);
+  const effects = await chooseEffects(context, loaded.settings.effects, connected.length > 0);
+  // Those of the model are saved once it has answered.
+  const flags = readFlags(toLoadOptions(args, terminal).flags ?? {}, terminal).filter(
+    ({ key }) => !key.startsWith('model.'),
+  );
+  await files.save(Object.fromEntries(flags.map(({ key, value }) => [key, value])));
+  const interval = getString(args, 'poll-interval');
+  if (interval !== undefined) await files.save({ 'ingest.poll.interval': interval });
+  const adopted = await setUpModel(context, connected.length > 0);
+  for (const plan of plans) await connectForge(context, plan, effects);
+
+  for (const { name, key } of files.listOverrides().filter(({ key }) => !adopted.includes(key)))
+    checklist.warn(`${name} overrides ${key} of the file`, 'Start the node without this variable.');
+  const isChanged = files.hasChanged || checklist.hasChanges;
+  const writes = listEnabledWrites((await files.load()).settings.effects).join(', ') || 'none';
+  checklist.tick(`${isChanged ? 'Saved' : 'Nothing has changed'} in ${files.file}; effects: ${writes}`);
+
+  if (checklist.canWait && !isOn(args, 'no-wait')) return awaitFirstAnswer(context, plans, isChanged ? startedAt : 0);
+  checklist.show(await checkNode(context));
+}
+
+async function connectForge(context: InitContext, plan: ForgePlan, effects: EffectChoice): Promise<void> {
+  const { github } = (await context.files.load()).settings;
+  const token = await askToken(context, plan);
+  const isApp = plan.forge === 'github' && (github.app !== undefined || (token === undefined && !plan.isConnected));
+  if (isApp && token !== undefined) throw usageError('this node has a GitHub App, so it would ignore a token');
+  await (isApp ? connectApp(context, plan, effects) : connectToken(context, plan, effects, token));
+  if (!plan.polls) return;
+  const { interval } = (await context.files.load()).settings.ingest.poll;
+  context.checklist.tick(`Polling is configured, every ${formatDuration(interval)}: ${toMeshNames(plan).join(', ')}`);
+}
+
+function readTimeout(args: Args): number | undefined {
+  const text = getString(args, 'timeout');
+  if (text === undefined) return undefined;
+  const ms = parseDuration(text);
+  if (ms === undefined || ms > DAY_MS) throw usageError('--timeout takes a time like 90s or 10m, at most 24h');
+  return ms;
+}

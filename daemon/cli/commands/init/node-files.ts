@@ -1,0 +1,142 @@
+import { execFileSync } from 'node:child_process';
+import { access, chown, constants, realpath, stat } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { errorMessage, MeshError } from '../../../../protocols/errors.ts';
+import { decodeText } from '../../../../protocols/settings/text.ts';
+import { ENVIRONMENT } from '../../../config/environment.ts';
+import { REAL_FILE_SYSTEM } from '../../../config/files.ts';
+import { CONFIG_FILE, type LoadedSettings, loadSettings } from '../../../config/load.ts';
+import { resolveArgPath } from '../../../config/paths.ts';
+import { readSecret } from '../../../config/read-secret.ts';
+import type { Secret, SecretRef } from '../../../config/secret.ts';
+import type { SecretForm } from '../../../config/secret-text.ts';
+import { createFileAtomic, type FileOwner, writeFileAtomic } from '../../../config/write-file.ts';
+import type { Args } from '../../args.ts';
+import {
+  type ConfigTarget,
+  getExplicitConfigPath,
+  resolveConfigTarget,
+  runAsServiceUser,
+} from '../../client/service.ts';
+import type { Service, Terminal } from '../../terminal.ts';
+import { type Changes, editYaml } from './edit-yaml.ts';
+
+const NEW_FILE = '# `mindmesh config docs` lists all keys. `mindmesh init` keeps what you add.\n';
+/** Beside a configuration other than the service's, which may lie in a checkout. */
+const SECRETS_DIR = 'mindmesh-secrets';
+
+/** The configuration file of a node, and the secrets beside it. */
+export class NodeFiles {
+  readonly file: string;
+  readonly service: Service | undefined;
+  readonly #environment: ConfigTarget['environment'];
+  readonly #chosenKeys = new Set<string>();
+  #hasChanged = false;
+
+  private constructor({ args, environment, service }: ConfigTarget) {
+    this.file = getExplicitConfigPath(args, environment) ?? resolveArgPath(CONFIG_FILE, environment);
+    this.service = service;
+    this.#environment = environment;
+  }
+
+  /** Opens the configuration that other commands use in this folder. @throws MeshError `not-allowed`, `file-unusable` */
+  static async open(args: Args, terminal: Terminal): Promise<NodeFiles> {
+    const target = await resolveConfigTarget(args, terminal);
+    // The service has none of the variables of this shell.
+    const files = new NodeFiles(
+      target.service ? await resolveConfigTarget(target.args, { ...terminal, env: {} }) : target,
+    );
+    const folder = dirname(files.file);
+    await access(folder, constants.W_OK).catch((cause: unknown) => {
+      const fix = 'Run the command with sudo, or name a file in a folder of yours with --config.';
+      throw new MeshError('file-unusable', { file: folder, problem: errorMessage(cause) }, { cause, fix });
+    });
+    return files;
+  }
+
+  get hasChanged(): boolean {
+    return this.#hasChanged;
+  }
+
+  /** Loads the settings as they would be with these changes. @throws MeshError `config-invalid` */
+  async load(changes: Changes = {}): Promise<LoadedSettings> {
+    const text = editYaml(await this.#readText(), changes);
+    const hidden = this.listOverrides([...this.#chosenKeys, ...Object.keys(changes)]);
+    const env = { ...this.#environment.env, ...Object.fromEntries(hidden.map(({ name }) => [name, undefined])) };
+    const read = async (path: string) => (path === this.file ? Buffer.from(text) : REAL_FILE_SYSTEM.read(path));
+    return loadSettings({ env, cwd: this.#environment.cwd, file: this.file, files: { ...REAL_FILE_SYSTEM, read } });
+  }
+
+  /** Returns the variables of the node that override keys, by default those that were saved. */
+  listOverrides(keys: readonly string[] = [...this.#chosenKeys]): { name: string; key: string }[] {
+    return ENVIRONMENT.filter(({ name, key }) => keys.includes(key) && this.#environment.env[name]);
+  }
+
+  /** Changes the file as it is now, if the result is valid. It keeps its owner and mode. */
+  async save(changes: Changes): Promise<void> {
+    await this.load(changes);
+    for (const key of Object.keys(changes)) this.#chosenKeys.add(key);
+    const before = await this.#readText();
+    const text = editYaml(before, changes);
+    if (text === before) return;
+    const old = await stat(this.file).catch(() => undefined);
+    const path = old === undefined ? this.file : await realpath(this.file);
+    await writeFileAtomic(path, text, { mode: (old?.mode ?? 0o644) & 0o777, owner: isRoot() ? old : undefined });
+    this.#hasChanged = true;
+  }
+
+  /** Returns how the configuration refers to a secret that `saveSecret` writes. */
+  secretRef(name: string): { readonly file: string } {
+    return { file: this.service ? join(dirname(this.file), name) : `${SECRETS_DIR}/${name}` };
+  }
+
+  /** Creates the folder of the secrets, and returns it with the user who runs the node, if that may be another. */
+  async prepareSecrets(): Promise<{ folder: string; owner: FileOwner | undefined }> {
+    const base = dirname(this.file);
+    if (this.service) return { folder: base, owner: isRoot() ? lookUpUser(this.service.user) : undefined };
+    const folder = join(base, SECRETS_DIR);
+    const owner = isRoot() ? await stat(this.file).catch(() => undefined) : undefined;
+    const isNew = await createFileAtomic(join(folder, '.gitignore'), '*\n');
+    if (isNew && owner)
+      for (const path of [join(folder, '.gitignore'), folder]) await chown(path, owner.uid, owner.gid);
+    return { folder, owner };
+  }
+
+  async saveSecret(name: string, value: string): Promise<{ readonly file: string }> {
+    const { folder, owner } = await this.prepareSecrets();
+    const [path, content] = [join(folder, name), Buffer.from(`${value.trim()}\n`)];
+    const old = await REAL_FILE_SYSTEM.read(path);
+    // Also if it is the same, which repairs its owner and mode.
+    await writeFileAtomic(path, content, { owner });
+    if (old === undefined || !content.equals(old)) this.#hasChanged = true;
+    return this.secretRef(name);
+  }
+
+  /** Reads a secret of the loaded settings with the rights of the node. */
+  readSecret(key: string, ref: SecretRef, form: SecretForm): Promise<Secret> {
+    return runAsServiceUser(this.service, () =>
+      readSecret(key, ref, this.#environment, { files: REAL_FILE_SYSTEM, form }),
+    );
+  }
+
+  async #readText(): Promise<string> {
+    const bytes = await REAL_FILE_SYSTEM.read(this.file).catch((cause: unknown) => {
+      throw new MeshError('config-unreadable', { file: this.file, problem: errorMessage(cause) }, { cause });
+    });
+    return bytes === undefined ? NEW_FILE : decodeText(bytes);
+  }
+}
+
+function isRoot(): boolean {
+  return process.geteuid?.() === 0;
+}
+
+function lookUpUser(user: string): FileOwner {
+  const id = (flag: string) => Number(execFileSync('id', [flag, user], { encoding: 'utf8', stdio: 'pipe' }));
+  try {
+    return { uid: id('-u'), gid: id('-g') };
+  } catch (cause) {
+    const fix = 'Install the package, which creates it, or name another file with --config.';
+    throw new MeshError('setup-failed', { problem: `the service’s user ${user} does not exist`, fix }, { cause });
+  }
+}

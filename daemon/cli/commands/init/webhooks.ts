@@ -1,0 +1,68 @@
+import { randomBytes } from 'node:crypto';
+import { errorMessage, hasCategory } from '../../../../protocols/errors.ts';
+import type { ForgeSetup } from '../../../../roles/ports/forge-setup.ts';
+import type { Secret } from '../../../config/secret.ts';
+import type { InitContext } from './context.ts';
+import type { ForgeKind, ForgePlan } from './forge-plan.ts';
+
+interface WebhookSecret {
+  readonly secret: Secret;
+  /** No existing webhook can have it. */
+  readonly isNew: boolean;
+}
+
+/** Returns the secret that the node checks a forge's webhooks with, and creates one if it has none. */
+export async function ensureWebhookSecret(
+  context: InitContext,
+  forge: ForgeKind,
+  value: string = randomBytes(32).toString('hex'),
+): Promise<WebhookSecret> {
+  const { files } = context;
+  const key = `ingest.${forge}.secrets`;
+  const [ref] = (await files.load()).settings.ingest[forge].secrets;
+  if (ref !== undefined) return { secret: await files.readSecret(key, ref, 'text'), isNew: false };
+  await files.save({ [key]: [await files.saveSecret(`${forge}-webhook-secret`, value)] });
+  return { ...(await ensureWebhookSecret(context, forge)), isNew: true };
+}
+
+/** Gives each repository one webhook to this node. Without an address, only checks that it has one. */
+export async function setUpWebhooks(context: InitContext, plan: ForgePlan, setup: ForgeSetup): Promise<void> {
+  const { path } = (await context.files.load()).settings.ingest[plan.forge];
+  const wanted = { ...(await ensureWebhookSecret(context, plan.forge)), url: plan.webhookUrl, path };
+  for (const repository of plan.repositories) {
+    try {
+      await setUpWebhook(context, setup, repository, wanted);
+    } catch (error) {
+      // GitHub answers 404 to those who may not see webhooks.
+      if (!hasCategory(error, 'forbidden') && !hasCategory(error, 'not-found')) throw error;
+      context.checklist.fail(
+        `The token may not manage the webhooks of ${repository}: ${errorMessage(error)}`,
+        'Make its account an administrator of the repository and run this again, or use --poll instead of an address.',
+        `Or add the webhook at ${plan.siteUrl}/${repository}/settings/hooks: all events, as JSON,`,
+        `to ${wanted.url ?? `this node’s ${path}`}, with the secret in ${wanted.secret.origin}`,
+      );
+    }
+  }
+}
+
+async function setUpWebhook(
+  { checklist }: InitContext,
+  setup: ForgeSetup,
+  repository: string,
+  { url, path, secret, isNew }: WebhookSecret & { readonly url: string | undefined; readonly path: string },
+): Promise<void> {
+  const hooks = (await setup.listWebhooks(repository)).filter((hook) => hook.url.endsWith(path));
+  const own = hooks.find((hook) => hook.url === (url ?? hook.url));
+  if (own !== undefined && !isNew) {
+    if (own.isActive) checklist.tick(`${repository} has a webhook to ${own.url}`);
+    else checklist.fail(`The webhook of ${repository} is switched off`, 'Activate it in the repository’s settings.');
+    return;
+  }
+  if (url === undefined) return checklist.fail(`${repository} has no webhook`, 'Add --webhook-url URL, or --poll.');
+  // Gitea cannot change the secret of a webhook.
+  if (own !== undefined) await setup.removeWebhook(repository, own.id);
+  await setup.addWebhook(repository, { url, secret: secret.reveal() });
+  checklist.tickChange(`${own ? 'Replaced the' : 'Added a'} webhook of ${repository} to ${url}`);
+  for (const other of hooks.filter((hook) => hook !== own))
+    checklist.warn(`${repository} also has a webhook to ${other.url}`, 'Remove it if that was this node’s address.');
+}

@@ -1,0 +1,8 @@
+/**
+ * The webhook that a node needs. `issues` and `pull_request` include their comments, labels, reviews and commits. A
+ * server ignores events that it does not know.
+ */
+export const GITEA_WEBHOOK = {
+  type: 'gitea',
+  events: ['issues', 'pull_request', 'push', 'status', 'workflow_run', 'release'],
+} as const;

@@ -1,0 +1,68 @@
+import packageJson from '../../package.json' with { type: 'json' };
+import type { ForgeSetup } from '../../roles/ports/forge-setup.ts';
+import type { Config, Settings } from '../config/config.ts';
+import type { Secret } from '../config/secret.ts';
+import { createTokenSetup } from '../forge/token-setup.ts';
+import { GiteaClient } from '../gitea/client.ts';
+import { GITEA_WEBHOOK } from '../gitea/setup/webhook.ts';
+import { GitHubClient } from '../github/client.ts';
+import type { GitHubOptions } from '../github/github-options.ts';
+import { createOwnLogin, toOwnAccount } from '../github/own-login.ts';
+import { AppSetup } from '../github/setup/app-setup.ts';
+import { WEBHOOK_EVENTS } from '../github/setup/permissions.ts';
+import { createLog } from '../log.ts';
+import { OpenAiProvider } from '../model/openai.ts';
+import { buildModelPlan, listConfiguredProviders } from '../node/model-plan.ts';
+import { createRuntime } from '../runtime.ts';
+
+// The clients with which `mindmesh init` tries what a node will use.
+
+const PARTS = { log: createLog({ level: 'silent' }), version: packageJson.version };
+/** A local server may first have to load its model. */
+const PROBE_TIMEOUT_MS = 120_000;
+/** The smallest limit that OpenAI accepts. An answer that is cut off proves enough. */
+const PROBE_TOKENS = 16;
+
+/**
+ * Asks the first small and the first large model for one word. A list of models would be free, but proves neither the
+ * key nor its credit.
+ * @returns their names
+ * @throws MeshError `model-refused`, `model-unavailable`
+ */
+export async function probeModels(config: Config['model'], signal: AbortSignal): Promise<string[]> {
+  const providers = listConfiguredProviders(config);
+  const { small, large } = buildModelPlan(config, providers).classes;
+  const choices = [...new Set([...small.slice(0, 1), ...large.slice(0, 1)])];
+  for (const provider of providers) {
+    const client = new OpenAiProvider(provider, { runtime: createRuntime(PARTS.log) });
+    for (const { model } of choices.filter((choice) => choice.provider === provider.name)) {
+      const messages = [{ role: 'user', text: 'Say OK.' }] as const;
+      await client.complete({ model, messages, maxTokens: PROBE_TOKENS, timeoutMs: PROBE_TIMEOUT_MS, signal });
+    }
+  }
+  return choices.map(({ model }) => model);
+}
+
+export function openAppSetup(options: GitHubOptions, signal: AbortSignal): AppSetup {
+  return new AppSetup(openGitHub(options), signal);
+}
+
+export function openForgeSetup(
+  forge: 'github' | 'gitea',
+  settings: Settings,
+  token: Secret,
+  signal: AbortSignal,
+): ForgeSetup {
+  if (forge === 'gitea') {
+    const api = new GiteaClient({ url: settings.gitea.url ?? '', token }, PARTS);
+    return createTokenSetup(api, GITEA_WEBHOOK, signal);
+  }
+  const github = openGitHub({ baseUrl: settings.github.baseUrl, token });
+  const { api } = toOwnAccount({ github, self: createOwnLogin({ as: 'token' }, { github }) });
+  return createTokenSetup(api, { name: 'web', events: WEBHOOK_EVENTS }, signal);
+}
+
+/** The throttle's timers would not keep the process alive, and these requests go one at a time. */
+function openGitHub(options: GitHubOptions): GitHubClient {
+  return new GitHubClient({ ...options, throttle: false }, PARTS);
+}

@@ -1,0 +1,165 @@
+import assert from 'node:assert/strict';
+import { chmodSync, lstatSync, readdirSync, statSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { ACCOUNTS, APP } from '../support/github-lab/accounts.ts';
+import { LabProblem } from '../support/github-lab/router.ts';
+import { createInitFolder, startEnterprise, submitManifest, waitForText } from '../support/init-rig.ts';
+import { startModelServer } from '../support/model-servers/model-server.ts';
+import { openAi } from '../support/model-servers/openai.ts';
+
+const KEY_FILE = `mindmesh-secrets/github-app-${APP.id}.pem`;
+const WITH_APP = '--provider none --timeout 1m --no-wait';
+const WITH_TOKEN = '--provider none --token-file -';
+const TOKEN = { stdin: ACCOUNTS.alice.token };
+
+async function setUp(t: TestContext) {
+  const rig = { ...createInitFolder(t), ...(await startEnterprise(t)) };
+  const createApp = async (options = '') => {
+    const run = rig.start(`${rig.target} ${WITH_APP} ${options}`);
+    await fetch(await submitManifest(run.printed));
+    assert.equal(await run.ended, 0, run.printed());
+  };
+  return { ...rig, createApp };
+}
+
+/** It accepts the key `key`. */
+async function startModel(t: TestContext) {
+  const model = await startModelServer(openAi, () => ({ value: 'OK' }));
+  t.after(() => model.close());
+  return model;
+}
+
+test('contract / init / an App gets what its effects need, and later effects wait for their permissions', async (t) => {
+  const { github, createApp, init, config, dir } = await setUp(t);
+  await createApp('--effects reviews');
+  const reading = { metadata: 'read', contents: 'read', issues: 'read', checks: 'read', statuses: 'read' };
+  assert.deepEqual(github.app.permissions, { ...reading, pull_requests: 'write' });
+  assert.deepEqual([github.app.owner.login, github.app.hook, github.app.manifest.public], ['acme', undefined, false]);
+  assert.deepEqual(config().ingest, { poll: { repositories: ['acme/app'] } });
+  assert.equal(statSync(join(dir, KEY_FILE)).mode & 0o777, 0o600);
+
+  const more = '--effects reviews,merges';
+  assert.match(
+    await init(1, more),
+    /lacks contents: write\n.*organizations\/acme\/settings\/apps\/my-mesh\/permissions/,
+  );
+  github.app.permissions = { ...github.app.permissions, contents: 'write' };
+  assert.match(await init(1, more), /Accept contents: write at /);
+  assert.deepEqual(config().effects, { reviews: 'on' });
+  github.install();
+  await init(0, more);
+  assert.deepEqual(config().effects, { reviews: 'on', merges: 'on' });
+  assert.match(await init(0, more), /Nothing has changed/);
+  assert.match(await init(1, '--webhook-url http://127.0.0.1:1'), /✗ The App has no webhook/);
+  assert.equal(github.apps.length, 1);
+});
+
+test('contract / init / the webhook of an App has the node’s secret, and follows a new address', async (t) => {
+  const { github, createApp, init, read, config } = await setUp(t);
+  await createApp('--webhook-url http://127.0.0.1:1/');
+  assert.match(await init(0, '--webhook-url http://127.0.0.1:2/webhook/github'), /Moved the App’s webhook/);
+  const secret = read(config().ingest.github.secrets[0].file).trim();
+  assert.partialDeepStrictEqual(github.app.hook, { url: 'http://127.0.0.1:2/webhook/github', secret });
+  assert.equal(config().ingest.poll, undefined);
+});
+
+test('contract / init / a wrong state is refused, and a failed exchange can be repeated', async (t) => {
+  const { github, target, start } = await setUp(t);
+  const run = start(`${target} ${WITH_APP}`);
+  const callback = await submitManifest(run.printed);
+  assert.equal((await fetch(callback.replace('state=', 'state=0'))).status, 403);
+  assert.equal((await fetch(new URL('/', callback))).status, 404);
+  github.beforeConversion = () => Promise.reject(new LabProblem(503, 'Unavailable'));
+  assert.equal((await fetch(callback)).status, 502);
+  await waitForText(run.printed, /app-manifests\/CODE\/conversions/);
+  github.beforeConversion = () => undefined;
+  await fetch(callback);
+  assert.equal(await run.ended, 0, run.printed());
+  const conversion = `${github.url}/api/v3/app-manifests/${new URL(callback).searchParams.get('code')}/conversions`;
+  assert.equal((await fetch(conversion, { method: 'POST' })).status, 404);
+});
+
+test('contract / init / neither ctrl-C during the exchange nor a wrong model key loses the App', async (t) => {
+  const { lab, github, target, start, init, read } = await setUp(t);
+  const run = start(`${target} ${WITH_APP}`);
+  github.beforeConversion = run.interrupt;
+  await Promise.allSettled([fetch(await submitManifest(run.printed), { redirect: 'manual' })]);
+  assert.equal(await run.ended, 130);
+  assert.equal(read(KEY_FILE).trim(), lab.privateKey.trim());
+
+  const before = read();
+  await init(1, `--model-url ${(await startModel(t)).url} --model-key-file -`, { stdin: 'wrong' });
+  assert.equal(read(), before);
+  assert.match(await init(1, ''), /○ Waiting for the App’s installation\n +Install it on acme\/app at http/);
+  github.install();
+  await init(0, '');
+  assert.equal(github.apps.length, 1);
+});
+
+test('contract / init / the App of a user is created in the personal settings', async (t) => {
+  const { github, start, init } = await setUp(t);
+  assert.match(await init(2, `${github.url}/hidden/app --forge github ${WITH_APP}`), /--owner-type/);
+  const run = start(`${github.url}/alice/app --forge github ${WITH_APP}`);
+  await submitManifest(run.printed);
+  assert.deepEqual(github.app.owner, { login: 'alice', type: 'User' });
+});
+
+test('contract / init / a token adds one webhook, and the file keeps its text, mode and link', async (t) => {
+  const { lab, target, init, write, read, dir } = await setUp(t);
+  const own = '# Mine\nnode: { org: acme } # ours\n';
+  write(own, 'real.yaml');
+  chmodSync(join(dir, 'real.yaml'), 0o640);
+  symlinkSync('real.yaml', join(dir, 'mindmesh.yaml'));
+  const line = `${target} ${WITH_TOKEN} --webhook-url http://127.0.0.1:1`;
+  const first = await init(0, line, { ...TOKEN, env: { GITHUB_TOKEN: 'of-the-shell' } });
+  assert.match(first, /! The mesh ignores the commands and approvals of its own account, alice/);
+  assert.match(first, /! GITHUB_TOKEN overrides github.token/);
+  assert.match(await init(0, line, TOKEN), /Nothing has changed/);
+  const hooks = await lab.as('alice').all('GET /repos/{owner}/{repo}/hooks');
+  assert.equal(JSON.stringify(hooks).match(/webhook\/github/g)?.length, 1);
+  assert.ok(read().startsWith(own) && lstatSync(join(dir, 'mindmesh.yaml')).isSymbolicLink());
+  assert.equal(statSync(join(dir, 'real.yaml')).mode & 0o777, 0o640);
+  assert.match(await init(1, 'http://127.0.0.1:1/acme/app --forge github'), /cannot have a second one/);
+});
+
+test('contract / init / a terminal is asked again after a wrong answer, and shows no secret', async (t) => {
+  const { github, init, config, read } = await setUp(t);
+  const model = await startModel(t);
+  const forge = ['app', `${github.url}/acme/app.git`, 'gitlab', 'github', '', 'coments', ''];
+  const answers = [...forge, model.url, 'gpt-6-luna', 'wrong-key', 'key', 'wrong-token', TOKEN.stdin];
+  assert.doesNotMatch(await init(0, '--no-wait', { answers }), /wrong-|token-of/);
+  assert.deepEqual(config().effects, { comments: 'on', reviews: 'on', checks: 'on' });
+  assert.deepEqual([read(config().model.apiKey.file), read(config().github.token.file)], ['key\n', `${TOKEN.stdin}\n`]);
+
+  const other = await startModel(t);
+  await init(1, `--model-url ${other.url}`);
+  assert.notEqual(other.requests[0]?.headers.authorization, 'Bearer key');
+});
+
+test('contract / init / what is missing or wrong is named at once, and nothing is written', async (t) => {
+  const { github, target, init, dir, write } = await setUp(t);
+  const cases = [
+    [2, '', /mindmesh init OWNER\/NAME/],
+    [2, `${github.url}/acme/app`, /--forge/],
+    [2, target, /--model-key-file/],
+    [2, `${target} --provider none`, /--timeout 10m/],
+    [2, `${target} --effects coments`, /coments is no effect/],
+    [2, `${target} --timeout 25h`, /at most 24h/],
+    [2, `${target} --webhook-url hooks`, /address of a webhook/],
+    [2, `${target} --mesh-port many`, /is not a port/],
+    [2, `${target} --provider none --token-file pasted-secret`, /never the secret itself/],
+    [2, `${target} --token-file - --model-key-file -`, /not both/],
+    [2, target.replace('://', '://me:pasted-secret@'), /a repository is like/],
+    [1, `${target.replace('/app', '/typo')} ${WITH_TOKEN}`, /alice sees no repository/],
+  ] as const;
+  for (const [code, line, message] of cases) {
+    const printed = await init(code, line, TOKEN);
+    assert.match(printed, message);
+    assert.doesNotMatch(printed, /pasted-secret/);
+  }
+  await init(130, '', { answers: [] });
+  assert.deepEqual(readdirSync(dir), []);
+  write('node: [\n');
+  assert.match(await init(2, target), /mindmesh.yaml/);
+});
