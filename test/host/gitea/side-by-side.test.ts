@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { after, before, describe, it } from 'node:test';
 import { parse } from 'yaml';
 import type { DevMesh } from '../../../daemon/dev/mesh.ts';
-import type { DevNode } from '../../../daemon/dev/plan.ts';
+import { type DevNode, nodeFilePaths } from '../../../daemon/dev/plan.ts';
 import { testMesh } from '../../e2e/mesh.ts';
 import { DEFECT, finding, LOGIN, STRICT_LOGIN, startRig } from '../../e2e/review-command/rig.ts';
 import { type GiteaAccount, type GiteaServer, startGitea } from '../../support/gitea/server.ts';
@@ -22,7 +22,7 @@ function node(name: string, role: DevNode['role']): DevNode {
 }
 
 function configure(mesh: DevMesh, name: string, sections: object): void {
-  const { configFile } = mesh.node(name);
+  const configFile = nodeFilePaths(mesh.node(name).dir).config;
   writeFileSync(configFile, JSON.stringify({ ...parse(readFileSync(configFile, 'utf8')), ...sections }));
 }
 
