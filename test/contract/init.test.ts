@@ -116,6 +116,7 @@ test('contract / init / a token adds one webhook, and the file keeps its text, m
   assert.match(first, /! The mesh ignores the commands and approvals of its own account, alice/);
   assert.match(first, /! GITHUB_TOKEN overrides github.token/);
   assert.match(await init(0, line, TOKEN), /Nothing has changed/);
+  assert.match(await init(0, '', { env: { GITHUB_TOKEN: 'of-the-shell' } }), /token of alice.*GITHUB_TOKEN overrides/s);
   const hooks = await lab.as('alice').all('GET /repos/{owner}/{repo}/hooks');
   assert.equal(JSON.stringify(hooks).match(/webhook\/github/g)?.length, 1);
   assert.ok(read().startsWith(own) && lstatSync(join(dir, 'mindmesh.yaml')).isSymbolicLink());

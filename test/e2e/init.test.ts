@@ -31,6 +31,7 @@ async function reachFirstReview(t: TestContext, options: string): Promise<void> 
   // That terminal has no key of a model.
   const node = mindmesh('run', bare);
   await waitForText(() => init.printed() + node.printed(), /Open a pull request in acme\/app/);
+  if (github.app.hook === undefined) await waitForText(node.printed, /polling begins/);
   const alice = lab.as('alice');
   await alice.push({ branch: 'login', files: { 'src/login.ts': LOGIN } });
   await alice.openPull({ head: 'login', title: 'Add a login', body: '' });

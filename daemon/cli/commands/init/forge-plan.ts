@@ -91,7 +91,10 @@ async function askTarget(
   const current = findSiteUrl(settings, forge);
   if (isConnected && current !== siteUrl) {
     const problem = `this node is connected to the ${FORGE_NAMES[forge]} at ${current}, and cannot have a second one`;
-    throw new MeshError('setup-failed', { problem, fix: `To move it, remove \`${forge}\` from its configuration.` });
+    throw new MeshError('setup-failed', {
+      problem,
+      fix: `To move it, remove ${forge}, effects and ingest.poll from its configuration.`,
+    });
   }
   return { forge, siteUrl, repositories, isConnected };
 }

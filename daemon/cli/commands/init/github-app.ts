@@ -30,7 +30,7 @@ export async function connectApp(context: InitContext, plan: ForgePlan, effects:
   const setup = openAppSetup({ baseUrl, app: { id: configured.id, privateKey } }, signal);
   const app = await setup.app().catch((cause: unknown) => {
     if (!hasCode(cause, 'github-unauthorized') && !hasCode(cause, 'github-not-found')) throw cause;
-    const fix = `Put a valid key of the App into ${privateKey.origin}. If the App was deleted, start anew without ${files.file}.`;
+    const fix = `Put a valid key of the App into ${privateKey.origin}. If the App was deleted, remove github.app, effects and ingest.poll from ${files.file}, and run this again.`;
     throw new MeshError('setup-failed', { problem: cause.message, fix }, { cause });
   });
   const page = app.owner ? `${toAppsUrl(plan.siteUrl, app.owner)}/${app.slug}` : app.html_url;

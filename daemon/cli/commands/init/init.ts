@@ -33,7 +33,7 @@ export const run: CommandHandler = async (args, terminal) => {
     return checklist.isComplete ? EXIT.ok : EXIT.failed;
   } catch (error) {
     if (!signal.aborted) throw error;
-    terminal.stderr.write('\nInterrupted. The same command continues from here.\n');
+    terminal.stderr.write('\nInterrupted. Run the command again: it keeps what is ticked.\n');
     return REVIEW_EXIT.interrupted;
   }
 };
@@ -56,7 +56,7 @@ async function setUp(context: InitContext): Promise<void> {
   for (const plan of plans) await connectForge(context, plan, effects);
 
   for (const { name, key } of files.listOverrides().filter(({ key }) => !adopted.includes(key)))
-    checklist.warn(`${name} overrides ${key} of the file`, 'Start the node without this variable.');
+    checklist.warn(`${name} overrides ${key} of the file`, 'If they differ, start the node without this variable.');
   const isChanged = files.hasChanged || checklist.hasChanges;
   const writes = listEnabledWrites((await files.load()).settings.effects).join(', ') || 'none';
   checklist.tick(`${isChanged ? 'Saved' : 'Nothing has changed'} in ${files.file}; effects: ${writes}`);

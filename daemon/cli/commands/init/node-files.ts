@@ -1,8 +1,10 @@
 import { execFileSync } from 'node:child_process';
 import { access, chown, constants, realpath, stat } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { dirname, join, parse } from 'node:path';
 import { errorMessage, MeshError } from '../../../../protocols/errors.ts';
 import { decodeText } from '../../../../protocols/settings/text.ts';
+import { getAtPath } from '../../../../protocols/settings/tree.ts';
+import { parseConfig } from '../../../config/document.ts';
 import { ENVIRONMENT } from '../../../config/environment.ts';
 import { REAL_FILE_SYSTEM } from '../../../config/files.ts';
 import { CONFIG_FILE, type LoadedSettings, loadSettings } from '../../../config/load.ts';
@@ -22,8 +24,8 @@ import type { Service, Terminal } from '../../terminal.ts';
 import { type Changes, editYaml } from './edit-yaml.ts';
 
 const NEW_FILE = '# `mindmesh config docs` lists all keys. `mindmesh init` keeps what you add.\n';
-/** Beside a configuration other than the service's, which may lie in a checkout. */
-const SECRETS_DIR = 'mindmesh-secrets';
+/** Sections that variables of a shell set although they are meant for other programs. */
+const SHARED_KEY = /^(github|model)\./;
 
 /** The configuration file of a node, and the secrets beside it. */
 export class NodeFiles {
@@ -51,6 +53,7 @@ export class NodeFiles {
       const fix = 'Run the command with sudo, or name a file in a folder of yours with --config.';
       throw new MeshError('file-unusable', { file: folder, problem: errorMessage(cause) }, { cause, fix });
     });
+    if (files.service === undefined) await files.#preferFile();
     return files;
   }
 
@@ -67,7 +70,7 @@ export class NodeFiles {
     return loadSettings({ env, cwd: this.#environment.cwd, file: this.file, files: { ...REAL_FILE_SYSTEM, read } });
   }
 
-  /** Returns the variables of the node that override keys, by default those that were saved. */
+  /** Returns the variables of the node that override keys, by default those of the setup. */
   listOverrides(keys: readonly string[] = [...this.#chosenKeys]): { name: string; key: string }[] {
     return ENVIRONMENT.filter(({ name, key }) => keys.includes(key) && this.#environment.env[name]);
   }
@@ -87,14 +90,14 @@ export class NodeFiles {
 
   /** Returns how the configuration refers to a secret that `saveSecret` writes. */
   secretRef(name: string): { readonly file: string } {
-    return { file: this.service ? join(dirname(this.file), name) : `${SECRETS_DIR}/${name}` };
+    return { file: this.service ? join(dirname(this.file), name) : `${this.#secretsDir}/${name}` };
   }
 
   /** Creates the folder of the secrets, and returns it with the user who runs the node, if that may be another. */
   async prepareSecrets(): Promise<{ folder: string; owner: FileOwner | undefined }> {
     const base = dirname(this.file);
     if (this.service) return { folder: base, owner: isRoot() ? lookUpUser(this.service.user) : undefined };
-    const folder = join(base, SECRETS_DIR);
+    const folder = join(base, this.#secretsDir);
     const owner = isRoot() ? await stat(this.file).catch(() => undefined) : undefined;
     const isNew = await createFileAtomic(join(folder, '.gitignore'), '*\n');
     if (isNew && owner)
@@ -117,6 +120,20 @@ export class NodeFiles {
     return runAsServiceUser(this.service, () =>
       readSecret(key, ref, this.#environment, { files: REAL_FILE_SYSTEM, form }),
     );
+  }
+
+  /** Beside a configuration other than the service's, which may lie in a checkout, or next to another node's. */
+  get #secretsDir(): string {
+    return `${parse(this.file).name}-secrets`;
+  }
+
+  /** What is tried must be what the file says, because the node may be started in another shell. */
+  async #preferFile(): Promise<void> {
+    const { value } = parseConfig(await this.#readText(), this.file);
+    for (const { key } of ENVIRONMENT.filter((variable) => SHARED_KEY.test(variable.key))) {
+      const inFile = getAtPath(value, key.split('.'));
+      if (inFile !== undefined && getAtPath(inFile, ['env']) === undefined) this.#chosenKeys.add(key);
+    }
   }
 
   async #readText(): Promise<string> {

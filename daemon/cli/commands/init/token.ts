@@ -9,15 +9,15 @@ import { FORGE_NAMES, type ForgePlan } from './forge-plan.ts';
 import { setUpWebhooks } from './webhooks.ts';
 
 const TOKEN_OPTION = 'token-file';
-const TOKEN_HINTS = {
-  github: 'scope repo; empty to create an App, which is better',
-  gitea: 'scopes write:repository, write:issue, read:user, read:organization',
+const TOKEN_QUESTIONS = {
+  github: 'Press Enter to create a GitHub App, or paste a token (scope repo)',
+  gitea: 'Token of an account for the mesh (scopes write:repository, write:issue, read:user, read:organization)',
 } as const;
 
 /** Returns a new token; undefined if the configured credential stays, or an App is to be created. */
 export async function askToken({ args, questions }: InitContext, plan: ForgePlan): Promise<Secret | undefined> {
   if (plan.isConnected && args[TOKEN_OPTION] === undefined) return undefined;
-  return questions.askSecret(TOKEN_OPTION, `Token of an account for the mesh (${TOKEN_HINTS[plan.forge]})`);
+  return questions.askSecret(TOKEN_OPTION, TOKEN_QUESTIONS[plan.forge]);
 }
 
 /** Tries a token on the repositories, saves it if it is new, and adds the webhooks. */
