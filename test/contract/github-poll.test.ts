@@ -276,3 +276,25 @@ test('github poll / acts beyond the retention, or behind a damaged cursor, are s
     assert.match(node.runtime.lines.find(({ level }) => level === 'warn')?.phrase ?? '', /skipped/);
   }
 });
+
+test('github poll / a new title is not taken for one of hours ago', async (t) => {
+  const { bob, start, pass } = await setUp(t);
+  const node = await start();
+  const rename = (title: string) => () => bob.editIssue(1, { title });
+  const open = (title: string) => () => bob.openIssue({ title });
+  for (const act of [open('One'), rename('Two'), open('Other'), rename('Three')]) {
+    await act();
+    await pass(HOUR_MS);
+    await node.round();
+  }
+  assert.deepEqual(
+    node.events().map(({ data }) => data.issue?.title),
+    ['One', 'Two', 'Other', 'Three'],
+  );
+});
+
+test('github poll / a pull request that is opened just as polling begins is reported', async (t) => {
+  const { start, openPull } = await setUp(t);
+  await openPull();
+  assert.deepEqual((await start()).lines(), ['pull_request.opened by alice']);
+});

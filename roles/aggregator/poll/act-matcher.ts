@@ -12,6 +12,8 @@ import { type ActSignature, computeActSignature } from './act-signature.ts';
 
 /** How far the time in a webhook may be from the time that the API gives for the same act. */
 const TOLERANCE_MS = 10_000;
+/** How long before its webhook a busy forge may show a new head. */
+const STATE_LEAD_MS = 120_000;
 /** Only the latest repeats of an act are compared. */
 const MAX_COMPARED = 100;
 /** Retention frees the ordinals of old repeats, so a free ordinal need not be the last. */
@@ -122,7 +124,7 @@ export class ActMatcher {
     const match = stored.find(({ event: { id, time } }) => {
       const isUnpaired = id.includes(POLLED_ID_MARK) && (this.#pairs.get(id) ?? webhook) === webhook;
       const laterMs = Date.parse(time) - Date.parse(event.time);
-      return isUnpaired && laterMs >= -TOLERANCE_MS && (nature === 'state' || laterMs <= TOLERANCE_MS);
+      return isUnpaired && (nature === 'state' ? laterMs >= -STATE_LEAD_MS : Math.abs(laterMs) <= TOLERANCE_MS);
     });
     if (this.#pairs.size >= MAX_PAIRS) this.#pairs.clear();
     if (match !== undefined) this.#pairs.set(match.event.id, webhook);

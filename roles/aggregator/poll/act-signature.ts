@@ -29,5 +29,5 @@ function listTraits(event: MeshEvent): Traits | undefined {
   if (review !== undefined) return ['timed', review.id, review.author];
   if (action === 'opened') return ['unique'];
   if (isNewHead(event)) return ['state', pullRequest?.head.sha];
-  return action === 'edited' ? ['state', thread.body, pullRequest?.base.ref] : ['timed', label];
+  return action === 'edited' ? ['state', thread.body, pullRequest?.base.ref] : ['timed', event.kind, label];
 }

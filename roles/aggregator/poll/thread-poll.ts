@@ -42,13 +42,15 @@ export async function pollThread(
   const timeline = await thread.readTimeline(context.since);
   const isStale = state.updatedAt < Math.max(update.updatedAt - SETTLE_MS, known?.state.updatedAt ?? 0);
   // An event must not carry a thread that is older than its act.
-  if (isStale || !isUnchanged(thread, await feed.readThread(update, signal))) return undefined;
+  if (isStale || !isUnchanged(thread, await feed.readThread(update, signal), known)) return undefined;
   if (timeline.cut) context.log.warn({ number: state.number }, 'timeline is too long to be polled in full');
 
   const since = Math.max(context.since, (known?.readAt ?? 0) - OVERLAP_MS);
-  const acts = Object.fromEntries(Object.entries(known?.acts ?? {}).filter(([, { at }]) => at >= since - OVERLAP_MS));
+  const keptFrom = Math.min(since, known?.state.updatedAt ?? 0) - OVERLAP_MS;
+  const acts = Object.fromEntries(Object.entries(known?.acts ?? {}).filter(([, { at }]) => at >= keptFrom));
   const read = { ...context, state, timeline, acts };
-  const before = known?.state ?? (thread.createdAt >= since ? await reportOpening(thread.createdAt, read) : undefined);
+  const isNew = !known?.readAt && thread.createdAt >= since;
+  const before = isNew ? await reportOpening(thread.createdAt, read) : known?.state;
   const pushSeenAt = known?.pushSeenAt ?? now;
   const isPushReported = await reportPush(before, pushSeenAt, read);
   const cursor = { acts, checks: known?.checks ?? {}, activeAt: now };
@@ -59,8 +61,10 @@ export async function pollThread(
   return { ...cursor, state, readAt: now };
 }
 
-function isUnchanged(first: FeedThread, second: FeedThread): boolean {
-  const toContent = ({ state, labels }: FeedThread) => ({ ...state, labels, updatedAt: 0 });
+function isUnchanged(first: FeedThread, second: FeedThread, known: ThreadCursor | undefined): boolean {
+  // A new head may show before the time of its push does. Other updates must not hold up a busy thread.
+  const isPushed = first.state.pull?.head !== known?.state.pull?.head;
+  const toContent = ({ state, labels }: FeedThread) => ({ ...state, labels, ...(!isPushed && { updatedAt: 0 }) });
   return isDeepStrictEqual(toContent(first), toContent(second));
 }
 
