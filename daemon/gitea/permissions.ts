@@ -29,8 +29,9 @@ const TeamSchema = z.object({
   units_map: z.record(z.string(), z.string()).nullish(),
 });
 type Team = z.infer<typeof TeamSchema>;
+type WritingMode = 'admin' | 'write';
 
-const WRITING_MODES: Readonly<Record<string, 'admin' | 'write'>> = { owner: 'admin', admin: 'admin', write: 'write' };
+const WRITING_MODES: Readonly<Record<string, WritingMode>> = { owner: 'admin', admin: 'admin', write: 'write' };
 const ASSOCIATION_TTL_MS = 60_000;
 const CACHE_BYTES = 2 ** 20;
 
@@ -56,7 +57,8 @@ export class GiteaPermissions {
     if (isSameLogin(account.login, repository.owner.login)) return 'admin';
     const route = `GET ${REPOSITORY_PATH}/collaborators/{username}/permission`;
     const reported = await ifVisible(api.fetchOne(route, { ...place, ...user }, PermissionSchema, signal));
-    const writing = WRITING_MODES[reported?.permission ?? ''] ?? (await this.#deduceWriting(account, signal));
+    const mode = WRITING_MODES[reported?.permission ?? ''];
+    const writing = mode === 'admin' ? mode : await this.#deduceWriting(account, mode === 'write', signal);
     if (writing !== undefined) return writing;
     return !repository.private || (await this.#isListed('reviewers', account, signal)) ? 'read' : 'none';
   }
@@ -74,8 +76,11 @@ export class GiteaPermissions {
     return value;
   }
 
-  /** Issues can be assigned to those who may write, but also to members of teams that may only read. */
-  async #deduceWriting(account: Account, signal: AbortSignal): Promise<'admin' | 'write' | undefined> {
+  /**
+   * Issues can be assigned to those who may write, but also to members of teams that may only read.
+   * @param isReported whether Gitea says `write`, which it also does for a team that may only write issues
+   */
+  async #deduceWriting(account: Account, isReported: boolean, signal: AbortSignal): Promise<WritingMode | undefined> {
     const { api, runtime } = this.#parts;
     if (!(await this.#isListed('assignees', account, signal))) return undefined;
     const teams = await this.#listTeams(account.repository, signal);
@@ -84,16 +89,16 @@ export class GiteaPermissions {
     const route = 'GET /users/{username}/orgs/{org}/permissions';
     if ((await ifVisible(api.fetchOne(route, member, OwnershipSchema, signal)))?.is_owner) return 'admin';
 
-    const memberships: { readonly mode: 'admin' | 'write' | undefined; readonly isMember: boolean | undefined }[] = [];
-    for (const { id, permission, units_map: units } of teams) {
-      const mode = WRITING_MODES[permission] === 'admin' ? 'admin' : WRITING_MODES[units?.['repo.code'] ?? ''];
-      memberships.push({ mode, isMember: await this.#isInTeam(id, account.login, signal) });
-    }
-    const proven = memberships.flatMap(({ mode, isMember }) => (isMember && mode) || []);
+    const memberships = new Map<Team, boolean | undefined>();
+    for (const team of teams) memberships.set(team, await this.#isInTeam(team.id, account.login, signal));
+    const proven = teams.flatMap((team) => (memberships.get(team) && toWritingMode(team)) || []);
     if (proven.length > 0) return proven.includes('admin') ? 'admin' : 'write';
-    const mayBeReader = memberships.some(({ mode, isMember }) => mode === undefined && isMember !== false);
-    if (!mayBeReader || (await this.#isOutsider(member, signal))) return 'write';
-    if (memberships.every(({ isMember }) => isMember !== true)) {
+    // Teams that would explain what Gitea says of the account, though they may not write code.
+    const doubts = teams.filter(
+      (team) => !toWritingMode(team) && memberships.get(team) !== false && (!isReported || team.permission === 'write'),
+    );
+    if (doubts.length === 0 || (await this.#isOutsider(member, signal))) return 'write';
+    if (!doubts.some((team) => memberships.get(team))) {
       const fix = 'add the account of gitea.token to the teams that may write';
       runtime.log.warn({ ...account, fix }, 'Gitea hides whether this account may write, so it counts as a reader');
     }
@@ -138,4 +143,8 @@ export class GiteaPermissions {
     const own = await ifVisible(api.request(route, { ...member, username: await api.ownLogin() }, signal));
     return own !== undefined && (await ifFound(api.request(route, member, signal))) === undefined;
   }
+}
+
+function toWritingMode({ permission, units_map: units }: Team): WritingMode | undefined {
+  return WRITING_MODES[permission] === 'admin' ? 'admin' : WRITING_MODES[units?.['repo.code'] ?? ''];
 }

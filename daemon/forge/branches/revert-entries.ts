@@ -12,9 +12,10 @@ export type RevertResult =
 export async function buildRevertEntries(git: GitObjects, commit: string, parent: string): Promise<RevertResult> {
   const [before] = (await git.commit(commit)).parents;
   if (before === undefined) return { problem: `${commit} is the first commit` };
-  const [filesBefore, filesAfter, filesNow] = await Promise.all(
-    [before.sha, commit, parent].map((sha) => readCommitFiles(git, sha)),
-  );
+  // In turn: a clone cannot fetch twice at once.
+  const filesBefore = await readCommitFiles(git, before.sha);
+  const filesAfter = await readCommitFiles(git, commit);
+  const filesNow = await readCommitFiles(git, parent);
   if (filesBefore === undefined || filesAfter === undefined || filesNow === undefined) {
     return { problem: 'the repository has more files than the forge lists at once' };
   }

@@ -2,7 +2,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import * as z from 'zod';
 import { MergeBodySchema, ThreadTargetSchema } from '../../../protocols/effect-bodies.ts';
 import type { EffectTarget } from '../../../protocols/effects.ts';
-import { hasCode, MeshError } from '../../../protocols/errors.ts';
+import { errorMessage, hasCode, MeshError } from '../../../protocols/errors.ts';
 import type { Marker } from '../../../protocols/marker.ts';
 import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects.ts';
 import type { IssueRef } from '../../../roles/ports/forge.ts';
@@ -44,7 +44,12 @@ export class MergeEffect implements ExactAdapter {
       head_commit_id: sha,
       MergeTitleField: title,
     };
-    const problem = await this.#merge({ ...toPullParameters(ref), ...fields }, RETRY_DELAYS_MS, signal);
+    const merging = this.#merge({ ...toPullParameters(ref), ...fields }, RETRY_DELAYS_MS, signal);
+    const problem = await merging.catch(async (error: unknown) => {
+      // Gitea answers 500 to the second of two writers.
+      if ((await findOutcome()) === undefined) throw error;
+      return errorMessage(error);
+    });
     const outcome = await findOutcome();
     if (problem !== undefined) return outcome ?? { outcome: 'conflict', problem };
     if (outcome === undefined)

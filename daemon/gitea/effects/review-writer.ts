@@ -125,8 +125,9 @@ export class ReviewWriter {
         const problem = 'the account has an unsubmitted review on this pull request';
         throw new MeshError('effect-conflict', { kind: 'review', key, problem });
       }
-      if (performance.now() - seen.at < this.#abandonAfterMs) await wait(POLL_MS, undefined, { signal });
-      else await this.#delete(REVIEW_PATH, pull, pending.id, signal);
+      const isAbandoned = performance.now() - seen.at >= this.#abandonAfterMs;
+      if (isAbandoned) await this.#delete(REVIEW_PATH, pull, pending.id, signal);
+      await wait(POLL_MS, undefined, { signal });
     }
   }
 
