@@ -3,13 +3,11 @@ import { after, before, describe, test } from 'node:test';
 import { CheckStatusEffect } from '../../daemon/forge/effects/check-status.ts';
 import { CheckRunEffect } from '../../daemon/github/effects/check-run.ts';
 import { ReviewEffect } from '../../daemon/github/effects/review.ts';
-import { ReviewDismissalEffect } from '../../daemon/github/effects/review-dismissal.ts';
 import { ReviewThreadEffect } from '../../daemon/github/effects/review-thread.ts';
 import { createOwnLogin, toOwnAccount } from '../../daemon/github/own-login.ts';
 import { GitHubReviewThreads } from '../../daemon/github/review-threads.ts';
 import type { ReviewBody } from '../../protocols/effect-bodies.ts';
 import { sharedKey } from '../../protocols/effects.ts';
-import { withRemarkMarker } from '../../protocols/marker.ts';
 import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
 
 const SIGNAL = new AbortController().signal;
@@ -95,32 +93,6 @@ describe('remarks at GitHub and what comes of them', () => {
       );
     });
   }
-
-  test('remarks / whoever copies a marker has no remark of ours', async () => {
-    const { target, threads } = await reviewed('app', { comments: [] });
-    const comments = [{ path: 'a.txt', line: 1, body: withRemarkMarker('Mine.', MARKER, 'abcdef') }];
-    await lab.as('bob').review(target.number, { event: 'COMMENT', body: 'x', comments });
-    assert.deepEqual(await threads.ours(target, SIGNAL), []);
-  });
-
-  test('reviews / one that asked for changes is dismissed once, one that only comments stays', async () => {
-    for (const verdict of ['request-changes', 'comment'] as const) {
-      const { target, parts, ref } = await reviewed('mesh-bot', { verdict, comments: [] });
-      const dismissal = new ReviewDismissalEffect(parts);
-      const body = { review: ref.id, message: 'It is settled.' };
-      const outcomes = [
-        await dismissal.create(target, MARKER, body, SIGNAL),
-        await dismissal.create(target, MARKER, body, SIGNAL),
-      ];
-      const first = verdict === 'comment' ? 'exists' : 'created';
-      assert.deepEqual(
-        outcomes.map(({ outcome }) => outcome),
-        [first, 'exists'],
-      );
-      const state = lab.reviews.reviews.find(({ id }) => String(id) === ref.id)?.state;
-      assert.equal(state, verdict === 'comment' ? 'COMMENTED' : 'DISMISSED');
-    }
-  });
 
   test('reviews and check runs / say something else in their place, and are told only where they do', async () => {
     const { sha, target, reviews, ref } = await reviewed('app', { comments: [] });

@@ -29,14 +29,14 @@ export interface GiteaServer {
   stop(): Promise<void>;
 }
 
-/** Starts a real, empty Gitea on loopback. */
-export async function startGitea(): Promise<GiteaServer> {
+/** Starts a real, empty Gitea on loopback. @param settings further sections of its `app.ini` */
+export async function startGitea(settings = ''): Promise<GiteaServer> {
   const dir = await mkdtemp(join(tmpdir(), 'mindmesh-gitea-'));
   const [installed, program, config] = [await installGitea(), join(dir, 'gitea'), join(dir, 'app.ini')];
   // Another user cannot enter root's cache.
   await link(installed, program).catch(() => copyFile(installed, program));
   const url = `http://127.0.0.1:${await findFreePort()}`;
-  await writeFile(config, renderConfig(url));
+  await writeFile(config, renderConfig(url) + settings);
   if (NOBODY) for (const path of [dir, config]) await chown(path, NOBODY.uid, NOBODY.gid);
   const env = { PATH: '/usr/bin:/bin', HOME: dir, USER: NOBODY ? 'nobody' : userInfo().username, GITEA_WORK_DIR: dir };
   const options = { ...NOBODY, cwd: dir, env };
