@@ -8,7 +8,7 @@ export interface ForgeSetup {
   removeWebhook(repository: string, id: number): Promise<void>;
 }
 
-export interface Webhook {
+interface Webhook {
   readonly id: number;
   readonly url: string;
   readonly isActive: boolean;

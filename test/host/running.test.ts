@@ -28,7 +28,7 @@ admin off
 http://127.0.0.1:8999 {
 bind 127.0.0.1
 header content-type application/json
-respond */hooks []
+respond /api/v3/repos/acme/app/hooks []
 respond \`{"login": "mesh", "permissions": {"push": true}}\`
 }
 END
