@@ -32,7 +32,7 @@ export interface GiteaReply {
 const MAX_REPLY_BYTES = 32 * 2 ** 20;
 const MAX_PAGE_SIZE = 100;
 const MAX_PAGES = 1_000;
-/** Delays before a failed read is retried, in multiples of `retryBaseMs`. */
+/** Delays before a failed request is retried, in multiples of `retryBaseMs`. */
 const BACKOFF_FACTORS = [1, 4];
 const SettingsSchema = z.object({ max_response_items: z.int().positive() });
 
@@ -62,9 +62,9 @@ export class GiteaClient implements RestApi {
     return login;
   }
 
-  /** Reads are retried after 5xx and broken connections. Writes never are, because they may have been applied. */
+  /** Reads and edits are retried after 5xx and broken connections. Other writes are not: they might be applied twice. */
   async request(route: string, parameters: RestParameters = {}, signal?: AbortSignal): Promise<GiteaReply> {
-    for (const factor of route.startsWith('GET ') ? BACKOFF_FACTORS : []) {
+    for (const factor of /^(GET|PATCH) /.test(route) ? BACKOFF_FACTORS : []) {
       try {
         return await this.#attempt(route, parameters, signal);
       } catch (error) {

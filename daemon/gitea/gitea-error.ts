@@ -3,6 +3,8 @@ import { errorMessage, hasCategory, MeshError } from '../../protocols/errors.ts'
 import { truncateMessage } from '../forge/rest.ts';
 
 const MessageSchema = z.object({ message: z.string().min(1) });
+/** Gitea's answer to the second of two simultaneous edits of a text. */
+const LOST_RACE = /is already changed/;
 const DEFAULT_WAIT_SECONDS = 60;
 const MAX_WAIT_SECONDS = 3_600;
 
@@ -13,7 +15,9 @@ export function toGiteaError({ status, statusText, headers }: Response, data: un
   // 423: the repository is archived.
   if (status === 403 || status === 423) return new MeshError('gitea-forbidden', { request, problem });
   if (status === 404) return new MeshError('gitea-not-found', { request, problem });
-  if (status >= 500) return new MeshError('gitea-unavailable', { request, problem: `${status} ${problem}` });
+  if (status >= 500 || LOST_RACE.test(problem)) {
+    return new MeshError('gitea-unavailable', { request, problem: `${status} ${problem}` });
+  }
   if (status !== 429) return new MeshError('gitea-refused', { request, status, problem });
   const seconds = Math.min(Number(headers.get('retry-after')) || DEFAULT_WAIT_SECONDS, MAX_WAIT_SECONDS);
   return new MeshError('gitea-rate-limited', { request, seconds }, { retryAt: Date.now() + seconds * 1_000 });

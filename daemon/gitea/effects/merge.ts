@@ -9,6 +9,7 @@ import type { IssueRef } from '../../../roles/ports/forge.ts';
 import { findClosedOutcome } from '../../forge/effects/pull-request.ts';
 import { decodeInput, type RestApi, type RestParameters, splitRepository, toPullParameters } from '../../forge/rest.ts';
 import { PULL_PATH, REPOSITORY_PATH, readPull } from '../pulls.ts';
+import { withMergeLease } from './merge-lease.ts';
 
 /** Gitea's styles of merging in the order of preference, each with the setting that allows it. */
 const STYLES = [
@@ -44,7 +45,9 @@ export class MergeEffect implements ExactAdapter {
       head_commit_id: sha,
       MergeTitleField: title,
     };
-    const merging = this.#merge({ ...toPullParameters(ref), ...fields }, RETRY_DELAYS_MS, signal);
+    const merge = () => this.#merge({ ...toPullParameters(ref), ...fields }, RETRY_DELAYS_MS, signal);
+    // Git itself refuses a second merge commit.
+    const merging = fields.Do === 'merge' ? merge() : withMergeLease(this.#api, ref, signal, merge);
     const problem = await merging.catch(async (error: unknown) => {
       // Gitea answers 500 to the second of two writers.
       if ((await findOutcome()) === undefined) throw error;

@@ -201,7 +201,7 @@ test('a draft is no conflict; a protected base may want it up to date, and refus
   assert.equal((await push(nameBranch(), null, 'ä b.txt')).outcome, 'created');
 });
 
-test('the log of a failed job of Actions is read', async () => {
+test('the log of a failed job of Actions is read, which Gitea allows only to an owner', async () => {
   const workflow = 'name: CI\non: push\njobs:\n  unit:\n    runs-on: test\n    steps:\n      - run: exit 1\n';
   const sha = await lab.as('alice').push({ branch: nameBranch(), files: { '.gitea/workflows/ci.yml': workflow } });
   const { name, url } = await waitFor(
@@ -211,7 +211,9 @@ test('the log of a failed job of Actions is read', async () => {
   );
   assert.ok(url?.startsWith(`${server.url}/acme/app/actions/`));
   await failNextJob('1 test failed');
-  assert.equal((await modest.forge.checkOutput?.({ repository, sha, name }, SIGNAL))?.log, '1 test failed\n');
+  const readLog = async (by: Forge) => (await by.checkOutput?.({ repository, sha, name }, SIGNAL))?.log;
+  const owner = await lab.connect(alice);
+  assert.deepEqual([await readLog(owner.forge), await readLog(forge)], ['1 test failed\n', undefined]);
 });
 
 /** Acts as a runner of Actions. */

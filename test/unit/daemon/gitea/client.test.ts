@@ -15,7 +15,7 @@ async function connect(
   return { asked, api: new GiteaClient({ url: `${url}/git/`, retryBaseMs: 1, ...options }, { version: '0.0.0' }) };
 }
 
-test('gitea client / each status has its code, and a write is neither repeated nor redirected', async (t) => {
+test('gitea client / each status has its code, and a POST is neither repeated nor redirected', async (t) => {
   const headers = { location: '/200', 'retry-after': '7' };
   const { api, asked } = await connect(t, ({ path }) => ({ status: Number(path.slice(-3)), headers }));
   const codes = {
@@ -33,6 +33,12 @@ test('gitea client / each status has its code, and a write is neither repeated n
   await assert.rejects(api.request('GET /502'), { code: 'gitea-unavailable' });
   assert.equal(asked.length, 3);
   await assert.rejects(api.request('GET /429'), /for 7 s/);
+});
+
+test('gitea client / an edit that lost a race is repeated', async (t) => {
+  const answers = [{ status: 400, json: '{"message":"the issue is already changed"}' }];
+  const { api } = await connect(t, () => answers.shift() ?? { status: 201 });
+  assert.equal((await api.request('PATCH /issue')).status, 201);
 });
 
 test('gitea client / a name cannot lead to another route', async (t) => {
