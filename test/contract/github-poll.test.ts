@@ -11,6 +11,7 @@ import { startGitHubLab } from '../support/github-lab/lab.ts';
 import { collectWebhooks, type PollingNodeOptions, startPollingNode } from '../support/polling-node.ts';
 
 const REPOSITORY = 'acme/app';
+const SLOW = { timeout: 600_000 };
 const UNPOLLED_EVENTS = ['push', 'create', 'label', 'check_run'];
 
 async function setUp(t: TestContext) {
@@ -92,7 +93,7 @@ function listSteps({
 }
 
 for (const pauseMs of [0, 30_000]) {
-  test(`github poll / acts ${pauseMs} ms apart are one event each, however they arrive`, async (t) => {
+  test(`github poll / acts ${pauseMs} ms apart are one event each, however they arrive`, SLOW, async (t) => {
     const world = await setUp(t);
     const { start } = world;
     const [polled, hooked, hookFirst, pollFirst] = await Promise.all([start(), start(), start(), start()]);
@@ -223,7 +224,7 @@ test('github poll / a push to a member’s fork that cannot be traced is a stran
   assert.deepEqual(late.events().map(getTrustLevel), ['stranger']);
 });
 
-test('github poll / a burst of several pages is reported whole, across a rate limit', async (t) => {
+test('github poll / a burst of several pages is reported whole, across a rate limit', SLOW, async (t) => {
   const { lab, alice, start, pass } = await setUp(t);
   const node = await start({}, lab.client('mesh-bot'));
   for (let i = 0; i < 105; i++) {

@@ -1,6 +1,6 @@
-import { isDeepStrictEqual } from 'node:util';
 import type { MeshEvent } from '../../../protocols/event.ts';
-import { computeDigest, type EventId } from '../../../protocols/ids.ts';
+import { compareText, computeDigest, type EventId } from '../../../protocols/ids.ts';
+import { isObject } from '../../../protocols/json.ts';
 import type { Source } from '../../../protocols/names.ts';
 import { isFromForge } from '../../policy/forges/forges.ts';
 import type { IngestOutcome, PollOrigin } from '../../ports/ingest.ts';
@@ -117,10 +117,10 @@ export class ActMatcher {
   }
 
   #matchWebhook(event: MeshEvent, nature: ActSignature['nature'], stored: readonly StoredAct[]): StoredAct | undefined {
+    const webhook = digestContent(event);
     // An App and the repository may each have a hook.
-    const twin = stored.find((act) => act.event.time === event.time && isDeepStrictEqual(act.event.data, event.data));
+    const twin = stored.find((act) => act.event.time === event.time && digestContent(act.event) === webhook);
     if (twin !== undefined) return twin;
-    const webhook = computeDigest([event.time, JSON.stringify(event.data)]);
     const match = stored.find(({ event: { id, time } }) => {
       const isUnpaired = id.includes(POLLED_ID_MARK) && (this.#pairs.get(id) ?? webhook) === webhook;
       const laterMs = Date.parse(time) - Date.parse(event.time);
@@ -138,4 +138,11 @@ function matchPolled(event: MeshEvent, polled: PollOrigin, stored: readonly Stor
   if (changedAfter !== undefined)
     return unpaired.findLast((act) => Date.parse(act.event.time) >= changedAfter - TOLERANCE_MS);
   return unpaired.find((act) => Math.abs(Date.parse(act.event.time) - Date.parse(event.time)) <= TOLERANCE_MS);
+}
+
+/** Keys are sorted, because a stored event has them in the order of its schema. */
+function digestContent({ time, data }: MeshEvent): string {
+  const sortKeys = (_key: string, value: unknown) =>
+    isObject(value) ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => compareText(a, b))) : value;
+  return computeDigest([time, JSON.stringify(data, sortKeys)]);
 }

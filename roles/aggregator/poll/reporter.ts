@@ -27,7 +27,7 @@ interface ReporterOptions {
 }
 
 /** An act as it was polled now, and as it was stored before. */
-export interface DuplicateAct {
+interface DuplicateAct {
   readonly polled: MeshEvent;
   readonly stored: MeshEvent;
 }

@@ -1,4 +1,3 @@
-import { isDeepStrictEqual } from 'node:util';
 import type { Feed, FeedThread, ThreadState, ThreadUpdate, Timeline } from '../../ports/feed.ts';
 import type { Webhook } from '../../ports/ingest.ts';
 import type { Logger } from '../../ports/runtime.ts';
@@ -65,7 +64,7 @@ function isUnchanged(first: FeedThread, second: FeedThread, known: ThreadCursor 
   // A new head may show before the time of its push does. Other updates must not hold up a busy thread.
   const isPushed = first.state.pull?.head !== known?.state.pull?.head;
   const toContent = ({ state, labels }: FeedThread) => ({ ...state, labels, ...(!isPushed && { updatedAt: 0 }) });
-  return isDeepStrictEqual(toContent(first), toContent(second));
+  return JSON.stringify(toContent(first)) === JSON.stringify(toContent(second));
 }
 
 /** Returns the thread as the event of its opening shows it, which a webhook or an earlier poll may have brought. */

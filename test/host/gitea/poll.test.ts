@@ -128,7 +128,7 @@ function listSteps(api: string, label: number): [() => Promise<unknown>, ...stri
   ];
 }
 
-test('host / Gitea poll / each act is one event, and means what its webhook means', async (t) => {
+test('host / Gitea poll / each act is one event, and means what its webhook means', { timeout: 600_000 }, async (t) => {
   const api = await createRepository('app');
   await alice.request(`POST ${api}/contents/a.js`, { content: btoa('a\n'), new_branch: 'topic' });
   const label = await alice.request<{ id: number }>(`POST ${api}/labels`, { name: 'bug', color: '#ff0000' });
