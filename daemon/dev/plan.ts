@@ -121,8 +121,9 @@ export function buildNodeConfig(
   return deepMerge(config, shared.overrides ?? {});
 }
 
+/** Leaves out Gitea, whose webhooks are of no use without a token. */
 function applyToSources(settings: object): Readonly<Record<string, unknown>> {
-  return Object.fromEntries(SOURCES.map((source) => [source, settings]));
+  return Object.fromEntries(SOURCES.filter((source) => source !== 'gitea').map((source) => [source, settings]));
 }
 
 type Tree = Readonly<Record<string, unknown>>;
