@@ -19,6 +19,7 @@ export function findSettingsConcerns(settings: Settings, offered: readonly strin
     ...checkUnexpandedPaths(settings),
     ...checkTools(settings),
     ...checkForgeHosts(settings),
+    ...checkGiteaWebhooks(settings),
   ];
 }
 
@@ -58,6 +59,16 @@ function checkForgeHosts({ gitea, github, ingest, approvals, runs, routes, model
     return [warning(`${key}: ${name} names nothing at ${host}`, `Write ${host}/${withoutHost(pattern)}.`)];
   };
   return Object.entries(names).flatMap(([key, list]) => list.flatMap((name) => findProblem(key, name)));
+}
+
+function checkGiteaWebhooks({ node, gitea, ingest }: Settings): Concern[] {
+  if (!node.roles.includes('aggregator') || ingest.gitea.secrets.length === 0 || gitea.token !== undefined) return [];
+  return [
+    warning(
+      'every author at Gitea counts as a stranger: this aggregator cannot ask who may write',
+      'Set gitea.url and gitea.token on this node.',
+    ),
+  ];
 }
 
 function checkUnexpandedPaths(settings: Settings): Concern[] {

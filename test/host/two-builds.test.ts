@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { after, before, describe, it } from 'node:test';
+import { parse } from 'yaml';
 import { DevMesh } from '../../daemon/dev/mesh.ts';
 import type { DevNode } from '../../daemon/dev/plan.ts';
 import type { ExplainView } from '../../protocols/api/operator.ts';
@@ -11,7 +12,7 @@ import { buildEventId } from '../../protocols/ids.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';
 import { daemonOfRelease } from '../../scripts/surface/daemon-of-release.ts';
 import { RELEASES } from '../../scripts/surface/releases.ts';
-import { exampleWebhooks, postWebhook, type Webhook } from '../support/github.ts';
+import { exampleWebhooks, postWebhook, signatureOf, type Webhook } from '../support/github.ts';
 import { waitFor } from '../support/wait-for.ts';
 
 const LAUNCHER = { command: process.execPath, args: [resolve(import.meta.dirname, '../surface/either-build.js')] };
@@ -81,6 +82,7 @@ for (const { release, aggregator, orchestrator } of MESHES) {
             effects: { offline: undefined },
           },
         });
+        if (aggregator === 'new') await serveGitea(mesh.node('aggregator').configFile);
         for (const { name } of mesh.nodes) start(name);
         await mesh.waitUntilReady();
       },
@@ -104,6 +106,22 @@ for (const { release, aggregator, orchestrator } of MESHES) {
         assert.partialDeepStrictEqual(body, LARGE.payload, name);
       }
     });
+
+    if (aggregator === 'new') {
+      it('host / two builds / old nodes read an event of Gitea', async () => {
+        const repository = { id: 1, full_name: 'acme/app', html_url: 'https://git.example.com/acme/app' };
+        const body = JSON.stringify({ action: 'opened', issue: { number: 1, user: { login: 'ann' } }, repository });
+        const headers = {
+          'content-type': 'application/json',
+          'x-gitea-event': 'issues',
+          'x-gitea-delivery': '1',
+          'x-gitea-signature': signatureOf(mesh.secret, body),
+        };
+        await fetch(`${mesh.url('aggregator')}/webhook/gitea`, { method: 'POST', headers, body });
+        const [story] = await tellAll(['gitea:1']);
+        assert.equal(story?.subject, 'git.example.com/acme/app#1');
+      });
+    }
 
     it('host / two builds / old nodes continue where they were after a restart with the new build', async () => {
       const old = [...builds].filter(([, build]) => build === 'old').map(([name]) => name);
@@ -163,6 +181,13 @@ for (const { release, aggregator, orchestrator } of MESHES) {
       return waitFor(`all to be settled for ${name}`, ask, SETTLE_MS);
     }
   });
+}
+
+/** For one node, because the releases refuse the key. */
+async function serveGitea(configFile: string): Promise<void> {
+  const config = parse(await readFile(configFile, 'utf8'));
+  config.ingest.gitea = { secrets: config.ingest.github.secrets };
+  await writeFile(configFile, JSON.stringify(config));
 }
 
 /** Removes what only the queried node knows, and what a release does not read. */

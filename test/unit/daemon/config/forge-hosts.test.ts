@@ -15,3 +15,14 @@ test('config / forge hosts / with Gitea alone, a grant without its host is named
   assert.deepEqual(await listFixes({}), ['Write git.example/eli.', 'Write git.example/acme/*.']);
   assert.deepEqual(await listFixes({ GITHUB_TOKEN: 'a-token' }), []);
 });
+
+test('config / forge hosts / webhooks of Gitea without its token are named', async () => {
+  const { settings } = await configOf({
+    yaml: 'ingest: { gitea: { secrets: [{ env: HOOK }] } }',
+    env: { HOOK: 'secret' },
+  });
+  assert.deepEqual(
+    findSettingsConcerns(settings).map(({ fix }) => fix),
+    ['Set gitea.url and gitea.token on this node.'],
+  );
+});
