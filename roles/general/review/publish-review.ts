@@ -135,7 +135,7 @@ export async function publishReview(
     hasComplete: newest.some(isFullyRead),
     omitted: newest.reduce((sum, { answer }) => sum + (answer.omitted ?? 0), 0),
     titles: new Map([...SHIPPED_TITLES, ...reviews.map(({ general, note }) => [general, note.title] as const)]),
-    repositoryUrl: pull.url.replace(/\/pull\/\d+$/, ''),
+    repositoryUrl: pull.url.replace(/\/pulls?\/\d+$/, ''),
     redact,
   };
   const perform = (effect: Pick<Effect, 'name' | 'kind' | 'target' | 'body' | 'key' | 'isStanding' | 'says'>) => {
