@@ -6,7 +6,7 @@ import { join, resolve } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { parse } from 'yaml';
 import { DevMesh } from '../../daemon/dev/mesh.ts';
-import type { DevNode } from '../../daemon/dev/plan.ts';
+import { type DevNode, nodeFilePaths } from '../../daemon/dev/plan.ts';
 import type { ExplainView } from '../../protocols/api/operator.ts';
 import { buildEventId } from '../../protocols/ids.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';
@@ -82,7 +82,7 @@ for (const { release, aggregator, orchestrator } of MESHES) {
             effects: { offline: undefined },
           },
         });
-        if (aggregator === 'new') await serveGitea(mesh.node('aggregator').configFile);
+        if (aggregator === 'new') await serveGitea(nodeFilePaths(mesh.node('aggregator').dir).config);
         for (const { name } of mesh.nodes) start(name);
         await mesh.waitUntilReady();
       },
