@@ -4,8 +4,8 @@ import type { GitAuth, Platforms } from '../../roles/ports/platform.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { Config } from '../config/config.ts';
 import { createGitHubPlatform } from '../github/platform.ts';
+import { GitClones } from '../workspace/diffs/git-clones.ts';
 import { GitDiffs } from '../workspace/diffs/git-diffs.ts';
-import { GitClones } from '../workspace/git-clones.ts';
 import { joinPlatforms } from './join-platforms.ts';
 import { listSweptHooks } from './swept-hooks.ts';
 

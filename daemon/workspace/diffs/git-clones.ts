@@ -1,0 +1,53 @@
+import type { Clones } from '../../../roles/ports/clones.ts';
+import type { Runtime } from '../../../roles/ports/runtime.ts';
+import type { GitCredentialProvider } from '../git-workspaces.ts';
+import { toCloneUrl } from '../refs.ts';
+import { type ScratchClone, withScratchClone } from './scratch-clone.ts';
+
+export interface GitClonesOptions {
+  /** Folder of the clone, readable only by this user. What an earlier process left there is deleted. */
+  readonly dir: string;
+  /** Git server of the forge, e.g. `https://github.com`. */
+  readonly baseUrl: string;
+  readonly bounds?: Partial<CloneBounds>;
+}
+
+export interface GitClonesParts {
+  readonly credentials: GitCredentialProvider;
+  readonly clock: Pick<Runtime, 'after'>;
+}
+
+export interface CloneBounds {
+  /** Size of what one clone fetches. */
+  readonly diskBytes: number;
+  /** Lifetime of one clone. */
+  readonly timeMs: number;
+}
+
+const DEFAULT_BOUNDS: CloneBounds = { diskBytes: 256 * 2 ** 20, timeMs: 120_000 };
+
+/** Makes one scratch clone at a time. */
+export class GitClones implements Clones {
+  readonly #options: GitClonesOptions;
+  readonly #parts: GitClonesParts;
+  #queue: Promise<unknown> = Promise.resolve();
+
+  constructor(options: GitClonesOptions, parts: GitClonesParts) {
+    this.#options = options;
+    this.#parts = parts;
+  }
+
+  async withClone<T>(repository: string, signal: AbortSignal, work: (clone: ScratchClone) => Promise<T>): Promise<T> {
+    const { dir, baseUrl, bounds } = this.#options;
+    const { diskBytes, timeMs } = { ...DEFAULT_BOUNDS, ...bounds };
+    const url = toCloneUrl(baseUrl, repository);
+    const done = this.#queue.then(async () => {
+      signal.throwIfAborted();
+      const login = await this.#parts.credentials(repository, signal);
+      const options = { dir, repository, url, credential: login && { ...login, url }, diskBytes, timeMs };
+      return withScratchClone(options, this.#parts.clock, signal, work);
+    });
+    this.#queue = Promise.allSettled([done]).then(() => undefined);
+    return done;
+  }
+}
