@@ -6,6 +6,7 @@ import { matchesApprovalCode } from '../policy/approval-code.ts';
 import type { ApproverOptions } from '../policy/approvers.ts';
 import { type CommentCommand, parseCommands } from '../policy/commands.ts';
 import { computeEventTextHash, decideDevelopment } from '../policy/development.ts';
+import { isPolled } from '../policy/forges/forges.ts';
 import { computePlanHash, parseSplit } from '../policy/issue-plan.ts';
 import { isForDeveloper } from '../policy/pull-feedback.ts';
 import { isRepairEvent } from '../policy/repair.ts';
@@ -270,10 +271,14 @@ export class PeopleCommands {
 
   /**
    * A command without a hash may mean an older text, because the author could have edited it at the same moment. So it
-   * counts only from the author of the issue, or for a text that was announced as ready.
+   * counts only from the author of the issue, or for a text that was announced as ready before it was written.
    */
   #hasSeen(event: MeshEvent, textHash: string): boolean {
-    return event.data.issue?.author === event.actor || !this.#isEarly(event, textHash);
+    if (event.data.issue?.author === event.actor) return true;
+    if (this.#isEarly(event, textHash)) return false;
+    // A poll may find the comment after webhooks have brought a later edit, and that edit was announced.
+    const announced = getRow(this.#parts.tables, 'agent_rows', tableKey('conversations', event.subject));
+    return !isPolled(event) || (announced !== undefined && announced.at <= Date.parse(event.time));
   }
 
   /** True for an issue if exactly this text has not been announced as ready yet. */

@@ -2,7 +2,7 @@ import type { MeshEvent } from '../../../protocols/event.ts';
 import { compareText, computeDigest, type EventId } from '../../../protocols/ids.ts';
 import { isObject } from '../../../protocols/json.ts';
 import type { Source } from '../../../protocols/names.ts';
-import { isFromForge } from '../../policy/forges/forges.ts';
+import { isFromForge, isPolled, POLLED_ID_MARK } from '../../policy/forges/forges.ts';
 import type { IngestOutcome, PollOrigin } from '../../ports/ingest.ts';
 import type { Journal } from '../../ports/journal.ts';
 import type { Tables } from '../../ports/tables.ts';
@@ -19,7 +19,6 @@ const MAX_COMPARED = 100;
 /** Retention frees the ordinals of old repeats, so a free ordinal need not be the last. */
 const MAX_ORDINAL_GAP = 16;
 const MAX_PAIRS = 10_000;
-const POLLED_ID_MARK = ':poll-';
 
 export interface ActMatcherParts {
   readonly journal: Pick<Journal, 'read'>;
@@ -122,7 +121,7 @@ export class ActMatcher {
     const twin = stored.find((act) => act.event.time === event.time && digestContent(act.event) === webhook);
     if (twin !== undefined) return twin;
     const match = stored.find(({ event: { id, time } }) => {
-      const isUnpaired = id.includes(POLLED_ID_MARK) && (this.#pairs.get(id) ?? webhook) === webhook;
+      const isUnpaired = isPolled({ id }) && (this.#pairs.get(id) ?? webhook) === webhook;
       const laterMs = Date.parse(time) - Date.parse(event.time);
       return isUnpaired && (nature === 'state' ? laterMs >= -STATE_LEAD_MS : Math.abs(laterMs) <= TOLERANCE_MS);
     });

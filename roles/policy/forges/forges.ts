@@ -8,12 +8,20 @@ export const FORGES: readonly ForgeTable[] = [GITHUB, GITEA];
 /** The forge that made-up events imitate, such as the cases of an evaluation. */
 export const DEFAULT_FORGE: ForgeTable = GITHUB;
 
+/** Follows the source in the id of a polled event. */
+export const POLLED_ID_MARK = ':poll-';
+
 /** An event, or its row in a table. */
 type TypedEvent = Pick<MeshEvent, 'type'>;
 
 /** Whether a forge itself delivered the event, and so vouches for its actor. Anybody who posts one can choose its type. */
 export function isFromForge({ id }: Pick<MeshEvent, 'id'>): boolean {
   return FORGES.some(({ source }) => id.startsWith(`${source}:`));
+}
+
+/** Whether a poll found the event. It then shows its subject as that was at the poll, not at `time`. */
+export function isPolled({ id }: Pick<MeshEvent, 'id'>): boolean {
+  return id.includes(POLLED_ID_MARK);
 }
 
 /** Whether the pull request itself changed, in any way. Reviews, comments and checks only mention it. */

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MeshEvent } from '../../../../protocols/event.ts';
 import type { MeshRecord } from '../../../../protocols/records/record.ts';
+import { derivePolledId } from '../../../../roles/aggregator/poll/act-matcher.ts';
 import { PeopleCommands, type PeopleOptions } from '../../../../roles/orchestrator/people.ts';
 import { computeEventTextHash } from '../../../../roles/policy/development.ts';
 import { approvalAskedRecord, conversationRecord } from '../../../fakes/agent-records.ts';
@@ -78,6 +79,18 @@ test('orchestrator / people / ok without a hash counts on one’s own issue, or 
 });
 
 const CODE = 'c0de'.repeat(16);
+
+test('orchestrator / people / a polled ok without a code does not approve a text that was announced after it', async () => {
+  const ready = { conversationId: ISSUE.subject, status: 'ready_for_dev', textHash: HASH, code: CODE } as const;
+  const { people: all } = await people({}, [conversationRecord(1, ready)]);
+  const approves = async (body: string, writtenAt: number) => {
+    const polled = { id: derivePolledId('github', 'acme/app', 'comment 1'), time: new Date(writtenAt).toISOString() };
+    return (await all.buildRecords(comment(body, polled), AT + 30_000)).length === 1;
+  };
+  assert.equal(await approves('/mindmesh ok', AT - 5_000), false);
+  assert.equal(await approves('/mindmesh ok', AT + 5_000), true);
+  assert.equal(await approves(`/mindmesh ok ${CODE.slice(0, 12)}`, AT - 5_000), true, 'a code needs no clock');
+});
 
 test('orchestrator / people / an announced code approves the issue, a short hash does not', async () => {
   const ready = { conversationId: ISSUE.subject, status: 'ready_for_dev', textHash: HASH } as const;
