@@ -31,6 +31,8 @@ const WAIT_MS = 60_000;
 const PAUSE_MS = 150;
 /** Events that must be acknowledged before the first upgrade and after each one. */
 const EVENTS = 5;
+/** Without a bound, a busy machine falls behind the sender, and each step waits for a longer queue than the last. */
+const MAX_BACKLOG = 20;
 
 type MeshSettings = (self: PlannedNode, all: readonly PlannedNode[]) => Readonly<Record<string, unknown>>;
 
@@ -102,6 +104,7 @@ function upgradeFrom(release: Release): void {
           secret: mesh.secret,
           webhooks: issuesOf(repository),
           pauseMs: PAUSE_MS,
+          isHeld: ({ length }) => length - countComments(repository) >= MAX_BACKLOG,
         });
         await goesOn(mesh, sender);
         for (const build of goesBack ? [now, old] : [now]) {
@@ -119,6 +122,10 @@ function upgradeFrom(release: Release): void {
       }
       for (const node of mesh.nodes) await assertUndamaged(node);
     });
+  }
+
+  function countComments(repository: string): number {
+    return outside.comments().filter((comment) => comment.repository === repository).length;
   }
 
   /** Prepares one node per role, with a configuration that both builds accept. */

@@ -19,10 +19,12 @@ export interface SenderOptions {
   readonly webhooks: readonly Webhook[];
   /** Milliseconds between two posts. Default: 25. */
   readonly pauseMs?: number;
+  /** Holds the next post back while it returns true. */
+  isHeld?(acknowledged: readonly string[]): boolean;
 }
 
 /** Posts one webhook after another in a loop until stopped. Like GitHub, does not repeat failed ones. */
-export function startSender({ url, secret, webhooks, pauseMs = INTERVAL_MS }: SenderOptions): Sender {
+export function startSender({ url, secret, webhooks, pauseMs = INTERVAL_MS, isHeld }: SenderOptions): Sender {
   const acknowledged: string[] = [];
   let failed = 0;
   let running = true;
@@ -35,8 +37,9 @@ export function startSender({ url, secret, webhooks, pauseMs = INTERVAL_MS }: Se
     else failed += 1;
   };
   const loop = (async () => {
-    for (let i = 0; running; i++) {
-      const webhook = webhooks[i % webhooks.length];
+    let sent = 0;
+    while (running) {
+      const webhook = isHeld?.(acknowledged) ? undefined : webhooks[sent++ % webhooks.length];
       if (webhook !== undefined) await send(webhook);
       await delay(pauseMs);
     }
