@@ -5,6 +5,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { release } from 'node:os';
 import { cached, keepNewest } from './cached.ts';
+import { GREEN_FILES_VARIABLE } from './green-files.ts';
 
 /** What only people, other tests and GitHub read; every other file counts. */
 const UNREAD = ['docs/', 'README.md', 'CONTRIBUTING.md', 'bench/', '.github/'];
@@ -23,10 +24,14 @@ if (script === undefined) {
 async function runUnlessGreen(script: string, args: readonly string[]): Promise<number> {
   const name = [script, ...args].join(' ');
   const kind = `green-${name.replaceAll(/\W+/g, '-')}`;
+  const inputs = inputsOf(script);
+  const shared = inputs.filter((file) => !file.endsWith('.test.ts'));
+  const greenFiles = await cached(`files-${kind}`, [process.version, release(), hashOf(shared)], () => undefined);
+  const env = { ...process.env, [GREEN_FILES_VARIABLE]: greenFiles };
   let code: number | undefined;
   try {
-    await cached(kind, [process.version, release(), hashOf(inputsOf(script))], () => {
-      const { status } = spawnSync('npm', ['run', script, '--', ...args], { stdio: 'inherit' });
+    await cached(kind, [process.version, release(), hashOf(inputs)], () => {
+      const { status } = spawnSync('npm', ['run', script, '--', ...args], { stdio: 'inherit', env });
       code = status ?? 1;
       // A folder that is not filled is not kept, so a failed suite runs again.
       if (code !== 0) throw new Error(`${name} failed`);
@@ -35,7 +40,7 @@ async function runUnlessGreen(script: string, args: readonly string[]): Promise<
     if (code === undefined) throw error;
     return code;
   }
-  keepNewest(kind, KEPT);
+  for (const each of [kind, `files-${kind}`]) keepNewest(each, KEPT);
   if (code === undefined) {
     process.stdout.write(`unless-green: left out ${name}, which passed here with exactly these inputs\n`);
   }
