@@ -42,6 +42,7 @@ import { createRuntime } from '../runtime.ts';
 import { Ballast } from '../store/ballast.ts';
 import { createDiskGauge } from '../store/disk-gauge.ts';
 import { openStore, type Store } from '../store/level.ts';
+import { ignoreDataDir } from './ignore-data-dir.ts';
 import { createIntroductionStep } from './introduction.ts';
 import type { LifecycleStep } from './lifecycle.ts';
 import { composeMembership, createLoggedCredentials, type OrgMembership } from './membership.ts';
@@ -109,6 +110,9 @@ export async function composeCore(config: Config, version: string, commit?: stri
   const orgPolicy = await FilePolicy.open(policyOptions, { runtime, redact });
   const { identity, privateKey } = await loadIdentity(config.node.keyFile);
   secrets.add(await readFile(config.node.keyFile, 'utf8'));
+  await ignoreDataDir(config.node.dataDir).catch((error: unknown) =>
+    log.warn({ problem: errorMessage(error) }, 'git may not ignore node.dataDir'),
+  );
   const platform = await composePlatform(config, { runtime, version, learnSecret: secrets.learn });
   const configured = await buildCard(config, identity, platform, version, commit);
   const { ballast, dir } = await prepareDiskSpace(config, runtime);

@@ -44,7 +44,7 @@ async function reachFirstReview(t: TestContext, options: string): Promise<void> 
     [['src/login.ts', 2]],
   );
   assert.deepEqual(github.refused, []);
-  assert.doesNotMatch(git('status', '--porcelain'), /secrets/);
+  assert.doesNotMatch(git('status', '--porcelain'), /secrets|\.mindmesh\//);
   assert.ok(!init.printed().includes(env.OPENAI_API_KEY));
 
   const again = mindmesh('init --timeout 1m', bare);

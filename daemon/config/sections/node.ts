@@ -4,6 +4,8 @@ import { listOf } from '../../../protocols/settings/type-hints.ts';
 import type { Section } from '../section.ts';
 import { asList, asPath, asText, duration, size, slug } from '../values.ts';
 
+export const DEFAULT_DATA_DIR = '.mindmesh';
+
 const schema = z
   .strictObject({
     name: z
@@ -26,7 +28,7 @@ const schema = z
     dataDir: z
       .string()
       .min(1)
-      .default('.mindmesh')
+      .default(DEFAULT_DATA_DIR)
       .describe('Folder for the state of the node, created if missing. Relative to the configuration file.'),
     keyFile: z
       .string()
