@@ -1,4 +1,5 @@
 import type { NodeCard } from '../../protocols/presence.ts';
+import { withoutHost } from '../../protocols/repository-name.ts';
 import { digestHookName } from '../../roles/aggregator/github/sweeper.ts';
 import type { Platforms } from '../../roles/ports/platform.ts';
 import type { Tables } from '../../roles/ports/tables.ts';
@@ -8,6 +9,10 @@ import type { SweepTarget } from '../config/sections/sweep.ts';
 
 export function servesGitHub({ node, ingest }: Config): boolean {
   return node.roles.includes('aggregator') && ingest.github.secrets.length > 0;
+}
+
+export function pollsGitHub({ node, ingest }: Config): boolean {
+  return node.roles.includes('aggregator') && ingest.poll.repositories.some((name) => name === withoutHost(name));
 }
 
 function isSweptByDefault(config: Config): boolean {

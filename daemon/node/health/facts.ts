@@ -11,7 +11,7 @@ import type { Core } from '../core.ts';
 import { findPriceConcerns } from '../model-concerns.ts';
 import { collectRevocationFacts, findOwnCredentialGap, findPartnerCredentialGap } from '../org-nodes.ts';
 import { findOwnRevocation } from '../retirement.ts';
-import { servesGitHub } from '../swept-hooks.ts';
+import { pollsGitHub, servesGitHub } from '../swept-hooks.ts';
 import { listExpiringKeys } from './expiries.ts';
 import type { HealthParts } from './parts.ts';
 
@@ -51,7 +51,7 @@ export async function collectNodeFacts(parts: HealthParts): Promise<ConcernFacts
     refusedKeys: keys.refused(),
     expiringKeys: listExpiringKeys(parts),
     refusedHooks: webhooks?.refused(),
-    servesGitHub: servesGitHub(config),
+    servesGitHub: servesGitHub(config) || pollsGitHub(config),
     lacksSweep: servesGitHub(config) && card.sweeps === undefined && config.ingest.github.sweep.hooks === undefined,
     effects: core.platform.client && listEnabledWrites(config.effects),
     forwards: config.ingest.forwardTo !== undefined,
