@@ -59,7 +59,9 @@ describe('a repository of one name at Gitea and at GitHub', () => {
     return { remarks: remarks.flat().map(({ body }) => body), summaries: summaries.map(({ body }) => body) };
   }
 
-  it('host / side by side / each pull request is reviewed by the node that has its forge, and waits for it', async (t) => {
+  it('host / side by side / each pull request is reviewed by the node that has its forge, and waits for it', {
+    timeout: 400_000,
+  }, async (t) => {
     const rig = await startRig(t, (asked) =>
       finding({ ...DEFECT, title: asked.text.includes('only-at-gitea') ? 'Seen at Gitea' : 'Seen at GitHub' })(asked),
     );

@@ -12,7 +12,7 @@ export const REVIEW_COMMANDS: CommandTable = [
     options: [
       { name: 'base', type: 'text', value: 'REF', help: 'review the commits that this branch or commit lacks' },
       { name: 'head', type: 'text', value: 'REF', help: 'last commit to review with --base', fallback: 'HEAD' },
-      { name: 'post', type: 'switch', help: 'publish the review at the pull request; needs GITHUB_TOKEN' },
+      { name: 'post', type: 'switch', help: 'publish the review at the pull request; needs a token' },
       {
         name: 'fail-on',
         type: 'text',

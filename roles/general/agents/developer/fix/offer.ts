@@ -33,7 +33,7 @@ export async function offerSuggestions(state: Answered, forge: Forge, step: Step
   const count = (n: number, what: string) => `${n} ${what}${n === 1 ? '' : 's'}`;
   const sentences = [
     `Nothing was pushed, run or tested, because ${state.obstacle}.`,
-    isWritten && `A review offers ${count(valid.length, 'suggestion')} to commit.`,
+    isWritten && `A review offers ${count(valid.length, 'suggestion')}.`,
     asCode.length > 0 && `Below: ${count(asCode.length, 'change')} to check and make by hand.`,
     !isWritten && asCode.length === 0 && 'There is no suggestion.',
     dropped > 0 &&
