@@ -10,8 +10,8 @@ import { toEventLine } from './line.ts';
 
 export type EventsFilter = Omit<EventsQuery, keyof PageQuery> & PageQuery;
 
-/** For a settled event, read only its final records. */
-const FINAL_RECORD_TYPES = ['event', 'settled', 'retried'] as const;
+/** For a settled event, read only its final records, and the results: they may be incomplete. */
+const FINAL_RECORD_TYPES = ['event', 'distribution', 'done', 'settled', 'retried'] as const;
 
 /** Returns the newest first. */
 export function listEvents(filter: EventsFilter, parts: EventHistoryParts): Promise<Page<EventLine>> {

@@ -97,6 +97,13 @@ test('operator / events / what fits is found behind pages of what does not, and 
   assert.deepEqual(numbers((await queries.events({ limit: 200 })).items), upTo(450).reverse().slice(0, 200));
 });
 
+test('operator / events / work that was not done is listed so, also once its event has settled', async () => {
+  const result = { ...doneRecord(1).result, incomplete: { state: 'not-done', cause: 'model' } } as const;
+  const records = [eventRecord(1), distributionRecord(1, [NODE]), doneRecord(1, { result }), settledRecord(1)];
+  const [line] = (await (await asked(records)).queries.events({ limit: 1 })).items;
+  assert.deepEqual([line?.state, line?.incomplete], ['done', 'not-done']);
+});
+
 test('operator / explain / the whole id will do, and the end of one that only one event has', async () => {
   const { queries } = await asked([eventRecord(7), eventRecord(17), eventRecord(18)]);
   const found = async (id: string) => (await queries.explain(id)).eventId;
