@@ -12,7 +12,7 @@ import { buildRunToken, hashRunToken } from '../../roles/policy/run-token.ts';
 import { tableKey } from '../../roles/ports/tables.ts';
 import { rangeRows } from '../../roles/replica/tables/rows.ts';
 import { NO_BUDGETS } from '../fakes/governed.ts';
-import { PLATFORM as GITHUB } from '../fakes/platform.ts';
+import { ADDRESSES } from '../fakes/platform.ts';
 import { runAdmittedRecord, runBegunRecord, runRequestedRecord } from '../fakes/records.ts';
 import { startedNode } from '../fakes/replica-node.ts';
 import { runNamed } from '../fakes/runs.ts';
@@ -54,7 +54,9 @@ export async function startRunGateway({ tokens, providers, models, budgets = {},
   const core = {
     store: { tables },
     replica: journal,
-    platform: { ...GITHUB, client: { git: { issueToken: async (...asked: string[]) => asked.join() } } },
+    platform: {
+      github: { addresses: ADDRESSES, client: { git: { issueToken: async (...asked: string[]) => asked.join() } } },
+    },
   };
   const gitToken = composeGitTokens(core as unknown as Core);
   const governed = new GovernedRunModels({ models }, { accounts, wire: new ProviderWire(providers), tables, meter });
