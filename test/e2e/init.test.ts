@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { type TestContext, test } from 'node:test';
-import { findFreePort } from '../support/gitea/server.ts';
+import { pickPort } from '../../daemon/dev/ports.ts';
 import { startEnterprise, submitManifest, waitForText } from '../support/init-rig.ts';
 import { LOGIN, startRig } from './review-command/rig.ts';
 
@@ -56,7 +56,7 @@ async function reachFirstReview(t: TestContext, options: string): Promise<void> 
 }
 
 test('e2e / init / two commands lead to a posted review, with a webhook', { timeout: 300_000 }, async (t) => {
-  const port = await findFreePort();
+  const port = await pickPort();
   await reachFirstReview(t, `--aggregator-port ${port} --webhook-url http://127.0.0.1:${port}`);
 });
 

@@ -6,8 +6,8 @@ import { promisify } from 'node:util';
 import { stringify } from 'yaml';
 import { OperatorClient } from '../../../daemon/cli/client/client.ts';
 import { type Child, type Launcher, readLogTail, startChild } from '../../../daemon/dev/child.ts';
+import { pickPort } from '../../../daemon/dev/ports.ts';
 import { releasedDaemon } from '../../../scripts/released-daemon.ts';
-import { findFreePort } from '../../support/gitea/server.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { StoryProxy } from './story-proxy.ts';
 
@@ -40,7 +40,7 @@ export class StoryNode {
 
   static async create(giteaUrl: string): Promise<StoryNode> {
     const launcher = await releasedDaemon();
-    return new StoryNode(giteaUrl, await mkdtemp(join(tmpdir(), 'mindmesh-story-')), await findFreePort(), launcher);
+    return new StoryNode(giteaUrl, await mkdtemp(join(tmpdir(), 'mindmesh-story-')), await pickPort(), launcher);
   }
 
   async init({ by, repository, token, modelUrl }: InitOptions): Promise<void> {

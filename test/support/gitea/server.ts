@@ -1,10 +1,10 @@
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { chown, copyFile, link, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { pickPort } from '../../../daemon/dev/ports.ts';
 import { installGitea } from '../../../scripts/gitea/install.ts';
 import { waitFor } from '../wait-for.ts';
 
@@ -35,7 +35,7 @@ export async function startGitea(settings = ''): Promise<GiteaServer> {
   const [installed, program, config] = [await installGitea(), join(dir, 'gitea'), join(dir, 'app.ini')];
   // Another user cannot enter root's cache.
   await link(installed, program).catch(() => copyFile(installed, program));
-  const url = `http://127.0.0.1:${await findFreePort()}`;
+  const url = `http://127.0.0.1:${await pickPort()}`;
   await writeFile(config, renderConfig(url) + settings);
   if (NOBODY) for (const path of [dir, config]) await chown(path, NOBODY.uid, NOBODY.gid);
   const env = { PATH: '/usr/bin:/bin', HOME: dir, USER: NOBODY ? 'nobody' : userInfo().username, GITEA_WORK_DIR: dir };
@@ -78,15 +78,6 @@ function createRequest(url: string, authorization: string): GiteaAccount['reques
     if (!response.ok) throw new Error(`${route}: ${response.status} ${text}`);
     return text !== '' && response.headers.get('content-type')?.includes('json') ? JSON.parse(text) : text;
   };
-}
-
-/** Gitea must know its own address before it starts. */
-export async function findFreePort(): Promise<number> {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const { port } = server.address() as AddressInfo;
-  await once(server.close(), 'close');
-  return port;
 }
 
 function renderConfig(url: string): string {
