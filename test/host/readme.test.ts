@@ -10,8 +10,8 @@ import { type Answered, type Newcomer, newcomer, type Running, startTyped, typed
 import { blocksOf, missingLines, npmScriptsIn } from './readme-text.ts';
 
 const ROOT = resolve(import.meta.dirname, '../..');
-/** Includes the installation of packages. */
-const FIRST_START_MS = 180_000;
+/** Includes the installation of packages and a build, beside other tests. */
+const FIRST_START_MS = 420_000;
 
 const MINDMESH = 'npm run -s mindmesh --';
 const EMIT = `sed s/ec26c3e5/11111111/g templates/samples/pull-request-opened.json | ${MINDMESH} emit --event pull_request -`;
