@@ -172,7 +172,7 @@ describe('/mindmesh fix', () => {
     );
     assert.match(
       answer,
-      /Nothing was pushed, run or tested, because its author may not write.* offers 1 suggestion .* 1 change to check.* Left out: 2 changes/,
+      /Nothing was pushed, run or tested, because its author may not write.* offers 1 suggestion\..* 1 change to check.* Left out: 2 changes/,
     );
     assert.match(answer, /`src\/total\.js:1`[\s\S]*```\nexport const total = 0;\n```/);
     assert.doesNotMatch(answer, /@bob/);
