@@ -38,6 +38,16 @@ const images = async () => {
 const awaitImage = (tag: string) =>
   waitFor(`Pods of ${tag}`, async () => (await images()) === `${REPOSITORY}:${tag}`, 180_000);
 
+/** `helm --wait` may return before an autoscaler has raised a new StatefulSet to its minimum. */
+async function areScaledAndReady() {
+  const list = async (kind: string) => JSON.parse(await kubectl(['get', kind, '-A', '-ojson'])).items;
+  const minimums = new Map<string, number>();
+  for (const { spec } of await list('hpa')) minimums.set(spec.scaleTargetRef.name, spec.minReplicas);
+  for (const { metadata, spec, status } of await list('statefulsets'))
+    assert.equal(status.readyReplicas ?? 0, Math.max(spec.replicas, minimums.get(metadata.name) ?? 0), metadata.name);
+  return true;
+}
+
 before(async () => {
   process.env.PATH += `:${await goPrograms()}`;
   writeChart(join(dir, 'mindmesh-chart-0.2.0.tgz'), '0.2.0', `${REPOSITORY}:0.2.0`);
@@ -141,10 +151,12 @@ describe(`cluster / installs / Helm / a release of ${INSTALLED_RELEASE}`, SUITE,
   test('two upgrades move it to volumes, and lose no event', async () => {
     await whileWebhooksArrive('ops', SECRET, async () => {
       assert.match(await type(manual('volumes.enabled=true')), /The move is not finished/);
-      assert.match(
-        await type('kubectl exec -n ops mindos-orchestrator-0 -- mindmesh peers'),
-        /gitlens-aggregator-\w+-\w+ .*online/,
-      );
+      const seesOldPods = async () =>
+        /gitlens-aggregator-\w+-\w+ .*online/.test(
+          await type('kubectl exec -n ops mindos-orchestrator-0 -- mindmesh peers'),
+        );
+      await waitFor('the old Pods to be online', seesOldPods, 120_000);
+      await waitFor('the StatefulSets to be scaled and ready', areScaledAndReady, 180_000);
       assert.doesNotMatch(await type(manual('volumes.enabled=true')), /not finished/);
       await waitFor(
         'the old Pods to end',
