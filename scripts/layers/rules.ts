@@ -185,6 +185,7 @@ export const LAYER_RULES: LayerRules = {
     minisearch: ['daemon/retrieval/'],
     openai: ['daemon/model/'],
     pino: ['daemon/log.ts'],
+    marked: ['daemon/dashboard/'],
     preact: ['daemon/dashboard/'],
     '@preact/*': ['daemon/dashboard/'],
     'prom-client': ['daemon/metrics.ts'],
