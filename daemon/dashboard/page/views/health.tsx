@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks';
 import type { CheckView } from '../../../../protocols/api/doctor.ts';
+import type { LiveMessage } from '../../../../protocols/api/live.ts';
 import type { StatusView } from '../../../../protocols/api/operator.ts';
 import { formatBuild } from '../../../../protocols/build.ts';
 import { runAction } from '../actions.ts';
@@ -8,18 +9,23 @@ import { Facts } from '../parts/facts.tsx';
 import { Fix } from '../parts/fix.tsx';
 import { count, formatElapsed } from '../parts/format.ts';
 import { Empty, QueryResult } from '../parts/query-result.tsx';
+import { Remedies } from '../parts/remedies.tsx';
 import { State } from '../parts/state.tsx';
 import { Text } from '../parts/text.tsx';
 import { useQuery } from '../use-query.ts';
 
 const REFRESH_MS = 10_000;
 
+function changesDeadLetters(message: LiveMessage): boolean {
+  return message.type === 'changed' && message.lists.includes('deadLetters');
+}
+
 /** Concerns of all nodes of the organisation, each with its fix. */
 export function Health() {
   return (
     <>
       <h1>Health</h1>
-      <QueryResult asked={useQuery('status', undefined, { everyMs: REFRESH_MS })}>
+      <QueryResult asked={useQuery('status', undefined, { everyMs: REFRESH_MS, changes: changesDeadLetters })}>
         {(status) => (
           <>
             {status.concerns.length === 0 ? (
@@ -36,6 +42,7 @@ export function Health() {
                   <p>
                     <Fix>{fix}</Fix>
                   </p>
+                  <Remedies fix={fix} />
                 </section>
               ))
             )}
