@@ -168,6 +168,7 @@ export const LAYER_RULES: LayerRules = {
     '@modelcontextprotocol/*': ['daemon/mcp/'],
     '@multiformats/*': ['daemon/mesh/'],
     '@octokit/*': ['daemon/github/'],
+    '@opentelemetry/*': ['daemon/otlp/'],
     '@peculiar/x509': ['daemon/workspace/'],
     '@slack/web-api': ['daemon/slack/'],
     '@vscode/tree-sitter-wasm': ['daemon/retrieval/'],
