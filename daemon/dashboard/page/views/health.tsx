@@ -5,11 +5,11 @@ import type { StatusView } from '../../../../protocols/api/operator.ts';
 import { formatBuild } from '../../../../protocols/build.ts';
 import { runAction } from '../actions.ts';
 import { ActionButton } from '../parts/action-button.tsx';
+import { ConcernCard } from '../parts/concern-card.tsx';
 import { Facts } from '../parts/facts.tsx';
 import { Fix } from '../parts/fix.tsx';
 import { count, formatElapsed } from '../parts/format.ts';
 import { Empty, QueryResult } from '../parts/query-result.tsx';
-import { Remedies } from '../parts/remedies.tsx';
 import { State } from '../parts/state.tsx';
 import { Text } from '../parts/text.tsx';
 import { useQuery } from '../use-query.ts';
@@ -31,19 +31,8 @@ export function Health() {
             {status.concerns.length === 0 ? (
               <Empty title={status.unreported ? 'No problem is reported.' : 'Nothing is wrong.'} />
             ) : (
-              status.concerns.map(({ level, about, problem, fix, nodes }) => (
-                <section class="card" key={level + about + problem}>
-                  <h2>
-                    <State is={level} /> <Text>{nodes ? `${about} on ${nodes.join(', ')}` : about}</Text>
-                  </h2>
-                  <p>
-                    <Text>{problem}</Text>
-                  </p>
-                  <p>
-                    <Fix>{fix}</Fix>
-                  </p>
-                  <Remedies fix={fix} />
-                </section>
+              status.concerns.map((concern) => (
+                <ConcernCard key={concern.level + concern.about + concern.problem} concern={concern} />
               ))
             )}
             {status.unreported && (
@@ -99,7 +88,7 @@ function Node({ status }: { readonly status: StatusView }) {
         ['Location', `${org}, cluster ${cluster}, region ${region}`],
         ['Events', `${events.total.toLocaleString('en')} received, ${events.open} open`],
         ['Log', `${count(log.records, 'record')} in ${count(log.logs, 'log')}`],
-        ['Model', model],
+        ['Model', roles.includes('general') && model],
         ['Build', `${formatBuild(status)}, up for ${formatElapsed(uptimeMs)}, ${Math.round(rssMb)} MiB`],
         ['Peer id', peer],
       ]}
