@@ -57,6 +57,8 @@ export class CodeQuotes {
   async #read(file: FileRef, line: number): Promise<Quote> {
     const { forge, runtime, redact } = this.#parts;
     if (forge === undefined) return { codeProblem: 'this node has no credentials for the forge' };
+    // A model wrote the path, and it becomes part of a URL.
+    if (file.path.split(/[\\/]/).includes('..')) return { codeProblem: 'the path leaves the repository' };
     const timeout = new AbortController();
     const expired = Promise.withResolvers<never>();
     const cancel = runtime.after(TIMEOUT_MS, () => {

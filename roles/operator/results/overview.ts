@@ -35,10 +35,15 @@ async function loadWorkedEvents(since: number, { summaries }: SearchParts): Prom
   for await (const batch of summaries.scan()) {
     for (const summary of batch) {
       if (summary.line.at < since) return events;
-      if (summary.tasks.length > 0 && !summary.isRoutine) events.push(summary);
+      if (isCounted(summary)) events.push(summary);
     }
   }
   return events;
+}
+
+/** Most events add to no figure. */
+function isCounted({ type, findings, tasks }: EventSummary): boolean {
+  return type === 'alert' || findings.length > 0 || tasks.some(({ isReview, pullRequest }) => isReview || pullRequest);
 }
 
 function computeFigures(events: readonly EventSummary[]): Omit<Figures, 'costNanoUsd'> {
