@@ -1,10 +1,14 @@
+import { join } from 'node:path';
 import type { RoleName } from '../../protocols/names.ts';
 import { Queries } from '../../roles/operator/queries.ts';
 import type { Config } from '../config/config.ts';
 import type { LoadedConfig } from '../config/load.ts';
 import type { Routes } from '../http/app.ts';
-import { type Authenticate, createSocketAuth } from '../http/auth/auth.ts';
+import { type Authenticate, createBearerAuth, createSocketAuth } from '../http/auth/auth.ts';
+import { cookieNameOf } from '../http/auth/cookies.ts';
 import { createTailnetAuth } from '../http/auth/tailnet-auth.ts';
+import { loadToken } from '../http/auth/token.ts';
+import { TokenStore } from '../http/auth/token-store.ts';
 import type { DashboardPort } from '../http/dashboard-port.ts';
 import type { FrontHandler } from '../http/node-server.ts';
 import { aggregatorRoutes } from '../http/routes/aggregator.ts';
@@ -18,7 +22,6 @@ import { orchestratorRoutes } from '../http/routes/orchestrator.ts';
 import { HttpServer } from '../http/server.ts';
 import { isOnOverlay } from '../mesh/overlay/machines.ts';
 import { Tailscaled } from '../mesh/overlay/tailscaled.ts';
-import { composeAccess } from './access.ts';
 import { composeBackup } from './api/backup.ts';
 import { composeMcp } from './api/mcp.ts';
 import { composeOperatorApi } from './api/operator.ts';
@@ -30,6 +33,7 @@ import { registerGauges } from './gauges.ts';
 import { composeHealth } from './health/health.ts';
 import { ServiceKeys } from './health/service-keys.ts';
 import { combineSteps, type LifecycleStep } from './lifecycle.ts';
+import { TOKENS_FILE } from './node-files.ts';
 import type { Roles } from './roles.ts';
 import { composeEditors } from './runs/editors.ts';
 import { SecretWatch } from './secret-watch.ts';
@@ -53,10 +57,14 @@ export async function composeServers(
   const others = roles.partnerServices && { awaitedPartner: roles.partnerServices.awaitedPartner };
   const queries = new Queries({ self: card.peer }, { ...parts, ...orchestrator, ...inspect, ...others });
   registerGauges(core, roles, queries);
-  const access = await composeAccess(config, core);
-  const { token, tokens } = access;
-  const authenticate = withTailnetAuth(config, access.authenticate);
-  const dashboard = new Dashboard(config, core, access);
+  const token = await loadToken(config.http.auth.tokenFile);
+  core.secrets.add(token.reveal());
+  const learn = (secret: string) => core.secrets.add(secret);
+  const tokens = await TokenStore.open(join(config.node.dataDir, TOKENS_FILE), { runtime, learn });
+  const { openLoopbackReads } = config.http.auth;
+  const cookie = cookieNameOf(card.peer);
+  const authenticate = withTailnetAuth(config, createBearerAuth({ token, tokens, cookie, openLoopbackReads }));
+  const dashboard = new Dashboard(config, core, { token, tokens });
   const servers = new Map<RoleName, HttpServer>();
   const ops = createOps(core);
   const editors = editorRoutes(composeEditors(core, roles.runs?.openEditor));
@@ -92,7 +100,7 @@ export async function composeServers(
   if (roles.general) serve('general', [generalRoutes(composeGeneralApi(core, roles.general))]);
   const secrets = new SecretWatch([token, ...listRotatableSecrets(config)], {
     runtime,
-    learn: (secret) => core.secrets.add(secret),
+    learn,
     changed: () => webhooks?.renewSecrets(),
   });
   const http = combineSteps('http', [
@@ -102,7 +110,7 @@ export async function composeServers(
     { start: () => secrets.start(), stop: () => secrets.stop() },
   ]);
   // Requests in flight still need the reader.
-  return [composeHealth(health), ...(webhooks ? [webhooks.reader] : []), ...access.steps, http];
+  return [composeHealth(health), ...(webhooks ? [webhooks.reader] : []), http];
 }
 
 /** Also accepts the configured tailnet users, who need no token. */

@@ -5,13 +5,10 @@ export const isHelpOpen = signal(false);
 
 /** Second key after `g`. */
 export const VIEW_KEYS: Readonly<Record<string, string>> = {
-  o: 'overview',
-  r: 'results',
   e: 'events',
   w: 'work',
   a: 'waiting',
   m: 'mesh',
-  l: 'learning',
   c: 'cost',
   h: 'health',
 };

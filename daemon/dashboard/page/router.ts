@@ -10,7 +10,7 @@ export interface PageRoute {
 }
 
 const BASE = `${ROOT}/ui/`;
-const HOME = 'overview';
+const HOME = 'events';
 
 const currentUrl = signal(location.href);
 

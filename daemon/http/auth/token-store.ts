@@ -1,7 +1,7 @@
 import { createHash, randomBytes } from 'node:crypto';
 import type { NewToken, NewTokenRequest, TokenLine } from '../../../protocols/api/token.ts';
 import { errorMessage, MeshError } from '../../../protocols/errors.ts';
-import { formatUtcDay, timestamp } from '../../../protocols/time.ts';
+import { timestamp } from '../../../protocols/time.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import type { Caller } from './caller.ts';
 import { readTokenFile, type TokenRow, writeTokenFile } from './token-file.ts';
@@ -13,6 +13,7 @@ export interface TokenStoreParts {
 }
 
 const TOKEN_BYTES = 32;
+const DAY_CHARS = 'yyyy-mm-dd'.length;
 
 /**
  * The named bearer tokens of this node. Changes take effect at once; the file only persists them for the next start.
@@ -39,25 +40,14 @@ export class TokenStore {
   /** Returns the name and role of a valid token. */
   find(token: string): Pick<Caller, 'name' | 'role'> | undefined {
     const hash = hashToken(token);
-    const row = this.use(hash);
-    if (row === undefined) return undefined;
+    const row = this.#rows.get(hash);
+    if (row === undefined || this.#isExpired(row)) return undefined;
     if (!this.#seen.has(hash)) {
       this.#seen.add(hash);
       this.#parts.learn(token);
     }
-    return { name: row.name, role: row.role };
-  }
-
-  /** Returns the valid token with this hash, and records its use. */
-  use(hash: string): TokenRow | undefined {
-    const row = this.#rows.get(hash);
-    if (row === undefined || this.#isExpired(row)) return undefined;
     this.#recordUse(row);
-    return row;
-  }
-
-  has(hash: string): boolean {
-    return this.#rows.has(hash);
+    return { name: row.name, role: row.role };
   }
 
   /** Sorted by name. */
@@ -71,7 +61,7 @@ export class TokenStore {
   async create({ name, role, expiresIn }: NewTokenRequest): Promise<NewToken> {
     const others = this.#all().filter((row) => row.name !== name || !this.#isExpired(row));
     if (others.some((row) => row.name === name)) throw new MeshError('token-exists', { name });
-    const token = generateToken();
+    const token = randomBytes(TOKEN_BYTES).toString('base64url');
     const createdAt = timestamp(this.#parts.runtime);
     const expiry = expiresIn === undefined ? {} : { expiresAt: createdAt + expiresIn };
     const row: TokenRow = { name, role, sha256: hashToken(token), createdAt, ...expiry };
@@ -113,7 +103,7 @@ export class TokenStore {
   /** Writes at most once a day per token. A failure loses only the date. */
   #recordUse(row: TokenRow): void {
     const { runtime } = this.#parts;
-    const lastUsed = formatUtcDay(runtime.wall());
+    const lastUsed = new Date(runtime.wall()).toISOString().slice(0, DAY_CHARS);
     if (row.lastUsed === lastUsed) return;
     this.#rows = indexByHash(this.#all().map((each) => (each === row ? { ...each, lastUsed } : each)));
     this.#save().catch((error: unknown) => {
@@ -129,10 +119,6 @@ export class TokenStore {
   }
 }
 
-export function generateToken(): string {
-  return randomBytes(TOKEN_BYTES).toString('base64url');
-}
-
 function indexByHash(rows: readonly TokenRow[]): ReadonlyMap<string, TokenRow> {
   return new Map(rows.map((row) => [row.sha256, row]));
 }
@@ -141,7 +127,7 @@ function indexByHash(rows: readonly TokenRow[]): ReadonlyMap<string, TokenRow> {
  * Plain SHA-256 is enough for 32 random bytes, which cannot be brute-forced. Slow salted hashes are for passwords, and
  * would slow down every request.
  */
-export function hashToken(token: string): string {
+function hashToken(token: string): string {
   return createHash('sha256').update(token).digest('hex');
 }
 

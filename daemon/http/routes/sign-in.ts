@@ -9,19 +9,16 @@ import {
 } from '../../../protocols/api/sign-in.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import type { Routes } from '../app.ts';
-import type { AcceptedTokens } from '../auth/accepted-tokens.ts';
-import { FIRST_TOKEN_CALLER } from '../auth/auth.ts';
-import { BROWSER_TOKEN_TTL_MS } from '../auth/browser-tokens.ts';
 import { assertRole, type Caller, requireCaller } from '../auth/caller.ts';
-import { type CookieNames, formatSetCookie, readCookies } from '../auth/cookies.ts';
+import { formatSetCookie, readCookie } from '../auth/cookies.ts';
 import { isSameOrigin } from '../auth/same-origin.ts';
-import type { SignIns } from '../auth/sign-ins.ts';
+import { BROWSER_TOKEN_TTL_DAYS, type SignIns } from '../auth/sign-ins.ts';
 import { PAGE_PATH } from './page.ts';
 
 export interface SignInApi {
-  readonly cookies: CookieNames;
-  readonly signIns: Pick<SignIns, 'createCode' | 'redeem'>;
-  readonly tokens: Pick<AcceptedTokens, 'signOut'>;
+  /** Name of the cookie. */
+  readonly cookie: string;
+  readonly signIns: SignIns;
   /** Returns the caller that a token belongs to. */
   readonly resolveToken: (token: string) => Caller | undefined;
   /** Address of the dashboard. @throws MeshError `run-elsewhere` if this node has none */
@@ -29,13 +26,7 @@ export interface SignInApi {
 }
 
 /** Routes for browser sign-in. */
-export function signInRoutes({ cookies, signIns, tokens, resolveToken, page }: SignInApi): Routes {
-  const obtainToken = async (body: { token: string } | { code: string }): Promise<string | undefined> => {
-    if ('code' in body) return signIns.redeem('link', body.code);
-    // The first token is not exchanged: it works on a full disk, and replacing its file ends its sign-ins.
-    const caller = resolveToken(body.token);
-    return caller === FIRST_TOKEN_CALLER || caller?.isBrowser ? body.token : signIns.redeem('token', body.token);
-  };
+export function signInRoutes({ cookie, signIns, resolveToken, page }: SignInApi): Routes {
   return (app) => {
     const session = { response: { 200: SessionSchema } };
     app.get(
@@ -43,7 +34,7 @@ export function signInRoutes({ cookies, signIns, tokens, resolveToken, page }: S
       { schema: { summary: 'Who the caller is', ...session }, config: { access: 'viewer' } },
       async (request) => {
         const { name, role } = requireCaller(request);
-        return { name, role, isSignedIn: readCookies(request.raw, cookies).length > 0 };
+        return { name, role, isSignedIn: readCookie(request.raw, cookie) !== undefined };
       },
     );
     const signIn = { summary: 'Sign a browser in, by a token or the code of a link', body: SignInRequestSchema };
@@ -51,15 +42,15 @@ export function signInRoutes({ cookies, signIns, tokens, resolveToken, page }: S
       SIGN_IN_PATHS.session,
       { schema: { ...signIn, ...session, querystring: SessionQuerySchema }, config: { open: true } },
       async ({ body, query, raw }, reply) => {
-        const token = isSameOrigin(raw) ? await obtainToken(body) : undefined;
+        const token = 'token' in body ? body.token : await signIns.redeem(body.code);
         const caller = token === undefined ? undefined : resolveToken(token);
-        if (token === undefined || caller === undefined) {
+        if (token === undefined || caller === undefined || !isSameOrigin(raw)) {
           throw new MeshError('sign-in-refused', { what: 'token' in body ? 'token' : 'link' });
         }
-        const seconds = BROWSER_TOKEN_TTL_MS / 1_000;
+        const seconds = BROWSER_TOKEN_TTL_DAYS * 86_400;
         reply.header(
           'set-cookie',
-          formatSetCookie(cookies[0], token, { seconds, secure: isSecure(raw), path: query.prefix }),
+          formatSetCookie(cookie, token, { seconds, secure: isSecure(raw), path: query.prefix }),
         );
         return { name: caller.name, role: caller.role, isSignedIn: true };
       },
@@ -68,11 +59,11 @@ export function signInRoutes({ cookies, signIns, tokens, resolveToken, page }: S
       SIGN_IN_PATHS.session,
       { schema: { summary: 'Sign a browser out', querystring: SessionQuerySchema }, config: { open: true } },
       async ({ query, raw }, reply) => {
-        for (const { name, value } of isSameOrigin(raw) ? readCookies(raw, cookies) : []) {
-          await tokens.signOut(value);
+        if (isSameOrigin(raw)) {
+          await signIns.signOut(readCookie(raw, cookie) ?? '');
           reply.header(
             'set-cookie',
-            formatSetCookie(name, '', { seconds: 0, secure: isSecure(raw), path: query.prefix }),
+            formatSetCookie(cookie, '', { seconds: 0, secure: isSecure(raw), path: query.prefix }),
           );
         }
         return reply.code(204).send();

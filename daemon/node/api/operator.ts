@@ -29,7 +29,6 @@ import { loadOrgHealth } from '../health/health.ts';
 import type { HealthParts } from '../health/parts.ts';
 import { composeDoctor } from './doctor.ts';
 import { composePeers } from './peers.ts';
-import { composeResultsApi } from './results.ts';
 import { composeRunsApi } from './runs.ts';
 import { composeVerifyParts } from './verifying.ts';
 
@@ -73,7 +72,7 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
         config.routing.unrouted,
       ),
     routeTest: (request) => routing.test(request),
-    ...composeResultsApi(core, queries, config.node.retention),
+    events: (filter) => queries.events(filter),
     onEvent,
     schedule: async (request) => {
       core.store.damage.assertNone();

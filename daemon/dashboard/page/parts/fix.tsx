@@ -18,12 +18,11 @@ export function Fix({ children }: { readonly children: string }) {
 }
 
 function Code({ text }: { readonly text: string }) {
-  const eventId = /^mindmesh explain ([\w-]+:[\w.:@#/-]+)$/.exec(text)?.[1];
-  const view = eventId === undefined ? VIEWS.get(text) : 'events';
+  const view = VIEWS.get(text);
   const code = (
     <code>
       <Text>{text}</Text>
     </code>
   );
-  return view === undefined ? code : <a href={buildHref(view, eventId)}>{code}</a>;
+  return view === undefined ? code : <a href={buildHref(view)}>{code}</a>;
 }

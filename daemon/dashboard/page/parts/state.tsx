@@ -1,18 +1,5 @@
 const TONES: Readonly<Record<string, string>> = {
-  ...assignTone(
-    'good',
-    'done',
-    'fixed',
-    'online',
-    'active',
-    'ok',
-    'Succeeded',
-    'approved',
-    'ready',
-    'completed',
-    'connected',
-    'better',
-  ),
+  ...assignTone('good', 'done', 'online', 'active', 'ok', 'Succeeded', 'approved', 'ready', 'completed'),
   ...assignTone('busy', 'running', 'Running', 'joining', 'busy', 'analyzing', 'in_development'),
   ...assignTone(
     'warn',
@@ -27,20 +14,7 @@ const TONES: Readonly<Record<string, string>> = {
     'open',
     'needs_clarification',
   ),
-  ...assignTone(
-    'bad',
-    'dead',
-    'not done',
-    'failed',
-    'offline',
-    'banned',
-    'error',
-    'Failed',
-    'denied',
-    'not connected',
-    'refused',
-    'worse',
-  ),
+  ...assignTone('bad', 'dead', 'not done', 'failed', 'offline', 'banned', 'error', 'Failed', 'denied'),
 };
 
 function assignTone(tone: string, ...states: readonly string[]): Readonly<Record<string, string>> {

@@ -7,11 +7,9 @@ import { AskedQuestions } from '../parts/asked-questions.tsx';
 import { Effects } from '../parts/effects.tsx';
 import { Fix } from '../parts/fix.tsx';
 import { count, formatElapsed } from '../parts/format.ts';
-import { Markdown } from '../parts/markdown.tsx';
-import { SeverityTag } from '../parts/severity.tsx';
 import { State } from '../parts/state.tsx';
 import { Table } from '../parts/table.tsx';
-import { Text } from '../parts/text.tsx';
+import { Prose, Text } from '../parts/text.tsx';
 import { Ago } from '../parts/time.tsx';
 import { buildHref } from '../router.ts';
 
@@ -113,7 +111,7 @@ function TaskResult({ result }: { readonly result: Result }) {
           {formatUnreadFiles(incomplete) !== '' && <Text>{`Not fully read: ${formatUnreadFiles(incomplete)}.`}</Text>}
         </p>
       )}
-      <Markdown>{answer.summary}</Markdown>
+      <Prose>{answer.summary}</Prose>
       {answer.findings.length > 0 && (
         <ul class="findings">
           {answer.findings.map((finding) => (
@@ -122,7 +120,7 @@ function TaskResult({ result }: { readonly result: Result }) {
         </ul>
       )}
       {answer.recommendations.map((text) => (
-        <Markdown key={text}>{`→ ${text}`}</Markdown>
+        <Prose key={text}>{`→ ${text}`}</Prose>
       ))}
       <p class="quiet">
         Answered by {engineName}
@@ -136,16 +134,15 @@ function TaskResult({ result }: { readonly result: Result }) {
 function FindingLine({ finding: { severity, title, detail, where, line } }: { readonly finding: Finding }) {
   return (
     <li>
-      <SeverityTag is={severity} />{' '}
       <strong>
-        <Text>{title}</Text>
+        {severity}: <Text>{title}</Text>
       </strong>
       {where && (
         <code>
           <Text>{line === undefined ? where : `${where}:${line}`}</Text>
         </code>
       )}
-      <Markdown>{detail}</Markdown>
+      <Prose>{detail}</Prose>
     </li>
   );
 }
