@@ -4,6 +4,7 @@ import { runDashboard } from './dashboard/dashboard.ts';
 import { runDispatch } from './dispatch/dispatch.ts';
 import { runFanOut } from './fan-out/fan-out.ts';
 import { runFilters } from './filters/filters.ts';
+import { runSearch } from './filters/search.ts';
 import { runFootprint } from './footprint.ts';
 import { runIngest } from './ingest/ingest.ts';
 import { reportOf } from './ingest/report.ts';
@@ -71,6 +72,10 @@ export const CASES = {
   filters: {
     about: 'lists filtered by state and subject: how much longer they take with ten times the events',
     run: ({ events, ...options }) => runFilters({ ...options, events: events || 1_000 }),
+  },
+  search: {
+    about: 'searches and the overview on a node with many events',
+    run: ({ events, ...options }) => runSearch({ ...options, events: events || 100_000 }),
   },
   footprint: {
     about: 'start, rejoin after a kill, `mindmesh status` and memory of the released bundle',

@@ -17,6 +17,7 @@ export const PROTOCOLS = {
   lent: '/mindmesh/lent/1',
   code: '/mindmesh/code/1',
   presence: '/mindmesh/presence/1',
+  signIn: '/mindmesh/sign-in/1',
 } as const;
 export type ProtocolId = (typeof PROTOCOLS)[keyof typeof PROTOCOLS];
 

@@ -59,6 +59,8 @@ export const NodeCardSchema = z.object({
   tools: z.array(z.string()).optional(),
   /** The node can read and route the questions of operators and generals. Absent: it runs an older build. */
   knowsAsking: z.literal(true).optional(),
+  /** The node exchanges sign-ins with other orchestrators. Absent: it has other roles, or runs an older build. */
+  sharesSignIns: z.literal(true).optional(),
   /** Models that its generals can ask, as `PROVIDER/MODEL`. Absent: it runs an older build, which knows no variants. */
   models: z.array(z.string()).optional(),
   /** Version of the build. */

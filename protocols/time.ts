@@ -6,3 +6,8 @@ export const DAY_MS = 24 * HOUR_MS;
 export function timestamp(clock: { wall(): number }): number {
   return Math.max(0, Math.round(clock.wall()));
 }
+
+/** Like `2026-11-05`. */
+export function formatUtcDay(wall: number): string {
+  return new Date(wall).toISOString().slice(0, 'yyyy-mm-dd'.length);
+}

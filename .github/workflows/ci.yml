@@ -31,7 +31,7 @@ jobs:
           - { part: simulator, run: 'npm run sim -- --seeds 100 --new 100 && npm run sim -- --teeth && npm run sim -- --orgs 2 --seeds 1000' }
           - { part: torture, run: 'npm run torture && npm run torture -- ingest && npm run torture -- sessions' }
           - part: host
-            run: npm run rig:llama && sudo npm run rig:agents && sudo npm run rig:packages && sudo npm run test:host
+            run: npm run rig:llama && sudo npm run rig:agents && sudo npm run rig:packages && sudo npm run rig:collector && sudo npm run test:host
           - { part: cluster, run: 'sudo npm run rig:editor && sudo npm run test:cluster' }
           - { part: tailnet, run: sudo npm run test:tailnet }
     name: test (${{ matrix.part }})

@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import type { Page } from 'playwright-core';
 import { DevMesh } from '../../daemon/dev/mesh.ts';
 import type { DevNode } from '../../daemon/dev/plan.ts';
-import type { PeerView } from '../../protocols/api/operator.ts';
 import { asObject } from '../../protocols/json.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';
 import { openBrowser } from '../../test/support/browser.ts';
 import { exampleWebhooks, postWebhook } from '../../test/support/github.ts';
+import { showLargeMesh } from '../../test/support/large-mesh.ts';
 import { waitFor } from '../../test/support/wait-for.ts';
 
 export interface DashboardReport {
@@ -55,7 +55,7 @@ export async function runDashboard({ events }: { readonly events: number }): Pro
     await fill(mesh, events);
     const memoryBefore = await memoryOf(mesh);
     const page = await browser.newPage({ viewport: { width: 1_600, height: 900 } });
-    await showNodes(page);
+    await showLargeMesh(page, NODES);
     const url = `http://127.0.0.1:${mesh.node('orchestrator').dashboardPort}/ui`;
     const began = performance.now();
     await page.goto(`${url}/events`);
@@ -72,7 +72,7 @@ export async function runDashboard({ events }: { readonly events: number }): Pro
     const nodes = await longestFrame(page, async () => {
       for (let at = 0; at < 20; at += 1) await page.mouse.wheel(0, 600);
       await page.evaluate('scrollTo(0, 0)');
-      await page.getByRole('button', { name: 'Show all' }).first().click();
+      await page.getByRole('button', { name: 'Show names' }).first().click();
       await page.getByRole('searchbox').pressSequentially('node-7');
     });
     return {
@@ -114,22 +114,6 @@ async function fill(mesh: DevMesh, events: number): Promise<void> {
 /** V8 returns memory that it no longer needs after a while. */
 function rest(): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
-}
-
-/** Answers as a node of a large mesh would. */
-async function showNodes(page: Page): Promise<void> {
-  await page.route('**/v1/peers', async (route) => {
-    const answer = await route.fetch();
-    const [one] = (await answer.json()) as PeerView[];
-    const peers = Array.from({ length: NODES }, (_, at) => ({
-      ...one,
-      peer: `${one?.peer.slice(0, -3)}${at}`,
-      name: `node-${at}`,
-      cluster: `cluster-${at % 20}`,
-      self: at === 0,
-    }));
-    await route.fulfill({ response: answer, json: peers });
-  });
 }
 
 /** Scrolls until all events are loaded, as fast as a person can. */

@@ -1,6 +1,7 @@
 import type { CatchUpReport } from '../catch-up/catch-up.ts';
 import type { DashboardReport } from '../dashboard/dashboard.ts';
 import type { FiltersReport } from '../filters/filters.ts';
+import type { SearchReport } from '../filters/search.ts';
 import type { FootprintReport } from '../footprint.ts';
 import type { Level } from '../ingest/ingest.ts';
 import type { IngestSummary } from '../ingest/report.ts';
@@ -72,7 +73,7 @@ export function filtersSection({ events, filters }: FiltersReport): string {
 export function dashboardSection(report: DashboardReport): string {
   const { events, nodes, firstViewMs, longestFrameMs, memoryMib } = report;
   const { scroll, filter } = longestFrameMs;
-  return `the web page in Chromium, on the machine of the mesh. With ${number(events)} events, the newest are there after ${firstViewMs} ms. The longest frame takes ${scroll} ms while somebody scrolls through all of them, ${filter} ms while typing a filter, and ${longestFrameMs.nodes} ms in a list of ${nodes} nodes. The orchestrator takes ${memoryMib.open} MiB more for the open page, and ${memoryMib.allRead} MiB once it has handed out all events, without the pages of its files.`;
+  return `the web page in Chromium, on the machine of the mesh. With ${number(events)} events, the newest are there after ${firstViewMs} ms. The longest frame takes ${scroll} ms while somebody scrolls through all of them, ${filter} ms while typing a filter, and ${longestFrameMs.nodes} ms in the picture of ${nodes} nodes. The orchestrator takes ${memoryMib.open} MiB more for the open page, and ${memoryMib.allRead} MiB once it has handed out all events, without the pages of its files.`;
 }
 
 const HEADS = ['node', 'killed → connected again, ms', 'at rest, % of a processor', 'memory at rest, MiB'];
@@ -105,4 +106,13 @@ ${table(
     row('code in all languages, before the commit', allLanguages),
   ],
 )}`;
+}
+
+export function searchSection({ events, coldMs, scanMs, queryMs }: SearchReport): string {
+  const rows = Object.entries({ ...queryMs, 'the first overview after a start': coldMs }).map(([query, ms]) => {
+    return [query, number(ms), number(ms / scanMs)];
+  });
+  return `${number(events)} events in LevelDB, each with a few words and one task that is no review; without HTTP. An event arrives before each query. A scan, which reads one row of each event, takes ${number(scanMs)} ms. Longer texts reach the [limit of the cache](dashboard.md#search) with fewer events.
+
+${table(['query', 'ms', '÷ scan'], rows)}`;
 }

@@ -8,6 +8,7 @@ import {
   footprintSection,
   ingestSection,
   retrievalSection,
+  searchSection,
   soakSection,
 } from './render-nodes.ts';
 import { reviewsSection } from './render-reviews.ts';
@@ -41,6 +42,7 @@ export function renderResults(kept: Kept): string {
     section('retrieval', 'Retrieval', kept.retrieval, retrievalSection),
     section('dashboard', 'Dashboard', kept.dashboard, dashboardSection),
     section('filters', 'Filters', kept.filters, filtersSection),
+    section('search', 'Search and overview', kept.search, searchSection),
     section('footprint', 'Footprint', kept.footprint, footprintSection),
   ]
     .filter((text) => text !== undefined)

@@ -1,5 +1,7 @@
 import { McpServer } from '@modelcontextprotocol/server';
 import * as z from 'zod';
+import { explainEventOrSubject } from '../../protocols/api/explain-any.ts';
+import { SearchQuerySchema } from '../../protocols/api/operator.ts';
 import { type Page, type PageQuery, pageFields } from '../../protocols/api/page.ts';
 import { asMeshError } from '../../protocols/errors.ts';
 import { KindSchema } from '../../protocols/event.ts';
@@ -9,16 +11,24 @@ import { type AskBackend, AskShape, askAndWait } from './ask-tool.ts';
 export interface McpBackend extends AskBackend {
   peers(query: Record<never, never>): Promise<unknown>;
   routes(): Promise<unknown>;
+  subject(query: { readonly subject: string }): Promise<unknown>;
   events(query: PageQuery & z.output<typeof EventsShape>): Promise<Page<unknown>>;
   runs(query: PageQuery & { readonly all: boolean }): Promise<Page<unknown>>;
   approvals(query: PageQuery): Promise<Page<unknown>>;
   schedule(task: z.output<typeof TaskShape>): Promise<unknown>;
 }
 
+const TimeShape = z.union([z.iso.date(), z.iso.datetime({ offset: true })]).transform(Date.parse);
+
 const EventsShape = z.object({
   kind: KindSchema.optional(),
   repository: z.string().optional().describe('owner/name'),
   state: z.string().optional().describe('For example running, done, dead.'),
+  subject: z.string().optional().describe('For example owner/name#7.'),
+  ...SearchQuerySchema.pick({ search: true, person: true, severity: true }).shape,
+  since: TimeShape.optional(),
+  until: TimeShape.optional(),
+  all: z.boolean().optional().describe('In a search: also echoes and housekeeping.'),
 });
 
 const TaskShape = z.object({
@@ -50,7 +60,7 @@ export function createMcpServer(backend: McpBackend, version: string): McpServer
   server.registerTool(
     'events',
     {
-      description: 'What came in, newest first, with its state.',
+      description: 'Lists or searches what came in, newest first, with its state.',
       inputSchema: EventsShape.extend(pageShape),
       annotations: readOnly,
     },
@@ -59,11 +69,19 @@ export function createMcpServer(backend: McpBackend, version: string): McpServer
   server.registerTool(
     'explain',
     {
-      description: 'Where an event went, why, and what came of it.',
-      inputSchema: z.object({ id: z.string().describe('Id of an event, or its end.') }),
+      description:
+        'Where an event went, why, and what came of it. For a pull request, issue or alert: its findings, timeline and cost.',
+      inputSchema: z.object({ id: z.string().describe('Id of an event, or its end; or a subject like owner/name#7.') }),
       annotations: readOnly,
     },
-    ({ id }) => toToolResult(backend.explain(id)),
+    ({ id }) =>
+      toToolResult(
+        explainEventOrSubject(
+          id,
+          () => backend.explain(id),
+          (subject) => backend.subject({ subject }),
+        ),
+      ),
   );
   server.registerTool(
     'runs',

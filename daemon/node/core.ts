@@ -370,6 +370,7 @@ async function buildCard(
     ...(writes.includes('comment') && { answersQuestions: true as const }),
     ...describeChannels(config),
     ...(tools.length > 0 && { tools }),
+    ...(node.roles.includes('orchestrator') && { sharesSignIns: true as const }),
     knowsAsking: true,
     knowsCodes: true,
     opensTexts: true,

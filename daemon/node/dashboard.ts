@@ -3,16 +3,13 @@ import { MeshError } from '../../protocols/errors.ts';
 import type { Config } from '../config/config.ts';
 import { findPageFolder } from '../dashboard/folder.ts';
 import type { Routes } from '../http/app.ts';
-import type { TokenOptions } from '../http/auth/auth.ts';
 import { createTokenResolver } from '../http/auth/auth.ts';
-import { cookieNameOf } from '../http/auth/cookies.ts';
-import { SignIns } from '../http/auth/sign-ins.ts';
-import type { TokenStore } from '../http/auth/token-store.ts';
 import { type Certificate, readCertificate } from '../http/certificate.ts';
 import { DashboardPort } from '../http/dashboard-port.ts';
 import { pageRoutes } from '../http/routes/page.ts';
 import { signInRoutes } from '../http/routes/sign-in.ts';
 import type { HttpServer } from '../http/server.ts';
+import type { Access } from './access.ts';
 import type { Core } from './core.ts';
 import { CERTIFICATE_FILE } from './node-files.ts';
 
@@ -26,12 +23,13 @@ export class Dashboard {
   #port: DashboardPort | undefined;
   #upstream: HttpServer | undefined;
 
-  constructor(config: Config, core: Core, { token, tokens }: TokenOptions & { readonly tokens: TokenStore }) {
+  constructor(config: Config, core: Core, { token, tokens, signIns, cookies }: Access) {
     this.#config = config;
     this.#core = core;
     this.signIn = signInRoutes({
-      cookie: cookieNameOf(core.card.peer),
-      signIns: new SignIns(tokens, core.runtime),
+      cookies,
+      signIns,
+      tokens,
       resolveToken: createTokenResolver({ token, tokens }),
       page: () => this.#url(),
     });

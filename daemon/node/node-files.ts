@@ -15,6 +15,8 @@ import { RECORD_FILE } from '../credentials/record.ts';
 
 /** Hashes of the named tokens, inside the data directory. */
 export const TOKENS_FILE = 'tokens.json';
+/** Hashes of the org's browser tokens, inside the data directory. No backup has it: that would undo revocations. */
+export const SIGN_INS_FILE = 'sign-ins.json';
 /** The self-signed certificate of the dashboard with its key, inside the data directory. */
 export const CERTIFICATE_FILE = 'dashboard.pem';
 

@@ -13,6 +13,7 @@ import { createRolesStep } from './retirement.ts';
 import { composeRoles } from './roles.ts';
 import { composeServers } from './servers.ts';
 import { STARTED_CHANNEL } from './started.ts';
+import { composeTracing } from './tracing.ts';
 import { countTransitions } from './transitions.ts';
 
 export interface Daemon extends Lifecycle {
@@ -28,7 +29,7 @@ export interface Daemon extends Lifecycle {
 export async function composeNode(loaded: LoadedConfig, version: string, commit?: string): Promise<Daemon> {
   const { config } = loaded;
   const { problems } = applyNetwork();
-  const core = await composeCore(config, version, commit);
+  const { core, steps: tracing } = await composeTracing(await composeCore(config, version, commit));
   core.runtime.log.info({ version, commit, roles: config.node.roles }, 'starting');
   for (const { problem, fix } of problems) core.runtime.log.warn({ problem, fix }, 'a network setting is unusable');
   exitOnDiskFailure(core);
@@ -46,6 +47,7 @@ export async function composeNode(loaded: LoadedConfig, version: string, commit?
     ...createLifecycle(
       [
         ...below,
+        ...tracing,
         ...above,
         required,
         createRolesStep(core, roles),

@@ -65,6 +65,13 @@ export function isDecider({ writers, tables }: Core['replica'], peer: PeerId): b
   );
 }
 
+/** Whether the log of a node, which may be offline, shows an orchestrator of this org that is not revoked. */
+export function isOrgOrchestrator(core: Core, peer: PeerId): boolean {
+  const card = getRow(core.replica.tables, 'cards', peer)?.card;
+  if (card === undefined || card.org !== core.card.org || !card.roles.includes('orchestrator')) return false;
+  return isDecider(core.replica, peer) && findRevocationProblem(core, peer) === undefined;
+}
+
 /** What the credential in the newest log of a node allows. */
 function findRights({ writers, tables }: Pick<Core['replica'], 'writers' | 'tables'>, peer: PeerId) {
   const log: LogId | undefined = getRow(tables, 'cards', peer);

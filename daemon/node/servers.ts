@@ -1,14 +1,10 @@
-import { join } from 'node:path';
 import type { RoleName } from '../../protocols/names.ts';
 import { Queries } from '../../roles/operator/queries.ts';
 import type { Config } from '../config/config.ts';
 import type { LoadedConfig } from '../config/load.ts';
 import type { Routes } from '../http/app.ts';
-import { type Authenticate, createBearerAuth, createSocketAuth } from '../http/auth/auth.ts';
-import { cookieNameOf } from '../http/auth/cookies.ts';
+import { type Authenticate, createSocketAuth } from '../http/auth/auth.ts';
 import { createTailnetAuth } from '../http/auth/tailnet-auth.ts';
-import { loadToken } from '../http/auth/token.ts';
-import { TokenStore } from '../http/auth/token-store.ts';
 import type { DashboardPort } from '../http/dashboard-port.ts';
 import type { FrontHandler } from '../http/node-server.ts';
 import { aggregatorRoutes } from '../http/routes/aggregator.ts';
@@ -22,6 +18,7 @@ import { orchestratorRoutes } from '../http/routes/orchestrator.ts';
 import { HttpServer } from '../http/server.ts';
 import { isOnOverlay } from '../mesh/overlay/machines.ts';
 import { Tailscaled } from '../mesh/overlay/tailscaled.ts';
+import { composeAccess } from './access.ts';
 import { composeBackup } from './api/backup.ts';
 import { composeMcp } from './api/mcp.ts';
 import { composeOperatorApi } from './api/operator.ts';
@@ -33,7 +30,6 @@ import { registerGauges } from './gauges.ts';
 import { composeHealth } from './health/health.ts';
 import { ServiceKeys } from './health/service-keys.ts';
 import { combineSteps, type LifecycleStep } from './lifecycle.ts';
-import { TOKENS_FILE } from './node-files.ts';
 import type { Roles } from './roles.ts';
 import { composeEditors } from './runs/editors.ts';
 import { SecretWatch } from './secret-watch.ts';
@@ -57,14 +53,10 @@ export async function composeServers(
   const others = roles.partnerServices && { awaitedPartner: roles.partnerServices.awaitedPartner };
   const queries = new Queries({ self: card.peer }, { ...parts, ...orchestrator, ...inspect, ...others });
   registerGauges(core, roles, queries);
-  const token = await loadToken(config.http.auth.tokenFile);
-  core.secrets.add(token.reveal());
-  const learn = (secret: string) => core.secrets.add(secret);
-  const tokens = await TokenStore.open(join(config.node.dataDir, TOKENS_FILE), { runtime, learn });
-  const { openLoopbackReads } = config.http.auth;
-  const cookie = cookieNameOf(card.peer);
-  const authenticate = withTailnetAuth(config, createBearerAuth({ token, tokens, cookie, openLoopbackReads }));
-  const dashboard = new Dashboard(config, core, { token, tokens });
+  const access = await composeAccess(config, core);
+  const { token, tokens } = access;
+  const authenticate = withTailnetAuth(config, access.authenticate);
+  const dashboard = new Dashboard(config, core, access);
   const servers = new Map<RoleName, HttpServer>();
   const ops = createOps(core);
   const editors = editorRoutes(composeEditors(core, roles.runs?.openEditor));
@@ -100,7 +92,7 @@ export async function composeServers(
   if (roles.general) serve('general', [generalRoutes(composeGeneralApi(core, roles.general))]);
   const secrets = new SecretWatch([token, ...listRotatableSecrets(config)], {
     runtime,
-    learn,
+    learn: (secret) => core.secrets.add(secret),
     changed: () => webhooks?.renewSecrets(),
   });
   const http = combineSteps('http', [
@@ -110,7 +102,7 @@ export async function composeServers(
     { start: () => secrets.start(), stop: () => secrets.stop() },
   ]);
   // Requests in flight still need the reader.
-  return [composeHealth(health), ...(webhooks ? [webhooks.reader] : []), http];
+  return [composeHealth(health), ...(webhooks ? [webhooks.reader] : []), ...access.steps, http];
 }
 
 /** Also accepts the configured tailnet users, who need no token. */

@@ -14,6 +14,7 @@ import { collectAllRemarks } from '../../roles/general/review/restore-remarks.ts
 import { formatPlainFix } from '../../roles/general/review/summary.ts';
 import { loadSettingsWithProblems } from '../../roles/general/settings/repository-settings.ts';
 import type { Forge, ForgePullRequest } from '../../roles/ports/forge.ts';
+import { quoteLines } from '../../roles/text/diff/quote-lines.ts';
 import type { Redact } from '../../roles/text/secrets/redact.ts';
 
 export interface FindingsSource {
@@ -32,10 +33,6 @@ export interface CollectedFindings {
   /** They include the check, so the publisher does not repeat it. */
   readonly recorded: PullRecords & { readonly event: MeshEvent };
 }
-
-const NEIGHBOUR_LINES = 1;
-const MAX_CODE_LINES = 40;
-const MAX_LINE_CHARS = 400;
 
 /** Merges and checks what the generals have recorded, and validates its fixes, as the publisher does. */
 export async function collectFindings(
@@ -90,13 +87,4 @@ async function toFinding(remark: RemarkAtForge, head: string, read: ReadFile, re
     generals: by,
     engine: isByRules ? 'offline-rules' : 'model',
   };
-}
-
-function quoteLines(text: string, from: number, to: number): ReviewFinding['code'] {
-  const all = text.replace(/\r?\n$/, '').split(/\r?\n/);
-  if (from > all.length) return undefined;
-  const firstLine = Math.max(1, from - NEIGHBOUR_LINES);
-  const lines = all.slice(firstLine - 1, to + NEIGHBOUR_LINES).slice(0, MAX_CODE_LINES);
-  const clip = (line: string) => (line.length > MAX_LINE_CHARS ? `${line.slice(0, MAX_LINE_CHARS)}…` : line);
-  return { firstLine, lines: lines.map(clip) };
 }

@@ -8,6 +8,7 @@ import { NODE_ENDPOINTS } from './operator.ts';
 import { OUTCOME_ENDPOINTS } from './outcomes.ts';
 import { PARTNER_ENDPOINTS } from './partners.ts';
 import { PEOPLE_ENDPOINTS } from './people.ts';
+import { RESULT_ENDPOINTS } from './results.ts';
 import { RUN_ENDPOINTS } from './run.ts';
 import { SCHEDULE_ENDPOINTS } from './schedule.ts';
 import { TOKEN_ENDPOINTS } from './token.ts';
@@ -20,6 +21,7 @@ export const OPERATOR_API = {
   ...DOCTOR_ENDPOINTS,
   ...WORK_ENDPOINTS,
   ...PEOPLE_ENDPOINTS,
+  ...RESULT_ENDPOINTS,
   ...RUN_ENDPOINTS,
   ...USAGE_ENDPOINTS,
   ...OUTCOME_ENDPOINTS,

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { EffectRefSchema, EffectTargetSchema } from '../effects.ts';
-import { KindSchema, MeshEventSchema } from '../event.ts';
+import { KindSchema, MeshEventSchema, SeveritySchema } from '../event.ts';
 import { EventIdSchema, PeerIdSchema, SlotIdSchema } from '../ids.ts';
 import { ROLES } from '../names.ts';
 import { GeneralLoadSchema } from '../presence.ts';
@@ -33,6 +33,16 @@ export const EventsQuerySchema = z.object({
   before: EventIdSchema.optional(),
 });
 export type EventsQuery = z.input<typeof EventsQuerySchema>;
+/** With any of the added fields, echoes and housekeeping are left out unless `all` or `kind` asks for them. */
+export const SearchQuerySchema = EventsQuerySchema.extend({
+  search: z.string().max(200).optional().describe('Words that all occur in an event or its answers.'),
+  person: z.string().max(200).optional().describe('Login of the actor, or of the author of the subject.'),
+  severity: SeveritySchema.optional().describe('Least severity of a finding or an alert.'),
+  since: z.coerce.number().int().nonnegative().optional().describe('Unix milliseconds.'),
+  until: z.coerce.number().int().nonnegative().optional().describe('Unix milliseconds, exclusive.'),
+  all: z.stringbool().optional().describe('Also echoes and housekeeping.'),
+});
+export type SearchQuery = z.output<typeof SearchQuerySchema>;
 /** A recorded event, a hypothetical one, or a payload with the name of its GitHub event. */
 export const RouteTestRequestSchema = z.union([
   z.strictObject({ eventId: z.string() }),
@@ -244,6 +254,9 @@ export const RouteTestViewSchema = z.object({
 });
 export type RouteTestView = z.infer<typeof RouteTestViewSchema>;
 
+export const SeverityCountsSchema = z.partialRecord(SeveritySchema, z.int());
+export type SeverityCounts = z.infer<typeof SeverityCountsSchema>;
+
 export const EventLineSchema = z.object({
   eventId: EventIdSchema,
   at: z.int(),
@@ -257,11 +270,14 @@ export const EventLineSchema = z.object({
   state: z.string(),
   /** Set if results are incomplete: `not-done` if none of the work was done. */
   incomplete: IncompleteSchema.shape.state.optional(),
+  /** Only in a search: what was first found for this event, and the severity of an alert. */
+  findings: SeverityCountsSchema.optional(),
+  severity: SeveritySchema.optional(),
 });
 export type EventLine = z.infer<typeof EventLineSchema>;
 
 /** Something that a task wrote outside the mesh. */
-const EffectViewSchema = z.object({
+export const EffectViewSchema = z.object({
   key: z.string(),
   kind: z.string(),
   target: EffectTargetSchema,
@@ -447,7 +463,8 @@ export const NODE_ENDPOINTS = {
     path: '/v1/events',
     summary: 'Events of the org, newest first',
     access: 'viewer',
-    request: EventsQuerySchema,
+    request: SearchQuerySchema,
+    answerMs: 120_000,
     response: z.array(EventLineSchema),
     paged: true,
   },

@@ -2,10 +2,10 @@ import * as z from 'zod';
 import { AccessRoleSchema } from './access.ts';
 import type { Endpoints } from './endpoint.ts';
 
-/** Bearer tokens of people and programs. Each node has its own. */
+/** Bearer tokens of people and programs. Each node has its own; those of browsers hold at every orchestrator. */
 
 /** Records identify the actor by token name, so a name must not be able to pass for other text. */
-const TokenNameSchema = z
+export const TokenNameSchema = z
   .string()
   .regex(/^\w[\w.@-]{0,63}$/, 'a token is named with 1 to 64 letters, digits and . _ @ -, like ada or ci');
 
@@ -32,6 +32,12 @@ export type NewTokenRequest = z.infer<typeof NewTokenRequestSchema>;
 /** The only response that ever contains the token. */
 const NewTokenSchema = TokenLineSchema.extend({ token: z.string() });
 export type NewToken = z.infer<typeof NewTokenSchema>;
+
+const RevokedTokenSchema = TokenLineSchema.extend({
+  /** Orchestrators that accept the token's sign-ins until they are reached. */
+  unreached: z.array(z.string()).optional(),
+});
+export type RevokedToken = z.infer<typeof RevokedTokenSchema>;
 
 export const TOKEN_ENDPOINTS = {
   /** Sorted by name. */
@@ -60,6 +66,6 @@ export const TOKEN_ENDPOINTS = {
     access: 'admin',
     request: z.strictObject({ name: z.string() }),
     argument: 'name',
-    response: TokenLineSchema,
+    response: RevokedTokenSchema,
   },
 } as const satisfies Endpoints;

@@ -113,7 +113,7 @@ export const CONFIGURATION_ERRORS = {
     retryable: false,
     http: 401,
     text: 'this sign-in {what} is invalid, used or expired',
-    fix: 'Get a new link with `mindmesh ui`: it works once, within 5 minutes. For a token: `mindmesh token create NAME`.',
+    fix: 'Get a new link with `mindmesh ui`: it works once, within 5 minutes, while its node runs. For a token: `mindmesh token create NAME`.',
   },
   'page-missing': {
     retryable: false,

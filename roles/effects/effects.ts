@@ -29,7 +29,7 @@ export interface EffectsParts {
   readonly ledger: EffectLedger;
   /** Called for effects that may exist twice and must be checked again later. */
   readonly watch: (act: EffectDescriptor) => void;
-  readonly runtime: Pick<Runtime, 'after' | 'random' | 'log'>;
+  readonly runtime: Pick<Runtime, 'after' | 'random' | 'log' | 'tracer'>;
   readonly meter: Meter;
 }
 
@@ -69,7 +69,7 @@ export class Effects implements EffectService {
   async perform(effect: Effect, signal: AbortSignal): Promise<EffectResult> {
     const { eventId, slot, kind, target, hops, says } = effect;
     const act: EffectDescriptor = { eventId, slot, key: deriveEffectKey(effect), kind, target };
-    const { ledger, meter } = this.#parts;
+    const { ledger, meter, runtime } = this.#parts;
     const before = ledger.status(act);
     const isOutdated = effect.isStanding === true && says !== undefined && says !== before.says;
     if (before.ref !== undefined && !isOutdated) {
@@ -77,6 +77,7 @@ export class Effects implements EffectService {
       return { key: act.key, ref: before.ref, outcome: 'repeated' };
     }
     const call = { act, effect, marker: { hops, key: act.key }, signal };
+    const endSpan = runtime.tracer?.begin(act, { type: 'effect', kind, key: act.key });
     try {
       const isShared = effect.isStanding === true || effect.key !== undefined;
       const { ref, removed } = await this.#dispatch(call, effect.isRepeat || before.intents > 0 || isShared);
@@ -84,9 +85,11 @@ export class Effects implements EffectService {
       // Another node may have recorded the same intent meanwhile, and a request may still be in flight.
       if (ledger.status(act).intents > 1 || effect.isRepeat) this.#parts.watch(act);
       meter.count('mindmesh_effects_total', { kind, outcome: 'performed' });
+      endSpan?.();
       return { key: act.key, ref, outcome: 'performed' };
     } catch (error) {
       meter.count('mindmesh_effects_total', { kind, outcome: isRefusal(error) ? 'refused' : 'unclear' });
+      endSpan?.({ error: asMeshError(error).code });
       throw error;
     }
   }

@@ -133,7 +133,14 @@ export class General implements Pick<DispatchHandler, 'offer'> {
         this.#parked.began(job);
         return handler(
           runner,
-          { general, event: job.event, signal, orders, ...(task && { assignment: task }) },
+          {
+            general,
+            event: job.event,
+            signal,
+            orders,
+            tracer: parts.runtime.tracer,
+            ...(task && { assignment: task }),
+          },
           session,
         );
       },

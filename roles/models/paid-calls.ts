@@ -1,4 +1,4 @@
-import { hasCode, MeshError } from '../../protocols/errors.ts';
+import { asMeshError, hasCode, MeshError } from '../../protocols/errors.ts';
 import type { ModelClass } from '../../protocols/records/agent-records.ts';
 import type { Message, TurnRequest } from '../ports/model.ts';
 import {
@@ -11,6 +11,7 @@ import {
   type TokenCounts,
 } from '../ports/model-provider.ts';
 import type { Meter, Runtime } from '../ports/runtime.ts';
+import type { EndSpan, OperationResult } from '../ports/tracer.ts';
 import { type ContextWindows, MIN_ANSWER_TOKENS, type RefusedRequest } from './context-windows.ts';
 import { computeCost, estimateMaxCost, estimateTokenCounts, type PromptContent } from './cost.ts';
 import { toFormJsonSchema } from './form-schema.ts';
@@ -32,7 +33,7 @@ export interface PaidCallsParts {
   readonly windows: ContextWindows;
   readonly spending: Spending;
   readonly usage: UsageLedger;
-  readonly runtime: Pick<Runtime, 'monotonic'>;
+  readonly runtime: Pick<Runtime, 'monotonic' | 'tracer'>;
   readonly meter: Meter;
 }
 
@@ -123,10 +124,11 @@ export class PaidCalls {
     if (provider === undefined) throw new TypeError(`there is no provider ${choice.provider}`);
     const waitedMs = (await rate?.take(Math.min(choice.timeoutMs / 2, MAX_RATE_WAIT_MS), request.signal)) ?? 0;
     if (waitedMs > 0) this.#parts.meter.observe('mindmesh_model_wait_seconds', waitedMs / 1_000, { for: 'rate' });
-    const { tools, toolChoice, form, signal } = request;
+    const { messages, tools, toolChoice, form, signal, spender } = request;
     const { model, maxTokens, timeoutMs, temperature, effort } = choice;
-    return this.#complete(provider, {
-      messages: request.messages.map((message) => withoutForeignReasoning(message, modelIdOf(choice))),
+    const endSpan = spender && this.#parts.runtime.tracer?.begin(spender, { type: 'model', ...choice, messages });
+    return this.#complete(provider, endSpan, {
+      messages: messages.map((message) => withoutForeignReasoning(message, modelIdOf(choice))),
       ...(tools && { tools }),
       ...(toolChoice && { toolChoice }),
       ...(form && { form }),
@@ -140,12 +142,19 @@ export class PaidCalls {
   }
 
   /** Classifies a late failure without a retry-after time as a timeout. */
-  async #complete<T>(provider: ModelProvider, call: ModelCall<T>): Promise<Completion<T>> {
+  async #complete<T>(
+    provider: ModelProvider,
+    endSpan: EndSpan | undefined,
+    call: ModelCall<T>,
+  ): Promise<Completion<T>> {
     const { runtime } = this.#parts;
     const startedAt = runtime.monotonic();
     try {
-      return await provider.complete(call);
+      const completion = await provider.complete(call);
+      endSpan?.(toSpanResult(completion));
+      return completion;
     } catch (error) {
+      endSpan?.({ error: asMeshError(error).code, tokens: getSpentTokens(error) });
       const isLate = runtime.monotonic() - startedAt >= MIN_PROXY_TIMEOUT_MS && !call.signal.aborted;
       if (!isLate || !hasCode(error, 'model-unavailable') || isIdleTimeout(error) || error.retryAt !== undefined)
         throw error;
@@ -201,6 +210,12 @@ function withoutForeignReasoning(message: Message, name: string): Message {
   if (message.role !== 'assistant' || message.reasoning === undefined || message.reasoning.by === name) return message;
   const { reasoning: _, ...stripped } = message;
   return stripped;
+}
+
+function toSpanResult<T>({ reading, model, tokens }: Completion<T>): OperationResult {
+  const answer = { model, tokens, text: reading.text };
+  if (reading.ok) return { ...answer, calls: reading.calls };
+  return { ...answer, error: reading.isCut ? 'model-cut' : 'model-nonsense' };
 }
 
 function estimateUsage<T>(request: TurnRequest<T>, { reading }: Completion<T>): TokenCounts {

@@ -1,4 +1,4 @@
-import { hasCode, MeshError } from '../../protocols/errors.ts';
+import { asMeshError, hasCode, MeshError } from '../../protocols/errors.ts';
 import { generalOfSlot } from '../../protocols/ids.ts';
 import type { Spender } from '../ports/model.ts';
 import type { TokenCounts } from '../ports/model-provider.ts';
@@ -12,6 +12,7 @@ import {
 } from '../ports/run-models.ts';
 import type { Meter } from '../ports/runtime.ts';
 import type { Tables } from '../ports/tables.ts';
+import type { EndSpan, Tracer } from '../ports/tracer.ts';
 import { findRunByToken } from '../replica/queries/open-runs.ts';
 import type { Accounts } from './accounts.ts';
 import { computeAffordableTokens } from './answer-limit.ts';
@@ -29,6 +30,7 @@ export interface RunModelsParts {
   readonly wire: ModelWire;
   readonly tables: Tables;
   readonly meter: Meter;
+  readonly tracer?: Tracer | undefined;
 }
 
 /** Answer length assumed for requests without a limit: the most that models for writing code return. */
@@ -55,24 +57,27 @@ export class GovernedRunModels implements RunModels {
   }
 
   async ask(token: string, request: WireRequest): Promise<WireReply> {
-    const { accounts, wire } = this.#parts;
+    const { accounts, wire, tracer } = this.#parts;
     const spender = await this.#resolveSpender(token);
     const choice = this.#choose(request);
     if (request.protocol === 'count') return this.#count(request, choice);
     await accounts.usage.flush(spender);
     const prompt = estimatePromptTokens(request, lookUpModel(choice.model, CATALOG).context);
     const { reservation, ...limit } = await this.#reserve(request, prompt.upperBound, choice, spender);
+    const endSpan = tracer?.begin(spender, { type: 'model', provider: choice.provider, model: choice.model });
     try {
       await accounts.rates.get(choice.provider)?.take(RATE_WAIT_MS, request.signal);
       const reply = await wire.send(choice.provider, { ...toProviderRequest(request, choice), ...limit });
       if (reply.status < 400) {
-        const call = { choice, spender, reservation, promptTokens: prompt.likely };
+        const call = { choice, spender, reservation, endSpan, promptTokens: prompt.likely };
         return { ...reply, body: this.#meter(reply, call) };
       }
       reservation.end();
+      endSpan?.({ error: String(reply.status) });
       return reply;
     } catch (error) {
       reservation.end();
+      endSpan?.({ error: asMeshError(error).code });
       throw error;
     }
   }
@@ -163,6 +168,7 @@ export class GovernedRunModels implements RunModels {
       isComplete = true;
     } finally {
       const reported = usage.end();
+      call.endSpan?.({ tokens: reported, error: isComplete ? undefined : 'aborted' });
       const received = usage.events || Math.ceil(bytes / AVERAGE_BYTES_PER_TOKEN);
       this.#account(call, {
         promptTokens: reported?.promptTokens ?? call.promptTokens,
@@ -191,6 +197,7 @@ interface MeteredCall {
   readonly choice: ModelChoice;
   readonly spender: Spender;
   readonly reservation: Reservation;
+  readonly endSpan: EndSpan | undefined;
   /** Used if the provider reports no figures. */
   readonly promptTokens: number;
 }

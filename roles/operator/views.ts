@@ -29,6 +29,7 @@ export function buildStatusView(facts: SelfFacts, members: readonly Member[], he
     readsSharedDiffs: _readsDiffs,
     readsKept: _readsKept,
     answersQuestions: _answers,
+    sharesSignIns: _sharesSignIns,
     ...node
   } = card;
   const others = members.filter(({ peer }) => peer !== card.peer);

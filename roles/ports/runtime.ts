@@ -1,5 +1,6 @@
 import type { Epoch, PeerId } from '../../protocols/ids.ts';
 import type { CounterName, HistogramName, MetricLabels } from './metrics.ts';
+import type { Tracer } from './tracer.ts';
 
 /** Clock, randomness, ids and log of a node. In the simulator all of these are manual and seeded. */
 export interface Runtime {
@@ -19,6 +20,8 @@ export interface Runtime {
   /** Calls `run` once everything that has arrived by now is queued, without a timer. Absent: use a microtask. */
   readonly soon?: (run: () => void) => void;
   readonly log: Logger;
+  /** Absent: no traces are sent. */
+  readonly tracer?: Tracer;
 }
 
 /** A message is a fixed phrase; its facts are fields. */

@@ -25,9 +25,12 @@ export const KNOWN_KEYS: Readonly<Record<string, KnownKey>> = {
     namespaces: ['ops', 'agents'],
     setting: 'model.apiKey',
   },
+  // Every field of this Secret becomes a variable of the nodes.
   'https-proxy': { secret: 'mindmesh-proxy', field: 'HTTPS_PROXY', namespaces: NODES },
   'http-proxy': { secret: 'mindmesh-proxy', field: 'HTTP_PROXY', namespaces: NODES },
   'no-proxy': { secret: 'mindmesh-proxy', field: 'NO_PROXY', namespaces: NODES },
+  'otlp-endpoint': { secret: 'mindmesh-proxy', field: 'OTEL_EXPORTER_OTLP_ENDPOINT', namespaces: NODES },
+  'otlp-headers': { secret: 'mindmesh-proxy', field: 'OTEL_EXPORTER_OTLP_HEADERS', namespaces: NODES },
   'ca-certificates': { secret: 'mindmesh-keys', field: 'ca-certificates', namespaces: NODES },
   'registry-auth': { secret: 'mindmesh-registry', field: '.dockerconfigjson', namespaces: [...NODES, 'jobs'] },
   'tls-cert': { secret: 'mindmesh-tls', field: 'tls.crt', namespaces: ['ops'] },

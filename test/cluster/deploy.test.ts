@@ -6,9 +6,8 @@ import { test } from 'node:test';
 import { createFolder, upgradeFolder } from '../../daemon/cli/commands/org/folder.ts';
 import { SHIPPED_LAYOUT } from '../../daemon/cli/commands/org/layout.ts';
 import { gatewayKinds } from '../../scripts/cluster/gateway-kinds.ts';
-import { waitFor } from '../support/wait-for.ts';
 import { openDeployment } from './deployment.ts';
-import { kubectl } from './kubectl.ts';
+import { awaitCrds, kubectl } from './kubectl.ts';
 
 /** Returns what the API server says of each object. */
 async function accepted(folder: string, kind = 'deployment'): Promise<readonly string[]> {
@@ -32,10 +31,7 @@ for (const folder of ['talos', 'orgs', 'tailnet']) {
 
 test('cluster / deploy / gateway: webhooks come in by a route instead of an Ingress', async () => {
   await kubectl(['apply', '--server-side', '--filename', await gatewayKinds()]);
-  // `kubectl wait` fails at once on a CRD whose conditions are still null.
-  const isEstablished = () =>
-    kubectl(['wait', '--for=condition=Established', 'crd/httproutes.gateway.networking.k8s.io']);
-  await waitFor('the CRD to be established', isEstablished, 60_000);
+  await awaitCrds(await gatewayKinds());
   const dir = await mkdtemp(join(tmpdir(), 'mindmesh-gateway-'));
   try {
     await createFolder(dir, 'acme');

@@ -95,6 +95,7 @@ describe('the editor of a run', { timeout: 2 * LONG_MS }, () => {
   }, async (t) => {
     const { run, branches } = await runAtWork();
     await waitFor('its editor', () => outside.client.editor(run), LONG_MS);
+    await waitFor('its Service', () => pods.kubectl('claude-jobs', 'get', 'service', `${run}-1`), LONG_MS);
     assert.deepEqual([await reached(run, GENERAL), await reached(run, ORCHESTRATOR)], ['silence', 'open']);
     const command = outside.mindmesh('runs', 'editor', run, '--output', 'json');
     t.after(() => command.kill());

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { text } from 'node:stream/consumers';
+import { waitFor } from '../support/wait-for.ts';
 
 interface Call {
   readonly input?: string;
@@ -17,4 +18,13 @@ export async function kubectl(args: readonly string[], { input = '', ...options 
   const [code, output, complaint] = await Promise.all([ended, text(child.stdout), text(child.stderr)]);
   assert.equal(code, 0, `kubectl ${args.join(' ')}: ${complaint}`);
   return output;
+}
+
+/** Waits until the kinds of a file or folder are served. `kubectl wait` alone fails on a CRD that has no status yet. */
+export async function awaitCrds(path: string): Promise<void> {
+  await waitFor(
+    `the CRDs of ${path}`,
+    () => kubectl(['wait', '--for=condition=Established', '--filename', path]),
+    60_000,
+  );
 }

@@ -9,7 +9,7 @@ import { RunTaskSchema } from '../../protocols/run.ts';
 import { isOver, orderOf, said, seen } from '../contract/jobs.suite.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { clientWith, runtime, SETTINGS } from './kube-jobs.ts';
-import { kubectl } from './kubectl.ts';
+import { awaitCrds, kubectl } from './kubectl.ts';
 import { launcherToken } from './launcher-token.ts';
 import { inNamespace } from './namespace.ts';
 import { loadBashImage } from './own-images.ts';
@@ -21,7 +21,7 @@ const spec = { repositoryUrl: 'git@github.com:acme/trader.git', sourceBranch: 'm
 before(async () => {
   await loadBashImage();
   await kubectl(['apply', '--filename', join(DEPLOY, 'crds')]);
-  await kubectl(['wait', '--for=condition=Established', '--filename', join(DEPLOY, 'crds'), '--timeout=60s']);
+  await awaitCrds(join(DEPLOY, 'crds'));
 });
 
 test('cluster / launcher role / the role allows everything that runs need, but not listing Secrets', async (t) => {

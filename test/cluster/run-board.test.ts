@@ -8,7 +8,7 @@ import type { ObservedRunResource, RunResourceStatus } from '../../roles/ports/r
 import { runNamed } from '../fakes/runs.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { clientOf, runtime } from './kube-jobs.ts';
-import { kubectl } from './kubectl.ts';
+import { awaitCrds, kubectl } from './kubectl.ts';
 import { type Namespace, openNamespace } from './namespace.ts';
 
 const CRDS = join(import.meta.dirname, '../../deploy/talos/crds');
@@ -20,7 +20,7 @@ let namespace: Namespace;
 let runs: KubeRuns;
 before(async () => {
   await kubectl(['apply', '--filename', CRDS]);
-  await kubectl(['wait', '--for=condition=Established', '--filename', CRDS, '--timeout=60s']);
+  await awaitCrds(CRDS);
   namespace = await openNamespace();
   runs = new KubeRuns({ keepMs: 60_000 }, { client: clientOf(namespace.name), runtime });
   runs.start();

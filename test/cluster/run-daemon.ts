@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { OperatorClient } from '../../daemon/cli/client/client.ts';
 import { loadConfig } from '../../daemon/config/load.ts';
 import { composeNode } from '../../daemon/node/node.ts';
-import { kubectl } from './kubectl.ts';
+import { awaitCrds, kubectl } from './kubectl.ts';
 
 const CRDS = join(import.meta.dirname, '../../deploy/talos/crds');
 
@@ -31,7 +31,7 @@ export interface RunDaemon {
 /** Adds the resources DocsRun and CodeRun to the cluster. */
 export async function addRunKinds(): Promise<void> {
   await kubectl(['apply', '--filename', CRDS]);
-  await kubectl(['wait', '--for=condition=Established', '--filename', CRDS, '--timeout=60s']);
+  await awaitCrds(CRDS);
 }
 
 /**

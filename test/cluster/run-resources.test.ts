@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { assertGolden } from '../support/golden.ts';
-import { kubectl } from './kubectl.ts';
+import { awaitCrds, kubectl } from './kubectl.ts';
 import { type Namespace, openNamespace } from './namespace.ts';
 
 const API = 'mindmesh.dev/v1alpha1';
@@ -24,7 +24,7 @@ const code = {
 let namespace: Namespace;
 before(async () => {
   await kubectl(['apply', '--filename', CRDS]);
-  await kubectl(['wait', '--for=condition=Established', '--filename', CRDS, '--timeout=60s']);
+  await awaitCrds(CRDS);
   namespace = await openNamespace();
 });
 after(() => namespace.close());

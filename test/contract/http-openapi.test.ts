@@ -128,6 +128,7 @@ test('http / openapi / what a route answers fits the schema that describes it', 
     '/v1/explain': '?id=github%3A1',
     '/v1/orgs/text': '?id=github%3A1',
     '/v1/sessions/show': '?id=github%3A1',
+    '/v1/subjects/show': '?subject=acme%2Fapp%237',
   };
   let compared = 0;
   for (const [path, item] of Object.entries(document.paths)) {

@@ -10,8 +10,6 @@ import { type TestContext, test } from 'node:test';
 import { runCli } from '../../daemon/cli/cli.ts';
 import { Secret } from '../../daemon/config/secret.ts';
 import { createTokenResolver } from '../../daemon/http/auth/auth.ts';
-import { SignIns } from '../../daemon/http/auth/sign-ins.ts';
-import { TokenStore } from '../../daemon/http/auth/token-store.ts';
 import { readCertificate } from '../../daemon/http/certificate.ts';
 import { DashboardPort, type DashboardPortOptions } from '../../daemon/http/dashboard-port.ts';
 import { operatorRoutes } from '../../daemon/http/routes/operator.ts';
@@ -20,6 +18,7 @@ import { loadSelfSignedCertificate } from '../../daemon/http/self-signed.ts';
 import { operatorApi } from '../fakes/http-apis.ts';
 import { manualRuntime } from '../fakes/manual-runtime.ts';
 import { BEARER, serveRoutes, TOKEN } from '../support/http-servers.ts';
+import { openSignIns } from '../support/sign-ins.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { fakeTerminal } from '../unit/daemon/cli/fake-terminal.ts';
 
@@ -34,11 +33,12 @@ async function folder(t: TestContext): Promise<string> {
 
 async function served(t: TestContext) {
   const runtime = manualRuntime();
-  const tokens = await TokenStore.open(join(await folder(t), 'tokens.json'), { runtime, learn: () => undefined });
+  const { tokens, signIns } = await openSignIns(await folder(t), runtime);
   const resolveToken = createTokenResolver({ token: new Secret(TOKEN, 'test'), tokens });
   const signIn = {
-    cookie: COOKIE,
-    signIns: new SignIns(tokens, runtime),
+    cookies: [COOKIE] as const,
+    signIns,
+    tokens,
     resolveToken,
     page: () => 'http://127.0.0.1:3000',
   };
@@ -183,12 +183,11 @@ for (const [what, passedMs, wallByMs] of [
 ] as const) {
   test(`http / sign-in / a link ends after five minutes, also if ${what}`, async (t) => {
     const runtime = manualRuntime();
-    const tokens = await TokenStore.open(join(await folder(t), 'tokens.json'), { runtime, learn: () => undefined });
-    const signIns = new SignIns(tokens, runtime);
+    const { signIns } = await openSignIns(await folder(t), runtime);
     const { code } = signIns.createCode({ name: 'ops', role: 'admin' });
     await runtime.advance(passedMs);
     const { wall } = runtime;
     t.mock.method(runtime, 'wall', () => wall() + wallByMs);
-    assert.equal(await signIns.redeem(code), undefined);
+    assert.equal(await signIns.redeem('link', code), undefined);
   });
 }

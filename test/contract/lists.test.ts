@@ -30,7 +30,7 @@ function recordsOf(number: number, { peer }: ReplicaNode): MeshRecord[] {
   const plans = distributionRecord(number, [peer]).slots;
   const slots = SLOTS.flatMap((slot) => plans.map((plan) => ({ ...plan, slot })));
   return [
-    eventRecord(number, { at }),
+    eventRecord(number, { at }, { subject }),
     distributionRecord(number, [peer], { at, slots }),
     ...SLOTS.map((slot, i) => (i === 2 ? deadRecord : startedRecord)(number, { at, slot })),
     actionRecord(number, { at }),
@@ -56,7 +56,7 @@ test('lists / http / every list with a limit is read whole by its links, and the
   const limited = endpoints.filter(
     ({ method, request }) => method === 'GET' && 'limit' in Object(Object(request).shape),
   );
-  assert.equal(limited.length, 10);
+  assert.equal(limited.length, 11);
   for (const { path } of limited) {
     const whole = await fetch(url + path, { headers: BEARER });
     assert.equal(whole.headers.get(NEXT_CURSOR), null, path);

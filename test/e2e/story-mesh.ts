@@ -1,13 +1,14 @@
 import assert from 'node:assert/strict';
 import type { LLMock } from '@copilotkit/aimock';
 import type { DevMesh } from '../../daemon/dev/mesh.ts';
+import type { DevNode } from '../../daemon/dev/plan.ts';
 import type { ExplainView } from '../../protocols/api/operator.ts';
 import { parseEffectKey } from '../../protocols/marker.ts';
 import { ACCOUNTS, APP } from '../support/github-lab/accounts.ts';
 import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { FILES, IssueStory, REVIEWS, type Seen, STATES, type State, type StoryOptions } from './issue-story.ts';
-import { testMesh } from './mesh.ts';
+import { ONE_OF_EACH, testMesh } from './mesh.ts';
 import { QUESTION, scriptedGenerals } from './scripted-generals.ts';
 
 const WAIT_MS = 60_000;
@@ -23,6 +24,8 @@ export interface StoryMeshOptions {
   readonly agents?: string;
   /** Default: false, because the check of the story fails for no reason. */
   readonly isRepairing?: boolean;
+  /** Default: one of each role. */
+  readonly nodes?: readonly DevNode[];
   readonly routes?: readonly object[];
   readonly env?: Readonly<Record<string, string>>;
   /** Merged into the configuration of every node. */
@@ -56,6 +59,7 @@ export class StoryMesh {
     as,
     names = [],
     agents,
+    nodes = ONE_OF_EACH,
     routes = [],
     env,
     overrides,
@@ -70,6 +74,7 @@ export class StoryMesh {
     });
     const own = as === 'app' ? { app: { id: lab.app.id, privateKey: { env: 'OWN' } } } : { token: { env: 'OWN' } };
     const { mesh, end } = await testMesh({
+      nodes,
       env: {
         ...env,
         OWN: as === 'app' ? lab.privateKey : ACCOUNTS['mesh-bot'].token,

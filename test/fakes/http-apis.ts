@@ -333,6 +333,18 @@ export function operatorApi(): FakeOperator {
       const figures = { calls: 2, promptTokens: 2_000, completionTokens: 200, costNanoUsd: 420_000 };
       return { by, since, lines: [{ name: 'security-general', ...figures }], total: figures };
     },
+    subjects: async () => ({
+      items: [{ subject: 'acme/app#7', type: 'issue', title: '', at: 1, findings: { high: 1 } }],
+    }),
+    subject: async ({ subject }) => {
+      const counts = { hidden: 0, omitted: 0, tokens: 0, costUsd: 0 };
+      return { subject, type: 'issue', title: '', at: 1, findings: [], links: [], timeline: [], ...counts };
+    },
+    overview: async ({ days }) => {
+      const work = { done: days, partial: 0, notDone: 0 };
+      const counts = { tracked: 0, fixed: 0, pullRequests: 0, costNanoUsd: 0 };
+      return { days: [], total: { reviews: work, alerts: work, findings: {}, ...counts } };
+    },
     outcomes: async ({ by, since = '2023-10-16' }) => {
       const figures = { ...buildOutcomeCounts((name) => (name === 'posted' ? 4 : 1)), fixedShare: 0.25 };
       return { by, since, lines: [{ name: 'security-general', ...figures }], total: figures };

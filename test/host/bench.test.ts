@@ -92,6 +92,11 @@ test('bench / filters / each filter finds the same in both stores, and has its r
   assert.ok(dead.matches === 10 && dead.ratio > 0);
 });
 
+test('bench / search / each query and the scan have a time', async () => {
+  const { queryMs, scanMs, coldMs } = await measure('search', '--events', '300', '--rounds', '1');
+  assert.ok([scanMs, coldMs, ...Object.values(queryMs)].every((ms) => ms > 0));
+});
+
 test('bench / command line / an unknown case is a usage error', async () => {
   const run = promisify(execFile)(process.execPath, [BENCH, 'nothing']);
   await assert.rejects(run, { code: 2 });

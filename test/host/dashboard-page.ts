@@ -15,6 +15,7 @@ const SPLIT_WORDS = String.raw`[...document.querySelectorAll('th, td, td :not(co
   .map(([word]) => word)`;
 
 const WAIT_MS = 20_000;
+const VIEWPORT = { width: 1_200, height: 720 };
 const PICTURES = resolve(import.meta.dirname, '../../docs/pictures');
 
 interface AxeResults {
@@ -40,7 +41,7 @@ export class DashboardPage {
 
   /** @param address of a node's dashboard, or a link that signs in */
   static async open(browser: Browser, address: string): Promise<DashboardPage> {
-    const context = await browser.newContext({ viewport: { width: 1_200, height: 720 } });
+    const context = await browser.newContext({ viewport: VIEWPORT });
     context.setDefaultTimeout(WAIT_MS);
     const opened = new DashboardPage(await context.newPage(), context);
     await opened.page.goto(address);
@@ -76,8 +77,8 @@ export class DashboardPage {
   /** Fails if something is hard to use for people who do not see well, or do not use a mouse. */
   async checkAccess(): Promise<void> {
     // The page's policy allows no script of others; the browser's own tools are exempt.
-    await this.page.evaluate(axe.source);
-    const { violations } = (await this.page.evaluate('axe.run()')) as AxeResults;
+    if (await this.page.evaluate('globalThis.axe === undefined')) await this.page.evaluate(axe.source);
+    const { violations } = (await this.page.evaluate("axe.run({ resultTypes: ['violations'] })")) as AxeResults;
     assert.deepEqual(
       violations.map(({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html).join(' ')}`),
       [],
@@ -93,9 +94,31 @@ export class DashboardPage {
     assert.deepEqual(split, [], `${this.page.url()} splits words in a table`);
   }
 
-  /** Takes a picture for README and docs in both colours. Only `UPDATE=1 npm test -- test/host/dashboard.test.ts` does. */
-  async picture(name: string): Promise<void> {
+  /** Checks the view narrow and wide, light and dark. `SCREENSHOTS` names a folder for a picture of each. */
+  async checkLooks(name: string): Promise<void> {
+    const { page } = this;
+    const folder = process.env.SCREENSHOTS;
+    await page.getByRole('heading', { level: 1 }).waitFor();
+    await page.getByText('Loading …').first().waitFor({ state: 'detached' });
+    for (const colorScheme of ['light', 'dark'] as const) {
+      await page.emulateMedia({ colorScheme });
+      for (const width of [1_600, 400]) {
+        await page.setViewportSize({ width, height: 900 });
+        if (folder)
+          await page.screenshot({ path: join(folder, `${name}-${width}-${colorScheme}.png`), fullPage: true });
+        await this.checkAccess();
+        await this.checkWidth();
+      }
+    }
+    await page.emulateMedia({ colorScheme: null });
+    await page.setViewportSize(VIEWPORT);
+  }
+
+  /** Takes a picture for README and docs in both colours, if `UPDATE` is set. */
+  async picture(name: string, height = VIEWPORT.height): Promise<void> {
     if (process.env.UPDATE === undefined) return;
+    await this.page.setViewportSize({ ...VIEWPORT, height });
+    await this.page.mouse.move(0, 0);
     for (const colorScheme of ['light', 'dark'] as const) {
       await this.page.emulateMedia({ colorScheme });
       await this.page.screenshot({ path: join(PICTURES, `${name}-${colorScheme}.png`) });

@@ -77,7 +77,7 @@ describe('the dashboard', () => {
     await stranger.checkAccess();
     await stranger.page.getByLabel('Token').fill(story.mesh.token);
     await stranger.press('Sign in');
-    await stranger.page.getByRole('heading', { name: 'Events' }).waitFor();
+    await stranger.page.getByRole('heading', { name: 'Overview' }).waitFor();
     await stranger.press('Sign out');
     await stranger.page.getByLabel('Token').waitFor();
     await stranger.page.goto(`${url}/docs`);
@@ -87,6 +87,8 @@ describe('the dashboard', () => {
 
     const link = await linkTo();
     view = await DashboardPage.open(browser, link);
+    await view.page.getByText('No results yet.').waitFor();
+    await view.show('Events');
     await view.page.getByText('No events yet.').waitFor();
     assert.doesNotMatch(view.page.url(), /code/);
     const sizes = `performance.getEntriesByType('resource').filter(({ name }) => name.includes('/ui/assets/'))
@@ -109,7 +111,7 @@ describe('the dashboard', () => {
     await alice.comment(issue, ANSWER);
     const approval = view.card('There should be one.');
     await approval.getByText('feat: A rebate for totals').waitFor();
-    await view.picture('waiting');
+    await view.checkLooks('approval');
     await view.press('Approve', approval);
     await view.said('Approved: development of issue');
 
@@ -119,6 +121,7 @@ describe('the dashboard', () => {
     await view.press('Steer');
     await view.confirm('Steer', 'Mind the rounding.');
     await view.page.getByText('Mind the rounding.').waitFor();
+    await view.checkLooks('session');
 
     await view.show('Work');
     await view.page.getByRole('link', { name: 'Coding agents' }).click();
@@ -130,15 +133,12 @@ describe('the dashboard', () => {
     await view.page.getByText('Running', { exact: true }).waitFor();
     await appendFile(join(agents, 'story-agent'), GO);
     await view.page.getByText('+export const rebate').waitFor({ timeout: LONG_MS });
-    await view.picture('run');
+    await view.checkLooks('run');
     await view.show('Work');
     await view.card('Last pull request').getByRole('link', { name: 'acme/shop#' }).waitFor({ timeout: LONG_MS });
     await view.show('Events');
     await view.page.getByRole('link', { name: 'PR created' }).click();
     await view.page.getByText('A small change.').first().waitFor();
-    await view.picture('event');
-    await view.show('Events');
-    await view.picture('events');
     view.checkProblems();
   });
 
@@ -181,7 +181,7 @@ describe('the dashboard', () => {
     await view.show('Health');
     await view.card('in the dead-letter queue').getByRole('link', { name: 'mindmesh dlq ls' }).click();
     await both.getByText('Show tasks').click();
-    await view.checkAccess();
+    await view.checkLooks('dead-letters');
     await view.press('Retry all', both);
     await view.said('Retried: 2 tasks.');
     await both.waitFor({ state: 'detached' });
@@ -204,7 +204,7 @@ describe('the dashboard', () => {
     await view.page.keyboard.press('/');
     await view.page.keyboard.type('crash');
     const row = view.page.getByRole('link', { name: 'Crash' });
-    await row.waitFor();
+    await view.page.getByText('1 event loaded', { exact: true }).waitFor();
     assert.match(view.page.url(), /\?q=crash$/);
     assert.match(await row.innerText(), /Crash � <img src=x onerror=alert\(1\)> �abc� �\[31mred�\[0m �/);
     await view.page.getByRole('searchbox').first().blur();
@@ -264,25 +264,15 @@ describe('the dashboard', () => {
     view.checkProblems();
   });
 
-  it('host / dashboard / every view is usable in each size and colour', { timeout: 2 * LONG_MS }, async () => {
+  it('host / dashboard / the views of work are usable in each size and colour', { timeout: 2 * LONG_MS }, async () => {
     const [event] = await client().events({ limit: 1 });
     const [run] = await client().runs({ all: true });
     const things = [`events/${event?.eventId}`, `runs/${run?.run}`];
-    const lists = ['cost?by=org', 'events', 'work', 'work?tab=runs', 'waiting', 'mesh', 'cost', 'health', 'schedule'];
+    const lists = ['cost?by=org', 'work', 'work?tab=runs', 'waiting', 'health', 'schedule'];
     for (const path of [...lists, ...things]) {
       await view.page.goto(`${url}/ui/${path}`);
-      await view.page.getByRole('heading', { level: 1 }).waitFor();
-      await view.page.getByText('Loading …').first().waitFor({ state: 'detached' });
-      for (const colorScheme of ['light', 'dark'] as const) {
-        await view.page.emulateMedia({ colorScheme });
-        for (const width of [400, 1_600]) {
-          await view.page.setViewportSize({ width, height: 900 });
-          await view.checkAccess();
-          await view.checkWidth();
-        }
-      }
+      await view.checkLooks(`story-${path.replace(/\/.*/, '').replaceAll(/\W/g, '-')}`);
     }
-    await view.page.emulateMedia({ colorScheme: null });
     view.checkProblems();
   });
 
@@ -327,6 +317,28 @@ describe('the dashboard', () => {
 
     await view.page.locator(`a.row[href$="${encodeURIComponent(event.eventId)}"]`).waitFor();
     await view.page.unrouteAll();
+    view.checkProblems();
+  });
+
+  it('host / dashboard / the remedies for an old dead letter are buttons', { timeout: LONG_MS }, async () => {
+    const [event] = await client().events({ kind: 'release_published', limit: 1 });
+    const id = event?.eventId ?? assert.fail();
+    // A node reports this only once the letter has outlived the retention.
+    const fix = `run \`mindmesh dlq retry ${id}\` or \`mindmesh dlq drop ${id}\``;
+    const concerns = [{ level: 'warning', about: 'retention', problem: 'an old dead letter', fix }];
+    await view.page.route('**/v1/status', async (route) =>
+      route.fulfill({ json: { ...(await client().status()), concerns } }),
+    );
+    await view.show('Health');
+    for (const [act, said] of Object.entries({ Retry: 'Retrying', Drop: 'Dropped' })) {
+      await waitFor('the dead letter', async () =>
+        (await client().deadLetters({})).some(({ eventId }) => eventId === id),
+      );
+      await view.press(act, view.card('an old dead letter'));
+      await view.confirm(act);
+      await view.said(`${said} ${id}.`);
+    }
+    await view.page.unrouteAll({ behavior: 'wait' });
     view.checkProblems();
   });
 

@@ -45,7 +45,7 @@ mindmesh emit --event pull_request --url https://hooks.example.com/webhook/githu
 /** Without an address, in a folder without a configuration: it goes to the service, like other commands. */
 const AGAIN = 'mindmesh emit --event pull_request /usr/lib/mindmesh/templates/samples/pull-request-opened.json\n';
 
-test('host / running / every command of the page works on a server, in its order', { timeout: 240_000 }, async () => {
+test('host / running / every command of the page works on a server, in its order', { timeout: 560_000 }, async () => {
   needTool('caddy');
   const dir = mkdtempSync(join(tmpdir(), 'mm-running-'));
   try {

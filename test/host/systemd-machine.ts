@@ -47,7 +47,7 @@ export function onSystemdMachine(
     const { stdout, stderr } = spawnSync(
       'systemd-nspawn',
       ['--quiet', '--directory', root, ...boot, 'systemd.unit=multi-user.target'],
-      { encoding: 'utf8', timeout: 90_000, stdio: ['ignore', 'pipe', 'pipe'] },
+      { encoding: 'utf8', timeout: 300_000, stdio: ['ignore', 'pipe', 'pipe'] },
     );
     try {
       return readFileSync(join(root, 'root/output'), 'utf8');

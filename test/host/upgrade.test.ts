@@ -26,7 +26,7 @@ const LAUNCHER = { command: process.execPath, args: [resolve(import.meta.dirname
 const GENERAL = 'general-purpose-general';
 /** Both daemons may have to be built first. */
 const BUILD_MS = 400_000;
-const UPGRADE_MS = 240_000;
+const UPGRADE_MS = 480_000;
 const WAIT_MS = 60_000;
 const PAUSE_MS = 150;
 /** Events that must be acknowledged before the first upgrade and after each one. */

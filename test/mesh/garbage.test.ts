@@ -4,6 +4,7 @@ import { connect } from 'node:net';
 import { after, before, test } from 'node:test';
 import type { Connection, Stream } from '@libp2p/interface';
 import { OrgPeers } from '../../daemon/credentials/org-peers.ts';
+import { SignInPeers } from '../../daemon/http/auth/sign-in-peers.ts';
 import { createDispatcher, type MeshDispatcher } from '../../daemon/mesh/dispatch/dispatcher.ts';
 import { serveEditors } from '../../daemon/mesh/editors.ts';
 import { LIMITS, PROTOCOLS, type ProtocolId, TOPICS } from '../../protocols/names.ts';
@@ -31,6 +32,7 @@ let editorsWanted = 0;
 let listsLearnt = 0;
 let offersPassed = 0;
 let codesWanted = 0;
+let signInsMerged = 0;
 const dispatched: string[] = [];
 
 before(async () => {
@@ -62,6 +64,9 @@ before(async () => {
       codesWanted++;
       return { type: 'accepted' };
     });
+    const browsers = { all: () => [], merge: async () => void signInsMerged++, onChange: () => {} };
+    const roster = { members: () => [], onChange: () => {} };
+    new SignInPeers({ ...within, roster, browsers, mayIssue: () => true }).serve(async () => undefined);
     const handler = {
       offer: async () => ({ type: 'accept' as const }),
       note: (from: string) => void dispatched.push(from),
@@ -147,6 +152,7 @@ const SOUND: Readonly<Record<ProtocolId, object>> = {
   [PROTOCOLS.code]: { org: 'globex', task: '0'.repeat(32) },
   [PROTOCOLS.org]: { type: 'revoked', signed: { list: 'none' } },
   [PROTOCOLS.presence]: { type: 'presence' },
+  [PROTOCOLS.signIn]: { type: 'tokens', tokens: [] },
 };
 
 /** The sender's other stream, the connection, and a third node all go on. */
@@ -154,7 +160,7 @@ async function assertUndisturbed(protocol: ProtocolId, neighbour: Stream): Promi
   const [friend, victim] = nodes;
   assert.equal(connection.status, 'open');
   const presences = () => victim.counts.get('mindmesh_gossip_messages_total') ?? 0;
-  const wanted = () => blobsWanted + editorsWanted + codesWanted;
+  const wanted = () => blobsWanted + editorsWanted + codesWanted + signInsMerged;
   const heard = () => logFrames + dispatched.length + wanted() + listsLearnt + offersPassed + presences();
 
   const before = heard();

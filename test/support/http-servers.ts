@@ -39,7 +39,7 @@ export async function serveRoutes(t: TestContext, options: ServeOptions = {}) {
               token,
               openLoopbackReads: options.openLoopbackReads ?? false,
               ...(options.tokens && { tokens: options.tokens }),
-              ...(options.cookie && { cookie: options.cookie }),
+              ...(options.cookie && { cookies: [options.cookie] }),
             }),
       log: runtime.log,
       meter,

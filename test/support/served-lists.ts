@@ -4,15 +4,19 @@ import { runCli } from '../../daemon/cli/cli.ts';
 import { mcpRoutes } from '../../daemon/http/routes/mcp.ts';
 import { type OperatorApi, operatorRoutes } from '../../daemon/http/routes/operator.ts';
 import { composeMcp } from '../../daemon/node/api/mcp.ts';
+import { DAY_MS } from '../../protocols/time.ts';
 import { NORMALIZERS } from '../../roles/aggregator/normalize.ts';
+import { loadRemarkStates } from '../../roles/general/review/outcomes/remark-states.ts';
 import { listAuditLines, listEffectLines } from '../../roles/operator/audit/audit.ts';
 import { readAuditFeed } from '../../roles/operator/audit/feed.ts';
 import { recordOperatorAction } from '../../roles/operator/people/operator-actions.ts';
 import { createPeopleApi } from '../../roles/operator/people/people.ts';
 import { Queries } from '../../roles/operator/queries.ts';
+import { createResultsApi } from '../../roles/operator/results/results.ts';
 import { RunService } from '../../roles/operator/runs/runs.ts';
 import { RoutingService } from '../../roles/operator/work/routing.ts';
 import { createWorkApi } from '../../roles/operator/work/work.ts';
+import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 import { operatorApi } from '../fakes/http-apis.ts';
 import { ADDRESSES } from '../fakes/platform.ts';
 import { AT } from '../fakes/records.ts';
@@ -37,7 +41,16 @@ export function listsOf({ replica: journal, disk: tables, runtime, peer, card }:
     ...operatorApi(),
     ...createWorkApi({ ...logs, queries, routing }),
     ...createPeopleApi({ ...logs, queries, org: 'acme', isWanted: () => true, addresses: ADDRESSES }),
-    events: (filter) => queries.events(filter),
+    ...createResultsApi(
+      { keepMs: 7 * DAY_MS },
+      {
+        ...logs,
+        queries,
+        redact: maskSecrets,
+        forge: undefined,
+        loadRemarks: (subject) => loadRemarkStates(subject, logs),
+      },
+    ),
     runs: (filter) => runs.list(filter),
     audit: (query) => listAuditLines({ ...query, now: AT }, tables),
     auditFeed: ({ since = 0, ...query }) =>

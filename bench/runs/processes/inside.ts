@@ -3,7 +3,7 @@
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { kubectl } from '../../../test/cluster/kubectl.ts';
+import { awaitCrds, kubectl } from '../../../test/cluster/kubectl.ts';
 import { openNamespace } from '../../../test/cluster/namespace.ts';
 import { BASH_IMAGE, loadBashImage } from '../../../test/cluster/own-images.ts';
 import { BenchMesh } from '../../nodes/bench-mesh.ts';
@@ -41,7 +41,7 @@ process.send?.({ ready: true, url: '' });
 async function measure({ runs, profileDir }: Ask): Promise<Rounds> {
   await loadBashImage();
   await kubectl(['apply', '--filename', CRDS]);
-  await kubectl(['wait', '--for=condition=Established', '--filename', CRDS, '--timeout=60s']);
+  await awaitCrds(CRDS);
   const gathering = new Gathering();
   await gathering.listen();
   const templatesDir = await writeTemplates(gathering.port);

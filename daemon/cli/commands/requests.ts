@@ -1,8 +1,9 @@
 import type { EventsQuery } from '../../../protocols/api/operator.ts';
+import type { ListQuery } from '../../../protocols/api/operator-api.ts';
 import type { DeadLetterSelection } from '../../../protocols/api/work.ts';
-import { KINDS } from '../../../protocols/event-constants.ts';
+import { KINDS, SEVERITIES } from '../../../protocols/event-constants.ts';
 import { resolveGeneralName } from '../../../protocols/generals.ts';
-import { type Args, getString, usageError } from '../args.ts';
+import { type Args, getString, isOn, usageError } from '../args.ts';
 import type { Terminal } from '../terminal.ts';
 
 /** Builds requests to the operator API from command-line arguments. */
@@ -34,6 +35,17 @@ export function parseDeadLetterSelection(args: Args): DeadLetterSelection {
 export function parseEventsQuery(args: Args): EventsQuery {
   const kind = KINDS.find((each) => each === getString(args, 'kind'));
   return { ...(kind && { kind }), ...pickArgs(args, 'repository', 'subject', 'state') };
+}
+
+export async function parseSearchQuery(args: Args): Promise<ListQuery<'events'>> {
+  const severity = SEVERITIES.find((each) => each === getString(args, 'severity'));
+  return {
+    ...parseEventsQuery(args),
+    ...pickArgs(args, 'search', 'person'),
+    ...(severity && { severity }),
+    ...(await parseSince(args)),
+    ...(isOn(args, 'all') && { all: true }),
+  };
 }
 
 /** Who is recorded as the actor: `--by`, else the user who runs the command. */

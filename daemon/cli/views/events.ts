@@ -1,5 +1,6 @@
 import type { EventLine } from '../../../protocols/api/operator.ts';
 import { toDisplayState } from '../../../protocols/incomplete.ts';
+import { formatSeverityCounts } from '../../../protocols/results-text.ts';
 import { formatAge, formatTimestamp } from '../output/humanize.ts';
 import type { Paint } from '../output/paint.ts';
 import type { Display, Rendering } from '../output/rendering.ts';
@@ -17,9 +18,17 @@ const COLUMNS: readonly Column<EventLine>[] = [
   { head: 'EVENT', id: true, cell: ({ eventId }) => eventId },
 ];
 
+/** Only a search has them. */
+const FINDINGS: Column<EventLine> = { head: 'FINDINGS', cell: ({ findings }) => formatSeverityCounts(findings) };
+
 export const eventsRendering: Rendering<readonly EventLine[]> = {
   names: (events) => events.map(({ eventId }) => eventId),
-  table: (events, display) => renderTable(events, COLUMNS, display),
+  table: (events, display) =>
+    renderTable(
+      events,
+      events.some(({ findings }) => findings) ? COLUMNS.toSpliced(-1, 0, FINDINGS) : COLUMNS,
+      display,
+    ),
 };
 
 /** Renders a new or changed event, with a time instead of an age because the line stays on the screen. */

@@ -1,26 +1,9 @@
-import type {
-  Experiment,
-  ExperimentNote,
-  ExperimentsView,
-  Figure,
-  Measure,
-  VariantLine,
-} from '../../../protocols/api/experiments.ts';
+import type { Experiment, ExperimentNote, ExperimentsView, VariantLine } from '../../../protocols/api/experiments.ts';
+import { type ComparisonRow, formatComparison } from '../../../protocols/experiment-text.ts';
 import { formatElapsed, formatTimestamp } from '../output/humanize.ts';
 import type { Display, Rendering } from '../output/rendering.ts';
 import { sanitize } from '../output/sanitize.ts';
 import { type Column, renderTable } from '../output/table.ts';
-
-const formatShare = (share: number) => `${Math.round(100 * share)}%`;
-
-const MEASURE_FORMATS: Readonly<Record<Measure, readonly [label: string, format: (value: number) => string]>> = {
-  done: ['tasks done', formatShare],
-  fixed: ['remarks fixed', formatShare],
-  disputed: ['remarks disputed', formatShare],
-  fixes: ['fixes per subject', (count) => count.toFixed(2)],
-  cost: ['cost per subject', (usd) => `$${usd.toFixed(4)}`],
-  time: ['time per event', (ms) => formatElapsed(Math.round(ms))],
-};
 
 const VARIANT_COLUMNS: readonly Column<VariantLine>[] = [
   { head: 'VARIANT', cell: ({ name }) => name },
@@ -61,29 +44,14 @@ function renderExperiment(experiment: Experiment, needed: number, display: Displ
 }
 
 function renderComparison(base: VariantLine, other: VariantLine, needed: number, display: Display): string {
-  const findBase = ({ measure }: Figure) => base.figures.find((each) => each.measure === measure);
-  const formatVerdict = (figure: Figure) => {
-    const subjects = Math.min(figure.effectiveSubjects, findBase(figure)?.effectiveSubjects ?? 0);
-    if (figure.verdict === 'too-few') return `too few: ${subjects} of ${needed} subjects`;
-    return figure.verdict === 'unreliable' ? 'unreliable: see the notes' : (figure.verdict ?? '');
-  };
-  const columns: readonly Column<Figure>[] = [
-    { head: 'MEASURE', cell: ({ measure }) => MEASURE_FORMATS[measure][0] },
-    { head: sanitize(base.name), right: true, cell: (figure) => formatValue(findBase(figure)) },
-    { head: sanitize(other.name), right: true, cell: formatValue },
-    { head: 'DIFFERENCE', cell: formatDifference },
-    { head: 'VERDICT', cell: formatVerdict },
+  const columns: readonly Column<ComparisonRow>[] = [
+    { head: 'MEASURE', cell: ({ measure }) => measure },
+    { head: sanitize(base.name), right: true, cell: (row) => row.base },
+    { head: sanitize(other.name), right: true, cell: (row) => row.other },
+    { head: 'DIFFERENCE', cell: ({ difference }) => difference },
+    { head: 'VERDICT', cell: ({ verdict }) => verdict },
   ];
-  return renderTable(other.figures, columns, display);
-}
-
-function formatValue(figure: Figure | undefined): string {
-  return figure?.value === undefined ? '' : MEASURE_FORMATS[figure.measure][1](figure.value);
-}
-
-function formatDifference({ measure, difference }: Figure): string {
-  const formatSigned = (value: number) => `${value < 0 ? '-' : '+'}${MEASURE_FORMATS[measure][1](Math.abs(value))}`;
-  return difference === undefined ? '' : `${formatSigned(difference.low)} to ${formatSigned(difference.high)}`;
+  return renderTable(formatComparison(base, other, needed, formatElapsed), columns, display);
 }
 
 function renderNotes(notes: readonly ExperimentNote[], { paint }: Display): string {

@@ -1,5 +1,5 @@
 import type { PartnerLine, PartnersView } from '../../../protocols/api/partners.ts';
-import type { QuotaFigures, QuotaState } from '../../../protocols/border.ts';
+import { formatRemainder } from '../../../protocols/quota-text.ts';
 import { renderFacts } from '../output/facts.ts';
 import { formatTimestamp, plural } from '../output/humanize.ts';
 import type { Display, Rendering } from '../output/rendering.ts';
@@ -36,23 +36,4 @@ function listDirection(label: string, { tasks, open, tokens, usd, quota, quotaPr
     ...(quota === undefined ? [] : [[label, `left today: ${formatRemainder(quota)}`] as const]),
     ...(quotaProblem === undefined ? [] : [[label, `held back: ${quotaProblem}`] as const]),
   ];
-}
-
-const AMOUNT_FORMATS: readonly (readonly [keyof QuotaFigures, (left: number, limit: number) => string])[] = [
-  ['offers', (left, limit) => `${left} of ${limit} offers`],
-  ['bytes', (left, limit) => `${toKibibytes(left)} of ${toKibibytes(limit)} KiB`],
-  ['tokens', (left, limit) => `${left} of ${limit} tokens`],
-  ['usd', (left, limit) => `$${left.toFixed(2)} of $${limit.toFixed(2)}`],
-];
-
-function toKibibytes(bytes: number): number {
-  return Math.floor(bytes / 1_024);
-}
-
-function formatRemainder({ limits, used }: QuotaState): string {
-  const amounts = AMOUNT_FORMATS.flatMap(([name, format]) => {
-    const limit = limits[name];
-    return limit === undefined ? [] : [format(Math.max(0, limit - (used[name] ?? 0)), limit)];
-  });
-  return amounts.join(', ') || 'no limit';
 }

@@ -50,13 +50,17 @@ function formatFinding(finding: ReviewFinding, { generals }: ReviewView, display
   return [`${mark}  ${paint.bold(sanitize(title))}`, ...body.map((line) => `  ${line}`.trimEnd())];
 }
 
-function formatLocation({ path = '', line, endLine = line }: ReviewFinding): string {
+type CodePlace = {
+  readonly [K in 'path' | 'line' | 'endLine' | 'code' | 'replacement']?: ReviewFinding[K] | undefined;
+};
+
+export function formatLocation({ path = '', line, endLine = line }: CodePlace): string {
   if (line === undefined) return path;
   return `${path}:${line}${endLine === line ? '' : `-${endLine}`}`;
 }
 
 /** Marks the lines of the finding, as a diff if it has a replacement. */
-function formatCode({ code, line = 0, endLine = line, replacement }: ReviewFinding, paint: Paint): string[] {
+export function formatCode({ code, line = 0, endLine = line, replacement }: CodePlace, paint: Paint): string[] {
   if (code === undefined) return [];
   const lastLine = code.firstLine + code.lines.length - 1;
   const row = (mark: string, number: number | '', text: string) =>
@@ -76,7 +80,7 @@ function toVisibleCode(line: string): string {
 }
 
 /** Wraps prose, and leaves fenced code as it is. */
-function formatDetail(markdown: string, width: number): string[] {
+export function formatDetail(markdown: string, width: number): string[] {
   let isCode = false;
   return markdown.split('\n').flatMap((line) => {
     if (/^\s*(```[^`]*|~~~.*)$/.test(line)) {

@@ -184,7 +184,7 @@ function findingLines({ severity, title, detail, where, line }: Finding, paint: 
   return wrapHanging(colour(mark), mark.length, `${sanitize(title)}${location}: ${sanitize(detail)}`, width);
 }
 
-function paintState(state: string, paint: Paint): (text: string) => string {
+export function paintState(state: string, paint: Paint): (text: string) => string {
   if (state === 'done' || state === 'superseded') return paint.green;
   return state === 'dead' || state === 'failed' || state === 'not done' ? paint.red : paint.yellow;
 }

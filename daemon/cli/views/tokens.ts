@@ -1,13 +1,15 @@
-import type { NewToken, TokenLine } from '../../../protocols/api/token.ts';
+import type { NewToken, RevokedToken, TokenLine } from '../../../protocols/api/token.ts';
+import { formatUtcDay } from '../../../protocols/time.ts';
 import { renderFacts } from '../output/facts.ts';
 import { formatTimestamp } from '../output/humanize.ts';
 import type { Display, Rendering } from '../output/rendering.ts';
+import { sanitize } from '../output/sanitize.ts';
 import { type Column, renderTable } from '../output/table.ts';
 
 const COLUMNS: readonly Column<TokenLine>[] = [
   { head: 'NAME', cell: ({ name }) => name },
   { head: 'ROLE', cell: ({ role }) => role },
-  { head: 'CREATED', cell: ({ createdAt }) => formatDay(createdAt) },
+  { head: 'CREATED', cell: ({ createdAt }) => formatUtcDay(createdAt) },
   { head: 'LAST USED', cell: ({ lastUsed }) => lastUsed ?? 'never' },
   {
     head: 'EXPIRES',
@@ -34,16 +36,16 @@ export const newTokenRendering: Rendering<NewToken> = {
   },
 };
 
-export const revokedRendering: Rendering<TokenLine> = {
+export const revokedRendering: Rendering<RevokedToken> = {
   names: ({ name }) => [name],
-  table: ({ name, role }) => `${name} (${role}): revoked\n`,
+  table: ({ name, role, unreached }) => {
+    const done = `${name} (${role}): revoked\n`;
+    if (unreached === undefined) return done;
+    return `${done}Not reached: ${sanitize(unreached.join(', '))}. Its sign-ins end there once they reconnect.\n`;
+  },
 };
 
 function formatExpiry({ expiresAt }: TokenLine, { now }: Display): string {
   if (expiresAt === undefined) return 'never';
   return expiresAt <= now ? 'expired' : formatTimestamp(expiresAt);
-}
-
-function formatDay(at: number): string {
-  return new Date(at).toISOString().slice(0, 'yyyy-mm-dd'.length);
 }

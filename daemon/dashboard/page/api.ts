@@ -14,6 +14,9 @@ const ENDPOINTS = {
   peers: ['GET', '/v1/peers'],
   generals: ['GET', '/v1/generals'],
   events: ['GET', '/v1/events'],
+  overview: ['GET', '/v1/overview'],
+  subjects: ['GET', '/v1/subjects'],
+  subject: ['GET', '/v1/subjects/show'],
   explain: ['GET', '/v1/explain'],
   replay: ['POST', '/v1/replay'],
   tasks: ['GET', '/v1/tasks'],
@@ -32,6 +35,11 @@ const ENDPOINTS = {
   effects: ['GET', '/v1/effects'],
   schedule: ['POST', '/v1/schedule'],
   usage: ['GET', '/v1/usage'],
+  partners: ['GET', '/v1/partners'],
+  outcomes: ['GET', '/v1/outcomes'],
+  experiments: ['GET', '/v1/experiments'],
+  lessons: ['GET', '/v1/lessons'],
+  forgetLesson: ['POST', '/v1/lessons/forget'],
   audit: ['GET', '/v1/audit'],
 } as const satisfies { readonly [N in keyof Api]?: readonly [Api[N]['method'], Api[N]['path']] };
 

@@ -5,10 +5,13 @@ export const isHelpOpen = signal(false);
 
 /** Second key after `g`. */
 export const VIEW_KEYS: Readonly<Record<string, string>> = {
+  o: 'overview',
+  r: 'results',
   e: 'events',
   w: 'work',
   a: 'waiting',
   m: 'mesh',
+  l: 'learning',
   c: 'cost',
   h: 'health',
 };

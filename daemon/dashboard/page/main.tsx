@@ -11,7 +11,14 @@ import { Cost } from './views/cost.tsx';
 import { EventPage } from './views/event.tsx';
 import { Events } from './views/events.tsx';
 import { Health } from './views/health.tsx';
-import { Mesh } from './views/mesh.tsx';
+import { Learning } from './views/learning/learning.tsx';
+import { GeneralPage } from './views/mesh/general.tsx';
+import { Mesh } from './views/mesh/mesh.tsx';
+import { NodePage } from './views/mesh/node.tsx';
+import { PartnerPage } from './views/mesh/partner.tsx';
+import { Overview } from './views/results/overview.tsx';
+import { SubjectPage } from './views/results/subject.tsx';
+import { Subjects } from './views/results/subjects.tsx';
 import { Run } from './views/run.tsx';
 import { Schedule } from './views/schedule.tsx';
 import { Session } from './views/session.tsx';
@@ -20,19 +27,26 @@ import { Waiting } from './views/waiting.tsx';
 import { Work } from './views/work.tsx';
 
 const LIST_VIEWS: Readonly<Record<string, ComponentType>> = {
+  overview: Overview,
+  results: Subjects,
   events: Events,
   work: Work,
   waiting: Waiting,
   mesh: Mesh,
+  learning: Learning,
   cost: Cost,
   health: Health,
   schedule: Schedule,
 };
 /** Views of a single item. */
 const DETAIL_VIEWS: Readonly<Record<string, ComponentType<{ readonly id: string }>>> = {
+  results: SubjectPage,
   events: EventPage,
   sessions: Session,
   runs: Run,
+  nodes: NodePage,
+  generals: GeneralPage,
+  partners: PartnerPage,
 };
 
 const signInError = signal<string | undefined>(undefined);

@@ -10,7 +10,7 @@ export interface PageRoute {
 }
 
 const BASE = `${ROOT}/ui/`;
-const HOME = 'events';
+const HOME = 'overview';
 
 const currentUrl = signal(location.href);
 

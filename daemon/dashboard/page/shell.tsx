@@ -7,19 +7,30 @@ import { me, signOut } from './me.ts';
 import { ROOT } from './root.ts';
 import { buildHref, route } from './router.ts';
 import { useQuery } from './use-query.ts';
+import { useWaitingLists } from './use-waiting-lists.ts';
 
 const VIEWS = {
+  overview: 'Overview',
+  results: 'Results',
   events: 'Events',
   work: 'Work',
   waiting: 'Waiting for you',
   mesh: 'Mesh',
+  learning: 'Learning',
   cost: 'Cost',
   health: 'Health',
 } as const;
 type ViewName = keyof typeof VIEWS;
 
 /** Views without a menu entry of their own, and the entry that they belong to. */
-const PARENT_VIEWS: Readonly<Record<string, ViewName>> = { runs: 'work', sessions: 'work', schedule: 'work' };
+const PARENT_VIEWS: Readonly<Record<string, ViewName>> = {
+  runs: 'work',
+  sessions: 'work',
+  schedule: 'work',
+  nodes: 'mesh',
+  generals: 'mesh',
+  partners: 'mesh',
+};
 
 const REFRESH_MS = 15_000;
 
@@ -35,7 +46,7 @@ export function Shell({ children }: { readonly children: ComponentChildren }) {
         Skip to content
       </a>
       <header class="menu">
-        <a class="brand" href={buildHref('events')}>
+        <a class="brand" href={buildHref('overview')}>
           mindmesh <span class="quiet">{status?.org}</span>
         </a>
         <nav aria-label="Views">
@@ -75,11 +86,7 @@ export function Shell({ children }: { readonly children: ComponentChildren }) {
 
 /** Returns the badges of the navigation. `200+` means that a list was truncated. */
 function useCounts(concerns: number): Readonly<Record<string, string>> {
-  const lists = [
-    useQuery('approvals', { limit: 200 }),
-    useQuery('deadLetters', { limit: 200 }),
-    useQuery('conversations', { limit: 200, status: 'needs_clarification' }),
-  ];
+  const lists = Object.values(useWaitingLists());
   const waiting = lists.reduce((sum, { answer = [] }) => sum + answer.length, 0);
   const isTruncated = lists.some(({ more }) => more !== undefined);
   return {

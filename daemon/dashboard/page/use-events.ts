@@ -1,106 +1,67 @@
-import { useCallback, useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { EventLine } from '../../../protocols/api/operator.ts';
-import { read } from './api.ts';
+import { type ApiRequest, read } from './api.ts';
 import { subscribe } from './live.ts';
+import { isAboutEvents, type QueryState, useQuery } from './use-query.ts';
 
-export interface EventFilter {
-  readonly kind: string;
-  readonly repository: string;
-  readonly state: string;
-}
-
-interface EventListState {
-  /** Newest first. Undefined until the first response. */
-  readonly lines?: readonly EventLine[];
-  readonly problem?: Error;
-  /** The cursor of older events, if there are any. */
-  readonly next?: string;
+interface EventList {
+  /** Newest first. */
+  readonly lines: readonly EventLine[];
+  readonly hasOlder: boolean;
 }
 
 const PAGE_SIZE = 200;
 
-/** Live list of events; older ones are loaded on demand. */
-export function useEvents({ kind, repository, state }: EventFilter): EventListState & { readonly more?: () => void } {
-  const [loaded, setLoaded] = useState<EventListState>({});
-  const isLoading = useRef(false);
-  /** The newest request, with the updates that came since it was sent: its response may be older than they are. */
-  const pending = useRef<Map<string, EventLine> | undefined>(undefined);
-  const isWanted = useCallback(
-    (line: EventLine) =>
-      (kind === '' || line.kind === kind) &&
-      (state === '' || line.state === state) &&
-      (repository === '' || line.repository === repository),
-    [kind, repository, state],
-  );
-  const load = useCallback(
-    async (cursor?: string) => {
-      isLoading.current = true;
-      const updates = new Map<string, EventLine>();
-      pending.current = updates;
-      const params = { kind, repository, state, limit: PAGE_SIZE, cursor };
-      const query = Object.fromEntries(Object.entries(params).filter(([, value]) => value !== ''));
-      try {
-        const { answer: page, ...rest } = await read('events', query);
-        if (pending.current !== updates) return;
-        setLoaded(({ lines = [] }) => ({
-          lines: mergeUpdates(cursor === undefined ? page : [...lines, ...page], updates, isWanted),
-          ...rest,
-        }));
-      } catch (problem) {
-        if (pending.current !== updates) return;
-        setLoaded((previous) => ({ ...previous, problem: problem as Error }));
-      }
-      pending.current = undefined;
-    },
-    [kind, repository, state],
-  );
-  useEffect(() => {
-    void load();
-    const buffered = new Map<string, EventLine>();
-    let frame = 0;
-    const merge = () => {
-      frame = 0;
-      const updates = new Map(buffered);
-      buffered.clear();
-      setLoaded(({ lines, ...rest }) => ({ ...rest, ...(lines && { lines: mergeUpdates(lines, updates, isWanted) }) }));
-    };
-    const unsubscribe = subscribe((message) => {
-      if (message.type === 'gap') void load();
-      if (message.type !== 'event') return;
-      buffered.set(message.event.eventId, message.event);
-      pending.current?.set(message.event.eventId, message.event);
-      // Batches updates per frame: each would otherwise render the list again.
-      frame ||= requestAnimationFrame(merge);
-    });
-    return () => {
-      unsubscribe();
-      cancelAnimationFrame(frame);
-    };
-  }, [load]);
-  const { next, problem } = loaded;
-  // Only after the response is rendered: until then `more` still has the cursor that was just used.
+/** Live search of events. The node matches them, so each change fetches the first page again; older pages are kept. */
+export function useEvents(filter: ApiRequest<'events'>): QueryState<readonly EventLine[]> {
+  const request = { ...filter, limit: PAGE_SIZE };
+  const first = useQuery('events', request, { changes: isAboutEvents });
+  const [list, setList] = useState<EventList>();
+  const loadingAfter = useRef<EventLine | undefined>(undefined);
   useLayoutEffect(() => {
-    isLoading.current = false;
-  }, [next, problem, loaded.lines?.at(-1)]);
-  const more = useCallback(() => {
-    if (!isLoading.current) void load(next);
-  }, [load, next]);
-  return { ...loaded, ...(next !== undefined && { more }) };
+    const { answer: lines, more } = first;
+    if (lines !== undefined) setList((known) => withFirstPage(known, { lines, hasOlder: more !== undefined }));
+  }, [first.answer]);
+  useEffect(
+    () =>
+      subscribe((message) => {
+        if (message.type === 'event') setList((known) => known && withState(known, message.event));
+        if (message.type === 'gap') setList((known) => known && withoutOlderPages(known));
+      }),
+    [],
+  );
+  const more = async (last: EventLine) => {
+    if (loadingAfter.current === last) return;
+    loadingAfter.current = last;
+    try {
+      const { answer, next } = await read('events', { ...request, before: last.eventId });
+      const append = ({ lines }: EventList) => ({ lines: [...lines, ...answer], hasOlder: next !== undefined });
+      setList((known) => (known?.lines.at(-1)?.eventId === last.eventId ? append(known) : known));
+    } catch {
+      // "Show more" stays, and tries again.
+      loadingAfter.current = undefined;
+    }
+  };
+  const last = list?.hasOlder ? list.lines.at(-1) : undefined;
+  return {
+    ...(list && { answer: list.lines }),
+    ...(first.problem && { problem: first.problem }),
+    ...(last && { more: () => void more(last) }),
+  };
 }
 
-function mergeUpdates(
-  lines: readonly EventLine[],
-  updates: Map<string, EventLine>,
-  isWanted: (line: EventLine) => boolean,
-): readonly EventLine[] {
-  const retained = lines.flatMap((line) => {
-    const next = updates.get(line.eventId);
-    if (next === undefined) return [line];
-    updates.delete(line.eventId);
-    return isWanted(next) ? [next] : [];
-  });
-  // Updates of events older than the loaded range are ignored.
-  const oldest = lines.at(-1)?.at ?? 0;
-  const added = [...updates.values()].filter((line) => isWanted(line) && line.at >= oldest);
-  return [...added.sort((a, b) => b.at - a.at), ...retained];
+/** Without an overlap, events may be missing in between, so the older ones are dropped. */
+function withFirstPage(known: EventList | undefined, first: EventList): EventList {
+  const end = known?.lines.findIndex(({ eventId }) => eventId === first.lines.at(-1)?.eventId) ?? -1;
+  if (known === undefined || end === -1 || !first.hasOlder) return first;
+  return { ...known, lines: [...first.lines, ...known.lines.slice(end + 1)] };
+}
+
+function withState(list: EventList, update: EventLine): EventList {
+  const index = list.lines.findIndex(({ eventId }) => eventId === update.eventId);
+  return index < PAGE_SIZE ? list : { ...list, lines: list.lines.with(index, { ...list.lines[index], ...update }) };
+}
+
+function withoutOlderPages(list: EventList): EventList {
+  return list.lines.length > PAGE_SIZE ? { lines: list.lines.slice(0, PAGE_SIZE), hasOlder: true } : list;
 }

@@ -16,18 +16,30 @@ export interface QueryOptions {
   readonly changes?: (message: LiveMessage) => boolean;
   /** Also polls at this interval, for data that changes without a message. */
   readonly everyMs?: number;
+  /** Minimum time between two requests. */
+  readonly pauseMs?: number;
   /** Disables the query if false. */
   readonly when?: boolean;
 }
 
-/** Minimum time between two requests. */
-const MIN_REFETCH_MS = 500;
+const DEFAULT_PAUSE_MS = 500;
+
+/** For queries that may pass over all events: a page on the wall must not keep a busy node from its work. */
+export const SCANNING: QueryOptions = { changes: isAboutEvents, pauseMs: 5_000 };
+
+/** Whether an event, its tasks, their effects or the verdicts on their findings have changed. */
+export function isAboutEvents(message: LiveMessage): boolean {
+  return (
+    message.type === 'event' ||
+    (message.type === 'changed' && message.lists.some((list) => ['tasks', 'effects', 'audit'].includes(list)))
+  );
+}
 
 /** Fetches an endpoint, and refetches whenever its data changes. */
 export function useQuery<N extends EndpointName>(
   name: N,
   request?: ApiRequest<N>,
-  { changes, everyMs, when = true }: QueryOptions = {},
+  { changes, everyMs, pauseMs = DEFAULT_PAUSE_MS, when = true }: QueryOptions = {},
 ): QueryState<ApiResponse<N>> {
   const [query, setQuery] = useState<QueryState<ApiResponse<N>>>({});
   const [pages, setPages] = useState(1);
@@ -52,7 +64,7 @@ export function useQuery<N extends EndpointName>(
         const isDue = state === 'due';
         state = 'idle';
         if (isDue && !controller.signal.aborted) void refetch();
-      }, MIN_REFETCH_MS);
+      }, pauseMs);
     };
     void refetch();
     const shouldRefetch =

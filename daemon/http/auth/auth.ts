@@ -3,12 +3,12 @@ import type { IncomingMessage } from 'node:http';
 import { isIP } from 'node:net';
 import { userInfo } from 'node:os';
 import type { Secret } from '../../config/secret.ts';
+import type { AcceptedTokens } from './accepted-tokens.ts';
+import { parseBrowserUser } from './browser-tokens.ts';
 import type { Caller } from './caller.ts';
-import { readCookie } from './cookies.ts';
+import { readCookies } from './cookies.ts';
 import { isProxied } from './proxied.ts';
 import { isSameOrigin } from './same-origin.ts';
-import { parseBrowserUser } from './sign-ins.ts';
-import type { TokenStore } from './token-store.ts';
 
 /** Returns the caller of a request; undefined if it is unauthenticated. */
 export type Authenticate = (request: IncomingMessage) => Caller | undefined | Promise<Caller | undefined>;
@@ -36,17 +36,17 @@ export interface TokenOptions {
   /** The token of `http.auth.tokenFile`, with all rights. */
   readonly token: Secret;
   /** Tokens with names and roles. */
-  readonly tokens?: Pick<TokenStore, 'find'>;
+  readonly tokens?: Pick<AcceptedTokens, 'find'>;
 }
 
 export interface BearerOptions extends TokenOptions {
-  /** Name of the cookie in which browsers send a token. Default: none do. */
-  readonly cookie?: string;
+  /** Names of the cookies in which browsers send a token. Default: none do. */
+  readonly cookies?: readonly string[];
   /** Answers GET and HEAD from this machine without a token. `mindmesh dev` sets it. */
   readonly openLoopbackReads: boolean;
 }
 
-const FIRST_TOKEN_CALLER: Caller = { role: 'admin', name: 'operator', proof: 'the first token' };
+export const FIRST_TOKEN_CALLER: Caller = { role: 'admin', name: 'operator', proof: 'the first token' };
 const LOOPBACK_CALLER: Caller = {
   role: 'viewer',
   name: 'somebody on this machine',
@@ -58,15 +58,20 @@ export function createTokenResolver({ token: first, tokens }: TokenOptions): (to
   return (token) => {
     if (timingSafeEqual(digest(token), digest(first.reveal()))) return FIRST_TOKEN_CALLER;
     const known = tokens?.find(token);
-    return known && { ...known, name: parseBrowserUser(known.name) ?? known.name, proof: `token ${known.name}` };
+    if (known === undefined) return undefined;
+    const { name, role, user } = known;
+    const proof = `token ${name}`;
+    if (user !== undefined) return { name: user, role, proof, isBrowser: true };
+    // Older builds stored the tokens of browsers among the named ones.
+    return { name: parseBrowserUser(name) ?? name, role, proof };
   };
 }
 
-export function createBearerAuth({ cookie, openLoopbackReads, ...options }: BearerOptions): Authenticate {
+export function createBearerAuth({ cookies = [], openLoopbackReads, ...options }: BearerOptions): Authenticate {
   const resolveToken = createTokenResolver(options);
   const resolveOptionalToken = (token: string | undefined) => (token === undefined ? undefined : resolveToken(token));
   const readTokenCookie = (request: IncomingMessage) =>
-    cookie !== undefined && isSameOrigin(request) ? readCookie(request, cookie) : undefined;
+    isSameOrigin(request) ? readCookies(request, cookies)[0]?.value : undefined;
   return (request) => {
     // A sign-in proxy adds a bearer token of its own to what the browser sends.
     const caller =

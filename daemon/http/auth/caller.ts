@@ -8,6 +8,8 @@ export interface Caller {
   readonly name: string;
   /** How the caller was authenticated, like `token ci`. */
   readonly proof: string;
+  /** Has a browser's token, which any orchestrator of the org may revoke. */
+  readonly isBrowser?: true;
 }
 
 /** @throws TypeError on an open route, whose callers are not known */

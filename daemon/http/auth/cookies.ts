@@ -1,15 +1,25 @@
 import type { IncomingMessage } from 'node:http';
+import { computeDigest } from '../../../protocols/ids.ts';
+import type { NodeCard } from '../../../protocols/presence.ts';
+
+/** The cookie that is set, and others that are still read. */
+export type CookieNames = readonly [current: string, ...earlier: string[]];
 
 /**
- * Unique per node: cookies are not isolated by port, and one browser may be signed in to several nodes of one machine.
+ * Unique per org and mesh: cookies are not isolated by port, and one browser may be signed in to several meshes of one
+ * machine. Older builds set one cookie per node.
  */
-export function cookieNameOf(peer: string): string {
-  return `mindmesh-${peer.slice(-8)}`;
+export function listCookieNames({ org, peer }: Pick<NodeCard, 'org' | 'peer'>, network: string): CookieNames {
+  return [`mindmesh-${computeDigest([org, network], 12)}`, `mindmesh-${peer.slice(-8)}`];
 }
 
-export function readCookie({ headers }: IncomingMessage, name: string): string | undefined {
+/** Returns those of the cookies that the request has, in the order of `names`. */
+export function readCookies({ headers }: IncomingMessage, names: readonly string[]): { name: string; value: string }[] {
   const pairs = (headers.cookie ?? '').split(';').map((pair) => pair.trim());
-  return pairs.find((pair) => pair.startsWith(`${name}=`))?.slice(name.length + 1);
+  return names.flatMap((name) => {
+    const value = pairs.find((pair) => pair.startsWith(`${name}=`))?.slice(name.length + 1);
+    return value === undefined ? [] : [{ name, value }];
+  });
 }
 
 export interface CookieOptions {

@@ -1,18 +1,12 @@
-import { randomBytes } from 'node:crypto';
-import { DAY_MS } from '../../../protocols/time.ts';
+import type { BrowserToken, Redemption } from '../../../protocols/wire/sign-in-frames.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
+import { type BrowserTokens, parseBrowserUser } from './browser-tokens.ts';
 import type { Caller } from './caller.ts';
-import type { TokenStore } from './token-store.ts';
+import type { SignInPeers } from './sign-in-peers.ts';
+import { generateToken, hashToken, type TokenStore } from './token-store.ts';
 
 /** Lifetime of a sign-in link. */
 const LINK_TTL_MS = 5 * 60_000;
-export const BROWSER_TOKEN_TTL_DAYS = 7;
-const BROWSER_TOKEN_PREFIX = 'browser-';
-
-/** Returns who signed in with a token of this name; undefined for other tokens. */
-export function parseBrowserUser(token: string): string | undefined {
-  return /^browser-(.+)-[0-9a-f]{6}$/.exec(token)?.[1];
-}
 
 type SignInGrant = Pick<Caller, 'name' | 'role'>;
 
@@ -23,56 +17,70 @@ interface PendingSignIn extends SignInGrant {
   readonly until: number;
 }
 
-/** Links that sign a browser in. Each gives the browser a token of its own, which admins can see and revoke. */
+export interface SignInsParts {
+  readonly named: TokenStore;
+  readonly browsers: BrowserTokens;
+  readonly peers: Pick<SignInPeers, 'redeem' | 'sync'>;
+  readonly runtime: Pick<Runtime, 'wall' | 'monotonic'>;
+}
+
+/**
+ * Exchanges a link or a named token for a browser's own token, which every orchestrator of the org accepts. Only the
+ * node that made a link redeems it, so that it works once even during a partition.
+ */
 export class SignIns {
-  readonly #tokens: Pick<TokenStore, 'create' | 'find' | 'list' | 'revoke'>;
-  readonly #runtime: Pick<Runtime, 'wall' | 'monotonic'>;
+  readonly #parts: SignInsParts;
+  /** By the hash of the code. */
   readonly #pending = new Map<string, PendingSignIn>();
 
-  constructor(
-    tokens: Pick<TokenStore, 'create' | 'find' | 'list' | 'revoke'>,
-    runtime: Pick<Runtime, 'wall' | 'monotonic'>,
-  ) {
-    this.#tokens = tokens;
-    this.#runtime = runtime;
+  constructor(parts: SignInsParts) {
+    this.#parts = parts;
   }
 
   /** Returns a single-use code. */
   createCode({ name, role }: SignInGrant): { readonly code: string; readonly expiresAt: number } {
-    const now = this.#runtime.wall();
-    for (const [code, pending] of this.#pending) if (this.#isExpired(pending)) this.#pending.delete(code);
-    const code = randomBytes(32).toString('base64url');
-    const expiresAt = Math.round(now + LINK_TTL_MS);
-    this.#pending.set(code, { name, role, expiresAt, until: this.#runtime.monotonic() + LINK_TTL_MS });
+    const { runtime } = this.#parts;
+    for (const [hash, pending] of this.#pending) if (this.#isExpired(pending)) this.#pending.delete(hash);
+    const code = generateToken();
+    const expiresAt = Math.round(runtime.wall() + LINK_TTL_MS);
+    this.#pending.set(hashToken(code), { name, role, expiresAt, until: runtime.monotonic() + LINK_TTL_MS });
     return { code, expiresAt };
   }
 
-  /** Revokes a browser's token. A token that a person entered by hand stays valid for its other uses. */
-  async signOut(token: string): Promise<void> {
-    const name = this.#tokens.find(token)?.name;
-    if (name !== undefined && parseBrowserUser(name) !== undefined) await this.#tokens.revoke(name);
+  /**
+   * Resolves with a new token, once the orchestrators that can be reached know it; undefined if the secret is unknown,
+   * used or expired.
+   * @throws MeshError `overloaded`, `file-unusable`
+   */
+  async redeem(kind: Redemption['kind'], secret: string): Promise<string | undefined> {
+    const { browsers, peers } = this.#parts;
+    const token = generateToken();
+    const request = { kind, secretHash: hashToken(secret), sha256: hashToken(token) };
+    const issued = (await this.redeemHere(request)) ?? (await peers.redeem(request));
+    if (issued === undefined) return undefined;
+    await browsers.merge([issued]);
+    await peers.sync();
+    return token;
   }
 
-  /** Resolves with a new token; undefined if the code is unknown, used or expired. */
-  async redeem(code: string): Promise<string | undefined> {
-    const pending = this.#pending.get(code);
-    this.#pending.delete(code);
-    const now = this.#runtime.wall();
-    if (pending === undefined || this.#isExpired(pending)) return undefined;
-    for (const { name, expiresAt = Number.POSITIVE_INFINITY } of this.#tokens.list()) {
-      if (name.startsWith(BROWSER_TOKEN_PREFIX) && expiresAt <= now) await this.#tokens.revoke(name);
+  /** Returns undefined unless the link or token is a valid one of this node. */
+  async redeemHere({ kind, secretHash, sha256 }: Redemption): Promise<BrowserToken | undefined> {
+    const { named, browsers } = this.#parts;
+    if (kind === 'token') {
+      const entered = named.use(secretHash);
+      if (entered === undefined) return undefined;
+      const { name, role, expiresAt: notAfter } = entered;
+      return browsers.issue({ sha256, user: parseBrowserUser(name) ?? name, role, parent: secretHash, notAfter });
     }
-    const name = `${BROWSER_TOKEN_PREFIX}${pending.name.replaceAll(/[^\w.@-]/g, '-').slice(0, 40)}-${randomBytes(3).toString('hex')}`;
-    const { token } = await this.#tokens.create({
-      name,
-      role: pending.role,
-      expiresIn: BROWSER_TOKEN_TTL_DAYS * DAY_MS,
-    });
-    return token;
+    const pending = this.#pending.get(secretHash);
+    this.#pending.delete(secretHash);
+    if (pending === undefined || this.#isExpired(pending)) return undefined;
+    return browsers.issue({ sha256, user: pending.name.replaceAll(/[^\w.@-]/g, '-').slice(0, 64), role: pending.role });
   }
 
   /** Checks both clocks: the wall clock may be set back, and the monotonic one stops while a machine is suspended. */
   #isExpired({ expiresAt, until }: PendingSignIn): boolean {
-    return expiresAt <= this.#runtime.wall() || until <= this.#runtime.monotonic();
+    const { runtime } = this.#parts;
+    return expiresAt <= runtime.wall() || until <= runtime.monotonic();
   }
 }

@@ -1,7 +1,7 @@
 import { createHash, randomBytes } from 'node:crypto';
 import type { NewToken, NewTokenRequest, TokenLine } from '../../../protocols/api/token.ts';
 import { errorMessage, MeshError } from '../../../protocols/errors.ts';
-import { timestamp } from '../../../protocols/time.ts';
+import { formatUtcDay, timestamp } from '../../../protocols/time.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import type { Caller } from './caller.ts';
 import { readTokenFile, type TokenRow, writeTokenFile } from './token-file.ts';
@@ -13,7 +13,6 @@ export interface TokenStoreParts {
 }
 
 const TOKEN_BYTES = 32;
-const DAY_CHARS = 'yyyy-mm-dd'.length;
 
 /**
  * The named bearer tokens of this node. Changes take effect at once; the file only persists them for the next start.
@@ -40,14 +39,25 @@ export class TokenStore {
   /** Returns the name and role of a valid token. */
   find(token: string): Pick<Caller, 'name' | 'role'> | undefined {
     const hash = hashToken(token);
-    const row = this.#rows.get(hash);
-    if (row === undefined || this.#isExpired(row)) return undefined;
+    const row = this.use(hash);
+    if (row === undefined) return undefined;
     if (!this.#seen.has(hash)) {
       this.#seen.add(hash);
       this.#parts.learn(token);
     }
-    this.#recordUse(row);
     return { name: row.name, role: row.role };
+  }
+
+  /** Returns the valid token with this hash, and records its use. */
+  use(hash: string): TokenRow | undefined {
+    const row = this.#rows.get(hash);
+    if (row === undefined || this.#isExpired(row)) return undefined;
+    this.#recordUse(row);
+    return row;
+  }
+
+  has(hash: string): boolean {
+    return this.#rows.has(hash);
   }
 
   /** Sorted by name. */
@@ -61,7 +71,7 @@ export class TokenStore {
   async create({ name, role, expiresIn }: NewTokenRequest): Promise<NewToken> {
     const others = this.#all().filter((row) => row.name !== name || !this.#isExpired(row));
     if (others.some((row) => row.name === name)) throw new MeshError('token-exists', { name });
-    const token = randomBytes(TOKEN_BYTES).toString('base64url');
+    const token = generateToken();
     const createdAt = timestamp(this.#parts.runtime);
     const expiry = expiresIn === undefined ? {} : { expiresAt: createdAt + expiresIn };
     const row: TokenRow = { name, role, sha256: hashToken(token), createdAt, ...expiry };
@@ -103,7 +113,7 @@ export class TokenStore {
   /** Writes at most once a day per token. A failure loses only the date. */
   #recordUse(row: TokenRow): void {
     const { runtime } = this.#parts;
-    const lastUsed = new Date(runtime.wall()).toISOString().slice(0, DAY_CHARS);
+    const lastUsed = formatUtcDay(runtime.wall());
     if (row.lastUsed === lastUsed) return;
     this.#rows = indexByHash(this.#all().map((each) => (each === row ? { ...each, lastUsed } : each)));
     this.#save().catch((error: unknown) => {
@@ -119,6 +129,10 @@ export class TokenStore {
   }
 }
 
+export function generateToken(): string {
+  return randomBytes(TOKEN_BYTES).toString('base64url');
+}
+
 function indexByHash(rows: readonly TokenRow[]): ReadonlyMap<string, TokenRow> {
   return new Map(rows.map((row) => [row.sha256, row]));
 }
@@ -127,7 +141,7 @@ function indexByHash(rows: readonly TokenRow[]): ReadonlyMap<string, TokenRow> {
  * Plain SHA-256 is enough for 32 random bytes, which cannot be brute-forced. Slow salted hashes are for passwords, and
  * would slow down every request.
  */
-function hashToken(token: string): string {
+export function hashToken(token: string): string {
   return createHash('sha256').update(token).digest('hex');
 }
 

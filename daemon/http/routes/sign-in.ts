@@ -9,16 +9,19 @@ import {
 } from '../../../protocols/api/sign-in.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import type { Routes } from '../app.ts';
+import type { AcceptedTokens } from '../auth/accepted-tokens.ts';
+import { FIRST_TOKEN_CALLER } from '../auth/auth.ts';
+import { BROWSER_TOKEN_TTL_MS } from '../auth/browser-tokens.ts';
 import { assertRole, type Caller, requireCaller } from '../auth/caller.ts';
-import { formatSetCookie, readCookie } from '../auth/cookies.ts';
+import { type CookieNames, formatSetCookie, readCookies } from '../auth/cookies.ts';
 import { isSameOrigin } from '../auth/same-origin.ts';
-import { BROWSER_TOKEN_TTL_DAYS, type SignIns } from '../auth/sign-ins.ts';
+import type { SignIns } from '../auth/sign-ins.ts';
 import { PAGE_PATH } from './page.ts';
 
 export interface SignInApi {
-  /** Name of the cookie. */
-  readonly cookie: string;
-  readonly signIns: SignIns;
+  readonly cookies: CookieNames;
+  readonly signIns: Pick<SignIns, 'createCode' | 'redeem'>;
+  readonly tokens: Pick<AcceptedTokens, 'signOut'>;
   /** Returns the caller that a token belongs to. */
   readonly resolveToken: (token: string) => Caller | undefined;
   /** Address of the dashboard. @throws MeshError `run-elsewhere` if this node has none */
@@ -26,7 +29,13 @@ export interface SignInApi {
 }
 
 /** Routes for browser sign-in. */
-export function signInRoutes({ cookie, signIns, resolveToken, page }: SignInApi): Routes {
+export function signInRoutes({ cookies, signIns, tokens, resolveToken, page }: SignInApi): Routes {
+  const obtainToken = async (body: { token: string } | { code: string }): Promise<string | undefined> => {
+    if ('code' in body) return signIns.redeem('link', body.code);
+    // The first token is not exchanged: it works on a full disk, and replacing its file ends its sign-ins.
+    const caller = resolveToken(body.token);
+    return caller === FIRST_TOKEN_CALLER || caller?.isBrowser ? body.token : signIns.redeem('token', body.token);
+  };
   return (app) => {
     const session = { response: { 200: SessionSchema } };
     app.get(
@@ -34,7 +43,7 @@ export function signInRoutes({ cookie, signIns, resolveToken, page }: SignInApi)
       { schema: { summary: 'Who the caller is', ...session }, config: { access: 'viewer' } },
       async (request) => {
         const { name, role } = requireCaller(request);
-        return { name, role, isSignedIn: readCookie(request.raw, cookie) !== undefined };
+        return { name, role, isSignedIn: readCookies(request.raw, cookies).length > 0 };
       },
     );
     const signIn = { summary: 'Sign a browser in, by a token or the code of a link', body: SignInRequestSchema };
@@ -42,15 +51,15 @@ export function signInRoutes({ cookie, signIns, resolveToken, page }: SignInApi)
       SIGN_IN_PATHS.session,
       { schema: { ...signIn, ...session, querystring: SessionQuerySchema }, config: { open: true } },
       async ({ body, query, raw }, reply) => {
-        const token = 'token' in body ? body.token : await signIns.redeem(body.code);
+        const token = isSameOrigin(raw) ? await obtainToken(body) : undefined;
         const caller = token === undefined ? undefined : resolveToken(token);
-        if (token === undefined || caller === undefined || !isSameOrigin(raw)) {
+        if (token === undefined || caller === undefined) {
           throw new MeshError('sign-in-refused', { what: 'token' in body ? 'token' : 'link' });
         }
-        const seconds = BROWSER_TOKEN_TTL_DAYS * 86_400;
+        const seconds = BROWSER_TOKEN_TTL_MS / 1_000;
         reply.header(
           'set-cookie',
-          formatSetCookie(cookie, token, { seconds, secure: isSecure(raw), path: query.prefix }),
+          formatSetCookie(cookies[0], token, { seconds, secure: isSecure(raw), path: query.prefix }),
         );
         return { name: caller.name, role: caller.role, isSignedIn: true };
       },
@@ -59,11 +68,11 @@ export function signInRoutes({ cookie, signIns, resolveToken, page }: SignInApi)
       SIGN_IN_PATHS.session,
       { schema: { summary: 'Sign a browser out', querystring: SessionQuerySchema }, config: { open: true } },
       async ({ query, raw }, reply) => {
-        if (isSameOrigin(raw)) {
-          await signIns.signOut(readCookie(raw, cookie) ?? '');
+        for (const { name, value } of isSameOrigin(raw) ? readCookies(raw, cookies) : []) {
+          await tokens.signOut(value);
           reply.header(
             'set-cookie',
-            formatSetCookie(cookie, '', { seconds: 0, secure: isSecure(raw), path: query.prefix }),
+            formatSetCookie(name, '', { seconds: 0, secure: isSecure(raw), path: query.prefix }),
           );
         }
         return reply.code(204).send();

@@ -29,6 +29,7 @@ import { loadOrgHealth } from '../health/health.ts';
 import type { HealthParts } from '../health/parts.ts';
 import { composeDoctor } from './doctor.ts';
 import { composePeers } from './peers.ts';
+import { composeResultsApi } from './results.ts';
 import { composeRunsApi } from './runs.ts';
 import { composeVerifyParts } from './verifying.ts';
 
@@ -72,7 +73,7 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
         config.routing.unrouted,
       ),
     routeTest: (request) => routing.test(request),
-    events: (filter) => queries.events(filter),
+    ...composeResultsApi(core, queries, config.node.retention),
     onEvent,
     schedule: async (request) => {
       core.store.damage.assertNone();

@@ -1,6 +1,6 @@
 import type { Queries } from '../../../roles/operator/queries.ts';
 import type { LoadedConfig } from '../../config/load.ts';
-import type { TokenStore } from '../../http/auth/token-store.ts';
+import type { AcceptedTokens } from '../../http/auth/accepted-tokens.ts';
 import type { Core } from '../core.ts';
 import type { Roles } from '../roles.ts';
 import type { Webhooks } from '../webhooks.ts';
@@ -11,7 +11,7 @@ export interface HealthParts {
   readonly core: Core;
   readonly roles: Roles;
   readonly queries: Queries;
-  readonly tokens: TokenStore;
+  readonly tokens: AcceptedTokens;
   readonly keys: ServiceKeys;
   readonly webhooks: Webhooks | undefined;
 }

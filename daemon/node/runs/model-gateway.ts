@@ -31,7 +31,13 @@ export async function composeModelGateway(
   const { ProviderWire } = await import('../../model/provider-wire.ts');
   const { ModelGateway } = await import('../../http/gateway/model-gateway.ts');
   const { store, runtime, metrics } = core;
-  const parts = { accounts, wire: new ProviderWire(offered), tables: store.tables, meter: metrics };
+  const parts = {
+    accounts,
+    wire: new ProviderWire(offered),
+    tables: store.tables,
+    meter: metrics,
+    tracer: runtime.tracer,
+  };
   const models = new GovernedRunModels({ models: offered.flatMap((provider) => provider.models) }, parts);
   // Pods cannot reach loopback of this node.
   const isRemote = usesKubernetes(config.jobs);

@@ -10,6 +10,7 @@ import type { Intent, TextResult, Tool } from '../tools/tool.ts';
 import { type BuiltInToolName, TOOLS } from '../tools/tools.ts';
 import { isWait, type Wait } from '../workflow/waits.ts';
 import type { AuditedAction, TaskContext } from '../workflow/workflow.ts';
+import { traceToolCall } from './trace-tool-call.ts';
 
 /** Further calls in the same turn are refused. */
 const MAX_CALLS_PER_TURN = 10;
@@ -65,7 +66,9 @@ export async function executeToolCalls(
   // Answers of other generals are paid for by now, so they get the room first.
   const ordered = calls.toSorted((a, b) => Number(isAskCall(b)) - Number(isAskCall(a)));
   for (const call of ordered) {
-    const done = results.isFull ? OVER_TURN_LIMIT : await executeCall(call, { name: results.nextName, written }, parts);
+    const isKnown = findTool(call.name) !== undefined || parts.mcpTools?.has(call.name) === true;
+    const execute = () => executeCall(call, { name: results.nextName, written }, parts);
+    const done = results.isFull ? OVER_TURN_LIMIT : await traceToolCall(call, isKnown, parts.task, execute);
     if (isWait(done)) return done;
     if (done.wrote === true) written += 1;
     results.add(call, done);
@@ -95,7 +98,11 @@ export async function executeLocalCalls<C>(
     }
   };
   const results = new TurnResults(turn, room);
-  for (const call of calls) results.add(call, results.isFull ? OVER_TURN_LIMIT : await execute(call));
+  for (const call of calls)
+    results.add(
+      call,
+      results.isFull ? OVER_TURN_LIMIT : await traceToolCall(call, tools.has(call.name), task, () => execute(call)),
+    );
   return { messages: results.messages, actions: results.actions };
 }
 

@@ -1,6 +1,7 @@
 import type { MeshEvent } from '../../../protocols/event.ts';
 import type { EventId, SlotId } from '../../../protocols/ids.ts';
 import type { OfferedGeneral } from '../../../protocols/presence.ts';
+import type { Tracer } from '../../ports/tracer.ts';
 import type { SessionOrders } from '../../replica/queries/session-orders.ts';
 import type { Analysis } from './analysis.ts';
 import type { Wait } from './waits.ts';
@@ -21,6 +22,7 @@ export interface TaskContext {
     readonly model?: string;
   };
   readonly signal: AbortSignal;
+  readonly tracer?: Tracer | undefined;
   /**
    * Orders of people for this session so far. The runner obeys `state` between steps. `said` holds the operator's
    * messages to the agent, which a step passes on at its next turn. Absent if people cannot control the session.

@@ -55,7 +55,7 @@ function describeChild({ general, cluster, question }: AskedRecord, task: Task |
 }
 
 /** The records of usage also have the calls of attempts that failed. */
-function readCost(eventId: EventId, task: Task | undefined, { tables }: EventHistoryParts) {
+export function readCost(eventId: EventId, task: Task | undefined, { tables }: EventHistoryParts) {
   const booked = task && getTaskUsage({ eventId, slot: task.slot }, tables);
   const { promptTokens = 0, completionTokens = 0 } = booked ?? task?.done?.result.usage ?? {};
   const costUsd = booked === undefined ? (task?.done?.result.usage.costUsd ?? 0) : booked.costNanoUsd / NANO_USD;

@@ -155,7 +155,7 @@ function toTaskView(task: Task, facts: ExplainFacts): TaskView {
   };
 }
 
-function toEffectView({ key, kind, target, intended, done, removed }: EffectHistory): EffectView {
+export function toEffectView({ key, kind, target, intended, done, removed }: EffectHistory): EffectView {
   return {
     key,
     kind,

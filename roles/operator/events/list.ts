@@ -15,10 +15,14 @@ const FINAL_RECORD_TYPES = ['event', 'distribution', 'done', 'settled', 'retried
 
 /** Returns the newest first. */
 export function listEvents(filter: EventsFilter, parts: EventHistoryParts): Promise<Page<EventLine>> {
-  const { before } = filter;
-  const last = before === undefined ? undefined : getRow(parts.tables, 'ids', before);
-  const start = last && before ? tableKey(newestFirst(last.at), before) : '';
+  const start = findKeyOfEvent(filter.before, parts.tables);
   return paginate('events', filter, (after) => iterateMatchingLines(after || start, filter, parts));
+}
+
+/** Returns its key in the table `events`; empty, which precedes all keys, if it is unknown. */
+export function findKeyOfEvent(id: string | undefined, tables: Tables): string {
+  const known = id === undefined ? undefined : getRow(tables, 'ids', id);
+  return known && id ? tableKey(newestFirst(known.at), id) : '';
 }
 
 async function* iterateMatchingLines(

@@ -18,8 +18,12 @@ export async function loadDecidedEvents(subject: string, tables: Tables): Promis
 }
 
 /** Returns their ids, also of events that are not here themselves. */
-export async function loadDecidedEventIds(subject: string, tables: Tables): Promise<readonly EventId[]> {
-  const rows = await tables.range('subject_events', { prefix: tableKey(subject, ''), limit: MAX_DECISIONS });
+export async function loadDecidedEventIds(
+  subject: string,
+  tables: Tables,
+  limit = MAX_DECISIONS,
+): Promise<readonly EventId[]> {
+  const rows = await tables.range('subject_events', { prefix: tableKey(subject, ''), limit });
   // `subjectEventKey` ends with the id.
   return [...new Set(rows.map(([key]) => key.slice(key.lastIndexOf(KEY_SEPARATOR) + 1) as EventId))];
 }

@@ -3,7 +3,6 @@ import { globSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { test } from 'node:test';
 import { createApp, type Routes } from '../../../daemon/http/app.ts';
-import { SignIns } from '../../../daemon/http/auth/sign-ins.ts';
 import { enrolmentRoutes } from '../../../daemon/http/routes/enrolment.ts';
 import { mcpRoutes } from '../../../daemon/http/routes/mcp.ts';
 import { opsRoutes } from '../../../daemon/http/routes/ops.ts';
@@ -18,7 +17,7 @@ import { ROOT, read } from './pages.ts';
 const fail = (): never => assert.fail('no request is sent');
 const { runtime } = loggedRuntime();
 const meter = new Metrics();
-const signIns = new SignIns({ create: fail, find: fail, list: fail, revoke: fail }, runtime);
+const signIns = { createCode: fail, redeem: fail };
 
 /** By the file that declares them. */
 const GROUPS: Readonly<Record<string, Routes>> = {
@@ -26,7 +25,13 @@ const GROUPS: Readonly<Record<string, Routes>> = {
   'daemon/http/routes/mcp.ts': mcpRoutes({ mcp: fail }),
   'daemon/http/routes/ops.ts': opsRoutes('general', { version: '1', uptimeMs: fail, checks: fail, metrics: meter }),
   'daemon/http/routes/page.ts': pageRoutes('unread'),
-  'daemon/http/routes/sign-in.ts': signInRoutes({ cookie: 'unread', signIns, resolveToken: fail, page: fail }),
+  'daemon/http/routes/sign-in.ts': signInRoutes({
+    cookies: ['unread'],
+    signIns,
+    tokens: { signOut: fail },
+    resolveToken: fail,
+    page: fail,
+  }),
   'daemon/http/webhooks/description.ts': (app) => {
     for (const source of SOURCES) describeWebhook(app, `/webhook/${source}`, source);
     describeWebhook(app, '/api/webhooks', 'github');

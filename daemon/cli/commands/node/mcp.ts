@@ -36,6 +36,7 @@ function createMcpBackend(client: Promise<OperatorClient>): McpBackend {
     peers: async (query) => (await client).peers(query),
     routes: async () => (await client).routes(),
     explain: async (id) => (await client).explain(id),
+    subject: async (query) => (await client).subject(query),
     schedule: async (task) => (await client).schedule(task),
     ask: async (request) => (await client).ask(request),
     events: async (query) => (await client).page('events', query),

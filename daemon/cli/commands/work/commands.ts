@@ -12,7 +12,7 @@ import {
   REPOSITORY,
   WATCHABLE_QUERY_OPTIONS,
 } from '../options.ts';
-import { parseDeadLetterSelection, parseEventsQuery, parseGeneralFilter, pickArgs } from '../requests.ts';
+import { parseDeadLetterSelection, parseGeneralFilter, parseSearchQuery, pickArgs } from '../requests.ts';
 import { createListLoader, createViewLoader } from '../view-command.ts';
 
 const KIND = { name: 'kind', type: 'text', choices: KINDS, value: 'KIND', help: 'filter by event kind' } as const;
@@ -31,6 +31,20 @@ const STATE = {
   value: 'STATE',
   help: 'filter by event state',
 } as const;
+
+const SEARCH_OPTIONS = [
+  { name: 'search', type: 'text', value: 'WORDS', help: 'search titles, texts, answers and findings' },
+  { name: 'person', type: 'text', value: 'LOGIN', help: 'search by actor or author' },
+  {
+    name: 'severity',
+    type: 'text',
+    choices: SEVERITIES,
+    value: 'LEVEL',
+    help: 'search by least severity of a finding or alert',
+  },
+  { name: 'since', type: 'text', value: 'TIME', help: 'search by maximum age, e.g. 2h or 7d' },
+  { name: 'all', type: 'switch', help: 'include echoes and housekeeping in a search' },
+] as const;
 
 /** Same as in `roles/operator/work/task-lines.ts`. */
 const TASK_STATES = ['waiting', 'offered', 'accepted', 'running', 'failed', 'done', 'superseded', 'dead'];
@@ -52,28 +66,49 @@ const DEAD_LETTERS = {
 export const WORK_COMMANDS: CommandTable = [
   {
     name: 'explain',
-    summary: 'Show how an event was routed, and its results',
-    operands: [EVENT],
+    summary: 'Show what came of an event, pull request, issue or alert',
+    operands: [{ ...EVENT, help: `${EVENT.help}; or a subject, e.g. acme/api#7` }],
     options: WATCHABLE_QUERY_OPTIONS,
-    examples: [['mindmesh explain github:72d3162e-cc78-11e3-81ab-4c9367dc0958', 'Show the full history of an event']],
+    examples: [
+      ['mindmesh explain acme/api#7', 'Show the findings, timeline and cost of a pull request'],
+      ['mindmesh explain github:72d3162e-cc78-11e3-81ab-4c9367dc0958', 'Show the full history of an event'],
+    ],
     listedBy: 'events',
     load: async () => {
       const { createExplainer } = await import('../../views/explain-text.ts');
+      const { explainEventOrSubject } = await import('../../../../protocols/api/explain-any.ts');
       const explain = createExplainer();
       return createViewLoader(
-        (client, args) => explain(client, getString(args, 'event') ?? ''),
-        async () => (await import('../../views/explain.ts')).explainRendering,
+        (client, args) =>
+          explainEventOrSubject(
+            getString(args, 'event') ?? '',
+            (id) => explain(client, id),
+            (subject) => client.subject({ subject }),
+          ),
+        async () => (await import('../../views/subject.ts')).eventOrSubjectRendering,
       )();
     },
   },
   {
     name: 'events',
-    summary: 'List recent events',
+    summary: 'List or search events',
     isList: true,
-    options: [{ ...LIMIT, fallback: '50' }, CURSOR, KIND, REPOSITORY, SUBJECT, STATE, ...WATCHABLE_QUERY_OPTIONS],
+    options: [
+      { ...LIMIT, fallback: '50' },
+      CURSOR,
+      KIND,
+      REPOSITORY,
+      SUBJECT,
+      STATE,
+      ...SEARCH_OPTIONS,
+      ...WATCHABLE_QUERY_OPTIONS,
+    ],
+    examples: [
+      ['mindmesh events --search "sql injection" --severity high --since 3d', 'Search events and their answers'],
+    ],
     load: createListLoader(
       'events',
-      parseEventsQuery,
+      parseSearchQuery,
       async () => (await import('../../views/events.ts')).eventsRendering,
     ),
   },

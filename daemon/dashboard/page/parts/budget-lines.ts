@@ -1,3 +1,4 @@
+import type { UsageView } from '../../../../protocols/api/usage.ts';
 import { readFields } from './fields.ts';
 
 interface Setting {
@@ -7,15 +8,14 @@ interface Setting {
 
 /** Returns one sentence for each budget among the settings of a node. */
 export function formatBudgets(settings: readonly Setting[]): string[] {
-  const readBudget = (name: string) => readFields(settings.find(({ key }) => key === `model.budgets.${name}`)?.value);
   const formatNamed = (name: string) =>
-    Object.entries(readBudget(name)).flatMap(([scope, limit]) => formatLimit(scope, limit));
+    Object.entries(readBudget(settings, name)).flatMap(([scope, limit]) => formatLimit(scope, limit));
   return [
-    ...formatLimit('The organisation', readBudget('month'), 'month'),
-    ...formatLimit('The organisation', readBudget('day')),
-    ...formatLimit('Each general', readBudget('perGeneral')),
+    ...formatLimit('The organisation', readBudget(settings, 'month'), 'month'),
+    ...formatLimit('The organisation', readBudget(settings, 'day')),
+    ...formatLimit('Each general', readBudget(settings, 'perGeneral')),
     ...formatNamed('generals'),
-    ...formatLimit('Each repository', readBudget('perRepository')),
+    ...formatLimit('Each repository', readBudget(settings, 'perRepository')),
     ...formatNamed('repositories'),
   ];
 }
@@ -27,4 +27,21 @@ function formatLimit(scope: string, limit: unknown, period = 'day'): string[] {
     ...(typeof tokens === 'number' ? [`${tokens.toLocaleString('en')} tokens`] : []),
   ];
   return amounts.length === 0 ? [] : [`${scope}: ${amounts.join(' and ')} a ${period}`];
+}
+
+/** Returns the used share of a budget of the organisation, by its tighter limit; undefined if it has none. */
+export function computeUsedShare(
+  settings: readonly Setting[],
+  period: 'day' | 'month',
+  spent: UsageView['total'] | undefined,
+): number | undefined {
+  const { usd, tokens } = readBudget(settings, period);
+  const { costNanoUsd = 0, promptTokens = 0, completionTokens = 0 } = spent ?? {};
+  const share = (used: number, limit: unknown) => (typeof limit === 'number' ? [limit === 0 ? 1 : used / limit] : []);
+  const shares = [...share(costNanoUsd / 1e9, usd), ...share(promptTokens + completionTokens, tokens)];
+  return shares.length === 0 ? undefined : Math.max(...shares);
+}
+
+function readBudget(settings: readonly Setting[], name: string): Readonly<Record<string, unknown>> {
+  return readFields(settings.find(({ key }) => key === `model.budgets.${name}`)?.value);
 }

@@ -17,11 +17,31 @@ export function DeadLetters({ letters }: DeadLettersProps) {
   const groups = Map.groupBy(letters, ({ cause, reason }) => cause?.id ?? reason);
   return (
     <>
+      {groups.size > 1 && (
+        <div class="acts">
+          <RetryQueueButton />
+        </div>
+      )}
       {[...groups].map(([key, group]) => (
         <CauseCard key={key} letters={group} />
       ))}
     </>
   );
+}
+
+export function RetryQueueButton() {
+  return (
+    <ActionButton
+      confirm="Retries every task in the dead-letter queue. Those whose cause is not fixed fail again, and may cost model calls."
+      run={() => runAction('retryAll', {}, describeChanges('Retried'))}
+    >
+      Retry all dead letters
+    </ActionButton>
+  );
+}
+
+function describeChanges(verb: string): (changes: readonly DeadLetterChange[]) => string {
+  return (changes) => `${verb}: ${count(changes.flatMap(({ slots }) => slots).length, 'task')}.`;
 }
 
 function CauseCard({ letters }: DeadLettersProps) {
@@ -49,17 +69,15 @@ function CauseCard({ letters }: DeadLettersProps) {
 
 function LetterGroup({ cause, letters }: DeadLettersProps & { readonly cause: NonNullable<DeadLetter['cause']> }) {
   const target = { cause: cause.id };
-  const confirmation = (verb: string) => (changes: readonly DeadLetterChange[]) =>
-    `${verb}: ${count(changes.flatMap(({ slots }) => slots).length, 'task')}.`;
   return (
     <>
       <div class="acts">
-        <ActionButton isMain run={() => runAction('retryAll', target, confirmation('Retried'))}>
+        <ActionButton isMain run={() => runAction('retryAll', target, describeChanges('Retried'))}>
           Retry all
         </ActionButton>
         <ActionButton
           confirm={`Removes all ${count(cause.count, 'task')} from the dead-letter queue. They stay in the log.`}
-          run={() => runAction('dropAll', target, confirmation('Dropped'))}
+          run={() => runAction('dropAll', target, describeChanges('Dropped'))}
         >
           Drop all
         </ActionButton>

@@ -11,7 +11,13 @@ export function Effects({ effects }: { readonly effects: readonly EffectView[] }
       {effects.map(({ key, kind, target, ref, doneAt }) => (
         <li key={key}>
           <Link to={ref?.url}>{kind}</Link> on <Text>{formatTarget(target)}</Text>{' '}
-          {doneAt === undefined ? <State is="waiting" /> : <Ago at={doneAt} />}
+          {doneAt === undefined ? (
+            <State is="waiting" />
+          ) : (
+            <span class="quiet">
+              · <Ago at={doneAt} />
+            </span>
+          )}
         </li>
       ))}
     </ul>
@@ -20,5 +26,8 @@ export function Effects({ effects }: { readonly effects: readonly EffectView[] }
 
 function formatTarget(target: EffectView['target']): string {
   const { repository, number } = target;
-  return repository !== undefined && number !== undefined ? `${repository}#${number}` : Object.values(target).join(' ');
+  if (repository !== undefined && number !== undefined) return `${repository}#${number}`;
+  return Object.values(target)
+    .join(' ')
+    .replace(/\b[0-9a-f]{40}\b/, (commit) => commit.slice(0, 7));
 }

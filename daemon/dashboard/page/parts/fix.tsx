@@ -18,11 +18,12 @@ export function Fix({ children }: { readonly children: string }) {
 }
 
 function Code({ text }: { readonly text: string }) {
-  const view = VIEWS.get(text);
+  const eventId = /^mindmesh explain ([\w-]+:[\w.:@#/-]+)$/.exec(text)?.[1];
+  const view = eventId === undefined ? VIEWS.get(text) : 'events';
   const code = (
     <code>
       <Text>{text}</Text>
     </code>
   );
-  return view === undefined ? code : <a href={buildHref(view)}>{code}</a>;
+  return view === undefined ? code : <a href={buildHref(view, eventId)}>{code}</a>;
 }

@@ -1,5 +1,18 @@
 const TONES: Readonly<Record<string, string>> = {
-  ...assignTone('good', 'done', 'online', 'active', 'ok', 'Succeeded', 'approved', 'ready', 'completed'),
+  ...assignTone(
+    'good',
+    'done',
+    'fixed',
+    'online',
+    'active',
+    'ok',
+    'Succeeded',
+    'approved',
+    'ready',
+    'completed',
+    'connected',
+    'better',
+  ),
   ...assignTone('busy', 'running', 'Running', 'joining', 'busy', 'analyzing', 'in_development'),
   ...assignTone(
     'warn',
@@ -14,7 +27,20 @@ const TONES: Readonly<Record<string, string>> = {
     'open',
     'needs_clarification',
   ),
-  ...assignTone('bad', 'dead', 'not done', 'failed', 'offline', 'banned', 'error', 'Failed', 'denied'),
+  ...assignTone(
+    'bad',
+    'dead',
+    'not done',
+    'failed',
+    'offline',
+    'banned',
+    'error',
+    'Failed',
+    'denied',
+    'not connected',
+    'refused',
+    'worse',
+  ),
 };
 
 function assignTone(tone: string, ...states: readonly string[]): Readonly<Record<string, string>> {

@@ -1,5 +1,6 @@
 import type { UsageGroup, UsageLine, UsageView } from '../../../../protocols/api/usage.ts';
-import { formatBudgets } from '../parts/budget-lines.ts';
+import type { ApiResponse } from '../api.ts';
+import { computeUsedShare, formatBudgets } from '../parts/budget-lines.ts';
 import { count, formatDollars } from '../parts/format.ts';
 import { Empty, QueryResult } from '../parts/query-result.tsx';
 import { Table } from '../parts/table.tsx';
@@ -129,13 +130,34 @@ function Budgets() {
     <>
       <h2>Budgets</h2>
       {month && (
-        <p>
-          Today: <strong>{formatDollars(month.lines.find(({ name }) => name === today)?.costNanoUsd ?? 0)}</strong> ·
-          this month: <strong>{formatDollars(month.total.costNanoUsd)}</strong>
-        </p>
+        <>
+          <Spent period="day" spent={month.lines.find(({ name }) => name === today)} settings={query.answer ?? []} />
+          <Spent period="month" spent={month.total} settings={query.answer ?? []} />
+        </>
       )}
       <QueryResult asked={query}>{(settings) => <BudgetList lines={formatBudgets(settings)} />}</QueryResult>
     </>
+  );
+}
+
+interface SpentProps {
+  readonly period: 'day' | 'month';
+  readonly spent: UsageView['total'] | undefined;
+  readonly settings: ApiResponse<'config'>;
+}
+
+function Spent({ period, spent, settings }: SpentProps) {
+  const share = computeUsedShare(settings, period, spent);
+  return (
+    <p>
+      {period === 'day' ? 'Today' : 'This month'}: <strong>{formatDollars(spent?.costNanoUsd ?? 0)}</strong>
+      {share !== undefined && (
+        <>
+          , {Math.floor(100 * share)}% of the budget{' '}
+          <meter value={share} low={0.8} high={0.95} optimum={0} aria-label={`Budget of the ${period}`} />
+        </>
+      )}
+    </p>
   );
 }
 

@@ -7,9 +7,11 @@ import { AskedQuestions } from '../parts/asked-questions.tsx';
 import { Effects } from '../parts/effects.tsx';
 import { Fix } from '../parts/fix.tsx';
 import { count, formatElapsed } from '../parts/format.ts';
+import { Markdown } from '../parts/markdown.tsx';
+import { SeverityTag } from '../parts/severity.tsx';
 import { State } from '../parts/state.tsx';
 import { Table } from '../parts/table.tsx';
-import { Prose, Text } from '../parts/text.tsx';
+import { Text } from '../parts/text.tsx';
 import { Ago } from '../parts/time.tsx';
 import { buildHref } from '../router.ts';
 
@@ -111,7 +113,7 @@ function TaskResult({ result }: { readonly result: Result }) {
           {formatUnreadFiles(incomplete) !== '' && <Text>{`Not fully read: ${formatUnreadFiles(incomplete)}.`}</Text>}
         </p>
       )}
-      <Prose>{answer.summary}</Prose>
+      <Markdown>{answer.summary}</Markdown>
       {answer.findings.length > 0 && (
         <ul class="findings">
           {answer.findings.map((finding) => (
@@ -120,7 +122,7 @@ function TaskResult({ result }: { readonly result: Result }) {
         </ul>
       )}
       {answer.recommendations.map((text) => (
-        <Prose key={text}>{`→ ${text}`}</Prose>
+        <Markdown key={text}>{`→ ${text}`}</Markdown>
       ))}
       <p class="quiet">
         Answered by {engineName}
@@ -134,15 +136,16 @@ function TaskResult({ result }: { readonly result: Result }) {
 function FindingLine({ finding: { severity, title, detail, where, line } }: { readonly finding: Finding }) {
   return (
     <li>
+      <SeverityTag is={severity} />{' '}
       <strong>
-        {severity}: <Text>{title}</Text>
+        <Text>{title}</Text>
       </strong>
       {where && (
         <code>
           <Text>{line === undefined ? where : `${where}:${line}`}</Text>
         </code>
       )}
-      <Prose>{detail}</Prose>
+      <Markdown>{detail}</Markdown>
     </li>
   );
 }

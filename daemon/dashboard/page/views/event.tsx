@@ -114,8 +114,15 @@ function EventKind({ view: { kind, type, actor, trust } }: { readonly view: Expl
 function EventSubject({ subject, repository }: Pick<ExplainView, 'subject' | 'repository'>) {
   return (
     <>
-      <Text>{subject}</Text>{' '}
-      {repository && <a href={buildHref('events', '', { repository })}>all events of this repository</a>}
+      <a href={buildHref('results', subject)}>
+        <Text>{subject}</Text>
+      </a>
+      {repository && (
+        <>
+          {' · '}
+          <a href={buildHref('events', '', { repository })}>all events of this repository</a>
+        </>
+      )}
     </>
   );
 }

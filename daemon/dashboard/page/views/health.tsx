@@ -1,9 +1,11 @@
 import { useState } from 'preact/hooks';
 import type { CheckView } from '../../../../protocols/api/doctor.ts';
+import type { LiveMessage } from '../../../../protocols/api/live.ts';
 import type { StatusView } from '../../../../protocols/api/operator.ts';
 import { formatBuild } from '../../../../protocols/build.ts';
 import { runAction } from '../actions.ts';
 import { ActionButton } from '../parts/action-button.tsx';
+import { ConcernCard } from '../parts/concern-card.tsx';
 import { Facts } from '../parts/facts.tsx';
 import { Fix } from '../parts/fix.tsx';
 import { count, formatElapsed } from '../parts/format.ts';
@@ -14,29 +16,23 @@ import { useQuery } from '../use-query.ts';
 
 const REFRESH_MS = 10_000;
 
+function changesDeadLetters(message: LiveMessage): boolean {
+  return message.type === 'changed' && message.lists.includes('deadLetters');
+}
+
 /** Concerns of all nodes of the organisation, each with its fix. */
 export function Health() {
   return (
     <>
       <h1>Health</h1>
-      <QueryResult asked={useQuery('status', undefined, { everyMs: REFRESH_MS })}>
+      <QueryResult asked={useQuery('status', undefined, { everyMs: REFRESH_MS, changes: changesDeadLetters })}>
         {(status) => (
           <>
             {status.concerns.length === 0 ? (
               <Empty title={status.unreported ? 'No problem is reported.' : 'Nothing is wrong.'} />
             ) : (
-              status.concerns.map(({ level, about, problem, fix, nodes }) => (
-                <section class="card" key={level + about + problem}>
-                  <h2>
-                    <State is={level} /> <Text>{nodes ? `${about} on ${nodes.join(', ')}` : about}</Text>
-                  </h2>
-                  <p>
-                    <Text>{problem}</Text>
-                  </p>
-                  <p>
-                    <Fix>{fix}</Fix>
-                  </p>
-                </section>
+              status.concerns.map((concern) => (
+                <ConcernCard key={concern.level + concern.about + concern.problem} concern={concern} />
               ))
             )}
             {status.unreported && (
@@ -92,7 +88,7 @@ function Node({ status }: { readonly status: StatusView }) {
         ['Location', `${org}, cluster ${cluster}, region ${region}`],
         ['Events', `${events.total.toLocaleString('en')} received, ${events.open} open`],
         ['Log', `${count(log.records, 'record')} in ${count(log.logs, 'log')}`],
-        ['Model', model],
+        ['Model', roles.includes('general') && model],
         ['Build', `${formatBuild(status)}, up for ${formatElapsed(uptimeMs)}, ${Math.round(rssMb)} MiB`],
         ['Peer id', peer],
       ]}

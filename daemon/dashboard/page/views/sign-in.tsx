@@ -8,7 +8,7 @@ export function SignIn({ problem: initialProblem }: { readonly problem: string |
     <main class="sign-in">
       <h1>mindmesh</h1>
       <p>
-        Run <code>mindmesh ui</code> on this node and follow its link, or enter a token.
+        Run <code>mindmesh ui</code> on an orchestrator and follow its link, or enter a token.
       </p>
       <form
         onSubmit={async (event) => {

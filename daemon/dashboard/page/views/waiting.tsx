@@ -3,6 +3,7 @@ import { runAction } from '../actions.ts';
 import { ActionButton } from '../parts/action-button.tsx';
 import { DeadLetters } from '../parts/dead-letters.tsx';
 import { readFields } from '../parts/fields.ts';
+import { Markdown } from '../parts/markdown.tsx';
 import { Empty, QueryResult } from '../parts/query-result.tsx';
 import { Prose, Text } from '../parts/text.tsx';
 import { Ago } from '../parts/time.tsx';
@@ -99,7 +100,7 @@ function Questions({ talk }: { readonly talk: ConversationLine }) {
       <ul>
         {extractQuestions(analysis).map((question) => (
           <li key={question}>
-            <Text>{question}</Text>
+            <Markdown>{question}</Markdown>
           </li>
         ))}
       </ul>

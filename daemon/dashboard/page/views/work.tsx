@@ -1,10 +1,10 @@
 import type { EffectLine } from '../../../../protocols/api/audit.ts';
 import type { SessionLine } from '../../../../protocols/api/people.ts';
 import type { RunLine } from '../../../../protocols/api/run.ts';
-import type { TaskLine } from '../../../../protocols/api/work.ts';
 import { count, formatDollars } from '../parts/format.ts';
 import { Link } from '../parts/link.tsx';
 import { LongList } from '../parts/long-list.tsx';
+import { OpenTasks } from '../parts/open-tasks.tsx';
 import { Empty, QueryResult } from '../parts/query-result.tsx';
 import { State } from '../parts/state.tsx';
 import { Text } from '../parts/text.tsx';
@@ -31,7 +31,7 @@ export function Work() {
           Schedule a task
         </a>
       </nav>
-      {tab === 'sessions' ? <Sessions /> : tab === 'runs' ? <Runs /> : <Tasks />}
+      {tab === 'sessions' ? <Sessions /> : tab === 'runs' ? <Runs /> : <OpenTasks />}
     </>
   );
 }
@@ -56,38 +56,6 @@ function PullRequestCard({ effect }: { readonly effect: EffectLine }) {
         by {general}, <Ago at={at} /> · <a href={buildHref('events', eventId)}>view event</a>
       </p>
     </section>
-  );
-}
-
-function Tasks() {
-  return (
-    <QueryResult asked={useQuery('tasks', { limit: 1_000 })}>
-      {(tasks) =>
-        tasks.length === 0 ? (
-          <Empty title="No open tasks.">Tasks are created when events arrive.</Empty>
-        ) : (
-          <>
-            <p class="quiet">{count(tasks.length, 'open task')}, oldest event first</p>
-            <LongList items={tasks} keyOf={({ eventId, slot }) => `${eventId} ${slot}`} row={renderTaskRow} />
-          </>
-        )
-      }
-    </QueryResult>
-  );
-}
-
-function renderTaskRow({ eventId, slot, subject, state, since, nodeName, note }: TaskLine) {
-  return (
-    <a class="row" href={buildHref('events', eventId)}>
-      <span class="title">
-        {slot} · <Text>{subject}</Text>
-      </span>
-      <State is={state} />
-      <span class="about">
-        <Text>{note ?? (nodeName ? `on ${nodeName}` : 'unassigned')}</Text>
-      </span>
-      <Ago at={since} />
-    </a>
   );
 }
 

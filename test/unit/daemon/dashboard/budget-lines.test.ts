@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { buildConfigRows } from '../../../../daemon/config/view.ts';
-import { formatBudgets } from '../../../../daemon/dashboard/page/parts/budget-lines.ts';
+import { computeUsedShare, formatBudgets } from '../../../../daemon/dashboard/page/parts/budget-lines.ts';
 import { configOf } from '../config/loading.ts';
 
 async function linesOf(yaml: string) {
@@ -27,4 +27,12 @@ test('dashboard / budgets / every budget of the configuration is shown, as the A
     'acme/shop.js: $2 a day',
   ]);
   assert.deepEqual(await linesOf('node: { name: box }'), []);
+});
+
+test('dashboard / budgets / the used share is that of the tighter limit', () => {
+  const settings = [{ key: 'model.budgets.day', value: { usd: 4, tokens: 1_000 } }];
+  const spent = { calls: 1, costNanoUsd: 1e9, promptTokens: 400, completionTokens: 100 };
+  assert.equal(computeUsedShare(settings, 'day', spent), 0.5);
+  assert.equal(computeUsedShare(settings, 'day', { ...spent, costNanoUsd: 3e9 }), 0.75);
+  assert.equal(computeUsedShare(settings, 'month', spent), undefined);
 });

@@ -75,7 +75,7 @@ const REFUSED: readonly (readonly [line: string, problem: RegExp])[] = [
   ['status --role general', /does not take --role/],
   ['status -x', /status does not take -x/],
   ['dlq show a --all', /dlq show does not take --all/],
-  ['events --since 1h', /events does not take --since/],
+  ['events --cause 1h', /events does not take --cause/],
   ['status --no-watch', /does not take --no-watch/],
   ['status --socket=', /--socket requires a value/],
   ['status --socket.a b', /no option --socket.a/],

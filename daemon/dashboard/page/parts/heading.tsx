@@ -1,0 +1,22 @@
+import { buildHref } from '../router.ts';
+import { Text } from './text.tsx';
+
+interface HeadingProps {
+  readonly parent: 'Results' | 'Mesh';
+  readonly place: string;
+  readonly title: string;
+}
+
+/** The title of a page about one thing, below its breadcrumb. */
+export function Heading({ parent, place, title }: HeadingProps) {
+  return (
+    <>
+      <p class="quiet">
+        <a href={buildHref(parent.toLowerCase())}>{parent}</a> / <Text>{place}</Text>
+      </p>
+      <h1>
+        <Text>{title}</Text>
+      </h1>
+    </>
+  );
+}

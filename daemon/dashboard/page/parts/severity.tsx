@@ -1,0 +1,19 @@
+import type { SeverityCounts } from '../../../../protocols/api/operator.ts';
+import type { Severity } from '../../../../protocols/event.ts';
+import { listSeverityCounts } from '../../../../protocols/results-text.ts';
+
+export function SeverityTag({ is, count }: { readonly is: Severity; readonly count?: number }) {
+  return <span class={`severity ${is}`}>{count === undefined ? is : `${count} ${is}`}</span>;
+}
+
+/** The most severe findings, and how many others there are: a row has no room for more. */
+export function WorstFindings({ counts }: { readonly counts: SeverityCounts | undefined }) {
+  const [worst, ...others] = listSeverityCounts(counts);
+  if (worst === undefined) return null;
+  const more = others.reduce((sum, [, count]) => sum + count, 0);
+  return (
+    <>
+      <SeverityTag is={worst[0]} count={worst[1]} /> {more > 0 && <small class="quiet">+{more} </small>}
+    </>
+  );
+}

@@ -1,0 +1,44 @@
+import type { SubjectFinding } from '../../../../../protocols/api/results.ts';
+import { isUnfixed } from '../../../../../protocols/results-text.ts';
+import { sanitizeText } from '../../parts/format.ts';
+import { Markdown } from '../../parts/markdown.tsx';
+import { SeverityTag } from '../../parts/severity.tsx';
+import { State } from '../../parts/state.tsx';
+import { Text } from '../../parts/text.tsx';
+
+/** A finding with its code. Folded once it needs nobody. */
+export function FindingCard({ finding }: { readonly finding: SubjectFinding }) {
+  const { severity, title, detail, state, generals, path, line, head, code, codeProblem } = finding;
+  const place = line === undefined ? path : `${path}:${line}${head ? ` at ${head.slice(0, 7)}` : ''}`;
+  return (
+    <details class="card finding" open={isUnfixed(finding)}>
+      <summary>
+        <SeverityTag is={severity} />{' '}
+        <strong>
+          <Text>{title}</Text>
+        </strong>{' '}
+        {!isUnfixed(finding) && <State is={state} />}
+      </summary>
+      <p class="quiet">
+        <small>
+          <Text>{[place, generals.join(', ')].filter(Boolean).join(' · ')}</Text>
+        </small>
+      </p>
+      {code && (
+        <ol class="code" start={code.firstLine}>
+          {code.lines.map((text, index) => (
+            <li key={index} aria-current={code.firstLine + index === line ? 'location' : undefined}>
+              <code>{sanitizeText(text)}</code>
+            </li>
+          ))}
+        </ol>
+      )}
+      {codeProblem && (
+        <p class="quiet">
+          No code is shown: <Text>{codeProblem}</Text>.
+        </p>
+      )}
+      <Markdown>{detail}</Markdown>
+    </details>
+  );
+}

@@ -1,0 +1,76 @@
+import type { SubjectView } from '../../../../../protocols/api/results.ts';
+import { isUnfixed } from '../../../../../protocols/results-text.ts';
+import { count, formatDollars } from '../../parts/format.ts';
+import { Heading } from '../../parts/heading.tsx';
+import { Link } from '../../parts/link.tsx';
+import { QueryResult } from '../../parts/query-result.tsx';
+import { RoutineSwitch } from '../../parts/search-form.tsx';
+import { SeverityTag } from '../../parts/severity.tsx';
+import { State } from '../../parts/state.tsx';
+import { Text } from '../../parts/text.tsx';
+import { route } from '../../router.ts';
+import { isAboutEvents, useQuery } from '../../use-query.ts';
+import { FindingCard } from './finding.tsx';
+import { describeSubject } from './subjects.tsx';
+import { Timeline } from './timeline.tsx';
+
+/** One pull request, issue or alert. */
+export function SubjectPage({ id }: { readonly id: string }) {
+  const query = useQuery('subject', { subject: id, all: route.value.query.all }, { changes: isAboutEvents });
+  return <QueryResult asked={query}>{(view) => <SubjectDetails view={view} />}</QueryResult>;
+}
+
+function SubjectDetails({ view }: { readonly view: SubjectView }) {
+  const { subject, title, author, state, findings, links, hidden, omitted } = view;
+  const cost = `${formatDollars(view.costUsd * 1e9)} for ${count(view.tokens, 'token')}`;
+  return (
+    <article class="subject">
+      <Heading parent="Results" place={subject} title={title || subject} />
+      <ul class="byline">
+        {view.severity && (
+          <li>
+            <SeverityTag is={view.severity} />
+          </li>
+        )}
+        {view.type !== 'other' && (
+          <li>
+            <Text>{`${describeSubject(view)}${author ? ` by ${author}` : ''}`}</Text>
+          </li>
+        )}
+        <li>
+          {state ? (
+            <>
+              work of the generals: <State is={state} />
+            </>
+          ) : (
+            'no general had work'
+          )}
+        </li>
+        <li>{cost}</li>
+        {links.map(({ name, url }) => (
+          <li key={name}>
+            <Link to={url}>{`${name === 'forge' ? 'view' : name} at ${URL.parse(url)?.hostname ?? 'its source'}`}</Link>
+          </li>
+        ))}
+      </ul>
+      {omitted > 0 && (
+        <p class="banner">This page leaves out {count(omitted, 'older event')}, with their findings and cost.</p>
+      )}
+      {findings.length > 0 && (
+        <h2>
+          {count(findings.length, 'finding')}
+          {!findings.every(isUnfixed) && <span class="quiet">, {findings.filter(isUnfixed).length} open</span>}
+        </h2>
+      )}
+      {findings.map((finding) => (
+        <FindingCard key={[finding.title, finding.path, finding.line, finding.state].join()} finding={finding} />
+      ))}
+      <h2>Timeline</h2>
+      <Timeline entries={view.timeline} />
+      <div class="filters">
+        <RoutineSwitch />
+        {hidden > 0 && <span class="quiet">({hidden} hidden)</span>}
+      </div>
+    </article>
+  );
+}

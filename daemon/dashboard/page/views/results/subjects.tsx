@@ -1,0 +1,78 @@
+import type { SubjectLine, SubjectType } from '../../../../../protocols/api/results.ts';
+import type { ApiRequest } from '../../api.ts';
+import { Choice } from '../../parts/filters.tsx';
+import { Empty, QueryResult } from '../../parts/query-result.tsx';
+import { SearchForm, useSearchRequest } from '../../parts/search-form.tsx';
+import { SeverityTag, WorstFindings } from '../../parts/severity.tsx';
+import { State } from '../../parts/state.tsx';
+import { Text } from '../../parts/text.tsx';
+import { Ago } from '../../parts/time.tsx';
+import { buildHref } from '../../router.ts';
+import { SCANNING, useQuery } from '../../use-query.ts';
+
+const TYPES: readonly SubjectType[] = ['pull-request', 'issue', 'alert', 'other'];
+
+/** Pull requests, issues and alerts, with what came of each. */
+export function Subjects() {
+  const request = useSearchRequest();
+  return (
+    <>
+      <h1>Results</h1>
+      <SearchForm>
+        <Choice label="Any type" name="type" choices={TYPES} format={formatType} />
+      </SearchForm>
+      <SubjectList key={JSON.stringify(request)} request={request} />
+    </>
+  );
+}
+
+function SubjectList({ request }: { readonly request: ApiRequest<'subjects'> }) {
+  return (
+    <QueryResult asked={useQuery('subjects', request, SCANNING)}>
+      {(lines) =>
+        lines.length === 0 ? (
+          <Empty title="Nothing matches.">
+            All events that are kept were searched. Change or clear the filters above.
+          </Empty>
+        ) : (
+          <SubjectRows lines={lines} />
+        )
+      }
+    </QueryResult>
+  );
+}
+
+export function SubjectRows({ lines }: { readonly lines: readonly SubjectLine[] }) {
+  return (
+    <ul class="rows">
+      {lines.map((line) => (
+        <li key={line.subject}>
+          <a class="row" href={buildHref('results', line.subject)}>
+            <span class="title">
+              <Text>{line.title || line.subject}</Text>
+            </span>
+            <span>
+              {line.severity ? <SeverityTag is={line.severity} /> : <WorstFindings counts={line.findings} />}{' '}
+              {line.state && (line.state !== 'done' || Object.keys(line.findings).length === 0) && (
+                <State is={line.state} />
+              )}
+            </span>
+            <span class="about">
+              <Text>{[describeSubject(line), line.subject].filter(Boolean).join(' · ')}</Text>
+            </span>
+            <Ago at={line.at} />
+          </a>
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+/** `merged pull request`; empty for other subjects. */
+export function describeSubject({ type, status = '' }: Pick<SubjectLine, 'type' | 'status'>): string {
+  return type === 'other' ? '' : `${status} ${formatType(type)}`.trim();
+}
+
+function formatType(type: string): string {
+  return type.replace('-', ' ');
+}

@@ -1,0 +1,88 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { DiagLogLevel, diag, ROOT_CONTEXT, SpanKind, SpanStatusCode, TraceFlags, trace } from '@opentelemetry/api';
+import { setGlobalErrorHandler } from '@opentelemetry/core';
+import { OTLPTraceExporter } from '@opentelemetry/exporter-trace-otlp-proto';
+import { defaultResource, detectResources, envDetector, resourceFromAttributes } from '@opentelemetry/resources';
+import {
+  BatchSpanProcessor,
+  RandomIdGenerator,
+  TraceIdRatioBasedSampler,
+  TracerProvider,
+} from '@opentelemetry/sdk-trace';
+import { errorMessage } from '../../protocols/errors.ts';
+import type { NodeCard } from '../../protocols/presence.ts';
+import type { Runtime } from '../../roles/ports/runtime.ts';
+import type { Span, SpanSink } from '../../roles/ports/tracer.ts';
+import { createOriginConnection } from '../network/process-wide.ts';
+import type { TraceSettings } from './settings.ts';
+
+/** A collector that is away must not use up the time for a shutdown. */
+const STOP_TIMEOUT_MS = 2_000;
+const WARNING_INTERVAL_MS = 60_000;
+
+/** Sends spans to a collector in batches, by OTLP over HTTP. */
+export class OtlpSink implements SpanSink {
+  readonly #provider: TracerProvider;
+  readonly #warn: (problem: unknown) => void;
+  /** The SDK accepts ids only from a generator. */
+  #starting: Pick<Span, 'traceId' | 'spanId'> = { traceId: '' };
+
+  constructor({ collector, hasCertificates, ratio, batch }: TraceSettings, self: NodeCard, runtime: Runtime) {
+    this.#warn = logSdkProblems(collector, runtime);
+    // An agent with this process's proxy and authorities would replace the one that has the certificates.
+    const exporter = new OTLPTraceExporter(
+      hasCertificates ? {} : { httpAgentOptions: async () => (await createOriginConnection(collector)).agent },
+    );
+    const node = resourceFromAttributes({
+      'service.name': `mindmesh-${self.roles.join('-')}`,
+      'service.namespace': self.org,
+      'service.instance.id': self.name,
+      'service.version': self.version,
+      'mindmesh.cluster': self.cluster,
+    });
+    const random = new RandomIdGenerator();
+    this.#provider = new TracerProvider({
+      resource: defaultResource()
+        .merge(node)
+        .merge(detectResources({ detectors: [envDetector] })),
+      sampler: new TraceIdRatioBasedSampler(ratio),
+      spanProcessors: [new BatchSpanProcessor({ exporter, ...batch })],
+      idGenerator: {
+        generateTraceId: () => this.#starting.traceId,
+        generateSpanId: () => this.#starting.spanId ?? random.generateSpanId(),
+      },
+    });
+  }
+
+  add({ name, kind, parentId, startedAt, endedAt, attributes, error, ...ids }: Span): void {
+    const parent = parentId && { traceId: ids.traceId, spanId: parentId, traceFlags: TraceFlags.SAMPLED };
+    const context = parent ? trace.setSpanContext(ROOT_CONTEXT, parent) : ROOT_CONTEXT;
+    const known = Object.fromEntries(Object.entries(attributes).filter(([, value]) => value !== undefined));
+    const options = { kind: SpanKind[kind], startTime: new Date(startedAt), attributes: known };
+    this.#starting = ids;
+    const span = this.#provider.getTracer('mindmesh').startSpan(name, options, context);
+    if (error !== undefined) span.setAttribute('error.type', error).setStatus({ code: SpanStatusCode.ERROR });
+    span.end(new Date(endedAt));
+  }
+
+  async stop(): Promise<void> {
+    await Promise.race([
+      this.#provider.shutdown().catch(this.#warn),
+      delay(STOP_TIMEOUT_MS, undefined, { ref: false }),
+    ]);
+  }
+}
+
+/** By default the SDK is silent about failed exports, dropped spans and unreadable certificates. */
+function logSdkProblems({ origin }: URL, runtime: Runtime): (problem: unknown) => void {
+  let warnedAt = Number.NEGATIVE_INFINITY;
+  const warn = (problem: unknown) => {
+    if (runtime.monotonic() - warnedAt < WARNING_INTERVAL_MS) return;
+    warnedAt = runtime.monotonic();
+    const fix = 'Check that the collector runs, keeps up, and accepts OTLP over HTTP there (usually at port 4318).';
+    runtime.log.warn({ collector: origin, problem: errorMessage(problem), fix }, 'traces may be incomplete');
+  };
+  diag.setLogger({ error: warn, warn, info: warn, debug: warn, verbose: warn }, DiagLogLevel.WARN);
+  setGlobalErrorHandler(warn);
+  return warn;
+}

@@ -1,0 +1,34 @@
+import type { SubjectFinding } from '../../../../protocols/api/results.ts';
+import type { EventId } from '../../../../protocols/ids.ts';
+import type { EventHistoryParts } from '../../../replica/queries/event-histories.ts';
+import { loadRemarkOutcomes } from '../../../replica/tables/outcomes.ts';
+import { loadPullRecords } from '../pull-records.ts';
+import { collectRemarks, hasId, isFoundIn, type Remark } from '../remarks.ts';
+
+/** Returns the defects of a pull request and what became of them, by the event whose review found each first. */
+export async function loadRemarkStates(
+  subject: string,
+  parts: EventHistoryParts,
+): Promise<ReadonlyMap<EventId, readonly SubjectFinding[]>> {
+  const { reviews, verdicts } = await loadPullRecords(subject, parts);
+  const resolved = (await loadRemarkOutcomes(subject, parts.tables)).filter(({ outcomes }) =>
+    outcomes.includes('resolved'),
+  );
+  const byEvent = new Map<EventId, SubjectFinding[]>();
+  for (const remark of collectRemarks(reviews, [], verdicts)) {
+    const first = reviews.find((review) => isFoundIn(review, remark));
+    if (first === undefined || remark.isWish || remark.isOfChecks) continue;
+    const finding = toFinding(
+      remark,
+      resolved.some(({ id }) => hasId(remark, id)),
+    );
+    byEvent.set(first.eventId, [...(byEvent.get(first.eventId) ?? []), finding]);
+  }
+  return byEvent;
+}
+
+function toFinding(remark: Remark, isResolved: boolean): SubjectFinding {
+  const { severity, title, detail, path, line, head, by, dismissal, isSettled } = remark;
+  const state = dismissal ?? (isSettled ? 'fixed' : isResolved ? 'resolved' : 'open');
+  return { severity, title, detail, path, line, head, generals: [...by], state };
+}

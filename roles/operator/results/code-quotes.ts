@@ -1,0 +1,73 @@
+import type { SubjectFinding } from '../../../protocols/api/results.ts';
+import { errorMessage } from '../../../protocols/errors.ts';
+import type { Forge } from '../../ports/forge.ts';
+import type { Runtime } from '../../ports/runtime.ts';
+import { quoteLines } from '../../text/diff/quote-lines.ts';
+import type { Redact } from '../../text/secrets/redact.ts';
+
+export interface CodeQuotesParts {
+  /** Absent if this node has no credentials. */
+  readonly forge: Pick<Forge, 'file'> | undefined;
+  readonly runtime: Pick<Runtime, 'after'>;
+  readonly redact: Redact;
+}
+
+type Quote = Pick<SubjectFinding, 'code' | 'codeProblem'>;
+type FileRef = Parameters<Forge['file']>[0];
+
+const MAX_QUOTED_FINDINGS = 20;
+const MAX_CACHED_QUOTES = 1_000;
+/** A slow forge must not hold up the rest of the page. */
+const TIMEOUT_MS = 5_000;
+const RETRY_MS = 60_000;
+
+/** Reads the code of findings from the forge: records hold none. Cached, because an open page asks at every change. */
+export class CodeQuotes {
+  readonly #parts: CodeQuotesParts;
+  readonly #cached = new Map<string, Promise<Quote>>();
+
+  constructor(parts: CodeQuotesParts) {
+    this.#parts = parts;
+  }
+
+  attach(repository: string, findings: readonly SubjectFinding[]): Promise<SubjectFinding[]> {
+    const quoted = findings.map(async (finding, index) => {
+      const { path, line, head } = finding;
+      if (path === undefined || line === undefined || head === undefined) return finding;
+      if (index >= MAX_QUOTED_FINDINGS)
+        return { ...finding, codeProblem: `it is read for the first ${MAX_QUOTED_FINDINGS} findings` };
+      return { ...finding, ...(await this.#quote({ repository, path, ref: head }, line)) };
+    });
+    return Promise.all(quoted);
+  }
+
+  #quote(file: FileRef, line: number): Promise<Quote> {
+    const key = JSON.stringify([file, line]);
+    const quote =
+      this.#cached.get(key) ??
+      this.#read(file, line).catch((error: unknown) => {
+        this.#parts.runtime.after(RETRY_MS, () => this.#cached.delete(key));
+        return { codeProblem: errorMessage(error) };
+      });
+    if (this.#cached.size >= MAX_CACHED_QUOTES) this.#cached.clear();
+    this.#cached.set(key, quote);
+    return quote;
+  }
+
+  async #read(file: FileRef, line: number): Promise<Quote> {
+    const { forge, runtime, redact } = this.#parts;
+    if (forge === undefined) return { codeProblem: 'this node has no credentials for the forge' };
+    // A model wrote the path, and it becomes part of a URL.
+    if (file.path.split(/[\\/]/).includes('..')) return { codeProblem: 'the path leaves the repository' };
+    const timeout = new AbortController();
+    const expired = Promise.withResolvers<never>();
+    const cancel = runtime.after(TIMEOUT_MS, () => {
+      expired.reject(new Error('the forge did not answer in time'));
+      timeout.abort();
+    });
+    // A request that waits for the end of a rate limit does not notice its signal.
+    const found = await Promise.race([forge.file(file, timeout.signal), expired.promise]).finally(cancel);
+    const code = found && quoteLines(redact(found.text), line, line);
+    return code ? { code } : { codeProblem: 'the forge does not show this line' };
+  }
+}

@@ -1,0 +1,92 @@
+import type { EventLine, SearchQuery } from '../../../protocols/api/operator.ts';
+import type { Page } from '../../../protocols/api/page.ts';
+import type { SubjectLine, SubjectsQuery } from '../../../protocols/api/results.ts';
+import type { Severity } from '../../../protocols/event.ts';
+import { isAtLeast } from '../../../protocols/event-constants.ts';
+import { isDismissed } from '../../../protocols/results-text.ts';
+import { parseSubjectSuffix } from '../../../protocols/subject-name.ts';
+import type { Tables } from '../../ports/tables.ts';
+import { loadDecidedEventIds } from '../../replica/queries/subject-events.ts';
+import { resolveKnownName, resolveKnownSubject } from '../../replica/tables/repository-names.ts';
+import { findKeyOfEvent } from '../events/list.ts';
+import { paginate } from '../paging.ts';
+import { toSubjectLine } from './subject-line.ts';
+import type { EventSummary } from './summary.ts';
+import { type SummaryCache, toSortKey } from './summary-cache.ts';
+
+export interface SearchParts {
+  readonly tables: Tables;
+  readonly summaries: SummaryCache;
+}
+
+/** Other queries are plain lists, which hide nothing and read less. */
+export function isSearch({ search, person, severity, since, until, all }: SearchQuery): boolean {
+  return [search, person, severity, since, until, all].some((field) => field !== undefined);
+}
+
+export function searchEvents(query: SearchQuery, parts: SearchParts): Promise<Page<EventLine>> {
+  return paginate('events', query, async function* (after) {
+    for await (const summary of iterateMatches(query, after || findKeyOfEvent(query.before, parts.tables), parts))
+      yield [toSortKey(summary), summary.line] as const;
+  });
+}
+
+export function searchSubjects(query: SubjectsQuery, parts: SearchParts): Promise<Page<SubjectLine>> {
+  return paginate('subjects', query, async function* (after) {
+    const seen = new Set<string>();
+    // From the start, to know which subjects the earlier pages had.
+    for await (const summary of iterateMatches(query, '', parts)) {
+      const { subject, eventId } = summary.line;
+      if (seen.has(subject)) continue;
+      seen.add(subject);
+      const key = toSortKey(summary);
+      if (key <= after) continue;
+      const events = await parts.summaries.getAll([eventId, ...(await loadDecidedEventIds(subject, parts.tables))]);
+      yield [key, toSubjectLine(subject, events)] as const;
+    }
+  });
+}
+
+async function* iterateMatches(
+  query: SubjectsQuery,
+  after: string,
+  { tables, summaries }: SearchParts,
+): AsyncGenerator<EventSummary> {
+  const matches = createMatcher(query, tables);
+  for await (const batch of summaries.scan(after)) {
+    for (const summary of batch) {
+      if (summary.line.at < (query.since ?? 0)) return;
+      if (matches(summary)) yield summary;
+    }
+  }
+}
+
+function createMatcher(query: SubjectsQuery, tables: Tables): (summary: EventSummary) => boolean {
+  const { kind, state, type, repository, severity, until, all } = query;
+  const words = (query.search ?? '').toLowerCase().split(/\s+/);
+  const person = query.person?.replace(/^@/, '').toLowerCase();
+  const subject = query.subject === undefined ? undefined : resolveKnownSubject(query.subject, tables);
+  const knownName = repository === undefined ? '' : resolveKnownName(repository, tables);
+  return (summary) => {
+    const { line, author } = summary;
+    return (
+      // Who asks for a kind wants to see it.
+      (kind === undefined ? all === true || !summary.isRoutine : line.kind === kind) &&
+      (until === undefined || line.at < until) &&
+      (state === undefined || line.state === state) &&
+      (type === undefined || summary.type === type) &&
+      (subject === undefined || line.subject === subject) &&
+      (person === undefined || line.actor.toLowerCase() === person || author?.toLowerCase() === person) &&
+      (severity === undefined || reachesSeverity(summary, severity)) &&
+      words.every((word) => summary.words.includes(word)) &&
+      (repository === undefined ||
+        line.repository.toLowerCase() === repository.toLowerCase() ||
+        parseSubjectSuffix(line.subject, knownName) !== undefined)
+    );
+  };
+}
+
+function reachesSeverity({ line, findings }: EventSummary, least: Severity): boolean {
+  if (line.severity !== undefined && isAtLeast(line.severity, least)) return true;
+  return findings.some((finding) => !isDismissed(finding) && isAtLeast(finding.severity, least));
+}

@@ -1,0 +1,129 @@
+import type { SubjectFinding, SubjectView, TimelineEntry, TimelineTask } from '../../../protocols/api/results.ts';
+import { MeshError } from '../../../protocols/errors.ts';
+import type { MeshEvent } from '../../../protocols/event.ts';
+import { SEVERITIES } from '../../../protocols/event-constants.ts';
+import type { PeerId } from '../../../protocols/ids.ts';
+import { formatCause } from '../../../protocols/incomplete.ts';
+import type { Result } from '../../../protocols/result.ts';
+import { isUnfixed } from '../../../protocols/results-text.ts';
+import { parseReviewRetry } from '../../policy/review.ts';
+import { type EventHistoryParts, loadEventHistory } from '../../replica/queries/event-histories.ts';
+import { loadDecidedEventIds, loadOpenSubjectEventIds } from '../../replica/queries/subject-events.ts';
+import { type EventHistory, findLastFailure, type Task } from '../../replica/tables/event-history.ts';
+import { resolveKnownSubject } from '../../replica/tables/repository-names.ts';
+import { loadAskedTrees, readCost } from '../asking/tree.ts';
+import { toEffectView } from '../events/explain-view.ts';
+import type { CodeQuotes } from './code-quotes.ts';
+import { asksQuestions, mergeRepeats } from './findings.ts';
+import type { SearchParts } from './search.ts';
+import { toSubjectLine } from './subject-line.ts';
+import { describeTaskState, type EventSummary, listWaiting } from './summary.ts';
+
+export interface SubjectViewParts extends SearchParts, EventHistoryParts {
+  readonly quotes: CodeQuotes;
+  nameOf(peer: PeerId): string;
+}
+
+interface SubjectQuery {
+  readonly subject: string;
+  readonly all?: boolean | undefined;
+}
+
+const MAX_EVENTS = 500;
+const FIX =
+  'Name it like acme/app#7. `mindmesh events --search WORDS` finds subjects; events are kept for node.retention.';
+
+/** @throws MeshError `not-found` */
+export async function loadSubjectView(query: SubjectQuery, parts: SubjectViewParts): Promise<SubjectView> {
+  const { tables, summaries } = parts;
+  const subject = resolveKnownSubject(query.subject, tables);
+  await summaries.refresh();
+  const open = await loadOpenSubjectEventIds(subject, tables);
+  const ids = [...new Set([...open, ...(await loadDecidedEventIds(subject, tables, Number.POSITIVE_INFINITY))])];
+  const events = await summaries.getAll(ids.slice(0, MAX_EVENTS));
+  if (events.length === 0) throw new MeshError('not-found', { what: 'event about', id: query.subject }, { fix: FIX });
+
+  const steps = await Promise.all(events.map((summary) => loadStep(summary, parts)));
+  const shown = steps.filter(({ isRoutine }) => query.all === true || !isRoutine);
+  const costs = steps.flatMap((step) => step.costs);
+  // The repository that a partner names is not for this org's credentials to read.
+  const own = steps.some(({ event }) => event?.data.lentTo) ? [] : steps.flatMap(({ event }) => event ?? []);
+  const findings = mergeRepeats(events.flatMap((each) => each.findings)).sort(compareFindings);
+  const repository = own[0]?.repository;
+  return {
+    ...toSubjectLine(subject, events),
+    author: events.find(({ author }) => author)?.author,
+    links: own.map(listLinks).find((links) => links.length > 0) ?? [],
+    findings: repository ? await parts.quotes.attach(repository, findings) : findings,
+    timeline: shown.map(({ entry }) => entry).toReversed(),
+    hidden: steps.length - shown.length,
+    omitted: Math.max(0, ids.length - MAX_EVENTS),
+    tokens: costs.reduce((sum, { tokens }) => sum + tokens, 0),
+    costUsd: costs.reduce((sum, { costUsd }) => sum + costUsd, 0),
+  };
+}
+
+async function loadStep({ line: { eventId, at, kind, actor }, isRoutine }: EventSummary, parts: SubjectViewParts) {
+  const history = await loadEventHistory(eventId, parts);
+  const { event, tasks, effects = [] } = history;
+  const trees = await loadAskedTrees(history, parts);
+  const entry: TimelineEntry = {
+    eventId,
+    at,
+    kind,
+    ...describeOrigin(actor, event),
+    tasks: [
+      ...tasks.map((task) => ({ ...describeTask(task, parts), tree: trees.get(task.slot) })),
+      ...describeWaiting(history),
+    ],
+    effects: [...tasks.flatMap((task) => task.effects), ...effects].map(toEffectView),
+  };
+  return {
+    event,
+    entry,
+    isRoutine,
+    costs: tasks.map((task) => trees.get(task.slot) ?? readCost(eventId, task, parts)),
+  };
+}
+
+/** A retry or replay is a copy of its event, but not a second act of that person. */
+function describeOrigin(actor: string, event: MeshEvent | undefined): Pick<TimelineEntry, 'actor' | 'label'> {
+  if (event === undefined) return { actor };
+  if (parseReviewRetry(event) !== undefined) return { actor: '', label: 'review retried' };
+  if (event.id.startsWith('replay:')) return { actor: '', label: 'replayed' };
+  const { alert } = event.data;
+  return alert ? { actor: '', label: [alert.status, alert.summary].filter(Boolean).join(': ') } : { actor };
+}
+
+function summarize(general: string, { summary, findings }: Result['answer']): string {
+  const questions = asksQuestions(general) ? findings.map(({ detail }) => `- ${detail}`) : [];
+  return [summary, ...questions].join('\n');
+}
+
+function describeTask(task: Task, { nameOf }: SubjectViewParts): TimelineTask {
+  const { general, attempts, done, dead, superseded } = task;
+  const peer = done?.by ?? attempts.at(-1)?.by;
+  const incomplete = done?.result.incomplete;
+  return {
+    general,
+    state: done?.result.passed === undefined ? describeTaskState(task) : 'not needed',
+    node: peer && nameOf(peer),
+    startedAt: attempts[0]?.startedAt,
+    endedAt: (done ?? dead ?? superseded)?.at,
+    summary: done && summarize(general, done.result.answer),
+    problem: done ? incomplete && formatCause(incomplete) : (dead?.reason ?? findLastFailure(task)?.message),
+  };
+}
+
+function describeWaiting(history: EventHistory): TimelineTask[] {
+  return listWaiting(history).map(({ general, reason }) => ({ general, state: 'waiting', problem: reason }));
+}
+
+function listLinks({ data: { pullRequest, issue, alert } }: MeshEvent): SubjectView['links'] {
+  const urls = { forge: (pullRequest ?? issue)?.url, graph: alert?.labels.url, runbook: alert?.labels.runbook };
+  return Object.entries(urls).flatMap(([name, url = '']) => (/^https?:\/\//.test(url) ? [{ name, url }] : []));
+}
+
+function compareFindings(a: SubjectFinding, b: SubjectFinding): number {
+  return Number(isUnfixed(b)) - Number(isUnfixed(a)) || SEVERITIES.indexOf(b.severity) - SEVERITIES.indexOf(a.severity);
+}

@@ -1,0 +1,162 @@
+import type { EventLine } from '../../../protocols/api/operator.ts';
+import type { SubjectFinding, SubjectType } from '../../../protocols/api/results.ts';
+import type { EventData, Kind, MeshEvent } from '../../../protocols/event.ts';
+import { toDisplayState } from '../../../protocols/incomplete.ts';
+import type { DistributionRecord } from '../../../protocols/records/record.ts';
+import { countBySeverity, isDismissed } from '../../../protocols/results-text.ts';
+import { parseReviewRetry } from '../../policy/review.ts';
+import type { EventHistory, Task } from '../../replica/tables/event-history.ts';
+import type { Row } from '../../replica/tables/rows.ts';
+import type { Redact } from '../../text/secrets/redact.ts';
+import { toEventLine } from '../events/line.ts';
+import { hasRemarks } from './findings.ts';
+
+/** What searches and figures need of one event. */
+export interface EventSummary {
+  readonly line: EventLine;
+  /** Its distinct words: masked, in lower case, joined by spaces. */
+  readonly words: string;
+  readonly type: SubjectType;
+  readonly status: string | undefined;
+  readonly author: string | undefined;
+  readonly findings: readonly SubjectFinding[];
+  /** Later events of the subject may change its findings. */
+  readonly hasRemarks: boolean;
+  readonly tasks: readonly TaskSummary[];
+  /** An echo or housekeeping, of which nothing came. */
+  readonly isRoutine: boolean;
+}
+
+export interface TaskSummary {
+  readonly general: string;
+  /** Display state. */
+  readonly state: string;
+  readonly isReview: boolean;
+  readonly doneAt?: number | undefined;
+  /** Its address or id, if the task has opened one. */
+  readonly pullRequest?: string | undefined;
+}
+
+const HOUSEKEEPING_KINDS: ReadonlySet<Kind> = new Set([
+  'access_changed',
+  'check_completed',
+  'checks_requested',
+  'commit_graph',
+  'issue_labeled',
+  'other',
+  'pr_labeled',
+  'project_changed',
+  'repository_changed',
+  'status_changed',
+  'workflow_completed',
+  'workflow_progressed',
+]);
+/** News whoever causes it. */
+const MILESTONE_KINDS: ReadonlySet<Kind> = new Set([
+  'pr_created',
+  'pr_merged',
+  'pr_closed',
+  'issue_opened',
+  'issue_closed',
+  'needs_attention',
+  'security_alert',
+  'release_published',
+  'deployment_status',
+]);
+/** Every event of a subject repeats its description; only these are found by it. */
+const DESCRIBING_KINDS: ReadonlySet<Kind> = new Set(['pr_created', 'pr_updated', 'issue_opened', 'issue_updated']);
+
+export function summarizeEvent(
+  row: Row<'events'>,
+  history: EventHistory,
+  findings: readonly SubjectFinding[],
+  redact: Redact,
+): EventSummary {
+  const { event } = history;
+  const standing = findings.filter((finding) => !isDismissed(finding));
+  const severity = event?.data.alert && event.severity;
+  const line = {
+    ...toEventLine(row, history),
+    ...(severity && { severity }),
+    ...(standing.length > 0 && { findings: countBySeverity(standing) }),
+  };
+  const tasks = summarizeTasks(history);
+  const isUneventful =
+    findings.length === 0 &&
+    tasks.every(({ state, isReview }) => state === 'done' && !isReview) &&
+    history.tasks.every(({ effects }) => effects.length === 0);
+  // Masked first: else a search would reveal a secret letter by letter.
+  const text = redact(listTexts(line, history).join('\n')).toLowerCase();
+  return {
+    line,
+    words: [...new Set(text.split(/\s+/))].join(' '),
+    ...describeSubject(event?.data ?? {}),
+    findings,
+    hasRemarks: hasRemarks(history),
+    tasks,
+    isRoutine: isUneventful && (HOUSEKEEPING_KINDS.has(row.kind) || (event !== undefined && isEcho(event))),
+  };
+}
+
+function isEcho({ kind, hops, actortype, data }: MeshEvent): boolean {
+  if (MILESTONE_KINDS.has(kind) || data.alert !== undefined || data.lentTo !== undefined) return false;
+  return hops > 0 || (actortype === 'bot' && kind !== 'question');
+}
+
+function describeSubject({ pullRequest, issue, alert }: EventData): Pick<EventSummary, 'type' | 'status' | 'author'> {
+  if (pullRequest !== undefined) {
+    const { merged, draft, state, author } = pullRequest;
+    return { type: 'pull-request', status: merged ? 'merged' : draft && state === 'open' ? 'draft' : state, author };
+  }
+  // A comment does not tell a draft or a merge.
+  if (issue?.isPullRequest) return { type: 'pull-request', status: undefined, author: issue.author };
+  if (issue !== undefined) return { type: 'issue', status: issue.state, author: issue.author };
+  return { type: alert === undefined ? 'other' : 'alert', status: alert?.status, author: undefined };
+}
+
+function summarizeTasks(history: EventHistory): TaskSummary[] {
+  const { event, distribution, tasks } = history;
+  const isRetry = event !== undefined && parseReviewRetry(event) !== undefined;
+  const isReview = (general: string) => isRetry || distribution?.review?.generals.includes(general) === true;
+  return [
+    ...listWaiting(history).map(({ general }) => ({ general, state: 'waiting', isReview: isReview(general) })),
+    ...tasks.map((task) => {
+      const { general, done, effects } = task;
+      const opened = effects.find(({ kind }) => kind === 'pull-request')?.done?.ref;
+      const state = describeTaskState(task);
+      return { general, state, isReview: isReview(general), doneAt: done?.at, pullRequest: opened?.url ?? opened?.id };
+    }),
+  ];
+}
+
+/** Returns the generals that no node offers yet. One that was given up has a task. */
+export function listWaiting({ distribution, settled }: EventHistory): DistributionRecord['waiting'] {
+  return settled === undefined ? (distribution?.waiting ?? []) : [];
+}
+
+/** skipped: a setting of the repository excludes the change, so nothing was reviewed. */
+export function describeTaskState({ state, done }: Task): string {
+  return done?.result.leftOut === undefined ? toDisplayState(state, done?.result.incomplete?.state) : 'skipped';
+}
+
+function listTexts({ eventId, subject, repository, actor, title, kind }: EventLine, history: EventHistory) {
+  const names = [eventId, subject, repository, actor, title];
+  // Viewers may not read what partners sent.
+  if (history.event === undefined || history.event.data.lentTo !== undefined) return names;
+  const { pullRequest, issue, comment, review, alert, question, push, release, label } = history.event.data;
+  const answers = history.tasks.flatMap(({ done }) => done?.result.answer ?? []);
+  return [
+    ...names,
+    DESCRIBING_KINDS.has(kind) ? (pullRequest ?? issue)?.body : '',
+    comment?.body,
+    review?.body,
+    release?.body,
+    question?.text,
+    label,
+    alert?.summary,
+    ...Object.values(alert?.labels ?? {}),
+    ...(push?.commits ?? []).map(({ message }) => message),
+    ...answers.flatMap(({ summary, recommendations }) => [summary, ...recommendations]),
+    ...answers.flatMap(({ findings }) => findings.flatMap((each) => [each.title, each.detail, each.where])),
+  ];
+}

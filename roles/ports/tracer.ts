@@ -1,0 +1,53 @@
+import type { EventId, SlotId } from '../../protocols/ids.ts';
+import type { Message, ToolCall } from './model.ts';
+import type { TokenCounts } from './model-provider.ts';
+
+/** Work that no record times. */
+export type Operation =
+  | {
+      readonly type: 'model';
+      readonly provider: string;
+      readonly model: string;
+      readonly maxTokens?: number;
+      readonly messages?: readonly Message[];
+    }
+  | { readonly type: 'tool'; readonly call: ToolCall }
+  | { readonly type: 'effect'; readonly kind: string; readonly key: string };
+
+export interface OperationResult {
+  /** Why it failed: a code, never a message, which may quote a prompt. */
+  readonly error?: string | undefined;
+  /** The model that answered. */
+  readonly model?: string | undefined;
+  readonly tokens?: TokenCounts | undefined;
+  readonly text?: string | undefined;
+  readonly calls?: readonly ToolCall[];
+}
+
+/** Never throws, and never waits. */
+export type EndSpan = (result?: OperationResult) => void;
+
+export interface Tracer {
+  begin(task: { readonly eventId: EventId; readonly slot: SlotId }, operation: Operation): EndSpan;
+}
+
+export type SpanAttributes = Readonly<Record<string, string | number | undefined>>;
+
+/** A span that has ended. Ids are hexadecimal, times wall-clock milliseconds. */
+export interface Span {
+  readonly traceId: string;
+  /** Default: a random one, for spans without children. */
+  readonly spanId?: string;
+  readonly parentId: string | undefined;
+  readonly name: string;
+  readonly kind: 'INTERNAL' | 'CLIENT' | 'PRODUCER';
+  readonly startedAt: number;
+  readonly endedAt: number;
+  readonly attributes: SpanAttributes;
+  readonly error?: string | undefined;
+}
+
+export interface SpanSink {
+  /** Queues the span, or drops it if the queue is full. */
+  add(span: Span): void;
+}

@@ -1,0 +1,109 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { type AddressInfo, connect, createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { pipeline } from 'node:stream';
+import { type TestContext, test } from 'node:test';
+import { DevMesh } from '../../daemon/dev/mesh.ts';
+import type { DevNode } from '../../daemon/dev/plan.ts';
+import { releasedDaemon } from '../../scripts/released-daemon.ts';
+import { daemonOfRelease } from '../../scripts/surface/daemon-of-release.ts';
+import { NEWEST_RELEASE } from '../../scripts/surface/releases.ts';
+import { openBrowser } from '../support/browser.ts';
+import { exampleWebhooks, postWebhook } from '../support/github.ts';
+import { waitFor } from '../support/wait-for.ts';
+import { DashboardPage } from './dashboard-page.ts';
+import { needTool } from './need.ts';
+
+const NODES = ['first', 'second', 'old', 'aggregator'].map((name): DevNode => {
+  const role = name === 'aggregator' ? name : 'orchestrator';
+  return { name, role, cluster: 'test', region: 'test', generals: [], preferredPort: 0 };
+});
+
+/** Every event becomes a dead letter, because no node offers its general. */
+async function startMesh(t: TestContext): Promise<DevMesh> {
+  const [old, current] = [await daemonOfRelease(NEWEST_RELEASE), await releasedDaemon()];
+  const dir = await mkdtemp(join(tmpdir(), 'mindmesh-balancer-'));
+  const mesh = await DevMesh.prepare({
+    dir,
+    nodes: NODES,
+    preferPorts: false,
+    launcher: { command: process.execPath, args: [resolve(import.meta.dirname, '../surface/either-build.js')] },
+    env: { OPENAI_API_KEY: '', OPENAI_BASE_URL: '' },
+    overrides: {
+      routing: { defaults: false, waitingDeadline: '2s' },
+      routes: [{ name: 'audit', generals: ['auditor'] }],
+      model: { budgets: { day: { usd: 5 } } },
+      http: { auth: { openLoopbackReads: false } },
+    },
+  });
+  t.after(async () => {
+    await mesh.stop();
+    await rm(dir, { recursive: true, force: true });
+  });
+  for (const { name } of NODES) mesh.start(name, { MINDMESH_BUILD: (name === 'old' ? old : current).args[0] ?? '' });
+  await mesh.waitUntilReady();
+  return mesh;
+}
+
+/** Gives each connection to the next of the addresses, like a Service of Kubernetes. */
+async function startBalancer(t: TestContext, backends: readonly string[]): Promise<string> {
+  let connections = 0;
+  const server = createServer((client) => {
+    const { port, hostname } = new URL(backends[connections++ % backends.length] ?? '');
+    pipeline(client, connect(Number(port), hostname), client, () => client.destroy());
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => void server.close());
+  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+
+test('host / load balancer / a person signs in, applies a remedy and stays signed in when a node dies', {
+  timeout: 600_000,
+}, async (t) => {
+  needTool('chromium');
+  const mesh = await startMesh(t);
+  await postWebhook(
+    mesh.url('aggregator'),
+    mesh.secret,
+    exampleWebhooks().find(({ event }) => event === 'release') ?? assert.fail(),
+  );
+  for (const name of ['first', 'second']) {
+    await waitFor(
+      'the dead letter',
+      async () => (await mesh.status(name)).concerns.some(({ problem }) => /dead-letter/.test(problem)),
+      60_000,
+    );
+  }
+  const backends = [mesh.url('second'), mesh.url('first')];
+  const url = await startBalancer(t, backends);
+  const browser = await openBrowser();
+  t.after(() => browser.close());
+  const { hash } = new URL((await mesh.client('first').signInLink()).url);
+  const view = await DashboardPage.open(browser, `${url}/ui/${hash}`);
+
+  await view.show('Cost');
+  await view.page.getByText('Today: $0.00, 0% of the budget').waitFor();
+  await view.checkAccess();
+  await view.show('Health');
+  await view.press('Retry all dead letters', view.card('in the dead-letter queue'));
+  await view.confirm('Retry all dead letters');
+  await view.said('Retried: 1 task.');
+  await view.checkAccess();
+  view.checkProblems();
+
+  const old = await mesh.status('old');
+  assert.doesNotMatch(JSON.stringify(old.concerns), /cannot read|sign-in/);
+  assert.equal(old.log.unreadable, 0);
+  await waitFor('the release is ready', async () => (await fetch(`${mesh.url('old')}/ready`)).ok);
+
+  backends.pop();
+  const issuer = mesh.child('first') ?? assert.fail();
+  issuer.signal('SIGKILL');
+  await issuer.exited;
+  await view.page.reload();
+  await view.press('Sign out');
+  await view.page.getByLabel('Token').waitFor();
+});

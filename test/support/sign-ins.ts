@@ -1,0 +1,18 @@
+import { join } from 'node:path';
+import { AcceptedTokens } from '../../daemon/http/auth/accepted-tokens.ts';
+import { BrowserTokens } from '../../daemon/http/auth/browser-tokens.ts';
+import { SignIns } from '../../daemon/http/auth/sign-ins.ts';
+import { TokenStore } from '../../daemon/http/auth/token-store.ts';
+import { loadIdentity } from '../../daemon/mesh/identity.ts';
+import type { Runtime } from '../../roles/ports/runtime.ts';
+
+/** Opens the tokens of an orchestrator that has no peers. */
+export async function openSignIns(dir: string, runtime: Runtime) {
+  const { identity } = await loadIdentity(join(dir, 'key'));
+  const common = { runtime, learn: () => undefined };
+  const named = await TokenStore.open(join(dir, 'tokens.json'), common);
+  const browsers = new BrowserTokens(join(dir, 'sign-ins.json'), { ...common, identity, mayIssue: () => true });
+  await browsers.load();
+  const parts = { named, browsers, runtime, peers: { redeem: async () => undefined, sync: async () => [] } };
+  return { browsers, tokens: new AcceptedTokens(parts), signIns: new SignIns(parts) };
+}

@@ -1,0 +1,109 @@
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { DAY_MS } from '../../../../../protocols/time.ts';
+import { loadOverview } from '../../../../../roles/operator/results/overview.ts';
+import { searchEvents, searchSubjects } from '../../../../../roles/operator/results/search.ts';
+import { SummaryCache } from '../../../../../roles/operator/results/summary-cache.ts';
+import { peerNamed } from '../../../../fakes/cards.ts';
+import { manualRuntime } from '../../../../fakes/manual-runtime.ts';
+import {
+  AT,
+  deadRecord,
+  distributionRecord,
+  doneRecord,
+  eventId,
+  eventRecord,
+  resultOf,
+} from '../../../../fakes/records.ts';
+import { openTemporaryReplica } from '../../../../support/temporary-replica.ts';
+
+const SELF = peerNamed('child');
+const keepMs = 7 * DAY_MS;
+const REVIEW = { review: { base: 'main', head: 'abc', generals: ['security-general'] } };
+const PARTIAL = { result: { ...resultOf('half'), incomplete: { state: 'partial', cause: 'size' } } } as const;
+
+async function open(t: TestContext, maxBytes = 2 ** 20) {
+  const logs = await openTemporaryReplica(t);
+  const runtime = { ...manualRuntime(), wall: () => AT };
+  const redact = (text: string) => text.replaceAll('hunter2', '[masked]');
+  const summaries = new SummaryCache(
+    { keepMs, maxBytes },
+    { ...logs, runtime, redact, loadRemarks: async () => new Map() },
+  );
+  const parts = { ...logs, summaries };
+  const find = async (search: string, more = {}) =>
+    (await searchEvents({ limit: 1_000, search, ...more }, parts)).items.map((line) => line.eventId);
+  return { ...parts, find };
+}
+
+const reviewed = (number: number) => [eventRecord(number), distributionRecord(number, [SELF], REVIEW)];
+
+for (const maxBytes of [0, 20_000, 2 ** 20]) {
+  test(`results / a search sees late events and later answers, with a cache of ${maxBytes} bytes`, async (t) => {
+    const { append, find } = await open(t, maxBytes);
+    const [numbers, late] = [Array.from({ length: 300 }, (_, at) => 299 - at), [0, 150, 295]];
+    await append(...numbers.filter((number) => !late.includes(number)).flatMap(reviewed));
+    assert.deepEqual(await find('zebra'), []);
+    await append(
+      ...late.flatMap(reviewed),
+      ...[1, 298].map((number) => doneRecord(number, { result: resultOf('A Zebra.') })),
+    );
+    const [zebras, all] = await Promise.all([find('zebra'), find('')]);
+    assert.deepEqual(zebras, [298, 1].map(eventId));
+    assert.deepEqual(all, numbers.map(eventId));
+  });
+}
+
+test('results / pages of subjects name each once', async (t) => {
+  const parts = await open(t);
+  await parts.append(
+    ...[1, 2, 3, 4, 5, 6].map((number) => eventRecord(number, {}, { subject: `acme/app#${number % 3}` })),
+  );
+  const first = await searchSubjects({ limit: 2 }, parts);
+  const second = await searchSubjects({ limit: 2, cursor: first.next }, parts);
+  assert.deepEqual(
+    [...first.items, ...second.items].map(({ subject }) => subject),
+    ['acme/app#0', 'acme/app#2', 'acme/app#1'],
+  );
+});
+
+test('results / a secret cannot be guessed by searching', async (t) => {
+  const { append, find } = await open(t);
+  await append(...reviewed(1), doneRecord(1, { result: resultOf('password hunter2') }));
+  assert.deepEqual([await find('password'), await find('hunt')], [[eventId(1)], []]);
+});
+
+test('results / an echo is hidden, unless its work failed', async (t) => {
+  const { append, find } = await open(t);
+  const echoes = [1, 2].map((number) => eventRecord(number, {}, { kind: 'review_submitted', hops: 1 }));
+  await append(...echoes, distributionRecord(2, [SELF]), deadRecord(2));
+  assert.deepEqual([await find(''), await find('', { all: true })], [[eventId(2)], [2, 1].map(eventId)]);
+});
+
+test('results / only a later review makes up for a partial one', async (t) => {
+  const parts = await open(t);
+  const state = async () => (await searchSubjects({ limit: 1 }, parts)).items[0]?.state;
+  await parts.append(
+    ...reviewed(1),
+    doneRecord(1, PARTIAL),
+    eventRecord(2),
+    distributionRecord(2, [SELF]),
+    doneRecord(2),
+  );
+  assert.equal(await state(), 'partial');
+  await parts.append(...reviewed(3), doneRecord(3));
+  assert.equal(await state(), 'done');
+});
+
+test('results / the overview times only complete reviews, and counts none that still runs', async (t) => {
+  const parts = await open(t);
+  await parts.append(
+    ...[1, 2, 3, 4].flatMap(reviewed),
+    doneRecord(1, { at: AT + 5_001 }),
+    doneRecord(2, PARTIAL),
+    deadRecord(3),
+  );
+  const { total, days, keptSince } = await loadOverview({ days: 30, now: AT + DAY_MS, keepMs }, parts);
+  assert.deepEqual([total.reviews, total.reviewMs], [{ done: 1, partial: 1, notDone: 1 }, 5_000]);
+  assert.deepEqual([days.at(-2)?.reviews, keptSince], [total.reviews, AT - 6 * DAY_MS]);
+});
