@@ -21,7 +21,9 @@ export function startOffering(
 ): TransitionResult {
   if (!isWaiting(state)) return stay(state);
   if (patient && !view.askable.some((peer) => isEligible(state, peer))) return stay(state);
-  return offerNext(state, view, moment);
+  const next = offerNext(state, view, moment);
+  // A node that is just back may reject its first offer. Nothing would wake the task again, so its backoff restarts.
+  return patient && next.state.phase === 'offering' ? { ...next, state: { ...next.state, tries: 0 } } : next;
 }
 
 export function applyReply(
@@ -66,7 +68,7 @@ function isWaiting({ phase }: TaskState): boolean {
   return phase === 'ready' || phase === 'waiting';
 }
 
-function isEligible(state: TaskState, peer: PeerId): boolean {
+export function isEligible(state: TaskState, peer: PeerId): boolean {
   return !state.refused.includes(peer) && !state.declined.includes(peer);
 }
 

@@ -4,6 +4,7 @@ import type { Task } from '../../replica/tables/event-history.ts';
 import { hasRoom, isKnownFull, type Offering } from '../routing/offering.ts';
 import { type TaskEntry, type TaskTerms, taskKey } from './entry.ts';
 import { type Assignment, OfferSender, type OfferSenderParts } from './offer-sender.ts';
+import { isEligible } from './offers.ts';
 import type { OfferNote } from './offers-log.ts';
 import type { OfferOutcome, PeerAvailability, TaskEffect, TaskFact, TaskPhase, TaskState } from './state.ts';
 import { TaskStore } from './store.ts';
@@ -23,7 +24,7 @@ export interface TaskSchedulerParts extends OfferSenderParts {
 
 interface PendingTry {
   readonly key: string;
-  /** Whether to ask nodes that seem to be full as well. */
+  /** Whether to ask nodes that seem to be full, if no other has room. */
   readonly includeFull: boolean;
 }
 
@@ -141,8 +142,9 @@ export class TaskScheduler {
   #onDue(key: string): void {
     const entry = this.#store.get(key);
     if (entry === undefined) return;
-    this.#apply(entry, { type: 'due' });
+    // Before the try that every ready task gets: if that one backed off first, the round would count twice.
     this.#tries.push({ key, includeFull: true });
+    this.#apply(entry, { type: 'due' });
     this.#runTries();
   }
 
@@ -181,7 +183,10 @@ export class TaskScheduler {
     this.#supersede(entry);
     const gate = this.#resolveGate(entry);
     const only = pinnedPeer(gate);
-    const view = this.#buildView(entry, includeFull && only === undefined);
+    const withRoom = this.#buildView(entry, false);
+    const hasTaker = withRoom.askable.some((peer) => isEligible(entry.state, peer));
+    const needsFull = includeFull && only === undefined && !hasTaker;
+    const view = needsFull ? this.#buildView(entry, true) : withRoom;
     if (gate === 'wait' || (only !== undefined && view.askable.length === 0)) {
       this.#apply(entry, { type: 'blocked' });
     } else {

@@ -22,7 +22,7 @@ const CAPACITY = 10;
 
 /** A scheduler and two nodes that offer one general. The test answers the offers. */
 async function setUp(eventBy: () => Promise<MeshEvent | undefined> = async () => eventOf()) {
-  const runtime = manualRuntime();
+  const runtime = { ...manualRuntime(), random: () => 0.999 };
   const asked: { to: PeerId; number: number; answer: (reply: OfferReply) => Promise<void> }[] = [];
   const dispatcher = {
     offer: (to: PeerId, { number }: Offer) =>
@@ -35,7 +35,7 @@ async function setUp(eventBy: () => Promise<MeshEvent | undefined> = async () =>
       }),
     note: () => {},
   };
-  const members = ['a', 'b'].map((name) => memberOf(name, { offers: [GENERAL] }));
+  let members = ['a', 'b'].map((name) => memberOf(name, { offers: [GENERAL] }));
   const roster = { members: () => members, onChange: () => {} };
   const clusterView = new ClusterView(cardOf('orc'), { tables: new MemoryTables(), roster, runtime });
   await clusterView.start();
@@ -57,7 +57,14 @@ async function setUp(eventBy: () => Promise<MeshEvent | undefined> = async () =>
     scheduler.update(assignment, taskOf(ranked, fields), { deadlines: () => ({ giveUpAt: 1e9, abandonAt: 1e9 }) });
     await settled();
   };
+  const announce = async (...names: string[]) => {
+    members = names.map((name) => memberOf(name, { offers: [GENERAL] }));
+    clusterView.refresh();
+    scheduler.wake();
+    await settled();
+  };
   return {
+    announce,
     runtime,
     scheduler,
     taken,
@@ -198,3 +205,28 @@ for (const late of ['acceptance', 'heartbeat', 'result'] as const) {
     assert.equal(asked.length, 2);
   });
 }
+
+test('orchestrator / task scheduler / the backoff doubles with each rejected offer', async () => {
+  const { announce, runtime, asked, update } = await setUp();
+  await announce('a');
+  await update(1, [A]);
+  for (const [round, ms] of [1_000, 2_000, 4_000, 8_000].entries()) {
+    await asked[round]?.answer(BUSY);
+    await runtime.advance(ms - 100);
+    assert.equal(asked.length, round + 1);
+    await runtime.advance(100);
+    assert.equal(asked.length, round + 2);
+  }
+});
+
+test('orchestrator / task scheduler / a node that is back and rejects its first offer is asked again soon', async () => {
+  const { announce, runtime, asked, update } = await setUp();
+  await announce();
+  await update(1, [A]);
+  await runtime.advance(600_000);
+  await announce('a');
+  assert.equal(asked.length, 1);
+  await asked[0]?.answer(BUSY);
+  await runtime.advance(BUSY.retryAfterMs);
+  assert.equal(asked.length, 2);
+});
