@@ -150,7 +150,8 @@ describe(`cluster / installs / Helm / a release of ${INSTALLED_RELEASE}`, SUITE,
 
   test('two upgrades move it to volumes, and lose no event', async () => {
     await whileWebhooksArrive('ops', SECRET, async () => {
-      assert.match(await type(manual('volumes.enabled=true')), /The move is not finished/);
+      const notes = await type(manual('volumes.enabled=true'));
+      assert.match(notes, /The move is not finished.*\nNot ready .*StatefulSet\/mindos-orchestrator/);
       const seesOldPods = async () =>
         /gitlens-aggregator-\w+-\w+ .*online/.test(
           await type('kubectl exec -n ops mindos-orchestrator-0 -- mindmesh peers'),

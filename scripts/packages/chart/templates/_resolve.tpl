@@ -149,7 +149,7 @@ once, so that all templates see the same random secret.
 
 {{/*
 Sets `workloads`, and `replaced`: installed ones that are no longer wanted. Helm would delete those at once, with the only
-copies of the events, so they stay until an upgrade finds their successors ready.
+copies of the events, so they stay until an upgrade finds their successors ready. `pending` names those that are not.
 */}}
 {{- define "mindmesh.resolveWorkloads" }}
   {{- $v := .Values.resolved }}
@@ -179,5 +179,6 @@ copies of the events, so they stay until an upgrade finds their successors ready
       {{- end }}
     {{- end }}
   {{- end }}
+  {{- $_ = set $v "pending" $pending }}
   {{- $_ = set $v "replaced" (and $pending $replaced) }}
 {{- end }}
