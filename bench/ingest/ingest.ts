@@ -87,6 +87,7 @@ async function runLevel(connections: number, bench: Bench): Promise<Level> {
   const { options, targets, generator, ledger } = bench;
   const samples = new Map(targets.map(({ name }) => [name, [] as Sample[]]));
   for (let round = 0; round < options.rounds; round++) {
+    options.tell(`${bench.variant}, ${connections} connections: round ${round + 1} of ${options.rounds}`);
     for (const target of targets) {
       const warmupSeconds = ledger.has(target) ? options.warmup / 10 : options.warmup;
       const turn = { target, connections, seconds: options.seconds, warmupSeconds };

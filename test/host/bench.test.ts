@@ -18,7 +18,9 @@ async function measure(...args: readonly string[]) {
   return JSON.parse(stdout.trimEnd().split('\n').at(-1) ?? '');
 }
 
-test('bench / dispatch / measures mindmesh, BullMQ and JetStream with one and with several tasks in flight', async () => {
+test('bench / dispatch / measures mindmesh, BullMQ and JetStream with one and with several tasks in flight', {
+  timeout: 300_000,
+}, async () => {
   for (const tool of ['redis-server', 'nats-server'] as const) needTool(tool);
   const short = ['--rounds', '1', '--seconds', '0.3', '--warmup', '0.3', '--in-flight', '1,4'];
   const report = await measure('dispatch', ...short);
