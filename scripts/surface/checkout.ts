@@ -38,14 +38,12 @@ async function packagesOf(folder: string): Promise<string> {
 }
 
 interface Lock {
-  readonly packages: Readonly<Record<string, { readonly version?: string; readonly dev?: boolean }>>;
+  readonly packages: Readonly<Record<string, { readonly version?: string }>>;
 }
 
-/** Additional packages do no harm, and packages for tests may differ. */
+/** Additional packages do no harm. `dev` ones count too, because the bundle is made of them. */
 function isInstalled(lock: string): boolean {
   const { packages: wanted } = JSON.parse(lock) as Lock;
   const { packages: here } = JSON.parse(readFileSync(join(ROOT, LOCK), 'utf8')) as Lock;
-  return Object.entries(wanted).every(
-    ([path, { version, dev }]) => path === '' || dev === true || here[path]?.version === version,
-  );
+  return Object.entries(wanted).every(([path, { version }]) => path === '' || here[path]?.version === version);
 }

@@ -1,9 +1,9 @@
 import { resolve } from 'node:path';
 
-export const NEWEST_RELEASE = 'b05bbc6';
+export const NEWEST_RELEASE = '17d5b54b';
 
 /** Oldest first. Later builds must remain compatible with the nodes, data directories and surface of each. */
-export const RELEASES = ['1b75ea3', NEWEST_RELEASE] as const;
+export const RELEASES = ['1b75ea3', 'b05bbc6', NEWEST_RELEASE] as const;
 
 export type Release = (typeof RELEASES)[number];
 
