@@ -1,4 +1,3 @@
-import { KnownResults } from '../whole/known-results.ts';
 import { ASKING_PLANTS, type AskingPlant } from '../whole/plants.ts';
 import { progress, runSeries } from '../whole/series.ts';
 import { isClean } from '../whole/summary.ts';
@@ -11,13 +10,11 @@ const WORKER = new URL('./asking-worker.ts', import.meta.url);
 interface SeriesOptions {
   readonly wanted: readonly number[];
   readonly minutes: number;
-  readonly fresh: boolean;
 }
 
 /** Runs seeds in which generals ask each other, names those that failed, and returns the sums. */
 export async function runAskingSeries(options: SeriesOptions): Promise<{ summary: object; isGreen: boolean }> {
-  const known = await KnownResults.ofThisCode<AskingResult>('asking', WORKER);
-  const { results, failed, isWhole } = await runSeries({ ...options, known, worker: WORKER });
+  const { results, failed, isWhole } = await runSeries<AskingResult>({ ...options, worker: WORKER });
   for (const { seed, violations } of failed)
     process.stderr.write(`failed: npm run sim -- --asking --seed ${seed} --story\n  ${violations[0]}\n`);
   const sum = (of: (result: AskingResult) => number) => results.reduce((total, result) => total + of(result), 0);

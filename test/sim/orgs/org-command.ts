@@ -1,4 +1,3 @@
-import { KnownResults } from '../whole/known-results.ts';
 import { progress, runSeries } from '../whole/series.ts';
 import { isClean } from '../whole/summary.ts';
 import { bite, type Teeth } from '../whole/teeth.ts';
@@ -16,13 +15,11 @@ const MAX_STORIES = 3;
 export interface OrgSeriesOptions {
   readonly wanted: readonly number[];
   readonly minutes: number;
-  readonly fresh: boolean;
 }
 
 /** Runs seeds with two orgs, describes those that failed, and returns the sums. */
 export async function runOrgSeries(options: OrgSeriesOptions): Promise<{ summary: object; isGreen: boolean }> {
-  const known = await KnownResults.ofThisCode<OrgResult>('orgs', ORG_WORKER);
-  const { results, failed, isWhole } = await runSeries({ ...options, known, worker: ORG_WORKER });
+  const { results, failed, isWhole } = await runSeries<OrgResult>({ ...options, worker: ORG_WORKER });
   for (const { seed } of failed.slice(0, MAX_STORIES)) await tellOrgs({ seed, plant: undefined, whole: false });
   for (const { seed } of failed) process.stderr.write(`failed: npm run sim -- --orgs 2 --seed ${seed} --story\n`);
   const sum = (of: (result: OrgResult) => number) => results.reduce((total, result) => total + of(result), 0);

@@ -3,7 +3,6 @@ import { parseArgs } from 'node:util';
 import { withUsage } from '../../../scripts/with-usage.ts';
 import { biteAsking, runAskingSeries, tellAsking } from '../asking/asking-command.ts';
 import { biteOrgs, runOrgSeries, tellOrgs } from '../orgs/org-command.ts';
-import { KnownResults } from './known-results.ts';
 import { LIKELY_SEEDS, PLANTS, type Plant } from './plants.ts';
 import { WORKER } from './pool.ts';
 import { run } from './run.ts';
@@ -14,14 +13,13 @@ import { storyOf } from './story.ts';
 import { isClean, RECOVERY_MS, type Result, summaryOf } from './summary.ts';
 import { bite, type Teeth } from './teeth.ts';
 
-const USAGE = `npm run sim -- [--seeds 100] [--from 1] [--new 0] [--events 200] [--minutes 9] [--fresh] [--json]
+const USAGE = `npm run sim -- [--seeds 100] [--from 1] [--new 0] [--events 200] [--minutes 9] [--json]
 npm run sim -- --seed N --story [--events 200] [--plant "no sync"] [--whole]
 npm run sim -- --teeth [--seeds 60] [--events 200] [--json]
 npm run sim -- --orgs 2 …                             two organisations that lend each other generals; without --events
 npm run sim -- --asking …                             generals that ask each other; without --events
 
---new adds so many seeds in a row, from a place chosen at random and printed. Seeds that were clean with the same code are not run
-again, unless it says --fresh.
+--new adds so many seeds in a row, from a place chosen at random and printed.
 `;
 /** Failed seeds are shrunk and described; more than a few descriptions are no help. */
 const MAX_STORIES = 3;
@@ -44,14 +42,13 @@ async function main(): Promise<number> {
       whole: { type: 'boolean', default: false },
       plant: { type: 'string' },
       teeth: { type: 'boolean', default: false },
-      fresh: { type: 'boolean', default: false },
       json: { type: 'boolean', default: false },
       orgs: { type: 'string', default: '1' },
       asking: { type: 'boolean', default: false },
     },
   });
   const [from, events] = [Number(values.from), Number(values.events)];
-  const { fresh, json, whole, seed } = values;
+  const { json, whole, seed } = values;
   const other = values.asking ? ASKING : values.orgs === '2' ? TWO_ORGS : undefined;
   if (seed !== undefined) {
     const one = { seed: Number(seed), whole, plant: values.plant };
@@ -62,7 +59,7 @@ async function main(): Promise<number> {
     return showTeeth(await (other ? other.bite(tries) : biteOne({ ...tries, events })), json);
   }
   const wanted = [...rowOf(from, Number(values.seeds ?? 100)), ...newSeeds(Number(values.new))];
-  const series = { wanted, fresh, minutes: Number(values.minutes) };
+  const series = { wanted, minutes: Number(values.minutes) };
   const { summary, isGreen } = await (other ? other.runSeries(series) : runMany({ ...series, events }));
   return say(json ? `${JSON.stringify(summary)}\n` : `${tableOf(summary)}\n`, isGreen ? 0 : 1);
 }
@@ -83,12 +80,10 @@ interface ManyOptions {
   readonly wanted: readonly number[];
   readonly events: number;
   readonly minutes: number;
-  readonly fresh: boolean;
 }
 
 async function runMany({ events, ...options }: ManyOptions): Promise<{ summary: object; isGreen: boolean }> {
-  const known = await KnownResults.ofThisCode<Result>(`events-${events}`, WORKER);
-  const { results, failed, isWhole } = await runSeries({ ...options, known, worker: WORKER, job: { events } });
+  const { results, failed, isWhole } = await runSeries<Result>({ ...options, worker: WORKER, job: { events } });
   for (const { seed } of failed.slice(0, MAX_STORIES)) await tellOne({ seed, events, plant: undefined, whole: false });
   for (const { seed } of failed)
     process.stderr.write(`failed: npm run sim -- --seed ${seed} --events ${events} --story\n`);

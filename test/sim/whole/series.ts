@@ -1,14 +1,16 @@
-import type { KnownResults, SeedResult } from './known-results.ts';
 import { runAll } from './pool.ts';
 import { isClean } from './summary.ts';
 
-export interface SeriesOptions<R extends SeedResult> {
+export interface SeedResult {
+  readonly seed: number;
+  /** Violations by kind. */
+  readonly counts: Readonly<Record<string, number>>;
+}
+
+export interface SeriesOptions {
   readonly wanted: readonly number[];
   /** Seeds that have not started by then are skipped, which counts as a failure, because they prove nothing. */
   readonly minutes: number;
-  /** Repeat seeds that were clean before. */
-  readonly fresh: boolean;
-  readonly known: KnownResults<R>;
   readonly worker: URL;
   /** Further options of each job. */
   readonly job?: object;
@@ -23,19 +25,17 @@ export interface Series<R> {
 }
 
 /** Runs seeds on all cores and shows the progress. */
-export async function runSeries<R extends SeedResult>(options: SeriesOptions<R>): Promise<Series<R>> {
-  const { wanted, minutes, fresh, known, worker, job = {} } = options;
+export async function runSeries<R extends SeedResult>(options: SeriesOptions): Promise<Series<R>> {
+  const { wanted, minutes, worker, job = {} } = options;
   const until = performance.now() + minutes * 60_000;
-  const results = fresh ? [] : wanted.flatMap((seed) => known.of(seed) ?? []);
-  if (results.length > 0) process.stderr.write(`${results.length} seeds were clean with the same code before\n`);
-  const open = new Set(wanted).difference(new Set(results.map(({ seed }) => seed))).values();
+  const results: R[] = [];
+  const open = wanted.values();
   await runAll(
     () => {
       const seed = performance.now() < until ? open.next().value : undefined;
       return seed === undefined ? undefined : { ...job, seed };
     },
     (result: R) => {
-      known.add(result);
       results.push(result);
       // At once, because a long series is often interrupted.
       if (!isClean(result)) {

@@ -1,5 +1,5 @@
-import type { SeedResult } from './known-results.ts';
 import { runAll } from './pool.ts';
+import type { SeedResult } from './series.ts';
 import { isClean } from './summary.ts';
 
 export interface Teeth<P extends string> {
