@@ -8,6 +8,12 @@ const BATCH = 24;
 /** A hook outside of all suites applies to every test of its process, and a file may ask for its own with a comment. */
 const ALONE = /^(?:(?:before|after)(?:Each)?\(|\/\/ Needs its own process)/m;
 
+/**
+ * In a shared process, node:test attributes a test to the file that declares it. A file that only calls an imported
+ * suite would look empty there.
+ */
+const DECLARES_TESTS = /^\s*(?:test|it|describe|suite)\(/m;
+
 export interface Batches {
   /** Files to pass to node:test, each of which gets its own process. */
   readonly entries: readonly string[];
@@ -23,8 +29,7 @@ export interface Batches {
  * @param scratch an empty folder
  */
 export function batchTests(files: readonly string[], folders: readonly string[], scratch: string): Batches {
-  const mayShare = (file: string) => folders.some((folder) => file.startsWith(folder));
-  const shared = files.filter((file) => mayShare(file) && !ALONE.test(readFileSync(file, 'utf8')));
+  const shared = files.filter((file) => folders.some((folder) => file.startsWith(folder)) && mayShare(file));
   const batches = Array.from({ length: Math.ceil(shared.length / BATCH) }, (_, at) => {
     const batch = join(scratch, `batch-${at + 1}.mjs`);
     const imports = shared.slice(at * BATCH, (at + 1) * BATCH).map((file) => `import '${pathToFileURL(file)}';\n`);
@@ -33,4 +38,9 @@ export function batchTests(files: readonly string[], folders: readonly string[],
   });
   const together = new Set(shared);
   return { entries: [...batches, ...files.filter((file) => !together.has(file))], together };
+}
+
+function mayShare(file: string): boolean {
+  const text = readFileSync(file, 'utf8');
+  return DECLARES_TESTS.test(text) && !ALONE.test(text);
 }

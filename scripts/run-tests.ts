@@ -6,7 +6,6 @@ import { run } from 'node:test';
 import { spec } from 'node:test/reporters';
 import { type Batches, batchTests } from './batch-tests.ts';
 import { selectTests } from './collect-tests.ts';
-import { GREEN_FILES_VARIABLE, GreenFiles } from './green-files.ts';
 
 /** Limit for one test or hook. A test that needs longer sets `{ timeout }`. */
 const TEST_TIMEOUT_MS = Number(process.env.TEST_TIMEOUT_MS ?? 120_000);
@@ -14,11 +13,8 @@ const TEST_TIMEOUT_MS = Number(process.env.TEST_TIMEOUT_MS ?? 120_000);
 /** If no test starts or ends for this long, something keeps a file open: it is killed and counts as failed. */
 const SILENCE_MS = Number(process.env.TEST_SILENCE_MS ?? 600_000);
 
-/**
- * Files that run at the same time. One more than processors, because one of them usually just waits for a process that
- * it started.
- */
-const CONCURRENCY = Number(process.env.TEST_CONCURRENCY ?? availableParallelism() + 1);
+/** Files that run at the same time. Each gets a processor, or the daemons of one file starve those of another. */
+const CONCURRENCY = Number(process.env.TEST_CONCURRENCY ?? availableParallelism());
 
 /** Tests that start no daemon and leave nothing behind in their process. */
 const SHARING = ['test/unit/', 'test/contract/', 'test/sim/'];
@@ -31,18 +27,10 @@ async function runTests(root: string, args: readonly string[]): Promise<number> 
   const filters = args.map((arg) => relative(root, resolve(root, arg)).replaceAll('\\', '/'));
   const files = selectTests(listTestFolder(root), filters);
   if (files.length === 0) return fail(`no test file matches ${filters.join(' ') || 'test/**/*.test.ts'}`);
-  const green = new GreenFiles(process.env[GREEN_FILES_VARIABLE], files);
-  // A test that starts this script has other inputs.
-  delete process.env[GREEN_FILES_VARIABLE];
-  const due = files.filter((file) => !green.has(file));
-  for (const file of files.filter((each) => !due.includes(each)))
-    process.stdout.write(`run-tests: left out ${file}, which passed here with exactly these inputs\n`);
-  if (due.length === 0) return 0;
-  const { success, executed, empty, left, passed } = await runFiles(root, due);
+  const { success, executed, empty, left } = await runFiles(root, files);
   if (empty.length > 0) return fail(`no test ran in ${empty.map((file) => relative(root, file)).join(', ')}`);
   if (left.length > 0) return fail(`no test may be skipped or left for later: ${left.join(', ')}`);
   if (executed === 0) return fail('no test ran');
-  for (const file of passed) green.add(relative(root, file));
   return success ? 0 : 1;
 }
 
@@ -70,8 +58,6 @@ interface Outcome {
   readonly left: readonly string[];
   /** Files that ended successfully without a single test, e.g. because of a typo. */
   readonly empty: readonly string[];
-  /** Files whose tests and hooks all passed, and whose process ended with 0. */
-  readonly passed: readonly string[];
 }
 
 async function runFiles(root: string, files: readonly string[]): Promise<Outcome> {
@@ -133,12 +119,7 @@ function countTests(
   const empty: string[] = [];
   const unseen = new Set(together);
   const left: string[] = [];
-  const ended: string[] = [];
-  const failed = new Set<string | undefined>();
   return new Promise((done) => {
-    stream.on('test:complete', ({ name, details }) => {
-      if (details.passed && files.includes(name)) ended.push(name);
-    });
     stream.on('test:pass', ({ name, file, details, skip, todo }) => {
       unseen.delete(file ?? '');
       // node:test reports a file without tests as one passed test named after the file.
@@ -146,17 +127,14 @@ function countTests(
       else if (isSet(skip) || isSet(todo)) left.push(name);
       else if (details.type !== 'suite') executed += 1;
     });
-    stream.on('test:fail', ({ name, file, todo }) => {
-      // A failed hook at the top level is named after the file, and does not fail its process.
-      failed.add(name).add(file);
+    stream.on('test:fail', ({ name, todo }) => {
       if (isSet(todo)) left.push(name);
       else executed += 1;
     });
     stream.on('test:summary', ({ file, success }) => {
       if (file !== undefined) return;
-      const passed = ended.filter((each) => !failed.has(each));
       // A failure in a batch keeps its remaining files from running, and has already been reported.
-      done({ success, executed, empty: success ? [...empty, ...unseen] : empty, left, passed });
+      done({ success, executed, empty: success ? [...empty, ...unseen] : empty, left });
     });
   });
 }

@@ -9,8 +9,12 @@ jobs:
     permissions: { contents: read }
     uses: ./.github/workflows/ci.yml
 
+  full:
+    permissions: { contents: read }
+    uses: ./.github/workflows/full.yml
+
   images:
-    needs: [test, packages]
+    needs: [test, full, packages]
     permissions: { contents: read, packages: write }
     uses: ./.github/workflows/images.yml
 
@@ -52,7 +56,7 @@ jobs:
 
   # The chart names the images, so they come first.
   publish:
-    needs: [test, packages, images]
+    needs: [test, full, packages, images]
     runs-on: ubuntu-24.04
     timeout-minutes: 10
     permissions: { contents: write }

@@ -44,7 +44,7 @@ export function installLlamaServer(): void {
 export function llamaServer(): Installed {
   const root = rootOf(LLAMA_DIR);
   const { triple, loader, backend } = thisMachine();
-  if (!existsSync(root)) throw new Error('this test needs llama-server: run npm run rig:llama to install it');
+  if (!existsSync(root)) throw new Error('this test needs llama-server: install it with npm run suite -- --install agents');
   const libraries = join(root, 'usr/lib', triple);
   const backends = join(libraries, 'ggml/backends0');
   const paths = [libraries, join(libraries, 'llama'), backends].join(':');

@@ -1,4 +1,3 @@
-import { describe } from 'node:test';
 import { OutsideWorld } from '../fakes/effect-world.ts';
 import { keyNumber } from './converging.suite.ts';
 import { exactSuite } from './exact.suite.ts';
@@ -6,14 +5,12 @@ import { exactSuite } from './exact.suite.ts';
 const SIGNAL = new AbortController().signal;
 const repository = 'acme/app';
 
-describe('effects', () => {
-  exactSuite('an outside with names, in memory', async () => {
-    const world = new OutsideWorld();
-    const target = { repository, number: 1 };
-    const other = { hops: 1, key: keyNumber(2) };
-    const disturb = async () => {
-      await world.exact().create(target, other, 'another', SIGNAL);
-    };
-    return { adapter: world.exact(), target, body: 'text', disturb };
-  });
+exactSuite('effects / an outside with names, in memory', async () => {
+  const world = new OutsideWorld();
+  const target = { repository, number: 1 };
+  const other = { hops: 1, key: keyNumber(2) };
+  const disturb = async () => {
+    await world.exact().create(target, other, 'another', SIGNAL);
+  };
+  return { adapter: world.exact(), target, body: 'text', disturb };
 });

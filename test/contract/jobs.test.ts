@@ -1,4 +1,3 @@
-// Needs its own process: in a shared one, tests that another file declares would not count as those of this one.
 import { FakeJobs } from '../fakes/fake-jobs.ts';
 import { jobsSuite } from './jobs.suite.ts';
 

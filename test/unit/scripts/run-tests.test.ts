@@ -33,9 +33,22 @@ const cases: readonly Case[] = [
   },
   {
     id: 'a file without a test beside one with, in one process',
-    files: { 'test/unit/a.test.ts': passes, 'test/unit/b.test.ts': 'console.log(1);\n' },
+    files: {
+      'test/unit/a.test.ts': passes,
+      'test/unit/b.test.ts': `${head}for (const id of [])\n  test(id, () => {});\n`,
+    },
     status: 1,
     says: /no test ran in test\/unit\/b\.test\.ts/,
+  },
+  {
+    id: 'a file that only calls an imported suite',
+    files: {
+      'test/unit/a.suite.ts': `${head}export const declare = () => test('a / shared', () => {});\n`,
+      'test/unit/a.test.ts': "import { declare } from './a.suite.ts';\ndeclare();\n",
+      'test/unit/b.test.ts': passes,
+    },
+    status: 0,
+    says: /ℹ tests 2\n/,
   },
   {
     id: 'a file with a hook for all its tests, which those of another file do without',
@@ -45,6 +58,14 @@ const cases: readonly Case[] = [
     },
     status: 1,
     says: /no test ran in test\/unit\/a\.test\.ts/,
+  },
+  {
+    id: 'a hook that fails after all tests have passed',
+    files: {
+      'test/a.test.ts': `${passes}import { after } from 'node:test';\nafter(() => { throw new Error('on purpose'); });\n`,
+    },
+    status: 1,
+    says: /on purpose/,
   },
   {
     id: 'a skipped test beside one that ran',

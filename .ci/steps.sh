@@ -1,0 +1,34 @@
+# Shared by .ci/run and .ci/full. Runs in the root of the repository.
+
+times=()
+
+# step NAME COMMAND...: runs the command, and records its time and result.
+step() {
+  local name=$1 began=$SECONDS code=0 result=passed
+  shift
+  echo "ci: $name"
+  "$@" || code=$?
+  [ "$code" -eq 0 ] || result=FAILED
+  times+=("$(printf '%-16s %5d s  %s' "$name" $((SECONDS - began)) "$result")")
+  echo "ci: ${times[-1]}"
+  return "$code"
+}
+
+print_times() {
+  [ "${#times[@]}" -eq 0 ] || printf 'ci: %s\n' '' "${times[@]}" "$(printf '%-16s %5d s' total "$SECONDS")"
+}
+trap print_times EXIT
+
+# Installs what the npm scripts need. Each suite installs the rest itself.
+set_up() {
+  local tool missing=() sudo=()
+  for tool in git npm; do command -v "$tool" >/dev/null || missing+=("$tool"); done
+  if [ "${#missing[@]}" -gt 0 ]; then
+    [ "$(id -u)" -eq 0 ] || sudo=(sudo)
+    "${sudo[@]}" apt-get update &&
+      "${sudo[@]}" apt-get install --yes --no-install-recommends ca-certificates "${missing[@]}" || return
+  fi
+  npm run --silent setup
+}
+
+suite() { npm run --silent suite -- "$@"; }

@@ -1,0 +1,36 @@
+import { installAgents, installFormerPi, installOtherAgents } from '../agents/install.ts';
+import { prepareTests } from '../cluster/prepare-tests.ts';
+import { openToolbox } from '../cluster/toolbox.ts';
+import { installCollector } from '../collector/install.ts';
+import { installGitea } from '../gitea/install.ts';
+import { agentImage } from '../images/agent-image.ts';
+import { daemonImage } from '../images/daemon-image.ts';
+import { installLlamaServer } from '../llama-server/install.ts';
+import { installActionlint, installCompose } from '../packages/programs.ts';
+import { daemonOfRelease } from '../surface/daemon-of-release.ts';
+import { NEWEST_RELEASE, RELEASES } from '../surface/releases.ts';
+import { tailnetPrograms } from '../tailnet/tailnet.ts';
+import { filesOf, SUITES, type SuiteName, usesCluster } from './suites.ts';
+import { installTools } from './tools.ts';
+
+/** Downloads and builds, which would otherwise count against the time limit of the first test that needs them. */
+const PROGRAMS: Partial<Record<SuiteName, readonly (() => unknown)[]>> = {
+  journeys: [installGitea, installActionlint, () => daemonOfRelease(NEWEST_RELEASE)],
+  host: [installCollector],
+  gitea: [installGitea],
+  agents: [installAgents, installFormerPi, installOtherAgents, installLlamaServer],
+  packages: [installCompose, daemonImage, agentImage],
+  releases: RELEASES.map((release) => () => daemonOfRelease(release)),
+  tailnet: [tailnetPrograms],
+};
+
+/**
+ * Installs what the suites need, as far as it is missing.
+ * @param files all test files of the repository
+ */
+export async function install(names: readonly SuiteName[], files: readonly string[]): Promise<void> {
+  installTools(names.flatMap((name) => SUITES[name].tools ?? []));
+  for (const get of names.flatMap((name) => PROGRAMS[name] ?? [])) await get();
+  const inCluster = names.filter(usesCluster).flatMap((name) => filesOf(name, files));
+  if (inCluster.length > 0) await Promise.all([openToolbox(), prepareTests(inCluster)]);
+}

@@ -1,0 +1,130 @@
+import type { Tool } from './tools.ts';
+
+export interface Suite {
+  readonly about: string;
+  /** Whether .ci/run has it. .ci/full has all others. */
+  readonly isGate?: boolean;
+  /** Beginnings of paths below test/. A file belongs to the suite with the longest match, so none is left out. */
+  readonly tests?: readonly string[];
+  /** Calls of `npm run`, for a suite without test files. */
+  readonly scripts?: readonly string[];
+  readonly tools?: readonly Tool[];
+}
+
+const CLUSTER: readonly Tool[] = ['ip', 'openssl'];
+const PYTHON: readonly Tool[] = [
+  'python3',
+  '/usr/bin/pytest-3',
+  '/usr/lib/python3/dist-packages/pip',
+  '/usr/share/doc/python3-venv',
+];
+
+const inHost = (...names: readonly string[]) => names.map((name) => `host/${name}`);
+
+const TABLE = {
+  test: { about: 'npm test: all that needs only npm packages and git', isGate: true, tests: [''] },
+  journeys: {
+    about: 'journeys and contracts on Gitea, the sandbox and Chromium; an upgrade',
+    isGate: true,
+    tests: inHost('journeys/', 'gitea/forge.', 'sandbox', 'dashboard.', 'developer.', 'workflows.'),
+    tools: ['bwrap', 'chromium'],
+  },
+  'cluster-journey': {
+    about: 'a Helm install on a real Kubernetes',
+    isGate: true,
+    tests: ['cluster/journeys/', 'cluster/rendering.'],
+    tools: CLUSTER,
+  },
+  host: {
+    about: 'small disks, proxies, shells, browsers, Prometheus, Alertmanager, the OpenTelemetry Collector',
+    tests: ['host/'],
+    tools: [
+      ...(['bwrap', 'cc', 'chromium', 'fish', 'go', 'ip', 'openssl', 'python3', 'zsh'] as const),
+      ...(['prometheus', 'prometheus-alertmanager'] as const),
+    ],
+  },
+  gitea: { about: 'webhooks, polling and init at Gitea', tests: ['host/gitea/'], tools: ['bwrap'] },
+  developer: {
+    about: 'the developer in its sandbox, with real package managers',
+    tests: inHost('developer-', 'fix-command', 'issue-', 'workspace'),
+    tools: ['bwrap', 'cargo', 'cc', 'go', 'javac', 'mvn', ...PYTHON],
+  },
+  agents: {
+    about: 'runs of coding agents, and llama.cpp',
+    tests: inHost('run-', 'runs', 'launcher', 'default-model', 'overloaded-model', 'llama-server'),
+    tools: ['bwrap', 'ssh', '/usr/sbin/sshd', '/usr/share/keyrings/debian-archive-keyring.gpg'],
+  },
+  packages: {
+    about: 'packages, images and compose; the README and the server manual as typed',
+    tests: inHost('packages', 'images', 'compose', 'readme', 'running'),
+    tools: ['bwrap', 'caddy', 'ip', 'openssl', 'skopeo', 'systemd-nspawn'],
+  },
+  releases: {
+    about: 'every release beside this build, and upgrades from it',
+    tests: inHost('upgrade', 'two-builds', 'asking', 'load-balancer'),
+    tools: ['chromium'],
+  },
+  bench: {
+    about: 'trial runs of the benchmarks',
+    tests: inHost('bench', 'retrieval-bench'),
+    tools: ['nats-server', 'redis-server'],
+  },
+  cluster: {
+    about: 'Jobs, Pods, policies, the editor and incidents on Kubernetes',
+    tests: ['cluster/'],
+    tools: [...CLUSTER, 'chromium', 'prometheus', 'prometheus-alertmanager', 'ssh', '/usr/sbin/sshd'],
+  },
+  installers: { about: 'the Helm chart and the bootstrap script', tests: ['cluster/installs/'], tools: CLUSTER },
+  outages: { about: 'a cluster that loses its API server or its power', tests: ['cluster/outages/'], tools: CLUSTER },
+  tailnet: { about: 'Headscale, Tailscale and the Talos patches', tests: ['tailnet/'], tools: ['ip'] },
+  torture: {
+    about: 'real daemons that are killed',
+    scripts: ['torture -- ingest', 'torture -- sessions', 'torture'],
+    tools: ['cc'],
+  },
+  simulator: {
+    about: 'fixed seeds, new seeds and planted bugs',
+    scripts: ['sim -- --seeds 20 --new 40', 'sim -- --teeth', 'sim -- --orgs 2 --seeds 1000'],
+  },
+  fuzz: { about: 'malformed messages, records and policies', scripts: ['fuzz -- --count 100000'] },
+} as const satisfies Record<string, Suite>;
+
+export type SuiteName = keyof typeof TABLE;
+
+export const SUITES: Readonly<Record<SuiteName, Suite>> = TABLE;
+export const SUITE_NAMES = Object.keys(SUITES) as readonly SuiteName[];
+export const FULL_SUITES = SUITE_NAMES.filter((name) => !SUITES[name].isGate);
+
+export function isSuite(name: string): name is SuiteName {
+  return Object.hasOwn(SUITES, name);
+}
+
+/** @param file relative to the repository */
+export function suiteOf(file: string): SuiteName {
+  const matches = SUITE_NAMES.flatMap((name) =>
+    (SUITES[name].tests ?? []).filter((start) => file.startsWith(`test/${start}`)).map((start) => ({ name, start })),
+  );
+  return matches.reduce((best, each) => (each.start.length > best.start.length ? each : best)).name;
+}
+
+/** @param files all test files of the repository */
+export function filesOf(name: SuiteName, files: readonly string[]): string[] {
+  return files.filter((file) => suiteOf(file) === name);
+}
+
+/** @param files all test files of the repository */
+export function commandsOf(name: SuiteName, files: readonly string[]): string[][] {
+  const { scripts } = SUITES[name];
+  if (scripts !== undefined) return scripts.map((script) => ['npm', 'run', '--silent', ...script.split(' ')]);
+  const script = usesCluster(name) ? 'test:cluster' : 'test';
+  return [['npm', 'run', '--silent', script, '--', ...filesOf(name, files)]];
+}
+
+export function usesCluster(name: SuiteName): boolean {
+  return SUITES[name].tests?.some((start) => start.startsWith('cluster/')) ?? false;
+}
+
+/** For installing packages, and for mounts and network namespaces. */
+export function needsRoot(name: SuiteName): boolean {
+  return SUITES[name].tools !== undefined;
+}

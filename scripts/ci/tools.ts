@@ -1,0 +1,58 @@
+import { spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+
+/** Programs in PATH, or files by their absolute path, that tests need → the Debian packages that contain them. */
+export const TOOLS = {
+  '/usr/bin/pytest-3': 'python3-pytest',
+  '/usr/lib/python3/dist-packages/pip': 'python3-pip',
+  '/usr/sbin/sshd': 'openssh-server',
+  '/usr/share/doc/python3-venv': 'python3-venv',
+  '/usr/share/keyrings/debian-archive-keyring.gpg': 'debian-archive-keyring',
+  bash: 'bash',
+  bwrap: 'bubblewrap',
+  caddy: 'caddy',
+  cargo: 'cargo',
+  cc: 'gcc libc6-dev',
+  chromium: 'chromium',
+  dash: 'dash',
+  'dpkg-deb': 'dpkg',
+  fish: 'fish',
+  git: 'git',
+  go: 'golang-go',
+  ip: 'iproute2',
+  javac: 'default-jdk-headless',
+  mount: 'mount',
+  mvn: 'maven',
+  'nats-server': 'nats-server',
+  openssl: 'openssl',
+  prometheus: 'prometheus',
+  'prometheus-alertmanager': 'prometheus-alertmanager',
+  promtool: 'prometheus',
+  python3: 'python3',
+  'redis-server': 'redis-server',
+  skopeo: 'skopeo',
+  ssh: 'openssh-client',
+  'systemd-nspawn': 'systemd-container',
+  umount: 'mount',
+  zsh: 'zsh',
+} as const satisfies Record<string, string>;
+
+export type Tool = keyof typeof TOOLS;
+
+export function hasTool(tool: string): boolean {
+  if (tool.startsWith('/')) return existsSync(tool);
+  return (process.env.PATH ?? '').split(delimiter).some((folder) => existsSync(join(folder, tool)));
+}
+
+/** Installs the Debian packages of the tools that are missing. */
+export function installTools(tools: readonly Tool[]): void {
+  const packages = [...new Set(tools.filter((tool) => !hasTool(tool)).flatMap((tool) => TOOLS[tool].split(' ')))];
+  if (packages.length === 0) return;
+  const env = { ...process.env, DEBIAN_FRONTEND: 'noninteractive' };
+  for (const args of [['update'], ['install', '--yes', '--no-install-recommends', ...packages]]) {
+    const { status, error } = spawnSync('apt-get', ['-qq', ...args], { env, stdio: ['ignore', 'ignore', 'inherit'] });
+    if (status !== 0)
+      throw new Error(`apt-get failed; install these packages: ${packages.join(' ')}`, { cause: error });
+  }
+}
