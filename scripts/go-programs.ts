@@ -9,12 +9,13 @@ export interface GoModule {
   /** What is built, and how long that takes the first time. */
   readonly about: string;
   readonly linkerFlags: readonly string[];
+  readonly compilerFlags?: readonly string[];
 }
 
 /** Default installation folder of Go, for shells without it in PATH. */
 const GO_FOLDER = '/usr/local/go/bin';
 /** Omits debug information, which saves a third of the compile time. */
-const LESS_WORK = ['-gcflags=all=-dwarf=false'];
+const LESS_WORK = '-gcflags=all=-dwarf=false';
 const TELL_EVERY_MS = 30_000;
 
 /** Returns the texts of all files that the programs are built from. */
@@ -26,9 +27,11 @@ export function readModule(folder: string): string[] {
 }
 
 /** Builds the programs into a folder. After an interruption, the next call continues from Go's own cache. */
-export async function buildPrograms({ folder, about, linkerFlags }: GoModule, to: string): Promise<void> {
+export async function buildPrograms(module: GoModule, to: string): Promise<void> {
+  const { folder, about, linkerFlags, compilerFlags = [] } = module;
   console.error(`building ${about}, once per machine`);
-  const flags = ['-v', '-buildvcs=false', '-trimpath', ...LESS_WORK, '-ldflags', ['-s -w', ...linkerFlags].join(' ')];
+  const compile = [LESS_WORK, ...compilerFlags].join(' ');
+  const flags = ['-v', '-buildvcs=false', '-trimpath', compile, '-ldflags', ['-s -w', ...linkerFlags].join(' ')];
   const go = spawn('go', ['build', ...flags, '-o', `${to}/`, 'tool'], {
     cwd: folder,
     env: { ...process.env, CGO_ENABLED: '0', GOGC: '800', PATH: `${process.env.PATH}:${GO_FOLDER}` },

@@ -1,10 +1,10 @@
-import { existsSync, globSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, globSync, readFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { CACHE } from '../cached.ts';
 import { selectTests } from '../collect-tests.ts';
 import { agentImage } from '../images/agent-image.ts';
+import { daemonImage } from '../images/daemon-image.ts';
 import { editorImage } from '../images/editor-image.ts';
-import { goPrograms } from '../packages/go-programs.ts';
+import { installHelm, installHelm3 } from '../packages/programs.ts';
 import { releasedInstall } from '../surface/released-install.ts';
 import { tailnetPrograms } from '../tailnet/tailnet.ts';
 import { gatewayKinds } from './gateway-kinds.ts';
@@ -12,19 +12,11 @@ import { gatewayKinds } from './gateway-kinds.ts';
 interface Need {
   /** Text that shows that a test has this need. */
   readonly sign: string;
-  /** Program or header → the Debian package that contains it. */
+  /** Program → the Debian package that contains it. */
   readonly tools: Readonly<Record<string, string>>;
   /** Downloads or builds it, once per machine. */
   readonly get?: () => Promise<string>;
 }
-
-const BUILD_TOOLS = {
-  'c++': 'g++',
-  make: 'make',
-  python3: 'python3',
-  'pkg-config': 'pkg-config',
-  '/usr/include/gssapi/gssapi.h': 'libkrb5-dev',
-};
 
 /**
  * Prepares what the tests need besides a cluster, before any of them starts. Inside the cluster's network they cannot
@@ -46,7 +38,6 @@ export async function prepareTests(filters: readonly string[]): Promise<void> {
 }
 
 function needsOf(texts: readonly string[]): readonly Need[] {
-  const isBuilt = existsSync(CACHE) && readdirSync(CACHE).some((name) => /^editor-[0-9a-f]+$/.test(name));
   const needs: readonly Need[] = [
     { sign: 'support/browser.ts', tools: { '/usr/bin/chromium': 'chromium' } },
     {
@@ -55,10 +46,12 @@ function needsOf(texts: readonly string[]): readonly Need[] {
     },
     { sign: 'images/agent-image.ts', tools: {}, get: agentImage },
     { sign: 'cluster/gateway-kinds.ts', tools: {}, get: gatewayKinds },
-    { sign: 'packages/go-programs.ts', tools: {}, get: goPrograms },
+    { sign: '-pods.ts', tools: {}, get: daemonImage },
+    { sign: 'installHelm(', tools: {}, get: installHelm },
+    { sign: 'installHelm3(', tools: {}, get: installHelm3 },
     { sign: 'surface/released-install.ts', tools: {}, get: releasedInstall },
     { sign: 'tailnet/tailnet.ts', tools: {}, get: tailnetPrograms },
-    { sign: 'images/editor-image.ts', tools: isBuilt ? {} : BUILD_TOOLS, get: editorImage },
+    { sign: 'images/editor-image.ts', tools: {}, get: editorImage },
   ];
   return needs.filter(({ sign }) => texts.some((text) => text.includes(sign)));
 }

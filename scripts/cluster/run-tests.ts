@@ -4,11 +4,12 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { globSync, mkdtempSync, rmSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { selectTests } from '../collect-tests.ts';
 import { withLock } from '../with-lock.ts';
 import { withUsage } from '../with-usage.ts';
+import { type Batch, planBatches, runsOnAnyCluster } from './batches.ts';
 import { checkMachine } from './check-machine.ts';
 import { type Cluster, ownCluster } from './cluster.ts';
 import { takeDown } from './down.ts';
@@ -28,12 +29,10 @@ With KUBECONFIG the tests run on that cluster. To it CLUSTER_LOAD_IMAGE brings i
 
 /** Images are built and a dozen Pods started before a test begins, on a machine that may be busy. */
 const TIME = { TEST_TIMEOUT_MS: '600000' };
-/** These tests often wait for Pods. With more of them at once, Pods starve and fail their liveness probes. */
-const AT_ONCE = { TEST_CONCURRENCY: String(availableParallelism() + 1) };
+/** Files that share a cluster mostly wait for Pods. */
+const WAITING_AT_ONCE = { TEST_CONCURRENCY: '3' };
 
 const RUNNER = [process.execPath, 'scripts/run-tests.ts'];
-/** These drain the machine and remove the CRDs, so each file gets a cluster to itself. */
-const INSTALLS = 'test/cluster/installs';
 
 process.exitCode = await withUsage(USAGE, () => {
   const { values, positionals } = parseArgs({
@@ -43,27 +42,44 @@ process.exitCode = await withUsage(USAGE, () => {
   const foreign = Boolean(process.env.KUBECONFIG);
   const paths = positionals.length > 0 ? positionals : foreign ? testsForAnyCluster() : ['test/cluster'];
   return tellErrors(async () => {
-    if (!foreign) checkMachine();
-    await prepareTests(paths);
-    return foreign ? run([...RUNNER, ...paths], {}) : runOnOwnClusters(paths, values.keep);
+    if (foreign) {
+      await prepareTests(paths);
+      return run([...RUNNER, ...paths], {});
+    }
+    checkMachine();
+    await Promise.all([openToolbox(), prepareTests(paths)]);
+    return runOnOwnClusters(paths, values.keep);
   });
 });
 
-/** Tests of outages start their own clusters, and those with a tailnet reach into the network of this one. */
 function testsForAnyCluster(): string[] {
-  return globSync('test/cluster/**/*.test.ts', { exclude: ['test/cluster/outages', 'test/cluster/tailnet', INSTALLS] });
+  return globSync('test/cluster/**/*.test.ts').filter(runsOnAnyCluster);
 }
 
+/** Runs one batch per processor at a time. */
 async function runOnOwnClusters(paths: readonly string[], keep: boolean): Promise<number> {
   const files = selectTests(globSync('test/**/*.test.ts'), paths);
   if (files.length === 0) throw new Error(`no test file matches ${paths.join(' ')}`);
-  const installs = files.filter((file) => file.startsWith(INSTALLS));
-  const others = files.filter((file) => !installs.includes(file));
+  const pending = planBatches(files, keep);
   const signal = untilInterrupted();
-  const first = others.length === 0 ? 0 : await runOn(ownCluster(), others, keep, signal);
+  const failed: string[] = [];
+  const work = async () => {
+    for (let batch = pending.shift(); batch !== undefined && !signal.aborted; batch = pending.shift()) {
+      const began = Date.now();
+      const name = batch.files.length > 1 ? `${batch.files.length} files on one cluster` : batch.files.join();
+      if ((await tellErrors(() => runBatch(batch, keep, signal))) !== 0) failed.push(name);
+      console.error(`test:cluster: ${Math.round((Date.now() - began) / 1_000)} s for ${name}`);
+    }
+  };
+  await Promise.all(Array.from({ length: availableParallelism() }, work));
   signal.throwIfAborted();
-  const codes = installs.map((file) => runOn(ownCluster(`-${basename(file, '.test.ts')}`), [file], false, signal));
-  return Math.max(first, ...(await Promise.all(codes)));
+  for (const name of failed) console.error(`test:cluster: failed: ${name}`);
+  return failed.length > 0 ? 1 : 0;
+}
+
+function runBatch({ files, cluster }: Batch, keep: boolean, signal: AbortSignal): Promise<number> {
+  if (cluster === undefined) return run([...RUNNER, ...files], {});
+  return runOn(ownCluster(cluster), files, keep && cluster === '', signal);
 }
 
 async function runOn(cluster: Cluster, files: readonly string[], keep: boolean, signal: AbortSignal): Promise<number> {
@@ -86,7 +102,7 @@ async function run([program = '', ...args]: readonly string[], env: Readonly<Rec
   const marks = { CLUSTER_LOADED_IMAGES: mkdtempSync(join(tmpdir(), 'mindmesh-images-')) };
   const child = spawn(program, args, {
     stdio: 'inherit',
-    env: { ...TIME, ...AT_ONCE, ...process.env, ...env, ...marks },
+    env: { ...TIME, ...WAITING_AT_ONCE, ...process.env, ...env, ...marks },
   });
   const forward = () => child.kill('SIGTERM');
   process.once('SIGTERM', forward);

@@ -8,7 +8,7 @@ import type { Toolbox } from './toolbox.ts';
 
 /** Starts a program of a cluster that outlives this process. kubelet needs containerd to run already. */
 export function startComponent(cluster: Cluster, toolbox: Toolbox, name: Component): ChildProcess {
-  const { packages, programs } = toolbox;
+  const { addOns, packages, programs } = toolbox;
   const args = componentsOf(cluster)[name];
   switch (name) {
     case 'containerd': {
@@ -27,9 +27,10 @@ export function startComponent(cluster: Cluster, toolbox: Toolbox, name: Compone
     case 'kube-apiserver':
     case 'kube-controller-manager':
     case 'kube-scheduler':
+      return startProcess(cluster, name, [join(programs, name), ...args]);
     case 'policies':
     case 'volumes':
-      return startProcess(cluster, name, [join(programs, name), ...args]);
+      return startProcess(cluster, name, [join(addOns, name), ...args]);
   }
 }
 

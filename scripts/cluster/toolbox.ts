@@ -1,8 +1,17 @@
+import { join } from 'node:path';
 import { cached } from '../cached.ts';
-import { buildPrograms, readModule } from '../go-programs.ts';
+import { condaPrograms } from '../conda.ts';
+import { buildPrograms, type GoModule, readModule } from '../go-programs.ts';
 import { unpackedPackages } from '../unpack-packages.ts';
 import { buildBaseImages } from './base-images.ts';
-import { KUBERNETES } from './kubernetes.ts';
+
+const KUBERNETES = {
+  'kubernetes-server': '1.34.3',
+  'kubernetes-node': '1.34.3',
+  'kubernetes-client': '1.34.3',
+  etcd: '3.4.16',
+  coredns: '1.8.4',
+};
 
 /**
  * The container runtime and its network plugins, a shell for images, and nft with libraries that the machine may lack.
@@ -12,10 +21,20 @@ const PACKAGES = [
   ...['nftables', 'libnftables1', 'libnftnl11', 'libjansson4', 'libedit2', 'libbsd0', 'libmd0', 'libgmp10'],
 ];
 
+const ADD_ONS: GoModule = {
+  folder: join(import.meta.dirname, 'programs'),
+  about: 'the network policies and volumes of the cluster: a minute or two on two processors',
+  linkerFlags: [],
+  // Both mostly wait, so optimising them would only slow the build.
+  compilerFlags: ['-N', '-l'],
+};
+
 /** What all clusters on this machine share. */
 export interface Toolbox {
   /** Folder with kube-apiserver, kubectl, … */
   readonly programs: string;
+  /** Folder with `policies` and `volumes`. */
+  readonly addOns: string;
   /** Debian packages, unpacked as if this folder were `/`: containerd, runc, CNI plugins, nft, busybox. */
   readonly packages: string;
   /** Archives of the images that every cluster has. */
@@ -23,9 +42,10 @@ export interface Toolbox {
 }
 
 export async function openToolbox(): Promise<Toolbox> {
-  const packages = await unpackedPackages('cluster-packages', PACKAGES);
-  const programs = await cached('cluster-programs', readModule(KUBERNETES.folder), (folder) =>
-    buildPrograms(KUBERNETES, folder),
-  );
-  return { programs, packages, images: await buildBaseImages(programs, packages) };
+  const [addOns, programs, packages] = await Promise.all([
+    cached('cluster-add-ons', readModule(ADD_ONS.folder), (folder) => buildPrograms(ADD_ONS, folder)),
+    condaPrograms('kubernetes', KUBERNETES),
+    unpackedPackages('cluster-packages', PACKAGES),
+  ]);
+  return { programs, addOns, packages, images: await buildBaseImages(programs, packages) };
 }

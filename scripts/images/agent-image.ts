@@ -4,7 +4,7 @@ import packageJson from '../../package.json' with { type: 'json' };
 import { installAgents } from '../agents/install.ts';
 import { runProgram } from '../run-program.ts';
 import { cachedImage } from './cached-image.ts';
-import { gatherLibraries } from './gather-program.ts';
+import { gatherLibraries, gatherProgram } from './gather-program.ts';
 import { gatherShell, SHELL_PACKAGES } from './gather-shell.ts';
 import { listPackageVersions, writeInventory } from './inventory.ts';
 
@@ -21,7 +21,8 @@ export async function agentImage(name = AGENT_IMAGE): Promise<string> {
   const agents = await installAgents();
   const env = { PATH: `${AGENTS}/node_modules/.bin:/usr/local/bin:/usr/bin:/bin` };
   const fill = (root: string): void => {
-    gatherShell(root, process.execPath);
+    gatherShell(root);
+    gatherProgram(root, process.execPath, '/usr/local/bin/node');
     mkdirSync(dirname(join(root, AGENTS)), { recursive: true });
     // Preserves hard links, so that the largest program is stored only once.
     runProgram('cp', ['--archive', agents, join(root, AGENTS)]);

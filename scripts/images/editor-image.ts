@@ -1,9 +1,10 @@
-import { chmodSync, globSync, mkdirSync, writeFileSync } from 'node:fs';
+import { chmodSync, globSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import packageJson from '../../package.json' with { type: 'json' };
-import { installEditor } from '../editor/install.ts';
+import { condaPrefix } from '../conda.ts';
 import { runProgram } from '../run-program.ts';
 import { cachedImage } from './cached-image.ts';
+import { CERTIFICATES } from './certificates.ts';
 import { gatherLibraries } from './gather-program.ts';
 import { gatherShell, SHELL_PACKAGES } from './gather-shell.ts';
 import { listPackageVersions, writeInventory } from './inventory.ts';
@@ -12,22 +13,27 @@ import { listPackageVersions, writeInventory } from './inventory.ts';
 export const EDITOR_IMAGE = `mindmesh-editor:${packageJson.version}`;
 
 const EDITOR = '/opt/editor';
-const ENTRY = `${EDITOR}/node_modules/code-server/out/node/entry.js`;
+/** The build of conda-forge looks for authorities where it was installed. */
+const COMMAND = `#!/bin/sh
+export SSL_CERT_FILE="\${SSL_CERT_FILE:-${CERTIFICATES}}"
+exec ${EDITOR}/bin/node ${EDITOR}/share/code-server/out/node/entry.js "$@"
+`;
 
-/** Returns the docker archive of an image with code-server, a shell and git. */
+/** Returns the docker archive of an image with conda-forge's code-server and its Node, a shell and git. */
 export async function editorImage(name = EDITOR_IMAGE): Promise<string> {
-  const { node, editor } = await installEditor();
+  const prefix = await condaPrefix('code-server', { 'code-server': '4.114.0' });
   const fill = (root: string): void => {
-    gatherShell(root, node);
-    mkdirSync(dirname(join(root, EDITOR)), { recursive: true });
-    runProgram('cp', ['--archive', '--link', editor, join(root, EDITOR)]);
-    for (const module of globSync('**/build/Release/*.node', { cwd: editor }))
-      gatherLibraries(root, join(editor, module));
-    const command = join(root, 'usr/local/bin/code-server');
-    writeFileSync(command, `#!/bin/sh\nexec /usr/local/bin/node ${ENTRY} "$@"\n`);
-    chmodSync(command, 0o755);
+    const [editor, bin] = [join(root, EDITOR), join(root, 'usr/local/bin')];
+    gatherShell(root);
+    for (const folder of [dirname(editor), bin]) mkdirSync(folder, { recursive: true });
+    runProgram('cp', ['--archive', '--link', prefix, editor]);
+    for (const program of ['bin/node', ...globSync('**/build/Release/*.node', { cwd: editor })])
+      gatherLibraries(root, join(editor, program));
+    symlinkSync(`../../..${EDITOR}/bin/node`, join(bin, 'node'));
+    writeFileSync(join(bin, 'code-server'), COMMAND);
+    chmodSync(join(bin, 'code-server'), 0o755);
     writeInventory(root);
   };
-  const inputs = [editor, listPackageVersions(), ...SHELL_PACKAGES];
+  const inputs = [prefix, listPackageVersions(), ...SHELL_PACKAGES];
   return cachedImage({ name, entrypoint: ['/usr/local/bin/code-server'] }, inputs, fill, 'code-server-image');
 }

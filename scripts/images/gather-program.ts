@@ -29,9 +29,10 @@ export function gatherProgram(root: string, program: string, to: string = progra
   gatherLibraries(root, program);
 }
 
-/** Copies only the libraries, for a program that is already there. */
+/** Copies only the libraries, for a program that is already there. Those that it finds in `root` stay as they are. */
 export function gatherLibraries(root: string, program: string): void {
-  for (const library of sharedLibrariesOf(program)) copyInto(root, library, library);
+  for (const library of sharedLibrariesOf(program))
+    if (!library.startsWith(`${root}/`)) copyInto(root, library, library);
 }
 
 function sharedLibrariesOf(program: string): string[] {

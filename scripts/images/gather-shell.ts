@@ -8,11 +8,10 @@ export const SHELL_PACKAGES: readonly string[] = [
   ...['tar', 'gzip', 'git', 'openssh-client'],
 ];
 
-/** Copies a shell, git and Node. */
-export function gatherShell(root: string, node: string): void {
+/** Copies a shell and git. */
+export function gatherShell(root: string): void {
   for (const each of SHELL_PACKAGES) gatherPackage(root, each);
   // An alternative provided by one of several packages, so no package lists it.
   gatherProgram(root, '/usr/bin/awk');
-  gatherProgram(root, node, '/usr/local/bin/node');
   gatherCertificates(root);
 }

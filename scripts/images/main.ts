@@ -15,7 +15,7 @@ npm run image -- [daemon|agent|editor] [--name NAME:TAG] [--out FILE.tar]
 Builds images for this machine's architecture from its Debian packages and Node, without a container engine.
   daemon   ${DAEMON_IMAGE}, the nodes of the mesh
   agent    ${AGENT_IMAGE}, in which coding agents work: Claude Code, pi and a file server, as their makers publish them
-  editor   ${EDITOR_IMAGE}, the editor beside them (jobs.editor): code-server; the first time takes 5 minutes
+  editor   ${EDITOR_IMAGE}, the editor beside them (jobs.editor): code-server from conda-forge
 
 --push pushes NAME:TAG and NAME-agent:TAG with skopeo. \`editor\` adds NAME-editor:TAG; \`daemon\` or \`agent\` pushes only that one.
   skopeo login registry.example.org

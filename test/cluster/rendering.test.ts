@@ -15,13 +15,13 @@ import { kustomize } from '../../scripts/bootstrap/kubectl.ts';
 import { isWorkload, listInputs, type Manifest, readField, refOf } from '../../scripts/bootstrap/manifest.ts';
 import { render } from '../../scripts/bootstrap/render.ts';
 import { validateNode } from '../../scripts/bootstrap/validate.ts';
-import { goPrograms } from '../../scripts/packages/go-programs.ts';
 import { installManifest, writeChart } from '../../scripts/packages/kubernetes.ts';
+import { installHelm, installHelm3 } from '../../scripts/packages/programs.ts';
 import { runProgram } from '../../scripts/run-program.ts';
 
 const dir = mkdtempSync(join(tmpdir(), 'mindmesh-rendering-'));
 after(() => rmSync(dir, { recursive: true }));
-const helm = join(await goPrograms(), 'helm');
+const [helm3, helm4] = [await installHelm3(), await installHelm()];
 const chart = join(dir, 'chart.tgz');
 writeChart(chart, '0.2.0', 'mindmesh:0.2.0');
 
@@ -41,7 +41,7 @@ const KEYS = {
 const MODEL = { provider: 'anthropic', apiKey: { file: 'keys/anthropic' } };
 const GENERALS = { 'billing-general': scaffoldGeneral('billing-general') };
 
-function template(values: object): Manifest[] {
+function template(values: object, helm = helm4): Manifest[] {
   return parseObjects(
     runProgram(helm, ['template', 'mindmesh', chart, '--values=-'], { input: JSON.stringify(values) }),
   );
@@ -173,7 +173,7 @@ for (const layout of LAYOUTS) {
           ? { 'gitlens-aggregator': 1, 'mindos-orchestrator': 1, 'code-review-general': 1 }
           : {},
     };
-    assertSame(normalize(template(values)), normalize(objects));
+    for (const helm of [helm3, helm4]) assertSame(normalize(template(values, helm)), normalize(objects));
     const nodes = await Promise.all(objects.filter(isWorkload).map((workload) => validateNode(workload, objects)));
     const generals = nodes.flatMap(({ settings }) =>
       settings.node.roles.includes('general') ? settings.generals : [],

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { daemonImage } from '../../scripts/images/daemon-image.ts';
-import { goPrograms } from '../../scripts/packages/go-programs.ts';
+import { installCompose } from '../../scripts/packages/programs.ts';
 import { runProgram } from '../../scripts/run-program.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { Containers, type Service } from './containers.ts';
@@ -35,8 +35,8 @@ describe('docker-compose.yml', () => {
     cpSync(join(ROOT, 'docker-compose.yml'), join(project, 'docker-compose.yml'));
     cpSync(join(ROOT, 'deploy/headscale'), join(project, 'deploy/headscale'), { recursive: true });
     writeFileSync(join(project, '.env'), `MINDMESH_SECRET=${SECRET}\nGITHUB_WEBHOOK_SECRET=${SECRET}\n`);
-    const reader = join(await goPrograms(), 'compose-config');
-    services = JSON.parse(runProgram(reader, ['docker-compose.yml'], { cwd: project })).services;
+    const read = ['--profile', '*', 'config', '--format', 'json'];
+    services = JSON.parse(runProgram(await installCompose(), read, { cwd: project })).services;
 
     const [unpacked, root] = [join(dir, 'image'), join(dir, 'root')];
     for (const folder of [unpacked, root]) mkdirSync(folder);

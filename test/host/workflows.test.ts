@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { test } from 'node:test';
 import { parse } from 'yaml';
-import { goPrograms } from '../../scripts/packages/go-programs.ts';
+import { installActionlint } from '../../scripts/packages/programs.ts';
 import { runProgram } from '../../scripts/run-program.ts';
 
 const ROOT = resolve(import.meta.dirname, '../..');
@@ -12,7 +12,7 @@ const workflows = readdirSync(FOLDER).map((name) => ({ name, text: readFileSync(
 
 test('host / workflows / actionlint knows every key, expression and runner', async () => {
   assert.ok(workflows.length > 0);
-  assert.equal(runProgram(join(await goPrograms(), 'actionlint'), [], { cwd: ROOT }), '');
+  assert.equal(runProgram(await installActionlint(), [], { cwd: ROOT }), '');
 });
 
 for (const { name, text } of workflows) {

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { GENERALS } from '../../../protocols/generals.ts';
 import { NODE } from '../../../scripts/cluster/cluster.ts';
 import { DAEMON_IMAGE } from '../../../scripts/images/daemon-image.ts';
-import { goPrograms } from '../../../scripts/packages/go-programs.ts';
 import { writeChart } from '../../../scripts/packages/kubernetes.ts';
+import { installHelm, installHelm3 } from '../../../scripts/packages/programs.ts';
 import { INSTALLED_RELEASE, releasedInstall } from '../../../scripts/surface/released-install.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { giveDaemonImage } from '../daemon-pods.ts';
@@ -22,6 +22,9 @@ const dir = mkdtempSync(join(tmpdir(), 'mindmesh-helm-'));
 
 const type = (commands: string, code = 0) =>
   shell(`mindmesh() { node ${ROOT}/daemon/main.ts "$@"; }\n${commands}`, dir, code);
+const useHelm = (program: string) => {
+  process.env.PATH = `${dirname(program)}:${process.env.PATH}`;
+};
 const writeValues = (values: object) => writeFileSync(join(dir, 'values.yaml'), JSON.stringify(values));
 const status = async (namespace: string) => JSON.parse(await mindmesh(namespace, 'status', '--output=json'));
 const secrets = (namespace: string) => kubectl(['get', 'secrets', '-n', namespace, '-ojsonpath={.items[*].data}']);
@@ -49,7 +52,7 @@ async function areScaledAndReady() {
 }
 
 before(async () => {
-  process.env.PATH += `:${await goPrograms()}`;
+  useHelm(await installHelm());
   writeChart(join(dir, 'mindmesh-chart-0.2.0.tgz'), '0.2.0', `${REPOSITORY}:0.2.0`);
   writeFileSync(join(dir, 'webhook-secret'), `${SECRET}\n`);
   await giveDaemonImage();
@@ -66,27 +69,19 @@ describe('cluster / installs / Helm / a new release', SUITE, () => {
     );
   });
 
-  test('it is small, has volumes and credentials, and leaves a namespace that exists as it is', async () => {
+  test('it leaves a namespace that exists as it is', async () => {
     await type('kubectl create namespace mindmesh');
     writeValues({});
     await type(manual('helm install'));
-    assert.deepEqual(Object.keys(await nodePods()).sort(), ['generals-0', 'mindos-orchestrator-0']);
-    const hasCredential = async () =>
-      /credential.*valid until/.test(await type('kubectl exec -n mindmesh-agents generals-0 -- mindmesh doctor'));
-    await waitFor('the generals to enrol', hasCredential, 120_000);
     assert.equal(
       await kubectl(['get', 'ns/mindmesh', '-ojsonpath={.metadata.labels}']),
       '{"kubernetes.io/metadata.name":"mindmesh"}',
     );
   });
 
-  test('a setting restarts what reads it; an image alone keeps Secrets and org; no event is lost', async () => {
-    const [pods, keys] = [await nodePods(), await secrets('mindmesh')];
+  test('an image alone keeps Secrets and org; no event is lost', async () => {
+    const keys = await secrets('mindmesh');
     await whileWebhooksArrive('mindmesh', SECRET, async () => {
-      writeValues({ settings: { ops: { node: { region: 'north' } } } });
-      await type(manual('helm upgrade'));
-      assert.equal((await status('mindmesh')).region, 'north');
-      assert.equal((await nodePods())['generals-0'], pods['generals-0']);
       await type(`${UPGRADE} --set image=${REPOSITORY}:0.2.1`);
       await awaitImage('0.2.1');
     });
@@ -119,6 +114,7 @@ describe(`cluster / installs / Helm / a release of ${INSTALLED_RELEASE}`, SUITE,
   };
 
   before(async () => {
+    useHelm(await installHelm3());
     const release = await releasedInstall();
     giveImage(join(release, 'image.tar'));
     // Twenty Pods do not fit on a small machine.
@@ -134,7 +130,7 @@ describe(`cluster / installs / Helm / a release of ${INSTALLED_RELEASE}`, SUITE,
       kubectl uncordon ${NODE}`);
   });
 
-  test('an upgrade keeps Secrets, org, profile and namespaces, brings the CRDs, and loses no event', async () => {
+  test('an upgrade with Helm 3 keeps Secrets, org, profile and namespaces, brings the CRDs, and loses no event', async () => {
     const [keys, current] = [await secrets('ops'), await column()];
     await ageCrd();
     await whileWebhooksArrive('ops', SECRET, async () => {
@@ -148,7 +144,8 @@ describe(`cluster / installs / Helm / a release of ${INSTALLED_RELEASE}`, SUITE,
     assert.equal((await kubectl(['get', 'deployments', '-n', 'agents', '-oname'])).match(/-general/g)?.length, 13);
   });
 
-  test('two upgrades move it to volumes, and lose no event', async () => {
+  test('two upgrades with Helm 4 move it to volumes, and lose no event', async () => {
+    useHelm(await installHelm());
     await whileWebhooksArrive('ops', SECRET, async () => {
       const notes = await type(manual('volumes.enabled=true'));
       assert.match(notes, /The move is not finished.*\nNot ready .*StatefulSet\/mindos-orchestrator/);

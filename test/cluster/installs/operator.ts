@@ -36,6 +36,12 @@ export function tagImage(loaded: string, name: string): void {
   runProgram('sh', ['-c', `${images} tag docker.io/library/${loaded} ${name}`]);
 }
 
+/** Sends SIGKILL to a container's process. @param id as in the status of its Pod */
+export function killContainer(id: string): void {
+  const tasks = process.env.CLUSTER_LOAD_IMAGE?.replace(/images import.*/, 'tasks');
+  runProgram('sh', ['-c', `${tasks} kill --signal SIGKILL ${id.replace('containerd://', '')}`]);
+}
+
 export function mindmesh(namespace: string, ...args: string[]): Promise<string> {
   return kubectl(['exec', '-n', namespace, 'service/mindos-orchestrator', '--', 'mindmesh', ...args]);
 }
@@ -56,19 +62,21 @@ export async function nodePods(): Promise<Record<string, string>> {
   );
 }
 
-/** Sends webhooks before, during and after a change, and asserts that all that got 202 are done. */
+/** Sends webhooks before, during and after each change, and asserts that all that got 202 are done. */
 export async function whileWebhooksArrive(
   namespace: string,
   secret: string,
-  change: () => Promise<unknown>,
+  ...changes: (() => Promise<unknown>)[]
 ): Promise<void> {
   // The general purpose answers what no route knows.
   const webhooks = [{ event: 'inventory', payload: { action: 'counted', sender: { login: 'ada', type: 'User' } } }];
   const sender = startSender({ url: await ingestUrl(namespace), secret, webhooks, pauseMs: 500 });
   try {
     await flowing(sender);
-    await change();
-    await flowing(sender);
+    for (const change of changes) {
+      await change();
+      await flowing(sender);
+    }
   } finally {
     await sender.stop();
   }

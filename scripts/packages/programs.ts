@@ -1,0 +1,24 @@
+// Programs with which tests check and install what is released.
+import { join } from 'node:path';
+import { condaPrograms } from '../conda.ts';
+
+export function installHelm(): Promise<string> {
+  return install('helm', 'kubernetes-helm', '4.2.0');
+}
+
+/** The chart supports this major version, too. */
+export function installHelm3(): Promise<string> {
+  return install('helm', 'kubernetes-helm', '3.15.1');
+}
+
+export function installActionlint(): Promise<string> {
+  return install('actionlint', 'actionlint', '1.7.12');
+}
+
+export function installCompose(): Promise<string> {
+  return install('docker-compose', 'docker-compose', '5.5.1');
+}
+
+async function install(program: string, name: string, version: string): Promise<string> {
+  return join(await condaPrograms(program, { [name]: version }), program);
+}

@@ -1,0 +1,157 @@
+// An operator installs the chart as docs/kubernetes.md says, connects a GitHub App and a model, and changes a setting.
+import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { after, before, describe, test } from 'node:test';
+import { LLMock } from '@copilotkit/aimock';
+import type { CheckView } from '../../../protocols/api/doctor.ts';
+import { PORTS } from '../../../protocols/names.ts';
+import { NODE_ADDRESS } from '../../../scripts/cluster/cluster.ts';
+import { AGENT_IMAGE, agentImage } from '../../../scripts/images/agent-image.ts';
+import { DAEMON_IMAGE } from '../../../scripts/images/daemon-image.ts';
+import { writeChart } from '../../../scripts/packages/kubernetes.ts';
+import { installHelm } from '../../../scripts/packages/programs.ts';
+import { scriptCheck } from '../../fakes/findings-check.ts';
+import { type GitHubLab, startGitHubLab } from '../../support/github-lab/lab.ts';
+import { waitFor } from '../../support/wait-for.ts';
+import { giveDaemonImage } from '../daemon-pods.ts';
+import {
+  ingestUrl,
+  killContainer,
+  manual,
+  mindmesh,
+  nodePods,
+  REPOSITORY,
+  ROOT,
+  shell,
+  tagImage,
+  whileWebhooksArrive,
+} from '../installs/operator.ts';
+import { knock } from '../knock.ts';
+import { kubectl } from '../kubectl.ts';
+import { inNamespace } from '../namespace.ts';
+import { giveImage, loadNodeImage } from '../own-images.ts';
+
+const SECRET = 'what GitHub signs with';
+const MODEL_KEY = 'the-key-of-the-model';
+const WAIT_MS = 120_000;
+const ORCHESTRATOR = ['mindos-orchestrator-0', '--namespace=mindmesh'];
+const GENERALS = ['generals-0', '--namespace=mindmesh-agents'];
+
+const LOGIN = 'export function login(a: string, b: string) {\n  return a == b;\n}\n';
+const FINDING = {
+  severity: 'high',
+  title: 'Comparison takes as long as it matches',
+  where: 'src/login.ts',
+  line: 2,
+  detail: 'Use timingSafeEqual.',
+};
+
+describe('cluster / journeys / first install', () => {
+  const dir = mkdtempSync(join(tmpdir(), 'mindmesh-journey-'));
+  const model = new LLMock({ host: NODE_ADDRESS, port: 0, auth: { apiKeys: [MODEL_KEY] } });
+  let lab: GitHubLab;
+
+  const type = (commands: string) => shell(`mindmesh() { node ${ROOT}/daemon/main.ts "$@"; }\n${commands}`, dir);
+  const read = (pod: readonly string[], path: string) => kubectl(['get', 'pod', ...pod, `-ojsonpath={${path}}`]);
+
+  /** Writes the settings of the manual for a GitHub App and Anthropic, with the addresses of the stand-ins. */
+  function writeValues(more: object = {}): void {
+    const services = {
+      github: { baseUrl: lab.url, app: { id: lab.app.id, privateKey: { file: 'keys/github-app' } } },
+      model: { baseUrl: `${model.url}/v1`, provider: 'anthropic', apiKey: { file: 'keys/anthropic' } },
+      effects: { comments: 'on', reviews: 'on' },
+    };
+    const keys = { 'github-app': lab.privateKey, anthropic: MODEL_KEY };
+    const settings = { ops: { ...services, ...more }, agents: services };
+    writeFileSync(join(dir, 'values.yaml'), JSON.stringify({ keys, settings }));
+  }
+
+  /** Waits until `mindmesh doctor` in a Pod reports these checks as ok. */
+  function awaitChecks(pod: readonly string[], names: readonly string[]) {
+    const areOk = async () => {
+      const checks: CheckView[] = JSON.parse(await kubectl(['exec', ...pod, '--', 'mindmesh', 'doctor', '-o', 'json']));
+      const ok = checks.filter(({ state }) => state === 'ok').map(({ name }) => name);
+      assert.deepEqual(new Set(names).difference(new Set(ok)), new Set(), JSON.stringify(checks));
+      return true;
+    };
+    return waitFor(`doctor in ${pod[0]}`, areOk, WAIT_MS);
+  }
+
+  before(async () => {
+    process.env.PATH = `${dirname(await installHelm())}:${process.env.PATH}`;
+    writeChart(join(dir, 'mindmesh-chart-0.2.0.tgz'), '0.2.0', `${REPOSITORY}:0.2.0`);
+    writeFileSync(join(dir, 'webhook-secret'), `${SECRET}\n`);
+    await giveDaemonImage();
+    tagImage(DAEMON_IMAGE, `${REPOSITORY}:0.2.0`);
+    giveImage(await agentImage());
+    tagImage(AGENT_IMAGE, `${REPOSITORY}-agent:0.2.0`);
+    await loadNodeImage();
+
+    const repositories = [{ name: 'acme/app', files: { 'README.md': '# App\n' } }];
+    lab = await startGitHubLab({ host: NODE_ADDRESS, repositories });
+    scriptCheck(model);
+    model.on({ predicate: () => true }, ({ messages }) => {
+      const findings = JSON.stringify(messages).includes('return a == b;') ? [FINDING] : [];
+      return { content: JSON.stringify({ summary: 'Read.', findings, recommendations: [], confidence: 0.9 }) };
+    });
+    await model.start();
+  });
+
+  after(async () => {
+    await Promise.all([model.stop(), lab?.stop()]);
+    rmSync(dir, { recursive: true });
+  });
+
+  test('Helm starts two Pods, and the generals get their credential', async () => {
+    writeValues();
+    await type(manual('helm install'));
+    assert.deepEqual(Object.keys(await nodePods()).sort(), ['generals-0', 'mindos-orchestrator-0']);
+    await awaitChecks(GENERALS, ['credential', 'GitHub']);
+  });
+
+  test('a pull request gets a review with a remark on its line', async () => {
+    lab.hook({ url: `${await ingestUrl('mindmesh')}/webhook/github`, secret: SECRET });
+    const alice = lab.as('alice');
+    await alice.push({ branch: 'login', files: { [FINDING.where]: LOGIN } });
+    const number = await alice.openPull({ head: 'login', title: 'Add a login', body: 'It logs in.' });
+    const route = 'GET /repos/{owner}/{repo}/pulls/{pull_number}/comments';
+    const remark = await waitFor('a remark', async () => (await alice.all(route, { pull_number: number }))[0], WAIT_MS);
+    assert.deepEqual([remark.path, remark.line], [FINDING.where, FINDING.line]);
+    assert.match(String(remark.body), /timingSafeEqual/);
+  });
+
+  test('a Job with the image of agents reaches the model gateway, but not the API', async () => {
+    await awaitChecks(ORCHESTRATOR, ['Jobs', 'NetworkPolicies', 'volumes']);
+  });
+
+  test('a Pod of another team can send webhooks, but reaches no general', async () => {
+    const generals = await read(GENERALS, '.status.podIP');
+    const closed = [PORTS.general, await read(GENERALS, '..ports[?(@.name=="peers")].containerPort')];
+    const script = knock(
+      closed.map((port) => `${generals}:${port}`),
+      `gitlens-aggregator.mindmesh:${PORTS.aggregator}`,
+    );
+    await inNamespace(async (team) => assert.equal(await team.runJob('knock', script), 'silence silence open\n'));
+  });
+
+  test('a new setting restarts only what reads it; neither that nor a SIGKILL loses a webhook', async () => {
+    const pods = await nodePods();
+    await whileWebhooksArrive(
+      'mindmesh',
+      SECRET,
+      async () => {
+        writeValues({ node: { region: 'north' } });
+        await type(manual('helm upgrade'));
+        assert.equal(JSON.parse(await mindmesh('mindmesh', 'status', '--output=json')).region, 'north');
+      },
+      async () => {
+        killContainer(await read(ORCHESTRATOR, '.status.containerStatuses[0].containerID'));
+        const exitCode = () => read(ORCHESTRATOR, '.status.containerStatuses[0].lastState.terminated.exitCode');
+        assert.equal(await waitFor('Kubernetes to start it again', exitCode, WAIT_MS), '137');
+      },
+    );
+    assert.equal((await nodePods())['generals-0'], pods['generals-0']);
+  });
+});
