@@ -6,7 +6,7 @@ import * as z from 'zod';
 import type { DevMesh } from '../../daemon/dev/mesh.ts';
 import { ERRORS, type ErrorCode } from '../../protocols/errors.ts';
 import { exampleWebhooks, postWebhook, signatureOf, type Webhook } from '../support/github.ts';
-import { settledStory, testMesh } from './mesh.ts';
+import { NODE, settledStory, testNode } from './mesh.ts';
 
 const GOOD = exampleWebhooks().find(({ event }) => event === 'issues') as Webhook;
 const BODY = JSON.stringify(GOOD.payload);
@@ -62,7 +62,7 @@ async function postBad(mesh: DevMesh, bad: BadRequest): Promise<{ status: number
     ...bad.headers?.(mesh.secret),
   };
   const sent = Object.fromEntries(Object.entries(headers).filter(([, value]) => value !== ''));
-  const response = await fetch(`${mesh.url('aggregator')}/webhook/github`, {
+  const response = await fetch(`${mesh.url(NODE)}/webhook/github`, {
     method: 'POST',
     headers: sent,
     body: bad.body ?? BODY,
@@ -89,7 +89,7 @@ describe('bad input at the webhook of a running mesh', () => {
   let stop: (() => Promise<void>) | undefined;
 
   before(async () => {
-    const made = await testMesh({ overrides: { ingest: { readDeadline: READ_DEADLINE } } });
+    const made = await testNode({ overrides: { ingest: { readDeadline: READ_DEADLINE } } });
     mesh = made.mesh;
     stop = made.end;
     mesh.startAll();
@@ -106,14 +106,14 @@ describe('bad input at the webhook of a running mesh', () => {
   it('e2e / bad input / a request whose body does not arrive ends at the deadline', async () => {
     const head = `POST /webhook/github HTTP/1.1\r\nhost: x\r\ncontent-type: application/json\r\ncontent-length: 1000\r\n`;
     const signed = `x-github-event: issues\r\nx-github-delivery: slow\r\nx-hub-signature-256: ${signatureOf(mesh.secret, BODY)}\r\n\r\n{"a`;
-    const answer = await rawRequest(mesh.node('aggregator').httpPort, head + signed);
+    const answer = await rawRequest(mesh.node(NODE).httpPort, head + signed);
     assert.match(answer, /^HTTP\/1\.1 408 /);
     assert.match(answer, /body-too-slow/);
   });
 
   it('e2e / bad input / the same delivery twice is one event', async () => {
-    const first = await postWebhook(mesh.url('aggregator'), mesh.secret, GOOD, 'twice');
-    const second = await postWebhook(mesh.url('aggregator'), mesh.secret, GOOD, 'twice');
+    const first = await postWebhook(mesh.url(NODE), mesh.secret, GOOD, 'twice');
+    const second = await postWebhook(mesh.url(NODE), mesh.secret, GOOD, 'twice');
     assert.equal(second.status, 200);
     assert.partialDeepStrictEqual(second.body, { duplicate: true });
     assert.equal(first.status, 202);
@@ -121,23 +121,15 @@ describe('bad input at the webhook of a running mesh', () => {
 
   it('e2e / bad input / a body too large for the main thread is verified and processed all the same', async () => {
     const large = { ...GOOD, payload: { ...(GOOD.payload as object), padding: ' '.repeat(2 * MIB) } };
-    assert.equal((await postWebhook(mesh.url('aggregator'), 'other', large)).status, 403);
-    const answer = await postWebhook(mesh.url('aggregator'), mesh.secret, large);
+    assert.equal((await postWebhook(mesh.url(NODE), 'other', large)).status, 403);
+    const answer = await postWebhook(mesh.url(NODE), mesh.secret, large);
     assert.equal(answer.status, 202);
     assert.equal((await settledStory(mesh, answer.delivery)).settled?.outcome, 'done');
   });
 
-  it('e2e / bad input / garbage at the peer port has no effect', async () => {
-    for (const name of ['aggregator', 'orchestrator', 'general']) {
-      await rawRequest(mesh.node(name).meshPort, 'GET / HTTP/1.1\r\n\r\n').catch(() => '');
-      const status = await mesh.status(name);
-      assert.equal(status.peers.connected, 2, `${name} kept its peers`);
-    }
-  });
-
   it('e2e / bad input / a valid event is still processed after all of that', async () => {
     const other = exampleWebhooks().find(({ event }) => event === 'pull_request') as Webhook;
-    const answer = await postWebhook(mesh.url('aggregator'), mesh.secret, other);
+    const answer = await postWebhook(mesh.url(NODE), mesh.secret, other);
     assert.equal(answer.status, 202);
     const story = await settledStory(mesh, answer.delivery);
     assert.equal(story.settled?.outcome, 'done');

@@ -4,12 +4,11 @@ import { LLMock } from '@copilotkit/aimock';
 import { PLAIN } from '../../daemon/cli/output/paint.ts';
 import { explainRendering } from '../../daemon/cli/views/explain.ts';
 import type { DevMesh } from '../../daemon/dev/mesh.ts';
-import type { DevNode } from '../../daemon/dev/plan.ts';
 import { scriptCheck } from '../fakes/findings-check.ts';
 import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
 import { applySuggestion } from '../support/github-lab/suggestions.ts';
 import { waitFor } from '../support/wait-for.ts';
-import { testMesh } from './mesh.ts';
+import { NODE, testNode } from './mesh.ts';
 
 const QA = 'quality-assurance-general';
 const WAIT_MS = 60_000;
@@ -57,10 +56,6 @@ const FINDINGS = Object.entries(FIXES).map(([where, { text: _, becomes: __, ...f
   return { severity: 'low', title: `Mend ${where}`, detail: 'It goes wrong.', where, ...fix };
 });
 
-function node(name: string, role: DevNode['role'], generals: readonly string[] = []): DevNode {
-  return { name, role, cluster: 'test', region: 'test', generals, preferredPort: 0 };
-}
-
 describe('a review with fixes, a wish and a mistake', () => {
   const model = new LLMock({ port: 0 });
   let lab: GitHubLab;
@@ -78,8 +73,8 @@ describe('a review with fixes, a wish and a mistake', () => {
     model.on({ userMessage: /./ }, { content: JSON.stringify(answer) });
     await model.start();
     lab = await startGitHubLab({ repositories: [{ name: 'acme/app', files: { 'README.md': '# App\n' } }] });
-    ({ mesh, end: stop } = await testMesh({
-      nodes: [node('aggregator', 'aggregator'), node('orchestrator', 'orchestrator'), node('general', 'general', [QA])],
+    ({ mesh, end: stop } = await testNode({
+      generals: [QA],
       env: { APP_KEY: lab.privateKey, OPENAI_API_KEY: 'key', OPENAI_BASE_URL: `${model.url}/v1` },
       overrides: {
         routing: { defaults: false, unrouted: 'nobody' },
@@ -90,7 +85,7 @@ describe('a review with fixes, a wish and a mistake', () => {
     }));
     mesh.startAll();
     await mesh.waitUntilReady();
-    lab.hook({ url: `${mesh.url('aggregator')}/webhook/github`, secret: mesh.secret });
+    lab.hook({ url: `${mesh.url(NODE)}/webhook/github`, secret: mesh.secret });
     const files = Object.fromEntries(Object.entries(FIXES).map(([path, { text }]) => [path, text]));
     await lab.as('alice').push({ branch: 'work', files });
     const about = { issue_number: await lab.as('alice').openPull({ head: 'work' }) };
@@ -135,14 +130,14 @@ describe('a review with fixes, a wish and a mistake', () => {
 
   it('e2e / checked review / the rejected finding is counted', async () => {
     const countPosted = async () => {
-      const { total } = await mesh.client('general').outcomes({ by: 'general' });
+      const { total } = await mesh.client(NODE).outcomes({ by: 'general' });
       return total.posted === FINDINGS.length + 1 ? total : undefined;
     };
     assert.equal((await waitFor('the outcomes', countPosted, WAIT_MS)).rejected, 1);
   });
 
   it('e2e / checked review / explain says what was rejected and why', async () => {
-    const client = mesh.client('general');
+    const client = mesh.client(NODE);
     const { eventId } = (await client.events({ limit: 50 })).find(({ kind }) => kind === 'pr_created') ?? assert.fail();
     const text = explainRendering.table(await client.explain(eventId), {
       paint: PLAIN,

@@ -4,7 +4,7 @@ import type { DevMesh } from '../../daemon/dev/mesh.ts';
 import { parseEffectKey, parseHops } from '../../protocols/marker.ts';
 import { type EmulatedGitHub, emulatedGitHub, REPOSITORY, TOKENS } from '../support/emulated-github.ts';
 import { exampleWebhooks, postWebhook, type Webhook } from '../support/github.ts';
-import { settledStory, testMesh } from './mesh.ts';
+import { NODE, settledStory, testNode } from './mesh.ts';
 
 const [OWNER = '', REPO = ''] = REPOSITORY.split('/');
 
@@ -29,7 +29,7 @@ describe('a mesh that may comment', () => {
 
   before(async () => {
     github = await emulatedGitHub();
-    const made = await testMesh({
+    const made = await testNode({
       env: { GITHUB_TOKEN: TOKENS['mesh-bot'] },
       overrides: {
         effects: { comments: 'on' },
@@ -48,7 +48,7 @@ describe('a mesh that may comment', () => {
 
   it('e2e / comments / each task of an event posts one comment on its issue, and explain links it', async () => {
     const number = await github.issue();
-    const { delivery, status } = await postWebhook(mesh.url('aggregator'), mesh.secret, aboutIssue(number));
+    const { delivery, status } = await postWebhook(mesh.url(NODE), mesh.secret, aboutIssue(number));
     assert.equal(status, 202);
     const story = await settledStory(mesh, delivery, 60_000);
     assert.equal(story.settled?.outcome, 'done');

@@ -7,7 +7,7 @@ import { GENERALS } from '../../protocols/generals.ts';
 import { DEFAULT_ROUTES } from '../../roles/orchestrator/routing/default-routes.ts';
 import { type Answer, exampleWebhooks, postWebhook, type Webhook } from '../support/github.ts';
 import { ruledStatus } from './expectations.ts';
-import { settledStory, testMesh } from './mesh.ts';
+import { NODE, settledStory, testNode } from './mesh.ts';
 
 /** For 329 events and about a thousand tasks on two cores. */
 const SETTLE_MS = 120_000;
@@ -19,7 +19,7 @@ interface Sent extends Answer {
 async function sendAll(mesh: DevMesh): Promise<Sent[]> {
   const sent: Sent[] = [];
   for (const webhook of exampleWebhooks()) {
-    sent.push({ webhook, ...(await postWebhook(mesh.url('aggregator'), mesh.secret, webhook)) });
+    sent.push({ webhook, ...(await postWebhook(mesh.url(NODE), mesh.secret, webhook)) });
   }
   return sent;
 }
@@ -83,22 +83,19 @@ function needsNoModel({ kind }: ExplainView, { general, result }: Task): boolean
 const NOTHING_TO_ASK =
   /^(?:No conversation|State: \w+(?:\. \d+ asked before, 0 of them asked now)?); (?:the issue is closed|nothing new was written|somebody set the label)\.$/;
 
-describe('every example payload, one process for each role, no model', () => {
+describe('every example payload, no model', () => {
   let stop: (() => Promise<void>) | undefined;
+  let mesh: DevMesh;
   let sent: Sent[];
   let stories: ExplainView[];
 
-  before(
-    async () => {
-      const { mesh, end } = await testMesh();
-      stop = end;
-      mesh.startAll();
-      await mesh.waitUntilReady();
-      sent = await sendAll(mesh);
-      stories = await settled(mesh, sent);
-    },
-    { timeout: 240_000 },
-  );
+  before(async () => {
+    ({ mesh, end: stop } = await testNode());
+    mesh.startAll();
+    await mesh.waitUntilReady();
+    sent = await sendAll(mesh);
+    stories = await settled(mesh, sent);
+  });
   after(() => stop?.());
 
   it('e2e / ingest / every payload gets the answer in the event table', () => {
@@ -122,6 +119,13 @@ describe('every example payload, one process for each role, no model', () => {
     assert.ok(stories.length > 250);
     for (const story of stories) assertStory(story, 'offline-rules');
   });
+
+  it('e2e / degrading / without a model, the answers and the status say so', async () => {
+    const tasks = stories.flatMap((story) => worked(story).filter((task) => !needsNoModel(story, task)));
+    assert.ok(tasks.some(({ result }) => result?.degraded === 'no model is configured'));
+    const { concerns } = await mesh.status(NODE);
+    assert.ok(concerns.some(({ about, problem }) => about === 'model' && problem.includes('offline-rules')));
+  });
 });
 
 describe('every example payload, an OpenAI-compatible server', () => {
@@ -129,30 +133,27 @@ describe('every example payload, an OpenAI-compatible server', () => {
   let stop: (() => Promise<void>) | undefined;
   let stories: ExplainView[];
 
-  before(
-    async () => {
-      const answer = { summary: 'Read and understood.', findings: [], recommendations: ['Go on.'], confidence: 0.9 };
-      const analysis = { needs_clarification: false, questions: [], refined_description: 'Read and understood.' };
-      const owner = { systemMessage: 'You are a product owner analysing an issue' };
-      model.on(owner, { content: JSON.stringify(analysis) });
-      // Generals that set labels are asked for labels.
-      for (const systemMessage of ['You are triage-general', 'You are priority-general']) {
-        model.on({ systemMessage }, { content: JSON.stringify({ ...answer, labels: [] }) });
-      }
-      model.on({ userMessage: /./ }, { content: JSON.stringify(answer) });
-      await model.start();
-      const { mesh, end } = await testMesh({
-        env: { OPENAI_BASE_URL: `${model.url}/v1`, OPENAI_API_KEY: 'test' },
-        // Some payloads lead to the same request, which the cache would answer only if they do not arrive at once.
-        overrides: { model: { cache: { enabled: false } } },
-      });
-      stop = end;
-      mesh.startAll();
-      await mesh.waitUntilReady();
-      stories = await settled(mesh, await sendAll(mesh));
-    },
-    { timeout: 240_000 },
-  );
+  before(async () => {
+    const answer = { summary: 'Read and understood.', findings: [], recommendations: ['Go on.'], confidence: 0.9 };
+    const analysis = { needs_clarification: false, questions: [], refined_description: 'Read and understood.' };
+    const owner = { systemMessage: 'You are a product owner analysing an issue' };
+    model.on(owner, { content: JSON.stringify(analysis) });
+    // Generals that set labels are asked for labels.
+    for (const systemMessage of ['You are triage-general', 'You are priority-general']) {
+      model.on({ systemMessage }, { content: JSON.stringify({ ...answer, labels: [] }) });
+    }
+    model.on({ userMessage: /./ }, { content: JSON.stringify(answer) });
+    await model.start();
+    const { mesh, end } = await testNode({
+      env: { OPENAI_BASE_URL: `${model.url}/v1`, OPENAI_API_KEY: 'test' },
+      // Some payloads lead to the same request, which the cache would answer only if they do not arrive at once.
+      overrides: { model: { cache: { enabled: false } } },
+    });
+    stop = end;
+    mesh.startAll();
+    await mesh.waitUntilReady();
+    stories = await settled(mesh, await sendAll(mesh));
+  });
   after(async () => {
     await stop?.();
     await model.stop();

@@ -6,7 +6,7 @@ import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
 import { type Mind, type ModelServer, startModelServer } from '../support/model-servers/model-server.ts';
 import { vllm } from '../support/model-servers/vllm.ts';
 import { waitFor } from '../support/wait-for.ts';
-import { ONE_OF_EACH, testMesh } from './mesh.ts';
+import { NODE, testNode } from './mesh.ts';
 
 const SETTINGS = {
   'acme/windows': '\uFEFFreviews:\r\n  paths:\r\n    - !private/**\r\n    - ![Ss]ecrets/\r\n',
@@ -29,8 +29,8 @@ describe('repositories that exclude files, and a mesh with a model', () => {
     const repositories = Object.entries(SETTINGS).map(([name, text]) => ({ name, files: { '.mindmesh.yaml': text } }));
     lab = await startGitHubLab({ repositories });
     model = await startModelServer(vllm, curious);
-    ({ mesh, end: stop } = await testMesh({
-      nodes: ONE_OF_EACH.map((node) => ({ ...node, generals: ['code-review-general'] })),
+    ({ mesh, end: stop } = await testNode({
+      generals: ['code-review-general'],
       env: { GITHUB_TOKEN: ACCOUNTS['mesh-bot'].token },
       overrides: {
         routing: { defaults: false },
@@ -41,7 +41,7 @@ describe('repositories that exclude files, and a mesh with a model', () => {
     }));
     mesh.startAll();
     await mesh.waitUntilReady();
-    lab.hook({ url: `${mesh.url('aggregator')}/webhook/github`, secret: mesh.secret });
+    lab.hook({ url: `${mesh.url(NODE)}/webhook/github`, secret: mesh.secret });
   });
   after(async () => {
     await stop?.();
@@ -55,7 +55,7 @@ describe('repositories that exclude files, and a mesh with a model', () => {
     const files = { 'src/a.ts': 'forAll();\n', 'private/plan.ts': 'forNobody();\n', 'secrets/a.ts': 'forNobody();\n' };
     await alice.push({ branch: 'plan', files });
     await alice.openPull({ head: 'plan', title: 'Make a plan', body: 'It does.' });
-    const client = mesh.client('orchestrator');
+    const client = mesh.client(NODE);
     const result = await waitFor(`the review in ${repository}`, async () => {
       const line = (await client.events({ repository })).find(({ kind }) => kind === 'pr_created');
       return line && (await client.explain(line.eventId)).tasks[0]?.result;

@@ -7,7 +7,7 @@ import { explainRendering } from '../../daemon/cli/views/explain.ts';
 import { scriptCheck } from '../fakes/findings-check.ts';
 import { startGitHubLab } from '../support/github-lab/lab.ts';
 import { waitFor } from '../support/wait-for.ts';
-import { ONE_OF_EACH, testMesh } from './mesh.ts';
+import { NODE, testNode } from './mesh.ts';
 
 const QA = 'quality-assurance-general';
 const WAIT_MS = 90_000;
@@ -31,8 +31,8 @@ test('e2e / experiments / each variant asks its model, also after kill -9, and i
   const lab = await startGitHubLab({ repositories: [{ name: 'acme/app', files: { 'README.md': '# App\n' } }] });
   const variants = [{ name: 'usual' }, { name: 'new', model: 'lab/candidate' }];
   const prices = { input: 1, output: 1 };
-  const { mesh, end } = await testMesh({
-    nodes: ONE_OF_EACH.map((node) => (node.role === 'general' ? { ...node, generals: [QA] } : node)),
+  const { mesh, end } = await testNode({
+    generals: [QA],
     env: { APP_KEY: lab.privateKey, OPENAI_API_KEY: 'key', OPENAI_BASE_URL: `${model.url}/v1` },
     overrides: {
       model: {
@@ -54,8 +54,8 @@ test('e2e / experiments / each variant asks its model, also after kill -9, and i
   });
   mesh.startAll();
   await mesh.waitUntilReady();
-  lab.hook({ url: `${mesh.url('aggregator')}/webhook/github`, secret: mesh.secret });
-  const client = mesh.client('orchestrator');
+  lab.hook({ url: `${mesh.url(NODE)}/webhook/github`, secret: mesh.secret });
+  const client = mesh.client(NODE);
   const loadLines = async () => (await client.experiments({})).experiments[0]?.variants ?? [];
   const names: string[] = [];
   while (new Set(names).size < 2) {
@@ -70,11 +70,9 @@ test('e2e / experiments / each variant asks its model, also after kill -9, and i
     names.push(await waitFor('the variant', findVariant, WAIT_MS));
   }
   await waitFor('the candidate to be asked', () => asked.includes('candidate'), WAIT_MS);
-  for (const name of ['general', 'orchestrator']) {
-    mesh.child(name)?.signal('SIGKILL');
-    await mesh.child(name)?.exited;
-    mesh.start(name);
-  }
+  mesh.child(NODE)?.signal('SIGKILL');
+  await mesh.child(NODE)?.exited;
+  mesh.start(NODE);
   killed.resolve();
   const counts = variants.map(({ name }) => names.filter((each) => each === name).length);
   const isCounted = async () => {

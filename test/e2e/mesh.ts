@@ -7,18 +7,20 @@ import type { DevNode } from '../../daemon/dev/plan.ts';
 import type { ExplainView } from '../../protocols/api/operator.ts';
 import { GENERALS } from '../../protocols/generals.ts';
 import { buildEventId } from '../../protocols/ids.ts';
+import { ROLES } from '../../protocols/names.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';
 import { waitFor } from '../support/wait-for.ts';
+
+const ALL_GENERALS = GENERALS.map(({ name }) => name);
+
+/** Name of the only node of `testNode`. */
+export const NODE = 'node';
 
 /** One process per role; the general offers all thirteen generals. */
 export const ONE_OF_EACH: readonly DevNode[] = [
   role('aggregator', 'aggregator', []),
   role('orchestrator', 'orchestrator', []),
-  role(
-    'general',
-    'general',
-    GENERALS.map((general) => general.name),
-  ),
+  role('general', 'general', ALL_GENERALS),
 ];
 
 function role(name: string, of: DevNode['role'], generals: readonly string[]): DevNode {
@@ -52,9 +54,30 @@ export async function testMesh(
   return { mesh, dir, launcher, end };
 }
 
+interface TestNodeOptions extends Omit<TestMeshOptions, 'nodes'> {
+  /** Default: all thirteen. */
+  readonly generals?: readonly string[];
+}
+
+/** Prepares one process with all roles, for tests that are not about several nodes. `url` is that of its webhooks. */
+export function testNode({ generals = ALL_GENERALS, overrides = {}, ...options }: TestNodeOptions = {}) {
+  return testMesh({
+    ...options,
+    nodes: [role(NODE, 'aggregator', [])],
+    overrides: {
+      generals,
+      ...overrides,
+      node: { roles: ROLES, ...Object(overrides.node) },
+      http: { orchestrator: { port: 0 }, general: { port: 0 }, dashboard: { port: 0 }, ...Object(overrides.http) },
+      // As on the generals of `testMesh`.
+      effects: { offline: 'all', ...Object(overrides.effects) },
+    },
+  });
+}
+
 /** Returns the story of a delivery once it is settled; the record of it may still be on its way to the orchestrator. */
 export function settledStory(mesh: DevMesh, delivery: string, deadlineMs?: number): Promise<ExplainView> {
-  const client = mesh.client('orchestrator');
+  const client = mesh.client(mesh.nodes.some(({ name }) => name === NODE) ? NODE : 'orchestrator');
   const ask = async () => {
     const story = await client.explain(buildEventId('github', delivery));
     return story.settled && story;

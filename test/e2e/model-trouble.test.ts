@@ -4,7 +4,7 @@ import { LLMock } from '@copilotkit/aimock';
 import type { DevMesh } from '../../daemon/dev/mesh.ts';
 import { exampleWebhooks, postWebhook, type Webhook } from '../support/github.ts';
 import { waitFor } from '../support/wait-for.ts';
-import { settledStory, testMesh } from './mesh.ts';
+import { NODE, settledStory, testNode } from './mesh.ts';
 
 const PULL = exampleWebhooks().find(({ event }) => event === 'pull_request') as Webhook;
 const ANSWER = { summary: 'Read.', findings: [], recommendations: [], confidence: 1 };
@@ -23,7 +23,7 @@ describe('a mesh whose model misbehaves', () => {
   before(async () => {
     await model.start();
     const env = { OPENAI_BASE_URL: `${model.url}/v1`, OPENAI_API_KEY: 'test' };
-    const made = await testMesh({ env, overrides: { model: { timeout: '3s' }, ...ONE_GENERAL } });
+    const made = await testNode({ env, overrides: { model: { timeout: '3s' }, ...ONE_GENERAL } });
     mesh = made.mesh;
     stop = made.end;
     mesh.startAll();
@@ -40,7 +40,7 @@ describe('a mesh whose model misbehaves', () => {
   async function post(): Promise<string> {
     const payload = structuredClone(Object(PULL.payload));
     payload.pull_request.number = payload.number = ++pulls;
-    const { delivery, status } = await postWebhook(mesh.url('aggregator'), mesh.secret, { ...PULL, payload });
+    const { delivery, status } = await postWebhook(mesh.url(NODE), mesh.secret, { ...PULL, payload });
     assert.equal(status, 202);
     return delivery;
   }

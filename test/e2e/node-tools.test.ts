@@ -4,21 +4,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { LLMock } from '@copilotkit/aimock';
-import type { DevNode } from '../../daemon/dev/plan.ts';
 import { ANSWER } from '../fakes/scripted-model.ts';
 import { notification } from '../support/alerts.ts';
 import { serveFlags } from '../support/node-tools/mcp-server.ts';
 import { waitFor } from '../support/wait-for.ts';
-import { testMesh } from './mesh.ts';
+import { NODE, testNode } from './mesh.ts';
 
 const NAME = 'flags-general';
 const TOKEN = 'the-token-of-the-flags';
 const DEADLINE_MS = 90_000;
 const PROGRAM = join(import.meta.dirname, '../support/node-tools/mcp-server.ts');
-
-const NODES = (['aggregator', 'orchestrator', 'general'] as const).map(
-  (role): DevNode => ({ name: role, role, cluster: 'test', region: 'test', generals: [], preferredPort: 0 }),
-);
 
 function writeGeneral(t: TestContext): string {
   const dir = mkdtempSync(join(tmpdir(), 'mindmesh-flags-'));
@@ -48,8 +43,7 @@ test('e2e / node tools / an alert reads MCP servers, and an approved call is mad
     { name: 'flags', url: flags.url, token: { env: 'FLAGS' }, allow: ['list_flags'], approval: ['set_flag'] },
     { name: 'local', command: [process.execPath, PROGRAM], secrets: { KEY: { env: 'FLAGS' } }, allow: ['variable'] },
   ];
-  const { mesh, end } = await testMesh({
-    nodes: NODES,
+  const { mesh, end } = await testNode({
     env: { FLAGS: TOKEN, OPENAI_API_KEY: 'key', OPENAI_BASE_URL: `${model.url}/v1` },
     overrides: {
       node: { generalsDir: writeGeneral(t) },
@@ -63,7 +57,7 @@ test('e2e / node tools / an alert reads MCP servers, and an approved call is mad
   t.after(end);
   mesh.startAll();
   await mesh.waitUntilReady();
-  const checks = (await mesh.client('general').doctor()).filter(({ name }) => name.startsWith('tools'));
+  const checks = (await mesh.client(NODE).doctor()).filter(({ name }) => name.startsWith('tools'));
   assert.deepEqual(
     checks.slice(0, 2).map(({ state, about }) => [state, about]),
     [
@@ -72,23 +66,23 @@ test('e2e / node tools / an alert reads MCP servers, and an approved call is mad
     ],
   );
 
-  const posted = await fetch(`${mesh.url('aggregator')}/webhook/alertmanager`, {
+  const posted = await fetch(`${mesh.url(NODE)}/webhook/alertmanager`, {
     method: 'POST',
     headers: { authorization: `Bearer ${mesh.secret}`, 'content-type': 'application/json' },
     body: JSON.stringify(notification([{}])),
   });
   assert.equal(posted.status, 202);
-  const client = mesh.client('orchestrator');
+  const client = mesh.client(NODE);
   const { subject, what } = await waitFor('a question', async () => (await client.approvals())[0], DEADLINE_MS);
   assert.equal(what, 'set_flag of the MCP server flags in test: {"name":"new-checkout"}');
   assert.equal(set.length, 0);
   await client.approve({ subject, verdict: 'approved', by: 'ada' });
   await waitFor('the call', async () => set.length > 0, DEADLINE_MS);
 
-  const child = mesh.child('general') ?? assert.fail();
+  const child = mesh.child(NODE) ?? assert.fail();
   child.signal('SIGKILL');
   await child.exited;
-  mesh.start('general');
+  mesh.start(NODE);
   const isDone = async () => (await client.events({ limit: 10 })).some(({ state }) => state === 'done');
   await waitFor('the answer', isDone, DEADLINE_MS);
   assert.deepEqual(set, ['new-checkout']);

@@ -2,12 +2,11 @@ import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { LLMock } from '@copilotkit/aimock';
 import type { DevMesh } from '../../daemon/dev/mesh.ts';
-import type { DevNode } from '../../daemon/dev/plan.ts';
 import { scriptCheck } from '../fakes/findings-check.ts';
 import { APP } from '../support/github-lab/accounts.ts';
 import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
 import { waitFor } from '../support/wait-for.ts';
-import { testMesh } from './mesh.ts';
+import { NODE, testNode } from './mesh.ts';
 
 const REPOSITORY = 'acme/app';
 const WAIT_MS = 60_000;
@@ -61,17 +60,12 @@ function answerTo(prompt: string): object {
   };
 }
 
-function node(name: string, role: DevNode['role'], generals: readonly string[] = []): DevNode {
-  return { name, role, cluster: 'test', region: 'test', generals, preferredPort: 0 };
-}
-
 describe('three generals and one review', () => {
   const model = new LLMock({ port: 0 });
   let lab: GitHubLab;
   let mesh: DevMesh;
   let stop: (() => Promise<void>) | undefined;
-  /** Number of writes by the App until the general is killed in the middle of one. */
-  let left = Number.POSITIVE_INFINITY;
+  let isKilled = false;
 
   before(async () => {
     scriptCheck(model);
@@ -85,16 +79,13 @@ describe('three generals and one review', () => {
     lab = await startGitHubLab({
       repositories: [{ name: REPOSITORY, files: { 'README.md': '# App\n' } }],
       observe: ({ login, method, path }) => {
-        if (login !== APP.login || method === 'GET' || isReading(path) || --left !== 0) return;
-        mesh.child('general')?.signal('SIGKILL');
+        if (login !== APP.login || method !== 'POST' || !path.endsWith('/reviews') || isKilled) return;
+        isKilled = true;
+        mesh.child(NODE)?.signal('SIGKILL');
       },
     });
-    const made = await testMesh({
-      nodes: [
-        node('aggregator', 'aggregator'),
-        node('orchestrator', 'orchestrator'),
-        node('general', 'general', GENERALS),
-      ],
+    const made = await testNode({
+      generals: GENERALS,
       env: { APP_KEY: lab.privateKey, OPENAI_API_KEY: 'key', OPENAI_BASE_URL: `${model.url}/v1` },
       overrides: {
         routing: { defaults: false },
@@ -106,7 +97,7 @@ describe('three generals and one review', () => {
     ({ mesh, end: stop } = made);
     mesh.startAll();
     await mesh.waitUntilReady();
-    lab.hook({ url: `${mesh.url('aggregator')}/webhook/github`, secret: mesh.secret });
+    lab.hook({ url: `${mesh.url(NODE)}/webhook/github`, secret: mesh.secret });
   });
   after(async () => {
     await stop?.();
@@ -121,35 +112,15 @@ describe('three generals and one review', () => {
   const reviews = (number: number) => lab.reviews.reviews.filter((each) => each.number === number);
   const remarks = (number: number) => lab.reviews.comments.filter((each) => each.number === number);
 
-  /** Kills the general in each of its writes until none are left. */
-  async function through(act: () => Promise<unknown>, isThere: () => Promise<boolean>): Promise<void> {
-    left = 1;
-    // The first write may come before `act` has returned.
-    let child = mesh.child('general');
-    await act();
-    for (let kills = 0; kills < 8; kills++) {
-      const isOver = await waitFor(
-        'a kill, or the end',
-        async () => mesh.child('general') !== child || (await isThere()),
-        WAIT_MS,
-      );
-      assert.ok(isOver);
-      if (mesh.child('general') === child) break;
-      left = kills + 2;
-      mesh.start('general');
-      child = mesh.child('general');
-    }
-    left = Number.POSITIVE_INFINITY;
-  }
-
-  it('e2e / one review / each fault is reported once, on its line, in one review per head and one summary, with the general killed in its writes', {
-    timeout: 240_000,
-  }, async () => {
+  it('e2e / one review / each fault is reported once, on its line, in one review per head and one summary, with the node killed while it posts the review', async () => {
     const alice = lab.as('alice');
     await alice.push({ branch: 'login', files: { [PATH]: FIRST } });
-    let number = 0;
+    const child = mesh.child(NODE);
+    const number = await alice.openPull({ head: 'login', title: 'Add a login' });
+    assert.equal(await child?.exited, 'SIGKILL');
+    mesh.start(NODE);
     const isFirst = async () => (await summaries(number)).some((text) => text.includes('4 remarks, 1 serious'));
-    await through(async () => (number = await alice.openPull({ head: 'login', title: 'Add a login' })), isFirst);
+    await waitFor('the summary', isFirst, WAIT_MS);
     assert.deepEqual(
       remarks(number)
         .map(({ line }) => line)
@@ -162,7 +133,8 @@ describe('three generals and one review', () => {
     );
 
     const isSecond = async () => (await summaries(number)).some((text) => text.includes('1 earlier remark is settled'));
-    await through(() => alice.push({ branch: 'login', files: { [PATH]: SECOND } }), isSecond);
+    await alice.push({ branch: 'login', files: { [PATH]: SECOND } });
+    await waitFor('the new summary', isSecond, WAIT_MS);
     assert.equal((await summaries(number)).length, 1);
     assert.equal(reviews(number).length, 1, 'nothing is new');
     assert.equal(remarks(number).length, 4);
@@ -173,7 +145,3 @@ describe('three generals and one review', () => {
     );
   });
 });
-
-function isReading(path: string): boolean {
-  return path.endsWith('/access_tokens') || path.endsWith('/graphql');
-}

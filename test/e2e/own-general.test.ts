@@ -8,7 +8,7 @@ import { promisify } from 'node:util';
 import type { DevMesh } from '../../daemon/dev/mesh.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';
 import { exampleWebhooks, postWebhook, type Webhook } from '../support/github.ts';
-import { settledStory, testMesh } from './mesh.ts';
+import { NODE, settledStory, testNode } from './mesh.ts';
 
 const NAME = 'billing-general';
 
@@ -23,12 +23,7 @@ describe('a custom general', () => {
     await promisify(execFile)(command, [...args, 'generals', 'new', NAME, '--dir', join(dir, 'generals')], {
       cwd: dir,
     });
-    const made = await testMesh({
-      nodes: [
-        { name: 'aggregator', role: 'aggregator', cluster: 'test', region: 'test', generals: [], preferredPort: 0 },
-        { name: 'orchestrator', role: 'orchestrator', cluster: 'test', region: 'test', generals: [], preferredPort: 0 },
-        { name: 'general', role: 'general', cluster: 'test', region: 'test', generals: [], preferredPort: 0 },
-      ],
+    const made = await testNode({
       overrides: {
         node: { generalsDir: join(dir, 'generals') },
         generals: [{ name: NAME, specialisations: ['billing'] }],
@@ -50,7 +45,7 @@ describe('a custom general', () => {
     const opened = exampleWebhooks().find(
       ({ event, payload }) => event === 'pull_request' && Object(payload).action === 'opened',
     ) as Webhook;
-    const { delivery } = await postWebhook(mesh.url('aggregator'), mesh.secret, opened);
+    const { delivery } = await postWebhook(mesh.url(NODE), mesh.secret, opened);
     const story = await settledStory(mesh, delivery, 60_000);
     assert.equal(story.settled?.outcome, 'done');
     assert.deepEqual(

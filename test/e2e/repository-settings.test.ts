@@ -1,19 +1,14 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import type { DevMesh } from '../../daemon/dev/mesh.ts';
-import type { DevNode } from '../../daemon/dev/plan.ts';
 import type { ExplainView } from '../../protocols/api/operator.ts';
 import { ACCOUNTS } from '../support/github-lab/accounts.ts';
 import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
 import { waitFor } from '../support/wait-for.ts';
-import { testMesh } from './mesh.ts';
+import { NODE, testNode } from './mesh.ts';
 
 const REPOSITORY = 'acme/app';
 const FILE = '.mindmesh.yaml';
-
-function node(name: string, role: DevNode['role'], generals: readonly string[] = []): DevNode {
-  return { name, role, cluster: 'test', region: 'test', generals, preferredPort: 0 };
-}
 
 describe('a repository with settings, and a mesh without a model', () => {
   let lab: GitHubLab;
@@ -23,12 +18,8 @@ describe('a repository with settings, and a mesh without a model', () => {
   before(async () => {
     const files = { 'README.md': '# App\n', [FILE]: 'reviews:\n  branches: !next\n  paths:\n    - !dist/**\n' };
     lab = await startGitHubLab({ repositories: [{ name: REPOSITORY, files }] });
-    const made = await testMesh({
-      nodes: [
-        node('aggregator', 'aggregator'),
-        node('orchestrator', 'orchestrator'),
-        node('general', 'general', ['code-review-general']),
-      ],
+    const made = await testNode({
+      generals: ['code-review-general'],
       env: { GITHUB_TOKEN: ACCOUNTS['mesh-bot'].token },
       overrides: {
         routing: { defaults: false },
@@ -41,7 +32,7 @@ describe('a repository with settings, and a mesh without a model', () => {
     stop = made.end;
     mesh.startAll();
     await mesh.waitUntilReady();
-    lab.hook({ url: `${mesh.url('aggregator')}/webhook/github`, secret: mesh.secret });
+    lab.hook({ url: `${mesh.url(NODE)}/webhook/github`, secret: mesh.secret });
   });
   after(async () => {
     await stop?.();
@@ -50,7 +41,7 @@ describe('a repository with settings, and a mesh without a model', () => {
 
   /** Returns the story of the event that opened a pull request. */
   async function storyOf(number: number): Promise<ExplainView> {
-    const client = mesh.client('orchestrator');
+    const client = mesh.client(NODE);
     return waitFor(`#${number} to be done`, async () => {
       const lines = await client.events({ limit: 50 });
       const line = lines.find(({ kind, subject }) => kind === 'pr_created' && subject === `${REPOSITORY}#${number}`);

@@ -5,7 +5,7 @@ import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
 import { listOf, type ModelServer, startModelServer } from '../support/model-servers/model-server.ts';
 import { openAi } from '../support/model-servers/openai.ts';
 import { waitFor } from '../support/wait-for.ts';
-import { ONE_OF_EACH, testMesh } from './mesh.ts';
+import { NODE, testNode } from './mesh.ts';
 
 const REVIEWERS = ['code-review', 'security', 'architecture', 'quality-assurance', 'deployment'];
 const SETTINGS = `reviews:
@@ -38,8 +38,8 @@ describe('what the reviewers of a pull request are told', () => {
     lab = await startGitHubLab({ repositories: [{ name: 'acme/app', files: BASE }] });
     const value = { summary: 'Read.', findings: [], recommendations: [], confidence: 1 };
     model = await startModelServer(openAi, () => ({ value }));
-    const { mesh, end } = await testMesh({
-      nodes: ONE_OF_EACH.map((node) => ({ ...node, generals: REVIEWERS.map((name) => `${name}-general`) })),
+    const { mesh, end } = await testNode({
+      generals: REVIEWERS.map((name) => `${name}-general`),
       env: { GITHUB_TOKEN: ACCOUNTS['mesh-bot'].token, OPENAI_API_KEY: 'key' },
       overrides: {
         routing: { defaults: false },
@@ -51,7 +51,7 @@ describe('what the reviewers of a pull request are told', () => {
     stop = end;
     mesh.startAll();
     await mesh.waitUntilReady();
-    lab.hook({ url: `${mesh.url('aggregator')}/webhook/github`, secret: mesh.secret });
+    lab.hook({ url: `${mesh.url(NODE)}/webhook/github`, secret: mesh.secret });
     const alice = lab.as('alice');
     const issue = await alice.openIssue({ title: 'Average', body: 'An order without rows must have the total 0.' });
     const files = {

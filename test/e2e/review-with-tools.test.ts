@@ -2,13 +2,12 @@ import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { LLMock } from '@copilotkit/aimock';
 import type { DevMesh } from '../../daemon/dev/mesh.ts';
-import type { DevNode } from '../../daemon/dev/plan.ts';
 import { parseEffectKey } from '../../protocols/marker.ts';
 import { scriptCheck } from '../fakes/findings-check.ts';
 import { ACCOUNTS } from '../support/github-lab/accounts.ts';
 import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
 import { waitFor } from '../support/wait-for.ts';
-import { testMesh } from './mesh.ts';
+import { NODE, testNode } from './mesh.ts';
 
 const REPOSITORY = 'acme/app';
 
@@ -28,10 +27,6 @@ const ANSWER = {
   recommendations: ['Use timingSafeEqual.'],
   confidence: 0.9,
 };
-
-function node(name: string, role: DevNode['role'], generals: readonly string[] = []): DevNode {
-  return { name, role, cluster: 'test', region: 'test', generals, preferredPort: 0 };
-}
 
 describe('a reviewer with tools, a model and GitHub', () => {
   const model = new LLMock({ port: 0 });
@@ -53,12 +48,8 @@ describe('a reviewer with tools, a model and GitHub', () => {
     model.on({ hasToolResult: true }, { content: JSON.stringify(ANSWER) });
     await model.start();
     lab = await startGitHubLab({ repositories: [{ name: REPOSITORY, files: { 'README.md': '# App\n' } }] });
-    const made = await testMesh({
-      nodes: [
-        node('aggregator', 'aggregator'),
-        node('orchestrator', 'orchestrator'),
-        node('general', 'general', ['code-review-general']),
-      ],
+    const made = await testNode({
+      generals: ['code-review-general'],
       env: { GITHUB_TOKEN: ACCOUNTS['mesh-bot'].token, OPENAI_API_KEY: 'key', OPENAI_BASE_URL: `${model.url}/v1` },
       overrides: {
         routing: { defaults: false },
@@ -71,7 +62,7 @@ describe('a reviewer with tools, a model and GitHub', () => {
     stop = made.end;
     mesh.startAll();
     await mesh.waitUntilReady();
-    lab.hook({ url: `${mesh.url('aggregator')}/webhook/github`, secret: mesh.secret });
+    lab.hook({ url: `${mesh.url(NODE)}/webhook/github`, secret: mesh.secret });
   });
   after(async () => {
     await stop?.();
@@ -96,7 +87,7 @@ describe('a reviewer with tools, a model and GitHub', () => {
     await waitFor(
       'it to be done',
       async () => {
-        const lines = await mesh.client('orchestrator').events({ limit: 50 });
+        const lines = await mesh.client(NODE).events({ limit: 50 });
         return lines.some(({ kind, state }) => kind === 'pr_created' && state === 'done');
       },
       60_000,

@@ -5,7 +5,7 @@ import { after, before, describe, it } from 'node:test';
 import { LLMock } from '@copilotkit/aimock';
 import { Level } from 'level';
 import type { DevMesh } from '../../daemon/dev/mesh.ts';
-import { type DevNode, nodeFilePaths } from '../../daemon/dev/plan.ts';
+import { nodeFilePaths } from '../../daemon/dev/plan.ts';
 import { STORE_FOLDER } from '../../daemon/node/core.ts';
 import { type Database, SUBLEVELS } from '../../daemon/store/tables.ts';
 import { LIMITS } from '../../protocols/names.ts';
@@ -17,7 +17,7 @@ import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
 import { drawn, MADE_UP_SECRETS } from '../support/made-up-secrets.ts';
 import { openQuietly } from '../support/replica-store.ts';
 import { waitFor } from '../support/wait-for.ts';
-import { testMesh } from './mesh.ts';
+import { NODE, testNode } from './mesh.ts';
 
 const REPOSITORY = 'acme/app';
 const MODEL_KEY = drawn('the key of the model', 30, 'small');
@@ -57,10 +57,6 @@ const ANSWER = {
   confidence: 0.9,
 };
 
-function node(name: string, role: DevNode['role'], generals: readonly string[] = []): DevNode {
-  return { name, role, cluster: 'test', region: 'test', generals, preferredPort: 0 };
-}
-
 describe('people who paste secrets, and a model that repeats them', () => {
   const model = new LLMock({ port: 0 });
   let lab: GitHubLab;
@@ -78,12 +74,8 @@ describe('people who paste secrets, and a model that repeats them', () => {
     await model.start();
     discord = await startDiscordLab();
     lab = await startGitHubLab({ repositories: [{ name: REPOSITORY, files: { 'README.md': '# App\n' } }] });
-    const made = await testMesh({
-      nodes: [
-        node('aggregator', 'aggregator'),
-        node('orchestrator', 'orchestrator'),
-        node('general', 'general', ['code-review-general', 'quality-assurance-general', 'general-purpose-general']),
-      ],
+    const made = await testNode({
+      generals: ['code-review-general', 'quality-assurance-general', 'general-purpose-general'],
       env: {
         GITHUB_TOKEN,
         DISCORD_TOKEN: BOT_TOKEN,
@@ -106,7 +98,7 @@ describe('people who paste secrets, and a model that repeats them', () => {
     ({ mesh, end: stop } = made);
     mesh.startAll();
     await mesh.waitUntilReady();
-    lab.hook({ url: `${mesh.url('aggregator')}/webhook/github`, secret: mesh.secret });
+    lab.hook({ url: `${mesh.url(NODE)}/webhook/github`, secret: mesh.secret });
   });
   after(async () => {
     await stop?.();
@@ -120,7 +112,7 @@ describe('people who paste secrets, and a model that repeats them', () => {
     await alice.push({ branch: 'settings', files: { 'src/settings.ts': `${PASTED}\n` }, message: `Use ${ALL[1]}` });
     const pull = await alice.openPull({ head: 'settings', title: `Use ${ALL[0]}`, body: PASTED });
     const issue = await alice.openIssue({ title: `It refuses ${ALL[5]}`, body: PASTED });
-    const client = mesh.client('orchestrator');
+    const client = mesh.client(NODE);
     const settled = await waitFor(
       'both to be settled',
       async () => {
@@ -161,14 +153,12 @@ describe('people who paste secrets, and a model that repeats them', () => {
       told[what] = toldIn(JSON.stringify(said));
     }
     await mesh.stop();
-    for (const name of ['aggregator', 'orchestrator', 'general']) {
-      const files = nodeFilePaths(mesh.node(name).dir);
-      const { events, others } = await recordsIn(join(files.data, STORE_FOLDER));
-      assert.ok(toldIn(events).length >= MADE_UP_SECRETS.size, 'events stay as they were sent');
-      told[`log of ${name}`] = toldIn(await readFile(files.log, 'utf8'));
-      told[`records of ${name}`] = toldIn(others);
-      told[`tables of ${name}`] = toldIn(await tablesIn(join(files.data, STORE_FOLDER)));
-    }
+    const files = nodeFilePaths(mesh.node(NODE).dir);
+    const { events, others } = await recordsIn(join(files.data, STORE_FOLDER));
+    assert.ok(toldIn(events).length >= MADE_UP_SECRETS.size, 'events stay as they were sent');
+    told.log = toldIn(await readFile(files.log, 'utf8'));
+    told.records = toldIn(others);
+    told.tables = toldIn(await tablesIn(join(files.data, STORE_FOLDER)));
     assert.deepEqual(
       Object.entries(told).filter(([, names]) => names.length > 0),
       [],

@@ -4,7 +4,7 @@ import type { DevMesh } from '../../daemon/dev/mesh.ts';
 import { exampleWebhooks, type Webhook } from '../support/github.ts';
 import { DeliveryServer } from '../support/github-deliveries.ts';
 import { waitFor } from '../support/wait-for.ts';
-import { testMesh } from './mesh.ts';
+import { NODE, testNode } from './mesh.ts';
 
 const TOKEN = 'ghp_for_tests';
 const ISSUE = exampleWebhooks().find(({ event }) => event === 'issues') as Webhook;
@@ -23,7 +23,7 @@ describe('an aggregator that was down while GitHub delivered', () => {
 
   before(async () => {
     await github.start();
-    const made = await testMesh({
+    const made = await testNode({
       env: { GITHUB_TOKEN: TOKEN },
       overrides: {
         github: { baseUrl: github.url, throttle: false },
@@ -32,7 +32,7 @@ describe('an aggregator that was down while GitHub delivered', () => {
     });
     mesh = made.mesh;
     stop = made.end;
-    github.configure({ url: mesh.url('aggregator'), secret: mesh.secret, token: TOKEN, perPage: 7 });
+    github.configure({ url: mesh.url(NODE), secret: mesh.secret, token: TOKEN, perPage: 7 });
     mesh.startAll();
     await mesh.waitUntilReady();
   });
@@ -41,24 +41,24 @@ describe('an aggregator that was down while GitHub delivered', () => {
     await github.stop();
   });
 
-  const eventIds = async () => (await mesh.client('orchestrator').events({ limit: 500 })).map(({ eventId }) => eventId);
+  const eventIds = async () => (await mesh.client(NODE).events({ limit: 500 })).map(({ eventId }) => eventId);
   const triesOf = (guid: string) =>
     github.tries.filter((each) => each.guid === guid).map(({ status_code }) => status_code);
 
-  it('e2e / sweeper / gets everything sent in the meantime, and nothing twice', { timeout: 120_000 }, async () => {
+  it('e2e / sweeper / gets everything sent in the meantime, and nothing twice', async () => {
     const taken: string[] = [];
     for (let i = 0; i < 5; i++) taken.push(await github.deliver(webhookOf(`taken ${i}`), { ago: AGO }));
     assert.ok(taken.every((guid) => triesOf(guid)[0] === 202));
     const notOurs = await github.deliver({ event: 'star', payload: { action: 'created' } }, { ago: AGO });
 
-    const child = mesh.child('aggregator');
+    const child = mesh.child(NODE);
     child?.signal('SIGKILL');
     await child?.exited;
     const lost: string[] = [];
     for (let i = 0; i < 20; i++) lost.push(await github.deliver(webhookOf(`lost ${i}`), { ago: AGO }));
     assert.ok(lost.every((guid) => triesOf(guid)[0] === 0));
     lost.push(await github.deliver(webhookOf('an ingress without a node behind it'), { ago: AGO, answered: 503 }));
-    mesh.start('aggregator');
+    mesh.start(NODE);
 
     const expected = [...taken, ...lost].map((guid) => `github:${guid}`).sort();
     await waitFor('every event', async () => (await eventIds()).length >= expected.length, 60_000);
@@ -75,8 +75,7 @@ describe('an aggregator that was down while GitHub delivered', () => {
   it('e2e / sweeper / reports when GitHub is unreachable, and when it is reachable again', {
     timeout: 60_000,
   }, async () => {
-    const about = async () =>
-      (await mesh.status('aggregator')).concerns.filter(({ problem }) => /acme\/app#77/.test(problem));
+    const about = async () => (await mesh.status(NODE)).concerns.filter(({ problem }) => /acme\/app#77/.test(problem));
     assert.deepEqual(await about(), []);
     github.failure = 403;
     const [concern] = await waitFor('the concern', async () => {
