@@ -1,4 +1,5 @@
 import { spawnSync } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
 import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { needRoot, needTool, runTool } from './need.ts';
@@ -11,8 +12,9 @@ StandardError=inherit
 ExecStopPost=/bin/systemctl poweroff --force
 `;
 
-/** What a server has that only wants to run mindmesh. */
-const SERVICES = '/etc/systemd/system/multi-user.target.wants';
+/** Has the links by which this machine enables its services, sockets and timers. */
+const UNITS = '/etc/systemd/system';
+const SERVICES = `${UNITS}/multi-user.target.wants`;
 
 /**
  * Boots systemd on a copy of this machine's files, without its network and services, runs a script there as root, and
@@ -33,10 +35,12 @@ export function onSystemdMachine(
     for (const folder of ['changes', 'work', 'root']) mkdirSync(join(disk, folder));
     const layers = `lowerdir=/,upperdir=${join(disk, 'changes')},workdir=${join(disk, 'work')}`;
     runTool('mount', ['-t', 'overlay', 'overlay', '-o', layers, root]);
-    for (const path of ['/etc/machine-id', SERVICES, ...removed]) {
+    for (const path of ['/etc/machine-id', UNITS, ...removed]) {
       rmSync(join(root, path), { recursive: true, force: true });
     }
-    mkdirSync(join(root, SERVICES));
+    // Without an id this would be a first boot, at which systemd enables every installed service, such as a web server.
+    writeFileSync(join(root, 'etc/machine-id'), `${randomBytes(16).toString('hex')}\n`);
+    mkdirSync(join(root, SERVICES), { recursive: true });
     writeFileSync(join(root, SERVICES, '../script.service'), UNIT);
     symlinkSync('../script.service', join(root, SERVICES, 'script.service'));
     // There is no network to wait for.
