@@ -157,16 +157,16 @@ describe('a workspace', () => {
     'a//b',
     './a',
   ];
-  for (const path of OUTSIDE) {
-    test(`host / workspace / ${JSON.stringify(path)} is not a path in it`, async () => {
-      await withForge(async ({ open }) => {
-        const workspace = await open();
-        await assert.rejects(workspace.write(path, 'x'), fails('path-outside'));
-        await assert.rejects(workspace.read(path), fails('path-outside'));
-        await assert.rejects(workspace.remove(path), fails('path-outside'));
-      });
+  test('host / workspace / paths that lead outside or into .git are neither written, read nor removed', async () => {
+    await withForge(async ({ open }) => {
+      const workspace = await open();
+      for (const path of OUTSIDE) {
+        await assert.rejects(workspace.write(path, 'x'), fails('path-outside'), JSON.stringify(path));
+        await assert.rejects(workspace.read(path), fails('path-outside'), JSON.stringify(path));
+        await assert.rejects(workspace.remove(path), fails('path-outside'), JSON.stringify(path));
+      }
     });
-  }
+  });
 
   test('host / workspace / names that git would interpret are refused', async () => {
     await withForge(async ({ open, dir, url }) => {
