@@ -1,67 +1,87 @@
 import assert from 'node:assert/strict';
-import { after, before, describe, it } from 'node:test';
-import type { DevMesh } from '../../daemon/dev/mesh.ts';
-import { BOT_TOKEN, type DiscordLab, startDiscordLab } from '../support/discord-lab.ts';
-import { exampleWebhooks, postWebhook } from '../support/github.ts';
+import { type TestContext, test } from 'node:test';
+import type { PeerView } from '../../protocols/api/operator.ts';
+import { notification } from '../support/alerts.ts';
+import { BOT_TOKEN, startDiscordLab } from '../support/discord-lab.ts';
+import { SLACK_TOKEN, startSlackLab } from '../support/slack-lab.ts';
 import { waitFor } from '../support/wait-for.ts';
-import { testMesh } from './mesh.ts';
+import { OrgNode } from './org-node.ts';
 
-const OPENED =
-  exampleWebhooks().find(({ event, payload }) => event === 'pull_request' && Object(payload).action === 'opened') ??
-  assert.fail('no example');
+const SECRET = 'the-secret-of-alertmanager';
+const DEADLINE_MS = 60_000;
 
-describe('a mesh that notifies people at Discord', () => {
-  let lab: DiscordLab;
-  let mesh: DevMesh;
-  let stop: (() => Promise<void>) | undefined;
+async function createNode(t: TestContext, name: string): Promise<OrgNode> {
+  const node = await OrgNode.create(t, name);
+  await node.write('discord-token', BOT_TOKEN);
+  await node.write('slack-token', SLACK_TOKEN);
+  await node.write('alert-secret', SECRET);
+  return node;
+}
 
-  before(async () => {
-    lab = await startDiscordLab();
-    const made = await testMesh({
-      env: { DISCORD_TOKEN: BOT_TOKEN },
-      overrides: {
-        discord: { baseUrl: lab.url },
-        git: { gitlens: { notify_to_discord: { enabled: true, events: ['pr_created'] } } },
-      },
+test('e2e / notices / notify_to_discord announces a pull request', async (t) => {
+  const node = await createNode(t, 'only');
+  const discord = await startDiscordLab();
+  t.after(() => discord.close());
+  await node.configure({
+    discord: { baseUrl: discord.url, token: { file: 'discord-token' } },
+    git: { gitlens: { notify_to_discord: { enabled: true, events: ['pr_created'] } } },
+  });
+  await node.start();
+  assert.equal((await node.post('pull_request')).status, 202);
+  const { embeds } = await waitFor('the notice', () => discord.messages[0]);
+  assert.match(String(embeds[0]?.title), /Codertocat\/Hello-World#\d+/);
+});
+
+test('e2e / notices / two aggregators make one thread of an alert in each chat, through a lost answer and a rate limit', async (t) => {
+  const [first, second] = [await createNode(t, 'first'), await createNode(t, 'second')];
+  const [slack, discord] = await Promise.all([startSlackLab(), startDiscordLab()]);
+  t.after(() => Promise.all([slack.stop(), discord.close()]));
+  const sections = {
+    ingest: { alertmanager: { secrets: [{ file: 'alert-secret' }] } },
+    slack: { baseUrl: slack.baseUrl, token: { file: 'slack-token' } },
+    discord: { baseUrl: discord.url, token: { file: 'discord-token' } },
+    notices: { channels: [{ slack: '#ops' }, { discord: '#ops' }] },
+  };
+  await first.configure(sections);
+  const join = [`127.0.0.1:${first.ports.mesh}`];
+  await second.configure({ ...sections, node: { roles: ['aggregator'] }, mesh: { join } });
+  for (const node of [first, second]) await node.start();
+  for (const node of [first, second])
+    await waitFor('both to be online', async () => {
+      const peers: PeerView[] = JSON.parse(await node.text('peers', '-o', 'json'));
+      return peers.filter(({ state }) => state === 'online').length === 2;
     });
-    ({ mesh, end: stop } = made);
-    mesh.startAll();
-    await mesh.waitUntilReady();
-  });
-  after(async () => {
-    await stop?.();
-    await lab.close();
-  });
+  const notify = async ({ ports }: OrgNode, status: 'firing' | 'resolved') => {
+    const body = JSON.stringify(notification([{ status }]));
+    const headers = { authorization: `Bearer ${SECRET}`, 'content-type': 'application/json' };
+    const url = `http://127.0.0.1:${ports.hooks}/webhook/alertmanager`;
+    assert.equal((await fetch(url, { method: 'POST', headers, body })).status, 202);
+  };
+  const listTitles = () => [
+    slack.messages().map(({ title }) => title),
+    discord.messages.map(({ embeds }) => String(embeds[0]?.title)),
+  ];
+  const awaitTwo = (pattern: RegExp) => {
+    const hasTwo = (titles: string[]) => titles.filter((title) => pattern.test(title)).length >= 2;
+    return waitFor(`${pattern} twice in each chat`, () => listTitles().every(hasTwo), DEADLINE_MS);
+  };
 
-  /** Opens a pull request with this number. */
-  async function open(number: number): Promise<void> {
-    const pull = { ...Object(OPENED.payload).pull_request, number };
-    const webhook = { ...OPENED, payload: { ...Object(OPENED.payload), number, pull_request: pull } };
-    assert.equal((await postWebhook(mesh.url('aggregator'), mesh.secret, webhook)).status, 202);
+  slack.faults.push(
+    { method: 'chat.postMessage', body: { ok: false, error: 'fatal_error' }, isLost: true },
+    { method: 'chat.update', status: 429, headers: { 'retry-after': '1' }, body: { ok: false } },
+  );
+  await notify(first, 'firing');
+  await awaitTwo(/-general/);
+  await notify(second, 'resolved');
+  await awaitTwo(/^Resolved/);
+
+  for (const titles of listTitles()) {
+    const words = titles.map((title) => title.split(/[ :]/)[0]);
+    assert.deepEqual(words.toSorted(), ['Resolved', 'Resolved', 'priority-general', 'triage-general']);
   }
-
-  const told = () => lab.messages.map(({ embeds: [embed] }) => embed?.title);
-
-  it('e2e / notices / each pull request is announced once if the node is killed before it learns that a message was accepted', async () => {
-    await open(1);
-    await waitFor('the first to be told', () => told().length === 1);
-    const killed = new Promise((done) => {
-      lab.onMessage = () => done(mesh.child('aggregator')?.signal('SIGKILL'));
-    });
-    await open(2);
-    await killed;
-    lab.onMessage = () => {};
-    lab.forgetNonces();
-    await mesh.child('aggregator')?.exited;
-    mesh.start('aggregator');
-    await mesh.waitUntilReady();
-    // Notices are sent in order, so the second one is done once the third one exists.
-    await open(3);
-    await waitFor('the third to be told', () => told().length >= 3);
-    const repository = 'Codertocat/Hello-World';
-    assert.deepEqual(
-      told(),
-      [1, 2, 3].map((number) => `Pull request opened: ${repository}#${number}`),
-    );
-  });
+  const [root, ...replies] = slack.messages();
+  assert.ok(replies.every(({ threadTs }) => threadTs === root?.ts));
+  assert.deepEqual([slack.faults, slack.calls.filter((call) => call.startsWith('chat.delete'))], [[], []]);
+  const [message, ...others] = discord.messages;
+  assert.ok(others.every(({ message_reference: reference }) => reference?.message_id === message?.id));
 });

@@ -1,15 +1,13 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { LLMock } from '@copilotkit/aimock';
-import { nodeFilePaths } from '../../daemon/dev/plan.ts';
-import { POLICY_FILE_NAME, prepareTwoOrgs, type TwoOrgs } from '../../daemon/dev/two-orgs.ts';
-import { releasedDaemon } from '../../scripts/released-daemon.ts';
-import { scriptCheck } from '../fakes/findings-check.ts';
-import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
+import { OperatorClient } from '../../daemon/cli/client/client.ts';
+import { loadConfig } from '../../daemon/config/load.ts';
+import { startGitHubLab } from '../support/github-lab/lab.ts';
 import { waitFor } from '../support/wait-for.ts';
+import { OrgNode } from './org-node.ts';
 
 const WAIT_MS = 60_000;
 const FINDING = {
@@ -19,48 +17,43 @@ const FINDING = {
   where: 'a.ts',
 };
 
-describe('findings of a partner at a pull request', () => {
-  const model = new LLMock({ port: 0 });
-  let lab: GitHubLab;
-  let orgs: TwoOrgs;
-  let dir: string;
+const model = new LLMock({ port: 0 });
+const acme = await OrgNode.create({ after }, 'acme');
+const globex = await OrgNode.create({ after }, 'globex');
+const lab = await startGitHubLab({ repositories: [{ name: 'acme/app', files: { 'README.md': '# App\n' } }] });
 
+describe('findings of a partner at a pull request', () => {
   before(async () => {
-    scriptCheck(model);
-    model.on({ userMessage: /./ }, ({ messages }) => {
-      const isPartner = String(messages[0]?.content).includes('You are security-general');
-      const answer = { summary: 'Read.', findings: isPartner ? [FINDING] : [], recommendations: [], confidence: 0.9 };
-      return { content: JSON.stringify(answer) };
-    });
+    const answer = { summary: 'Read.', findings: [FINDING], recommendations: [], confidence: 0.9 };
+    model.on({ userMessage: /./ }, { content: JSON.stringify(answer) });
     await model.start();
-    lab = await startGitHubLab({ repositories: [{ name: 'acme/app', files: { 'README.md': '# App\n' } }] });
-    dir = await mkdtemp(join(tmpdir(), 'mindmesh-partner-'));
-    const env = { APP_KEY: lab.privateKey, OPENAI_API_KEY: 'key', OPENAI_BASE_URL: `${model.url}/v1` };
-    orgs = await prepareTwoOrgs({ dir, preferPorts: false, launcher: await releasedDaemon(), env });
-    for (const node of orgs.acme.nodes) {
-      const file = nodeFilePaths(node.dir).config;
-      const config = {
-        ...JSON.parse(await readFile(file, 'utf8')),
-        effects: { comments: 'on', reviews: 'on' },
-        github: { baseUrl: lab.url, app: { id: lab.app.id, privateKey: { env: 'APP_KEY' } }, throttle: false },
-      };
-      await writeFile(file, JSON.stringify(config));
-    }
-    const policy = join(dir, 'acme', POLICY_FILE_NAME);
-    const [rules = ''] = (await readFile(policy, 'utf8')).split('tests:');
-    const published = rules.replace('fields:', 'private: true\n        publish: true\n        fields:');
-    await writeFile(policy, `${published}      - { kinds: question, fields: text, private: true }\n`);
-    const theirs = join(dir, 'globex', POLICY_FILE_NAME);
-    await writeFile(theirs, (await readFile(theirs, 'utf8')).replace('[pr_created]', '[pr_created, other]'));
-    for (const mesh of [orgs.acme, orgs.globex]) mesh.startAll();
-    await Promise.all([orgs.acme.waitUntilReady(), orgs.globex.waitUntilReady()]);
-    lab.hook({ url: `${orgs.acme.url('aggregator')}/webhook/github`, secret: orgs.acme.secret });
+    await acme.write('app.pem', lab.privateKey);
+    await acme.configure({
+      effects: { comments: 'on', reviews: 'on' },
+      github: { baseUrl: lab.url, app: { id: lab.app.id, privateKey: { file: 'app.pem' } }, throttle: false },
+      routing: { defaults: false },
+      routes: [{ match: { kind: 'pr_created' }, generals: 'security', orgs: 'globex' }, { name: 'rest' }],
+    });
+    await globex.configure({ node: { org: 'globex' }, model: { baseUrl: `${model.url}/v1`, name: 'm' } });
+    const init = async (node: OrgNode, org: string) => [
+      JSON.parse(await node.text('org', 'init', org, '-o', 'json')).key,
+    ];
+    const share = [
+      { kinds: 'pr_created', fields: 'text', private: true, publish: true },
+      { kinds: 'question', fields: 'text', private: true },
+    ];
+    const ofGlobex = { keys: await init(globex, 'globex'), addresses: [`127.0.0.1:${globex.ports.border}`], share };
+    const ofAcme = { keys: await init(acme, 'acme'), accept: [{ generals: 'security', approval: 'none' }] };
+    await acme.write('orgs.yaml', JSON.stringify({ orgs: { globex: ofGlobex } }));
+    await globex.write('orgs.yaml', JSON.stringify({ orgs: { acme: ofAcme } }));
+    await globex.start();
+    await acme.start();
+    const secret = await readFile(join(acme.dir, 'hook-secret'), 'utf8');
+    lab.hook({ url: `http://127.0.0.1:${acme.ports.hooks}/webhook/github`, secret });
   });
   after(async () => {
-    await Promise.all([orgs.acme.stop(), orgs.globex.stop()]);
     await lab.stop();
     await model.stop();
-    await rm(dir, { recursive: true, force: true });
   });
 
   it('e2e / partner review / is in the summary once, under the name of the org, and cannot mention or mark up', async () => {
@@ -82,7 +75,8 @@ describe('findings of a partner at a pull request', () => {
   });
 
   it('e2e / partner review / a question crosses the border, and is answered as a question', async () => {
-    const client = orgs.acme.client('orchestrator');
+    const { config } = await loadConfig({ cwd: acme.dir, env: { XDG_RUNTIME_DIR: acme.dir } });
+    const client = new OperatorClient(config.node.socket);
     const request = { question: 'Is md5 safe for tokens?', general: 'security', partner: 'globex' };
     const { eventId, asked } = await waitFor('the partner’s general', () => client.ask(request), WAIT_MS);
     assert.deepEqual(asked, ['security-general at globex']);

@@ -8,7 +8,7 @@ import { runCli } from '../../daemon/cli/cli.ts';
 import type { Terminal } from '../../daemon/cli/terminal.ts';
 import { fakeTerminal } from '../unit/daemon/cli/fake-terminal.ts';
 import { EnterpriseServer } from './github-lab/enterprise-server.ts';
-import { startGitHubLab } from './github-lab/lab.ts';
+import { type GitHubLabOptions, startGitHubLab } from './github-lab/lab.ts';
 import { waitFor } from './wait-for.ts';
 
 interface Given {
@@ -47,8 +47,9 @@ export function createInitFolder(t: TestContext) {
 }
 
 /** GitHub with the repository `acme/app`, and no App yet. */
-export async function startEnterprise(t: TestContext) {
-  const lab = await startGitHubLab({ repositories: [{ name: 'acme/app', files: { 'README.md': '# App\n' } }] });
+export async function startEnterprise(t: TestContext, options: Partial<GitHubLabOptions> = {}) {
+  const repositories = [{ name: 'acme/app', files: { 'README.md': '# App\n' } }];
+  const lab = await startGitHubLab({ repositories, ...options });
   const github = await EnterpriseServer.start(lab);
   t.after(async () => {
     await lab.stop();

@@ -1,0 +1,99 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { parse, stringify } from 'yaml';
+import type { EventLine, ExplainView } from '../../protocols/api/operator.ts';
+import { answerWith } from '../e2e/review-command/rig.ts';
+import { notification } from '../support/alerts.ts';
+import type { Mind } from '../support/model-servers/model-server.ts';
+import { startSlackLab } from '../support/slack-lab.ts';
+import { fillIn, readExamples } from './manual.ts';
+import { startModel } from './services.ts';
+import { Terminal } from './terminal.ts';
+
+const SECRET = 'the-secret-of-alertmanager';
+const CAUSE = { severity: 'high', title: 'The pool of connections is exhausted', detail: 'Requests wait for one.' };
+
+/** Triage looks at recent changes before it answers. */
+const mind: Mind = (asked) => {
+  if (!asked.text.includes('You are triage-general')) return answerWith([]);
+  if (!asked.isToldResults) return { calls: [{ name: 'recent_changes', arguments: '{"service":"api"}' }] };
+  return { value: { ...answerWith([CAUSE]).value, labels: [] } };
+};
+
+/** The manual's examples, without Discord and GitHub. */
+function buildConfig(slackUrl: string): string {
+  const read = (page: string, heading: string) =>
+    parse(fillIn(readExamples(page, heading).yaml[0], { '/etc/mindmesh/': '' }));
+  const { slack, notices } = read('docs/notices.md', '# Slack and Discord');
+  const { alertmanager } = read('docs/sources.md', '# Event sources').ingest;
+  return stringify({
+    node: { cluster: 'prod-eu' },
+    ingest: { alertmanager },
+    slack: { ...slack, baseUrl: slackUrl },
+    notices: { channels: notices.channels.filter((channel: object) => 'slack' in channel) },
+  });
+}
+
+test('journey / an alert becomes one Slack thread with its investigation', async (t) => {
+  const terminal = await Terminal.open(t);
+  const slack = await startSlackLab();
+  t.after(() => slack.stop());
+  const prompts = await startModel(t, terminal, mind);
+  terminal.write('slack-token', slack.token);
+  terminal.write('alertmanager-secret', SECRET);
+  terminal.write('mindmesh.yaml', buildConfig(slack.baseUrl));
+  const notify = async (status: 'firing' | 'resolved') => {
+    const labels = { cluster: 'prod-eu', severity: 'critical' };
+    const alert = { status, labels, summary: '7 % of requests fail <!channel>' };
+    const response = await fetch(`http://127.0.0.1:${terminal.ports.aggregator}/webhook/alertmanager`, {
+      method: 'POST',
+      headers: { authorization: `Bearer ${SECRET}`, 'content-type': 'application/json' },
+      body: JSON.stringify(notification([alert])),
+    });
+    return response.status;
+  };
+
+  // The node dies when Slack has the first message, but has not confirmed it.
+  const node = await terminal.run();
+  slack.onMessage = () => node.kill('SIGKILL');
+  assert.equal(await notify('firing'), 202);
+  await terminal.until('the first message', () => slack.messages()[0]);
+  assert.equal(await node.ended, 'SIGKILL');
+  await terminal.run();
+
+  const answer = await terminal.until('the investigation', () =>
+    slack.messages().find(({ title }) => title.startsWith('triage-general')),
+  );
+  assert.ok(answer.text.includes(CAUSE.title), answer.text);
+  assert.equal(slack.messages()[0]?.title, 'Firing: HighErrorRate');
+  assert.ok(prompts.some((text) => text.includes('You are triage-general') && text.includes('7 % of requests fail')));
+  assert.equal(await notify('firing'), 200, 'a reminder is a duplicate');
+
+  assert.equal(await notify('resolved'), 202);
+  await terminal.until(
+    'the first message and a reply to say that it ended',
+    () => slack.messages().filter(({ title }) => title === 'Resolved: HighErrorRate').length === 2,
+  );
+  const [root, ...replies] = slack.messages();
+  assert.deepEqual([root?.channel, root?.title], [slack.channelId, 'Resolved: HighErrorRate']);
+  assert.deepEqual(replies.map(({ threadTs, title }) => [threadTs, title.split(/[ :]/)[0]]).sort(), [
+    [root?.ts, 'Resolved'],
+    [root?.ts, 'priority-general'],
+    [root?.ts, 'triage-general'],
+  ]);
+  assert.deepEqual(
+    slack.messages().flatMap(({ mentions }) => mentions),
+    [],
+  );
+  assert.ok(!slack.calls.some((call) => call.startsWith('chat.delete')), 'no copy was posted and removed');
+
+  const events = await terminal.json<EventLine[]>('mindmesh events');
+  assert.deepEqual(
+    events.map(({ kind }) => kind),
+    ['status_changed', 'needs_attention'],
+  );
+  const { tasks } = await terminal.json<ExplainView>(`mindmesh explain ${events[1]?.eventId}`);
+  const triage = tasks.find(({ general }) => general === 'triage-general');
+  assert.partialDeepStrictEqual(triage?.result?.answer.findings, [{ title: CAUSE.title }]);
+  assert.match(await terminal.type('mindmesh audit'), /recent_changes/);
+});
