@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
-import { describe, it } from 'node:test';
+import { test } from 'node:test';
 import * as z from 'zod';
 import type { Model } from '../../roles/ports/model.ts';
-import { OWNER } from '../fakes/general-node.ts';
 import { manualRuntime } from '../fakes/manual-runtime.ts';
-import { MemoryDisk } from '../fakes/memory-disk.ts';
+import { ScriptedModel } from '../fakes/scripted-model.ts';
 import { type Mind, startModelServer } from '../support/model-servers/model-server.ts';
 import { modelAt, SERVERS } from '../support/model-servers/servers.ts';
-import { begun, finished, offered, withWorld } from './developer-world.ts';
+import { changing, developWith, planning, whole } from './developer-script.ts';
+import { BRANCH, withRepository } from './developer-world.ts';
 
 const ANYTHING = z.unknown();
 
@@ -28,26 +28,24 @@ function behind(model: Model): Mind {
 /** The other servers differ from these mostly in tool calls, which this model does not make. */
 const BUILDERS = SERVERS.filter(({ id }) => /^(OpenAI,|Mistral|Ollama|Anthropic)/.test(id));
 
-// Most of the time is spent on the repository's tests, each in a sandbox. More at a time would only make each one late.
-describe('a developer with each model server', { concurrency: 2 }, () => {
-  for (const { id, dialect, settings } of BUILDERS) {
-    it(`host / developer / ${id} / an approved issue is built`, async () => {
-      await withWorld(async ({ event, model, pulls, boot, git }) => {
-        const server = await startModelServer(dialect, behind(model));
-        try {
-          const disk = new MemoryDisk();
-          const node = await boot(disk, 'work', undefined, modelAt(server, settings, manualRuntime()));
-          await begun(event, node);
-          await node.general.start();
-          await node.general.offer(OWNER, offered(event));
-          await finished(node, event, 110_000);
-          assert.deepEqual(model.asked, ['plan', 'write', 'mend']);
-          assert.equal(pulls.length, 1);
-          assert.match(git('show', 'feature/9-a-mean-of-numbers:mean.js'), /\/ all\.length/);
-        } finally {
-          await server.close();
-        }
-      });
+const CODE = 'export const mean = (all) => all.reduce((a, b) => a + b) / all.length;';
+
+for (const { id, dialect, settings } of BUILDERS) {
+  test(`host / developer / ${id} / accepts the forms and tools of a developer, and an approved issue is built`, async () => {
+    // Without tests, because running them does not depend on the server.
+    await withRepository({ 'README.md': 'Numbers.\n' }, async (world) => {
+      const model = new ScriptedModel(planning(), changing({ files: [whole('mean.js', `${CODE}\n`)] }));
+      const server = await startModelServer(dialect, behind(model));
+      try {
+        await developWith(modelAt(server, settings, manualRuntime()), world);
+        assert.deepEqual(
+          model.requests.map(({ form }) => form?.name),
+          ['plan', 'change'],
+        );
+        assert.deepEqual([world.pulls.length, world.git('show', `${BRANCH}:mean.js`)], [1, CODE]);
+      } finally {
+        await server.close();
+      }
     });
-  }
-});
+  });
+}
