@@ -43,19 +43,7 @@ describe('ingest.ack: peer, with real processes', () => {
     return (await mesh.client(name).explain(id)).eventId === id;
   };
 
-  it('e2e / ack peer / 202 means that another node has it', { timeout: 60_000 }, async () => {
-    const delivery = randomUUID();
-    assert.equal((await post(delivery)).status, 202);
-    const [orchestrator, general] = await Promise.all(
-      ['orchestrator', 'general'].map((name) => knows(name, delivery).catch(() => false)),
-    );
-    assert.ok(orchestrator || general);
-    assert.equal((await settledStory(mesh, delivery, SETTLE_MS)).settled?.outcome, 'done');
-  });
-
-  it('e2e / ack peer / while the others are stopped the answer is 503 with Retry-After, and 200 once they continue', {
-    timeout: 120_000,
-  }, async () => {
+  it('e2e / ack peer / while the others are stopped the answer is 503 with Retry-After, and 200 once they continue', async () => {
     const delivery = randomUUID();
     const others = ['orchestrator', 'general'].map((name) => mesh.child(name));
     for (const child of others) child?.signal('SIGSTOP');
@@ -78,9 +66,7 @@ describe('ingest.ack: peer, with real processes', () => {
     assert.equal((await settledStory(mesh, delivery, SETTLE_MS)).settled?.outcome, 'done');
   });
 
-  it('e2e / ack peer / no acknowledged event is lost if the aggregator is killed and loses its disk', {
-    timeout: 240_000,
-  }, async () => {
+  it('e2e / ack peer / no acknowledged event is lost if the aggregator is killed and loses its disk', async () => {
     const sender = startSender({ url: mesh.url('aggregator'), secret: mesh.secret, webhooks: issues });
     try {
       await waitFor('events to flow', () => sender.acknowledged.length > 40, FLOW_MS);

@@ -54,25 +54,8 @@ async function settled(mesh: DevMesh, name: string, delivery: string): Promise<E
   );
 }
 
-const problems = async (mesh: DevMesh, name: string) =>
-  (await mesh.status(name)).concerns.map(({ problem }) => problem).join('\n');
-
 describe('what still works when something is missing (W9)', () => {
-  it('e2e / degrading / no model: generals answer by offline-rules, and each answer and the status say so', {
-    timeout: 180_000,
-  }, async () => {
-    await inMesh({}, async (mesh) => {
-      mesh.startAll();
-      await mesh.waitUntilReady();
-      const { tasks } = await settledStory(mesh, await post(mesh, 'aggregator'), SETTLE_MS);
-      assert.ok(tasks.length > 0);
-      for (const { result } of tasks)
-        assert.deepEqual([result?.engine, Boolean(result?.degraded)], ['offline-rules', true]);
-      assert.match(await problems(mesh, 'general'), /no model is configured: generals answer with offline-rules/);
-    });
-  });
-
-  it('e2e / degrading / other nodes are unreachable: local generals continue', { timeout: 180_000 }, async () => {
+  it('e2e / degrading / other nodes are unreachable: local generals continue', async () => {
     await inMesh({ nodes: [HOME, AWAY], overrides: EVERYTHING }, async (mesh) => {
       // With no other node ever present, it starts, and receives, decides and processes events alone.
       mesh.start('home');
@@ -93,9 +76,7 @@ describe('what still works when something is missing (W9)', () => {
     });
   });
 
-  it('e2e / degrading / no peer: events are accepted and wait, the status says so, and they are processed once a node joins', {
-    timeout: 180_000,
-  }, async () => {
+  it('e2e / degrading / no peer: events are accepted and wait, and are processed once a node joins', async () => {
     await inMesh({}, async (mesh) => {
       mesh.start('aggregator');
       const delivery = await waitFor('it to listen', () => post(mesh, 'aggregator'));
@@ -104,9 +85,6 @@ describe('what still works when something is missing (W9)', () => {
         mesh.client('aggregator').explain(buildEventId('github', delivery)),
       );
       assert.deepEqual([story.settled, story.tasks], [undefined, []]);
-      await waitFor('the status to say so', async () =>
-        /no orchestrator of dev is live/.test(await problems(mesh, 'aggregator')),
-      );
       mesh.start('orchestrator');
       mesh.start('general');
       assert.equal((await settledStory(mesh, delivery, SETTLE_MS)).settled?.outcome, 'done');

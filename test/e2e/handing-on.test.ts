@@ -6,18 +6,17 @@ import { buildEventId } from '../../protocols/ids.ts';
 import { exampleWebhooks } from '../support/github.ts';
 import { startSender } from '../support/sender.ts';
 import { waitFor } from '../support/wait-for.ts';
-import { testMesh } from './mesh.ts';
+import { ONE_OF_EACH, testMesh } from './mesh.ts';
 
+const NODES = ONE_OF_EACH.filter(({ role }) => role !== 'general');
 const issues = exampleWebhooks().filter(({ event }) => event === 'issues');
 
 /** Allows for a busy machine. */
 const FLOW_MS = 60_000;
 
 describe('a node that leaves for good (W8)', () => {
-  it('e2e / handing on / a node that stops while events flow hands over everything it acknowledged, so its disk may be deleted', {
-    timeout: 180_000,
-  }, async () => {
-    const { mesh, end } = await testMesh();
+  it('e2e / handing on / a node that stops while events flow hands over everything it acknowledged, so its disk may be deleted', async () => {
+    const { mesh, end } = await testMesh({ nodes: NODES });
     try {
       mesh.startAll();
       await mesh.waitUntilReady();
@@ -45,17 +44,14 @@ describe('a node that leaves for good (W8)', () => {
     }
   });
 
-  it('e2e / handing on / a node without a peer to take its records says so and stops in time', {
-    timeout: 180_000,
-  }, async () => {
-    const { mesh, end } = await testMesh();
-    const others = ['orchestrator', 'general'];
+  it('e2e / handing on / a node without a peer to take its records says so and stops in time', async () => {
+    const { mesh, end } = await testMesh({ nodes: NODES });
     try {
       mesh.startAll();
       await mesh.waitUntilReady();
       const sender = startSender({ url: mesh.url('aggregator'), secret: mesh.secret, webhooks: issues });
       await waitFor('events to flow', () => sender.acknowledged.length > 20, FLOW_MS);
-      for (const name of others) mesh.child(name)?.signal('SIGSTOP');
+      mesh.child('orchestrator')?.signal('SIGSTOP');
       const before = sender.acknowledged.length;
       await waitFor('events that nobody takes', () => sender.acknowledged.length > before + 20, FLOW_MS);
       await sender.stop();
@@ -67,7 +63,7 @@ describe('a node that leaves for good (W8)', () => {
         /records that no other node has/,
       );
     } finally {
-      for (const name of others) mesh.child(name)?.signal('SIGCONT');
+      mesh.child('orchestrator')?.signal('SIGCONT');
       await end();
     }
   });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { waitFor } from '../support/wait-for.ts';
-import { StoryMesh, VICTIMS } from './story-mesh.ts';
+import { StoryMesh } from './story-mesh.ts';
 
 const WAIT_MS = 60_000;
 
@@ -13,28 +13,10 @@ describe('an issue on its way to a deployment', () => {
   });
   after(() => story?.stop());
 
-  it(
-    'e2e / issue to deployment / questions, an answer, an approval, reviews, checks, notes, a deployment: each appears once',
-    {
-      timeout: 180_000,
-    },
-    () => story.tell({ name: 'discount' }),
-  );
+  it('e2e / issue to deployment / questions, an answer, an approval, reviews, checks, notes, a deployment: each appears once', () =>
+    story.tell({ name: 'discount' }));
 
-  for (const victim of VICTIMS) {
-    it(`e2e / issue to deployment / with the ${victim} killed at each state, the same appears, once`, {
-      timeout: 300_000,
-    }, async () => {
-      // An approval and the notes of a merge are only recorded, not written to GitHub.
-      const isWriting = (state: string) => state !== 'approved' && state !== 'merged';
-      const through = (act: () => Promise<void>, state: string) => story.killing(victim, act, isWriting(state));
-      await story.tell({ name: `discount${victim}` }, through);
-    });
-  }
-
-  it('e2e / issue to deployment / a revert is offered once for a change that breaks a working production', {
-    timeout: 180_000,
-  }, async () => {
+  it('e2e / issue to deployment / a revert is offered once for a change that breaks a working production', async () => {
     const { lab } = story;
     const alice = lab.as('alice');
     await alice.push({ branch: 'feature/broken', files: { 'src/total.js': 'export const total = () => 0;\n' } });

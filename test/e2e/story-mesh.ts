@@ -12,8 +12,7 @@ import { ONE_OF_EACH, testMesh } from './mesh.ts';
 import { QUESTION, scriptedGenerals } from './scripted-generals.ts';
 
 const WAIT_MS = 60_000;
-export const VICTIMS = ['general', 'orchestrator', 'aggregator'] as const;
-export type Victim = (typeof VICTIMS)[number];
+type Victim = 'general' | 'orchestrator' | 'aggregator';
 
 export interface StoryMeshOptions {
   /** Identity of the mesh at GitHub. */
