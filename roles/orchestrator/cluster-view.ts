@@ -197,6 +197,18 @@ export class ClusterView {
     this.#loads.markFull(peer, general, this.#heardAt(peer));
   }
 
+  /**
+   * Ends the mark of `countFull` if the node has sent a presence since, or is away: any frame brings it back, and it must
+   * not count as full then. Returns whether the mark has ended.
+   */
+  expireFull(peer: PeerId, general: string): boolean {
+    this.#readRosterIfStale();
+    const member = this.#members.get(peer);
+    if (member?.live === true && this.#loads.isMarkedFull(peer, general, member.heardAt)) return false;
+    this.#loads.unmarkFull(peer, general);
+    return true;
+  }
+
   #heardAt(peer: PeerId): number {
     return this.#members.get(peer)?.heardAt ?? 0;
   }
@@ -207,9 +219,13 @@ export class ClusterView {
     this.#offeringCache.clear();
   }
 
-  #listOfferings(general: string): readonly ReportedOffering[] {
-    // Regular presences do not count as a change of the roster, but carry new loads.
+  /** Regular presences do not count as a change of the roster, but carry new loads. */
+  #readRosterIfStale(): void {
     if (this.#parts.runtime.monotonic() - this.#readAt > ROSTER_CACHE_TTL_MS) this.#readRoster();
+  }
+
+  #listOfferings(general: string): readonly ReportedOffering[] {
+    this.#readRosterIfStale();
     const known = this.#offeringCache.get(general);
     if (known !== undefined) return known;
     const present = [...this.#members.values()].flatMap((member) => this.#fromMember(member, general));

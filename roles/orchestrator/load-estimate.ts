@@ -43,6 +43,16 @@ export class LoadEstimate {
     account.ended = 0;
   }
 
+  /** True if the node answered that it is full after its report at `heardAt`. */
+  isMarkedFull(peer: PeerId, general: string, heardAt: number): boolean {
+    const account = this.#accounts.get(keyOf(peer, general));
+    return account?.isFull === true && account.heardAt === heardAt;
+  }
+
+  unmarkFull(peer: PeerId, general: string): void {
+    this.#getAccount(peer, general).isFull = false;
+  }
+
   /** Returns how much of the load this node assigned itself; this part is certain. */
   countAssigned(peer: PeerId, general: string): number {
     return this.#accounts.get(keyOf(peer, general))?.outstanding ?? 0;

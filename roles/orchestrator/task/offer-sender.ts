@@ -5,8 +5,8 @@ import type { EventId, PeerId, SlotId } from '../../../protocols/ids.ts';
 import { timestamp } from '../../../protocols/time.ts';
 import type { Dispatcher } from '../../ports/dispatcher.ts';
 import type { Meter, Runtime } from '../../ports/runtime.ts';
-import type { ClusterView } from '../cluster-view.ts';
 import { PriorityLimiter } from '../priority-limiter.ts';
+import type { FullMarks } from './full-marks.ts';
 import { type OfferNote, OffersLog } from './offers-log.ts';
 import { assigneeOf, countPriorAttempts, hasFailed, type OfferOutcome, type TaskState } from './state.ts';
 
@@ -34,7 +34,7 @@ export interface OfferedTask {
 }
 
 export interface OfferSenderParts {
-  readonly clusterView: ClusterView;
+  readonly fullMarks: FullMarks;
   readonly dispatcher: Dispatcher;
   readonly runtime: Runtime;
   readonly meter: Meter;
@@ -80,16 +80,15 @@ export class OfferSender {
 
   /** The task may change while its offer is queued. Then the offer is not sent, or its reply not reported. */
   async #offer(peer: PeerId, task: OfferedTask): Promise<void> {
-    const { clusterView } = this.#parts;
+    const { fullMarks } = this.#parts;
     const event = await this.#loadEvent(peer, task);
     const state = stateIfAssigned(peer, task);
     if (state === undefined) return;
     // Without an answer the task would count as offered for ever.
     if (event === undefined) return task.onReply({ type: 'unreachable' });
     const answer = await this.#dispatch(peer, this.#buildOffer(peer, task, state, event));
-    // A node that does not answer counts as full until it is heard of again, so that tasks do not try it in vain one by
-    // one.
-    if (answer.type === 'busy' || answer.type === 'unreachable') clusterView.countFull(peer, state.general);
+    if (answer.type === 'busy') fullMarks.mark(peer, state.general, answer.retryAfterMs);
+    if (answer.type === 'unreachable') fullMarks.mark(peer, state.general, 0);
     const current = task.state();
     // An acceptance that arrives after the record of its failure is out of date.
     if (current !== undefined && !(answer.type === 'accept' && hasFailed(state, current, peer))) task.onReply(answer);

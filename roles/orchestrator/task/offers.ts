@@ -21,9 +21,7 @@ export function startOffering(
 ): TransitionResult {
   if (!isWaiting(state)) return stay(state);
   if (patient && !view.askable.some((peer) => isEligible(state, peer))) return stay(state);
-  const next = offerNext(state, view, moment);
-  // A node that is just back may reject its first offer. Nothing would wake the task again, so its backoff restarts.
-  return patient && next.state.phase === 'offering' ? { ...next, state: { ...next.state, tries: 0 } } : next;
+  return offerNext(state, view, moment);
 }
 
 export function applyReply(

@@ -1,8 +1,10 @@
 import type { Note } from '../../../protocols/dispatch.ts';
 import type { EventId, PeerId, SlotId } from '../../../protocols/ids.ts';
 import type { Task } from '../../replica/tables/event-history.ts';
+import type { ClusterView } from '../cluster-view.ts';
 import { hasRoom, isKnownFull, type Offering } from '../routing/offering.ts';
 import { type TaskEntry, type TaskTerms, taskKey } from './entry.ts';
+import { FullMarks } from './full-marks.ts';
 import { type Assignment, OfferSender, type OfferSenderParts } from './offer-sender.ts';
 import { isEligible } from './offers.ts';
 import type { OfferNote } from './offers-log.ts';
@@ -11,7 +13,8 @@ import { TaskStore } from './store.ts';
 import type { OfferGate } from './subject-queues.ts';
 import { transition } from './transition.ts';
 
-export interface TaskSchedulerParts extends OfferSenderParts {
+export interface TaskSchedulerParts extends Omit<OfferSenderParts, 'fullMarks'> {
+  readonly clusterView: ClusterView;
   /** True while some events of a subject that was taken over are unknown. Nothing of it is offered until `retry`. */
   readonly isTakingOver: (subject: string) => boolean;
   /** Called when nodes appeared that the decision about this event does not rank. */
@@ -35,6 +38,7 @@ interface PendingTry {
 export class TaskScheduler {
   readonly #parts: TaskSchedulerParts;
   readonly #store: TaskStore;
+  readonly #fullMarks: FullMarks;
   readonly #sender: OfferSender;
   readonly #tries: PendingTry[] = [];
   /** Slots for which capacity may have been freed. */
@@ -44,7 +48,8 @@ export class TaskScheduler {
   constructor(parts: TaskSchedulerParts) {
     const { clusterView, runtime } = parts;
     this.#parts = parts;
-    this.#sender = new OfferSender(parts);
+    this.#fullMarks = new FullMarks({ clusterView, runtime, onEnd: (general) => this.#onMarkEnd(general) });
+    this.#sender = new OfferSender({ ...parts, fullMarks: this.#fullMarks });
     this.#store = new TaskStore({
       clusterView,
       runtime,
@@ -115,6 +120,7 @@ export class TaskScheduler {
   }
 
   stop(): void {
+    this.#fullMarks.stop();
     this.#store.clear();
     this.#tries.length = 0;
     this.#woken.clear();
@@ -145,6 +151,11 @@ export class TaskScheduler {
     // Before the try that every ready task gets: if that one backed off first, the round would count twice.
     this.#tries.push({ key, includeFull: true });
     this.#apply(entry, { type: 'due' });
+    this.#runTries();
+  }
+
+  #onMarkEnd(general: string): void {
+    this.#store.wake(general);
     this.#runTries();
   }
 

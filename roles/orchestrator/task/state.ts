@@ -49,7 +49,7 @@ export interface TaskState {
   readonly waitsFor?: string;
   /** How often each node handed the task back before it began. */
   readonly handedBack: ReadonlyMap<PeerId, number>;
-  /** Rounds without a taker since a node last held the task, or reported room for it. */
+  /** Rounds without a taker since a node last held the task. */
   readonly tries: number;
   readonly retryAfterMs: number;
   readonly dueAt?: number;

@@ -89,6 +89,11 @@ export class TaskStore {
     return this.#waiting.slots();
   }
 
+  /** Reports possible capacity for each slot of the general that tasks wait for. */
+  wake(general: string): void {
+    for (const slot of this.#waiting.slots()) if (generalOfSlot(slot) === general) this.#parts.onCapacity(slot);
+  }
+
   /**
    * Returns the tasks that wait for a slot, in the order in which they should be offered: subjects by urgency, tasks of
    * one subject by number (W2).
@@ -218,7 +223,7 @@ export class TaskStore {
 
   #countEnded(peer: PeerId, general: string): void {
     this.#parts.clusterView.countEnded(peer, general);
-    for (const slot of this.#waiting.slots()) if (generalOfSlot(slot) === general) this.#parts.onCapacity(slot);
+    this.wake(general);
   }
 
   #syncQueue(entry: TaskEntry, before: TaskState): void {

@@ -35,8 +35,15 @@ async function setUp(eventBy: () => Promise<MeshEvent | undefined> = async () =>
       }),
     note: () => {},
   };
-  let members = ['a', 'b'].map((name) => memberOf(name, { offers: [GENERAL] }));
-  const roster = { members: () => members, onChange: () => {} };
+  const roster = {
+    current: ['a', 'b'].map((name) => memberOf(name, { offers: [GENERAL] })),
+    reads: 0,
+    members() {
+      this.reads++;
+      return this.current;
+    },
+    onChange: () => {},
+  };
   const clusterView = new ClusterView(cardOf('orc'), { tables: new MemoryTables(), roster, runtime });
   await clusterView.start();
   const taken = new Set<string>();
@@ -58,13 +65,15 @@ async function setUp(eventBy: () => Promise<MeshEvent | undefined> = async () =>
     await settled();
   };
   const announce = async (...names: string[]) => {
-    members = names.map((name) => memberOf(name, { offers: [GENERAL] }));
+    roster.current = names.map((name) => memberOf(name, { offers: [GENERAL] }));
     clusterView.refresh();
     scheduler.wake();
     await settled();
   };
   return {
     announce,
+    clusterView,
+    roster,
     runtime,
     scheduler,
     taken,
@@ -219,14 +228,29 @@ test('orchestrator / task scheduler / the backoff doubles with each rejected off
   }
 });
 
-test('orchestrator / task scheduler / a node that is back and rejects its first offer is asked again soon', async () => {
-  const { announce, runtime, asked, update } = await setUp();
-  await announce();
-  await update(1, [A]);
-  await runtime.advance(600_000);
+test('orchestrator / task scheduler / a full node that goes away is not polled, and has room when any frame brings it back', async () => {
+  const { announce, clusterView, roster, runtime, asked, update } = await setUp();
   await announce('a');
-  assert.equal(asked.length, 1);
+  await update(1, [A]);
+  roster.current = [memberOf('a', { offers: [GENERAL] }, { live: false })];
+  clusterView.refresh();
   await asked[0]?.answer(BUSY);
-  await runtime.advance(BUSY.retryAfterMs);
+  await runtime.advance(3_600_000);
+  assert.ok(roster.reads < 50, `${roster.reads} reads`);
+  assert.equal(asked.length, 1);
+  await announce('a');
   assert.equal(asked.length, 2);
 });
+
+for (const when of ['before', 'after'] as const) {
+  test(`orchestrator / task scheduler / a busy answer ${when} the stop leaves no timer`, async () => {
+    const { scheduler, roster, runtime, asked, update } = await setUp();
+    await update(1, [A]);
+    if (when === 'after') scheduler.stop();
+    await asked[0]?.answer(BUSY);
+    if (when === 'before') scheduler.stop();
+    roster.reads = 0;
+    await runtime.advance(60_000);
+    assert.equal(roster.reads, 0);
+  });
+}
