@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parse } from 'yaml';
+import { parse, parseAllDocuments } from 'yaml';
 import { versionRendering } from '../../../../daemon/cli/commands/upkeep/version.ts';
 import { formatEvent } from '../../../../daemon/cli/commands/work/events-tail.ts';
 import { COLOURS, PLAIN } from '../../../../daemon/cli/output/paint.ts';
-import { render } from '../../../../daemon/cli/output/render.ts';
-import { type Display, FORMATS, type Rendering } from '../../../../daemon/cli/output/rendering.ts';
+import { render, toYaml } from '../../../../daemon/cli/output/render.ts';
+import type { Display, Format, Rendering } from '../../../../daemon/cli/output/rendering.ts';
 import { approvalRendering, approvalsRendering } from '../../../../daemon/cli/views/approvals.ts';
 import { auditRendering } from '../../../../daemon/cli/views/audit.ts';
 import { backupRendering, restoreRendering } from '../../../../daemon/cli/views/backup.ts';
@@ -77,7 +77,7 @@ import {
   TASKS,
   USAGE,
 } from './fixture-work.ts';
-import { assertGolden } from './golden.ts';
+import { assertGolden, assertOptionalGolden } from './golden.ts';
 
 const HOOK = 'http://127.0.0.1:8086/webhook/github';
 const LOOK: Omit<Display, 'wide'> = { paint: PLAIN, width: undefined, now: NOW };
@@ -121,7 +121,7 @@ const EVALUATED: readonly EvalCaseView[] = [
   },
 ];
 
-const SHOWN: Readonly<Record<string, (format: (typeof FORMATS)[number]) => Promise<string>>> = {
+const SHOWN: Readonly<Record<string, (format: Format) => Promise<string>>> = {
   status: shown(statusRendering, STATUS),
   'status-well': shown(statusRendering, WELL),
   peers: shown(peersRendering, PEERS),
@@ -262,17 +262,55 @@ const SHOWN: Readonly<Record<string, (format: (typeof FORMATS)[number]) => Promi
   },
 };
 
-function shown<T>(rendering: Rendering<T>, view: T): (format: (typeof FORMATS)[number]) => Promise<string> {
+function shown<T>(rendering: Rendering<T>, view: T): (format: Format) => Promise<string> {
   return (format) => render(view, format, rendering, LOOK);
 }
 
 for (const [name, show] of Object.entries(SHOWN)) {
-  for (const format of FORMATS) {
-    test(`cli / views / ${name} as ${format} is as it was agreed`, async () => {
-      assertGolden(`${name}.${format}.txt`, await show(format));
-    });
-  }
+  test(`cli / views / ${name} matches its golden files in each format`, async () => {
+    for (const format of ['table', 'json', 'name'] as const) assertGolden(`${name}.${format}.txt`, await show(format));
+    const wide = await show('wide');
+    assertOptionalGolden(`${name}.wide.txt`, wide === (await show('table')) ? undefined : wide);
+    const json = await show('json');
+    const documents = name === 'events-tail' ? json.trimEnd().split('\n') : [json];
+    assert.deepEqual(
+      parseAllDocuments(await show('yaml')).map((each) => each.toJS()),
+      documents.map((each) => JSON.parse(each)),
+    );
+  });
 }
+
+test('cli / views / YAML has block style, unfolded lines, no aliases, and quotes only where they are needed', async () => {
+  const shared = { id: 'github:1' };
+  const long = 'word '.repeat(30).trim();
+  const view = {
+    texts: ['acme/api#7', '', '7', 'true', 'a: b', long, 'one\ntwo'],
+    others: { count: 7, isDone: true, none: null, absent: undefined, list: [], map: {} },
+    twice: [shared, shared],
+  };
+  const lines = [
+    'texts:',
+    '  - acme/api#7',
+    '  - ""',
+    '  - "7"',
+    '  - "true"',
+    '  - "a: b"',
+    `  - ${long}`,
+    '  - |-',
+    '    one',
+    '    two',
+    'others:',
+    '  count: 7',
+    '  isDone: true',
+    '  none: null',
+    '  list: []',
+    '  map: {}',
+    'twice:',
+    '  - id: github:1',
+    '  - id: github:1',
+  ];
+  assert.equal(await toYaml(view), `${lines.join('\n')}\n`);
+});
 
 test('cli / views / on a terminal a view is coloured and cut to the window, and says the same', () => {
   const text = explainRendering.table(EXPLAIN, { ...LOOK, paint: COLOURS, width: 80, wide: false });
