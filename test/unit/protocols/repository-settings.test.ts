@@ -223,8 +223,8 @@ const LOST: readonly (readonly [text: string, problem: RegExp])[] = [
   ["reviews:\n  paths: '!*\\.pem'", /regular expression/],
   ['reviews:\n  paths: "![Ssecrets/"', /\[ without its \]/],
   ['reviews:\n  paths: "!"', /is not a path/],
-  ['reviews: &all\n  paths: *all\n  labels: !wip', /:2: reviews\.paths: is an alias inside its own anchor/],
-  ['reviews:\n  <<: *base\nbase: &base { paths: "!keys/" }', /:2: reviews\.<<: takes the alias of a mapping/],
+  ['reviews: &all\n  paths: *all\n  labels: !wip', /:2: reviews\.paths: .*alias.*anchor/],
+  ['reviews:\n  <<: *base\nbase: &base { paths: "!keys/" }', /:2: reviews\.<<: .*alias.*mapping/],
   ['review:\n  paths: "!keys/"', /did you mean reviews\?/],
   ['paths: "!keys/"', /did you mean reviews\.paths\?/],
   ['reviews:\n  path_filters: ["!keys/"]', /not a known key/],
@@ -342,5 +342,5 @@ test('repository settings / a mistake in an instruction or the language is named
   const { settings, problems, lacksExclusions } = readRepositorySettings(text);
   assert.equal(lacksExclusions, undefined);
   assert.deepEqual([settings.reviews.paths, settings.reviews.language], [['!dist'], undefined]);
-  assert.match(problems.join('\n'), /:3: reviews\.language: is not a language.*:5: .*paths/s);
+  assert.match(problems.join('\n'), /:3: reviews\.language: .*language.*:5: .*paths/s);
 });

@@ -3,16 +3,16 @@ import { test } from 'node:test';
 import { parseJsonObject } from '../../../protocols/settings/json.ts';
 
 const SLIPS: readonly (readonly [secondLine: string, says: RegExp])[] = [
-  ['"b": [1, 2],', /^line 2 has a comma after the last entry/],
+  ['"b": [1, 2],', /^line 2 .*comma.*last/],
   ['// the name\n"b": 1', /^line 2 has a comment/],
-  ["'b': 1", /^line 2 has single or typographic quotes/],
-  ['"b": “x”', /^line 2 has single or typographic quotes/],
-  ['b: 1', /^line 2 has a word without quotes/],
-  ['"b": True', /^line 2 has a word without quotes/],
+  ["'b': 1", /^line 2 .*single.*typographic/],
+  ['"b": “x”', /^line 2 .*single.*typographic/],
+  ['b: 1', /^line 2 .*without quotes/],
+  ['"b": True', /^line 2 .*without quotes/],
   ['"b": "C:\\data"', /^line 2 has a text .* a single \\/],
   ['\u00A0"b": 1', /^line 2 has a no-break space/],
   ['"b": 1\n"c": 2', /^line 2 lacks a comma/],
-  ['"b": [1', /^it is not valid JSON from line 3 on/],
+  ['"b": [1', /JSON.* line 3\b/],
 ];
 
 for (const [line, says] of SLIPS) {

@@ -7,6 +7,7 @@ import { type TestContext, test } from 'node:test';
 import { releasedDaemon } from '../../../../scripts/released-daemon.ts';
 import { packagesOf, TELL_IMPORTS } from '../../../support/tell-imports.ts';
 import { waitFor } from '../../../support/wait-for.ts';
+import { errorPattern } from '../../error-pattern.ts';
 import { STATUS } from './fixture-views.ts';
 import { json, operatorServer } from './operator-server.ts';
 
@@ -43,7 +44,7 @@ test('cli / process / the exit code and both streams are those of the command', 
   assert.match(well.out, /^reviewers is ready/);
   assert.equal(well.err, '');
   assert.deepEqual([down.code, down.out], [5, '']);
-  assert.match(down.err, /^error: cannot connect to the daemon/);
+  assert.match(down.err, errorPattern('daemon-down'));
   assert.equal(wrong.code, 2);
 });
 
@@ -66,7 +67,7 @@ test('cli / process / the released bundle explains itself in English in any loca
   const call = (...argv: string[]) => ended(spawn(command, [...args, ...argv], options));
   const [help, wrong] = await Promise.all([call('explain', '--help'), call('status', '--ouput', 'json')]);
   assert.match(help.out, /^Options:$/m);
-  assert.match(wrong.err, /^error: there is no option --ouput; did you mean --output\?\nfix: /);
+  assert.match(wrong.err, /^error: .*--ouput\b.*--output\b.*\nfix: /);
 });
 
 test('cli / process / ctrl-C ends a watch with 0', async (t) => {

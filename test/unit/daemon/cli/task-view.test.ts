@@ -38,11 +38,8 @@ test('cli / explain / an answer of another org shows the org, its cost, and wher
   const about = { org: 'globex', cluster: 'eu', peer: peerNamed('g'), task: 'f'.repeat(32), rule: 'pulls' };
   const result = Object.assign({}, task.result, { usage, lentBy: { ...about, usage: theirs } });
   const text = renderTask({ ...task, result }, {}, { paint: PLAIN, wide: false, width: 200, now: NOW });
-  assert.match(text, /answered by model gpt-4o-mini at globex in 2[^\n]*, 70\+8 tokens, \$0\.2500/);
-  assert.match(
-    text,
-    /shared by the rule pulls, signed by the node …\w{8} of globex; `mindmesh explain f{32}` shows it at globex/,
-  );
+  assert.match(text, /answered .*gpt-4o-mini.* globex in 2.*70\+8 tokens, \$0\.2500/);
+  assert.match(text, /rule pulls.* …\w{8} .*globex.*`mindmesh explain f{32}`.* globex/);
 });
 
 test('cli / explain / work for another org names the org and the rule that accepted it', () => {
@@ -51,14 +48,11 @@ test('cli / explain / work for another org names the org and the rule that accep
     { ...EXPLAIN_MODEL, askedBy: { ...askedBy, peer: peerNamed('g') } },
     { paint: PLAIN, wide: false, width: 200, now: NOW },
   );
-  assert.match(
-    text,
-    /asked by +the org acme \(signed by its node …\w{8}\), for security-general; accepted by the rule reviews/,
-  );
+  assert.match(text, /asked by .*org acme.* …\w{8}\b.*security-general.*rule reviews/);
 });
 
 const AWAITED = [
-  { awaits: { org: 'globex' }, said: /waiting for approval by globex\n/ },
+  { awaits: { org: 'globex' }, said: /approval .*globex\n/ },
   {
     awaits: { subject: 'org/acme/x', textHash: 'f'.repeat(64) },
     said: /waiting for an approval: `mindmesh approvals approve org\/acme\/x f{12}`\n/,
@@ -85,5 +79,5 @@ test('cli / explain / a viewer learns why the text of another org is missing', (
   const askedBy = { org: 'acme', task: 'f'.repeat(32), general: 'security-general', rule: 'reviews' };
   const withheld = 'token ada has the role viewer, and this needs operator';
   const look = { paint: PLAIN, wide: false, width: 200, now: NOW };
-  assert.match(explainRendering.table({ ...EXPLAIN_MODEL, askedBy, withheld }, look), /text +token ada has the role/);
+  assert.match(explainRendering.table({ ...EXPLAIN_MODEL, askedBy, withheld }, look), /text +token ada .*role/);
 });

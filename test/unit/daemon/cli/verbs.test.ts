@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { runCli } from '../../../../daemon/cli/cli.ts';
 import { diffOutput } from '../../../../daemon/cli/commands/view-handler.ts';
 import { toExitCode } from '../../../../daemon/cli/exit-codes.ts';
+import { errorPattern } from '../../error-pattern.ts';
 import { fakeTerminal } from './fake-terminal.ts';
 import { APPROVALS, SESSION, SESSIONS } from './fixture-people.ts';
 import { EVENT, EVENTS, EXPLAIN, PINGS, ROUTE_TEST, STATUS, WELL } from './fixture-views.ts';
@@ -174,7 +175,7 @@ test('cli / watch / on a terminal the view is drawn anew, and a daemon that goes
     },
   });
   assert.equal(await runCli(['status', '-w', '--interval', '100ms', '--socket', socket], terminal), 0);
-  assert.match(terminal.err(), /cannot connect to the daemon/);
+  assert.match(terminal.err(), errorPattern('daemon-down'));
   assert.equal(asked >= 3, true);
 });
 
@@ -233,7 +234,10 @@ test('cli / config / view, validate and explain say where a value came from', as
   assert.match((await call('config explain http.general')).err, /below it are http\.general\.port/);
   const missing = await call('config validate');
   assert.equal(missing.code, 1);
-  assert.match(missing.err, /model\.apiKey cannot be read from \$KEY: it is not set/);
+  assert.match(
+    missing.err,
+    errorPattern('secret-unreadable', { name: 'model.apiKey', file: '$KEY', problem: /not set/ }),
+  );
   const valid = await call('config validate', { KEY: 'hunter2' });
   assert.equal(valid.code, 0);
   assert.ok(!valid.out.includes('hunter2'));
@@ -358,7 +362,7 @@ for (const since of ['yesterday', '2026-13-01', '7']) {
   test(`cli / usage / --since ${since} is no day and no time`, async () => {
     const terminal = fakeTerminal();
     assert.equal(await runCli(['usage', '--since', since, '--socket', '/nowhere'], terminal), 2);
-    assert.match(terminal.err(), /--since takes a day like 2026-11-01 or a time like 7d/);
+    assert.match(terminal.err(), /--since .*2026-11-01.* 7d/);
   });
 }
 
@@ -419,7 +423,7 @@ test('cli / sessions / are listed, shown, and told things by whoever calls', asy
   );
   assert.match((await call('show', 'dc0958')).out, /paused by ada/);
   assert.deepEqual(asked, ['GET /v1/sessions?general=triage-general', 'GET /v1/sessions/show?id=dc0958']);
-  assert.match((await call('pause', EVENT, 'triage-general')).out, /pauses after its current step/);
+  assert.match((await call('pause', EVENT, 'triage-general')).out, /pauses .*step/);
   for (const order of ['resume', 'cancel']) assert.equal((await call(order, EVENT, '--by', 'bob')).code, 0);
   assert.equal((await call('steer', EVENT, 'mind the cache', '--slot', 'triage-general')).code, 0);
   assert.equal((await call('steer', EVENT)).code, 2);

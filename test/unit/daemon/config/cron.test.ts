@@ -39,10 +39,10 @@ test('config / cron / a schedule is in UTC and is caught up for an hour, unless 
 });
 
 const REFUSED: readonly (readonly [routes: string, problem: RegExp])[] = [
-  [route('cron: "* * * * * *", ask: a'), /schedule\.cron: .*minute, hour, day, month and weekday/],
-  [route('cron: "61 * * * *", ask: a'), /schedule\.cron: .*is not a cron expression/],
-  [route('cron: "2027-01-01T08:00:00", ask: a'), /is not a cron expression/],
-  [route('cron: "@reboot", ask: a'), /is not a cron expression/],
+  [route('cron: "* * * * * *", ask: a'), /schedule\.cron: .*minute.*weekday/],
+  [route('cron: "61 * * * *", ask: a'), /schedule\.cron: .*cron expression.*\b61\b/],
+  [route('cron: "2027-01-01T08:00:00", ask: a'), /schedule\.cron: .*cron expression/],
+  [route('cron: "@reboot", ask: a'), /schedule\.cron: .*cron expression/],
   [route('cron: "0 0 31 2 *", ask: a'), /never comes/],
   [route('cron: "0 8 * * *"'), /schedule\.ask/],
   [route(`cron: "0 8 * * *", ask: ${'a'.repeat(4_001)}`), /schedule\.ask/],

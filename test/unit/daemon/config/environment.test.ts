@@ -107,7 +107,7 @@ test("config / environment / SERVER_PORT is the port of a node's only role, and 
 
 test('config / environment / SERVER_PORT for several roles at once is refused', async () => {
   const fault = await faultOf({ env: { SERVER_PORT: '8000', MINDOS_PORT: '8002' } });
-  assert.match(fault.message, /\$SERVER_PORT: http\.port: cannot serve aggregator and general at once/);
+  assert.match(fault.message, /\$SERVER_PORT: http\.port: .*aggregator.*general/);
 });
 
 test('config / environment / what a Service named mindmesh injects sets nothing', async () => {

@@ -91,12 +91,12 @@ test('config / load / problems of file, environment and flags come together', as
 
 const BROKEN: readonly { readonly id: string; readonly yaml: string; readonly says: RegExp }[] = [
   { id: 'no YAML', yaml: 'node: [\n', says: /mindmesh\.yaml:\d+: / },
-  { id: 'a list', yaml: '- node\n', says: /is not a mapping of keys/ },
+  { id: 'a list', yaml: '- node\n', says: /mindmesh\.yaml.*: .*mapping/ },
   { id: 'a key twice', yaml: 'node: {}\nnode: {}\n', says: /mindmesh\.yaml:2: .*unique/ },
   {
     id: 'two ports alike',
     yaml: 'http: { general: { port: 8086 } }\n',
-    says: /mindmesh\.yaml:1: http\.general\.port: is 8086, the same as http\.aggregator\.port/,
+    says: /mindmesh\.yaml:1: http\.general\.port: .*8086.*http\.aggregator\.port/,
   },
   {
     id: 'an endless socket path',
@@ -106,17 +106,17 @@ const BROKEN: readonly { readonly id: string; readonly yaml: string; readonly sa
   {
     id: 'a retention that forgets what is still tried',
     yaml: 'node: { retention: 3d }\n',
-    says: /node\.retention: is shorter than routing\.deadline or routing\.waitingDeadline; make it at least as long/,
+    says: /node\.retention: .*routing\.deadline.*routing\.waitingDeadline/,
   },
   {
     id: 'an acknowledgement by a peer without any peer',
     yaml: 'ingest: { ack: peer }\n',
-    says: /ingest\.ack: is peer, but mesh\.peers names no other node/,
+    says: /ingest\.ack: .*mesh\.peers/,
   },
   {
     id: 'two sources at one path',
     yaml: 'ingest: { grafana: { path: /webhook/alertmanager } }\n',
-    says: /ingest\.grafana\.path: is \/webhook\/alertmanager, the same as that of alertmanager/,
+    says: /ingest\.grafana\.path: .*\/webhook\/alertmanager\b.* alertmanager/,
   },
   {
     id: 'runs whose pull requests nobody may open',
@@ -126,12 +126,12 @@ const BROKEN: readonly { readonly id: string; readonly yaml: string; readonly sa
   {
     id: 'a webhook to look after without access to GitHub',
     yaml: 'ingest: { github: { sweep: { hooks: [{ repository: o/r, hook: 7 }] } } }\n',
-    says: /ingest\.github\.sweep\.hooks: requires github\.token or github\.app/,
+    says: /ingest\.github\.sweep\.hooks: .*github\.token.*github\.app/,
   },
   {
     id: 'the webhook of no App',
     yaml: 'ingest: { github: { sweep: { hooks: [{ app: true }] } } }\ngithub: { token: { env: T } }\n',
-    says: /ingest\.github\.sweep\.hooks: names the webhook of the App, but github\.app is not set/,
+    says: /ingest\.github\.sweep\.hooks: (?!.*github\.token).*github\.app/,
   },
   {
     id: 'a webhook without its number',
@@ -141,12 +141,12 @@ const BROKEN: readonly { readonly id: string; readonly yaml: string; readonly sa
   {
     id: 'a horizon beyond what GitHub keeps',
     yaml: 'ingest: { github: { sweep: { horizon: 4d } } }\n',
-    says: /horizon: is longer than the 3d/,
+    says: /ingest\.github\.sweep\.horizon: .*\b3d/,
   },
   {
     id: 'embeddings without a server',
     yaml: 'embeddings: { enabled: on }\n',
-    says: /embeddings\.enabled: requires embeddings\.apiKey or embeddings\.baseUrl/,
+    says: /embeddings\.enabled: .*embeddings\.apiKey.*embeddings\.baseUrl/,
   },
   {
     id: 'embeddings with the key of a provider that has none',
@@ -156,22 +156,22 @@ const BROKEN: readonly { readonly id: string; readonly yaml: string; readonly sa
   {
     id: 'a sandbox without processes',
     yaml: 'sandbox: { processes: 0 }\n',
-    says: /sandbox\.processes: must be greater than 0/,
+    says: /sandbox\.processes: .*\b0\b/,
   },
-  { id: 'no role', yaml: 'node: { roles: [] }\n', says: /node\.roles: needs at least one role/ },
-  { id: 'a rate of nothing', yaml: 'ingest: { rate: { perSource: 0 } }\n', says: /perSource: must be greater than 0/ },
-  { id: 'too hot a model', yaml: 'model: { temperature: 3 }\n', says: /temperature: must be at most 2/ },
-  { id: 'an empty host', yaml: 'http: { host: "" }\n', says: /http\.host: is not an address/ },
+  { id: 'no role', yaml: 'node: { roles: [] }\n', says: /node\.roles: .*\bone\b/ },
+  { id: 'a rate of nothing', yaml: 'ingest: { rate: { perSource: 0 } }\n', says: /ingest\.rate\.perSource: .*\b0\b/ },
+  { id: 'too hot a model', yaml: 'model: { temperature: 3 }\n', says: /model\.temperature: .*\b2\b/ },
+  { id: 'an empty host', yaml: 'http: { host: "" }\n', says: /http\.host: .*127\.0\.0\.1/ },
   { id: 'a peer without an id', yaml: 'mesh: { peers: [{ name: x }] }\n', says: /mesh\.peers\[0\]\.peer: is missing/ },
   {
     id: 'an unknown general',
     yaml: 'generals: [codereview]\n',
-    says: /generals\[0\]\.name: is not a shipped general \(did you mean code-review-general\?\)/,
+    says: /generals\[0\]\.name: .*code-review-general/,
   },
   {
     id: 'more at once than it takes',
     yaml: 'generals: [{ name: triage, capacity: 1, concurrency: 4 }]\n',
-    says: /concurrency: is larger than the capacity of 1/,
+    says: /generals\[0\]\.concurrency: .*capacity.*\b1\b/,
   },
   {
     id: 'an anthropic gpt',
@@ -181,12 +181,12 @@ const BROKEN: readonly { readonly id: string; readonly yaml: string; readonly sa
   {
     id: 'a class of a model that nobody has',
     yaml: 'model: { classes: { large: [openai/gpt-4o-mini, claude/opus] } }\n',
-    says: /model\.classes\.large: names claude\/opus; known models are openai\/gpt-6-luna/,
+    says: /model\.classes\.large: .*claude\/opus.*openai\/gpt-6-luna/,
   },
   {
     id: 'a model without its provider',
     yaml: 'model: { classes: { small: gpt-4o-mini } }\n',
-    says: /small\[0\]: is not a model of a provider/,
+    says: /model\.classes\.small\[0\]: .*provider/,
   },
   {
     id: 'a provider of a name that is taken',
@@ -206,7 +206,7 @@ const BROKEN: readonly { readonly id: string; readonly yaml: string; readonly sa
   {
     id: 'a network that is none',
     yaml: 'mesh: { networks: [10.0.0.0/40] }\n',
-    says: /mesh\.networks\[0\]: is not an address block/,
+    says: /mesh\.networks\[0\]: .*10\.0\.0\.0\/8/,
   },
 ];
 
@@ -240,7 +240,10 @@ test('config / load / peers are found behind names by who has the secret, and by
   assert.equal(mesh.secret?.reveal(), 's'.repeat(32));
   assert.match((await faultOf({ yaml, env: { S: 'short' } })).message, /has 5 characters, but needs 32/);
   assert.match((await faultOf({ yaml: 'mesh: { join: peers }\n' })).message, /mesh.join: requires mesh.secret/);
-  assert.match((await faultOf({ yaml: 'mesh: { join: [/ip4/10.0.0.1/tcp/1] }\n' })).message, /is not a name like/);
+  assert.match(
+    (await faultOf({ yaml: 'mesh: { join: [/ip4/10.0.0.1/tcp/1] }\n' })).message,
+    /mesh\.join\[0\]: .*node\.example\.org/,
+  );
 });
 
 test('config / load / a named file that is not there is an error, a missing mindmesh.yaml is none', async () => {

@@ -14,9 +14,9 @@ test('config / poll / only an aggregator needs the credentials', async () => {
 });
 
 for (const [poll, problem] of [
-  ['repositories: ["acme/*"]', /is not a repository like/],
-  ['repositories: ["https://github.com/acme/app"]', /is not a repository like/],
-  ['repositories: [acme/app.git]', /is not a repository like/],
+  ['repositories: ["acme/*"]', /poll\.repositories\[0\]: .* acme\/app\b/],
+  ['repositories: ["https://github.com/acme/app"]', /poll\.repositories\[0\]: .* acme\/app\b/],
+  ['repositories: [acme/app.git]', /poll\.repositories\[0\]: .* acme\/app\b/],
   ['repositories: [github.com/acme/app]', /is written OWNER\/NAME/],
   ['repositories: [git.example/acme/app]', /requires gitea\.token/],
   ['repositories: [acme/app, Acme/App]', /twice/],

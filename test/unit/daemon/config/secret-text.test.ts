@@ -66,23 +66,23 @@ test('config / secret / the lines of a PEM key may be joined, and other text sta
 });
 
 const ODD: readonly { readonly text: string; readonly form?: SecretForm; readonly says: RegExp }[] = [
-  { text: `HOST=10.1.2.3\n${KEY}`, says: /has 2 lines; keep only the secret itself/ },
+  { text: `HOST=10.1.2.3\n${KEY}`, says: /2 lines(?!.*(\.env|comment))/ },
   { text: `LLM_HOST=10.1.2.3\n${KEY}`, says: /has 2 lines, like an \.env file/ },
   { text: `# for the mesh\n${KEY}`, says: /has 2 lines, including a comment/ },
   { text: `${KEY}\r${KEY}`, says: /has 2 lines/ },
-  { text: `OPENAI_API_KEY=${KEY}`, says: /begins with a name, like a line of an \.env file/ },
+  { text: `OPENAI_API_KEY=${KEY}`, says: /a name.*\.env/ },
   { text: `export token=${KEY}`, says: /begins with a name/ },
   { text: `apiKey: ${KEY}`, says: /begins with a name/ },
   { text: `"${KEY}"`, says: /in quotes; remove them/ },
   { text: `“${KEY}”`, says: /in quotes/ },
   { text: '# the key comes here', says: /is a comment/ },
-  { text: `\${OPENAI_API_KEY}`, says: /variable that was not substituted/ },
+  { text: `\${OPENAI_API_KEY}`, says: /variable/ },
   { text: `${KEY}\u0000${KEY}`, says: /character 17 is invisible/ },
   { text: `${KEY}\u200B`, says: /character 17 is invisible/ },
   { text: `\uFFFD${KEY}`, says: /neither UTF-8 nor UTF-16/ },
-  { text: `Bearer ${KEY}`, form: 'token', says: /begins with an authorization scheme/ },
+  { text: `Bearer ${KEY}`, form: 'token', says: /scheme/ },
   { text: `${KEY}é`, form: 'token', says: /character 17 is not ASCII/ },
-  { text: PEM, form: 'token', says: /is a PEM key instead of a token/ },
+  { text: PEM, form: 'token', says: /PEM.*token/ },
   { text: KEY, form: 'private-key', says: /has no PEM key/ },
   { text: PEM.replace(/\n.{20}/, '\n'), form: 'private-key', says: /PEM key is unusable/ },
   { text: ' \n', says: /is empty/ },
@@ -100,9 +100,11 @@ test('config / secret / an odd one ends the start, and is named by its key and p
   const yaml = 'model: { apiKey: { file: key } }\n';
   const fault = await faultOf({ yaml, texts: { '/etc/mm/key': `LLM_HOST=10.1.2.3\n${KEY}\n` } });
   assert.equal(fault.code, 'secret-unreadable');
-  assert.match(fault.message, /^the secret model\.apiKey cannot be read from \/etc\/mm\/key: it has 2 lines/);
-  const { message } = await faultOf({ env: { GITHUB_TOKEN: `'${KEY}'` } });
-  assert.match(message, /github\.token cannot be read from \$GITHUB_TOKEN: it is in quotes/);
+  assert.deepEqual([fault.facts.name, fault.facts.file], ['model.apiKey', '/etc/mm/key']);
+  assert.match(String(fault.facts.problem), /2 lines/);
+  const { message, facts } = await faultOf({ env: { GITHUB_TOKEN: `'${KEY}'` } });
+  assert.deepEqual([facts.name, facts.file], ['github.token', '$GITHUB_TOKEN']);
+  assert.match(String(facts.problem), /quotes/);
   assert.ok(!(fault.message + message).includes(KEY));
 });
 

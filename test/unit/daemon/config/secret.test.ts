@@ -74,40 +74,52 @@ test('config / secret / the key of a GitHub App is read, a number or a client id
   }
 });
 
-const UNREADABLE: readonly { readonly id: string; readonly yaml: string; readonly says: RegExp }[] = [
+const UNREADABLE: readonly {
+  readonly id: string;
+  readonly yaml: string;
+  readonly facts: readonly [name: string, file: string, problem: RegExp];
+}[] = [
   {
     id: 'a missing file',
     yaml: 'model: { apiKey: { file: gone } }\n',
-    says: /model\.apiKey cannot be read from \/etc\/mm\/gone: there is no such file/,
+    facts: ['model.apiKey', '/etc/mm/gone', /no such file/],
   },
-  { id: 'an empty file', yaml: 'model: { apiKey: { file: empty } }\n', says: /it is empty/ },
+  {
+    id: 'an empty file',
+    yaml: 'model: { apiKey: { file: empty } }\n',
+    facts: ['model.apiKey', '/etc/mm/empty', /empty/],
+  },
   {
     id: 'a secret where the name of a variable is meant',
     yaml: 'discord: { token: { env: hunter2hunter2 } }\n',
-    says: /discord\.token cannot be read from \$\*\*\*: it is not set; `env` takes the name of a variable/,
+    facts: ['discord.token', '$***', /not set.*`env`/],
   },
   {
     id: 'a secret where the path of a file is meant',
     yaml: 'discord: { token: { file: 7f3a9c1e5b7d2f4a6c8e } }\n',
-    says: /discord\.token cannot be read from \/etc\/mm\/\*\*\*: there is no such file; `file` takes the path/,
+    facts: ['discord.token', '/etc/mm/***', /no such file.*`file`/],
   },
   {
     id: 'an unset variable',
     yaml: 'discord: { token: { env: NOWHERE } }\n',
-    says: /discord\.token cannot be read from \$NOWHERE: it is not set/,
+    facts: ['discord.token', '$NOWHERE', /not set/],
   },
 ];
-for (const { id, yaml, says } of UNREADABLE) {
+for (const { id, yaml, facts } of UNREADABLE) {
   test(`config / secret / ${id} is named`, async () => {
     const fault = await faultOf({ yaml, texts: { '/etc/mm/empty': '\n' } });
-    assert.equal(fault.code, 'secret-unreadable');
-    assert.match(fault.message, says);
+    const [name, file, problem] = facts;
+    assert.deepEqual([fault.code, fault.facts.name, fault.facts.file], ['secret-unreadable', name, file]);
+    assert.match(String(fault.facts.problem), problem);
   });
 }
 
 test('config / secret / both file and env, or neither, is refused', async () => {
   for (const ref of ['{ file: a, env: B }', '{}']) {
-    assert.match((await faultOf({ yaml: `model: { apiKey: ${ref} }\n` })).message, /needs either file or env/);
+    assert.match(
+      (await faultOf({ yaml: `model: { apiKey: ${ref} }\n` })).message,
+      /model\.apiKey: .*\bfile\b.*\benv\b/,
+    );
   }
 });
 

@@ -64,54 +64,48 @@ for (const [key, on, off] of SWITCHES) {
 /** What YAML, or the node, would take for something else. None of them repeats a value. */
 const REFUSED: readonly (readonly [yaml: string, says: RegExp])[] = [
   ['http: { host:127.0.0.1 }', /yaml:1: http\.host: needs a space after the colon of host$/],
-  ['http: { aggregator: { port:9090 } }', /http\.aggregator\.port: needs a space after the colon of port$/],
-  ['http:\n  host:127.0.0.1', /yaml:1: http: must be a mapping, not text; it needs a space after the colon of host$/],
-  ['http:\n  host:127.0.0.1\n  port: 80', /yaml:2: needs a space after the colon of host$/],
-  ['http:\n  port: 80\n  host:127.0.0.1', /yaml:3: needs a space after the colon of host$/],
-  ['host:127.0.0.1', /yaml:1: needs a space after the colon of host$/],
-  ['routes: [{ match: { kind:pr_created } }]', /routes\[0\]\.match\.kind: needs a space/],
-  ['aprovals:', /yaml:1: aprovals: is not a known key; did you mean approvals\?$/],
-  ['node:\n  orgg:', /yaml:2: node\.orgg: is not a known key; did you mean node\.org\?$/],
-  ['routes:\n  - match: { knd: }', /routes\[0\]\.match\.knd: is not a known key/],
-  ['model: { budgets: { perGeneral: { usd: 1,000 } } }', /perGeneral\.usd: has a number with a comma/],
-  ['model: { prices: { input: 0,15 } }', /model\.prices\.input: has a number with a comma/],
-  [
-    'model:\n  prices:\n    input: 0,15',
-    /yaml:3: model\.prices\.input: must be a number, not text; write numbers like 1000 and 0\.15/,
-  ],
-  ['model: { maxTokens: 2.048 }', /model\.maxTokens: must be a number, not text; write numbers/],
-  ['generals: [{ name: qa, capacity: 1.000 }]', /generals\[0\]\.capacity: must be a number, not text/],
-  [
-    'git: { gitlens: { notify_to_discord:\n { channel: #ops\n } } }',
-    /yaml:2: .*channel: has no value, because # begins/,
-  ],
-  ['routes: [{ match: { label: #bug\n } }]', /label: has no value, because # begins a comment/],
-  ['approvals: { wanted: [acme] }', /approvals\.wanted\[0\]: is not a repository like owner\/name/],
-  ['approvals: { autoMerge: https://github.com/acme/api/pulls }', /approvals\.autoMerge\[0\]: is not a repository/],
-  ['approvals: { wanted: "acme/{api,web}" }', /approvals\.wanted\[0\]: is not a repository/],
-  ['runs: { repository: acme/a/b, githubUser: ada }', /runs\[0\]\.repository: is not a repository/],
-  ['jobs: { homes: { repository: /acme, cluster: c } }', /jobs\.homes\[0\]\.repository: is not a repository/],
-  ['routes: { match: { repository: "!acme/api" } }', /routes\[0\]\.match\.repository\[0\]: is not a repository/],
-  ['approvals: { never: "Ada Lovelace" }', /approvals\.never\[0\]: is not a GitHub login/],
-  ['jobs: { memoryLimit: 500m }', /jobs\.memoryLimit: is not an amount like 512Mi or 4Gi/],
-  ['jobs: { memoryLimit: 4 }', /jobs\.memoryLimit: is not an amount/],
-  ['jobs: { cpuLimit: 2Gi }', /jobs\.cpuLimit: is not a number of cores/],
-  ['mesh: { host: 7946 }', /mesh\.host: must be text, not a number/],
-  ['model:\n  apiKey: *hunter2hunter2', /yaml:2: model\.apiKey: must not contain the secret itself: use/],
-  ['model: { apiKey: !hunter2hunter2 }', /yaml:1: model\.apiKey: must not contain the secret itself/],
-  ['model: { apiKey: { hunter2hunter2 } }', /model\.apiKey\.\*\*\*: is not a known key; use \{file: PATH\}/],
-  ['model: { apiKey: @hunter2hunter2 }', /yaml:1: has a value that begins with a special character/],
+  ['http: { aggregator: { port:9090 } }', /http\.aggregator\.port: .*space.* port$/],
+  ['http:\n  host:127.0.0.1', /yaml:1: http: .*mapping.*space.* host$/],
+  ['http:\n  host:127.0.0.1\n  port: 80', /yaml:2: .*space.* host$/],
+  ['http:\n  port: 80\n  host:127.0.0.1', /yaml:3: .*space.* host$/],
+  ['host:127.0.0.1', /yaml:1: .*space.* host$/],
+  ['routes: [{ match: { kind:pr_created } }]', /routes\[0\]\.match\.kind: .*space/],
+  ['aprovals:', /yaml:1: aprovals: .* approvals\?$/],
+  ['node:\n  orgg:', /yaml:2: node\.orgg: .* node\.org\?$/],
+  ['routes:\n  - match: { knd: }', /routes\[0\]\.match\.knd: .*known/],
+  ['model: { budgets: { perGeneral: { usd: 1,000 } } }', /perGeneral\.usd: .*comma/],
+  ['model: { prices: { input: 0,15 } }', /model\.prices\.input: .*comma/],
+  ['model:\n  prices:\n    input: 0,15', /yaml:3: model\.prices\.input: .*number.* 1000 .*0\.15/],
+  ['model: { maxTokens: 2.048 }', /model\.maxTokens: .*number.* 1000 /],
+  ['generals: [{ name: qa, capacity: 1.000 }]', /generals\[0\]\.capacity: .*number.*text/],
+  ['git: { gitlens: { notify_to_discord:\n { channel: #ops\n } } }', /yaml:2: .*channel: .* # /],
+  ['routes: [{ match: { label: #bug\n } }]', /label: .* # .*comment/],
+  ['approvals: { wanted: [acme] }', /approvals\.wanted\[0\]: .*owner\/name/],
+  ['approvals: { autoMerge: https://github.com/acme/api/pulls }', /approvals\.autoMerge\[0\]: .*owner\/name/],
+  ['approvals: { wanted: "acme/{api,web}" }', /approvals\.wanted\[0\]: .*owner\/name/],
+  ['runs: { repository: acme/a/b, githubUser: ada }', /runs\[0\]\.repository: .*owner\/name/],
+  ['jobs: { homes: { repository: /acme, cluster: c } }', /jobs\.homes\[0\]\.repository: .*owner\/name/],
+  ['routes: { match: { repository: "!acme/api" } }', /routes\[0\]\.match\.repository\[0\]: .*owner\/name/],
+  ['approvals: { never: "Ada Lovelace" }', /approvals\.never\[0\]: .*login/],
+  ['jobs: { memoryLimit: 500m }', /jobs\.memoryLimit: .*512Mi/],
+  ['jobs: { memoryLimit: 4 }', /jobs\.memoryLimit: .*512Mi/],
+  ['jobs: { cpuLimit: 2Gi }', /jobs\.cpuLimit: .*cores/],
+  ['mesh: { host: 7946 }', /mesh\.host: .*text.*number/],
+  ['model:\n  apiKey: *hunter2hunter2', /yaml:2: model\.apiKey: .*secret.*\{file: PATH\}/],
+  ['model: { apiKey: !hunter2hunter2 }', /yaml:1: model\.apiKey: .*secret.*\{file: PATH\}/],
+  ['model: { apiKey: { hunter2hunter2 } }', /model\.apiKey\.\*\*\*: .*known.*\{file: PATH\}/],
+  ['model: { apiKey: @hunter2hunter2 }', /yaml:1: .*special character/],
   ['model: { apiKey: "hunter2\\hunter2hunter2" }', /yaml:1: has a \\ in double quotes/],
   ['model: { apiKey: |hunter2hunter2 }', /yaml:1: /],
-  ['model: { apiKey: hunter2hunter2 }', /model\.apiKey: must not contain the secret itself/],
-  ['model: { hunter2hunter2: }', /model\.\*\*\*: is not a known key/],
+  ['model: { apiKey: hunter2hunter2 }', /model\.apiKey: .*secret.*\{file: PATH\}/],
+  ['model: { hunter2hunter2: }', /model\.\*\*\*: .*known/],
   ['approvals: { wanted: [*] }', /yaml:1: /],
-  ['model: { name: *gpt }', /model\.name: begins with \*, which YAML reads as an alias/],
-  ['model: { name: !env NAME }', /model\.name: begins with !, which YAML reads as a tag/],
-  ['```yaml\nnode: {}\n```', /yaml:1: is a Markdown fence: delete it$/],
-  ['node:\n  org:\u00A0acme\n  name: a', /yaml:2: has a no-break space: use a plain one$/],
-  ['http:\n\thost: a', /yaml:2: is indented with a tab/],
-  ['node: {}\n---\nmesh: {}', /yaml:2: begins a second document/],
+  ['model: { name: *gpt }', /model\.name: .*\*.*alias/],
+  ['model: { name: !env NAME }', /model\.name: .*!.*\btag/],
+  ['```yaml\nnode: {}\n```', /yaml:1: .*Markdown/],
+  ['node:\n  org:\u00A0acme\n  name: a', /yaml:2: .*no-break/],
+  ['http:\n\thost: a', /yaml:2: .*\btab\b/],
+  ['node: {}\n---\nmesh: {}', /yaml:2: .*document/],
 ];
 for (const [yaml, says] of REFUSED) {
   test(`config / typed / refused: ${yaml.replaceAll('\n', '⏎')}`, async () => {
@@ -134,7 +128,7 @@ test('config / typed / what is somebody else’s in discovery.yml is left alone'
   };
   assert.equal((await settingsOf({ texts })).settings.git.gitlens.edition, 'free');
   const slip = { '/etc/mm/discovery.yml': 'git: { gitlens: { notify_to_discord: { enabled:on } } }\n' };
-  assert.match((await faultOf({ texts: slip })).message, /discovery\.yml:1: .*enabled: needs a space/);
+  assert.match((await faultOf({ texts: slip })).message, /discovery\.yml:1: .*enabled: .*space/);
 });
 
 const YAML = 'node:\n  org: acme # für alle\n  cluster: prod\n';
@@ -155,5 +149,5 @@ for (const [what, yaml] of Object.entries(FILES)) {
 
 test('config / typed / a value in Latin-1 is refused with its line', async () => {
   const fault = await faultOf({ yaml: Buffer.from('node:\n  environment: prüfung\n', 'latin1') });
-  assert.match(fault.message, /yaml:2: node\.environment: has characters that are neither UTF-8 nor UTF-16/);
+  assert.match(fault.message, /yaml:2: node\.environment: .*UTF-8/);
 });

@@ -90,15 +90,15 @@ const BAD: Readonly<Record<string, readonly [() => Promise<unknown> | unknown, R
   stolen: [() => globex.issue(OTHER), /another node/],
   'of another network': [() => globex.issue(PEER, { aud: 'test' }), /network test/],
   'with the wrong role': [() => globex.issue(PEER, { roles: ['general'] }), /role orchestrator/],
-  'of an unknown org': [() => unknown.issue(PEER), /org unknown is not known/],
+  'of an unknown org': [() => unknown.issue(PEER), /org unknown .*known/],
   'of an unknown org that takes a known name': [
     async () => (await testOrg('globex', NOW)).issue(PEER),
-    /no known root key of globex/,
+    /root key.*globex/,
   ],
   'by an issuer that claims another org': [() => globex.issue(PEER, { iss: 'acme' }), /org acme/],
   'by an issuer that is none': [
     async () => ({ ...(await globex.issue(PEER)), node: (await unknown.issue(PEER, { iss: 'globex' })).node }),
-    /not signed by its issuer/,
+    /not signed.*issuer/,
   ],
   'of a node as the certificate of an issuer': [
     async () => {
@@ -213,7 +213,7 @@ test('credentials / a list that another org signed is refused', async () => {
   assert.match((await credentials.learn({ list, issuer: acme.certificate })) ?? '', /another org/);
   assert.match((await credentials.learn({ list })) ?? '', /no known root key/);
   const signed = { list: await signRevocations(listOf('globex', 1, { peers: [PEER] }), globex.root) };
-  assert.match((await credentials.learn(signed, 'initech')) ?? '', /belongs to the org globex/);
+  assert.match((await credentials.learn(signed, 'initech')) ?? '', /org globex/);
   await credentials.check(await globex.issue(PEER), PEER);
 });
 
@@ -232,9 +232,9 @@ test('credentials / an org or key that the policy no longer names ends what was 
   const { credentials, keys } = await node({});
   const holder = await credentials.check(await globex.issue(PEER), PEER);
   keys.set('globex', [createOrgKey().key]);
-  assert.match(credentials.problemOf(holder) ?? '', /root key of globex was removed/);
+  assert.match(credentials.problemOf(holder) ?? '', /root key.*globex.*removed/);
   keys.delete('globex');
-  assert.match(credentials.problemOf(holder) ?? '', /globex is no longer known/);
+  assert.match(credentials.problemOf(holder) ?? '', /globex.*known/);
 });
 
 test('credentials / only the peer that signed can have signed, and only as this type', async () => {

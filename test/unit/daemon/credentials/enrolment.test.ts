@@ -200,7 +200,7 @@ test('enrolment / an issuing key of another org is refused, and the reason names
   const { dir, nodeOf } = await orgOf(t);
   const { membership } = await nodeOf(PEER, { org: 'globex', issuerFile: join(dir, 'issuer.json') });
   await membership.start();
-  assert.match(membership.facts()?.problem ?? '', /belongs to the org acme, and node.org of this node is globex/);
+  assert.match(membership.facts()?.problem ?? '', /org acme.*node\.org.*globex/);
 });
 
 test('enrolment / an issuer gives itself a credential, and passes revocations on within a minute', async (t) => {
@@ -242,7 +242,7 @@ test('enrolment / a Pod joins with the token of its service account, which only 
     return membership.facts() ?? assert.fail('no answer');
   };
   await writeFile(tokenFile, 'expired\n');
-  assert.match((await joinAs(PEER)).problem ?? '', /token of this Pod is not valid/);
+  assert.match((await joinAs(PEER)).problem ?? '', /token.*Pod.*not valid/);
   await writeFile(tokenFile, 'good\n');
   assert.ok(((await joinAs(PEER)).endsAt ?? 0) >= NOW * 1_000 + 24 * HOUR_MS);
   assert.match((await joinAs(OTHER, 'another')).problem ?? '', /does not know mesh.secret/);

@@ -12,6 +12,7 @@ import type { MeshError } from '../../../../protocols/errors.ts';
 import { peerNamed } from '../../../fakes/cards.ts';
 import { fakeIdentity } from '../../../fakes/fake-identity.ts';
 import { testOrg } from '../../../fakes/orgs.ts';
+import { errorPattern } from '../../error-pattern.ts';
 
 const NOW = 1_800_000_000;
 const DAY = 24 * 3_600;
@@ -59,7 +60,10 @@ test('credentials / members / nobody is cut off for 7 days without an issuer, an
 
   isIssuer = false;
   now = NOW;
-  await assert.rejects(members.check(await globex.issue(PEER), PEER), /belongs to the org globex/);
+  await assert.rejects(
+    members.check(await globex.issue(PEER), PEER),
+    errorPattern('credential-refused', { peer: PEER, problem: /org globex/ }),
+  );
   await assert.rejects(members.check(undefined, PEER), /it shows none/);
   const claims = { iss: 'acme', seq: 1, iat: NOW, peers: [PEER], credentials: [], issuers: [] };
   assert.equal(await credentials.learn({ list: await signRevocations(claims, acme.root) }), undefined);

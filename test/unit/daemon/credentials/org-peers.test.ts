@@ -78,7 +78,7 @@ test('org peers / an invite works at every replica, and once in all of them', as
   const joined = results.flatMap((result) => (result.status === 'fulfilled' ? [result.value.node.sub] : []));
   assert.equal(joined.length, 1);
   for (const result of results) {
-    if (result.status === 'rejected') assert.match(String(result.reason), /invite was used by another node/);
+    if (result.status === 'rejected') assert.match(String(result.reason), /invite.*another node/);
   }
   // Its answer may have been lost, and the next request may reach another replica.
   const winner = NEW_NODES.find(({ peer }) => peer === joined[0]) ?? assert.fail();

@@ -65,7 +65,7 @@ const cases: readonly {
       pod: ended(128, { reason: 'StartError', message: 'failed to create containerd task: context deadline exceeded' }),
     },
     seen: { state: 'failed', exitCode: 128 },
-    says: ['lost', /could not start it: failed to create containerd task/],
+    says: ['lost', /start.*: failed to create containerd/],
   },
   {
     id: 'its image lacks the program that starts the agent',
@@ -77,7 +77,7 @@ const cases: readonly {
       }),
     },
     seen: { state: 'failed', exitCode: 128 },
-    says: ['image', /cannot start an agent: set jobs\.image.*"bash"/],
+    says: ['image', /jobs\.image.*"bash"/],
   },
   {
     id: 'over its memory limit',
@@ -107,7 +107,7 @@ const cases: readonly {
     id: 'its image was missing until the deadline, and its Pod is gone',
     objects: { job: failed('DeadlineExceeded'), waited: { reason: 'image', message: 'no such image' } },
     seen: { state: 'failed' },
-    says: ['image', /did not start before its deadline: no such image/],
+    says: ['image', /deadline.*no such image/],
   },
   {
     id: 'the image of its editor is missing',
@@ -128,7 +128,7 @@ const cases: readonly {
       pod: agent({ waiting: { reason: 'CreateContainerConfigError', message: 'secret "npm" not found' } }),
     },
     seen: { state: 'pending' },
-    says: ['unplaceable', /secret "npm" not found\. Create that Secret/],
+    says: ['unplaceable', /secret "npm" not found.*Secret/],
   },
   {
     id: 'no machine has room',

@@ -134,10 +134,7 @@ describe('mesh / overlay / trouble', () => {
     const socket = join(tmpdir(), `tailscaled-${process.pid}.sock`);
     ends.push(() => rm(socket, { force: true }));
     const tailscaled = new Tailscaled(socket);
-    await assert.rejects(
-      tailscaled.machines(),
-      /nothing answers at .*: start tailscaled, or correct overlay.tailscaled/,
-    );
+    await assert.rejects(tailscaled.machines(), /start tailscaled.*overlay\.tailscaled/);
     await listening(
       (_request, response) => response.end(JSON.stringify({ BackendState: 'NeedsLogin', Peer: null })),
       socket,

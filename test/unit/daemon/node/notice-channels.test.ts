@@ -38,9 +38,9 @@ test('node / notices / only an aggregator with the token offers to post', async 
 });
 
 for (const [channels, problem] of [
-  ['{}', /needs either slack or discord/],
-  ['{ slack: "#a", discord: "#a" }', /needs either slack or discord/],
-  ['{ slack: ops }', /neither an id like C0123ABCDEF nor a name/],
+  ['{}', /\[0\]: .*slack.*discord/],
+  ['{ slack: "#a", discord: "#a" }', /\[0\]: .*slack.*discord/],
+  ['{ slack: ops }', /\.slack: .*C0123ABCDEF/],
   ['{ slack: "#a" }, { slack: "#a", waiting: false }', /names a channel twice/],
 ] as const) {
   test(`node / notices / the channels ${channels} are refused`, async () => {

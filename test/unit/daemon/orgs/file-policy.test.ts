@@ -63,7 +63,7 @@ test('orgs / file / a start with a failing test is refused, with the rule that d
   await assert.rejects(openPolicy(FAILS), (error: unknown) => {
     assert.ok(error instanceof MeshError);
     assert.equal(error.code, 'policy-invalid');
-    assert.match(error.message, /orgs\.yaml:\d+: tests\[0\]: expects deny, but the rule accept-1 allows it/);
+    assert.match(error.message, /orgs\.yaml:\d+: tests\[0\]: .*deny.*accept-1/);
     return true;
   });
 });

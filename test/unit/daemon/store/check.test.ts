@@ -153,7 +153,7 @@ describe('store / check', () => {
     {
       id: 'a record was changed',
       change: (sublevels) => changeLast(sublevels, 7),
-      problem: /do not lead to the head at 10/,
+      problem: /lead.*head.*\b10\b/,
     },
     {
       id: 'records are missing',

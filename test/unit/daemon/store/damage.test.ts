@@ -17,6 +17,7 @@ import { cardOf } from '../../../fakes/cards.ts';
 import { countingMeter, manualRuntime } from '../../../fakes/manual-runtime.ts';
 import { eventRecord } from '../../../fakes/records.ts';
 import { silentLogger } from '../../../fakes/runtime-lite.ts';
+import { errorPattern } from '../../error-pattern.ts';
 import { fakeTerminal } from '../cli/fake-terminal.ts';
 
 const EVENTS = 30;
@@ -223,7 +224,7 @@ describe('store / damage / of an open store', () => {
     await write(store, 1_000);
     await flip(dir, '.log', 0.5);
     await store.damage.scrub();
-    assert.match(store.damage.problem ?? '', /\.log: the record at byte \d+ has a wrong checksum/);
+    assert.match(store.damage.problem ?? '', /\.log: .*byte \d+.*checksum/);
     await store.close();
     assert.equal((await repair(dir)).records, RECORDS + EVENTS + 1);
   });
@@ -246,7 +247,7 @@ describe('store / damage / of an open store', () => {
     const store = await open(dir);
     t.after(() => store.close());
     await remove(dir, 'CURRENT');
-    assert.match((await cli(dir, 'check', '--repair')).text, /in use by another process/);
+    assert.match((await cli(dir, 'check', '--repair')).text, errorPattern('store-locked'));
   });
 
   test('writes and compactions are no damage', async (t) => {

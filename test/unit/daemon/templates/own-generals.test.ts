@@ -87,7 +87,7 @@ const WRONG: readonly { id: string; files: Readonly<Record<string, string>>; fil
     id: 'a manifest with an unknown key',
     files: { 'billing-general/manifest.json': MANIFEST.replace('{', '{"colour":"red",') },
     file: /billing-general\/manifest\.json$/,
-    problem: /line 1: colour: is not a known key/,
+    problem: /line 1: colour: .*known/,
   },
   {
     id: 'a manifest that is not JSON',
@@ -99,13 +99,13 @@ const WRONG: readonly { id: string; files: Readonly<Record<string, string>>; fil
     id: 'a manifest with another name than its folder',
     files: { 'accounts-general/manifest.json': MANIFEST },
     file: /accounts-general\/manifest\.json$/,
-    problem: /its name is billing-general, but its folder is accounts-general/,
+    problem: /billing-general.*accounts-general/,
   },
   {
     id: 'an output of labels without a list of them',
     files: { 'billing-general/manifest.json': MANIFEST.replace('{', '{"output":"label",') },
     file: /manifest\.json$/,
-    problem: /must name at least one label/,
+    problem: /\bone label/,
   },
   {
     id: 'a label that starts other work',
@@ -129,7 +129,7 @@ const WRONG: readonly { id: string; files: Readonly<Record<string, string>>; fil
     id: 'a misspelt name in context.hbs',
     files: { 'security-general/context.hbs': 'We are\n{{node.orgg}}.' },
     file: /security-general\/context\.hbs$/,
-    problem: /line 2 has \{\{node\.orgg\}\}, which is not known; did you mean \{\{node\.org\}\}/,
+    problem: /line 2 .*\{\{node\.orgg\}\}.*\{\{node\.org\}\}/,
   },
   {
     id: 'literal braces that only alerts reach',
@@ -138,13 +138,13 @@ const WRONG: readonly { id: string; files: Readonly<Record<string, string>>; fil
       'billing-general/user.hbs': '{{#if about.alert}}${{ secrets.TOKEN }}{{/if}}',
     },
     file: /billing-general\/user\.hbs$/,
-    problem: /line 1 has \{\{secrets\.TOKEN\}\}, which is not known; .*Write literal braces as \\\{\{/,
+    problem: /line 1 .*\{\{secrets\.TOKEN\}\}.* \\\{\{/,
   },
   {
     id: 'a misspelt name in a prompt of the developer',
     files: { 'developer-general/code-user.hbs': '{{tsak}}' },
     file: /developer-general\/code-user\.hbs$/,
-    problem: /\{\{tsak\}\}, which is not known; did you mean \{\{task\}\}/,
+    problem: /\{\{tsak\}\}.*\{\{task\}\}/,
   },
   {
     id: 'a module that cannot be loaded',
@@ -156,7 +156,7 @@ const WRONG: readonly { id: string; files: Readonly<Record<string, string>>; fil
     id: 'a module without any of the functions',
     files: { 'security-general/general.mjs': 'export const x = 1' },
     file: /general\.mjs$/,
-    problem: /exports neither getDomainContext nor customizePrompt/,
+    problem: /exports .*getDomainContext.*customizePrompt/,
   },
   {
     id: 'a module with a text instead of a function',

@@ -10,6 +10,7 @@ import { renderPrompts } from '../../../../roles/general/prompts/prompt.ts';
 import { classifyTopic, EVENT_TOPICS } from '../../../../roles/general/prompts/subject.ts';
 import { cardOf } from '../../../fakes/cards.ts';
 import { issueEvent, meshEvent, pullRequestEvent, pushEvent } from '../../../fakes/events.ts';
+import { errorPattern } from '../../error-pattern.ts';
 
 const SHIPPED = loadTemplates();
 const self = cardOf('node');
@@ -61,7 +62,7 @@ const MISSING = {
 for (const [what, text] of Object.entries(MISSING)) {
   test(`templates / strict / ${what} that is not in the context is an error`, (t) => {
     const { render } = loadTemplates({ dir: folderWith(t, { 'a.hbs': text }) });
-    assert.throws(() => render('a', { has: {} }), failed(/the template a cannot be rendered/));
+    assert.throws(() => render('a', { has: {} }), failed(errorPattern('template-failed', { template: 'a' })));
   });
 }
 
@@ -88,8 +89,7 @@ test('templates / names / unknown names cannot be rendered, and partials are not
   assert.deepEqual(names, ['a']);
   assert.equal(render('a', { x: 1 }), '<1>');
   assert.equal(render('_parts/p', { x: 1 }), '1');
-  for (const name of ['b', '../a', 'toString'])
-    assert.throws(() => render(name, {}), failed(/there is no such template/));
+  for (const name of ['b', '../a', 'toString']) assert.throws(() => render(name, {}), failed(/no such template/));
 });
 
 test('templates / generals / every general has prompts, and a manifest that matches the table', () => {

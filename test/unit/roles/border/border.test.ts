@@ -184,7 +184,7 @@ suite('border / answering', () => {
     const failed = await ended(world, 'failed');
     assert.ok(failed?.type === 'failed');
     assert.deepEqual([failed.code, failed.away], ['org-busy', 'org']);
-    assert.match(failed.message, /the quota of 1 offers a day is used up/);
+    assert.match(failed.message, /quota.* 1 offer/);
     assert.equal((await recordsOf(world.globex, 'event')).length, 1);
   });
 

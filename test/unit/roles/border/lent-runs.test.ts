@@ -47,7 +47,7 @@ suite('border / patches', () => {
     const { last } = await answered((reply) => (reply.type === 'done' ? { ...reply, patch: 'AAAA' } : reply));
     assert.ok(last?.type === 'failed');
     assert.deepEqual([last.code, last.final], ['org-result-invalid', true]);
-    assert.match(last.message, /its patch is not the one that was signed/);
+    assert.match(last.message, /patch.*signed/);
   });
 });
 
@@ -84,7 +84,7 @@ suite('border / code of a task', () => {
     { id: 'of the org that works on the task', got: { type: 'code', ...TOKEN } },
     { id: 'of a public repository without an App', options: { token: false }, got: { type: 'code', url: TOKEN.url } },
     { id: 'of a private one without an App', options: { token: false, isPrivate: true }, why: /only a GitHub App/ },
-    { id: 'that no rule shares', options: { code: false }, why: /no rule shares the code/ },
+    { id: 'that no rule shares', options: { code: false }, why: /no rule.*code/ },
     { id: 'of an event that is no longer shared', options: { isShared: false }, why: /no such task/ },
     { id: 'of a task that has ended', options: { isOver: true }, why: /no such task/ },
     { id: 'of another task', name: '0'.repeat(32), why: /no such task/ },

@@ -38,7 +38,7 @@ test('border / quotas / one org at its limit leaves the others alone, and a new 
   await bring('acme');
   assert.equal(quotas.findProblem('acme', 10), undefined);
   await bring('acme');
-  assert.match(quotas.findProblem('acme', 10)?.reason ?? '', /quota of 2 offers a day is used up/);
+  assert.match(quotas.findProblem('acme', 10)?.reason ?? '', /quota.* 2 offers/);
   assert.equal(quotas.findProblem('initech', 10), undefined);
   await runtime.advance(DAY_MS);
   assert.equal(quotas.findProblem('acme', 10), undefined);

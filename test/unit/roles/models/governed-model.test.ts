@@ -9,6 +9,7 @@ import type { ModelCall } from '../../../../roles/ports/model-provider.ts';
 import { choiceOf, FakeProvider, governed, saying, spenderOf } from '../../../fakes/governed.ts';
 import { manualRuntime, settled } from '../../../fakes/manual-runtime.ts';
 import { timedProvider } from '../../../fakes/timed-provider.ts';
+import { errorPattern } from '../../error-pattern.ts';
 
 const form: OutputFormat<{ verdict: string; confidence: number }> = {
   name: 'verdict',
@@ -124,7 +125,7 @@ describe('models / chain', () => {
     const { model } = governed({ small: [a], providers: { a: provider } });
     assert.equal(model.problem, undefined);
     await assert.rejects(model.turn(asked));
-    assert.match(model.problem ?? '', /a-model is unavailable: it answered 503/);
+    assert.match(model.problem ?? '', errorPattern('model-unavailable', { model: /a-model/, problem: /503/ }));
     await model.turn(asked);
     assert.equal(model.problem, undefined);
     await assert.rejects(model.turn({ ...asked, signal: AbortSignal.abort() }));

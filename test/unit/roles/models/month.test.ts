@@ -5,6 +5,7 @@ import { usageRecord } from '../../../fakes/agent-records.ts';
 import { NO_BUDGETS, spenderOf } from '../../../fakes/governed.ts';
 import { type ReplicaNode, startedNode } from '../../../fakes/replica-node.ts';
 import { silentMeter } from '../../../fakes/runtime-lite.ts';
+import { errorPattern } from '../../error-pattern.ts';
 
 const BUDGETS = { ...NO_BUDGETS, day: { tokens: 2_000 }, month: { tokens: 3_000 } };
 
@@ -26,7 +27,12 @@ test('models / month / all days of the month count, and none of another', async 
   await reserve(node, '2026-12-20', 800);
   await assert.rejects(reserve(node, '2026-12-20', 801), {
     code: 'budget-exceeded',
-    message: /the organisation .* 800 tokens of 3000 tokens are left for the month/,
+    message: errorPattern('budget-exceeded', {
+      whose: /organisation/,
+      left: '800 tokens',
+      limit: '3000 tokens',
+      period: 'month',
+    }),
     fix: /raise model\.budgets\.month /,
   });
   await reserve(node, '2027-01-01', 2_000);

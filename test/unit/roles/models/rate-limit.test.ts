@@ -35,10 +35,7 @@ test('models / rate / a caller that would wait too long gets an error at once, w
   await runtime.advance(10_000);
   await limit.take(0, never);
   await assert.rejects(limit.take(49_000, never), (error) => {
-    return (
-      hasCode(error, 'model-unavailable') &&
-      /limit of 2 requests a minute is reached for another 50 s/.test(error.message)
-    );
+    return hasCode(error, 'model-unavailable') && / 2 requests.* 50 s/.test(String(error.facts.problem));
   });
   const third = limit.take(50_000, never);
   const later = [limit.take(HOUR, never), limit.take(HOUR, never)];

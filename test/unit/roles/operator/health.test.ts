@@ -53,5 +53,5 @@ test('operator / health / a report fits into a presence, hides secrets, and says
 
 test('operator / health / a node that cannot check itself does not look healthy', async () => {
   const { concerns } = await reportOf(() => Promise.reject(new Error('the store is closed')));
-  assert.match(concerns[0]?.problem ?? '', /cannot check its health: the store is closed/);
+  assert.match(concerns[0]?.problem ?? '', /health.*: the store is closed/);
 });

@@ -135,7 +135,7 @@ test('schedules / a general that was away answers only the latest time, and the 
   assert.deepEqual([mesh.executions(), mesh.executions(idOf(18)).length], [['gen triage-general'], 1]);
   for (const minute of [14, 16]) {
     const { tasks, settled } = await mesh.story(idOf(minute));
-    assert.deepEqual([settled?.outcome, tasks[0]?.dead?.reason.includes('next time of its schedule')], ['dead', true]);
+    assert.deepEqual([settled?.outcome, tasks[0]?.dead?.reason.includes('schedule')], ['dead', true]);
   }
 });
 

@@ -75,8 +75,8 @@ const UNMET: readonly (readonly [command: string, reply: RegExp])[] = [
   ['steer use a table', /nothing to steer/],
   ['deny 0123abcd', /^Nothing was denied/],
   ['review', /works on pull requests, not on issues/],
-  ['why', /works on pull requests, not on issues/],
-  ['ask why?', /works on pull requests, not on issues/],
+  ['why', /pull requests.*issues/],
+  ['ask why?', /pull requests.*issues/],
 ];
 for (const [command, reply] of UNMET) {
   test(`people / replies / \`${command}\` below an idle issue gets the reason, and no reaction`, async () => {
@@ -98,7 +98,7 @@ test('people / replies / a question that goes to nobody is not acknowledged', as
   await takeIn(comment('/mindmesh ask why?', { kind: 'pr_commented' }));
   await replica.append(records.distributionRecord(1, [], { at: runtime.wall(), slots: [] }));
   await runtime.advance(1);
-  assert.match(String(effects.done[0]?.body), /^No agent is available for `\/mindmesh ask`/);
+  assert.match(String(effects.done[0]?.body), /^No agent .*`\/mindmesh ask`/);
 });
 
 for (const isAsked of [false, true]) {

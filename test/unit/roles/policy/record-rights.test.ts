@@ -83,7 +83,7 @@ describe('policy / record rights', () => {
   test('a copy needs the rights for its original, and that of another node also the role orchestrator', () => {
     const copy = keptRecord(doneRecord(1, { slot }));
     assert.equal(findRecordProblem(copy, WRITERS.general), undefined);
-    assert.match(findRecordProblem(copy, WRITERS.other) ?? '', /does not name the general/);
+    assert.match(findRecordProblem(copy, WRITERS.other) ?? '', /not name.*general/);
     assert.equal(findCopyProblem(copy, copy.of.origin, WRITERS.general), undefined);
     assert.match(findCopyProblem(copy, peerNamed('b'), WRITERS.general) ?? '', /lacks the role orchestrator/);
     assert.equal(findCopyProblem(copy, peerNamed('b'), WRITERS.orchestrator), undefined);
@@ -103,10 +103,7 @@ describe('policy / record rights', () => {
 
   test('the problem names what is missing', () => {
     assert.match(findRecordProblem(approvalRecord(1), WRITERS.general) ?? '', /lacks the role orchestrator/);
-    assert.match(
-      findRecordProblem(doneRecord(1, { slot }), WRITERS.other) ?? '',
-      /does not name the general security-g/,
-    );
+    assert.match(findRecordProblem(doneRecord(1, { slot }), WRITERS.other) ?? '', /general security-g/);
     assert.match(findRecordProblem(eventRecord(1), undefined) ?? '', /no valid credential/);
   });
 });

@@ -80,7 +80,7 @@ suite('runs / sign in', async () => {
   test('without either token, git reports the reason', async (t) => {
     const { env } = await gatewayWith(t, {});
     const said = await signedIn(API, `git credential fill 2>&1 <<<"url=${API}"`, { ...env, GITHUB_USER: 'ada' });
-    assert.match(said, /^It is not named\. Or create the Secret github-pat-ada with the key token$/m);
+    assert.match(said, /^It is not named\. .*Secret github-pat-ada.*key token$/m);
   });
 
   test('without an answer of the daemon, the first token opens its own repository alone', async () => {

@@ -5,6 +5,7 @@ import { type TestContext, test } from 'node:test';
 import { runCli } from '../../../../../daemon/cli/cli.ts';
 import { SERVICE } from '../../../../../daemon/cli/terminal.ts';
 import { giveToPowerless, tryPowerless } from '../../../../support/powerless.ts';
+import { errorPattern } from '../../../error-pattern.ts';
 import { fakeTerminal } from '../fake-terminal.ts';
 import { temporaryFolder } from '../operator-server.ts';
 
@@ -76,7 +77,7 @@ test('cli / service / a user to whom its folder is closed is told to use sudo', 
   const { code, message } = await tryPowerless('find-service', join(closed, 'mindmesh.yaml'));
   await chmod(closed, 0o700);
   assert.equal(code, 'not-allowed');
-  assert.match(message ?? '', /open the socket of this machine's service/);
+  assert.match(message ?? '', errorPattern('not-allowed', { action: /socket/ }));
 });
 
 test('cli / config validate / settings without effect are named, and the node may still start', async (t) => {

@@ -6,6 +6,7 @@ import { runCli } from '../../../../../daemon/cli/cli.ts';
 import { devPointerFile, readDevPointer } from '../../../../../daemon/cli/client/dev-pointer.ts';
 import { findSocket } from '../../../../../daemon/cli/client/socket.ts';
 import type { MeshError } from '../../../../../protocols/errors.ts';
+import { errorPattern } from '../../../error-pattern.ts';
 import { fakeTerminal } from '../fake-terminal.ts';
 import { temporaryFolder } from '../operator-server.ts';
 
@@ -55,7 +56,8 @@ test('cli / socket / a node of this folder that is down is named, and the dev me
   await writeFile(join(cwd, 'mindmesh.yaml'), 'node: { dataDir: state }\n');
   const terminal = fakeTerminal({ cwd, env });
   assert.equal(await runCli(['status'], terminal), 5);
-  assert.match(terminal.err(), /cannot connect to the daemon at .*state\/mindmesh\.sock\nfix: .*--node orchestrator/);
+  assert.match(terminal.err(), errorPattern('daemon-down', { socket: /state\/mindmesh\.sock/ }));
+  assert.match(terminal.err(), /^fix: .*--node orchestrator/m);
 });
 
 test('cli / socket / --node of a mesh that does not run, or has no such node, is told apart', async (t) => {

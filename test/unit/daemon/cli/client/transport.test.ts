@@ -13,6 +13,7 @@ import { hasCode } from '../../../../../protocols/errors.ts';
 import { operatorApi } from '../../../../fakes/http-apis.ts';
 import { serveRoutes, TOKEN } from '../../../../support/http-servers.ts';
 import { waitFor } from '../../../../support/wait-for.ts';
+import { errorPattern } from '../../../error-pattern.ts';
 import { fakeTerminal } from '../fake-terminal.ts';
 import { EVENTS } from '../fixture-views.ts';
 
@@ -65,13 +66,18 @@ test('cli / ways / what goes wrong is told with what to do about it', async (t) 
       line: 'status',
       url: url.replace('http:', 'https:'),
       exit: 5,
-      says: /^error: cannot connect to the orchestrator at https:/,
+      says: errorPattern('api-unreachable', { url: /https:/ }),
     },
-    { line: 'status', url: await startStranger(t, 200), exit: 1, says: / is not an orchestrator: / },
-    { line: 'status', url: await startStranger(t, 404), exit: 1, says: / is not an orchestrator: it answers 404 / },
-    { line: 'status', url: 'mindos:8090', exit: 2, says: /take an address like http:/ },
-    { line: 'runs editor a', url, exit: 1, says: /^error: the editor of a run is only available over the socket/ },
-    { line: 'explain nothing', url, exit: 3, says: /^error: there is no event nothing/ },
+    { line: 'status', url: await startStranger(t, 200), exit: 1, says: errorPattern('api-unknown') },
+    {
+      line: 'status',
+      url: await startStranger(t, 404),
+      exit: 1,
+      says: errorPattern('api-unknown', { problem: /\b404\b/ }),
+    },
+    { line: 'status', url: 'mindos:8090', exit: 2, says: /^error: .*http:\/\// },
+    { line: 'runs editor a', url, exit: 1, says: errorPattern('socket-only', { what: /editor/ }) },
+    { line: 'explain nothing', url, exit: 3, says: errorPattern('not-found', { what: 'event', id: 'nothing' }) },
   ];
   for (const { line, url: asked, token, exit, says } of cases) {
     const told = await call(line, asked, token);
@@ -83,7 +89,7 @@ test('cli / ways / what goes wrong is told with what to do about it', async (t) 
   await server.stop();
   const { exit, err } = await call('status', url);
   assert.equal(exit, 5);
-  assert.match(err, /^error: cannot connect to the orchestrator at http:/);
+  assert.match(err, errorPattern('api-unreachable', { url: /http:/ }));
 });
 
 test('cli / ways / a flag that names a daemon beats the address of the environment', () => {

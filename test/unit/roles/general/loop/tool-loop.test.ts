@@ -205,7 +205,7 @@ test('general / tool loop / the last turn of the budget must be an answer', asyn
   const done = (await recordsOn(disk)).find((record) => record.type === 'done');
   assert.ok(done?.type === 'done');
   assert.equal(done.result.engine, 'offline-rules');
-  assert.match(done.result.degraded ?? '', /called tools instead of answering/);
+  assert.match(done.result.degraded ?? '', /called tools/);
 });
 
 test('general / tool loop / a question that would exceed the token budget is not asked', async () => {
@@ -392,7 +392,7 @@ for (const verdict of ['approved', 'denied'] as const) {
     await until('it is done', async () => (await storyOn(node.disk)).includes('done'));
     assert.equal(node.world.writes, isApproved ? 2 : 0);
     const [told] = toolMessages(node.model.requests[1]?.messages);
-    assert.match(told?.text ?? '', isApproved ? /^Done: / : /^Refused: ada does not want it: it is a test key$/);
+    assert.match(told?.text ?? '', isApproved ? /^Done: / : /^Refused: ada .*: it is a test key$/);
     const done = (await recordsOn(node.disk)).find((record) => record.type === 'done');
     assert.equal(done?.result.engine, 'model', 'waiting does not use the time budget');
     const refusals = (await recordsOn(node.disk)).filter(

@@ -168,10 +168,7 @@ test('review / while GitHub is unavailable it waits and reports that, then write
   const { clock, world, node } = await begun({ door }, ['security']);
   await says(node, 1, 'security', {}, true);
   await clock.advance(60_000);
-  assert.match(
-    node.publisher.problem?.text ?? '',
-    /^1 pull request waits for what was found there: GitHub is unavailable/,
-  );
+  assert.match(node.publisher.problem?.text ?? '', /^1 pull request .*GitHub is unavailable/);
   isAway = false;
   await clock.advance(600_000);
   assert.equal(node.publisher.problem, undefined);

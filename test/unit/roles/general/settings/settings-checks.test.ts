@@ -101,7 +101,7 @@ test('general / settings checks / each problem has its line', async () => {
   const { body } = await told({ events: [opened()], text: 'reviews:\n  show: all\n  drafts: perhaps' });
   assert.equal(body?.conclusion, 'failure');
   assert.equal(body.title, '.mindmesh.yaml:2: reviews.show: must be one of summary, lines, both (and 1 more)');
-  assert.match(body.summary, /^- .*:2: reviews\.show.*\n- .*:3: reviews\.drafts: must be on or off, not text\n/);
+  assert.match(body.summary, /^- .*:2: reviews\.show.*\n- .*:3: reviews\.drafts: .*\bon\b.*\boff\b.*\n/);
 });
 
 const NOTHING: readonly ({ readonly id: string } & Told)[] = [

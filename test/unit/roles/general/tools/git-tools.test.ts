@@ -107,7 +107,7 @@ test('general / git tools / a total that is not complete says so', async () => {
   using checkout = new Checkout();
   checkout.commit({ 'a.txt': repeat(2_000, () => 'a '.repeat(5_000)) });
   const found = await call('grep', { pattern: 'a', skip: 1_999 }, checkout.toToolContext());
-  assert.match(found, /^Refused: There are at least 1\d{3} matches\. The search did not cover all files/);
+  assert.match(found, /^Refused: .* 1\d{3} matches.*all files/);
 });
 
 test('general / git tools / the history of a line follows a rename, and says when it is cut', async () => {

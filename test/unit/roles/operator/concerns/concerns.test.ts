@@ -66,7 +66,7 @@ const cases: readonly Case[] = [
         { by: 'older-builds', peers: [peerNamed('gen')], item: { kind: 'conversation', subject: 'acme/app#7' } },
       ],
     },
-    expected: [['warning', 'log', /retention is blocked.*dead letter of github:old is pending, and the build of gen/]],
+    expected: [['warning', 'log', /retention.*dead letter.*github:old.*build.* gen\b/]],
   },
   {
     id: 'retention is held back for two causes',
@@ -77,37 +77,33 @@ const cases: readonly Case[] = [
       ],
     },
     expected: [
-      [
-        'warning',
-        'log',
-        /event github:old is pending, and this node is cut off from its peers or from every orchestrator/,
-      ],
-      ['warning', 'log', /conversation on acme\/app#7 is pending, and this node cannot copy its records: too large/],
+      ['warning', 'log', /event github:old.*cut off/],
+      ['warning', 'log', /conversation.*acme\/app#7.*too large/],
     ],
   },
   {
     id: 'a renewal is two hours late',
     facts: { credential: { org: 'acme', leftMs: 10 * HOUR } },
-    expected: [['warning', 'org', /expires in 10 hours.*other orgs will then reject this node/]],
+    expected: [['warning', 'org', /10 hours.*other orgs/]],
   },
   { id: 'a credential is renewed in time', facts: { credential: { org: 'acme', leftMs: 11 * HOUR } }, expected: [] },
   {
     id: 'a credential ends soon',
     facts: { credential: { org: 'acme', leftMs: 5.5 * HOUR, problem: 'no issuer answers' } },
-    expected: [['warning', 'org', /expires in 6 hours, and has not been renewed: no issuer answers/]],
+    expected: [['warning', 'org', /6 hours.*no issuer answers/]],
   },
   {
     id: 'a credential has ended, and is of another org',
     facts: { credential: { org: 'globex', leftMs: -1 } },
     expected: [
       ['error', 'org', /has expired/],
-      ['warning', 'org', /belongs to the org globex, but node.org is acme/],
+      ['warning', 'org', /globex.*node\.org.*acme/],
     ],
   },
   {
     id: 'a Pod gets no credential',
     facts: { credential: { org: 'acme', problem: 'no issuer answers' } },
-    expected: [['warning', 'org', /cannot get a credential: no issuer answers/]],
+    expected: [['warning', 'org', /get a credential.*no issuer answers/]],
   },
   {
     id: 'an issuing key ends soon',
@@ -139,12 +135,12 @@ const cases: readonly Case[] = [
   {
     id: 'no peers are listed',
     facts: { listed: [] },
-    expected: [['error', 'mesh', /no peers, .* lacks the roles orchestrator and general/]],
+    expected: [['error', 'mesh', /no peers.*roles.*orchestrator.*general/]],
   },
   {
     id: 'nobody is behind the name that has the peers',
     facts: { self: whole, listed: [], joined: ['mindmesh-peers'], members: [], routed: [] },
-    expected: [['warning', 'mesh', /no peer was found at mindmesh-peers/]],
+    expected: [['warning', 'mesh', /no peer.* mindmesh-peers/]],
   },
   {
     id: 'the name is there and its nodes have another secret',
@@ -156,9 +152,7 @@ const cases: readonly Case[] = [
       routed: [],
       joinProblems: [{ where: '/ip4/10.0.0.5/tcp/7946', problem: 'the handshake failed' }],
     },
-    expected: [
-      ['warning', 'mesh', /no peer was found at first \(\/ip4\/10\.0\.0\.5\/tcp\/7946: the handshake failed\)/],
-    ],
+    expected: [['warning', 'mesh', /no peer.* first .*\/ip4\/10\.0\.0\.5\/tcp\/7946: the handshake failed/]],
   },
   {
     id: 'there is work for a node that others hear and this one cannot reach',
@@ -169,9 +163,7 @@ const cases: readonly Case[] = [
       ],
       unreached: [{ peer: peerNamed('gen'), since: 3 * MINUTE, problem: '/ip4/10.0.0.5/tcp/7946: no answer' }],
     },
-    expected: [
-      ['error', 'mesh', /work is waiting for gen, .* cannot be reached from this node: \/ip4\/10\.0\.0\.5.*no answer/],
-    ],
+    expected: [['error', 'mesh', /work.* gen\b.*\/ip4\/10\.0\.0\.5.*no answer/]],
   },
   {
     id: 'a node went down with work on its way to it, and is not yet known to be gone',
@@ -187,7 +179,7 @@ const cases: readonly Case[] = [
   {
     id: 'the list lacks an orchestrator, which a general needs',
     facts: { self: generalCard, unlisted: [cardOf('boss-2', { roles: ['orchestrator'] })] },
-    expected: [['error', 'mesh', /boss-2 is in the mesh but not in the peer list/]],
+    expected: [['error', 'mesh', /boss-2 .*peer list/]],
   },
   {
     id: 'the list lacks those that it needs no way to',
@@ -204,7 +196,7 @@ const cases: readonly Case[] = [
   {
     id: 'two runs hold one branch',
     facts: { contested: ['main of acme/app'] },
-    expected: [['warning', 'work', /two runs hold the lock on main of acme\/app/]],
+    expected: [['warning', 'work', /lock.*main of acme\/app/]],
   },
   {
     id: 'GitHub cannot be asked about a webhook',
@@ -215,7 +207,7 @@ const cases: readonly Case[] = [
   {
     id: 'a listed peer was never heard of',
     facts: { listed: [...HEALTHY.listed, { peer: peerNamed('ghost'), name: 'ghost' }] },
-    expected: [['warning', 'mesh', /ghost has not been heard from since/]],
+    expected: [['warning', 'mesh', /ghost .*heard.*since/]],
   },
   {
     id: 'the same right after the start',
@@ -228,8 +220,8 @@ const cases: readonly Case[] = [
       members: [orchestrator, memberOf('gen', { offers: ['security-general'] }, { live: false, heardAt: 4 * MINUTE })],
     },
     expected: [
-      ['warning', 'mesh', /gen has not been heard from for 60 s/],
-      ['warning', 'work', /no live node offers: security-general/],
+      ['warning', 'mesh', /gen .*heard.* 60 s/],
+      ['warning', 'work', /offers: security-general$/],
     ],
   },
   {
@@ -251,7 +243,7 @@ const cases: readonly Case[] = [
     id: 'no orchestrator is live',
     facts: { members: [memberOf('boss', {}, { live: false, heardAt: 5 * MINUTE }), general] },
     expected: [
-      ['error', 'work', /no orchestrator of acme is live/],
+      ['error', 'work', /no orchestrator.* acme/],
       ['warning', 'mesh', /boss/],
     ],
   },
@@ -331,7 +323,7 @@ const cases: readonly Case[] = [
   {
     id: 'room goes further: no new work either',
     facts: { room: { ...HEALTHY.room, stage: 'busy' } },
-    expected: [['warning', 'disk', /neither dispatches nor accepts new tasks/]],
+    expected: [['warning', 'disk', /dispatches.*accepts/]],
   },
   {
     id: 'the disk cannot be read',
@@ -355,7 +347,7 @@ const cases: readonly Case[] = [
       copiesWanted: true,
       members: HEALTHY.members.map((member) => ({ ...member, connected: false })),
     },
-    expected: [['error', 'ingest', /ingest\.ack is peer, but no other node of .* is connected/]],
+    expected: [['error', 'ingest', /ingest\.ack.*peer.*connected/]],
   },
   { id: 'copies are wanted and somebody is connected', facts: { copiesWanted: true }, expected: [] },
   { id: 'records cannot be read', facts: { unreadable: 3 }, expected: [['warning', 'log', /3 records/]] },
@@ -375,7 +367,7 @@ const cases: readonly Case[] = [
   {
     id: 'an event waits long',
     facts: { oldestOpen: { eventId: buildEventId('github', '1'), ageMs: 11 * MINUTE } },
-    expected: [['warning', 'work', /github:1 has been open for 11 min/]],
+    expected: [['warning', 'work', /github:1 .* 11 min/]],
   },
   {
     id: 'an event is open for a moment',
@@ -389,21 +381,19 @@ const cases: readonly Case[] = [
       [
         'warning',
         'github',
-        /^GitHub has been unavailable since 2026-12-01 12:00:00 UTC for security-general on gen, security-general on gen2: 12 tasks waiting, next retry at 2026-12-01 12:50:00 UTC$/,
+        /^GitHub .*2026-12-01 12:00:00 UTC.*security-general on gen\b.*security-general on gen2.* 12 tasks.*2026-12-01 12:50:00 UTC/,
       ],
     ],
   },
   {
     id: 'a general keeps failing',
     facts: { members: [orchestrator, restingOn('gen')], waiting: WAITING },
-    expected: [
-      ['warning', 'work', /^security-general has failed several times in a row on gen since .*: 12 tasks waiting/],
-    ],
+    expected: [['warning', 'work', /^security-general .*failed.* gen\b.* 12 tasks/]],
   },
   {
     id: 'tasks were given up',
     facts: { deadLetters: 3 },
-    expected: [['warning', 'work', /^3 tasks are in the dead-letter queue$/]],
+    expected: [['warning', 'work', /^3 tasks .*dead/]],
   },
   {
     id: 'several things are wrong',

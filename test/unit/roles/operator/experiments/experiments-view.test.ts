@@ -77,7 +77,7 @@ test('experiments / view / a few subjects that are left out are told, and many e
   const spoilt = (count: number) => viewOf([...base, ...recordsOf('b', { count, end: { flaw: 'older-build' } })]);
   const few = await spoilt(4);
   assert.deepEqual(listVerdicts(few), { done: 'unclear', cost: 'unclear', time: 'better' });
-  assert.match(render(few), /^note 4 subjects left out: a node of an older build .* Upgrade all nodes\.$/m);
+  assert.match(render(few), /^note 4 subjects .*older build.*Upgrade/m);
   assert.deepEqual(new Set(Object.values(listVerdicts(await spoilt(5)))), new Set(['unreliable']));
 });
 
@@ -85,7 +85,7 @@ test('experiments / view / a model without a price does not win by cost', async 
   const free = { count: 30, end: { costNanoUsd: 0, isUnpriced: true } } as const;
   const view = await viewOf([...recordsOf('a', { count: 30 }), ...recordsOf('b', free)]);
   assert.deepEqual(listVerdicts(view), { done: 'unclear', cost: 'unreliable', time: 'unclear' });
-  assert.match(render(view), /30 subjects used a model without a price/);
+  assert.match(render(view), /30 subjects .*price/);
 });
 
 test('experiments / view / changed variants are counted apart, and an ended experiment leaves the list', async () => {

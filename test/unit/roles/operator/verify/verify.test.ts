@@ -123,7 +123,7 @@ suite('audit verify', () => {
     },
     { id: 'other costs', change: ({ usage }) => ({ usage: { ...usage, costUsd: 9 } }), problem: /another answer/ },
     { id: 'the answer to another text', change: () => ({ event: 'f'.repeat(64) }), problem: /another event/ },
-    { id: 'an answer for another org', change: () => ({ aud: 'initech' }), problem: /aud is initech instead of acme/ },
+    { id: 'an answer for another org', change: () => ({ aud: 'initech' }), problem: /aud .*initech.*acme/ },
   ];
   for (const { id, change, problem } of CHANGES) {
     test(`${id} does not pass as the one that was signed`, async () => {

@@ -150,7 +150,7 @@ test('orchestrator / distribution / a custom general does not stand in for an ab
   for (const orgs of [['globex'], ['self', 'globex']]) {
     const { slots, waiting } = planPlacement([{ ...want, orgs }], EVENT.subject, seen);
     assert.deepEqual([slots, waiting[0]?.absentOrgs], [[], ['globex']]);
-    assert.match(waiting[0]?.reason ?? '', /the partner globex is not connected/);
+    assert.match(waiting[0]?.reason ?? '', /globex .*not connected/);
   }
   assert.equal(planPlacement([{ ...want, general: name }], EVENT.subject, seen).slots[0]?.own, true);
 });

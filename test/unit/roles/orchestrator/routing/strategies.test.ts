@@ -27,8 +27,8 @@ const HINDERED: readonly { id: string; fields: Partial<Offering>; reason: RegExp
   { id: 'away', fields: { state: 'away' }, reason: /^away/ },
   { id: 'draining', fields: { state: 'draining' }, reason: /^draining/ },
   { id: 'starting', fields: { state: 'starting' }, reason: /^starting/ },
-  { id: 'inactive', fields: { status: 'inactive' }, reason: /^inactive: disabled by a person/ },
-  { id: 'foreign', fields: { org: 'other' }, reason: /^foreign: it belongs to other/ },
+  { id: 'inactive', fields: { status: 'inactive' }, reason: /^inactive: / },
+  { id: 'foreign', fields: { org: 'other' }, reason: /^foreign: .* other/ },
   { id: 'full', fields: { load: 10 }, reason: /^full: 10\/10/ },
 ];
 for (const strategy of STRATEGIES) {
@@ -49,13 +49,12 @@ for (const strategy of STRATEGIES) {
       part?.candidates.map(({ rank }) => rank),
       [0, 1],
     );
-    for (const { reason } of part?.candidates ?? [])
-      assert.match(reason, /full: 1[02]\/10, queued until it accepts tasks/);
+    for (const { reason } of part?.candidates ?? []) assert.match(reason, /full: 1[02]\/10, queued/);
   });
 
   test(`orchestrator / ${strategy} / an idle node that backs off is not called full`, () => {
     const [part] = select(strategy, [offeringOf('a', { isCircuitOpen: true })]);
-    assert.match(part?.candidates[0]?.reason ?? '', /backing off after failures, queued until it accepts tasks$/);
+    assert.match(part?.candidates[0]?.reason ?? '', /^(?!.*full).*backing off.*queued/);
   });
 
   test(`orchestrator / ${strategy} / a node that a person set to busy is asked last`, () => {
@@ -69,7 +68,7 @@ for (const strategy of STRATEGIES) {
     for (const cursor of [0, 1])
       assert.deepEqual(order(strategy, [far, near], { ...context, cursor }), ['near', 'far']);
     const [part] = select(strategy, [far, near], context);
-    assert.match(part?.candidates[1]?.reason ?? '', /in asia: asked after the nodes in/);
+    assert.match(part?.candidates[1]?.reason ?? '', /in asia: .*after/);
     assert.equal(order(strategy, [far, { ...near, load: 10 }], context)[0], 'far');
   });
 

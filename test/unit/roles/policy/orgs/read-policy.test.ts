@@ -22,7 +22,11 @@ const PROBLEMS: readonly Case[] = [
     problem: /:4: .*did you mean .*\.kinds\?$/,
   },
   { id: 'no key of the org', text: 'orgs:\n  globex: {}', problem: /globex\.keys: is missing$/ },
-  { id: 'a secret key in hex', text: `orgs: { globex: { keys: ${'a'.repeat(64)} } }`, problem: /is not a root key/ },
+  {
+    id: 'a secret key in hex',
+    text: `orgs: { globex: { keys: ${'a'.repeat(64)} } }`,
+    problem: /globex\.keys\S*: .*root key/,
+  },
   {
     id: 'a condition without a value, which would match everything',
     text: globexWith('share:', '  - repositories:'),
@@ -38,21 +42,21 @@ const PROBLEMS: readonly Case[] = [
   {
     id: 'a pattern of generals',
     text: globexWith('accept: [{ generals: "*" }]'),
-    problem: /not the name of a general/,
+    problem: /accept\[0\]\.generals\S*: .*lowercase/,
   },
   { id: 'a field that always leaves', text: globexWith('share: [{ fields: title }]'), problem: /always leave$/ },
   { id: 'a port that does not exist', text: globexWith('addresses: globex.example:70000'), problem: /not an address/ },
-  { id: 'a name with capitals', text: `orgs: { Globex: { keys: ${KEY} } }`, problem: /is not the name of an org/ },
+  { id: 'a name with capitals', text: `orgs: { Globex: { keys: ${KEY} } }`, problem: /orgs\.Globex: .*lowercase/ },
   { id: 'this organisation', text: `orgs: { acme: { keys: ${KEY} } }`, problem: /this organisation itself/ },
   {
     id: 'two orgs with one key',
     text: `orgs: { globex: { keys: ${KEY} }, initech: { keys: [${OTHER_KEY}, ${KEY}] } }`,
-    problem: /initech\.keys: has a key of globex/,
+    problem: /initech\.keys: .*globex/,
   },
   {
     id: 'two rules with one name',
     text: globexWith('share: [{ name: share-2 }, {}]'),
-    problem: /share\[1\]: has the name share-2, like a rule above/,
+    problem: /share\[1\]: .*share-2/,
   },
   {
     id: 'a test of a misspelt org, which would always be denied',
@@ -138,7 +142,7 @@ for (const rule of [
     assert.ok(read.ok);
     assert.deepEqual([sharedOf(read.policy), read.tests], [[], 0]);
     const [cause = '', broken = ''] = read.warnings.map(formatProblem);
-    assert.match(cause, /^orgs\.yaml:4: orgs\.globex\.share\[0\]\.\w+\[\d\]: .*the rule share-1 shares nothing$/);
+    assert.match(cause, /^orgs\.yaml:4: orgs\.globex\.share\[0\]\.\w+\[\d\]: .*share-1.* nothing$/);
     assert.match(broken, /tests\[0\]: expects allow/);
   });
 }

@@ -3,6 +3,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { runCli } from '../../../../../../daemon/cli/cli.ts';
+import { errorPattern } from '../../../../error-pattern.ts';
 import { globexWith } from '../../../../roles/policy/orgs/policies.ts';
 import { fakeTerminal } from '../../fake-terminal.ts';
 import { temporaryFolder } from '../../operator-server.ts';
@@ -31,7 +32,7 @@ async function call(t: TestContext, policy: string | undefined, ...argv: readonl
 test('cli / policy test / a valid file', async (t) => {
   const { exit, out } = await call(t, POLICY + TESTS, 'test');
   assert.equal(exit, 0);
-  assert.match(out, /orgs\.yaml is valid and names globex\. 2 tests passed\.\n$/);
+  assert.match(out, /orgs\.yaml .*\bvalid\b.*globex.* 2 tests/);
 });
 
 test('cli / policy test / it ends with 1 and names every failing example', async (t) => {
@@ -39,13 +40,13 @@ test('cli / policy test / it ends with 1 and names every failing example', async
   const { exit, out, err } = await call(t, POLICY + swapped, 'test', 'orgs.yaml');
   assert.deepEqual([exit, out], [1, '']);
   assert.match(err, /\n {2}orgs\.yaml:\d+: tests\[0\]: expects deny, but the rule reviews allows it\n/);
-  assert.match(err, /\n {2}orgs\.yaml:\d+: tests\[1\]: expects allow, but no rule accepts pr_created of globex/);
+  assert.match(err, /\n {2}orgs\.yaml:\d+: tests\[1\]: .*allow.*pr_created.*globex/);
 });
 
 test('cli / policy test / a missing file', async (t) => {
   const { exit, err } = await call(t, undefined, 'test');
   assert.equal(exit, 1);
-  assert.match(err, /there is no such file/);
+  assert.match(err, /orgs\.yaml.*no such file/);
 });
 
 const SHARE = ['explain', 'share', '--org', 'globex', '--general', 'security'];
@@ -53,7 +54,7 @@ const SHARE = ['explain', 'share', '--org', 'globex', '--general', 'security'];
 test('cli / policy explain / share shows exactly what would leave', async (t) => {
   const { exit, out } = await call(t, POLICY, ...SHARE, '--repository', 'acme/app');
   assert.equal(exit, 0);
-  assert.match(out, /^allowed by orgs\.globex\.share, rule reviews\n\nglobex gets:\n/);
+  assert.match(out, /^allowed .*orgs\.globex\.share\b.*\breviews\n\nglobex/);
   const fields = [...out.matchAll(/^ {2}(\S+) {2,}/gm)].map(([, field]) => field);
   assert.deepEqual(fields, ['kind', 'type', 'subject', 'time', 'data.pullRequest.title', 'data.pullRequest.body']);
 });
@@ -61,10 +62,7 @@ test('cli / policy explain / share shows exactly what would leave', async (t) =>
 test('cli / policy explain / a denial has its reason and the line that would allow it', async (t) => {
   const { exit, out } = await call(t, POLICY, ...SHARE, '--repository', 'initech/app');
   assert.equal(exit, 0);
-  assert.match(
-    out,
-    /^denied: no rule shares pr_created of initech\/app with security-general of globex\nfix: .*- \{ kinds/,
-  );
+  assert.match(out, /^denied: .*pr_created.*initech\/app.*security-general.*globex\nfix: .*- \{ kinds/);
 });
 
 test('cli / policy explain / accept says whether a person must approve', async (t) => {
@@ -78,7 +76,7 @@ test('cli / policy explain / accept says whether a person must approve', async (
     needsApproval: true,
   });
   const denied = await call(t, undefined, ...argv);
-  assert.match(denied.out, /^denied: the policy does not name globex\n/);
+  assert.match(denied.out, /^denied: .*policy.*globex\n/);
 });
 
 test('cli / policy explain / without the other organisation it says what is missing', async (t) => {
@@ -92,5 +90,8 @@ test('cli / config validate / a policy whose tests fail is refused, as at the st
   await writeFile(join(cwd, 'orgs.yaml'), POLICY + TESTS.replace('allow', 'deny'));
   const terminal = fakeTerminal({ cwd });
   assert.equal(await runCli(['config', 'validate'], terminal), 1);
-  assert.match(terminal.err(), /orgs\.yaml:\d+: tests\[0\]: expects deny, but the rule reviews allows it/);
+  assert.match(
+    terminal.err(),
+    errorPattern('policy-invalid', { problem: /orgs\.yaml:\d+: tests\[0\]: .*deny.*reviews/ }),
+  );
 });

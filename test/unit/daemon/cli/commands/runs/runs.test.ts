@@ -179,9 +179,9 @@ suite('cli / task', () => {
     [['1', '--service', 'x'], /--repo is required/],
     [['3.2.1', '--service', 'x', '--repo', 'https://github.com/a/b'], /the task/],
     [['3.0', '--service', 'x', '--repo', 'https://github.com/a/b'], /the subtask/],
-    [['1', '--service', 'x', '--repo', 'https://github.com/a/b', '--tag', '../x'], /--tag is not a tag/],
+    [['1', '--service', 'x', '--repo', 'https://github.com/a/b', '--tag', '../x'], /error: --tag /],
     [['one', '--service', 'x', '--repo', 'https://github.com/a/b'], /the task/],
-    [['1', '--service', 'x', '--repo', 'somewhere'], /--repo is not the address of a git repository/],
+    [['1', '--service', 'x', '--repo', 'somewhere'], / --repo [^;]*address/],
     [['1', '--service', 'x', '--repo', 'https://github.com/a/b', '--working-directory', '../x'], /--working-directory/],
     [['1', '--service', 'x', '--repo', 'https://github.com/a/b', '--env', 'A'], /--env takes NAME=VALUE/],
   ] as const;

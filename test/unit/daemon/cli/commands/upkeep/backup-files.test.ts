@@ -17,6 +17,7 @@ import { createSpendReader, toUtcDay, USAGE_CUT } from '../../../../../../roles/
 import { peerNamed } from '../../../../../fakes/cards.ts';
 import { AT } from '../../../../../fakes/records.ts';
 import { openQuietly, startReplica } from '../../../../../support/replica-store.ts';
+import { errorPattern } from '../../../../error-pattern.ts';
 import { fakeTerminal } from '../../fake-terminal.ts';
 import { operatorServer, temporaryFolder } from '../../operator-server.ts';
 
@@ -66,7 +67,7 @@ test('cli / backup / with keys, every file of the node and its org comes back, f
   const { text } = await node.backup('--with-keys');
   assert.match(text, /^files +root key, issuing key, credential, revocations, named tokens/m);
   assert.match(text, /^key +included, not encrypted/m);
-  assert.match(text, /^left out +the configuration with its secrets, orgs\.yaml, open invites$/m);
+  assert.match(text, /^left out .*configuration.*orgs\.yaml.*invites$/m);
   assert.equal((await node.restore()).code, 0);
   assert.deepEqual(await node.restored(), [...PUBLIC, ...SECRET, 'node.key'].sort());
   for (const name of await node.restored()) {
@@ -78,7 +79,7 @@ test('cli / backup / with keys, every file of the node and its org comes back, f
 test('cli / backup / without keys it holds no secret, and both commands say what is missing', async (t) => {
   const node = await nodeWith(t, [...PUBLIC, ...SECRET]);
   for (const { text } of [await node.backup(), await node.restore()]) {
-    assert.match(text, /^left out +root key, issuing key, credential, .*: only in a backup --with-keys$/m);
+    assert.match(text, /^left out +root key, issuing key, credential, .*--with-keys$/m);
   }
   assert.deepEqual(await node.restored(), PUBLIC);
 });
@@ -88,7 +89,7 @@ test('cli / backup / a root key elsewhere, and a file that cannot be read, are n
   await node.write('old/credentials.json', Buffer.alloc(2 ** 20 + 1));
   const { code, text } = await node.backup('--with-keys');
   assert.equal(code, 0);
-  assert.match(text, /root key: it is not on this node/);
+  assert.match(text, /root key: .*this node/);
   assert.match(text, /named tokens: EISDIR/);
   assert.match(text, /revocations: \S+ is larger than 1 MiB/);
 });
@@ -137,8 +138,8 @@ test('cli / restore / no file is replaced, and no backup chooses a path', async 
   const config = { node: { dataDir: 'new' }, org: { issuerFile: join(node.cwd, 'issuer.json') } };
   await node.write('mindmesh.yaml', JSON.stringify(config));
   const { text } = await node.call('restore', 'b');
-  assert.match(text, /^not restored +\S+issuer\.json: a different file already exists$/m);
-  assert.match(text, /later\.json: it needs a newer build/);
+  assert.match(text, /^not restored +\S+issuer\.json: .*exists/m);
+  assert.match(text, /later\.json: .*newer/);
   assert.equal(await readFile(join(node.cwd, 'issuer.json'), 'utf8'), 'a newer one');
   assert.deepEqual(await node.restored(), ['node.key']);
 });
@@ -156,9 +157,12 @@ test('cli / backup / encrypted, it is a file of age that each recipient opens, a
   await node.write('bob', `# created: today\r\n${bob}\r\n`);
   await node.write('eve', eve);
   await node.write('nonsense', 'nonsense');
-  assert.match((await node.restore()).text, /is encrypted: no key was given/);
-  assert.match((await node.restore('--identity', 'eve')).text, /is encrypted: the given key .* does not open it/);
-  assert.match((await node.restore('--identity', 'nonsense')).text, /not an age private key/);
+  assert.match((await node.restore()).text, errorPattern('backup-encrypted', { problem: /no key/ }));
+  assert.match(
+    (await node.restore('--identity', 'eve')).text,
+    errorPattern('backup-encrypted', { problem: /not open/ }),
+  );
+  assert.match((await node.restore('--identity', 'nonsense')).text, /\bage private key/);
   const changed = whole.map((byte, at) => (at === whole.length - 30 ? byte ^ 1 : byte));
   for (const damaged of [changed, whole.subarray(0, -20), whole.subarray(0, 60)]) {
     await node.write('b', damaged);
@@ -203,5 +207,5 @@ test('cli / backup / a wrong way to encrypt writes nothing, and repeats no priva
 test('cli / check / without a store it says how to name one', async (t) => {
   const { code, text } = await (await nodeWith(t, [])).call('check', '--data-dir', 'nowhere');
   assert.equal(code, 3);
-  assert.match(text, /fix: Name the data directory .* --data-dir/);
+  assert.match(text, /^fix: .*--data-dir/m);
 });

@@ -7,6 +7,7 @@ import { runCli } from '../../../../../../daemon/cli/cli.ts';
 import { BACKUP_FORMAT, BackupWriter } from '../../../../../../protocols/backup.ts';
 import { encodeFrame } from '../../../../../../protocols/wire/frames.ts';
 import { peerNamed } from '../../../../../fakes/cards.ts';
+import { errorPattern } from '../../../../error-pattern.ts';
 import { fakeTerminal } from '../../fake-terminal.ts';
 import { type Answer, operatorServer, problem, temporaryFolder } from '../../operator-server.ts';
 
@@ -40,8 +41,12 @@ test('cli / backup / the file is compressed, for this user only, and what was th
 });
 
 const TROUBLES: readonly { id: string; answer: Answer; says: RegExp }[] = [
-  { id: 'the daemon goes away in the middle', answer: cut, says: /cannot connect to the daemon/ },
-  { id: 'the daemon ends too early', answer: bytes(WHOLE.subarray(0, -5)), says: /is damaged: it is truncated/ },
+  { id: 'the daemon goes away in the middle', answer: cut, says: errorPattern('daemon-down') },
+  {
+    id: 'the daemon ends too early',
+    answer: bytes(WHOLE.subarray(0, -5)),
+    says: errorPattern('backup-damaged', { problem: /truncated/ }),
+  },
   { id: 'the daemon cannot', answer: problem(503, 'store-damaged', 'it is damaged', 'mend it'), says: /it is damaged/ },
 ];
 
@@ -68,7 +73,7 @@ test('cli / backup / ctrl-C in the middle leaves nothing behind', async (t) => {
     },
   });
   assert.equal(await runCli(['backup', 'b.gz', '--socket', socket], terminal), 1);
-  assert.match(terminal.err(), /^error: the backup was interrupted\n/);
+  assert.match(terminal.err(), errorPattern('interrupted', { what: /backup/ }));
   assert.deepEqual(await readdir(terminal.cwd), []);
 });
 
@@ -77,5 +82,5 @@ test('cli / backup / it is not written to a terminal, nor into a folder that is 
   assert.equal(await runCli(['backup', '-', '--socket', socket], fakeTerminal({ isTTY: true })), 2);
   const terminal = fakeTerminal({ cwd: await temporaryFolder(t) });
   assert.equal(await runCli(['backup', 'no/b.gz', '--socket', socket], terminal), 1);
-  assert.match(terminal.err(), /^error: the file \S+b\.gz cannot be used: ENOENT/);
+  assert.match(terminal.err(), errorPattern('file-unusable', { file: /b\.gz/, problem: /ENOENT/ }));
 });

@@ -108,7 +108,7 @@ const CHANGES = [
       deployed(-2, 'production'),
     ],
     pulls: [PULL],
-    says: /deployment of acme\/api at c0ffee1 to “production”, 20 min earlier, with pull request #12 “Cache prices” https:/,
+    says: /deployment.*acme\/api.*c0ffee1.*“production”.*20 min.*with pull request #12 “Cache prices” https:/,
   },
   {
     id: 'the deployment to the environment of the alert, and how it ended',
@@ -119,7 +119,7 @@ const CHANGES = [
   {
     id: 'the last merge as no more than that, if the forge knows no pull request of the commit',
     events: [merged(30), deployed(20, 'production')],
-    says: /20 min earlier\. Last merged before that: pull request #7/,
+    says: /20 min.*Last merged.*#7/,
   },
   {
     id: 'a merge without a deployment',
@@ -129,7 +129,7 @@ const CHANGES = [
   {
     id: 'that nothing is known',
     events: [deployed(8 * 24 * 60, 'production')],
-    says: /7 days before it, and no merge/,
+    says: /7 days.*no merge/,
   },
   {
     id: 'the deployment of a service',

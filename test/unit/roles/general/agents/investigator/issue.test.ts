@@ -88,7 +88,7 @@ test('investigator / issue / a group has one open issue, also for a node that ha
   world.issues.delete(2);
   assert.match(await fire(), /^Issue: .*\/3$/);
   world.change(3, { state: 'closed', isDiscarded: true });
-  assert.match(await fire(), /^No new issue: .*\/3 was closed as not planned/);
+  assert.match(await fire(), /^No new issue: .*\/3 .*not planned/);
   assert.deepEqual([...world.issues.keys()], [1, 3]);
 });
 

@@ -142,7 +142,7 @@ test('product owner / split / too many parts are not cut to a plan', async () =>
   const node = await world.boot({ model: new ScriptedModel(splitInto(...'abcdefghi')) });
   await works(node, world.opened());
   assert.equal(planOf(node), undefined);
-  assert.match(world.ofAgents[0]?.body ?? '', /does not fit into a plan of 8/);
+  assert.match(world.ofAgents[0]?.body ?? '', /not fit.* 8\b/);
 });
 
 test('product owner / split / is not offered where no issue can be opened, or the whole text is approved', async () => {

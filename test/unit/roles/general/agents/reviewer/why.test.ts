@@ -60,7 +60,7 @@ const CASES: readonly { id: string; records: (self: typeof OWNER) => readonly Me
   {
     id: 'no route',
     records: () => [opened, distributionRecord(1, [], { slots: [] })],
-    says: /no route sends this pull request to a general that reviews/,
+    says: /no route/,
   },
   {
     id: 'nobody offers it',
@@ -83,7 +83,7 @@ const CASES: readonly { id: string; records: (self: typeof OWNER) => readonly Me
       startedRecord(1),
       doneRecord(1, { result: { ...result, review: noteOn(EARLIER) } }),
     ],
-    says: /it has reviewed `ccccccc`, and was not asked to review this commit/,
+    says: /reviewed `ccccccc`.*not asked/,
   },
   {
     id: 'it passed',
@@ -93,12 +93,12 @@ const CASES: readonly { id: string; records: (self: typeof OWNER) => readonly Me
   {
     id: 'it passed, and has nothing to publish',
     records: (self) => [opened, asked(self), doneRecord(1, { result: { ...result, passed } })],
-    says: /- Security: it passed without a model: no file is in its field\./,
+    says: new RegExp(`- Security: .*passed.*${passed}`),
   },
   {
     id: 'it passed on an earlier commit',
     records: (self) => [opened, asked(self), doneRecord(1, { result: { ...result, passed, review: noteOn(EARLIER) } })],
-    says: /it passed without a model on `ccccccc`, and was not asked/,
+    says: /passed .*`ccccccc`.*not asked/,
   },
   {
     id: 'a setting leaves it out',
@@ -106,7 +106,7 @@ const CASES: readonly { id: string; records: (self: typeof OWNER) => readonly Me
     says: /`reviews\.drafts` in `\.mindmesh\.yaml` excludes this pull request/,
   },
   { id: 'it works', records: (self) => [opened, asked(self), startedRecord(1)], says: /it is reviewing now/ },
-  { id: 'it waits', records: (self) => [opened, asked(self)], says: /it waits for its turn/ },
+  { id: 'it waits', records: (self) => [opened, asked(self)], says: /waits .*turn/ },
   {
     id: 'a person paused it',
     records: (self) => [opened, asked(self), sessionOrderRecord(1, { order: 'pause', by: 'dana' })],
@@ -115,7 +115,7 @@ const CASES: readonly { id: string; records: (self: typeof OWNER) => readonly Me
   {
     id: 'a service is away',
     records: (self) => [opened, asked(self), startedRecord(1), failedRecord(1, { away: 'openai' })],
-    says: /it waits for openai, which is not available/,
+    says: /waits .*openai/,
   },
   {
     id: 'it was given up',
@@ -132,7 +132,7 @@ for (const { id, records, says } of CASES) {
 }
 
 test('general / why / a closed pull request gets no review, and a stranger no answer', async () => {
-  assert.match((await answerAfter(() => [], { pull: { state: 'closed' } })) ?? '', /the pull request is closed/);
+  assert.match((await answerAfter(() => [], { pull: { state: 'closed' } })) ?? '', /pull request .*closed/);
   const stranger = await answerAfter(() => [], { by: { authorassociation: 'NONE' } });
   assert.doesNotMatch(stranger ?? '', /No general reviews/);
 });

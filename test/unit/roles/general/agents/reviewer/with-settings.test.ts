@@ -9,6 +9,7 @@ import { meshEvent, pullRequestEvent } from '../../../../../fakes/events.ts';
 import { bootGeneral, OWNER, offerOf, recordsOn, storyOn, until } from '../../../../../fakes/general-node.ts';
 import { MemoryForge } from '../../../../../fakes/memory-forge.ts';
 import { ANSWER, ScriptedModel, type Turn } from '../../../../../fakes/scripted-model.ts';
+import { errorPattern } from '../../../../error-pattern.ts';
 
 const changed = (path: string): ChangedFile => {
   return { path, status: 'modified', additions: 1, deletions: 0, patch: `@@ -1 +1,2 @@\n a\n+new in ${path}` };
@@ -96,10 +97,7 @@ test('general / settings / with unknown exclusions no model is asked, and the re
     ['not-done', 'settings', '.mindmesh.yaml:2: is indented with a tab: use spaces'],
   );
   assert.notEqual(retryAt, undefined);
-  assert.match(
-    result.review?.unread ?? '',
-    /^Not reviewed, because \.mindmesh\.yaml on the default branch could not be read/,
-  );
+  assert.match(result.review?.unread ?? '', /^Not reviewed.*\.mindmesh\.yaml.*default branch.*read/);
 });
 
 test('general / settings / a file that the forge refuses may exclude anything', async () => {
@@ -134,7 +132,10 @@ test('general / settings / with unknown exclusions no tool reads a file, also ou
   ];
   const { model } = await reviewed({ event, forge, turns: [{ text: '', calls }, ANSWER] });
   const told = JSON.stringify(model.requests[1]?.messages);
-  assert.equal(told.match(/its settings may exclude some/g)?.length, 2);
+  assert.equal(
+    told.match(new RegExp(errorPattern('exclusions-unknown', { repository: 'acme/app', problem: '' }), 'g'))?.length,
+    2,
+  );
   assert.doesNotMatch(told, /new in/);
 });
 

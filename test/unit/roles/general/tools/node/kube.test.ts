@@ -160,7 +160,7 @@ test('node tools / kubernetes / a log keeps its end, and is read from the contai
   ];
   const { call, logQueries } = createCluster({ pods: [CRASHING] }, log);
   const text = await call('kube_logs', POD);
-  assert.match(text, /^Only the last \d+ of 92 lines fit\.\nThe log of app\..*\nIt restarted 4 times/);
+  assert.match(text, /^.* \d+ of 92 lines.*\n.*log of app\..*\n.*restarted 4 times/);
   assert.match(text, /more characters\]\n\S+ \(×2\) retry\n2026-01-02T03:00:00Z out of memory\nLOG/);
   assert.doesNotMatch(await call('kube_logs', { ...POD, previous: true, contains: 'Memory' }), /retry|restarted/);
   assert.deepEqual(
