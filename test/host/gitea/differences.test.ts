@@ -7,7 +7,8 @@ import type { Forge } from '../../../roles/ports/forge.ts';
 import { idsOf, keyNumber } from '../../contract/converging.suite.ts';
 import { MARKER } from '../../contract/exact.suite.ts';
 import { nameBranch, openChange } from '../../support/forge-lab.ts';
-import { BOT_SCOPES, PAGE_SIZE, startGiteaLab } from '../../support/gitea/lab.ts';
+import { PAGE_SIZE, startGiteaLab } from '../../support/gitea/lab.ts';
+import { BOT_SCOPES } from '../../support/gitea/server.ts';
 import { waitFor } from '../../support/wait-for.ts';
 
 // Where Gitea differs from GitHub: the table of docs/gitea.md.

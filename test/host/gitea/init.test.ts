@@ -5,7 +5,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { after, before, test } from 'node:test';
-import { type GiteaAccount, type GiteaServer, startGitea } from '../../support/gitea/server.ts';
+import { BOT_SCOPES, type GiteaAccount, type GiteaServer, startGitea } from '../../support/gitea/server.ts';
 import { ACCOUNTS } from '../../support/github-lab/accounts.ts';
 import { createInitFolder, startEnterprise } from '../../support/init-rig.ts';
 import { waitFor } from '../../support/wait-for.ts';
@@ -17,7 +17,7 @@ let bot: GiteaAccount;
 before(async () => {
   gitea = await startGitea();
   alice = await gitea.addAccount('alice');
-  bot = await gitea.addAccount('mesh', ['write:repository', 'write:issue', 'read:user', 'read:organization']);
+  bot = await gitea.addAccount('mesh', BOT_SCOPES);
 });
 after(() => gitea.stop());
 

@@ -11,12 +11,10 @@ import { BareRepository } from '../github-lab/bare-repository.ts';
 import { personOf } from '../github-lab/git-objects.ts';
 import { isJson } from '../github-lab/router.ts';
 import { waitFor } from '../wait-for.ts';
-import { type GiteaAccount, startGitea } from './server.ts';
+import { BOT_SCOPES, type GiteaAccount, startGitea } from './server.ts';
 
 export type GiteaLab = Awaited<ReturnType<typeof startGiteaLab>>;
 
-/** Those that the manual asks for. */
-export const BOT_SCOPES = ['write:repository', 'write:issue', 'read:user', 'read:organization'];
 /** Small, so that a few items fill several pages. */
 export const PAGE_SIZE = 4;
 const NAME = 'acme/app';

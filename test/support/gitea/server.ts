@@ -8,6 +8,8 @@ import { pickPort } from '../../../daemon/dev/ports.ts';
 import { installGitea } from '../../../scripts/gitea/install.ts';
 import { waitFor } from '../wait-for.ts';
 
+/** Those that the manual asks for. */
+export const BOT_SCOPES = ['write:repository', 'write:issue', 'read:user', 'read:organization'];
 const PASSWORD = 'only-on-loopback';
 const ADMIN = 'site-admin';
 /** Gitea refuses to run as root. */
