@@ -33,6 +33,9 @@ export const SECRET = 's'.repeat(32);
 /** Time limit for images, volumes and a start of Node on a busy machine. */
 const READY = '--timeout=240s';
 
+/** Notices a start sooner, and tolerates failures for as long as the shipped probe. */
+const QUICK_READINESS = { initialDelaySeconds: 0, periodSeconds: 2, failureThreshold: 15 };
+
 /** The workloads of deploy/talos, with two Pods each, in separate namespaces. */
 export class DaemonPods {
   /** Secret of the webhook. */
@@ -152,7 +155,10 @@ export class DaemonPods {
       return kind !== 'Deployment' || this.workloads.some(({ name }) => name === metadata.name);
     });
     for (const object of wanted) {
-      if (object.kind === 'Deployment') object.spec.replicas = 2;
+      if (object.kind === 'Deployment') {
+        object.spec.replicas = 2;
+        Object.assign(object.spec.template.spec.containers[0].readinessProbe, QUICK_READINESS);
+      }
       if (object.kind === 'ConfigMap') object.data['mindmesh.yaml'] = withMore(object.data['mindmesh.yaml'], config);
     }
     const list = { apiVersion: 'v1', kind: 'List', items: wanted };

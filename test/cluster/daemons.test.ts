@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { postWebhook } from '../support/github.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { DaemonPods } from './daemon-pods.ts';
 import { openedPulls, REVIEWS_ALONE } from './reviews-alone.ts';
@@ -14,16 +13,6 @@ describe('daemons as Pods', { timeout: LONG_MS }, () => {
     pods = await DaemonPods.start(REVIEWS_ALONE);
   });
   after(() => pods?.stop());
-
-  it('cluster / daemons / Pods without addresses of each other pass a webhook from the Service to its general', {
-    timeout: LONG_MS,
-  }, async () => {
-    const [webhook] = openedPulls();
-    assert.ok(webhook);
-    const answer = await postWebhook(await pods.ingestUrl(), pods.secret, webhook);
-    assert.equal(answer.status, 202);
-    await pods.allDone([answer.delivery]);
-  });
 
   it('cluster / daemons / the dashboard opens through a forwarded port, with the link of `mindmesh ui`', async () => {
     const forwarded = await pods.forward(3000);

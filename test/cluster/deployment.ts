@@ -35,8 +35,7 @@ export async function openDeployment(folder = 'talos'): Promise<Deployment> {
     .replaceAll(/(?<=- )(ops|agents|border)$/gm, own)
     .replaceAll(CLUSTER_ROLE, (_, role: string) => `: ${own(role)}`)
     .replaceAll('mindmesh-run-', own('run-'))
-    // Several tests run their nodes here at the same time. With the original requests, a small machine would run them
-    // one after the other.
+    // With the original requests, the nodes and their runs would not fit on a small machine.
     .replaceAll(' cpu: 100m', ' cpu: 10m');
   for (const name of NAMESPACES) await kubectl(['create', 'namespace', own(name)]);
   return {

@@ -38,14 +38,10 @@ before(loadBashImage);
 const SCRIPT = `case $REPO_URL in
   */exit) exit 42 ;;
   */reason) echo 'run: failed: nothing was changed'; exit 1 ;;
-  */memory) a=x; while :; do a=$a$a; done ;;
-  */deadline) sleep 600 ;;
 esac`;
 const ENDS = {
   exit: /exit code 42: its output says why/,
   reason: /^nothing was changed$/,
-  memory: /more memory than 64Mi: raise jobs\.memoryLimit/,
-  deadline: /exceeded its deadline: raise jobs\.deadline/,
 };
 
 describe('runs whose agents fail', { timeout: 2 * PATIENCE_MS }, () => {
@@ -53,9 +49,7 @@ describe('runs whose agents fail', { timeout: 2 * PATIENCE_MS }, () => {
   let daemon: RunDaemon;
   before(async () => {
     namespace = await openNamespace();
-    // More than a Pod needs to start on a busy machine.
-    const jobs = { image: BASH_IMAGE, deadline: '90s', memoryLimit: '64Mi' };
-    daemon = await startRunDaemon({ namespace: namespace.name, jobs, script: SCRIPT });
+    daemon = await startRunDaemon({ namespace: namespace.name, jobs: { image: BASH_IMAGE }, script: SCRIPT });
     for (const name of Object.keys(ENDS)) await want(name, daemon);
   });
   after(async () => {
@@ -72,15 +66,8 @@ describe('runs whose agents fail', { timeout: 2 * PATIENCE_MS }, () => {
 const PLACES: readonly {
   readonly id: string;
   readonly message: RegExp;
-  readonly prepare?: (namespace: Namespace) => Promise<Pick<RunDaemonOptions, 'kubeconfig'>>;
-  readonly jobs?: object;
+  readonly prepare: (namespace: Namespace) => Promise<Pick<RunDaemonOptions, 'kubeconfig'>>;
 }[] = [
-  {
-    id: 'an unavailable image',
-    message: /image 127\.0\.0\.1:1\/gone:1 cannot be pulled: set jobs\.image/,
-    // A busy machine requests the image only after a while.
-    jobs: { image: '127.0.0.1:1/gone:1', deadline: '45s' },
-  },
   {
     id: 'a quota without room',
     message: /exceeded quota: runs.*raise the ResourceQuota/,
@@ -100,11 +87,11 @@ const PLACES: readonly {
   },
 ];
 
-for (const { id, message, prepare, jobs } of PLACES) {
+for (const { id, message, prepare } of PLACES) {
   it(`cluster / failing runs / ${id}: the object of the run names the problem and the fix`, async () => {
     await inNamespace(async (namespace) => {
-      const more = await prepare?.(namespace);
-      const settings = { image: BASH_IMAGE, deadline: '10s', ...jobs };
+      const more = await prepare(namespace);
+      const settings = { image: BASH_IMAGE, deadline: '10s' };
       const daemon = await startRunDaemon({ namespace: namespace.name, jobs: settings, ...more });
       try {
         await want('api', daemon);

@@ -48,16 +48,11 @@ export class Namespace {
     await kubectl(['--namespace', this.name, 'apply', '--filename', '-'], { input: JSON.stringify(manifest) });
   }
 
-  /**
-   * Runs a Node script in a Job.
-   * @param volumes volumes of the pod, each mounted at `/NAME`
-   * @returns its output
-   */
-  async runJob(name: string, script: string, volumes: readonly Volume[] = []): Promise<string> {
-    const volumeMounts = volumes.map((volume) => ({ name: volume.name, mountPath: `/${volume.name}` }));
+  /** Runs a Node script in a Job, and returns its output. */
+  async runJob(name: string, script: string): Promise<string> {
     const template = {
       metadata: { labels: { app: name } },
-      spec: { ...harmlessPod(script, { volumeMounts }), restartPolicy: 'Never', volumes },
+      spec: { ...harmlessPod(script), restartPolicy: 'Never' },
     };
     await this.apply({ apiVersion: 'batch/v1', kind: 'Job', metadata: { name }, spec: { backoffLimit: 0, template } });
     const end = await this.#endOf(`job/${name}`);
@@ -99,10 +94,6 @@ export class Namespace {
   }
 }
 
-interface Volume {
-  readonly name: string;
-}
-
 /**
  * Returns a pod that meets the `restricted` policy and has a read-only root file system.
  * @param container additional fields of the container
@@ -110,6 +101,8 @@ interface Volume {
 export function harmlessPod(script: string, container: Manifest = {}): Manifest {
   return {
     automountServiceAccountToken: false,
+    // As process 1, Node ignores SIGTERM.
+    terminationGracePeriodSeconds: 1,
     securityContext: { runAsNonRoot: true, fsGroup: 1000, seccompProfile: { type: 'RuntimeDefault' } },
     containers: [
       {

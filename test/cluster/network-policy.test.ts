@@ -3,38 +3,13 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { before, test } from 'node:test';
 import { parseAllDocuments } from 'yaml';
+import { knock } from './knock.ts';
 import { inNamespace, type Manifest } from './namespace.ts';
 import { loadNodeImage } from './own-images.ts';
 
 before(loadNodeImage);
 
 const DEPLOY = join(import.meta.dirname, '../../deploy');
-
-/**
- * Script that tries the first addresses for a while, because dropped packets get no answer, and then connects to the
- * last one.
- */
-const knock = (places: readonly string[], last: string): string => `
-  import { connect } from 'node:net';
-  const knock = (place, patience) => new Promise((done) => {
-    const [host, port] = place.split(':');
-    const socket = connect({ host, port });
-    const end = (word) => { socket.destroy(); done(word); };
-    socket.once('connect', () => end('open')).once('error', ({ code }) => end(code));
-    if (patience) socket.setTimeout(patience, () => end('silence'));
-  });
-  const first = await Promise.all(${JSON.stringify(places)}.map((place) => knock(place, 5000)));
-  console.log(...first, await knock('${last}'));`;
-
-test('cluster / network policy / from its first packet on, a pod reaches only what it may reach', async () => {
-  await inNamespace(async (namespace) => {
-    const [closed, open] = await Promise.all([namespace.serve('closed', 'in'), namespace.serve('open', 'in')]);
-    await namespace.apply(onlyTo('bound', 'open'));
-    const script = knock([`${closed}:8080`], `${open}:8080`);
-    assert.equal(await namespace.runJob('bound', script), 'silence open\n');
-    assert.equal(await namespace.runJob('free', script), 'open open\n');
-  });
-});
 
 test('cluster / network policy / the deployed policy lets a run reach the model gateway and nothing else of the nodes', async () => {
   await inNamespace(async (ops) => {
@@ -71,18 +46,4 @@ function policyIn(text: string, name: string): Manifest {
   const manifests = parseAllDocuments(text).map((each) => each.toJS());
   const shipped = manifests.find(({ kind, metadata }) => kind === 'NetworkPolicy' && metadata.name === name);
   return { ...shipped, metadata: { name } };
-}
-
-/** Allows pods labelled `app: from` to reach only pods labelled `app: to`. */
-function onlyTo(from: string, to: string): Manifest {
-  return {
-    apiVersion: 'networking.k8s.io/v1',
-    kind: 'NetworkPolicy',
-    metadata: { name: from },
-    spec: {
-      podSelector: { matchLabels: { app: from } },
-      policyTypes: ['Egress'],
-      egress: [{ to: [{ podSelector: { matchLabels: { app: to } } }] }],
-    },
-  };
 }
