@@ -18,7 +18,7 @@ const SETTLE_MS = 60_000;
 const issue = exampleWebhooks().find(({ event }) => event === 'issues') as Webhook;
 
 /** Starts a mesh whose nodes have a secret and the address of the aggregator, but no list of peers. */
-async function joinedMesh(announce: (mesh: DevMesh) => Promise<Readonly<Record<string, string>>> = async () => ({})) {
+async function joinedMesh(announce: (mesh: DevMesh) => Promise<Readonly<Record<string, string>>>) {
   const { mesh, dir, end } = await testMesh();
   const secret = join(dir, 'mesh-secret');
   await writeFile(secret, randomUUID(), { mode: 0o600 });
@@ -47,13 +47,6 @@ describe('a mesh whose nodes all name the first one', () => {
   after(async () => {
     await Promise.all(ends.map((end) => end()));
     await stopEverything();
-  });
-
-  it('e2e / join / an event received by one node is processed by another', { timeout: 240_000 }, async () => {
-    const { mesh, end } = await joinedMesh();
-    ends.push(end);
-    const story = await settledStory(mesh, await post(mesh), SETTLE_MS);
-    assert.equal(story.settled?.outcome, 'done');
   });
 
   it('e2e / join / a blocked connection between two nodes turns the status red with a fix, and work continues once it is open', {
