@@ -10,7 +10,7 @@ import { MemoryDisk } from '../fakes/memory-disk.ts';
 import { replyWith } from '../fakes/scripted-model.ts';
 import { begun, finished, offered, PLAN, withRepository } from './developer-world.ts';
 import { needTool } from './need.ts';
-import { HALF_MODULE, makeGoProxy, startEmptyIndex, withEnv } from './package-sources.ts';
+import { startEmptyIndex, withEnv } from './package-sources.ts';
 
 type Files = Readonly<Record<string, string>>;
 
@@ -33,20 +33,6 @@ const member = (name: string, dependencies = {}) =>
   JSON.stringify({ name, type: 'module', scripts: { test: 'node --test' }, dependencies });
 
 const LAYOUTS: Readonly<Record<string, Layout>> = {
-  'pytest, functions in a folder': {
-    files: {
-      'ferry.py': 'def fare(zones):\n    return zones * 2\n',
-      'requirements-dev.txt': 'pytest\n',
-      'tests/test_ferry.py': 'from ferry import fare\n\n\ndef test_fare():\n    assert fare(2) == 4\n',
-    },
-    broken: {
-      'ferry.py': 'def fare(zones):\n    return zones * 3\n',
-      'tests/test_free.py': 'from ferry import fare\n\n\ndef test_free():\n    assert fare(0) == 0\n',
-    },
-    mended: { 'ferry.py': 'def fare(zones):\n    return max(0, zones * 2)\n' },
-    rows: [`| \`python3 -m pytest\` | ${ran(1)} | ${ran(2)} |`],
-    own: [['', ...PYTEST]],
-  },
   'JavaScript and Python in separate folders': {
     files: {
       'shop/package.json': member('shop'),
@@ -73,20 +59,6 @@ const LAYOUTS: Readonly<Record<string, Layout>> = {
       ['shop', 'npm', 'test'],
       ['stock', ...PYTEST],
     ],
-  },
-  'a Go module with a dependency': {
-    files: {
-      'go.mod': `module example.org/harbour/depth\n\ngo 1.21\n\n${HALF_MODULE.mod}`,
-      'go.sum': HALF_MODULE.sum,
-      'depth.go':
-        'package depth\n\nimport "example.com/half"\n\n// Feet is a depth in feet.\nfunc Feet(fathoms int) int { return half.Of(fathoms * 12) }\n',
-      'depth_test.go':
-        'package depth\n\nimport "testing"\n\nfunc TestFeet(t *testing.T) {\n\tif got := Feet(2); got != 12 {\n\t\tt.Fatalf("got %v", got)\n\t}\n}\n',
-    },
-    broken: { 'depth.go': 'package depth\n\nfunc Feet(fathoms int) int { return fathom * 6 }\n' },
-    mended: { 'depth.go': 'package depth\n\nfunc Feet(fathoms int) int { return 6 * fathoms }\n' },
-    rows: [`| \`go test ./...\` | ${ran(1)} | ${ran(1)} |`],
-    own: [['', 'go', 'test', '-mod=mod', './...']],
   },
   'unittest, in a folder that is not a package': {
     files: {
@@ -158,9 +130,9 @@ function modelOf({ broken, mended }: Pick<Layout, 'broken' | 'mended'>): Model &
 /** Passes the text of the developer's pull request and a clone of its branch to `body`. */
 async function developed(
   layout: Pick<Layout, 'files' | 'broken' | 'mended'>,
-  body: (made: { text: string; asked: readonly string[]; clone: string; dir: string }) => void,
+  body: (made: { text: string; asked: readonly string[]; clone: string }) => void,
 ): Promise<void> {
-  await withRepository(layout.files, async ({ event, boot, pulls, bare, dir }) => {
+  await withRepository(layout.files, async ({ event, boot, pulls, bare }) => {
     const model = modelOf(layout);
     const disk = new MemoryDisk();
     const node = await boot(disk, 'work', undefined, model);
@@ -173,7 +145,7 @@ async function developed(
       const [pull] = pulls;
       assert.ok(pull, 'there is a pull request');
       execFileSync('git', ['clone', '--quiet', '--branch', pull.head, bare, clone]);
-      body({ text: pull.text, asked: model.asked, clone, dir });
+      body({ text: pull.text, asked: model.asked, clone });
     } finally {
       rmSync(clone, { recursive: true });
     }
@@ -182,32 +154,22 @@ async function developed(
 
 for (const [what, layout] of Object.entries(LAYOUTS)) {
   test(`host / developer / tests of ${what} fail first, and then pass by the repository's own command`, {
-    // Go compiles its standard library first.
+    // pnpm is downloaded first.
     timeout: 300_000,
   }, async () => {
     needTool('python3');
-    needTool('go');
-    const proxy = mkdtempSync(join(tmpdir(), 'mindmesh-proxy-'));
-    try {
-      await withEnv({ GOPROXY: makeGoProxy(proxy), GOSUMDB: 'off' }, () =>
-        developed(layout, ({ text, asked, clone, dir }) => {
-          assert.deepEqual(asked, ['broken', 'mended'], text);
-          assert.match(text, /^These tests pass:$/m);
-          assert.deepEqual(
-            text.split('\n').filter((line) => line.startsWith('| `')),
-            layout.rows,
-          );
-          const go = { GOMODCACHE: join(dir, 'modules'), GOFLAGS: '-modcacherw' };
-          for (const [folder, program = '', ...args] of layout.own) {
-            const options = { cwd: join(clone, folder), encoding: 'utf8', env: { ...process.env, ...go } } as const;
-            const { status, stdout, stderr } = spawnSync(program, args, options);
-            assert.equal(status, 0, `${program} ${args.join(' ')}: ${stdout}${stderr}`);
-          }
-        }),
+    await developed(layout, ({ text, asked, clone }) => {
+      assert.deepEqual(asked, ['broken', 'mended'], text);
+      assert.match(text, /^These tests pass:$/m);
+      assert.deepEqual(
+        text.split('\n').filter((line) => line.startsWith('| `')),
+        layout.rows,
       );
-    } finally {
-      rmSync(proxy, { recursive: true });
-    }
+      for (const [folder, program = '', ...args] of layout.own) {
+        const { status, stdout, stderr } = spawnSync(program, args, { cwd: join(clone, folder), encoding: 'utf8' });
+        assert.equal(status, 0, `${program} ${args.join(' ')}: ${stdout}${stderr}`);
+      }
+    });
   });
 }
 

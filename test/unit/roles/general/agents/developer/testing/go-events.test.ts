@@ -1,0 +1,22 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { evaluateTestRun } from '../../../../../../../roles/general/agents/developer/testing/report.ts';
+
+/** What `go test -json ./...` prints, without times. */
+const BUILD_FAILURE = [
+  { ImportPath: 'example.org/depth', Action: 'build-output', Output: '# example.org/depth\n' },
+  { ImportPath: 'example.org/depth', Action: 'build-output', Output: './depth.go:3:37: undefined: fathom\n' },
+  { ImportPath: 'example.org/depth', Action: 'build-fail' },
+  { Action: 'start', Package: 'example.org/depth' },
+  { Action: 'output', Package: 'example.org/depth', Output: 'FAIL\texample.org/depth [build failed]\n' },
+  { Action: 'fail', Package: 'example.org/depth', FailedBuild: 'example.org/depth' },
+];
+
+test('developer / Go / code that does not compile is broken, with the message of the compiler', () => {
+  const output = BUILD_FAILURE.map((event) => JSON.stringify(event)).join('\n');
+  assert.deepEqual(evaluateTestRun({ exitCode: 1, timedOut: false, output }).report, {
+    end: 'broken',
+    detail: './depth.go:3:37: undefined: fathom',
+    exitCode: 1,
+  });
+});
