@@ -1,11 +1,12 @@
-import { execFile } from 'node:child_process';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { LLMock } from '@copilotkit/aimock';
+import { runCli } from '../../../daemon/cli/cli.ts';
 import { nodeFilePaths } from '../../../daemon/dev/plan.ts';
 import { ACCOUNTS } from '../../support/github-lab/accounts.ts';
 import { startGitHubLab } from '../../support/github-lab/lab.ts';
+import { fakeTerminal } from '../../unit/daemon/cli/fake-terminal.ts';
 import { type TestMeshOptions, testMesh } from '../mesh.ts';
 
 export type OrgOptions = TestMeshOptions;
@@ -35,6 +36,8 @@ export async function startOrg(options: OrgOptions) {
       model: { baseUrl: `${model.url}/v1`, apiKey: { file: keys.model } },
       github: { baseUrl: lab.url, app: { id: lab.app.id, privateKey: { file: keys.app } }, throttle: false },
       effects: { comments: 'on' },
+      // Else a machine without bubblewrap has a concern.
+      jobs: { host: 'off' },
       ...options.overrides,
     },
   });
@@ -69,13 +72,10 @@ export async function startOrg(options: OrgOptions) {
       await mesh.waitUntilReady();
     },
     /** Runs a command as the operator of a node. */
-    mindmesh(name: string, ...args: string[]): Promise<{ code: unknown; stdout: string; stderr: string }> {
-      const env = { ...process.env, MINDMESH_CONFIG: nodeFilePaths(mesh.node(name).dir).config };
-      return new Promise((resolve) => {
-        execFile(launcher.command, [...launcher.args, ...args], { env }, (error, stdout, stderr) =>
-          resolve({ code: error?.code ?? 0, stdout, stderr }),
-        );
-      });
+    async mindmesh(name: string, ...args: string[]): Promise<{ code: number; stdout: string; stderr: string }> {
+      const terminal = fakeTerminal({ cwd: dir, env: { MINDMESH_CONFIG: nodeFilePaths(mesh.node(name).dir).config } });
+      const code = await runCli(args, { ...terminal, now: Date.now });
+      return { code, stdout: terminal.out(), stderr: terminal.err() };
     },
     end: () => started.disposeAsync(),
   };

@@ -42,7 +42,7 @@ export function testFaults(title: string, faults: readonly Fault[], options: Org
     }
 
     for (const { title, seenOn, problem, fix, cause, mend } of faults) {
-      it(`e2e / health / ${title}`, { timeout: 5 * MINUTE_MS }, async () => {
+      it(`e2e / health / ${title}`, async () => {
         assert.equal(unmended, undefined, 'an earlier row has left its fault in the mesh');
         unmended = title;
         await healthy(seenOn);
