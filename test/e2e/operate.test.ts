@@ -4,7 +4,7 @@ import { after, before, describe, it } from 'node:test';
 import type { DevMesh } from '../../daemon/dev/mesh.ts';
 import type { DevNode } from '../../daemon/dev/plan.ts';
 import { buildEventId } from '../../protocols/ids.ts';
-import { type BrokenServer, slowRefusal } from '../support/broken-server.ts';
+import { type HeldRefusal, heldRefusal } from '../support/broken-server.ts';
 import { exampleWebhooks, postWebhook, type Webhook } from '../support/github.ts';
 import { call } from '../support/http.ts';
 import { waitFor } from '../support/wait-for.ts';
@@ -22,12 +22,12 @@ function node(name: string, role: DevNode['role'], generals: readonly string[] =
 }
 
 describe('a mesh with two replicas of one general, and one general that no node offers', () => {
-  let refusing: BrokenServer;
+  let refusing: HeldRefusal;
   let mesh: DevMesh;
   let stop: (() => Promise<void>) | undefined;
 
   before(async () => {
-    refusing = await slowRefusal(3_000);
+    refusing = await heldRefusal();
     const routes = [
       {
         name: 'issues',
@@ -54,6 +54,7 @@ describe('a mesh with two replicas of one general, and one general that no node 
     await mesh.waitUntilReady();
   });
   after(async () => {
+    refusing.release();
     await stop?.();
     await refusing.close();
   });
@@ -69,9 +70,7 @@ describe('a mesh with two replicas of one general, and one general that no node 
     return delivery;
   }
 
-  it('e2e / leaving / a stopping node hands its waiting tasks to another one, and is gone within 25 s', {
-    timeout: 180_000,
-  }, async () => {
+  it('e2e / leaving / a stopping node hands its waiting tasks to another one, and is gone within 25 s', async () => {
     const client = mesh.client('orchestrator');
     const sent = await Promise.all(Array.from({ length: 12 }, (_, i) => send(ISSUE, 100 + i)));
     const queued = async () => (await client.tasks({ state: 'accepted' })).filter(({ nodeName }) => nodeName === 'one');
@@ -79,6 +78,12 @@ describe('a mesh with two replicas of one general, and one general that no node 
     const child = mesh.child('one');
     const startedAt = Date.now();
     child?.signal('SIGTERM');
+    const isHandedBack = async (delivery: string) => {
+      const { tasks } = await client.explain(buildEventId('github', delivery));
+      return tasks.some(({ handedBack }) => handedBack?.includes(mesh.node('one').peer));
+    };
+    await waitFor('a task to be handed back', async () => (await Promise.all(sent.map(isHandedBack))).includes(true));
+    refusing.release();
     await child?.exited;
     assert.ok(Date.now() - startedAt < LEAVE_MS);
     const stories = await Promise.all(sent.map((delivery) => settledStory(mesh, delivery, SETTLE_MS)));
@@ -88,15 +93,11 @@ describe('a mesh with two replicas of one general, and one general that no node 
       tasks.every(({ attempts }) => attempts.length === 1),
       'nothing was begun twice',
     );
-    assert.ok(
-      tasks.some(({ handedBack }) => handedBack?.includes(mesh.node('one').peer)),
-      'something was handed back',
-    );
     mesh.start('one');
     await mesh.waitUntilReady();
   });
 
-  it('e2e / dead letters / can be listed, retried and dropped from any node', { timeout: 120_000 }, async () => {
+  it('e2e / dead letters / can be listed, retried and dropped from any node', async () => {
     const client = mesh.client('orchestrator');
     const id = buildEventId('github', await send(PULL_REQUEST, 7));
     const letters = (node = 'orchestrator') => mesh.client(node).deadLetters();
@@ -104,16 +105,18 @@ describe('a mesh with two replicas of one general, and one general that no node 
     const [letter] = await letters('two');
     assert.deepEqual([letter?.eventId, letter?.general, letter?.round], [id, 'developer-general', 0]);
     assert.deepEqual(await mesh.client('two').retry({ id }), { eventId: id, slots: [letter?.slot] });
-    const lines = () => client.tasks({ general: 'developer-general' });
-    await waitFor('it to be tried anew', async () => (await lines()).length === 1);
-    await waitFor('it to be given up again', async () => (await letters('one'))[0]?.round === 1, SETTLE_MS);
+    await waitFor(
+      'it to be tried anew, and given up again',
+      async () => (await letters('one'))[0]?.round === 1,
+      SETTLE_MS,
+    );
     await mesh.client('one').drop({ id });
     await waitFor('it to be listed no more', async () => (await letters()).length === 0);
     assert.match((await client.explain(id)).tasks[0]?.dead ?? '', /\(dropped\)$/);
     await assert.rejects(client.retry({ id: 'github:nothing' }), { code: 'daemon-refused' });
   });
 
-  it('e2e / replay / a dead event can be processed by another general', { timeout: 120_000 }, async () => {
+  it('e2e / replay / a dead event can be processed by another general', async () => {
     const client = mesh.client('orchestrator');
     const id = buildEventId('github', await send(PULL_REQUEST, 8));
     await waitFor('it to be here', async () => (await client.explain(id).catch(() => undefined)) !== undefined);
@@ -142,14 +145,17 @@ describe('a mesh with two replicas of one general, and one general that no node 
     for (const { name, state, fix } of checks) assert.equal(fix === undefined, state === 'ok', name);
   });
 
-  it('e2e / tasks / GET /tasks and /dlq require the token', { timeout: 30_000 }, async () => {
+  it('e2e / operate / tasks, dead letters, sessions and approvals require the token', async () => {
     const url = mesh.url('orchestrator');
     const headers = { authorization: `Bearer ${mesh.token}` };
-    for (const path of ['/tasks', '/dlq', '/v1/tasks', '/v1/dlq']) {
+    for (const path of ['/tasks', '/dlq', '/sessions', '/approvals'].flatMap((path) => [path, `/v1${path}`])) {
       const answer = await call(`${url}${path}`, { headers });
       assert.equal(answer.status, 200, path);
-      assert.ok(Array.isArray(answer.json()));
+      assert.ok(Array.isArray(answer.json()), path);
+      assert.equal((await call(`${url}${path}`, { headers: { 'x-forwarded-for': '10.0.0.1' } })).status, 401, path);
     }
-    assert.equal((await call(`${url}/v1/dlq/retry`, { method: 'POST', headers: {} })).status, 401);
+    for (const path of ['/v1/dlq/retry', '/v1/sessions/order', '/v1/approvals/say']) {
+      assert.equal((await call(`${url}${path}`, { method: 'POST' })).status, 401, path);
+    }
   });
 });

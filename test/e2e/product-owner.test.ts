@@ -2,22 +2,16 @@ import assert from 'node:assert/strict';
 import { userInfo } from 'node:os';
 import { after, before, describe, it } from 'node:test';
 import type { DevMesh } from '../../daemon/dev/mesh.ts';
-import type { DevNode } from '../../daemon/dev/plan.ts';
 import type { ExplainView } from '../../protocols/api/operator.ts';
 import { parseEffectKey } from '../../protocols/marker.ts';
 import { ACCOUNTS } from '../support/github-lab/accounts.ts';
 import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
-import { call } from '../support/http.ts';
 import { waitFor } from '../support/wait-for.ts';
-import { testMesh } from './mesh.ts';
+import { NODE, testNode } from './mesh.ts';
 
 const REPOSITORY = 'acme/app';
 const WAIT_MS = 60_000;
 const BUG = 'Steps:\n1. upgrade to version 2.1\n2. open the list\nI expected pages, but there are none.';
-
-function node(name: string, role: DevNode['role'], generals: readonly string[] = []): DevNode {
-  return { name, role, cluster: 'test', region: 'test', generals, preferredPort: 0 };
-}
 
 describe('a product owner at GitHub, without a model', () => {
   let lab: GitHubLab;
@@ -26,12 +20,8 @@ describe('a product owner at GitHub, without a model', () => {
 
   before(async () => {
     lab = await startGitHubLab({ repositories: [{ name: REPOSITORY, files: { 'README.md': '# App\n' } }] });
-    const made = await testMesh({
-      nodes: [
-        node('aggregator', 'aggregator'),
-        node('orchestrator', 'orchestrator'),
-        node('general', 'general', ['product-owner-general', 'developer-general']),
-      ],
+    const made = await testNode({
+      generals: ['product-owner-general', 'developer-general'],
       env: { GITHUB_TOKEN: ACCOUNTS['mesh-bot'].token },
       overrides: {
         effects: { comments: 'on', labels: 'on' },
@@ -44,7 +34,7 @@ describe('a product owner at GitHub, without a model', () => {
     stop = made.end;
     mesh.startAll();
     await mesh.waitUntilReady();
-    lab.hook({ url: `${mesh.url('aggregator')}/webhook/github`, secret: mesh.secret });
+    lab.hook({ url: `${mesh.url(NODE)}/webhook/github`, secret: mesh.secret });
   });
   after(async () => {
     await stop?.();
@@ -74,7 +64,7 @@ describe('a product owner at GitHub, without a model', () => {
     waitFor(`#${number} to be ${label}`, async () => (await labelsOf(number)).join() === label, WAIT_MS);
   /** Returns the outcomes of all events of an issue once none is open, except what cannot be built here. */
   const settled = async (number: number): Promise<readonly ExplainView[]> => {
-    const client = mesh.client('orchestrator');
+    const client = mesh.client(NODE);
     const stories = async () => {
       const lines = await client.events({ limit: 200 });
       const ofIssue = lines.filter(({ subject }) => subject === `${REPOSITORY}#${number}`);
@@ -92,13 +82,11 @@ describe('a product owner at GitHub, without a model', () => {
       tasks.some(({ general }) => general === 'developer-general') ? [kind] : [],
     );
   const openApproval = async (number: number) => {
-    const lines = await mesh.client('orchestrator').approvals();
+    const lines = await mesh.client(NODE).approvals();
     return lines.find(({ subject }) => subject === `${REPOSITORY}#${number}`);
   };
 
-  it('e2e / product owner / asks, reads the answer, and a member’s ok of exactly that text starts the development, once', {
-    timeout: 180_000,
-  }, async () => {
+  it('e2e / product owner / asks, reads the answer, and a member’s ok of exactly that text starts the development, once', async () => {
     const alice = lab.as('alice');
     const number = await alice.openIssue({ title: 'The list crashes', body: 'It is bad.' });
     await isLabeled(number, 'needs-clarification');
@@ -126,7 +114,7 @@ describe('a product owner at GitHub, without a model', () => {
     await waitFor('it to be approved', async () => (await openApproval(number)) === undefined, WAIT_MS);
     await alice.comment(number, '/mindmesh ok');
     assert.deepEqual(await developed(number), ['issue_commented']);
-    const [word] = (await mesh.client('general').approvals({ all: true })).filter(({ subject }) =>
+    const [word] = (await mesh.client(NODE).approvals({ all: true })).filter(({ subject }) =>
       subject.endsWith(`#${number}`),
     );
     assert.deepEqual([word?.state, word?.by, word?.via], ['approved', 'alice', 'comment']);
@@ -152,9 +140,7 @@ describe('a product owner at GitHub, without a model', () => {
     );
   });
 
-  it('e2e / product owner / an approval on the command line starts it too, and an edit revokes the approval', {
-    timeout: 180_000,
-  }, async () => {
+  it('e2e / product owner / an approval on the command line starts it too, and an edit revokes the approval', async () => {
     const alice = lab.as('alice');
     const number = await alice.openIssue({ title: 'The list crashes again', body: BUG });
     await isLabeled(number, 'ready-for-dev');
@@ -166,7 +152,7 @@ describe('a product owner at GitHub, without a model', () => {
       return hash !== undefined && hash !== first;
     };
     await waitFor('the other text to be asked for', isOther, WAIT_MS);
-    const client = mesh.client('general');
+    const client = mesh.client(NODE);
     const answer = await client.approve({ subject: `${REPOSITORY}#${number}`, verdict: 'approved', by: 'ada' });
     const by = `ada, by the socket of ${userInfo().username}`;
     assert.deepEqual([answer.state, answer.by, answer.textHash === first], ['approved', by, false]);
@@ -174,9 +160,7 @@ describe('a product owner at GitHub, without a model', () => {
     assert.deepEqual(await developed(number), ['issue_updated']);
   });
 
-  it('e2e / product owner / GitHub decides whether a member with a private membership may approve', {
-    timeout: 180_000,
-  }, async () => {
+  it('e2e / product owner / GitHub decides whether a member with a private membership may approve', async () => {
     const number = await lab.as('alice').openIssue({ title: 'The list crashes once more', body: BUG });
     await isLabeled(number, 'ready-for-dev');
     lab.permissions.give('eli', 'read');
@@ -186,17 +170,5 @@ describe('a product owner at GitHub, without a model', () => {
     await lab.as('eli').comment(number, '/mindmesh ok');
     await waitFor('development to begin', async () => (await developed(number)).length > 0, WAIT_MS);
     assert.deepEqual(await developed(number), ['issue_commented']);
-  });
-
-  it('e2e / product owner / approvals by people require the token', { timeout: 30_000 }, async () => {
-    const url = mesh.url('orchestrator');
-    const headers = { authorization: `Bearer ${mesh.token}` };
-    for (const path of ['/sessions', '/approvals', '/v1/sessions', '/v1/approvals']) {
-      assert.equal((await call(`${url}${path}`, { headers })).status, 200, path);
-      assert.equal((await call(`${url}${path}`, { headers: { 'x-forwarded-for': '10.0.0.1' } })).status, 401, path);
-    }
-    for (const path of ['/v1/sessions/order', '/v1/approvals/say']) {
-      assert.equal((await call(`${url}${path}`, { method: 'POST' })).status, 401, path);
-    }
   });
 });

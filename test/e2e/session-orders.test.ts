@@ -2,34 +2,25 @@ import assert from 'node:assert/strict';
 import { userInfo } from 'node:os';
 import { after, before, describe, it } from 'node:test';
 import type { DevMesh } from '../../daemon/dev/mesh.ts';
-import type { DevNode } from '../../daemon/dev/plan.ts';
 import { buildEventId } from '../../protocols/ids.ts';
-import { type BrokenServer, slowRefusal } from '../support/broken-server.ts';
+import { type HeldRefusal, heldRefusal } from '../support/broken-server.ts';
 import { exampleWebhooks, postWebhook, type Webhook } from '../support/github.ts';
 import { waitFor } from '../support/wait-for.ts';
-import { testMesh } from './mesh.ts';
+import { NODE, testNode } from './mesh.ts';
 
 const ISSUE = exampleWebhooks().find(({ event }) => event === 'issues') as Webhook;
 const SETTLE_MS = 120_000;
 
-function node(name: string, role: DevNode['role'], generals: readonly string[] = []): DevNode {
-  return { name, role, cluster: 'test', region: 'test', generals, preferredPort: 0 };
-}
-
 describe('sessions that people pause, resume and end', () => {
-  let refusing: BrokenServer;
+  let refusing: HeldRefusal;
   let mesh: DevMesh;
   let stop: (() => Promise<void>) | undefined;
 
   before(async () => {
-    // Other events of the same subject wait behind each execution.
-    refusing = await slowRefusal(4_000);
-    const made = await testMesh({
-      nodes: [
-        node('aggregator', 'aggregator'),
-        node('orchestrator', 'orchestrator'),
-        node('one', 'general', ['triage-general']),
-      ],
+    // Other events of the same subject wait behind the first execution.
+    refusing = await heldRefusal();
+    const made = await testNode({
+      generals: ['triage-general'],
       env: { OPENAI_BASE_URL: refusing.url, OPENAI_API_KEY: 'test' },
       overrides: {
         routes: [{ name: 'issues', match: {}, generals: ['triage'] }],
@@ -42,17 +33,16 @@ describe('sessions that people pause, resume and end', () => {
     await mesh.waitUntilReady();
   });
   after(async () => {
+    refusing.release();
     await stop?.();
     await refusing.close();
   });
 
-  it('e2e / sessions / a paused session lets others of its subject continue and can be resumed after a restart, and one is ended for good', {
-    timeout: 240_000,
-  }, async () => {
-    const client = mesh.client('orchestrator');
+  it('e2e / sessions / a paused session lets others of its subject continue and can be resumed after a restart, and one is ended for good', async () => {
+    const client = mesh.client(NODE);
     const ids = [];
     for (let i = 0; i < 4; i++) {
-      const { delivery, status } = await postWebhook(mesh.url('aggregator'), mesh.secret, another(i));
+      const { delivery, status } = await postWebhook(mesh.url(NODE), mesh.secret, another(i));
       assert.equal(status, 202);
       ids.push(buildEventId('github', delivery));
     }
@@ -62,6 +52,7 @@ describe('sessions that people pause, resume and end', () => {
     assert.deepEqual((await client.orderSession({ id: held, order: 'pause', by: 'ada' })).slots, ['triage-general']);
     await client.orderSession({ id: ended, order: 'cancel', by: 'ada' });
     assert.equal(await stateOf(held), 'paused');
+    refusing.release();
     const outcome = async (id: string) => (await client.explain(id)).settled?.outcome;
     await waitFor('the first to be done', async () => (await outcome(first)) === 'done', SETTLE_MS);
     await waitFor(
@@ -73,10 +64,10 @@ describe('sessions that people pause, resume and end', () => {
     assert.deepEqual(await client.deadLetters(), [], 'what a person ended is no dead letter to look at');
     assert.equal(await outcome(held), undefined);
 
-    const child = mesh.child('one');
+    const child = mesh.child(NODE);
     child?.signal('SIGKILL');
     await child?.exited;
-    mesh.start('one');
+    mesh.start(NODE);
     await waitFor('it to be in hand again', async () => (await stateOf(held)) === 'paused', SETTLE_MS);
     await client.orderSession({ id: held, order: 'steer', text: 'mind the cache', by: 'ada' });
     const view = await client.session({ id: held });

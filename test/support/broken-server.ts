@@ -38,7 +38,13 @@ export const HEAD = 'HTTP/1.1 200 OK\r\nContent-Type: application/json\r\n';
 
 const REFUSED = 'HTTP/1.1 401 Unauthorized\r\nContent-Length: 0\r\nConnection: close\r\n\r\n';
 
-/** Starts a model that takes this long to reject the key. Each execution lasts that long, and then rules answer. */
-export function slowRefusal(ms: number): Promise<BrokenServer> {
-  return brokenServer((socket) => void setTimeout(() => socket.end(REFUSED), ms));
+export interface HeldRefusal extends BrokenServer {
+  release(): void;
+}
+
+/** Starts a model that is silent until `release`, and then rejects the key, so that rules answer. */
+export async function heldRefusal(): Promise<HeldRefusal> {
+  const { promise, resolve } = Promise.withResolvers<void>();
+  const server = await brokenServer((socket) => void promise.then(() => socket.end(REFUSED)));
+  return Object.assign(server, { release: () => resolve() });
 }
