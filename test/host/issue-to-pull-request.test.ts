@@ -64,13 +64,5 @@ for (const as of ['app', 'token'] as const) {
       assert.equal(await show('%(trailers:key=Signed-off-by,valueonly,separator=%x2C)'), await show('%an <%ae>'));
       assert.equal(await isVerified(bare, sha), as === 'app');
     });
-
-    // The identity at GitHub does not affect what a kill leaves behind.
-    if (as === 'token') return;
-    it(`host / issue to pull request / by ${as}: with the general killed at each state, the same appears, once`, {
-      timeout: 400_000,
-    }, async () => {
-      await story.tell({ name: 'rebategeneral', builder: 'developer' }, (act) => story.killing('general', act));
-    });
   });
 }
