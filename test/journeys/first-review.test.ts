@@ -1,0 +1,96 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { EventLine } from '../../protocols/api/operator.ts';
+import { answerWith, DEFECT, finding, isAskedAs, isCheck, LOGIN, STRICT_LOGIN } from '../e2e/review-command/rig.ts';
+import { APP } from '../support/github-lab/accounts.ts';
+import { startEnterprise } from '../support/init-rig.ts';
+import type { Mind } from '../support/model-servers/model-server.ts';
+import { fillIn, readExamples } from './manual.ts';
+import {
+  awaitEnd,
+  awaitReview,
+  connect,
+  listConcerns,
+  MODEL_KEY,
+  startInit,
+  startModel,
+  viewPull,
+} from './services.ts';
+import { Terminal } from './terminal.ts';
+
+const [INIT, RUN = ''] = readExamples('README.md', '## Connect a repository').commands;
+const CHECK = 'quality-assurance-general';
+
+/** Two generals see the defect, and later its fix: one writes reviews, the other a check. */
+const mind: Mind = (asked) => {
+  if (isCheck(asked)) return finding()(asked);
+  const sees = isAskedAs(asked, 'code-review') || isAskedAs(asked, 'quality-assurance');
+  const [, open] = /<<<OPEN \w+\n(.*?)\nOPEN \w+>>>/s.exec(asked.text) ?? [];
+  if (open === undefined) return answerWith(sees ? [DEFECT] : []);
+  const settled = asked.text.includes('a === b') ? JSON.parse(open).map(({ id }: { id: string }) => id) : [];
+  return { value: { ...answerWith([]).value, settled } };
+};
+
+test('journey / connect a repository and get a review', async (t) => {
+  const terminal = await Terminal.open(t);
+  let onWrite = (_path: string): unknown => undefined;
+  const { lab, github, target } = await startEnterprise(t, {
+    observe: ({ login, method, path }) => login === APP.login && method !== 'GET' && onWrite(path),
+  });
+  const alice = lab.as('alice');
+  await startModel(t, terminal, mind);
+  await terminal.type('git init -q');
+
+  const init = await startInit(terminal, `${fillIn(INIT, { 'acme/app': target })} --poll-interval 1s`);
+  await terminal.until('init to ask for the node', () => init.printed().includes(RUN));
+  // The second terminal has no variables of a model.
+  delete terminal.env.OPENAI_API_KEY;
+  delete terminal.env.OPENAI_BASE_URL;
+  const node = await terminal.run(RUN);
+  await terminal.until('the first poll', () => node.printed().includes('polling begins'));
+  await alice.push({ branch: 'login', files: { 'src/login.ts': LOGIN } });
+  const number = await alice.openPull({ head: 'login', title: 'Add a login', body: '' });
+  assert.equal(await init.ended, 0, init.printed() + node.printed());
+  assert.match(init.printed(), /✓ acme\/app#1 .*http/);
+
+  const first = await awaitReview(terminal, alice, number);
+  assert.equal(first.comments.length, 1);
+  assert.match(first.comments[0] ?? '', /\*\*high\*\* Loose comparison .*src\/login\.ts:2/);
+  assert.deepEqual([first.reviews, first.remarks], [['COMMENTED'], ['src/login.ts:2']]);
+  assert.ok(first.checks.includes(`${CHECK}: failure`), first.checks.join());
+  assert.deepEqual(github.refused, [], 'the App has every permission that a first review needs');
+
+  // The node dies while it reports the check of the fix.
+  onWrite = (path) => path.includes('/check-runs') && node.kill('SIGKILL');
+  await alice.push({ branch: 'login', files: { 'src/login.ts': STRICT_LOGIN } });
+  assert.equal(await node.ended, 'SIGKILL');
+  onWrite = () => undefined;
+  await alice.label(number, 'bug');
+  await terminal.run(RUN);
+  await awaitEnd(terminal, 'pr_updated', `acme/app#${number}`);
+  const second = await terminal.until('the summary of the fix', async () => {
+    const view = await viewPull(alice, number);
+    return view.comments[0]?.includes('**high**') ? undefined : view;
+  });
+  assert.equal(second.comments.length, 1);
+  assert.deepEqual([second.reviews, second.remarks], [first.reviews, first.remarks]);
+  assert.deepEqual(
+    second.checks,
+    first.checks.map((check) => check.replace(/: .*/, ': success')),
+  );
+
+  await awaitEnd(terminal, 'pr_labeled', `acme/app#${number}`);
+  const events = await terminal.json<EventLine[]>('mindmesh events');
+  assert.deepEqual(
+    events.flatMap(({ type }) => /(?<=\.pull_request\.)(?:opened|synchronize|labeled)$/.exec(type) ?? []),
+    ['labeled', 'synchronize', 'opened'],
+  );
+  assert.deepEqual(await listConcerns(terminal), []);
+  assert.equal((await connect(terminal).doctor()).find(({ name }) => name === 'GitHub')?.state, 'ok');
+  assert.doesNotMatch(await terminal.type('git status --porcelain'), /secrets|\.mindmesh\//);
+  assert.ok(!(init.printed() + node.printed()).includes(MODEL_KEY));
+  assert.match(await terminal.type('mindmesh init --timeout 1m'), /✓ acme\/app#1/);
+  const changed = terminal.start('mindmesh init --effects comments,reviews');
+  await changed.ended;
+  assert.match(changed.printed(), /○ Restart .*effects\.checks/);
+});
