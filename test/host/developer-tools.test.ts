@@ -198,26 +198,20 @@ test('host / developer / tools / after a prompt that was too long, the next show
   });
 });
 
-test('host / developer / tools / after kills it continues in a new folder, and every call counts once', {
-  timeout: 400_000,
-}, async () => {
-  const append = running('echo more >> notes.txt');
-  const model: Model = {
-    turn: async (request) => {
-      const isPlan = request.form?.name === 'plan';
-      if (resultsOf(request).length > 0) return replyWith(request, isPlan ? planning() : changing());
-      return replyWith(request, calling(isPlan ? ['read_file', { path: 'notes.txt' }] : append));
-    },
-  };
-  // The records from the first call to the answer that follows the last; other tests kill the later steps.
-  for (let record = 3; record <= 11; record += 1) {
+const APPENDING: Model = {
+  turn: async (request) => {
+    const isPlan = request.form?.name === 'plan';
+    if (resultsOf(request).length > 0) return replyWith(request, isPlan ? planning() : changing());
+    return replyWith(request, calling(isPlan ? ['read_file', { path: 'notes.txt' }] : running('echo more >> notes.txt')));
+  },
+};
+
+// The records from the first call to the answer that follows the last; other tests kill the later steps.
+for (let record = 3; record <= 11; record += 1) {
+  test(`host / developer / tools / killed after record ${record}, it continues in a new folder, and every call counts once`, async () => {
     await withRepository({ 'notes.txt': 'some\n' }, async (world) => {
-      assert.ok(await developWithKill(model, record, world));
-      assert.deepEqual(
-        [world.pulls.length, world.git('show', `${BRANCH}:notes.txt`)],
-        [1, 'some\nmore'],
-        `record ${record}`,
-      );
+      assert.ok(await developWithKill(APPENDING, record, world));
+      assert.deepEqual([world.pulls.length, world.git('show', `${BRANCH}:notes.txt`)], [1, 'some\nmore']);
     });
-  }
-});
+  });
+}
