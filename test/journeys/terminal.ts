@@ -4,7 +4,6 @@ import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import type { TestContext } from 'node:test';
 import type { Launcher } from '../../daemon/dev/child.ts';
 import { pickPort } from '../../daemon/dev/ports.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';
@@ -51,7 +50,7 @@ export class Terminal {
   }
 
   /** Its processes are killed and its directory is removed when the test ends. */
-  static async open(t: Pick<TestContext, 'after'>): Promise<Terminal> {
+  static async open(t: { after(end: () => Promise<void>): void }): Promise<Terminal> {
     const terminal = new Terminal({
       aggregator: await pickPort(),
       orchestrator: await pickPort(),
