@@ -1,21 +1,16 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { LLMock } from '@copilotkit/aimock';
-import type { DevNode } from '../../daemon/dev/plan.ts';
 import { scriptCheck } from '../fakes/findings-check.ts';
 import { filler, flaw, flawReview } from '../fakes/flaw-finder.ts';
 import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
 import { waitFor } from '../support/wait-for.ts';
-import { testMesh } from './mesh.ts';
+import { NODE, testNode } from './mesh.ts';
 
 const REPOSITORY = 'acme/app';
 const QA = 'quality-assurance-general';
 const WAIT_MS = 60_000;
 const SHARED = filler('shared', 40);
-
-function node(name: string, role: DevNode['role'], generals: readonly string[] = []): DevNode {
-  return { name, role, cluster: 'test', region: 'test', generals, preferredPort: 0 };
-}
 
 describe('histories of a pull request', () => {
   // It calls no tool, like a server on which the form of the answer suppresses them.
@@ -34,8 +29,8 @@ describe('histories of a pull request', () => {
     await model.start();
     const files = { 'src/shared.ts': SHARED, 'src/prices.ts': filler('price', 30) };
     lab = await startGitHubLab({ repositories: [{ name: REPOSITORY, files }] });
-    const { mesh, end } = await testMesh({
-      nodes: [node('aggregator', 'aggregator'), node('orchestrator', 'orchestrator'), node('general', 'general', [QA])],
+    const { mesh, end } = await testNode({
+      generals: [QA],
       env: { APP_KEY: lab.privateKey, OPENAI_API_KEY: 'key', OPENAI_BASE_URL: `${model.url}/v1` },
       overrides: {
         routing: { defaults: false, unrouted: 'nobody' },
@@ -47,7 +42,7 @@ describe('histories of a pull request', () => {
     stop = end;
     mesh.startAll();
     await mesh.waitUntilReady();
-    lab.hook({ url: `${mesh.url('aggregator')}/webhook/github`, secret: mesh.secret });
+    lab.hook({ url: `${mesh.url(NODE)}/webhook/github`, secret: mesh.secret });
   });
   after(async () => {
     await stop?.();

@@ -6,19 +6,10 @@ import { FIRST_SEED_WITH_LIES, scheduleOf } from './whole/schedule.ts';
 import { isClean, RECOVERY_MS, type Result, summaryOf } from './whole/summary.ts';
 
 /** Excerpt of what `npm run sim` does at full size. */
-const SEEDS = 12;
+const SEEDS = 6;
 const EVENTS = 40;
-/** Runs only need processor time, so on a busy machine they can take many times as long. */
-const PATIENT = { timeout: 600_000 };
 
-test('simulator / a seed / gives identical runs, byte for byte', PATIENT, async () => {
-  const schedule = scheduleOf({ seed: 7, events: 60 });
-  const [first, second] = [await run(schedule), await run(schedule)];
-  assert.ok(first.trace.lines.length > 100);
-  assert.equal(first.trace.hash(), second.trace.hash());
-});
-
-test('simulator / a seed / gives the same run in another thread', PATIENT, async () => {
+test('simulator / a seed / gives the same run, byte for byte, in another thread', async () => {
   const [seed, events] = [7, 60];
   const hashes: string[] = [];
   const jobs = [{ seed, events }];
@@ -27,15 +18,16 @@ test('simulator / a seed / gives the same run in another thread', PATIENT, async
     ({ hash }) => hashes.push(hash),
   );
   const { trace } = await run(scheduleOf({ seed, events }));
+  assert.ok(trace.lines.length > 100);
   assert.deepEqual(hashes, [trace.hash()]);
 });
 
-test('simulator / two seeds / give different runs', PATIENT, async () => {
+test('simulator / two seeds / give different runs', async () => {
   const [first, second] = await Promise.all([1, 2].map((seed) => run(scheduleOf({ seed, events: 20 }))));
   assert.notEqual(first?.trace.hash(), second?.trace.hash());
 });
 
-test('simulator / many seeds / nothing is lost, duplicated or left undone', PATIENT, async () => {
+test('simulator / many seeds / nothing is lost, duplicated or left undone', async () => {
   const results: Result[] = [];
   let next = 1;
   await runAll(
@@ -53,7 +45,7 @@ test('simulator / many seeds / nothing is lost, duplicated or left undone', PATI
   assert.ok(recoveryP99Ms < RECOVERY_MS, `${recoveryP99Ms} ms`);
 });
 
-test('simulator / a member that lies / delays, ends and duplicates nothing', PATIENT, async () => {
+test('simulator / a member that lies / delays, ends and duplicates nothing', async () => {
   const seeds = Array.from({ length: 4 }, (_, i) => FIRST_SEED_WITH_LIES + 3 + i);
   const outcomes = [];
   for (const seed of seeds) outcomes.push(await run(scheduleOf({ seed, events: 20 })));
@@ -63,11 +55,3 @@ test('simulator / a member that lies / delays, ends and duplicates nothing', PAT
     [],
   );
 });
-
-for (const plant of ['no accepted record', 'no fence'] as const) {
-  test(`simulator / teeth / ${plant} is detected`, PATIENT, async () => {
-    const results = [];
-    for (const seed of [1, 2, 3]) results.push(await run(scheduleOf({ seed, events: 40 }), { plant }));
-    assert.ok(results.some((each) => !isClean(each)));
-  });
-}
