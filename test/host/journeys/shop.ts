@@ -12,7 +12,7 @@ import { CODE, PATH, ScriptedModel } from './scripted-model.ts';
 export const API = '/repos/acme/shop';
 /** Its name in the mesh. */
 export const REPOSITORY = '127.0.0.1/acme/shop';
-export const BOT = 'mindmesh';
+const BOT = 'mindmesh';
 
 /** A comment, a review or a line of a timeline. */
 export interface Entry {
