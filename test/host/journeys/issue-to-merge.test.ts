@@ -1,0 +1,146 @@
+import assert from 'node:assert/strict';
+import { resolve } from 'node:path';
+import { test } from 'node:test';
+import type { StatusView } from '../../../protocols/api/operator.ts';
+import { parseRemarkId } from '../../../protocols/marker.ts';
+import { ANSWER } from '../../e2e/issue-story.ts';
+import { QUESTION } from '../../e2e/scripted-generals.ts';
+import type { Running } from '../../journeys/terminal.ts';
+import { openBrowser } from '../../support/browser.ts';
+import { needTool } from '../need.ts';
+import { FINDING, FIX_NOTE, PATH, REPLY } from './scripted-model.ts';
+import { API, type Entry, REPOSITORY, Shop } from './shop.ts';
+
+const PICTURE = resolve(import.meta.dirname, '../../../docs/pictures/review.png');
+const [ISSUE, PULL] = [1, 2];
+const APPROVAL = '/mindmesh ok ';
+
+interface Pull {
+  readonly body: string;
+  readonly draft: boolean;
+  readonly merged: boolean;
+  readonly head: { readonly sha: string };
+}
+
+for (const tool of ['bwrap', 'chromium'] as const) needTool(tool);
+const shop = await Shop.open('admin');
+const { terminal, model, alice } = shop;
+
+const post = (path: string, body: object) => alice.request(`POST ${API}/${path}`, body);
+const readPull = () => alice.request<Pull>(`GET ${API}/pulls/${PULL}`);
+let node: Running;
+
+test('journey / issue to merge / init adds a webhook and allows all effects', async () => {
+  await shop.init(`--effects all --webhook-url ${shop.webhookUrl}`);
+  shop.configure(`approvals: { autoMerge: [${REPOSITORY}] }`);
+  node = await terminal.run();
+});
+
+test('journey / issue to merge / a vague issue gets a question, and then a request for approval', async () => {
+  await post('issues', { title: 'A discount for totals', body: 'There should be one.' });
+  await shop.awaitComment(ISSUE, QUESTION);
+  await shop.awaitEvents();
+  await post(`issues/${ISSUE}/comments`, { body: ANSWER });
+  await shop.awaitComment(ISSUE, APPROVAL);
+});
+
+test('journey / issue to merge / the approved issue is built in the sandbox, where the node is killed', async () => {
+  const request = await shop.awaitComment(ISSUE, APPROVAL);
+  const build = model.pauseAt('build');
+  await post(`issues/${ISSUE}/comments`, { body: new RegExp(`${APPROVAL}\\w+`).exec(request.body)?.[0] });
+  await terminal.until('the first change to fail its test in the sandbox', () => build.isReached);
+  await node.kill('SIGKILL');
+  build.resume();
+  await terminal.run();
+});
+
+test('journey / issue to merge / the draft shows its tests, and is reviewed', async () => {
+  const { draft, body } = await terminal.until('the pull request', readPull);
+  assert.equal(draft, true);
+  assert.match(body, /`npm test` \| 1 ran: 1 passed, 0 failed \| 2 ran: 2 passed, 0 failed/);
+  await shop.awaitComment(PULL, FINDING.title);
+});
+
+test('journey / issue to merge / a reply to the remark leads to a fix', async () => {
+  const [remark] = await shop.listLineComments(PULL);
+  model.settle(parseRemarkId(remark?.body ?? '') ?? assert.fail('the remark has no id'));
+  await replyInThread();
+  await terminal.until('the remark to be fixed and resolved', async () => {
+    const [first, ...replies] = await shop.listLineComments(PULL);
+    return first?.body.includes('Resolved') && replies.some(({ body }) => body.includes(FIX_NOTE));
+  });
+});
+
+test('journey / issue to merge / a passed check and an approval lead to the merge', async () => {
+  const { sha } = (await readPull()).head;
+  await post(`statuses/${sha}`, { context: 'tests', state: 'success' });
+  await terminal.until('the draft to become ready', async () => !(await readPull()).draft);
+  await post(`pulls/${PULL}/reviews`, { event: 'APPROVED', commit_id: sha });
+  await terminal.until('the merge', async () => (await readPull()).merged);
+});
+
+test('journey / issue to merge / everything was written once', async () => {
+  const events = await terminal.until('the merge to be reported', async () => {
+    const all = await shop.awaitEvents();
+    return all.some(({ kind }) => kind === 'pr_merged') ? all : undefined;
+  });
+
+  await assertIssue();
+  await assertPullRequest();
+  for (const wanted of ['issue_opened', 'pr_created', 'pr_merged'])
+    assert.equal(events.filter(({ kind }) => kind === wanted).length, 1, wanted);
+  // A refused webhook would be listed.
+  assert.deepEqual((await terminal.json<StatusView>('mindmesh status')).concerns, []);
+});
+
+/** Only the web page can reply. `UPDATE=1` writes the picture of the thread. */
+async function replyInThread(): Promise<void> {
+  await using browser = await openBrowser();
+  const page = await shop.signIn(browser);
+  await page.goto(`${shop.giteaUrl}/acme/shop/pulls/${PULL}`);
+  const thread = page.locator('.conversation-holder');
+  await thread.locator('.comment-form-reply').click();
+  await thread.locator('textarea').fill(REPLY);
+  await thread.locator('.btn-reply').click();
+  await thread.locator('.render-content', { hasText: REPLY }).waitFor();
+  await thread.screenshot(process.env.UPDATE === undefined ? {} : { path: PICTURE });
+}
+
+async function assertIssue(): Promise<void> {
+  assertTexts(await shop.listOwn(`issues/${ISSUE}/comments`), [QUESTION, APPROVAL]);
+  const timeline = await shop.listOwn(`issues/${ISSUE}/timeline`);
+  const labelling = timeline.flatMap(({ label, body }) => (label ? `${body === '1' ? '+' : '-'}${label.name}` : []));
+  assert.deepEqual(labelling.sort(), ['+needs-clarification', '+ready-for-dev', '-needs-clarification']);
+  assert.equal((await shop.alice.request<{ state: string }>(`GET ${API}/issues/${ISSUE}`)).state, 'closed');
+}
+
+async function assertPullRequest(): Promise<void> {
+  const read = <T>(path: string) => shop.alice.request<T>(`GET ${API}/${path}`);
+  assert.equal((await read<unknown[]>('pulls?state=all')).length, 1);
+  const commits = await read<{ sha: string }[]>(`pulls/${PULL}/commits`);
+  assert.equal(commits.length, 2);
+  const thread = await shop.listLineComments(PULL);
+  assertTexts(thread, [FINDING.title, REPLY, FIX_NOTE]);
+  for (const { path, position } of thread) assert.deepEqual([path, position], [PATH, FINDING.line]);
+  const timeline = await shop.listOwn(`issues/${PULL}/timeline`);
+  const written = timeline.map(({ type }) => type).filter((type) => !type.endsWith('_ref'));
+  assert.equal(
+    written.sort().join(' '),
+    'change_title comment merge_pull pull_push pull_push review review review_request',
+  );
+  for (const { sha } of commits) {
+    const statuses = await read<{ context: string; status: string }[]>(`statuses/${sha}`);
+    const own = statuses.filter(({ context, status }) => context !== 'tests' && status !== 'pending');
+    assert.deepEqual(
+      own.map(({ status }) => status),
+      ['success'],
+    );
+  }
+  assert.match(await read<string>(`raw/${PATH}`), /return Math\.floor\(total\(prices\) \* 0\.9\);/);
+}
+
+/** Checks that there are exactly these texts, in this order. */
+function assertTexts(entries: readonly Entry[], expected: readonly string[]): void {
+  const found = entries.map(({ body }, i) => (body.includes(expected[i] ?? '\0') ? expected[i] : body));
+  assert.deepEqual(found, expected);
+}
