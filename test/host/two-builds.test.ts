@@ -6,7 +6,7 @@ import { join, resolve } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { parse } from 'yaml';
 import { DevMesh } from '../../daemon/dev/mesh.ts';
-import { type DevNode, nodeFilePaths } from '../../daemon/dev/plan.ts';
+import { type DevNode, nodeFilePaths, type PlannedNode } from '../../daemon/dev/plan.ts';
 import type { ExplainView } from '../../protocols/api/operator.ts';
 import { buildEventId } from '../../protocols/ids.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';
@@ -21,10 +21,11 @@ const GENERAL = 'metrics-general';
 const SETTLE_MS = 100_000;
 /** Both daemons may have to be built first. */
 const BUILD_MS = 400_000;
-/** Cards then have a field that the releases do not know. */
+/** Cards then have a field that the first two releases do not know. */
 const COMMIT = '1a2b3c4';
 
-type Build = 'old' | 'new';
+const BUILDS = ['old', 'new'] as const;
+type Build = (typeof BUILDS)[number];
 
 /** One example of every event that GitHub sends. */
 const WEBHOOKS = [...new Map(exampleWebhooks().map((webhook) => [webhook.event, webhook])).values()];
@@ -38,8 +39,9 @@ const LARGE: Webhook = {
   },
 };
 
-function node(name: string, role: DevNode['role'], cluster: string, generals: readonly string[] = []): DevNode {
-  return { name, role, cluster, region: 'test', generals, preferredPort: 0 };
+/** Each node is named after its build, and is also a general in a cluster of that name. */
+function node(build: Build, role: DevNode['role']): DevNode {
+  return { name: build, role, cluster: build, region: 'test', generals: [], preferredPort: 0 };
 }
 
 const MESHES = RELEASES.flatMap((release) => [
@@ -48,13 +50,7 @@ const MESHES = RELEASES.flatMap((release) => [
 ]);
 
 for (const { release, aggregator, orchestrator } of MESHES) {
-  describe(`${release} and this build: a mesh with an aggregator of the ${aggregator} build, an orchestrator of the ${orchestrator} one, and a general of each`, () => {
-    const builds = new Map<string, Build>([
-      ['aggregator', aggregator],
-      ['orchestrator', orchestrator],
-      ['old-general', 'old'],
-      ['new-general', 'new'],
-    ]);
+  describe(`${release} and this build: an aggregator of the ${aggregator} build, an orchestrator of the ${orchestrator} one, and a general of each`, () => {
     let mesh: DevMesh;
     let dir: string;
     let files: Readonly<Record<Build, string>>;
@@ -69,21 +65,17 @@ for (const { release, aggregator, orchestrator } of MESHES) {
           dir,
           preferPorts: false,
           launcher: LAUNCHER,
-          // Both generals process each broadcast event, each in a cluster named after its build.
-          nodes: [
-            ...[node('aggregator', 'aggregator', 'old'), node('orchestrator', 'orchestrator', 'old')],
-            ...[node('old-general', 'general', 'old', [GENERAL]), node('new-general', 'general', 'new', [GENERAL])],
-          ],
+          nodes: [node(aggregator, 'aggregator'), node(orchestrator, 'orchestrator')],
           env: { OPENAI_API_KEY: '', OPENAI_BASE_URL: '' },
           overrides: {
+            http: { general: { port: 0 } },
+            generals: [GENERAL],
             routing: { defaults: false },
             routes: [{ name: 'all', generals: [GENERAL], strategy: 'broadcast' }],
-            // The first release does not have this setting.
-            effects: { offline: undefined },
           },
         });
-        if (aggregator === 'new') await serveGitea(nodeFilePaths(mesh.node('aggregator').dir).config);
-        for (const { name } of mesh.nodes) start(name);
+        for (const each of mesh.nodes) await completeConfig(each);
+        for (const build of BUILDS) mesh.start(build, { MINDMESH_BUILD: files[build] });
         await mesh.waitUntilReady();
       },
       { timeout: BUILD_MS },
@@ -101,14 +93,14 @@ for (const { release, aggregator, orchestrator } of MESHES) {
     it('host / two builds / a body that is too large for a record can be fetched from the other build', async () => {
       const [id = ''] = await send([LARGE]);
       await tellAll([id]);
-      for (const name of builds.keys()) {
+      for (const name of BUILDS) {
         const body: unknown = JSON.parse(await mesh.client(name).eventBody(id));
         assert.partialDeepStrictEqual(body, LARGE.payload, name);
       }
     });
 
     if (aggregator === 'new') {
-      it('host / two builds / old nodes read an event of Gitea', async () => {
+      it('host / two builds / the old node reads an event of Gitea', async () => {
         const repository = { id: 1, full_name: 'acme/app', html_url: 'https://git.example.com/acme/app' };
         const body = JSON.stringify({ action: 'opened', issue: { number: 1, user: { login: 'ann' } }, repository });
         const headers = {
@@ -117,30 +109,22 @@ for (const { release, aggregator, orchestrator } of MESHES) {
           'x-gitea-delivery': '1',
           'x-gitea-signature': signatureOf(mesh.secret, body),
         };
-        await fetch(`${mesh.url('aggregator')}/webhook/gitea`, { method: 'POST', headers, body });
+        await fetch(`${mesh.url(aggregator)}/webhook/gitea`, { method: 'POST', headers, body });
         const [story] = await tellAll(['gitea:1']);
         assert.equal(story?.subject, 'git.example.com/acme/app#1');
       });
     }
 
-    it('host / two builds / old nodes continue where they were after a restart with the new build', async () => {
-      const old = [...builds].filter(([, build]) => build === 'old').map(([name]) => name);
-      const children = old.map((name) => mesh.child(name));
-      for (const child of children) child?.signal('SIGTERM');
-      await Promise.all(children.map((child) => child?.exited));
-      for (const name of old) {
-        builds.set(name, 'new');
-        start(name);
-      }
+    it('host / two builds / the old node continues where it was after a restart with the new build', async () => {
+      const child = mesh.child('old');
+      child?.signal('SIGTERM');
+      await child?.exited;
+      mesh.start('old', { MINDMESH_BUILD: files.new });
       await mesh.waitUntilReady();
       const ids = told.map(({ eventId }) => eventId);
       assert.deepEqual((await tellAll(ids)).map(factsOf), told.map(factsOf));
       await tellAll(await send(WEBHOOKS.slice(0, 5)));
     });
-
-    function start(name: string): void {
-      mesh.start(name, { MINDMESH_BUILD: files[builds.get(name) ?? 'new'] });
-    }
 
     /** @returns the accepted events */
     async function send(webhooks: readonly Webhook[]): Promise<string[]> {
@@ -148,7 +132,7 @@ for (const { release, aggregator, orchestrator } of MESHES) {
         const delivery = randomUUID();
         // The same body again would be a duplicate.
         const fresh = { event, payload: { ...Object(payload), sent_as: delivery } };
-        const { status } = await postWebhook(mesh.url('aggregator'), mesh.secret, fresh, delivery);
+        const { status } = await postWebhook(mesh.url(aggregator), mesh.secret, fresh, delivery);
         return status === 202 ? [buildEventId('github', delivery)] : [];
       });
       return (await Promise.all(sent)).flat();
@@ -183,11 +167,13 @@ for (const { release, aggregator, orchestrator } of MESHES) {
   });
 }
 
-/** For one node, because the releases refuse the key. */
-async function serveGitea(configFile: string): Promise<void> {
-  const config = parse(await readFile(configFile, 'utf8'));
-  config.ingest.gitea = { secrets: config.ingest.github.secrets };
-  await writeFile(configFile, JSON.stringify(config));
+/** Adds the role of a general, and Gitea's webhook to a new aggregator: the first two releases refuse its key. */
+async function completeConfig({ name, role, dir }: PlannedNode): Promise<void> {
+  const { config: file } = nodeFilePaths(dir);
+  const config = parse(await readFile(file, 'utf8'));
+  config.node.roles.push('general');
+  if (name === 'new' && role === 'aggregator') config.ingest.gitea = { secrets: config.ingest.github.secrets };
+  await writeFile(file, JSON.stringify(config));
 }
 
 /** Removes what only the queried node knows, and what a release does not read. */

@@ -15,18 +15,16 @@ import { waitFor } from '../support/wait-for.ts';
 
 const LAUNCHER = { command: process.execPath, args: [resolve(import.meta.dirname, '../surface/either-build.js')] };
 const NODE = 'node';
-/** Both daemons may have to be built first. */
-const TEST_MS = 500_000;
 const WAIT_MS = 90_000;
 const CODE = 'export function login(a: string, b: string) {\n  return a == b;\n}\n';
 const FINDING = { severity: 'high', title: 'Timing leak', detail: 'Use timingSafeEqual.', where: 'login.ts', line: 2 };
 const ANSWER = { summary: 'A login.', findings: [FINDING], recommendations: [], confidence: 0.9 };
 
+const [current = ''] = (await releasedDaemon()).args;
+
 for (const release of RELEASES) {
-  test(`host / upgrade / a review that ${release} began is finished by this build, and published once`, {
-    timeout: TEST_MS,
-  }, async (t) => {
-    const [old = '', current = ''] = [...(await daemonOfRelease(release)).args, ...(await releasedDaemon()).args];
+  const [old = ''] = (await daemonOfRelease(release)).args;
+  test(`host / upgrade / a review that ${release} began is finished by this build, and published once`, async (t) => {
     const dir = await mkdtemp(join(tmpdir(), 'mindmesh-upgrade-review-'));
     const lab = await startGitHubLab({ repositories: [{ name: 'acme/app', files: { 'README.md': '# App\n' } }] });
     const model = new LLMock({ port: 0 });

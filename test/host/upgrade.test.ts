@@ -26,50 +26,31 @@ const LAUNCHER = { command: process.execPath, args: [resolve(import.meta.dirname
 const GENERAL = 'general-purpose-general';
 /** Both daemons may have to be built first. */
 const BUILD_MS = 400_000;
-const UPGRADE_MS = 480_000;
 const WAIT_MS = 60_000;
 const PAUSE_MS = 150;
 /** Events that must be acknowledged before the first upgrade and after each one. */
 const EVENTS = 5;
 /** Without a bound, a busy machine falls behind the sender, and each step waits for a longer queue than the last. */
 const MAX_BACKLOG = 20;
+/** More than are sent. */
+const WEBHOOKS_PER_ROLLOUT = 1_000;
 
-type MeshSettings = (self: PlannedNode, all: readonly PlannedNode[]) => Readonly<Record<string, unknown>>;
-
-/** The two ways in which nodes of the release admit each other, each with another order of the upgrade. */
-const CASES: readonly {
-  readonly by: string;
-  readonly order: readonly string[];
-  /** Afterwards each node gets the build of the release again, with the data that the new one wrote. */
-  readonly goesBack?: true;
-  readonly settings?: MeshSettings;
-}[] = [
-  { by: 'peer lists', order: ['general', 'orchestrator', 'aggregator'] },
-  {
-    by: 'one secret',
-    goesBack: true,
-    order: ['aggregator', 'general', 'orchestrator'],
-    settings: ({ meshPort }, all) => ({
-      host: '127.0.0.1',
-      port: meshPort,
-      secret: { env: 'MESH_SECRET' },
-      join: all.map((node) => `127.0.0.1:${node.meshPort}`),
-    }),
-  },
-];
+/** Going back in the same order gives the opposite mixes of builds. */
+const ORDER = ['aggregator', 'general', 'orchestrator'];
+const REPOSITORY = 'acme/app';
 
 const FINDING = { severity: 'high', title: 'Orders fail', detail: 'The last release changed them.' };
 const ANSWER = { summary: 'Orders fail.', findings: [FINDING], recommendations: [], confidence: 0.9 };
 
-for (const release of RELEASES) {
-  describe(`an upgrade of each node of ${release} while events flow`, { concurrency: true }, () =>
-    upgradeFrom(release),
-  );
-}
+// These nodes admit each other by one secret. Peer lists are in two-builds.test.ts.
+for (const release of RELEASES) describe(`a mesh of ${release} while events flow`, () => upgradeFrom(release));
 
 function upgradeFrom(release: Release): void {
   const model = new LLMock({ port: 0 });
   const outside = new Outside(chanceOf(1));
+  const webhooks = issuesOf(REPOSITORY);
+  const acknowledged: string[] = [];
+  let mesh: DevMesh;
   let dir: string;
   let old: string;
   let now: string;
@@ -80,58 +61,52 @@ function upgradeFrom(release: Release): void {
       dir = await mkdtemp(join(tmpdir(), 'mindmesh-upgrade-'));
       model.on({ userMessage: /./ }, { content: JSON.stringify(ANSWER) });
       await Promise.all([model.start(), outside.listen()]);
+      mesh = await prepare();
+      for (const { name } of mesh.nodes) mesh.start(name, { MINDMESH_BUILD: old });
+      await mesh.waitUntilReady();
     },
     { timeout: BUILD_MS },
   );
   after(async () => {
+    await mesh?.stop();
     await Promise.all([model.stop(), rm(dir, { recursive: true, force: true })]);
     outside.close();
   });
 
-  for (const { by, order, goesBack, settings } of CASES) {
-    const way = goesBack ? 'forth and back' : 'forth';
-    it(`host / upgrade / ${way}: a mesh with ${by} goes on, and does each event once`, {
-      timeout: UPGRADE_MS,
-    }, async () => {
-      const repository = `acme/${by.replace(' ', '-')}`;
-      const mesh = await prepare(join(dir, by.replace(' ', '-')), settings);
-      let sender: Sender | undefined;
-      try {
-        for (const { name } of mesh.nodes) mesh.start(name, { MINDMESH_BUILD: old });
-        await mesh.waitUntilReady();
-        sender = startSender({
-          url: mesh.url('aggregator'),
-          secret: mesh.secret,
-          webhooks: issuesOf(repository),
-          pauseMs: PAUSE_MS,
-          isHeld: ({ length }) => length - countComments(repository) >= MAX_BACKLOG,
-        });
-        await goesOn(mesh, sender);
-        for (const build of goesBack ? [now, old] : [now]) {
-          for (const name of order) {
-            await replace(mesh, name, build);
-            await goesOn(mesh, sender);
-          }
-        }
-        await sender.stop();
-        await assertOnce(mesh, sender.acknowledged);
-        await assertWhole(mesh);
-      } finally {
-        await sender?.stop();
-        await mesh.stop();
-      }
-      for (const node of mesh.nodes) await assertUndamaged(node);
-    });
-  }
+  it('host / upgrade / node by node to this build: it goes on, and does each event once', () => rollOut(now));
 
-  function countComments(repository: string): number {
-    return outside.comments().filter((comment) => comment.repository === repository).length;
+  it('host / upgrade / and back, with the data that this build wrote', async () => {
+    await rollOut(old);
+    await mesh.stop();
+    for (const node of mesh.nodes) await assertUndamaged(node);
+  });
+
+  async function rollOut(build: string): Promise<void> {
+    const sender = startSender({
+      url: mesh.url('aggregator'),
+      secret: mesh.secret,
+      webhooks: webhooks.splice(0, WEBHOOKS_PER_ROLLOUT),
+      pauseMs: PAUSE_MS,
+      isHeld: ({ length }) => acknowledged.length + length - outside.comments().length >= MAX_BACKLOG,
+    });
+    try {
+      await goesOn(mesh, sender);
+      for (const name of ORDER) {
+        await replace(name, build);
+        await goesOn(mesh, sender);
+      }
+    } finally {
+      await sender.stop();
+    }
+    acknowledged.push(...sender.acknowledged);
+    await assertOnce(acknowledged);
+    await assertWhole();
   }
 
   /** Prepares one node per role, with a configuration that both builds accept. */
-  async function prepare(folder: string, settings?: MeshSettings): Promise<DevMesh> {
-    const mesh = await DevMesh.prepare({
-      dir: folder,
+  async function prepare(): Promise<DevMesh> {
+    const prepared = await DevMesh.prepare({
+      dir,
       nodes: ONE_OF_EACH.map((node) => (node.role === 'general' ? { ...node, generals: [GENERAL] } : node)),
       preferPorts: false,
       launcher: LAUNCHER,
@@ -149,16 +124,17 @@ function upgradeFrom(release: Release): void {
         github: { baseUrl: outside.urlFor('general'), token: { env: 'OUTSIDE_TOKEN' }, throttle: false },
       },
     });
-    for (const node of settings ? mesh.nodes : []) {
+    const seeds = prepared.nodes.map(({ meshPort }) => `127.0.0.1:${meshPort}`);
+    for (const node of prepared.nodes) {
       const { config: file } = nodeFilePaths(node.dir);
-      const config = { ...JSON.parse(await readFile(file, 'utf8')), mesh: settings?.(node, mesh.nodes) };
-      await writeFile(file, JSON.stringify(config));
+      const settings = { host: '127.0.0.1', port: node.meshPort, secret: { env: 'MESH_SECRET' }, join: seeds };
+      await writeFile(file, JSON.stringify({ ...JSON.parse(await readFile(file, 'utf8')), mesh: settings }));
     }
-    return mesh;
+    return prepared;
   }
 
   /** Replaces the build of one node; its configuration and data stay. */
-  async function replace(mesh: DevMesh, name: string, build: string): Promise<void> {
+  async function replace(name: string, build: string): Promise<void> {
     const child = mesh.child(name);
     child?.signal('SIGTERM');
     assert.equal(await child?.exited, 0, await readLogTail(nodeFilePaths(mesh.node(name).dir).log));
@@ -167,21 +143,21 @@ function upgradeFrom(release: Release): void {
   }
 
   /** Checks that all nodes have the same records, can read them, and report no problem. */
-  async function assertWhole(mesh: DevMesh): Promise<void> {
+  async function assertWhole(): Promise<void> {
     // An event whose answer was lost may still be processed.
     await waitFor('all events to end', async () => (await mesh.status('orchestrator')).events.open === 0, WAIT_MS);
     const logs = await sameLogs(mesh);
     assert.equal(new Set(Object.values(logs)).size, 1, JSON.stringify(logs));
     for (const { name } of mesh.nodes) {
       const { log, concerns: all } = await mesh.status(name);
-      // This mesh has a token and lists no webhook, which the released builds did not mention.
+      // This mesh has a token and lists no webhook, which the first two releases do not mention.
       const concerns = all.filter(({ problem }) => !problem.startsWith('the sweep for missed webhooks is off'));
       assert.deepEqual({ unreadable: log.unreadable, concerns }, { unreadable: 0, concerns: [] }, name);
     }
   }
 
   /** @param deliveries all that were answered with 202 */
-  async function assertOnce(mesh: DevMesh, deliveries: readonly string[]): Promise<void> {
+  async function assertOnce(deliveries: readonly string[]): Promise<void> {
     for (const delivery of deliveries) await settledStory(mesh, delivery, WAIT_MS);
     const stories = await storiesAt(mesh, 'orchestrator', deliveries);
     const verdict = judge({ acknowledged: deliveries, stories, comments: outside.comments(), effects: true });
@@ -194,9 +170,9 @@ function upgradeFrom(release: Release): void {
   }
 }
 
-/** Returns more webhooks than are sent. Each is about another issue, because a general does not repeat itself. */
+/** Returns the webhooks of both rollouts. Each is about another issue, because a general does not repeat itself. */
 function issuesOf(repository: string): Webhook[] {
-  return Array.from({ length: 2_000 }, (_, at) => ({
+  return Array.from({ length: 2 * WEBHOOKS_PER_ROLLOUT }, (_, at) => ({
     event: 'issues',
     payload: {
       action: 'opened',
