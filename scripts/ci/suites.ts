@@ -9,6 +9,8 @@ export interface Suite {
   /** Calls of `npm run`, for a suite without test files. */
   readonly scripts?: readonly string[];
   readonly tools?: readonly Tool[];
+  /** Whether its files run one at a time. */
+  readonly isSerial?: boolean;
 }
 
 const CLUSTER: readonly Tool[] = ['ip', 'openssl'];
@@ -26,7 +28,16 @@ const TABLE = {
   journeys: {
     about: 'journeys and contracts on Gitea, the sandbox and Chromium; an upgrade',
     isGate: true,
-    tests: inHost('journeys/', 'gitea/forge.', 'sandbox', 'dashboard.', 'developer.', 'workflows.'),
+    tests: inHost(
+      'journeys/',
+      'gitea/forge.',
+      'sandbox',
+      'dashboard.',
+      'developer.',
+      'developer-hostile.',
+      'workspace.',
+      'workflows.',
+    ),
     tools: ['bwrap', 'chromium'],
   },
   'cluster-journey': {
@@ -46,7 +57,7 @@ const TABLE = {
   gitea: { about: 'webhooks, polling and init at Gitea', tests: ['host/gitea/'], tools: ['bwrap'] },
   developer: {
     about: 'the developer in its sandbox, with real package managers',
-    tests: inHost('developer-', 'fix-command', 'issue-', 'workspace'),
+    tests: inHost('developer-', 'fix-command', 'issue-', 'workspace-'),
     tools: ['bwrap', 'cargo', 'cc', 'go', 'javac', 'mvn', ...PYTHON],
   },
   agents: {
@@ -58,6 +69,8 @@ const TABLE = {
     about: 'packages, images and compose; the README and the server manual as typed',
     tests: inHost('packages', 'images', 'compose', 'readme', 'running'),
     tools: ['bwrap', 'caddy', 'ip', 'openssl', 'skopeo', 'systemd-nspawn'],
+    // Each unpacks and builds hundreds of megabytes on all processors.
+    isSerial: true,
   },
   releases: {
     about: 'every release beside this build, and upgrades from it',
@@ -100,7 +113,7 @@ export function isSuite(name: string): name is SuiteName {
 }
 
 /** @param file relative to the repository */
-export function suiteOf(file: string): SuiteName {
+function suiteOf(file: string): SuiteName {
   const matches = SUITE_NAMES.flatMap((name) =>
     (SUITES[name].tests ?? []).filter((start) => file.startsWith(`test/${start}`)).map((start) => ({ name, start })),
   );
@@ -117,7 +130,8 @@ export function commandsOf(name: SuiteName, files: readonly string[]): string[][
   const { scripts } = SUITES[name];
   if (scripts !== undefined) return scripts.map((script) => ['npm', 'run', '--silent', ...script.split(' ')]);
   const script = usesCluster(name) ? 'test:cluster' : 'test';
-  return [['npm', 'run', '--silent', script, '--', ...filesOf(name, files)]];
+  const env = SUITES[name].isSerial ? ['env', 'TEST_CONCURRENCY=1'] : [];
+  return [[...env, 'npm', 'run', '--silent', script, '--', ...filesOf(name, files)]];
 }
 
 export function usesCluster(name: SuiteName): boolean {

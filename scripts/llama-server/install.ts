@@ -29,7 +29,7 @@ const MACHINES: Readonly<Record<string, { arch: string; triple: string; loader: 
 };
 
 /** Not part of the sources; removed together with the packages. */
-export const LLAMA_DIR = resolve(import.meta.dirname, '../../node_modules/.cache/llama-server');
+const LLAMA_DIR = resolve(import.meta.dirname, '../../node_modules/.cache/llama-server');
 
 /**
  * Installs Debian's llama-server with all its dependencies, including the loader and the C library, into a separate
@@ -44,7 +44,8 @@ export function installLlamaServer(): void {
 export function llamaServer(): Installed {
   const root = rootOf(LLAMA_DIR);
   const { triple, loader, backend } = thisMachine();
-  if (!existsSync(root)) throw new Error('this test needs llama-server: install it with npm run suite -- --install agents');
+  if (!existsSync(root))
+    throw new Error('this test needs llama-server: install it with npm run suite -- --install agents');
   const libraries = join(root, 'usr/lib', triple);
   const backends = join(libraries, 'ggml/backends0');
   const paths = [libraries, join(libraries, 'llama'), backends].join(':');

@@ -202,7 +202,10 @@ const APPENDING: Model = {
   turn: async (request) => {
     const isPlan = request.form?.name === 'plan';
     if (resultsOf(request).length > 0) return replyWith(request, isPlan ? planning() : changing());
-    return replyWith(request, calling(isPlan ? ['read_file', { path: 'notes.txt' }] : running('echo more >> notes.txt')));
+    return replyWith(
+      request,
+      calling(isPlan ? ['read_file', { path: 'notes.txt' }] : running('echo more >> notes.txt')),
+    );
   },
 };
 
