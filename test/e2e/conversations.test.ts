@@ -30,7 +30,7 @@ function node(name: string, role: DevNode['role'], generals: readonly string[] =
   return { name, role, cluster: 'test', region: 'test', generals, preferredPort: 0 };
 }
 
-describe('conversations on pull requests', { timeout: 600_000 }, () => {
+describe('conversations on pull requests', () => {
   const model = new LLMock({ port: 0 });
   const questions: string[] = [];
   const reviews: string[] = [];

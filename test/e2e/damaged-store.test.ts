@@ -61,9 +61,7 @@ describe('a flipped bit in the store of the aggregator', () => {
     await child?.exited;
   };
 
-  it('e2e / damaged store / the damage is found, and after moving the store away as advised, the other nodes restore everything', {
-    timeout: 180_000,
-  }, async () => {
+  it('e2e / damaged store / the damage is found, and after moving the store away as advised, the other nodes restore everything', async () => {
     while (acknowledged.length < EVENTS) {
       const { status, delivery } = await post(randomUUID());
       assert.equal(status, 202);
@@ -87,9 +85,7 @@ describe('a flipped bit in the store of the aggregator', () => {
     }
   });
 
-  it('e2e / damaged store / a node that is started anyway takes no events; after a repair no acknowledged event is lost from the mesh, and a repeat makes no second event', {
-    timeout: 180_000,
-  }, async () => {
+  it('e2e / damaged store / a node that is started anyway takes no events; after a repair no acknowledged event is lost from the mesh, and a repeat makes no second event', async () => {
     for (let i = 0; i < EVENTS; i++) {
       const { status, delivery } = await post(randomUUID());
       assert.equal(status, 202);

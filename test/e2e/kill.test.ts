@@ -39,7 +39,7 @@ describe('kill -9 of each process in turn while events flow', () => {
   });
   after(() => stop?.());
 
-  it('e2e / kill / each process rejoins, and no acknowledged event is missing', { timeout: 240_000 }, async () => {
+  it('e2e / kill / each process rejoins, and no acknowledged event is missing', async () => {
     const payloads = exampleWebhooks().filter(({ event }) => event === 'pull_request' || event === 'issues');
     const sender = startSender({ url: mesh.url('aggregator'), secret: mesh.secret, webhooks: payloads });
     try {

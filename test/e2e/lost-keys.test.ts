@@ -39,7 +39,7 @@ async function partners(t: TestContext, org: object = {}) {
   return { issuer, partner, keys };
 }
 
-describe('lost keys', { concurrency: true, timeout: 4 * MINUTE_MS }, () => {
+describe('lost keys', { concurrency: true }, () => {
   it('e2e / lost disk / a backup with keys brings back the org, and one without says what the node lacks', async (t) => {
     const { issuer, keys } = await partners(t);
     const gone = peerNamed('gone');

@@ -35,9 +35,7 @@ async function settledAt(issuer: OrgNode, event: 'issues' | 'pull_request'): Pro
   return delivery;
 }
 
-test('e2e / revocation / a revoked node gets no event and runs no task, also where credentials are not required', {
-  timeout: 120_000,
-}, async (t) => {
+test('e2e / revocation / a revoked node gets no event and runs no task, also where credentials are not required', async (t) => {
   const issuer = await issuerOf(t, ['aggregator', 'orchestrator']);
   // Both know the secret of the mesh, and no key of the org: the revoked node does not stop by itself.
   const general = { node: { roles: ['general'] }, mesh: joining(issuer) };
@@ -74,9 +72,7 @@ test('e2e / revocation / a revoked node gets no event and runs no task, also whe
   assert.doesNotMatch(nodes, /gone: run this/);
 });
 
-test('e2e / revocation / a node returns with a new credential, or with a new key until the secret is replaced', {
-  timeout: 120_000,
-}, async (t) => {
+test('e2e / revocation / a node returns with a new credential, or with a new key until the secret is replaced', async (t) => {
   const issuer = await issuerOf(t, ['orchestrator']);
   const worker = await OrgNode.create(t, 'worker', {
     node: { roles: ['general', 'aggregator'] },

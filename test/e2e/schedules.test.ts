@@ -7,9 +7,7 @@ import { startSlackLab } from '../support/slack-lab.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { testMesh } from './mesh.ts';
 
-test('e2e / schedules / a time is answered in the chat once, although its orchestrator is killed, and the next is shown', {
-  timeout: 300_000,
-}, async (t) => {
+test('e2e / schedules / a time is answered in the chat once, although its orchestrator is killed, and the next is shown', async (t) => {
   const slack = await startSlackLab();
   t.after(() => slack.stop());
   // Kathmandu is 5:45 ahead all year. The last time was two hours ago, so it is caught up at the start.

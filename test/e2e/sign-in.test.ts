@@ -54,7 +54,7 @@ async function isAnswered({ core }: OrgNode, other: OrgNode): Promise<boolean> {
   return (await requestOnce(core, PROTOCOLS.signIn, other.core.card.peer, frame)) !== undefined;
 }
 
-test('e2e / sign-in / it holds at every orchestrator', { timeout: 240_000 }, async (t) => {
+test('e2e / sign-in / it holds at every orchestrator', async (t) => {
   const a = await startIssuer(t);
   const b = await OrgNode.create(t, 'second', describeNode(['orchestrator'], a));
   await b.start();
@@ -127,9 +127,7 @@ test('e2e / sign-in / it holds at every orchestrator', { timeout: 240_000 }, asy
   });
 });
 
-test('e2e / sign-in / where credentials are required, they say who is an orchestrator', {
-  timeout: 120_000,
-}, async (t) => {
+test('e2e / sign-in / where credentials are required, they say who is an orchestrator', async (t) => {
   const issuer = await startIssuer(t, { requireCredentials: true });
   await waitFor('credentials are required', () => issuer.core.replica.writers.requirement, 60_000);
   const startWithCredential = async (role: string) => {

@@ -13,7 +13,7 @@ import { waitFor } from '../support/wait-for.ts';
 const execute = promisify(execFile);
 
 /** The folder of an organisation, made and used as its README says. */
-describe('e2e / test-child', { timeout: 120_000 }, () => {
+describe('e2e / test-child', () => {
   let launcher: Launcher;
   let dir = '';
   const folder = () => join(dir, 'test-child');

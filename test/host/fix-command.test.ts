@@ -120,7 +120,7 @@ describe('/mindmesh fix', () => {
     story.onRequest = () => {};
   }
 
-  const test = (name: string, body: () => Promise<void>) => it(`host / fix / ${name}`, { timeout: 400_000 }, body);
+  const test = (name: string, body: () => Promise<void>) => it(`host / fix / ${name}`, body);
 
   test('a member’s pull request gets one tested commit for the open findings, also across kills', async () => {
     const pull = await openPull('member', 'bob', { isFound: true });

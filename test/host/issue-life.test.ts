@@ -53,9 +53,7 @@ describe('an issue off the straight way', () => {
       WAIT_MS,
     );
 
-  it('host / issue / is stopped by closing, read again after reopening and after a closed pull request, and built once for each approval', {
-    timeout: 400_000,
-  }, async () => {
+  it('host / issue / is stopped by closing, read again after reopening and after a closed pull request, and built once for each approval', async () => {
     const alice = story.lab.as('alice');
     const [asked, release] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
     let isHeld = true;
@@ -107,9 +105,7 @@ describe('an issue off the straight way', () => {
     assert.equal((await listSaid(issue, '/mindmesh ok ')).length, 3);
   });
 
-  it('host / issue / a question of the developer is answered in a comment, and the next approval builds with it', {
-    timeout: 400_000,
-  }, async () => {
+  it('host / issue / a question of the developer is answered in a comment, and the next approval builds with it', async () => {
     const alice = story.lab.as('alice');
     const decline = { kind: 'question', text: 'Gross or net?' };
     const plan = { summary: 'Unknown.', kind: 'feature', files: [], tests: [], wants: [], confidence: 0.2, decline };
@@ -129,9 +125,7 @@ describe('an issue off the straight way', () => {
     await ended();
   });
 
-  it('host / issue / is split as approved, and each part is built once when the one before it is merged', {
-    timeout: 400_000,
-  }, async () => {
+  it('host / issue / is split as approved, and each part is built once when the one before it is merged', async () => {
     const { lab, mesh, model } = story;
     const alice = lab.as('alice');
     const parts = ['discount', 'rebate'].map((name) => ({ title: `A ${name} for totals`, description: ANSWER }));

@@ -29,9 +29,7 @@ for (const as of ['app', 'token'] as const) {
     /** Returns the requests to the developer after the repository's tests had failed. */
     const fixes = () => story.model.getRequests().filter(({ body }) => /Task:\\nFix it:/.test(JSON.stringify(body)));
 
-    it(`host / issue to pull request / by ${as}: the first patch fails the tests of the repository, the second passes, and then there is a pull request`, {
-      timeout: 300_000,
-    }, async () => {
+    it(`host / issue to pull request / by ${as}: the first patch fails the tests of the repository, the second passes, and then there is a pull request`, async () => {
       const before: number[] = [];
       story.onRequest = (method, path) => {
         if (method === 'POST' && path.endsWith('/pulls')) before.push(fixes().length);

@@ -7,8 +7,6 @@ import { StoryMesh } from '../e2e/story-mesh.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { needTool } from './need.ts';
 
-const LONG_MS = 120_000;
-
 /** Builds what the issue asks for, follows the review, and documents what was merged. */
 const AGENT = `#!/usr/bin/env node
 const { appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } = require('node:fs');
@@ -55,9 +53,7 @@ describe('an issue that coding agents build', () => {
     await rm(agents, { recursive: true, force: true });
   });
 
-  it('host / issue to runs / an approved issue, its review and its merge each start a run, and explain shows them', {
-    timeout: 5 * LONG_MS,
-  }, async () => {
+  it('host / issue to runs / an approved issue, its review and its merge each start a run, and explain shows them', async () => {
     await story.tell({ name: 'rebate', builder: 'agent' });
     const client = story.mesh.client('orchestrator');
     const runs = (await client.runs({ all: true })).sort((a, b) => a.since - b.since);

@@ -8,7 +8,7 @@ import { startGitHubLab } from '../support/github-lab/lab.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { needTool } from './need.ts';
 
-const LONG_MS = 300_000;
+const LONG_MS = 90_000;
 const TASK = '# Task 1: Totals\n\nAdd up what is in the basket.\n';
 
 /**
@@ -24,9 +24,7 @@ git push "$PLATFORM_URL" HEAD:refs/heads/mine 2>&1 | sed 's/^/platform: /'
 git ls-remote "\${PLATFORM_URL%/*}/payroll.git" 2>&1 | sed 's/^/payroll: /'
 `;
 
-test('host / runs / the tokens of an App give a run access only to the repositories that it names, one token each', {
-  timeout: 2 * LONG_MS,
-}, async (t) => {
+test('host / runs / the tokens of an App give a run access only to the repositories that it names, one token each', async (t) => {
   needTool('bwrap');
   const lab = await startGitHubLab({
     repositories: [

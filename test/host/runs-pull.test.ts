@@ -9,8 +9,6 @@ import { waitFor } from '../support/wait-for.ts';
 import { PullStory } from './developer-pull-story.ts';
 import { needTool } from './need.ts';
 
-const LONG = { timeout: 240_000 };
-
 /** Writes what its prompt tells it to write. Its first merge is careless, and an issue about a surcharge never ends. */
 const AGENT = `#!/usr/bin/env node
 const { spawnSync } = require('node:child_process');
@@ -73,7 +71,7 @@ describe('host / runs / the life of a coding agent’s pull request', () => {
     assert.doesNotMatch(await bare.text(['for-each-ref']), /refs\/mindmesh/);
   });
 
-  it('a reply in a thread gets one commit and one answer there, also across a kill', LONG, async () => {
+  it('a reply in a thread gets one commit and one answer there, also across a kill', async () => {
     const [head, kill] = [await pull.head(), story.mesh.child('general')];
     story.onRequest = (method, path) => method === 'POST' && path.endsWith('/replies') && kill?.signal('SIGKILL');
     const comments = [{ path: pull.path, line: 1, body: 'Please write tenth into NOTES.' }];
@@ -88,14 +86,14 @@ describe('host / runs / the life of a coding agent’s pull request', () => {
     assert.equal((await story.lab.bare().commitsBetween(head, await pull.head())).length, 1);
   });
 
-  it('a failed check is mended from its log', LONG, async () => {
+  it('a failed check is mended from its log', async () => {
     story.lab.jobLogs.text = '##[error]write lint into NOTES';
     await story.lab.as('ci').check(await pull.head(), { name: 'lint', conclusion: 'failure' });
     assert.match((await pull.said(/I wrote lint/)).join(), /Repair 1 of at most 2, for the failed check `lint`/);
     assert.equal(await story.lab.bare().textOf(pull.branch, 'NOTES'), 'tenth\nlint\n');
   });
 
-  it('a merge that leaves conflict markers is not pushed, and a retry starts without them', LONG, async () => {
+  it('a merge that leaves conflict markers is not pushed, and a retry starts without them', async () => {
     const bare = story.lab.bare();
     const [head, ours] = [await pull.head(), await bare.textOf(pull.branch, pull.path)];
     const tip = await story.lab
@@ -122,51 +120,45 @@ describe('host / runs / the life of a coding agent’s pull request', () => {
     );
   });
 
-  it(
-    '/mindmesh fix starts a run on a member’s branch, also across a kill, and none on a stranger’s',
-    LONG,
-    async () => {
-      const { lab, login } = story;
-      const ask = async (author: 'bob' | 'mallory') => {
-        const first = await lab.as('bob').push({ branch: author, files: { 'NEWS.md': 'News.\n' } });
-        const number = await lab.as(author).openPull({ head: author, title: 'Some news' });
-        await story.settled();
-        await lab.as('alice').comment(number, '/mindmesh fix write news into NOTES');
-        return { first, number };
+  it('/mindmesh fix starts a run on a member’s branch, also across a kill, and none on a stranger’s', async () => {
+    const { lab, login } = story;
+    const ask = async (author: 'bob' | 'mallory') => {
+      const first = await lab.as('bob').push({ branch: author, files: { 'NEWS.md': 'News.\n' } });
+      const number = await lab.as(author).openPull({ head: author, title: 'Some news' });
+      await story.settled();
+      await lab.as('alice').comment(number, '/mindmesh fix write news into NOTES');
+      return { first, number };
+    };
+    const awaitAnswers = async (number: number) => {
+      const list = async () => {
+        const route = 'GET /repos/{owner}/{repo}/issues/{issue_number}/comments';
+        const all = await lab.as('alice').all(route, { issue_number: number });
+        return all.filter(({ user, body }) => Object(user).login === login && String(body).startsWith('### Developer'));
       };
-      const awaitAnswers = async (number: number) => {
-        const list = async () => {
-          const route = 'GET /repos/{owner}/{repo}/issues/{issue_number}/comments';
-          const all = await lab.as('alice').all(route, { issue_number: number });
-          return all.filter(
-            ({ user, body }) => Object(user).login === login && String(body).startsWith('### Developer'),
-          );
-        };
-        await waitFor('the answer', async () => (await list()).length > 0, 90_000);
-        await story.settled();
-        return (await list()).map(({ body }) => String(body));
-      };
-      const kill = story.mesh.child('general');
-      story.onRequest = (method, path) => method === 'POST' && path.endsWith('/git/commits') && kill?.signal('SIGKILL');
-      const member = await ask('bob');
-      await story.restart('general', kill);
-      const answers = await awaitAnswers(member.number);
-      const [sha = '', ...more] = await lab.bare().commitsBetween(member.first, (await lab.bare().tip('bob')) ?? '');
-      assert.deepEqual([answers.length, more, await lab.bare().textOf('bob', 'NOTES')], [1, [], 'news\n']);
-      assert.match(answers.join(), new RegExp(`In \`${sha.slice(0, 7)}\`:\n\nI wrote news[^]*\\| \`npm test\``));
+      await waitFor('the answer', async () => (await list()).length > 0, 90_000);
+      await story.settled();
+      return (await list()).map(({ body }) => String(body));
+    };
+    const kill = story.mesh.child('general');
+    story.onRequest = (method, path) => method === 'POST' && path.endsWith('/git/commits') && kill?.signal('SIGKILL');
+    const member = await ask('bob');
+    await story.restart('general', kill);
+    const answers = await awaitAnswers(member.number);
+    const [sha = '', ...more] = await lab.bare().commitsBetween(member.first, (await lab.bare().tip('bob')) ?? '');
+    assert.deepEqual([answers.length, more, await lab.bare().textOf('bob', 'NOTES')], [1, [], 'news\n']);
+    assert.match(answers.join(), new RegExp(`In \`${sha.slice(0, 7)}\`:\n\nI wrote news[^]*\\| \`npm test\``));
 
-      const suggestions = JSON.stringify({ suggestions: [], notes: 'No line fits.' });
-      story.model.prependFixture({
-        match: { systemMessage: 'You suggest changes' },
-        response: { content: suggestions },
-      });
-      const count = (await listRuns()).length;
-      assert.match((await awaitAnswers((await ask('mallory')).number)).join(), /Nothing was pushed, run or tested/);
-      assert.equal((await listRuns()).length, count);
-    },
-  );
+    const suggestions = JSON.stringify({ suggestions: [], notes: 'No line fits.' });
+    story.model.prependFixture({
+      match: { systemMessage: 'You suggest changes' },
+      response: { content: suggestions },
+    });
+    const count = (await listRuns()).length;
+    assert.match((await awaitAnswers((await ask('mallory')).number)).join(), /Nothing was pushed, run or tested/);
+    assert.equal((await listRuns()).length, count);
+  });
 
-  it('closing an issue cancels its run', LONG, async () => {
+  it('closing an issue cancels its run', async () => {
     const issue = new IssueStory({ name: 'surcharge', builder: 'agent', login: story.login }, story);
     for (const state of ['opened', 'answered', 'approved'] as const) {
       await issue.act(state);

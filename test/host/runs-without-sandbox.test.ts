@@ -9,7 +9,7 @@ import { testMesh } from '../e2e/mesh.ts';
 import { makeBareRepository, startGitServer } from '../support/git-server.ts';
 import { waitFor } from '../support/wait-for.ts';
 
-const LONG_MS = 300_000;
+const LONG_MS = 90_000;
 const SECRET = 'sk-of-the-provider';
 const AGENT = `#!/bin/sh
 cat > /dev/null
@@ -26,9 +26,7 @@ async function programsIn(dir: string): Promise<string> {
   return programs;
 }
 
-test('host / runs / without bubblewrap an agent only handles requests made at its own node, with a warning', {
-  timeout: 2 * LONG_MS,
-}, async (t) => {
+test('host / runs / without bubblewrap an agent only handles requests made at its own node, with a warning', async (t) => {
   const dir = await mkdtemp('/var/tmp/mindmesh-bare-');
   t.after(() => rm(dir, { recursive: true, force: true }));
   await chmod(dir, 0o711);

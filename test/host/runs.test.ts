@@ -12,7 +12,7 @@ import { waitFor } from '../support/wait-for.ts';
 import { needTool } from './need.ts';
 import { processesWith } from './processes-with.ts';
 
-const LONG_MS = 300_000;
+const LONG_MS = 90_000;
 const MARK = `55${process.pid}.5`;
 
 /** An agent of a few lines: it calls the model and follows its answer. */
@@ -37,7 +37,7 @@ async function textOf(parts: AsyncIterable<string>): Promise<string> {
   return text;
 }
 
-describe('runs of a mesh without a cluster', { timeout: 2 * LONG_MS }, () => {
+describe('runs of a mesh without a cluster', () => {
   const model = new LLMock({ port: 0 });
   let dir: string;
   let git: GitServer;
@@ -68,9 +68,7 @@ describe('runs of a mesh without a cluster', { timeout: 2 * LONG_MS }, () => {
     await rm(dir, { recursive: true, force: true });
   });
 
-  it('host / runs / a task ends in a pushed branch, even if the node that drives it is killed in the middle', {
-    timeout: LONG_MS,
-  }, async () => {
+  it('host / runs / a task ends in a pushed branch, even if the node that drives it is killed in the middle', async () => {
     const bare = makeBareRepository(dir, 'acme/platform', {
       '.taskmaster/tasks/tasks.json': '{"master":{"tasks":[]}}',
     });
