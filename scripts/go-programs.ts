@@ -1,7 +1,8 @@
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { condaPrograms } from './conda.ts';
 
 /** A Go module whose `tool` lines name programs to build. */
 export interface GoModule {
@@ -12,8 +13,8 @@ export interface GoModule {
   readonly compilerFlags?: readonly string[];
 }
 
-/** Default installation folder of Go, for shells without it in PATH. */
-const GO_FOLDER = '/usr/local/go/bin';
+/** From this minor version on, Go fetches the toolchain that a module asks for. */
+const OLDEST_GO = 21;
 /** Omits debug information, which saves a third of the compile time. */
 const LESS_WORK = '-gcflags=all=-dwarf=false';
 const TELL_EVERY_MS = 30_000;
@@ -26,22 +27,27 @@ export function readModule(folder: string): string[] {
     .map((path) => readFileSync(join(folder, path), 'utf8'));
 }
 
+/** Returns the Go of this machine, or conda-forge's if there is none or it is as old as Debian's. */
+export async function findGo(): Promise<string> {
+  const { stdout } = spawnSync('go', ['version'], { encoding: 'utf8' });
+  if (Number(/go1\.(\d+)/.exec(stdout ?? '')?.[1]) >= OLDEST_GO) return 'go';
+  return join(await condaPrograms('go', { go: '1.26.3' }), 'go');
+}
+
 /** Builds the programs into a folder. After an interruption, the next call continues from Go's own cache. */
 export async function buildPrograms(module: GoModule, to: string): Promise<void> {
   const { folder, about, linkerFlags, compilerFlags = [] } = module;
   console.error(`building ${about}, once per machine`);
   const compile = [LESS_WORK, ...compilerFlags].join(' ');
   const flags = ['-v', '-buildvcs=false', '-trimpath', compile, '-ldflags', ['-s -w', ...linkerFlags].join(' ')];
-  const go = spawn('go', ['build', ...flags, '-o', `${to}/`, 'tool'], {
+  const go = spawn(await findGo(), ['build', ...flags, '-o', `${to}/`, 'tool'], {
     cwd: folder,
-    env: { ...process.env, CGO_ENABLED: '0', GOGC: '800', PATH: `${process.env.PATH}:${GO_FOLDER}` },
+    env: { ...process.env, CGO_ENABLED: '0', GOGC: '800' },
     stdio: ['ignore', 'inherit', 'pipe'],
   });
   const ended = new Promise<number | null>((resolve, reject) => go.once('error', reject).once('close', resolve));
   const told = tellProgress(go.stderr);
-  const code = await ended.catch((cause) => {
-    throw new Error('Go 1.26 or newer is required and was not found: https://go.dev/dl', { cause });
-  });
+  const code = await ended;
   await told;
   if (code !== 0) throw new Error(`go build in ${folder} ended with ${code}`);
 }
