@@ -182,12 +182,16 @@ describe('the dashboard', () => {
     await view.card('in the dead-letter queue').getByRole('link', { name: 'mindmesh dlq ls' }).click();
     await both.getByText('Show tasks').click();
     await view.checkLooks('dead-letters');
+    // Without the cause, both buttons would act on the whole queue.
+    const [{ cause } = assert.fail()] = await client().deadLetters({});
+    const requests = ['retry-all', 'drop-all'].map((act) => view.page.waitForRequest(`**/v1/dlq/${act}`));
     await view.press('Retry all', both);
     await view.said('Retried: 2 tasks.');
     await both.waitFor({ state: 'detached' });
     await view.press('Drop all', both);
     await view.confirm('Drop all');
     await view.said('Dropped: 2 tasks.');
+    for (const request of requests) assert.deepEqual((await request).postDataJSON(), { cause: cause?.id });
     await letter.waitFor({ state: 'detached' });
     view.checkProblems();
   });

@@ -92,6 +92,13 @@ describe('protected paths', () => {
     '.mcp.json',
     '.ci/run',
     '.vscode/tasks.json',
+    ...['.github/actions', '.circleci', '.buildkite', '.woodpecker', '.forgejo', '.gitea'].map((dir) => `${dir}/x.yml`),
+    ...['.gitlab-ci', '.travis', 'azure-pipelines', 'bitbucket-pipelines', 'appveyor'].map((name) => `${name}.yml`),
+    ...['dependabot.yml', 'renovate.json', 'settings.yml'].map((name) => `.github/${name}`),
+    ...['.drone.yml', '.lfsconfig', '.mailmap', '.githooks/pre-push', '.envrc'],
+    ...['.yarnrc', '.yarnrc.yml', '.pypirc', '.netrc', 'pip.conf', '.pnpmfile.cjs'],
+    ...['.cursor', '.devcontainer', '.idea', '.direnv'].map((dir) => `a/${dir}/x`),
+    ...['id_ed25519', 'id_ecdsa', 'x.key', 'x.p12', 'x.pfx', 'x.keystore'],
   ]) {
     test(`developer / protected / ${path} is protected`, () => assert.ok(findProtectionReason(path)));
   }
