@@ -13,6 +13,7 @@ jobs:
       fail-fast: false
       matrix:
         suite:
+          - slow
           - host
           - gitea
           - developer

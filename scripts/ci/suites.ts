@@ -24,7 +24,7 @@ const PYTHON: readonly Tool[] = [
 const inHost = (...names: readonly string[]) => names.map((name) => `host/${name}`);
 
 const TABLE = {
-  test: { about: 'npm test: all that needs only npm packages and git', isGate: true, tests: [''] },
+  test: { about: 'npm test: what needs only npm packages and git', isGate: true, tests: [''] },
   journeys: {
     about: 'journeys and contracts on Gitea, the sandbox and Chromium; an upgrade',
     isGate: true,
@@ -45,6 +45,15 @@ const TABLE = {
     isGate: true,
     tests: ['cluster/journeys/', 'cluster/rendering.'],
     tools: CLUSTER,
+  },
+  slow: {
+    about: 'tests that need only npm packages, but wait for real timers or make thousands of requests',
+    tests: [
+      ...['health/', 'lost-keys.', 'review-histories.', 'lending.', 'degrading.', 'handing-on.'].map(
+        (name) => `e2e/${name}`,
+      ),
+      ...['contract/github-poll-quota.', 'contract/forge-diffs.', 'mesh/gossip.', 'mesh/rejoin.'],
+    ],
   },
   host: {
     about: 'small disks, proxies, shells, browsers, Prometheus, Alertmanager, the OpenTelemetry Collector',
@@ -113,7 +122,7 @@ export function isSuite(name: string): name is SuiteName {
 }
 
 /** @param file relative to the repository */
-function suiteOf(file: string): SuiteName {
+export function suiteOf(file: string): SuiteName {
   const matches = SUITE_NAMES.flatMap((name) =>
     (SUITES[name].tests ?? []).filter((start) => file.startsWith(`test/${start}`)).map((start) => ({ name, start })),
   );

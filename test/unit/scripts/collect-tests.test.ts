@@ -7,7 +7,7 @@ const paths = [
   'test/host/clone.test.ts',
   'test/cluster/job.test.ts',
   'test/tailnet/join.test.ts',
-  'test/browser/page.test.ts',
+  'test/mesh/links.test.ts',
   'test/layers.test.ts',
   'test/fakes/disk.ts',
   'test/golden/a.txt',
@@ -18,18 +18,22 @@ const paths = [
 
 const cases = [
   {
-    id: 'without a filter all that need only packages run, quick ones first',
+    id: 'without a filter the suite `test` runs, quick ones first',
     filters: [],
     chosen: [
       'test/unit/a.test.ts',
       'test/unit/b.test.ts',
-      'test/mesh/rejoin.test.ts',
+      'test/mesh/links.test.ts',
       'test/e2e/dev.test.ts',
       'test/layers.test.ts',
     ],
   },
   { id: 'a file', filters: ['test/unit/b.test.ts'], chosen: ['test/unit/b.test.ts'] },
-  { id: 'a folder', filters: ['test/mesh'], chosen: ['test/mesh/rejoin.test.ts'] },
+  {
+    id: 'a folder, with its slow tests',
+    filters: ['test/mesh'],
+    chosen: ['test/mesh/links.test.ts', 'test/mesh/rejoin.test.ts'],
+  },
   { id: 'a part of a path', filters: ['layers'], chosen: ['test/layers.test.ts'] },
   { id: 'two filters', filters: ['layers', 'rejoin'], chosen: ['test/mesh/rejoin.test.ts', 'test/layers.test.ts'] },
   { id: 'a part of a path never reaches a cluster', filters: ['job'], chosen: [] },
@@ -37,8 +41,8 @@ const cases = [
   { id: 'a folder of real parts by its name', filters: ['test/cluster'], chosen: ['test/cluster/job.test.ts'] },
   {
     id: 'a file of real parts by its name',
-    filters: ['test/browser/page.test.ts'],
-    chosen: ['test/browser/page.test.ts'],
+    filters: ['test/tailnet/join.test.ts'],
+    chosen: ['test/tailnet/join.test.ts'],
   },
   {
     id: 'one file of those that a script names',
