@@ -6,6 +6,7 @@ import { run } from 'node:test';
 import { spec } from 'node:test/reporters';
 import { type Batches, batchTests } from './batch-tests.ts';
 import { selectTests } from './collect-tests.ts';
+import { withUsage } from './with-usage.ts';
 
 /** Limit for one test or hook. A test that needs longer sets `{ timeout }`. */
 const TEST_TIMEOUT_MS = Number(process.env.TEST_TIMEOUT_MS ?? 120_000);
@@ -21,12 +22,18 @@ const SHARING = ['test/unit/', 'test/contract/', 'test/sim/'];
 
 const SLOW_S = 10;
 
-process.exitCode = await runTests(process.cwd(), process.argv.slice(2));
+const USAGE = `usage: npm test [-- PATH...]
+
+Runs the test files whose path contains one of these; without any, the suite "test". See docs/testing.md.`;
+
+process.exitCode = await withUsage(USAGE, () => runTests(process.cwd(), process.argv.slice(2)));
 
 async function runTests(root: string, args: readonly string[]): Promise<number> {
   const filters = args.map((arg) => relative(root, resolve(root, arg)).replaceAll('\\', '/'));
   const files = selectTests(listTestFolder(root), filters);
-  if (files.length === 0) return fail(`no test file matches ${filters.join(' ') || 'test/**/*.test.ts'}`);
+  const unmatched = filters.filter((filter) => !files.some((file) => file.includes(filter)));
+  if (files.length === 0 || unmatched.length > 0)
+    return fail(`no test file matches ${unmatched.join(' ') || 'test/**/*.test.ts'}`);
   const { success, executed, empty, left } = await runFiles(root, files);
   if (empty.length > 0) return fail(`no test ran in ${empty.map((file) => relative(root, file)).join(', ')}`);
   if (left.length > 0) return fail(`no test may be skipped or left for later: ${left.join(', ')}`);

@@ -19,7 +19,8 @@ The gate, .ci/run, has the others:
 
 ${describe(SUITE_NAMES.filter((name) => SUITES[name].isGate))}
 
-npm run suite -- --install SUITE... only installs. See docs/testing.md.`;
+To install without running: npm run suite -- --install SUITE...
+See docs/testing.md.`;
 
 process.exitCode = await withUsage(USAGE, async () => {
   const { values, positionals } = parseArgs({

@@ -67,8 +67,8 @@ test('scripts / .ci/full / runs each suite once, also after a failure, and print
     assert.match(stdout, new RegExp(`^ci: ${name} +\\d+ s  ${name === 'gitea' ? 'FAILED' : 'passed'}$`, 'm'));
 });
 
-test('scripts / .ci/full / runs only the named suites, and none if a name is unknown', () => {
+test('scripts / .ci/full / runs only the named suites, and none if a name or an option is unknown', () => {
   const [named, unknown] = [runCi('full', ['fuzz', 'gitea']), runCi('full', ['fuzz', 'gitae'])];
   assert.deepEqual([named.status, named.ran], [0, ['fuzz', 'gitea']]);
-  assert.deepEqual([unknown.status, unknown.ran], [2, []]);
+  for (const { status, ran } of [unknown, runCi('full', ['--list'])]) assert.deepEqual([status, ran], [2, []]);
 });

@@ -26,6 +26,13 @@ const cases: readonly Case[] = [
     says: /matches zzz/,
   },
   {
+    id: 'a filter that hits nothing beside one that does',
+    files: { 'test/a.test.ts': passes },
+    args: ['test/a.test.ts', 'zzz'],
+    status: 1,
+    says: /matches zzz\n/,
+  },
+  {
     id: 'a file without a test beside one with',
     files: { 'test/a.test.ts': passes, 'test/b.test.ts': 'console.log(1);\n' },
     status: 1,
