@@ -13,6 +13,8 @@ export interface ExactOutside {
   readonly body: unknown;
   /** Puts something else in its place; absent where nothing else can stand there. */
   readonly disturb?: () => Promise<void>;
+  /** Returns what the effect would change. An adapter may report a conflict after it has done the damage. */
+  readonly read?: () => Promise<unknown>;
 }
 
 /** What every outside that takes a thing once has to do (E1). `open` gives a place where it is not yet. */
@@ -41,11 +43,13 @@ export function exactSuite(name: string, open: () => Promise<ExactOutside>): voi
     });
 
     test('what else stands in its place is a conflict, and is left alone', async (t) => {
-      const { create, disturb } = await opened();
+      const { create, disturb, read } = await opened();
       if (disturb === undefined) return t.diagnostic('nothing else can stand there');
       await disturb();
+      const before = await read?.();
       const answer = await create();
       assert.equal(answer.outcome, 'conflict');
+      assert.deepEqual(await read?.(), before);
     });
   });
 }

@@ -12,5 +12,5 @@ exactSuite('effects / an outside with names, in memory', async () => {
   const disturb = async () => {
     await world.exact().create(target, other, 'another', SIGNAL);
   };
-  return { adapter: world.exact(), target, body: 'text', disturb };
+  return { adapter: world.exact(), target, body: 'text', disturb, read: async () => structuredClone(world.items) };
 });

@@ -28,7 +28,7 @@ export function branchesSuite(lab: ForgeLab): void {
       await lab.as('bob').push({ branch, files: { 'bob.txt': 'mine\n' } });
     };
     const body = { expected: null, commit: await commitOn() };
-    return { adapter: effects.branch, target: { repository, branch }, body, disturb };
+    return { adapter: effects.branch, target: { repository, branch }, body, disturb, read: () => tip(branch) };
   });
 
   exactSuite('branches moved on', async () => {
@@ -38,7 +38,7 @@ export function branchesSuite(lab: ForgeLab): void {
       await lab.as('bob').push({ branch, files: { 'bob.txt': 'mine again\n' } });
     };
     const body = { expected, commit: await commitOn(expected) };
-    return { adapter: effects.branch, target: { repository, branch }, body, disturb };
+    return { adapter: effects.branch, target: { repository, branch }, body, disturb, read: () => tip(branch) };
   });
 
   exactSuite('pull requests', async () => {
@@ -62,7 +62,7 @@ export function branchesSuite(lab: ForgeLab): void {
     const disturb = async () => {
       await lab.as('alice').push({ branch: head, files: { 'late.txt': 'late\n' } });
     };
-    return { adapter: effects.merge, target: { repository, number }, body: { sha }, disturb };
+    return { adapter: effects.merge, target: { repository, number }, body: { sha }, disturb, read: tip };
   });
 
   test('branches / the commit is what was given: files, deletions, modes, author, date, marker', async () => {
