@@ -21,7 +21,7 @@ const USAGE = `usage: npm run cluster -- COMMAND
   load ARCHIVE...  gives it images, each a docker archive
   exec COMMAND...  runs a command in its network with its KUBECONFIG: npm run -s cluster -- exec kubectl get pods -A
 
-It needs Linux, root, Debian's packages, Go 1.26, and micromamba or conda. See docs/testing.md.`;
+It needs Linux, root, Debian's packages, and micromamba or conda. See docs/testing.md.`;
 
 const cluster = ownCluster();
 
