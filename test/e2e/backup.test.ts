@@ -103,12 +103,16 @@ describe('backup and restore of a node with a peer', () => {
     for (const { id } of [long, later]) await awaitDone(aggregator, id);
     assert.equal(await aggregator.text('events', 'body', long.id), long.sent);
     await openIssue(4);
+    // The worker learns from a presence that the aggregator is back, which may arrive after its events.
     for (const node of [aggregator, worker]) {
-      const { concerns } = await json<StatusView>(node, 'status');
-      assert.deepEqual(
-        concerns.filter(({ level }) => level === 'error'),
-        [],
-      );
+      await waitFor('a status without errors', async () => {
+        const { concerns } = await json<StatusView>(node, 'status');
+        assert.deepEqual(
+          concerns.filter(({ level }) => level === 'error'),
+          [],
+        );
+        return true;
+      });
     }
   });
 
