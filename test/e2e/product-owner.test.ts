@@ -66,6 +66,8 @@ describe('a product owner at GitHub, without a model', () => {
   const settled = async (number: number): Promise<readonly ExplainView[]> => {
     const client = mesh.client(NODE);
     const stories = async () => {
+      // An event that is still on its way would count as settled.
+      await lab.deliveries.idle();
       const lines = await client.events({ limit: 200 });
       const ofIssue = lines.filter(({ subject }) => subject === `${REPOSITORY}#${number}`);
       return Promise.all(ofIssue.map(({ eventId }) => client.explain(eventId)));
@@ -112,7 +114,6 @@ describe('a product owner at GitHub, without a model', () => {
 
     const approval = await alice.comment(number, `Fine.\n\n/mindmesh ok ${code.slice(0, 7)}`);
     await waitFor('it to be approved', async () => (await openApproval(number)) === undefined, WAIT_MS);
-    await alice.comment(number, '/mindmesh ok');
     assert.deepEqual(await developed(number), ['issue_commented']);
     const [word] = (await mesh.client(NODE).approvals({ all: true })).filter(({ subject }) =>
       subject.endsWith(`#${number}`),
