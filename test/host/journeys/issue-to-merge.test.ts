@@ -42,6 +42,8 @@ test('journey / issue to merge / a vague issue gets a question, and then a reque
   await shop.awaitEvents();
   await post(`issues/${ISSUE}/comments`, { body: ANSWER });
   await shop.awaitComment(ISSUE, APPROVAL);
+  // The label follows the comment.
+  await shop.awaitEvents();
 });
 
 test('journey / issue to merge / the approved issue is built in the sandbox, where the node is killed', async () => {
