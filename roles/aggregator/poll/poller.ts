@@ -68,6 +68,11 @@ export class Poller {
     return this.#round;
   }
 
+  /** Returns the repositories that are polled now. */
+  repositories(): readonly string[] {
+    return this.#watches.map(({ repository }) => repository);
+  }
+
   problems(): PollProblem[] {
     return this.#watches.flatMap(({ repository, failure }) =>
       failure === undefined ? [] : [{ repository, problem: failure.problem, fix: failure.fix }],
