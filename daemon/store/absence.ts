@@ -20,6 +20,8 @@ const FILTERED_TABLES: readonly TableName[] = [
   'developed_pulls',
   'reviews',
   'pull_heads',
+  'pulls',
+  'review_ends',
 ];
 
 const INITIAL_BITS = 1 << 20;

@@ -21,6 +21,8 @@ export const PROJECTION_TABLES = {
   repositories: 'repositories',
   /** Name of a repository in lower case → repositories that have had it, oldest first. */
   repositoryNames: 'repository_names',
+  /** (host, id) of a repository → its current name, and the time of its last webhook. */
+  connections: 'connections',
   /** Event id → positions of all records about it. */
   facts: 'facts',
   /** (origin, epoch, seq) of a record → its copies in `kept` records (L10). */
@@ -100,6 +102,14 @@ export const PROJECTION_TABLES = {
   reviews: 'reviews',
   /** Subject of a pull request → its head according to the newest events. */
   pullHeads: 'pull_heads',
+  /** Subject of a pull request → its description in the newest event about it (W12). */
+  pulls: 'pulls',
+  /** Subject of a pull request → nothing, while that description says that it is open. */
+  openPulls: 'open_pulls',
+  /** (repository, head, number, base) → events that asked for its review, and the generals that must review it. */
+  pullCommits: 'pull_commits',
+  /** Event id → how the tasks of its review ended. */
+  reviewEnds: 'review_ends',
   /** (event id, slot) → its review, if that was incomplete and is to be retried (W10). */
   owedReviews: 'owed_reviews',
   /** (event id, slot) → people's orders to the session. */

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import type { MeshEvent } from '../../../protocols/event.ts';
 import { computeDigest } from '../../../protocols/ids.ts';
-import { parseReviewCommand, parseReviewRetry } from '../../policy/review.ts';
+import { OUTDATED_RETRY, parseReviewCommand, parseReviewRetry } from '../../policy/review.ts';
 import type { ForgePullRequest, IssueRef } from '../../ports/forge.ts';
 import { cleanJson } from '../../text/markdown/untrusted.ts';
 import { pinToHead, type StepContext } from '../context/step-context.ts';
@@ -76,8 +76,8 @@ export async function startReview(step: StepContext): Promise<ReviewStart | unde
   const recorded = await loadPullRecords(event.subject, parts, assignment.eventId);
   const { reviews } = recorded;
   const own = reviews.filter((each) => each.general === general.name && !each.note.ofChecks && !each.isDead);
-  const skip = findSkipCause(own, target, event);
-  if (skip !== undefined) return { skip };
+  const skipped = findSkipCause(own, target, event);
+  if (skipped !== undefined) return skipped;
   const last = findLastCompleteReview(own, target, event);
   const since = last && { base: last.note.base?.sha ?? current.base.sha, head: last.note.head };
   const session = { ...target, ...(since && { since }), ...(pull === undefined && { isUnconfirmed: true as const }) };
@@ -108,13 +108,14 @@ function resolveCurrentPull(pull: ForgePullRequest | undefined, { task: { event 
 }
 
 /** @param own the general's earlier reviews, oldest first */
-function findSkipCause(own: readonly Review[], target: ReviewTarget, event: MeshEvent): string | undefined {
+function findSkipCause(own: readonly Review[], target: ReviewTarget, event: MeshEvent): ReviewStart | undefined {
   const last = own.at(-1);
   const isKnown = last !== undefined && isReviewOf(last, target, event);
   const retry = parseReviewRetry(event);
-  if (retry !== undefined && retry.head !== target.head) return 'The pull request has a newer commit by now.';
+  if (retry !== undefined && retry.head !== target.head)
+    return { skip: 'The pull request has a newer commit by now.', leftOut: OUTDATED_RETRY };
   const isWanted = retry === undefined ? isExplicitlyRequested(event) : last?.incomplete !== undefined;
-  return isKnown && !isWanted ? 'It has already reviewed this commit.' : undefined;
+  return isKnown && !isWanted ? { skip: 'It has already reviewed this commit.' } : undefined;
 }
 
 /** Older nodes do not record the base. It counts as unchanged, unless this event changed it. */

@@ -1,13 +1,10 @@
 import { errorMessage } from '../../../protocols/errors.ts';
-import type { MeshEvent } from '../../../protocols/event.ts';
-import { buildEventId, computeDigest, type EventId } from '../../../protocols/ids.ts';
-import { WIRE_VERSION } from '../../../protocols/names.ts';
 import { timestamp } from '../../../protocols/time.ts';
-import { parseCommands } from '../../policy/commands.ts';
-import { parseReviewRetry } from '../../policy/review.ts';
+import { deriveRetryId } from '../../policy/review-retry.ts';
 import type { CommittedRecord, Journal } from '../../ports/journal.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../replica/queries/event-histories.ts';
+import { appendRetry } from '../../replica/queries/retry-review.ts';
 import { getEventRow } from '../../replica/queries/subject-events.ts';
 import { toOwedReview } from '../../replica/tables/owed-reviews.ts';
 import { getRow, type Row, rangeRows } from '../../replica/tables/rows.ts';
@@ -130,7 +127,7 @@ export class OwedReviews {
 
   /** @returns whether nothing is left to do */
   async #requestRetry(owed: OwedReview): Promise<boolean> {
-    const { journal, tables, runtime, isOwner } = this.#parts;
+    const { tables, isOwner } = this.#parts;
     const { event } = await loadEventHistory(owed.eventId, this.#parts);
     if (event === undefined || getRow(tables, 'ids', deriveRetryId(owed)) !== undefined) return true;
     const asks = Object.values(getRow(tables, 'reviews', event.subject) ?? {});
@@ -138,27 +135,7 @@ export class OwedReviews {
     // The review of a newer head starts from the last complete one, so it covers this.
     if (newest !== undefined && newest.at > owed.at && newest.head !== owed.head) return true;
     if (!isOwner(event.subject)) return false;
-    await journal.append({
-      v: WIRE_VERSION,
-      type: 'event',
-      at: timestamp(runtime),
-      event: createRetryEvent(event, owed),
-    });
+    await appendRetry(owed, this.#parts);
     return true;
   }
-}
-
-function deriveRetryId({ eventId, slot }: OwedReview): EventId {
-  return buildEventId('replay', `owed-${computeDigest([eventId, slot], 24)}`);
-}
-
-/** A replay for one general, in the cluster that the routes chose. Older nodes treat it as a plain replay. */
-function createRetryEvent(event: MeshEvent, owed: OwedReview): MeshEvent {
-  const asked = { generals: [owed.general], clusters: [owed.cluster] };
-  const facts = { ...event.data.facts, retryOfHead: owed.head, retry: (parseReviewRetry(event)?.number ?? 0) + 1 };
-  // A person's commands were executed when they were given.
-  const { comment, review, ...withoutCommands } = event.data;
-  const hasCommands = [comment, review].some((each) => parseCommands(each?.body ?? '').length > 0);
-  const data = hasCommands ? withoutCommands : event.data;
-  return { ...event, id: deriveRetryId(owed), causationid: event.id, data: { ...data, asked, facts } };
 }

@@ -1,8 +1,11 @@
-import type { EventId } from '../../../protocols/ids.ts';
+import { type EventId, generalOfSlot, type SlotId } from '../../../protocols/ids.ts';
 import { isSlotOfReviewer } from '../../../protocols/lent-work.ts';
 import { coversHead, type ReviewedHead } from '../../policy/review.ts';
 import { type HeadState, outdates } from '../../policy/supersede.ts';
+import { isTaskOf } from '../../replica/queries/review-tasks.ts';
 import { type EventHistory, isEnded, type Task } from '../../replica/tables/event-history.ts';
+import type { ReviewEnd } from '../../replica/tables/review-ends.ts';
+import type { Row } from '../../replica/tables/rows.ts';
 import { findHolder } from '../task/holders.ts';
 
 /**
@@ -101,4 +104,14 @@ export function deriveProgress(
   const isWaiting =
     history.distribution?.waiting.some((waiting) => waiting.general === general) === true && !tasks.some(isSuperseded);
   return open.length > 0 || isWaiting ? 'idle' : 'ended';
+}
+
+/** For an event whose records have expired. Without a recorded end, an older release did the review. */
+export function deriveExpiredProgress(general: string, head: string, row?: Row<'review_ends'>): ReviewProgress {
+  const ends = Object.entries<ReviewEnd>(row?.ends ?? {}).flatMap(([slot, end]) =>
+    isTaskOf(generalOfSlot(slot as SlotId), general) ? [end] : [],
+  );
+  const hasReviewed = (end: ReviewEnd) =>
+    ['complete', 'incomplete'].includes(end.outcome) && (end.head ?? head) === head;
+  return ends.length === 0 || ends.some(hasReviewed) ? 'done' : 'ended';
 }

@@ -20,7 +20,14 @@ import { lookupEventPull } from '../../replica/tables/developed-pulls.ts';
 import type { EventHistory, Task } from '../../replica/tables/event-history.ts';
 import { pickNewestHead } from '../../replica/tables/reviews.ts';
 import { getRow, type Row } from '../../replica/tables/rows.ts';
-import { deriveProgress, findSuccessor, isSameHead, type ReviewProgress, type ReviewRequest } from './review-once.ts';
+import {
+  deriveExpiredProgress,
+  deriveProgress,
+  findSuccessor,
+  isSameHead,
+  type ReviewProgress,
+  type ReviewRequest,
+} from './review-once.ts';
 
 type ReviewRequestRows = Row<'reviews'>;
 
@@ -175,7 +182,8 @@ export class Reviews {
   /** An event that was decided a moment ago has no records yet; one that ended long ago has none any more. */
   #deriveProgress(general: string, head: string, history: EventHistory | undefined): ReviewProgress {
     if (history === undefined) return 'idle';
-    if (history.event === undefined && history.distribution === undefined) return 'done';
+    if (history.event === undefined && history.distribution === undefined)
+      return deriveExpiredProgress(general, head, getRow(this.#parts.tables, 'review_ends', history.eventId));
     if (history.distribution === undefined) return 'idle';
     return deriveProgress(general, head, history, (task) => this.#superseded.has(keyOf(history.eventId, task.slot)));
   }

@@ -4,6 +4,7 @@ import { buildSlotId, type SlotId } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import type { Candidate, DistributionRecord, SlotPlan } from '../../../protocols/records/record.ts';
 import { parsePriority } from '../../policy/priority.ts';
+import { NOBODY_OFFERS } from '../../policy/review.ts';
 import { chooseLender, findAbsentOrgs } from './lender.ts';
 import type { MeshView } from './mesh-view.ts';
 import { type Offering, requireModel } from './offering.ts';
@@ -76,7 +77,7 @@ function describeWaiting(reason: string, absentOrgs: string[]) {
 }
 
 function formatWaitReason(offerings: readonly Offering[], candidates: readonly Candidate[]): string {
-  if (candidates.length === 0) return 'nobody offers it';
+  if (candidates.length === 0) return NOBODY_OFFERS;
   const nameOf = (candidate: Candidate) =>
     offerings.find(({ peer }) => peer === candidate.peer)?.node ?? candidate.peer;
   return candidates

@@ -1,6 +1,10 @@
+import type { EventId } from '../../../protocols/ids.ts';
 import { DAY_MS } from '../../../protocols/time.ts';
+import type { TableName, TableOp } from '../../ports/tables.ts';
+import { isEventKnown } from '../tables/closed.ts';
 import type { ExpireParts } from '../tables/expire-events.ts';
 import { put, remove } from '../tables/projection.ts';
+import { isAboutReview } from '../tables/review-ends.ts';
 import { getRow, type Row, rangeRows } from '../tables/rows.ts';
 
 /** How long reviewed heads are remembered: longer than most pull requests stay open. */
@@ -17,27 +21,39 @@ export async function expireReviews(cutoff: number, now: number, { tables, repli
   const since = now - REVIEW_TTL_MS;
   const isDeadBeforeCutoff = (eventId: string) => {
     const settled = getRow(tables, 'settled', eventId);
-    return settled?.outcome === 'dead' && settled.at <= cutoff;
+    // Where its ends are recorded, they say that it was given up.
+    return settled?.outcome === 'dead' && settled.at <= cutoff && tables.get('review_ends', eventId) === undefined;
   };
   const isKept = ([eventId, { at }]: [string, Row<'reviews'>[keyof Row<'reviews'>]]) =>
     at > since && !isDeadBeforeCutoff(eventId);
-  for (let after = ''; ; ) {
-    const rows = await rangeRows(tables, 'reviews', { after, limit: PAGE_SIZE });
-    const ops = rows.flatMap(([subject, requests]) => {
-      const all = Object.entries(requests);
-      const kept = all.filter(isKept);
-      if (kept.length === all.length) return [];
-      return [kept.length === 0 ? remove('reviews', subject) : put('reviews', subject, Object.fromEntries(kept))];
-    });
-    if (ops.length > 0) await replica.note(ops);
-    const last = rows.at(-1);
-    if (last === undefined) break;
-    [after] = last;
+  const parts = { tables, replica };
+  await rewriteRows('reviews', parts, (subject, requests) => {
+    const all = Object.entries(requests);
+    const kept = all.filter(isKept);
+    if (kept.length === all.length) return [];
+    return [kept.length === 0 ? remove('reviews', subject) : put('reviews', subject, Object.fromEntries(kept))];
+  });
+  for (const table of ['pull_heads', 'pull_commits'] as const) {
+    await rewriteRows(table, parts, (key, { at }) => (at <= since ? [remove(table, key)] : []));
   }
+  await rewriteRows('pulls', parts, (subject, { at }) =>
+    at <= since ? [remove('pulls', subject), remove('open_pulls', subject)] : [],
+  );
+  await rewriteRows('review_ends', parts, (id, row) => {
+    const isExpired = isAboutReview(row) ? row.at <= since : row.at <= cutoff && !isEventKnown(id as EventId, tables);
+    return isExpired ? [remove('review_ends', id)] : [];
+  });
+}
+
+async function rewriteRows<T extends TableName>(
+  table: T,
+  { tables, replica }: ExpireParts,
+  rewrite: (key: string, row: Row<T>) => readonly TableOp[],
+): Promise<void> {
   for (let after = ''; ; ) {
-    const rows = await rangeRows(tables, 'pull_heads', { after, limit: PAGE_SIZE });
-    const expired = rows.filter(([, { at }]) => at <= since);
-    if (expired.length > 0) await replica.note(expired.map(([subject]) => remove('pull_heads', subject)));
+    const rows = await rangeRows(tables, table, { after, limit: PAGE_SIZE });
+    const ops = rows.flatMap(([key, row]) => rewrite(key, row));
+    if (ops.length > 0) await replica.note(ops);
     const last = rows.at(-1);
     if (last === undefined) return;
     [after] = last;

@@ -1,4 +1,5 @@
 import { AGENTS } from './agents.ts';
+import { CONNECTIONS } from './connections.ts';
 import { DEVELOPMENTS } from './developments.ts';
 import { EFFECTS } from './effects.ts';
 import { DEAD_LETTERS, PROGRESS } from './ends.ts';
@@ -10,7 +11,9 @@ import { OUTCOMES } from './outcomes.ts';
 import { OWED_REVIEWS } from './owed-reviews.ts';
 import { APPROVALS, SESSION_ORDERS } from './people.ts';
 import type { Projection } from './projection.ts';
+import { PULLS } from './pulls.ts';
 import { REPOSITORIES } from './repositories.ts';
+import { REVIEW_ENDS } from './review-ends.ts';
 import { REVIEWS } from './reviews.ts';
 import { RUNS } from './runs.ts';
 import { SESSIONS } from './sessions.ts';
@@ -22,6 +25,7 @@ import { DISTRIBUTIONS, FACTS, INBOX, SUBJECTS } from './work.ts';
 export const PROJECTIONS: readonly Projection[] = [
   EVENTS,
   REPOSITORIES,
+  CONNECTIONS,
   FACTS,
   KEPT,
   PROGRESS,
@@ -36,6 +40,8 @@ export const PROJECTIONS: readonly Projection[] = [
   APPROVALS,
   DEVELOPMENTS,
   REVIEWS,
+  PULLS,
+  REVIEW_ENDS,
   OWED_REVIEWS,
   SESSION_ORDERS,
   USAGE,

@@ -7,13 +7,16 @@ import { getRow } from './rows.ts';
 
 type TableReader = Pick<Tables, 'get'>;
 
+/** What an event says about its repository. */
+type RepositoryFacts = Pick<MeshEvent, 'source' | 'repository' | 'type' | 'data'>;
+
 const HOST = /^https?:\/\/([^/]+)/;
 
 /**
  * Returns `<host>/<id>` of an event's repository, because each server has ids of its own; undefined if the event names
  * none.
  */
-export function repositoryIdKey({ source, repository, data }: MeshEvent): string | undefined {
+export function repositoryIdKey({ source, repository, data }: RepositoryFacts): string | undefined {
   const host = data.repositoryId === undefined || repository === '' ? undefined : HOST.exec(source)?.[1];
   return host && `${host}/${data.repositoryId}`;
 }
@@ -34,7 +37,8 @@ export function withKnownName(event: MeshEvent, tables: TableReader): MeshEvent 
   return { ...event, subject: renamed, data: { ...data, knownAs: name } };
 }
 
-function resolveSubjectName(event: MeshEvent, tables: TableReader): string {
+/** Returns the name that subjects use for a repository. */
+export function resolveSubjectName(event: RepositoryFacts, tables: TableReader): string {
   const key = repositoryIdKey(event);
   if (key === undefined) return resolveKnownName(event.repository, tables);
   const known = getRow(tables, 'repositories', key);
@@ -49,7 +53,7 @@ function resolveSubjectName(event: MeshEvent, tables: TableReader): string {
  * Returns the former name from `repository.renamed` and `repository.transferred`, and the current name from any other
  * event.
  */
-function getFormerName({ type, repository, data: { facts = {} } }: MeshEvent): string {
+function getFormerName({ type, repository, data: { facts = {} } }: RepositoryFacts): string {
   if (!isRepositoryRenamed({ type })) return repository;
   const { owner, name } = parseRepositoryName(repository);
   return withHostOf(repository, `${facts.oldOwner ?? facts.oldOrganization ?? owner}/${facts.oldName ?? name}`);

@@ -34,6 +34,8 @@ export const ROWS = {
   }),
   repositories: z.object({ name: z.string(), at }),
   repository_names: z.array(z.object({ repository: z.string(), at })),
+  /** `at`: when it was last called `name`. `webhookAt` is 0 if it was only polled. `names` are sorted. */
+  connections: z.object({ name: z.string(), at, webhookAt: at, names: z.array(z.string()) }),
   /** Type, slot, origin and epoch → sequence numbers of the records; see record-positions.ts. */
   facts: z.record(z.string(), z.array(count)),
   /** Oldest first. */
@@ -227,6 +229,49 @@ export const ROWS = {
     heads: z.array(
       z.object({ base: z.string(), head: z.string(), before: z.string().optional(), eventId: EventIdSchema }),
     ),
+  }),
+  pulls: z.object({
+    /** By the forge's clock. `at` is when the event arrived. */
+    time: at,
+    at,
+    eventId: EventIdSchema,
+    isOpen: z.boolean(),
+    isMerged: z.boolean(),
+    isDraft: z.boolean(),
+    title: z.string(),
+    base: z.string(),
+    head: z.string(),
+  }),
+  open_pulls: z.literal(true),
+  pull_commits: z.object({
+    at,
+    /** Event id → time of its newest record here. */
+    requests: z.record(EventIdSchema, at),
+    /** Whether one of them went to all reviewers. A submitted review goes only to some. */
+    isForAll: z.boolean(),
+    /** Absent until one of them is routed. */
+    generals: z.array(z.string()).optional(),
+  }),
+  review_ends: z.object({
+    at,
+    ends: z.record(
+      SlotIdSchema,
+      z.object({
+        at,
+        outcome: z.enum(['complete', 'incomplete', 'skipped', 'superseded', 'dead']),
+        /** Why it is incomplete or skipped. */
+        cause: z.string().optional(),
+        cluster: z.string().optional(),
+        /** What it reviewed. Absent if its findings are not among the remarks of the pull request. */
+        head: z.string().optional(),
+        base: z.string().optional(),
+        retryAt: at.optional(),
+        /** It found a defect of high or critical severity. */
+        isSerious: z.literal(true).optional(),
+      }),
+    ),
+    /** The reviewers that no known node offers, by the latest decision. */
+    decision: z.object({ revision: count, absent: z.array(z.string()) }).optional(),
   }),
   owed_reviews: z.object({
     ...positionFields,

@@ -38,9 +38,7 @@ async function findExclusion(
   reviews: Parameters<typeof findReviewExclusion>[0],
   step: StepContext,
 ): Promise<ReviewExclusion | undefined> {
-  const exclusion = isExplicitlyRequested(step.task)
-    ? undefined
-    : findReviewExclusion(reviews, await loadReviewedPull(step));
+  const exclusion = isExplicitlyRequested(step.task) ? undefined : await findCurrentExclusion(reviews, step);
   if (exclusion !== undefined || reviews.paths.length === 0 || step.toolContext.forge === undefined) return exclusion;
   const { forge, signal } = step.toolContext;
   const { base, head } = step.task.event.data.pullRequest ?? {};
@@ -49,6 +47,20 @@ async function findExclusion(
   const changed = await unlessRefused(fetchChangedFiles(toolContext, forge), signal);
   if (changed === undefined || changed.items.length > 0 || changed.cut) return undefined;
   return { setting: 'reviews.paths', because: 'it excludes every changed file' };
+}
+
+/** A draft may have been marked as ready while its task was queued. That event then relies on this task. */
+async function findCurrentExclusion(
+  reviews: Parameters<typeof findReviewExclusion>[0],
+  step: StepContext,
+): Promise<ReviewExclusion | undefined> {
+  const pull = await loadReviewedPull(step);
+  const exclusion = findReviewExclusion(reviews, pull);
+  const { forge, signal } = step.toolContext;
+  const issueRef = toIssueRef(step.toolContext);
+  if (exclusion?.setting !== 'reviews.drafts' || issueRef === undefined) return exclusion;
+  const current = await unlessRefused(forge?.pullRequest(issueRef, signal), signal);
+  return current?.draft === false ? findReviewExclusion(reviews, { ...pull, draft: false }) : exclusion;
 }
 
 /** Whether a person asked for this review: the settings then do not exclude it. */

@@ -1,0 +1,30 @@
+import type { MeshEvent } from '../../protocols/event.ts';
+import { buildEventId, computeDigest, type EventId, type SlotId } from '../../protocols/ids.ts';
+import { parseCommands } from './commands.ts';
+import { parseReviewRetry } from './review.ts';
+
+/** A task that did not complete the review of a head. */
+export interface RetriedTask {
+  readonly eventId: EventId;
+  readonly slot: SlotId;
+  readonly general: string;
+  /** Absent: any cluster. */
+  readonly cluster?: string | undefined;
+  readonly head: string;
+}
+
+/** Derived from the task, so that several nodes, and an operator, make one request. */
+export function deriveRetryId({ eventId, slot }: Pick<RetriedTask, 'eventId' | 'slot'>): EventId {
+  return buildEventId('replay', `owed-${computeDigest([eventId, slot], 24)}`);
+}
+
+/** A replay for one general, in the cluster that the routes chose. Older nodes treat it as a plain replay. */
+export function createRetryEvent(event: MeshEvent, task: RetriedTask): MeshEvent {
+  const asked = { generals: [task.general], ...(task.cluster !== undefined && { clusters: [task.cluster] }) };
+  const facts = { ...event.data.facts, retryOfHead: task.head, retry: (parseReviewRetry(event)?.number ?? 0) + 1 };
+  // A person's commands were executed when they were given.
+  const { comment, review, ...withoutCommands } = event.data;
+  const hasCommands = [comment, review].some((each) => parseCommands(each?.body ?? '').length > 0);
+  const data = hasCommands ? withoutCommands : event.data;
+  return { ...event, id: deriveRetryId(task), causationid: event.id, data: { ...data, asked, facts } };
+}

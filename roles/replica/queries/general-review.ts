@@ -1,0 +1,155 @@
+import type { GeneralReview } from '../../../protocols/review-state.ts';
+import { HOUR_MS, MINUTE_MS } from '../../../protocols/time.ts';
+import { serviceName } from '../../policy/failure.ts';
+import { NOBODY_OFFERS, OUTDATED_RETRY, type ReviewedHead } from '../../policy/review.ts';
+import { deriveRetryId, type RetriedTask } from '../../policy/review-retry.ts';
+import { type Tables, tableKey } from '../../ports/tables.ts';
+import { type EventHistory, findLastFailure, isEnded, type Task } from '../tables/event-history.ts';
+import { getRow } from '../tables/rows.ts';
+import { isTaskOf, type ReviewEvent, type TaskEnd } from './review-tasks.ts';
+
+/** A pull request as the forge shows it, or as its newest event did. */
+export interface CurrentPull extends ReviewedHead {
+  readonly isDraft: boolean;
+  /** Wall-clock time at which it was last known to be open. */
+  readonly at: number;
+}
+
+export interface GeneralProgress extends GeneralReview {
+  /** The end that counts. */
+  readonly end?: TaskEnd;
+  /** The task that a retry repeats. */
+  readonly retry?: RetriedTask;
+  /** Set if no node offers it, or an operator has deactivated it. Many meshes run only some reviewers. */
+  readonly isAbsent?: true;
+}
+
+export interface ProgressContext {
+  readonly pull: CurrentPull;
+  readonly tables: Pick<Tables, 'get'>;
+  /** Wall clock. */
+  readonly now: number;
+}
+
+/** Reconciliation requests a lost review within minutes, if it can. */
+const LOST_GIVE_UP_MS = HOUR_MS;
+/** How long after the end of an event its results may still be on their way to this node. */
+const REPLICATION_MS = 10 * MINUTE_MS;
+/** A task finds a pull request closed a moment before it records that. */
+const CLOSED_SLACK_MS = MINUTE_MS;
+
+/** Returns how far one general is with a head. */
+export function deriveGeneralProgress(
+  general: string,
+  events: readonly ReviewEvent[],
+  context: ProgressContext,
+): GeneralProgress {
+  const own = events.map((event) => narrowTo(general, event, context));
+  const ends = own.flatMap((each) => each.ends).sort((a, b) => a.at - b.at);
+  const reviews = ends.filter((end) => isReviewOf(end, context.pull));
+  const facts = { general, attempts: reviews.length, canRetry: false };
+  const asked = own.filter(({ isAsked }) => isAsked).sort((a, b) => b.at - a.at);
+  const [working] = asked.flatMap((event) => describeWork(event, facts, context) ?? []);
+  if (working !== undefined) return working;
+  const last = reviews.at(-1);
+  // Among several clusters, a complete review counts.
+  const end = reviews.find(({ eventId, outcome }) => eventId === last?.eventId && outcome === 'complete') ?? last;
+  if (end !== undefined) return describeEnd(end, ends, facts, context);
+  const unrecorded = asked.find(({ hasUnrecordedResult }) => hasUnrecordedResult);
+  if (unrecorded !== undefined)
+    return { ...facts, state: 'reviewed', since: unrecorded.at, eventId: unrecorded.eventId };
+  const skip = ends.findLast((each) => each.outcome === 'skipped' && isStillValid(each, context.pull));
+  if (skip !== undefined) return { ...facts, ...locate(skip), state: 'skipped', reason: 'excluded', cause: skip.cause };
+  const since = Math.max(0, ...asked.map(({ at }) => at), ...ends.map(({ at }) => at));
+  const latest = { ...facts, since, eventId: asked[0]?.eventId };
+  if (asked.some(({ isAbsent }) => isAbsent)) {
+    const isWaiting = asked.some(({ isWaiting }) => isWaiting);
+    return { ...latest, state: isWaiting ? 'pending' : 'given-up', reason: 'no-node', isAbsent: true };
+  }
+  const isOverdue = context.now > Math.max(since, context.pull.at) + LOST_GIVE_UP_MS;
+  return { ...latest, state: isOverdue ? 'given-up' : 'pending', reason: 'lost' };
+}
+
+type CommonFacts = Pick<GeneralReview, 'general' | 'attempts' | 'canRetry'>;
+type OwnEvent = ReturnType<typeof narrowTo>;
+
+function narrowTo(general: string, { eventId, at, history, ...event }: ReviewEvent, { tables }: ProgressContext) {
+  const isOwn = (name: string) => name === general || (isTaskOf(name, general) && !event.generals.includes(name));
+  const isAsked = event.generals.includes(general);
+  const tasks = history?.tasks.filter((task) => isOwn(task.general)) ?? [];
+  const waits = history?.settled ? [] : (history?.distribution?.waiting.filter((each) => isOwn(each.general)) ?? []);
+  const isOff = ({ reason, cluster = '' }: (typeof waits)[number]) =>
+    reason === NOBODY_OFFERS || getRow(tables, 'generals', tableKey(cluster, general))?.status === 'inactive';
+  const isAbsent = event.absent.includes(general) || (tasks.length === 0 && waits.length > 0 && waits.every(isOff));
+  const ends = event.ends.filter((end) => isOwn(end.general) && !(isAbsent && end.outcome === 'dead'));
+  // The oldest release records no review with its result, and nothing is known of what expired before an upgrade.
+  const isExpired = history?.event === undefined && history?.distribution === undefined;
+  const isDone = isExpired ? !isAbsent : tasks.some(({ done }) => done !== undefined);
+  const hasUnrecordedResult = isAsked && ends.length === 0 && isDone;
+  return { eventId, at, history, isAsked, tasks, ends, isAbsent, isWaiting: waits.length > 0, hasUnrecordedResult };
+}
+
+/** Undefined if nothing more is to be expected of this event. */
+function describeWork(event: OwnEvent, facts: CommonFacts, { now }: ProgressContext): GeneralProgress | undefined {
+  const { eventId, at, history, tasks, ends, isAbsent, isWaiting } = event;
+  if (history === undefined || isAbsent || isOver(history, now)) return undefined;
+  const pending = { ...facts, state: 'pending', since: at, eventId } as const;
+  if (history.event !== undefined && history.distribution === undefined) return { ...pending, reason: 'queued' };
+  // Once one cluster has reviewed the head, another that is away holds nothing up.
+  const isComplete = ends.some(({ outcome }) => outcome === 'complete');
+  const task = tasks.find((each) => !isEnded(each) && (!isComplete || ['accepted', 'running'].includes(each.state)));
+  if (task !== undefined)
+    return { ...pending, slot: task.slot, attempts: facts.attempts + task.attempts.length, ...describeTask(task, now) };
+  return isWaiting && tasks.length === 0 ? { ...pending, reason: 'no-node' } : undefined;
+}
+
+function isOver({ settled }: EventHistory, now: number): boolean {
+  return settled !== undefined && now > settled.at + REPLICATION_MS;
+}
+
+function describeTask(task: Task, now: number): Pick<GeneralReview, 'reason' | 'cause' | 'nextAttemptAt'> {
+  const failure = task.state === 'failed' ? findLastFailure(task) : undefined;
+  if (failure === undefined) return { reason: task.state === 'running' ? 'running' : 'queued' };
+  const { away, notBefore = 0 } = failure;
+  const next = notBefore > now && { nextAttemptAt: notBefore };
+  return away === undefined
+    ? { reason: 'failed', ...next }
+    : { reason: 'unavailable', cause: serviceName(away), ...next };
+}
+
+function describeEnd(
+  end: TaskEnd,
+  all: readonly TaskEnd[],
+  facts: CommonFacts,
+  { tables, pull }: ProgressContext,
+): GeneralProgress {
+  const ended = { ...facts, ...locate(end), end };
+  if (end.outcome === 'complete') return { ...ended, state: 'reviewed' };
+  // A retry that found the pull request closed, or at another head, is repeated in turn.
+  const follow = (task: TaskEnd): TaskEnd => {
+    const next = all.find(({ eventId }) => eventId === deriveRetryId(task));
+    return next === undefined ? task : follow(next);
+  };
+  const last = follow(end);
+  const canRetry = tables.get('ids', last.eventId) !== undefined && !tables.get('ids', deriveRetryId(last));
+  const retriable = { ...ended, canRetry, ...(canRetry && { retry: { ...last, head: pull.head } }) };
+  if (end.outcome === 'dead') return { ...retriable, state: 'given-up', reason: 'dead' };
+  const { cause, retryAt: nextAttemptAt } = end;
+  if (nextAttemptAt === undefined || !canRetry) return { ...retriable, state: 'given-up', reason: 'incomplete', cause };
+  return { ...retriable, state: 'pending', reason: 'retry', cause, nextAttemptAt };
+}
+
+function isReviewOf(end: TaskEnd, pull: ReviewedHead): boolean {
+  const { outcome, head = pull.head, base = pull.base } = end;
+  return outcome !== 'skipped' && outcome !== 'superseded' && head === pull.head && base === pull.base;
+}
+
+/** A draft that was skipped is to be reviewed once it is ready, and a closed pull request once it is reopened. */
+function isStillValid({ cause, at }: TaskEnd, pull: CurrentPull): boolean {
+  if (cause === 'closed') return pull.at < at - CLOSED_SLACK_MS;
+  return cause === 'reviews.drafts' ? pull.isDraft : cause !== OUTDATED_RETRY;
+}
+
+function locate({ eventId, slot, at }: TaskEnd): Pick<GeneralReview, 'eventId' | 'slot' | 'since'> {
+  return { eventId, slot, since: at };
+}

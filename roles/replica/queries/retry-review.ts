@@ -1,0 +1,46 @@
+import type { EventId, SlotId } from '../../../protocols/ids.ts';
+import { WIRE_VERSION } from '../../../protocols/names.ts';
+import { timestamp } from '../../../protocols/time.ts';
+import { createRetryEvent, type RetriedTask } from '../../policy/review-retry.ts';
+import { withCurrentName } from '../tables/connections.ts';
+import { getRow } from '../tables/rows.ts';
+import { loadEventHistory } from './event-histories.ts';
+import { loadHeadReview, type ReviewStateParts } from './review-state.ts';
+
+export interface RequestedRetry {
+  /** The event of the retry. */
+  readonly eventId: EventId;
+  readonly general: string;
+  /** The task that it repeats. */
+  readonly of: { readonly eventId: EventId; readonly slot: SlotId };
+}
+
+/**
+ * Retries the reviews of an open pull request that wait for a retry or were given up. Only orchestrators and
+ * aggregators may write the events.
+ * @param isWanted chooses among their tasks
+ */
+export async function requestReviewNow(
+  subject: string,
+  parts: ReviewStateParts,
+  isWanted: (task: RetriedTask) => boolean = () => true,
+): Promise<RequestedRetry[]> {
+  const row = getRow(parts.tables, 'pulls', subject);
+  const generals = row?.isOpen ? (await loadHeadReview(subject, row, parts)).generals : [];
+  const requested: RequestedRetry[] = [];
+  for (const task of generals.flatMap(({ retry }) => retry ?? []).filter(isWanted)) {
+    const eventId = await appendRetry(task, parts);
+    const of = { eventId: task.eventId, slot: task.slot };
+    if (eventId !== undefined) requested.push({ eventId, general: task.general, of });
+  }
+  return requested;
+}
+
+/** Returns the id of the retry; undefined if the event of the task has expired. */
+export async function appendRetry(task: RetriedTask, parts: ReviewStateParts): Promise<EventId | undefined> {
+  const { event } = await loadEventHistory(task.eventId, parts);
+  if (event === undefined) return undefined;
+  const retry = createRetryEvent(withCurrentName(event, parts.tables), task);
+  await parts.journal.append({ v: WIRE_VERSION, type: 'event', at: timestamp(parts.runtime), event: retry });
+  return retry.id;
+}

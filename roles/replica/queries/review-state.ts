@@ -1,0 +1,86 @@
+import { compareText } from '../../../protocols/ids.ts';
+import type { ReviewProgress, ReviewState } from '../../../protocols/review-state.ts';
+import type { Runtime } from '../../ports/runtime.ts';
+import { getRow } from '../tables/rows.ts';
+import type { EventHistoryParts } from './event-histories.ts';
+import { type CurrentPull, deriveGeneralProgress, type GeneralProgress } from './general-review.ts';
+import { type HeadEvents, loadHeadEvents, mayReview } from './review-tasks.ts';
+
+export interface ReviewStateParts extends EventHistoryParts {
+  readonly runtime: Pick<Runtime, 'wall'>;
+}
+
+/** The state of a head, with what it is derived from. */
+export interface HeadReview extends HeadEvents {
+  readonly state: ReviewState;
+  readonly generals: readonly GeneralProgress[];
+}
+
+/** Open pull requests that one list reads. */
+const MAX_LISTED_PULLS = 5_000;
+
+/** What is furthest behind comes first. */
+const STATE_ORDER: readonly ReviewProgress['state'][] = ['pending', 'given-up', 'reviewed', 'skipped'];
+const REASON_ORDER: readonly ReviewProgress['reason'][] = [
+  'no-node',
+  'retry',
+  'unavailable',
+  'failed',
+  'lost',
+  'running',
+];
+
+/** Returns the state of an open pull request (W12); undefined if it is closed, or no event has described it. */
+export async function loadReviewState(subject: string, parts: ReviewStateParts): Promise<ReviewState | undefined> {
+  const row = getRow(parts.tables, 'pulls', subject);
+  return row?.isOpen ? (await loadHeadReview(subject, row, parts)).state : undefined;
+}
+
+/** Returns the states of all open pull requests, by subject. `cut`: there are more. */
+export async function listReviewStates(
+  parts: ReviewStateParts,
+): Promise<{ readonly items: readonly ReviewState[]; readonly cut: boolean }> {
+  const rows = await parts.tables.range('open_pulls', { limit: MAX_LISTED_PULLS + 1 });
+  const items: ReviewState[] = [];
+  for (const [subject] of rows.slice(0, MAX_LISTED_PULLS)) {
+    const state = await loadReviewState(subject, parts);
+    if (state !== undefined) items.push(state);
+  }
+  return { items, cut: rows.length > MAX_LISTED_PULLS };
+}
+
+export async function loadHeadReview(subject: string, pull: CurrentPull, parts: ReviewStateParts): Promise<HeadReview> {
+  const { tables, runtime } = parts;
+  const { events, commit } = await loadHeadEvents(subject, pull, parts);
+  const names = new Set([...(commit?.generals ?? []), ...events.flatMap((event) => event.generals).filter(mayReview)]);
+  const context = { pull, tables, now: runtime.wall() };
+  const all = [...names].sort(compareText).map((name) => deriveGeneralProgress(name, events, context));
+  const generals = all.every(({ isAbsent }) => isAbsent) ? all : all.filter(({ isAbsent }) => !isAbsent);
+  const state = {
+    subject,
+    title: getRow(tables, 'pulls', subject)?.title ?? '',
+    base: pull.base,
+    head: pull.head,
+    ...combine(generals, { events, commit }, pull),
+    generals: generals.map(({ end: _end, retry: _retry, isAbsent: _isAbsent, ...progress }) => progress),
+  };
+  return { state, generals, events, commit };
+}
+
+function combine(generals: readonly GeneralProgress[], known: HeadEvents, pull: CurrentPull): ReviewProgress {
+  const rank = ({ reason }: GeneralProgress) => (REASON_ORDER.indexOf(reason) + 1 || REASON_ORDER.length + 1) - 1;
+  const [last] = generals.toSorted(
+    (a, b) => STATE_ORDER.indexOf(a.state) - STATE_ORDER.indexOf(b.state) || rank(a) - rank(b) || b.since - a.since,
+  );
+  const undecided = known.events.find(({ history }) => history?.event !== undefined && !history.distribution);
+  // A request for a head that all reviewers have ended with is answered from their results.
+  const isNew = last === undefined || last.state === 'skipped' || last.reason === 'lost';
+  if (undecided !== undefined && (isNew || !known.commit?.isForAll))
+    return { state: 'pending', reason: 'queued', since: undecided.at, canRetry: false };
+  if (last === undefined) {
+    const reason = known.commit?.generals === undefined ? 'not-requested' : 'no-route';
+    return { state: 'skipped', reason, since: known.commit?.at ?? pull.at, canRetry: false };
+  }
+  const { state, reason, cause, since, nextAttemptAt } = last;
+  return { state, reason, cause, since, nextAttemptAt, canRetry: generals.some(({ canRetry }) => canRetry) };
+}

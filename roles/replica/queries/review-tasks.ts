@@ -1,0 +1,149 @@
+import { findGeneralKind, isShippedReviewer } from '../../../protocols/generals.ts';
+import { type EventId, generalOfSlot, type SlotId } from '../../../protocols/ids.ts';
+import { isBorrowedName } from '../../../protocols/lent-work.ts';
+import { parseReviewCommand, parseReviewRetry, type ReviewedHead } from '../../policy/review.ts';
+import { deriveRetryId } from '../../policy/review-retry.ts';
+import type { Tables } from '../../ports/tables.ts';
+import type { EventHistory } from '../tables/event-history.ts';
+import { pullCommitKey } from '../tables/pulls.ts';
+import { countEventRecords } from '../tables/record-positions.ts';
+import type { ReviewEnd } from '../tables/review-ends.ts';
+import { getRow, type Row } from '../tables/rows.ts';
+import { type EventHistoryParts, loadEventHistory } from './event-histories.ts';
+import { getEventRow, loadDecidedEventIds } from './subject-events.ts';
+
+/** An event whose tasks have reviewed a head, or should. */
+export interface ReviewEvent {
+  readonly eventId: EventId;
+  /** Wall clock. */
+  readonly at: number;
+  /** Generals that it asked to review this head. Empty if one of its tasks merely found this head when it began. */
+  readonly generals: readonly string[];
+  /** Those of them that no known node offers. */
+  readonly absent: readonly string[];
+  readonly ends: readonly TaskEnd[];
+  /** Absent if `ends` say all, or its records have expired. */
+  readonly history?: EventHistory | undefined;
+}
+
+export type TaskEnd = ReviewEnd & { readonly eventId: EventId; readonly slot: SlotId; readonly general: string };
+
+export interface HeadEvents {
+  readonly events: readonly ReviewEvent[];
+  readonly commit: Row<'pull_commits'> | undefined;
+}
+
+/** Returns what the tables and logs say about the reviews of one head. */
+export async function loadHeadEvents(
+  subject: string,
+  wanted: ReviewedHead,
+  parts: EventHistoryParts,
+): Promise<HeadEvents> {
+  const { tables } = parts;
+  const commit = getRow(tables, 'pull_commits', pullCommitKey(subject, wanted));
+  const requests: Readonly<Record<string, Row<'reviews'>[EventId]>> = getRow(tables, 'reviews', subject) ?? {};
+  /** With the generals that each is known to ask about this head. */
+  const candidates = new Map<string, readonly string[] | undefined>();
+  for (const id of await loadDecidedEventIds(subject, tables)) candidates.set(id, undefined);
+  for (const id of Object.keys(commit?.requests ?? {})) candidates.set(id, undefined);
+  for (const [id, { base, head, generals }] of Object.entries(requests)) {
+    candidates.set(id, base === wanted.base && head === wanted.head ? generals : []);
+  }
+  const events: ReviewEvent[] = [];
+  const seen = new Set<string>();
+  const visit = async (eventId: EventId, asked: readonly string[] | undefined): Promise<void> => {
+    seen.add(eventId);
+    const at = commit?.requests[eventId] ?? requests[eventId]?.at;
+    const event = await loadReviewEvent(
+      { eventId, asked, at, isRequest: eventId in (commit?.requests ?? {}) },
+      wanted,
+      parts,
+    );
+    if (event !== undefined) events.push(event);
+    // Once their records have expired, only their ids lead to the retries.
+    for (const end of listEnds(eventId, tables)) {
+      const retryId = deriveRetryId(end);
+      if (seen.has(retryId) || !isKnown(retryId, tables)) continue;
+      await visit(retryId, event?.ends.some(({ slot }) => slot === end.slot) ? [end.general] : undefined);
+    }
+  };
+  // Oldest first, so that a retry is reached from its task.
+  for (const [id, asked] of [...candidates].reverse()) if (!seen.has(id)) await visit(id as EventId, asked);
+  return { events, commit };
+}
+
+interface Candidate {
+  readonly eventId: EventId;
+  /** Undefined if the tables do not say. */
+  readonly asked: readonly string[] | undefined;
+  readonly at: number | undefined;
+  /** Whether the event itself asks for a review of this head. */
+  readonly isRequest: boolean;
+}
+
+async function loadReviewEvent(
+  candidate: Candidate,
+  wanted: ReviewedHead,
+  parts: EventHistoryParts,
+): Promise<ReviewEvent | undefined> {
+  const { eventId, asked, isRequest } = candidate;
+  const { tables } = parts;
+  const all = listEnds(eventId, tables);
+  const history = needsHistory(candidate, all, tables) ? await loadEventHistory(eventId, parts) : undefined;
+  const generals = asked ?? (history === undefined ? [] : listAskedReviewers(history, candidate, wanted));
+  const isAsked = (name: string) => generals.some((general) => isTaskOf(name, general));
+  const ends = all.filter(({ head, base = wanted.base, general }) =>
+    head === undefined ? isAsked(general) : isAsked(general) || (head === wanted.head && base === wanted.base),
+  );
+  if (generals.length + ends.length === 0 && !isRequest) return undefined;
+  const row = getRow(tables, 'review_ends', eventId);
+  const at = candidate.at ?? getRow(tables, 'ids', eventId)?.at ?? row?.at ?? 0;
+  return { eventId, at, generals, absent: row?.decision?.absent ?? [], ends, history };
+}
+
+function needsHistory({ eventId, asked, isRequest }: Candidate, ends: readonly TaskEnd[], tables: Tables): boolean {
+  if (asked?.length === 0 || countEventRecords(eventId, tables) === 0) return false;
+  if (getRow(tables, 'settled', eventId) === undefined) return true;
+  // The end of an event may arrive here before a result does.
+  if (asked !== undefined) return asked.some((name) => !ends.some(({ general }) => isTaskOf(general, name)));
+  return isRequest || (ends.length > 0 && getEventRow(eventId, tables) !== undefined);
+}
+
+/**
+ * For the requests that no decision names: retries, replays, a command about a pull request that no event has
+ * described, and whatever the oldest release decided.
+ */
+function listAskedReviewers(history: EventHistory, { isRequest }: Candidate, wanted: ReviewedHead): string[] {
+  const { event, distribution, tasks } = history;
+  if (event === undefined || distribution === undefined || distribution.review !== undefined) return [];
+  const retry = parseReviewRetry(event);
+  const isReplay = event.causationid !== undefined && event.data.pullRequest?.head.sha === wanted.head;
+  const isCommand = parseReviewCommand(event)?.name === 'review';
+  if (retry === undefined ? !isRequest && !isReplay && !isCommand : retry.head !== wanted.head) return [];
+  const names = [...tasks.filter(({ plan }) => !plan.isSecondOpinion), ...(retry ? distribution.waiting : [])];
+  const reviewers = names.map(({ general }) => general).filter((name) => retry !== undefined || mayReview(name));
+  // A command is about the head that its tasks found.
+  const heads = tasks.flatMap(({ done }) => done?.result.review?.head ?? []);
+  return isCommand && heads.length > 0 && !heads.includes(wanted.head) ? [] : [...new Set(reviewers)];
+}
+
+/** Whether a review by this general counts although no route asked for it as a reviewer. */
+export function mayReview(general: string): boolean {
+  return findGeneralKind(general) === undefined ? !isBorrowedName(general) : isShippedReviewer(general);
+}
+
+/** A partner's general may stand in for one of this org. */
+export function isTaskOf(taskGeneral: string, general: string): boolean {
+  return taskGeneral === general || taskGeneral.startsWith(`${general}-at-`);
+}
+
+function listEnds(eventId: EventId, tables: Tables): TaskEnd[] {
+  return Object.entries<ReviewEnd>(getRow(tables, 'review_ends', eventId)?.ends ?? {}).map(([key, end]) => {
+    const slot = key as SlotId;
+    return { ...end, eventId, slot, general: generalOfSlot(slot) };
+  });
+}
+
+function isKnown(eventId: EventId, tables: Tables): boolean {
+  return tables.get('ids', eventId) !== undefined || tables.get('review_ends', eventId) !== undefined;
+}

@@ -1,0 +1,98 @@
+import type { MeshEvent } from '../../../protocols/event.ts';
+import { compareText } from '../../../protocols/ids.ts';
+import { isBorrowedName } from '../../../protocols/lent-work.ts';
+import { isPullRequestChange } from '../../policy/forges/forges.ts';
+import { getHeadToReview, hasReviewableChange, type ReviewedHead } from '../../policy/review.ts';
+import { type TableOp, tableKey } from '../../ports/tables.ts';
+import { byType, type EntryOf, type Projection, put, type RowReader, remove } from './projection.ts';
+import type { Row } from './rows.ts';
+
+/** Of one head. */
+const MAX_REQUESTS = 50;
+const MAX_TITLE_CHARS = 200;
+
+/** Pull requests as their newest events describe them, and who was asked to review each head (W12). */
+export const PULLS: Projection = {
+  name: 'pulls',
+  version: 1,
+  tables: ['pulls', 'open_pulls', 'pull_commits'],
+  // A pull request stays open longer than any log lasts. `expireReviews` removes it.
+  keeps: () => true,
+  ignoresCopies: true,
+  project: byType({
+    event: (entry, rows) => [...projectPull(entry, rows), ...projectRequest(entry, rows)],
+    distribution: projectDecision,
+  }),
+};
+
+/** Returns the part of a pull request's subject that names its repository. */
+export function getSubjectRepository(subject: string): string {
+  return subject.slice(0, subject.lastIndexOf('#'));
+}
+
+export function getSubjectNumber(subject: string): number {
+  return Number(subject.slice(subject.lastIndexOf('#') + 1));
+}
+
+/** Pull requests of a repository that share a commit are neighbours. */
+export function pullCommitKey(subject: string, { base, head }: ReviewedHead): string {
+  return tableKey(getSubjectRepository(subject), head, getSubjectNumber(subject), base);
+}
+
+function projectPull({ record: { event, at } }: EntryOf<'event'>, rows: RowReader): readonly TableOp[] {
+  const { pullRequest, asked } = event.data;
+  const time = Date.parse(event.time);
+  // A replay repeats an old description.
+  const isCurrent = event.causationid === undefined && asked === undefined && isPullRequestChange(event);
+  if (pullRequest === undefined || !isCurrent || !isPullSubject(event) || !(time >= 0)) return [];
+  const known = rows.get('pulls', event.subject);
+  // Forges count whole seconds, so the order of arrival decides within one.
+  if (known && (time - known.time || at - known.at || compareText(event.id, known.eventId)) <= 0) return [];
+  const { state, merged: isMerged, draft: isDraft, title, base, head } = pullRequest;
+  const isOpen = state === 'open' && !isMerged;
+  const described = { title: title.slice(0, MAX_TITLE_CHARS), base: base.ref, head: head.sha };
+  return [
+    put('pulls', event.subject, { time, at, eventId: event.id, isOpen, isMerged, isDraft, ...described }),
+    isOpen ? put('open_pulls', event.subject, true) : remove('open_pulls', event.subject),
+  ];
+}
+
+function projectRequest({ record: { event, at } }: EntryOf<'event'>, rows: RowReader): readonly TableOp[] {
+  const wanted = getHeadToReview(event);
+  if (wanted === undefined || !isPullSubject(event)) return [];
+  const isForAll = event.kind === 'pr_created' || hasReviewableChange(event);
+  return merge(pullCommitKey(event.subject, wanted), { at, requests: { [event.id]: at }, isForAll }, rows);
+}
+
+function projectDecision({ record }: EntryOf<'distribution'>, rows: RowReader): readonly TableOp[] {
+  const { review, reviewedFor = [], slots, waiting, subject, eventId, kind, at, revision } = record;
+  if (review === undefined || revision > 0) return [];
+  // No review waits for a partner's second opinion.
+  const isRequired = (general: string) =>
+    slots.some((slot) => slot.general === general && !slot.isSecondOpinion) ||
+    (!slots.some((slot) => slot.general === general) && !isBorrowedName(general)) ||
+    (review.generals.length === 1 && waiting.length === 1 && reviewedFor.length === 0);
+  const generals = [...review.generals, ...reviewedFor.map(({ general }) => general)].filter(isRequired);
+  const isForAll = kind === 'pr_commented' || kind === 'review_commented';
+  return merge(pullCommitKey(subject, review), { at, requests: { [eventId]: at }, isForAll, generals }, rows);
+}
+
+function merge(key: string, next: Row<'pull_commits'>, rows: RowReader): readonly TableOp[] {
+  const known = rows.get('pull_commits', key) ?? next;
+  const requests = new Map<string, number>();
+  const byAge = [known, next].flatMap((each) => Object.entries<number>(each.requests)).sort((a, b) => a[1] - b[1]);
+  for (const [id, at] of byAge) requests.set(id, at);
+  const newest = [...requests].sort((a, b) => b[1] - a[1] || compareText(a[0], b[0])).slice(0, MAX_REQUESTS);
+  const generals = [...new Set([...(known.generals ?? []), ...(next.generals ?? [])])].sort(compareText);
+  const row = {
+    at: Math.max(known.at, next.at),
+    requests: Object.fromEntries(newest),
+    isForAll: known.isForAll || next.isForAll,
+    ...((known.generals ?? next.generals) && { generals }),
+  };
+  return [put('pull_commits', key, row)];
+}
+
+function isPullSubject({ subject }: MeshEvent): boolean {
+  return /#\d+$/.test(subject);
+}

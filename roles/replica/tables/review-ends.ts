@@ -1,0 +1,95 @@
+import { isAtLeast } from '../../../protocols/event-constants.ts';
+import { compareText, type EventId, type SlotId } from '../../../protocols/ids.ts';
+import { isWish, type Result } from '../../../protocols/result.ts';
+import { NOBODY_OFFERS } from '../../policy/review.ts';
+import type { TableOp } from '../../ports/tables.ts';
+import { byType, type EntryOf, type Projection, put, type RowReader } from './projection.ts';
+import type { Row } from './rows.ts';
+
+export type ReviewEnd = Row<'review_ends'>['ends'][SlotId];
+
+/**
+ * How the tasks of reviews ended, so that the state of a pull request needs no log and outlasts it (W12). A task's
+ * record does not say whether it was a review, so any task that ended without a clean result has an entry too.
+ */
+export const REVIEW_ENDS: Projection = {
+  name: 'review-ends',
+  version: 1,
+  tables: ['review_ends'],
+  keeps: () => true,
+  ignoresCopies: true,
+  project: byType({
+    distribution: projectDecision,
+    done: ({ record }, rows) => {
+      const end = describeResult(record.result);
+      return end === undefined ? [] : addEnd(record, { at: record.at, ...end }, rows);
+    },
+    dead: ({ record }, rows) => addEnd(record, { at: record.at, outcome: 'dead' }, rows),
+    superseded: ({ record }, rows) => addEnd(record, { at: record.at, outcome: 'superseded' }, rows),
+  }),
+};
+
+/** A result counts, whatever else was recorded about its task. */
+const RANKS: Readonly<Record<ReviewEnd['outcome'], number>> = {
+  dead: 0,
+  superseded: 1,
+  skipped: 2,
+  incomplete: 3,
+  complete: 4,
+};
+
+/** Whether a row is known to be about a review. The others expire with their event. */
+export function isAboutReview({ decision, ends }: Row<'review_ends'>): boolean {
+  const isOfReview = ({ head, outcome }: ReviewEnd) => head !== undefined || outcome === 'skipped';
+  return decision !== undefined || Object.values<ReviewEnd>(ends).some(isOfReview);
+}
+
+function describeResult({ review, leftOut, incomplete, answer, cluster }: Result): Omit<ReviewEnd, 'at'> | undefined {
+  if (review?.ofChecks === true) return undefined;
+  if (leftOut !== undefined) return { outcome: 'skipped', cause: leftOut, cluster };
+  const isSerious = answer.findings.some((finding) => !isWish(finding) && isAtLeast(finding.severity, 'high'));
+  // Older nodes record no details of an incomplete review.
+  const cause = incomplete?.cause ?? (review?.unread === undefined ? undefined : 'size');
+  if (review === undefined && cause === undefined && !isSerious) return undefined;
+  return {
+    outcome: cause === undefined ? 'complete' : 'incomplete',
+    ...(cause !== undefined && { cause }),
+    cluster,
+    ...(review && { head: review.head }),
+    ...(review?.base && { base: review.base.ref }),
+    ...(incomplete?.retryAt !== undefined && { retryAt: incomplete.retryAt }),
+    ...(isSerious && { isSerious }),
+  };
+}
+
+function addEnd({ eventId, slot }: { eventId: EventId; slot: SlotId }, end: ReviewEnd, rows: RowReader): TableOp[] {
+  const row = rows.get('review_ends', eventId) ?? { at: 0, ends: {} };
+  const known = row.ends[slot];
+  const kept = known !== undefined && compareEnds(known, end) >= 0 ? known : end;
+  const ends = Object.entries<ReviewEnd>({ ...row.ends, [slot]: kept }).sort(([a], [b]) => compareText(a, b));
+  const at = Math.max(row.at, end.at);
+  const { decision } = row;
+  return [put('review_ends', eventId, { at, ends: Object.fromEntries(ends), ...(decision && { decision }) })];
+}
+
+function compareEnds(a: ReviewEnd, b: ReviewEnd): number {
+  return RANKS[a.outcome] - RANKS[b.outcome] || a.at - b.at || compareText(JSON.stringify(a), JSON.stringify(b));
+}
+
+function projectDecision({ record }: EntryOf<'distribution'>, rows: RowReader): readonly TableOp[] {
+  const { review, eventId, revision, slots, waiting, at } = record;
+  if (review === undefined || review.generals.length === 0) return [];
+  const row = rows.get('review_ends', eventId) ?? { at: 0, ends: {} };
+  const absent = [
+    ...waiting.filter(({ reason }) => reason === NOBODY_OFFERS),
+    // The owner has stopped waiting for these.
+    ...slots.filter(({ candidates }) => candidates.length === 0),
+  ].map(({ general }) => general);
+  const isPlaced = (name: string) => slots.some(({ general, candidates }) => general === name && candidates.length > 0);
+  const next = { revision, absent: [...new Set(absent)].filter((name) => !isPlaced(name)).sort(compareText) };
+  const known = row.decision ?? next;
+  const order = known.revision - next.revision || compareText(next.absent.join(), known.absent.join());
+  return [
+    put('review_ends', eventId, { at: Math.max(row.at, at), ends: row.ends, decision: order > 0 ? known : next }),
+  ];
+}
