@@ -8,9 +8,10 @@ import {
 import { collectProblems, parseSettings, type SettingsDocument } from './settings/document.ts';
 import { findNearest } from './settings/nearest.ts';
 import { parseLeniently } from './settings/parse-leniently.ts';
-import { formatProblem } from './settings/problem.ts';
-import { quotePatterns } from './settings/quote-patterns.ts';
+import { formatProblem, type Problem } from './settings/problem.ts';
+import { findChildLines, quotePatterns } from './settings/quote-patterns.ts';
 import { listSchemaKeys } from './settings/shapes.ts';
+import { normalizeNewlines } from './settings/text.ts';
 
 export interface ParsedRepositorySettings {
   /** Invalid values are replaced by defaults. */
@@ -28,7 +29,7 @@ const MAX_CHARS = 16_000;
 export function readRepositorySettings(text: string, file = REPOSITORY_SETTINGS_FILE): ParsedRepositorySettings {
   if (text.length > MAX_CHARS) return unreadableSettings(`is longer than ${MAX_CHARS} characters`, file);
   const document = parseSettings(quotePatterns(text, PATTERN_LIST_KEYS), file, RepositorySettingsSchema);
-  const problems = collectProblems(document, RepositorySettingsSchema);
+  const problems = [...collectProblems(document, RepositorySettingsSchema), ...findJoinedCommands(text, document)];
   const mayLackExclusions =
     problems.some(({ key }) => key === undefined || PATH_RELATED_KEY.test(key)) || hasStrayExclusion(document);
   return {
@@ -41,6 +42,24 @@ export function readRepositorySettings(text: string, file = REPOSITORY_SETTINGS_
 /** Returns the defaults for a file that is entirely unusable. @param problem text that follows the file's name */
 export function unreadableSettings(problem: string, file = REPOSITORY_SETTINGS_FILE): ParsedRepositorySettings {
   return { settings: DEFAULT_REPOSITORY_SETTINGS, problems: [`${file} ${problem}`], lacksExclusions: true };
+}
+
+const JOINED_MESSAGE = 'has several lines, which YAML joins into one command: begin each command with a dash';
+/** Between two lines of one command. */
+const CONTINUATION = /(?:&&|[|;\\])\n|\n(?:&&|[|;-])/;
+
+/** Finds lists of commands that lack their dashes. The value stays, because it may be one command after all. */
+function findJoinedCommands(text: string, { file, value, lineOf }: SettingsDocument): Problem[] {
+  const lines = normalizeNewlines(text).split('\n');
+  return ['setup', 'tests'].flatMap((key) => {
+    const line = lineOf([key]);
+    if (typeof value[key] !== 'string' || !/:\s*(?:#.*)?$/.test(lines[line - 1] ?? '')) return [];
+    const below = findChildLines(lines, line - 1, 0).map((index) => lines[index] ?? '');
+    const isAligned = new Set(below.map((each) => each.search(/\S/))).size === 1;
+    const joined = below.map((each) => each.trim()).join('\n');
+    const isList = below.length > 1 && isAligned && !/^["'|>]/.test(joined) && !CONTINUATION.test(joined);
+    return isList ? [{ source: { from: 'file', file, line }, key, text: JOINED_MESSAGE } as const] : [];
+  });
 }
 
 /** A file without any of these excludes nothing, however broken it is. */

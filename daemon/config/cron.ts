@@ -29,7 +29,14 @@ export function findCronProblem(cron: string): string | undefined {
   }
 }
 
+/**
+ * Other abbreviations have several meanings, or not the expected one: to `Intl`, BST is Bangladesh, and EST has no
+ * daylight saving time.
+ */
+const CLEAR_ABBREVIATION = /^(?:UTC|UCT|GMT|[CEMW]ET|JST|PRC|RO[CK])$/i;
+
 export function isTimeZone(timeZone: string): boolean {
+  if (/^[a-z]{3}$/i.test(timeZone) && !CLEAR_ABBREVIATION.test(timeZone)) return false;
   try {
     return new Intl.DateTimeFormat('en', { timeZone }).resolvedOptions().timeZone !== '';
   } catch {

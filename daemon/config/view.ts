@@ -1,4 +1,5 @@
 import type { ConfigRow } from '../../protocols/api/operator.ts';
+import { isObject } from '../../protocols/json.ts';
 import { formatSource, type SettingSource } from '../../protocols/settings/problem.ts';
 import { formatSize } from '../../protocols/settings/size.ts';
 import { getAtPath } from '../../protocols/settings/tree.ts';
@@ -9,7 +10,7 @@ import { formatDuration } from './units.ts';
 
 /**
  * Returns every key that has a value, in the notation of the file, with its source: `--name`, `$NAME`, `file:line` or
- * `default`. Secrets are references here.
+ * `default`. Secrets are references here, and credentials in URLs are masked.
  */
 export function buildConfigRows(settings: Settings, sources: SettingSources): ConfigRow[] {
   return listSettableKeys().flatMap((info) => {
@@ -20,7 +21,17 @@ export function buildConfigRows(settings: Settings, sources: SettingSources): Co
 }
 
 function toFileNotation({ takes }: KeyInfo, value: unknown): unknown {
-  if (typeof value !== 'number') return value;
+  if (typeof value !== 'number') return maskUrlCredentials(value);
   if (takes === 'time') return formatDuration(value);
   return takes === 'size' ? formatSize(value) : value;
+}
+
+/** A password, or the user of an HTTP URL, which is often a token. */
+const URL_CREDENTIALS = /(?<=\bhttps?:\/\/)[^\s/?#]+(?=@)|(?<=:\/\/[^\s/?#:]*:)[^\s/?#]+(?=@)/gi;
+
+function maskUrlCredentials(value: unknown): unknown {
+  if (typeof value === 'string') return value.replaceAll(URL_CREDENTIALS, '***');
+  if (Array.isArray(value)) return value.map(maskUrlCredentials);
+  if (!isObject(value)) return value;
+  return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, maskUrlCredentials(each)]));
 }

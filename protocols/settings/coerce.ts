@@ -71,9 +71,15 @@ function coerceScalar(schema: z.ZodType, value: unknown, sourceText: string | un
   const candidates = [
     ...(typeof value === 'boolean' ? [] : words),
     ...numberCandidates(text),
-    ...booleanCandidates(schema, text),
+    ...booleanCandidates(schema, text).flatMap((each) => keepSpelling(schema, each, sourceText ?? text)),
   ];
   return candidates.find((candidate) => schema.safeParse(candidate).success) ?? value;
+}
+
+/** A text that takes `on` as any other word may be for a program that knows only `true`. */
+function keepSpelling(schema: z.ZodType, candidate: unknown, spelling: string): unknown[] {
+  const isText = unwrapSchema(schema) instanceof z.ZodString && schema.safeParse(candidate).success;
+  return isText ? [spelling, candidate] : [candidate];
 }
 
 function isIntegerSchema(schema: z.ZodType): boolean {

@@ -6,6 +6,7 @@ import { isObject } from '../json.ts';
 import { coerceToSchema } from './coerce.ts';
 import { describeIssue, formatPath, isSecretPath } from './issues.ts';
 import type { Problem, SettingSource } from './problem.ts';
+import { restoreProse } from './prose.ts';
 import { normalizeNewlines } from './text.ts';
 import { findBlankKeys, getAtPath } from './tree.ts';
 import { INLINE_SECRET_MESSAGE } from './type-hints.ts';
@@ -44,6 +45,7 @@ export function parseSettings(content: string, file: string, schema: z.ZodType):
   const root = document.contents;
   if (problems.length === 0 && root !== null && !isMap(root)) problems.push(problem(1, describeRoot(text)));
   if (problems.length === 0) {
+    restoreProse(document, text);
     const pitfalls = extractPitfalls(document);
     problems.push(
       ...pitfalls.map(({ path, offset, text }) => {

@@ -56,6 +56,7 @@ function formatIssueMessage(issue: z.core.$ZodIssue): string {
     return issue.origin === 'string' ? 'must not be empty' : describeBound(issue, issue.minimum);
   if (issue.code === 'too_big') return describeBound(issue, issue.maximum);
   const [, wanted = '', got = ''] = /expected (\w+), received (\w+)/.exec(issue.message) ?? [];
+  if (wanted === 'int' && got === 'number') return 'must be a whole number, without decimals';
   return got === 'undefined' ? 'is missing' : `must be ${TYPE_NAMES[wanted] ?? wanted}, not ${TYPE_NAMES[got] ?? got}`;
 }
 

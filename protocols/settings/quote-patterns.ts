@@ -65,7 +65,7 @@ function addListDashes(lines: readonly string[], lists: readonly string[]): stri
 }
 
 /** Returns the indexes of the lines with a value that are indented below a line. */
-function findChildLines(lines: readonly string[], head: number, indent: number): number[] {
+export function findChildLines(lines: readonly string[], head: number, indent: number): number[] {
   const found: number[] = [];
   for (let index = head + 1; index < lines.length; index++) {
     const line = lines[index] ?? '';

@@ -15,13 +15,18 @@ const MESSAGES: Partial<Record<ErrorCode, string>> = {
 /** Matches `host:127.0.0.1` on a line of its own, but not an address like http://… */
 const NO_SPACE = /^\s*(?:- +)*([A-Za-z]\w*):[^\s/]/;
 
+/** Matches a value like a cron expression or a glob, whose `*` begins no name of an anchor. */
+const BARE_STAR = /(?:^\s*(?:- +)*|:\s+|[[,]\s*)\*(?!\w)/;
+
 /** Describes the problem of a line without repeating its value. @param line its text */
 export function describeYamlError({ code, message }: YAMLError, line: string): string {
   if (line.startsWith('```')) return 'is a Markdown fence: delete it';
   if (/(?! )\p{Zs}/u.test(line)) return 'has a no-break space: use a plain one';
   const key = code === 'TAB_AS_INDENT' ? undefined : NO_SPACE.exec(line)?.[1];
   if (key !== undefined) return describeMissingSpace(key);
-  return MESSAGES[code] ?? `is not valid YAML: ${firstLine(message)}`;
+  const cause =
+    code !== 'TAB_AS_INDENT' && BARE_STAR.test(line.replaceAll(/"[^"]*"|'[^']*'/g, '""')) ? 'BAD_ALIAS' : code;
+  return MESSAGES[cause] ?? `is not valid YAML: ${firstLine(message)}`;
 }
 
 export function describeMissingSpace(name: string): string {

@@ -30,6 +30,8 @@ const COMMENT_MESSAGE = 'has no value, because # begins a comment: quote the val
 
 /** Names of channels and labels may begin with `#`. */
 const HASH_PREFIXED_KEYS = /^(channel|label)$/;
+/** These need a value, so whatever follows their `#` at once was meant as that. */
+const REQUIRED_HASH_PATHS = /channels\.(?:\d+\.)?(?:slack|discord)$|schedule\.ask$|instructions\.(?:\d+\.)?text$/;
 
 /** Removes pitfalls from the document and returns them, so that each is reported only once. */
 export function extractPitfalls(document: Document.Parsed): YamlPitfall[] {
@@ -79,8 +81,11 @@ function collectPairPitfalls({ key, value }: Pair, context: PairContext, documen
   if (context.isFlow && /^\d+([.,]\d+)?$/.test(name) && isPair(before) && isNumber(before.value)) {
     return pitfall([...context.path, isScalar(before.key) ? String(before.key.value) : name], NUMBER_MESSAGE);
   }
-  const comment = isScalar(value) ? value.comment : undefined;
-  return HASH_PREFIXED_KEYS.test(name) && /^[\w-]+$/.test(comment ?? '') ? pitfall(keyPath, COMMENT_MESSAGE) : [];
+  const comment = (isScalar(value) && value.comment) || '';
+  const isValue = HASH_PREFIXED_KEYS.test(name)
+    ? /^[\w-]+$/.test(comment)
+    : REQUIRED_HASH_PATHS.test(keyPath.join('.')) && /^\S/.test(comment);
+  return isValue ? pitfall(keyPath, COMMENT_MESSAGE) : [];
 }
 
 function describePitfall(node: unknown, document: Document.Parsed): string | undefined {

@@ -70,7 +70,7 @@ const ScheduleSchema = z.strictObject({
     .describe('Minute, hour, day, month and weekday, such as "0 8 * * MON-FRI".'),
   timeZone: z
     .string()
-    .refine(isTimeZone, 'is not the name of a time zone, such as Europe/Berlin')
+    .refine(isTimeZone, 'is not the name of a time zone, such as Europe/Berlin; abbreviations like BST are ambiguous')
     .default('UTC')
     .describe('Time zone of the expression, such as Europe/Berlin.'),
   ask: z

@@ -344,3 +344,43 @@ test('repository settings / a mistake in an instruction or the language is named
   assert.deepEqual([settings.reviews.paths, settings.reviews.language], [['!dist'], undefined]);
   assert.match(problems.join('\n'), /:3: reviews\.language: .*language.*:5: .*paths/s);
 });
+
+test('repository settings / an instruction does not end at #12, but at a comment', () => {
+  const text = [
+    'reviews:',
+    '  instructions:',
+    '    - text: Since incident #12 every query needs a tenant. # added by Ada',
+    '      paths: db/** #12',
+    '    - Ask in #ops first.',
+    '    # Another comment.',
+    '    - "Quoted." #12',
+  ].join('\r\n');
+  const { settings, problems } = readRepositorySettings(text);
+  assert.deepEqual(problems, []);
+  assert.deepEqual(settings.reviews.instructions, [
+    { paths: ['db/**'], text: 'Since incident #12 every query needs a tenant.' },
+    { paths: [], text: 'Ask in #ops first.' },
+    { paths: [], text: 'Quoted.' },
+  ]);
+});
+
+test('repository settings / commands without dashes are named, unless they continue each other', () => {
+  const findKeys = (text: string) => readRepositorySettings(text).problems.map((each) => each.split(': ', 2).join(' '));
+  assert.deepEqual(findKeys('setup:\n  npm ci\n  npm run build\ntests: # all\n  make a\n  make b\n'), [
+    '.mindmesh.yaml:1 setup',
+    '.mindmesh.yaml:4 tests',
+  ]);
+  for (const value of [
+    '\n  npm ci &&\n  make',
+    '\n  npm ci\n  --silent',
+    '\n  pip install\n    a b',
+    ' |\n  a\n  b',
+    '\n  make',
+  ])
+    assert.deepEqual(findKeys(`setup:${value}\n`), [], value);
+});
+
+test('repository settings / true is no test command that always passes', () => {
+  const { settings, problems } = readRepositorySettings('tests:\n  - command: true\n');
+  assert.deepEqual([settings.tests, problems.length], [[], 1]);
+});

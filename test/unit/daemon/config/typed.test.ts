@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { buildConfigRows } from '../../../../daemon/config/view.ts';
 import { getAtPath } from '../../../../protocols/settings/tree.ts';
 import { faultOf, settingsOf } from './loading.ts';
+
+const SCHEDULE = 'routes:\n  - name: daily\n    generals: triage\n    schedule:\n      cron: 0 8 * * *\n      ';
 
 /** What people write, and how it is understood. */
 const READ: readonly (readonly [yaml: string, key: string, value: unknown])[] = [
@@ -30,6 +33,19 @@ const READ: readonly (readonly [yaml: string, key: string, value: unknown])[] = 
   ['routes: { match: { label: "a, b" } }', 'routes.0.match.label', ['a, b']],
   ['routes: { match: { branch: 1.10 } }', 'routes.0.match.branch', ['1.10']],
   ['jobs: { memoryLimit: 4294967296, cpuLimit: 500m }', 'jobs.memoryLimit', '4294967296'],
+  [
+    'tools: { mcp: { name: db, command: [db, --read-only, true, False, no], allow: query } }',
+    'tools.mcp.0.command',
+    ['db', '--read-only', 'true', 'False', 'no'],
+  ],
+  [
+    'tools: { mcp: { name: db, command: [db], env: { A: TRUE, B: false }, allow: query } }',
+    'tools.mcp.0.env',
+    { A: 'TRUE', B: 'false' },
+  ],
+  ['routes: { match: { label: true } }', 'routes.0.match.label', ['true']],
+  [`${SCHEDULE}ask: Is incident #12 over? # ask daily`, 'routes.0.schedule.ask', 'Is incident #12 over?'],
+  [`${SCHEDULE}ask: Why?\n      timeZone: CET`, 'routes.0.schedule.timeZone', 'CET'],
   ['node:\n  cluster: &c prod\n  region: *c', 'node.region', 'prod'],
 ];
 for (const [yaml, key, value] of READ) {
@@ -80,6 +96,15 @@ const REFUSED: readonly (readonly [yaml: string, says: RegExp])[] = [
   ['generals: [{ name: qa, capacity: 1.000 }]', /generals\[0\]\.capacity: .*number.*text/],
   ['git: { gitlens: { notify_to_discord:\n { channel: #ops\n } } }', /yaml:2: .*channel: .* # /],
   ['routes: [{ match: { label: #bug\n } }]', /label: .* # .*comment/],
+  ['notices:\n  channels:\n    - slack: #ops', /yaml:3: notices\.channels\[0\]\.slack: .*quote/],
+  ['notices:\n  channels:\n    - discord: #größe # ours\n      waiting: no', /yaml:3: .*discord: .*quote/],
+  [`${SCHEDULE}ask: #12 is over?`, /schedule\.ask: .*quote/],
+  [`${SCHEDULE.replace('0 8', '*/15 *')}ask: Why?`, /yaml:5: .*\*: quote/],
+  [`${SCHEDULE.replace('0 8', '* *')}ask: Why?`, /yaml:5: .*\*.* quote/],
+  ...['BST', 'ist', 'EST', 'CEST'].map(
+    (zone) => [`${SCHEDULE}ask: Why?\n      timeZone: ${zone}`, /timeZone: .*Europe\/Berlin/] as const,
+  ),
+  ['generals: [{ name: qa, capacity: 0.9 }]', /capacity: .*without decimals/],
   ['approvals: { wanted: [acme] }', /approvals\.wanted\[0\]: .*owner\/name/],
   ['approvals: { autoMerge: https://github.com/acme/api/pulls }', /approvals\.autoMerge\[0\]: .*owner\/name/],
   ['approvals: { wanted: "acme/{api,web}" }', /approvals\.wanted\[0\]: .*owner\/name/],
@@ -150,4 +175,21 @@ for (const [what, yaml] of Object.entries(FILES)) {
 test('config / typed / a value in Latin-1 is refused with its line', async () => {
   const fault = await faultOf({ yaml: Buffer.from('node:\n  environment: prüfung\n', 'latin1') });
   assert.match(fault.message, /yaml:2: node\.environment: .*UTF-8/);
+});
+
+test('config / typed / credentials in a URL are not shown', async () => {
+  const yaml = [
+    'gitea: { url: "https://ada:hunter2@x@git.example.com/git" }',
+    'github: { baseUrl: "https://hunter2@ghe.example.com/api/v3" }',
+    'tools: { mcp: { name: db, command: [db, "--at=postgres://ada:hunter2@db/shop", "ssh://git@db/a@b"], allow: query } }',
+  ].join('\n');
+  const { settings, sources } = await settingsOf({ yaml });
+  const shown = Object.fromEntries(buildConfigRows(settings, sources).map(({ key, value }) => [key, value]));
+  assert.equal(shown['gitea.url'], 'https://***@git.example.com/git');
+  assert.equal(shown['github.baseUrl'], 'https://***@ghe.example.com/api/v3');
+  assert.deepEqual(getAtPath(shown, ['tools.mcp', 0, 'command']), [
+    'db',
+    '--at=postgres://ada:***@db/shop',
+    'ssh://git@db/a@b',
+  ]);
 });
