@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import * as z from 'zod';
 import { OrgNameSchema } from '../../../../protocols/credential.ts';
 import { errorMessage, MeshError } from '../../../../protocols/errors.ts';
+import { normalizeNewlines } from '../../../../protocols/settings/text.ts';
 import { writeFileAtomic } from '../../../config/write-file.ts';
 import { DEFAULT_LAYOUT, type Layout, LayoutSchema, SHIPPED_LAYOUT, setComponents } from './layout.ts';
 import { mergeTexts } from './merge-texts.ts';
@@ -83,9 +84,9 @@ async function switchComponents(folder: string, layout: Layout): Promise<void> {
     for (const root of [folder, join(folder, BASE_DIR)]) {
       const file = join(root, 'kubernetes', environment, 'kustomization.yaml');
       const text = (await readTextIfExists(file)) ?? '';
-      const switched = setComponents(text, layout);
+      const switched = withNewlinesOf(text, setComponents(normalizeText(text), layout));
       // A list in another form is left to the merge.
-      if (switched === text) break;
+      if (normalizeText(switched) === normalizeText(text)) break;
       await writeFileAtomic(file, switched);
     }
   }
@@ -104,10 +105,11 @@ async function upgradeFile(
 ): Promise<FileChange | undefined> {
   if (before === now) return undefined;
   const path = join(folder, file);
-  const own = await readTextIfExists(path);
+  const saved = await readTextIfExists(path);
+  const own = saved && normalizeText(saved);
   const { change, text } = await decideChange(own, { before, now });
   if (text === undefined) await rm(path, { force: true });
-  else if (text !== own) await writeFileAtomic(path, text);
+  else if (text !== own) await writeFileAtomic(path, withNewlinesOf(saved ?? '', text));
   const base = join(folder, BASE_DIR, file);
   if (now === undefined) await rm(base, { force: true });
   else await writeFileAtomic(base, now);
@@ -130,8 +132,19 @@ async function readBaseFiles(folder: string): Promise<TemplateFiles> {
   const base = join(folder, BASE_DIR);
   const entries = await readdir(base, { recursive: true, withFileTypes: true });
   const paths = entries.filter((entry) => entry.isFile()).map(({ parentPath, name }) => join(parentPath, name));
-  const texts = paths.map(async (path) => [path.slice(base.length + 1), await readFile(path, 'utf8')] as const);
+  const texts = paths.map(
+    async (path) => [path.slice(base.length + 1), normalizeText(await readFile(path, 'utf8'))] as const,
+  );
   return new Map(await Promise.all(texts));
+}
+
+/** Editors and git on Windows add carriage returns and a byte order mark, which are no change to merge. */
+function normalizeText(text: string): string {
+  return normalizeNewlines(text.replace(/^\uFEFF/, ''));
+}
+
+function withNewlinesOf(saved: string, text: string): string {
+  return saved.includes('\r\n') ? text.replaceAll('\n', '\r\n') : text;
 }
 
 function serializeFolderInfo(info: FolderInfo): string {

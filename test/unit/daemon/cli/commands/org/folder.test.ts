@@ -112,3 +112,21 @@ test('cli / org upgrade / a folder that records no layout keeps that of deploy/,
   assert.deepEqual([components, replicas.length], [['../shipped/production', '../volumes'], 1]);
   assert.deepEqual((await upgradeFolder(folder)).files, []);
 });
+
+test('cli / org upgrade / line ends of Windows are no change, and stay', async () => {
+  for (const [change, own] of [
+    ['updated', '# github:'],
+    ['merged', '# ours:'],
+  ] as const) {
+    const folder = await folderNamed(`crlf-${change}`);
+    const current = await readFile(join(folder, FILE), 'utf8');
+    const toWindows = (text: string) => text.replaceAll('\n', '\r\n');
+    const older = current.replace('dataDir: data', 'dataDir: old');
+    await writeFile(join(folder, FILE), `\uFEFF${toWindows(older.replace('# github:', own))}`);
+    // Git converts the copy of the template too.
+    await writeFile(join(folder, '.mindmesh/template', FILE), change === 'merged' ? older : toWindows(older));
+    await edit(join(folder, '.mindmesh/template/.gitignore'), [/\n/g, '\r\n']);
+    assert.deepEqual((await upgradeFolder(folder)).files, [{ file: FILE, change }]);
+    assert.equal(await readFile(join(folder, FILE), 'utf8'), toWindows(current.replace('# github:', own)));
+  }
+});
