@@ -18,7 +18,7 @@ export function composePoller(config: Config, core: Core, ingest: Ingest): Polle
   const openFeed = (repository: string) =>
     platform.of(repository).client?.openFeed?.(repository) ??
     Promise.reject(new MeshError('forge-unconfigured', { repository }));
-  const cursors = createCursorFiles(join(config.node.dataDir, 'poll'));
+  const cursors = openCursorStore(config);
   return new Poller(
     { org: card.org, repositories, intervalMs: interval, horizonMs: config.node.retention },
     { openFeed, cursors, ingest, journal: replica, tables: store.tables, runtime, meter: metrics, isReady },
@@ -34,7 +34,8 @@ export async function composeActMatcher({ card, roster, replica, store: { tables
   });
 }
 
-function createCursorFiles(dir: string): CursorStore {
+export function openCursorStore(config: Config): CursorStore {
+  const dir = join(config.node.dataDir, 'poll');
   const toFile = (repository: string) => join(dir, `${encodeURIComponent(repository.toLowerCase())}.json`);
   return {
     load: (repository) =>
