@@ -8,7 +8,9 @@ const MIN_INTERVAL_MS = 100;
 
 const repository = z
   .string()
-  .regex(/^(?:[\w.-]+\/){1,2}[\w.-]+(?<!\.git)$/, 'is not a repository like acme/app or git.example.com/acme/app');
+  .regex(/^(?:[\w.-]+\/){1,2}[\w.-]+(?<!\.git)$/, 'is not a repository like acme/app or git.example.com/acme/app')
+  // Events have the host in lower case.
+  .overwrite((name) => name.replace(/^[^/]+(?=\/.+\/)/, (host) => host.toLowerCase()));
 
 export const pollSchema = z
   .strictObject({
