@@ -25,6 +25,8 @@ export interface KeyState {
   refusal?: string | undefined;
   /** Wall-clock milliseconds, if the service reports an expiry. */
   expiresAt?: number | undefined;
+  /** Repositories whose check runs the key may not read. `retryAt` is in monotonic milliseconds. */
+  checkRefusals?: Map<string, { readonly error: Error; readonly retryAt: number }>;
 }
 
 /**

@@ -18,6 +18,7 @@ import type {
 import { CommitSchema } from '../forge/commit-shape.ts';
 import { ifFound, splitRepository, toIssueParameters, toPullParameters } from '../forge/rest.ts';
 import { readBaseLag } from './base-lag.ts';
+import { ifChecksReadable } from './check-access.ts';
 import { readCheckOutput } from './check-output.ts';
 import type { GitHub, GitHubParameters } from './client.ts';
 import { GitHubDiffs, type GitHubDiffsParts } from './diffs/github-diffs.ts';
@@ -184,7 +185,9 @@ export class GitHubForge implements Forge {
   async checks(target: { repository: string; sha: string }, signal: AbortSignal): Promise<Listing<ForgeCheck>> {
     const query = { ...splitRepository(target.repository), ref: target.sha };
     const runsRoute = 'GET /repos/{owner}/{repo}/commits/{ref}/check-runs';
-    const runs = await this.#fetchAll(runsRoute, query, CheckRunSchema, signal, { listField: 'check_runs' });
+    const runs = await ifChecksReadable(
+      this.#fetchAll(runsRoute, query, CheckRunSchema, signal, { listField: 'check_runs' }),
+    );
     const statusesRoute = 'GET /repos/{owner}/{repo}/commits/{ref}/status';
     const statuses = await this.#fetchAll(statusesRoute, query, StatusSchema, signal, { listField: 'statuses' });
     return { items: [...runs.items, ...statuses.items], cut: runs.cut || statuses.cut };

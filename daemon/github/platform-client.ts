@@ -3,6 +3,7 @@ import type { Config } from '../config/config.ts';
 import type { SweepTarget } from '../config/sections/sweep.ts';
 import type { PlatformParts } from '../forge/platform-parts.ts';
 import { toSiteUrl } from './addresses.ts';
+import { rememberCheckRefusals } from './check-access.ts';
 import { GitHubClient } from './client.ts';
 import { createDeliveries } from './deliveries.ts';
 import { GitHubForge } from './forge.ts';
@@ -18,6 +19,8 @@ export function createPlatformClient(
   { runtime, version, learnSecret, createDiffs }: PlatformParts,
 ): PlatformClient {
   const github = new GitHubClient(options.github, { log: runtime.log, version });
+  const key = options.github.app?.privateKey ?? options.github.token;
+  const reader = key === undefined ? github : rememberCheckRefusals(github, key, runtime);
   const isApp = options.github.app !== undefined;
   const self = createOwnLogin({ as: isApp ? 'app' : 'token' }, { github });
   const fetchToken = async (repository: string, access: GitAccess) =>
@@ -31,7 +34,7 @@ export function createPlatformClient(
   };
   const diffs = createDiffs(toSiteUrl(options.github.baseUrl), git);
   return {
-    forge: new GitHubForge({ github, git: { diffs, runtime } }),
+    forge: new GitHubForge({ github: reader, git: { diffs, runtime } }),
     git,
     webhooks: options.sweptHooks.map((hook) => createDeliveries(hook, github)),
     ownLogin: self,
@@ -39,7 +42,7 @@ export function createPlatformClient(
       // https://docs.github.com/rest/apps/apps#get-the-authenticated-app
       await github.request(isApp ? 'GET /app' : 'GET /rate_limit');
     },
-    openFeed: async (repository) => (await import('./poll/feed.ts')).createGitHubFeed(github, repository),
+    openFeed: async (repository) => (await import('./poll/feed.ts')).createGitHubFeed(reader, repository),
     loadThreads: async () => {
       const { GitHubReviewThreads } = await import('./review-threads.ts');
       return new GitHubReviewThreads({ github, self });

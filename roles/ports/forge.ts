@@ -38,7 +38,10 @@ export interface Forge {
   reviewComments(ref: IssueRef, signal: AbortSignal): Promise<Listing<ForgeComment>>;
   /** Returns the submitted reviews, oldest first. */
   reviews(ref: IssueRef, signal: AbortSignal): Promise<Listing<ForgeReview>>;
-  /** Returns the check runs and commit statuses of a commit in one list, the latest of each name. */
+  /**
+   * Returns the check runs and commit statuses of a commit in one list, the latest of each name. `cut` is also set if
+   * the credential may read only the statuses.
+   */
   checks(query: { repository: string; sha: string }, signal: AbortSignal): Promise<Listing<ForgeCheck>>;
   /** Returns what a failed check says besides its summary. Absent: the forge has nothing more. */
   checkOutput?(query: { repository: string; sha: string; name: string }, signal: AbortSignal): Promise<CheckOutput>;

@@ -16,6 +16,8 @@ export interface ForgeContent {
   readonly changed?: readonly ChangedFile[];
   readonly comments?: readonly ForgeComment[];
   readonly checks?: readonly ForgeCheck[];
+  /** There are checks that the credential may not read. */
+  readonly hasUnreadableChecks?: boolean;
   readonly issue?: Partial<ForgeIssue>;
   /** Pull requests that brought any commit to its branch. */
   readonly pulls?: readonly ForgePullRequest[];
@@ -99,7 +101,7 @@ export class MemoryForge implements Forge {
 
   async checks(): Promise<Listing<ForgeCheck>> {
     this.asked.push('checks');
-    return all(this.#content.checks ?? []);
+    return { items: this.#content.checks ?? [], cut: this.#content.hasUnreadableChecks === true };
   }
 
   reviewComments = async () => all(this.#content.reviewComments ?? []);

@@ -2,6 +2,7 @@ import * as z from 'zod';
 import type { Act, PullState } from '../../../roles/ports/feed.ts';
 import { POLL_LIMITS, StatusSchema, TimeSchema, toStatusAct } from '../../forge/polled-thread.ts';
 import { IdSchema } from '../../forge/rest.ts';
+import { ifChecksReadable } from '../check-access.ts';
 import type { RepositoryReader } from './reader.ts';
 
 const SuiteSchema = z.looseObject({
@@ -15,7 +16,7 @@ const SuiteSchema = z.looseObject({
 /** https://docs.github.com/rest/checks/suites#list-check-suites-for-a-git-reference */
 export async function listFinishedSuites(reader: RepositoryReader, { head }: PullState): Promise<Act[]> {
   const options = { listField: 'check_suites', limit: POLL_LIMITS.checks };
-  const { items } = await reader.list(`/commits/${head}/check-suites`, SuiteSchema, options);
+  const { items } = await ifChecksReadable(reader.list(`/commits/${head}/check-suites`, SuiteSchema, options));
   return items.flatMap((suite) => {
     if (suite.status !== 'completed' || suite.updated_at === null) return [];
     const sender = { type: 'Bot', login: suite.app?.slug && `${suite.app.slug}[bot]` };

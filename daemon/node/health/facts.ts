@@ -49,6 +49,7 @@ export async function collectNodeFacts(parts: HealthParts): Promise<ConcernFacts
     },
     twins: roster.twins.list(),
     refusedKeys: keys.refused(),
+    unreadableChecks: keys.listUnreadableChecks(),
     expiringKeys: listExpiringKeys(parts),
     refusedHooks: webhooks?.refused(),
     servesGitHub: servesGitHub(config) || pollsGitHub(config),

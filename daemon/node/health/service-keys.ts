@@ -47,6 +47,11 @@ export class ServiceKeys {
       state.refusal === undefined ? [] : [{ about, service, origin, refusal: state.refusal }],
     );
   }
+
+  /** Returns the repositories whose check runs GitHub refuses to list. */
+  listUnreadableChecks(): string[] {
+    return this.#keys.flatMap(({ secret }) => [...(secret.state.checkRefusals?.keys() ?? [])]);
+  }
 }
 
 function listModelKeys({ model, node, runs }: Config): ServiceKey[] {

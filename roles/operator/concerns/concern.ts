@@ -63,6 +63,8 @@ export interface ConcernFacts {
   };
   readonly twins?: readonly DuplicateNode[];
   readonly refusedKeys?: readonly RefusedKey[];
+  /** Repositories whose check runs the GitHub credential may not read. */
+  readonly unreadableChecks?: readonly string[];
   readonly expiringKeys?: readonly ExpiringKey[];
   readonly refusedHooks?: readonly FailingHook[] | undefined;
   /** This node is an aggregator for webhooks of GitHub. */

@@ -11,7 +11,13 @@ import {
   checkSweeps,
   checkUselessForward,
 } from './ingest.ts';
-import { checkExpiringKeys, checkGiteaCredentials, checkGitHubCredentials, checkRefusedKeys } from './keys.ts';
+import {
+  checkExpiringKeys,
+  checkGiteaCredentials,
+  checkGitHubCredentials,
+  checkRefusedKeys,
+  checkUnreadableChecks,
+} from './keys.ts';
 import {
   checkAbsentPeers,
   checkClockDrift,
@@ -67,6 +73,7 @@ const NODE_CHECKS: readonly ConcernCheck[] = [
   checkTwins,
   checkRefusedKeys,
   checkExpiringKeys,
+  checkUnreadableChecks,
   checkGitHubCredentials,
   checkGiteaCredentials,
   checkRefusedDeliveries,

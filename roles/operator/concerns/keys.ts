@@ -13,6 +13,16 @@ export function checkRefusedKeys({ refusedKeys: refused = [] }: ConcernFacts): C
   );
 }
 
+export function checkUnreadableChecks({ unreadableChecks = [] }: ConcernFacts): Concern[] {
+  const [first, ...others] = unreadableChecks.toSorted();
+  if (first === undefined) return [];
+  const where = others.length === 0 ? first : `${first} and ${others.length} more`;
+  const problem = `this node cannot read check runs in ${where}: it follows only commit statuses, and neither marks drafts ready nor merges`;
+  const fix =
+    'Use a GitHub App with the permission Checks, or a classic token. A fine-grained token cannot have it: docs/github.md.';
+  return [warning('github', problem, fix)];
+}
+
 export function replaceKeyFix(origin: string): string {
   return origin.startsWith('$')
     ? `Set ${origin.slice(1)} to a valid key, and restart the node.`

@@ -45,14 +45,14 @@ async function inspectPull(step: StepContext): Promise<StepResult<null>> {
     return endWith(`Checks of #${pull.number} are still running.`);
   const verdict = combineChecks(others.items);
   const developed = lookupDevelopedPull(pull, step.parts.tables);
-  if (developed !== undefined) await recordCheckVerdict(developed, verdict, step);
+  if (developed !== undefined && !isUnknown(others)) await recordCheckVerdict(developed, verdict, step);
   const merge = developed === undefined ? [] : await planMerge(pull, checks, step);
   const hasPassed = developed !== undefined && pull.draft && verdict === 'passed' && !checks.cut;
   // A person who has approved this commit has the last word.
   const heldBy = hasPassed && merge.length === 0 ? await findDraftHold(pull, step) : undefined;
   if (developed !== undefined) await recordChecksEnd(pull, { hasFailed: others.items.some(isMendable), heldBy }, step);
   const outputs = [...(hasPassed && heldBy === undefined ? [toReadyOutput(pull)] : []), ...merge];
-  const analysis = await analyzeChecks(pull, others.items, step);
+  const analysis = await analyzeChecks(pull, others, step);
   const reviewOutputs = planApproval(
     analysis,
     { ...step, toolContext: { ...step.toolContext, number: pull.number } },
@@ -70,19 +70,25 @@ async function inspectPull(step: StepContext): Promise<StepResult<null>> {
  */
 async function analyzeChecks(
   pull: ForgePullRequest,
-  checks: readonly ForgeCheck[],
+  checks: Listing<ForgeCheck>,
   step: StepContext,
 ): Promise<Analysis> {
   const { task, toolContext, manifest, parts } = step;
-  const verdict = combineChecks(checks);
-  const { answer, ...rest } = createNoteAnalysis(`Checks of #${pull.number}: ${verdict}.`);
-  const analysis = { ...rest, answer: { ...answer, findings: toCheckFindings(checks, toolContext.redact) } };
+  const verdict = combineChecks(checks.items);
+  const result = isUnknown(checks) ? 'unknown, because not all of them can be read' : verdict;
+  const { answer, ...rest } = createNoteAnalysis(`Checks of #${pull.number}: ${result}.`);
+  const analysis = { ...rest, answer: { ...answer, findings: toCheckFindings(checks.items, toolContext.redact) } };
   if (verdict === 'none' || task.event.hops + 1 > MAX_HOPS) return analysis;
   if (verdict === 'failed' && (await isExcludedFromReview(pull, step))) return analysis;
   const subject = `${resolveKnownName(pull.repository, parts.tables)}#${pull.number}`;
   const note = { title: manifest.title, head: pull.head.sha, least: minSeverityOf(step), onLines: false } as const;
   const isOtherSubject = subject !== task.event.subject;
   return { ...analysis, review: { ...note, ofChecks: true, ...(isOtherSubject && { subject }) } };
+}
+
+/** Checks that were not read may have failed. */
+function isUnknown({ items, cut }: Listing<ForgeCheck>): boolean {
+  return cut && combineChecks(items) !== 'failed';
 }
 
 async function isExcludedFromReview(pull: ForgePullRequest, { toolContext, parts }: StepContext): Promise<boolean> {

@@ -301,6 +301,7 @@ interface Kept {
   readonly id: string;
   readonly pull?: Partial<ForgePullRequest>;
   readonly check?: ForgeCheck;
+  readonly hasUnreadableChecks?: true;
   readonly made?: Partial<typeof MADE>;
   readonly isMergeWanted?: true;
   readonly seen: readonly string[];
@@ -330,11 +331,34 @@ const KEPT: readonly Kept[] = [
     seen: [],
     status: 'ci_failed',
   },
-  { id: 'nor is one of a person', pull: { body: '' }, isMergeWanted: true, seen: [], status: 'pr_created' },
+  {
+    id: 'checks that cannot be read have not passed',
+    hasUnreadableChecks: true,
+    isMergeWanted: true,
+    seen: [],
+    status: 'pr_created',
+  },
+  { id: 'a failure counts beside them', hasUnreadableChecks: true, check: FAILED, seen: [], status: 'ci_failed' },
+  {
+    id: 'an approved one of a person is not merged',
+    pull: { body: '' },
+    isMergeWanted: true,
+    seen: [],
+    status: 'pr_created',
+  },
 ];
-for (const { id, pull, check = PASSED, made, isMergeWanted, seen: expected, status } of KEPT) {
+for (const {
+  id,
+  pull,
+  check = PASSED,
+  hasUnreadableChecks = false,
+  made,
+  isMergeWanted,
+  seen: expected,
+  status,
+} of KEPT) {
   test(`general / pull requests / ${id}`, async () => {
-    const forge = { pulls: [{ ...OURS, ...pull }], checks: [check], reviews: [APPROVED] };
+    const forge = { pulls: [{ ...OURS, ...pull }], checks: [check], hasUnreadableChecks, reviews: [APPROVED] };
     const given = { event: SUITE, forge, earlier: [{ ...MADE, ...made }], ...(isMergeWanted && { isMergeWanted }) };
     const node = await boot(given);
     await until('it is done', async () => (await storyOn(node.disk)).includes('done'));
