@@ -1,4 +1,5 @@
 import type { ExplainView } from './api/operator.ts';
+import type { AuthorPermission } from './permission.ts';
 
 /** Explains why an event goes to no general. */
 export function explainNoGeneral({ reviewedFor = [], keptHome, isCommandIgnored }: ExplainView): string {
@@ -12,6 +13,16 @@ export function explainNoGeneral({ reviewedFor = [], keptHome, isCommandIgnored 
 /**
  * The actor's trust level for display. An operator's approval has no forge account, so it is recorded as a stranger's.
  */
-export function formatTrust({ type, trust }: Pick<ExplainView, 'type' | 'trust'>): string | undefined {
-  return type === 'dev.mindmesh.approval' ? 'operator' : trust;
+export function formatTrust({
+  type,
+  trust,
+  author,
+}: Pick<ExplainView, 'type' | 'trust' | 'author'>): string | undefined {
+  if (type === 'dev.mindmesh.approval') return 'operator';
+  return author === undefined ? trust : `${trust} (${formatAuthorPermission(author)})`;
+}
+
+export function formatAuthorPermission({ login, permission, problem }: AuthorPermission): string {
+  if (permission === undefined) return `the permission of ${login} is unknown: ${problem}`;
+  return `${login} has ${permission === 'none' ? 'no' : permission} permission`;
 }

@@ -7,11 +7,17 @@ export type Permission = (typeof PERMISSIONS)[number];
 /** Type of the actions that record permission lookups. */
 export const PERMISSION_ASKED = 'permission-asked';
 
-/** Result of looking up the GitHub permission of the account that caused an event. */
+/** Result of looking up the GitHub permission of the person behind an event. */
 export const PermissionLookupSchema = z.object({
   login: z.string(),
   repository: z.string(),
   /** Absent: the lookup failed on every node, so only the event's own information about the account counts. */
   permission: z.enum(PERMISSIONS).optional(),
+  /** Why it failed. */
+  problem: z.string().optional(),
 });
 export type PermissionLookup = z.infer<typeof PermissionLookupSchema>;
+
+/** What was known about an author whose association says stranger when the event was routed (T6). */
+export const AuthorPermissionSchema = PermissionLookupSchema.omit({ repository: true });
+export type AuthorPermission = z.infer<typeof AuthorPermissionSchema>;

@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { hasCategory, MeshError } from '../../protocols/errors.ts';
 import type { Forge } from '../../roles/ports/forge.ts';
 import { CloneCache } from '../workspace/reader/clone-cache.ts';
+import { type AuthorTrust, resolveAuthorTrust } from './author-trust.ts';
 import { withCache } from './cached-forge.ts';
 import { connectToPull, toReadCredentials } from './pull-forge.ts';
 import type { ReviewTarget, TargetParts } from './target.ts';
@@ -25,8 +26,10 @@ export async function openPullTarget(url: string, post: boolean, parts: TargetPa
     const problem = `${url} is ${current.state === 'open' ? 'locked' : 'closed'}, so nothing can be posted`;
     throw new MeshError('usage', { problem }, { fix: 'Leave out --post to read the review here.' });
   }
+  // GitHub tells no permissions to anonymous callers.
+  const author: AuthorTrust = isAnonymous ? current : await resolveAuthorTrust(current, client.forge, signal);
   // Generals leave closed pull requests alone, and follow new commits. They are to review this state.
-  const pull = { ...current, state: 'open', merged: false } as const;
+  const pull = { ...current, association: author.association, state: 'open', merged: false } as const;
   const forge: Forge = {
     ...withCache(client.forge),
     pullRequest: async (ref, signal) => (ref.number === at.number ? pull : client.forge.pullRequest(ref, signal)),
@@ -48,7 +51,7 @@ export async function openPullTarget(url: string, post: boolean, parts: TargetPa
     forge,
     directories: clones,
     ...(destination && { destination }),
-    notes: [],
+    notes: post && author.note !== undefined ? [author.note] : [],
   };
 }
 

@@ -3,6 +3,7 @@ import { EffectRefSchema, EffectTargetSchema } from '../effects.ts';
 import { KindSchema, MeshEventSchema, SeveritySchema } from '../event.ts';
 import { EventIdSchema, PeerIdSchema, SlotIdSchema } from '../ids.ts';
 import { ROLES } from '../names.ts';
+import { AuthorPermissionSchema } from '../permission.ts';
 import { GeneralLoadSchema } from '../presence.ts';
 import { CandidateSchema } from '../records/record.ts';
 import { VariantSchema, WeighingSchema } from '../records/trial-records.ts';
@@ -375,6 +376,8 @@ export const ExplainViewSchema = z.object({
   ...learningFields,
   /** Trust level of the actor when the event was routed. */
   trust: z.string().optional(),
+  /** The repository permission behind it, or why that is unknown. Absent: the event's association sufficed. */
+  author: AuthorPermissionSchema.optional(),
   /** The comment has `/mindmesh review` or `/mindmesh why`, but its author is not authorised. */
   isCommandIgnored: z.literal(true).optional(),
   /** Reviewers that were skipped, each with the event for which it reviews the same commit. */

@@ -6,6 +6,7 @@ import { errorMessage } from '../errors.ts';
 import { MeshEventSchema } from '../event.ts';
 import { EpochSchema, EventIdSchema, PeerIdSchema, SlotIdSchema } from '../ids.ts';
 import { WIRE_VERSION } from '../names.ts';
+import { AuthorPermissionSchema } from '../permission.ts';
 import { NodeCardSchema } from '../presence.ts';
 import { ResultSchema } from '../result.ts';
 import { AGENT_RECORD_SCHEMAS, ApprovalAskedRecordSchema, SessionOrderRecordSchema } from './agent-records.ts';
@@ -154,6 +155,8 @@ const DistributionRecordSchema = z.object({
   ),
   /** Trust level of the event's author when it was routed (T6). */
   trust: z.string().optional(),
+  /** The reason for it, if the association says stranger. */
+  author: AuthorPermissionSchema.optional(),
   /** This event starts the development of an issue, with exactly this text, for the `round` of its approval. */
   development: z.object({ textHash: z.string(), round: z.int().positive().optional() }).optional(),
   /** Partners that a rule names, and that were not asked because the policy does not share the event (T4). */
@@ -194,6 +197,8 @@ const AcceptedRecordSchema = z.object({
   /** As in the offer. */
   model: z.string().optional(),
   event: MeshEventSchema.optional(),
+  /** As in the offer's event, if the author's permission may have raised it (T6). */
+  trust: z.string().optional(),
   /** This execution begins at once, as if `started` followed, unless `handed-back` does. Absent: the task waits. */
   attempt: z.int().positive().optional(),
 });

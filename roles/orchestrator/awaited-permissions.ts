@@ -1,16 +1,9 @@
 import type { MeshEvent } from '../../protocols/event.ts';
 import type { EventId } from '../../protocols/ids.ts';
+import type { AuthorPermission } from '../../protocols/permission.ts';
 import { type ApproverOptions, canApprove } from '../policy/approvers.ts';
-import type { Runtime } from '../ports/runtime.ts';
-import type { Tables } from '../ports/tables.ts';
 import { getNewCommentOrReview, getPermissionLookup, needsPermissionLookup } from '../replica/queries/permissions.ts';
-
-export interface AwaitedPermissionsParts {
-  readonly tables: Pick<Tables, 'get'>;
-  readonly runtime: Pick<Runtime, 'monotonic'>;
-  /** True if some node of the org can ask the repository's forge. */
-  readonly canAsk: (repository: string) => boolean;
-}
+import { AwaitedTrust, type AwaitedTrustParts } from './awaited-trust.ts';
 
 /**
  * An answer takes about one second, or five if another node must ask. After this time the event's own data about the
@@ -26,17 +19,27 @@ const MAX_EVENTS = 10_000;
 /** Limits how long the decision about an event waits for GitHub's answer about its author's permissions. */
 export class AwaitedPermissions {
   readonly #approvers: ApproverOptions;
-  readonly #parts: AwaitedPermissionsParts;
+  readonly #parts: AwaitedTrustParts;
+  readonly #trust: AwaitedTrust;
   /** When each event first needed an answer. */
   readonly #since = new Map<EventId, number>();
 
-  constructor(approvers: ApproverOptions, parts: AwaitedPermissionsParts) {
+  constructor(approvers: ApproverOptions, parts: AwaitedTrustParts) {
     this.#approvers = approvers;
     this.#parts = parts;
+    this.#trust = new AwaitedTrust(parts);
   }
 
   /** Monotonic milliseconds; undefined if no answer is needed, it has arrived, nobody can ask, or the time is up. */
   waitDeadline(event: MeshEvent): number | undefined {
+    return this.#approvalDeadline(event) ?? this.#trust.waitDeadline(event);
+  }
+
+  describeAuthor(event: MeshEvent): AuthorPermission | undefined {
+    return this.#trust.describeAuthor(event);
+  }
+
+  #approvalDeadline(event: MeshEvent): number | undefined {
     const { tables, runtime, canAsk } = this.#parts;
     if (!needsPermissionLookup(event, tables, this.#approvers)) return undefined;
     if (getPermissionLookup(event.id, tables) !== undefined || !canAsk(event.repository)) {

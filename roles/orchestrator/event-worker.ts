@@ -33,7 +33,7 @@ export interface EventWorkerParts {
   readonly acts: ActDeduplicator;
   readonly scheduler: TaskScheduler;
   /** Commands in members' comments. Absent: comments are not read for commands. */
-  readonly people?: Pick<PeopleCommands, 'needsRecords' | 'buildRecords' | 'awaitsUntil'>;
+  readonly people?: Pick<PeopleCommands, 'needsRecords' | 'buildRecords' | 'awaitsUntil' | 'describeAuthor'>;
   /** Absent: nobody reviews. */
   readonly reviews?: Pick<Reviews, 'needsLoad' | 'load' | 'refresh' | 'findSuperseded'>;
   readonly runtime: Runtime;
@@ -100,7 +100,7 @@ export class EventWorker {
       return undefined;
     if (reviews?.needsLoad(event)) return undefined;
     try {
-      const record = this.#parts.planner.decideFirst(event, receivedAt);
+      const record = this.#decideFirst(event, receivedAt);
       this.#report(event.id, [], record);
       return record;
     } catch (error) {
@@ -127,9 +127,15 @@ export class EventWorker {
    * for neither.
    */
   waitDeadline(history: EventHistory): number | undefined {
-    const permissionDeadline = this.#permissionDeadline(history);
-    if (permissionDeadline !== undefined) return permissionDeadline;
-    return history.distribution?.waiting.length ? this.#abandonDeadline(history) : undefined;
+    const { event, distribution } = history;
+    if (distribution !== undefined) return distribution.waiting.length > 0 ? this.#abandonDeadline(history) : undefined;
+    // The wait may have ended since the step, and nothing else would wake the event.
+    return event && (this.#permissionDeadline(history) ?? this.#parts.runtime.monotonic());
+  }
+
+  #decideFirst(event: MeshEvent, receivedAt: number, known?: ReviewSnapshot): DistributionRecord {
+    const author = this.#parts.people?.describeAuthor(event);
+    return { ...this.#parts.planner.decideFirst(event, receivedAt, known), ...(author && { author }) };
   }
 
   /** Applies only before the first decision. */
@@ -155,7 +161,7 @@ export class EventWorker {
     if (distribution === undefined) {
       // Events of a subject that arrive together are loaded together but decided one after the other.
       const known = reviews && this.#parts.reviews?.refresh(history.event, reviews);
-      return planner.decideFirst(history.event, history.receivedAt ?? runtime.wall(), known);
+      return this.#decideFirst(history.event, history.receivedAt ?? runtime.wall(), known);
     }
     const isWaiting = distribution.waiting.length > 0;
     if (!isWaiting && !event.replan) return undefined;

@@ -1,5 +1,5 @@
 import type { MeshEvent } from '../../protocols/event.ts';
-import { comparePositions, type EventId, type PeerId, type Position, type SlotId } from '../../protocols/ids.ts';
+import type { EventId, PeerId, Position, SlotId } from '../../protocols/ids.ts';
 import type { MeshRecord } from '../../protocols/records/record.ts';
 import type { Journal } from '../ports/journal.ts';
 import type { Tables } from '../ports/tables.ts';
@@ -108,12 +108,11 @@ export class OpenEvents {
     return foldEventHistory(event.id, this.factsOf(event));
   }
 
-  /** Returns the authoritative copy of the event's body: the first by log position (I2). */
+  /** Returns the authoritative copy of the event's body (I2), with its recorded trust (T6). */
   async loadBody(event: OpenEvent): Promise<MeshEvent | undefined> {
     await this.#ensureLoaded(event);
-    const copies = this.factsOf(event).sort((a, b) => comparePositions(a.position, b.position));
-    for (const { record } of copies) if (record.type === 'event') return record.event;
-    return undefined;
+    const facts = this.factsOf(event).filter(({ record }) => record.type === 'event' || record.type === 'distribution');
+    return foldEventHistory(event.id, facts).event;
   }
 
   factsOf(event: OpenEvent): Fact[] {

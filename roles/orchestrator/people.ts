@@ -1,6 +1,7 @@
 import type { MeshEvent } from '../../protocols/event.ts';
 import type { EventId } from '../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
+import type { AuthorPermission } from '../../protocols/permission.ts';
 import type { DistributionRecord, MeshRecord } from '../../protocols/records/record.ts';
 import { matchesApprovalCode } from '../policy/approval-code.ts';
 import type { ApproverOptions } from '../policy/approvers.ts';
@@ -20,6 +21,7 @@ import { isFixRequest } from '../replica/queries/fix-request.ts';
 import { buildForgetRecord, getLessonRow } from '../replica/queries/lessons.ts';
 import {
   canActorApprove,
+  decideTrust,
   findEarlyApproval,
   getNewCommentOrReview,
   isAddedByNonApprover,
@@ -27,7 +29,7 @@ import {
 import { selectTasksForOrder } from '../replica/queries/session-orders.ts';
 import { buildStopRecords, isIssueClosing } from '../replica/queries/stop-work.ts';
 import { findNewestHead, loadOpenSubjectEventIds } from '../replica/queries/subject-events.ts';
-import { lookupEventPull, resolveTrust } from '../replica/tables/developed-pulls.ts';
+import { lookupEventPull } from '../replica/tables/developed-pulls.ts';
 import { developmentKey } from '../replica/tables/developments.ts';
 import { isEnded } from '../replica/tables/event-history.ts';
 import { getRow, rangeRows } from '../replica/tables/rows.ts';
@@ -47,7 +49,7 @@ export interface PeopleCommandsParts {
   readonly journal: Journal;
   readonly tables: Tables;
   /** Absent: decisions do not wait for GitHub's answer. */
-  readonly awaited?: Pick<AwaitedPermissions, 'waitDeadline'>;
+  readonly awaited?: Pick<AwaitedPermissions, 'waitDeadline' | 'describeAuthor'>;
 }
 
 /** The general that announces what an approval of an issue covers. */
@@ -83,6 +85,11 @@ export class PeopleCommands {
    */
   awaitsUntil(event: MeshEvent): number | undefined {
     return this.#parts.awaited?.waitDeadline(event);
+  }
+
+  /** Returns the reason for the trust of an apparent stranger, to be recorded with the decision. */
+  describeAuthor(event: MeshEvent): AuthorPermission | undefined {
+    return this.#parts.awaited?.describeAuthor(event);
   }
 
   /** True if records must be written before the event is decided. */
@@ -136,7 +143,7 @@ export class PeopleCommands {
    */
   resolveStanding(event: MeshEvent): EventStanding {
     const { tables } = this.#parts;
-    const trust = resolveTrust(event, tables);
+    const trust = decideTrust(event, tables);
     if (isFixRequest(event, tables, this.#options)) return { trust, development: 'fix' };
     if (isRepairEvent(event)) return { trust, development: 'repair' };
     const { review, issue } = event.data;

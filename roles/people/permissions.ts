@@ -1,11 +1,12 @@
 import { asMeshError } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/event.ts';
 import { type EventId, EventIdSchema, type PeerId } from '../../protocols/ids.ts';
-import type { Permission } from '../../protocols/permission.ts';
+import type { PermissionLookup } from '../../protocols/permission.ts';
 import { HOUR_MS, timestamp } from '../../protocols/time.ts';
 import type { ApproverOptions } from '../policy/approvers.ts';
 import { hasForgeAccess } from '../policy/forge-access.ts';
 import { rendezvousOrder } from '../policy/rendezvous.ts';
+import { findUnconfirmedAuthor, UNKNOWN_ACCOUNT } from '../policy/trust.ts';
 import { TurnTaking } from '../policy/turn-taking.ts';
 import type { Forge } from '../ports/forge.ts';
 import type { Journal } from '../ports/journal.ts';
@@ -13,7 +14,12 @@ import type { Roster } from '../ports/roster.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { Tables } from '../ports/tables.ts';
 import { loadEventHistory } from '../replica/queries/event-histories.ts';
-import { buildPermissionRecord, getPermissionLookup, needsPermissionLookup } from '../replica/queries/permissions.ts';
+import {
+  buildPermissionRecord,
+  getPermissionLookup,
+  type LookupPurpose,
+  needsPermissionLookup,
+} from '../replica/queries/permissions.ts';
 import { listRecordPositions } from '../replica/tables/record-positions.ts';
 
 export interface PermissionsOptions {
@@ -30,13 +36,20 @@ export interface PermissionsParts {
   readonly runtime: Pick<Runtime, 'after' | 'monotonic' | 'random' | 'wall' | 'log'>;
 }
 
-/** An answer takes less than a second. */
-const TURN_MS = 5_000;
+interface Lookup {
+  readonly event: MeshEvent;
+  readonly purpose: LookupPurpose;
+  readonly login: string;
+}
+
+/**
+ * An answer takes less than a second. Older nodes let their turn for trust pass, and a review waits for it, so those
+ * turns are short.
+ */
+const TURN_MS: Readonly<Record<LookupPurpose, number>> = { approval: 5_000, trust: 2_000 };
 /** Longer than any owner waits for an answer. */
 const MAX_EVENT_AGE_MS = HOUR_MS;
-/**
- * Several comments in a row by one person cost one request. A denial is never cached: it may just have been corrected.
- */
+/** Several events in a row about one author cost one request. Approvals never read the cache. */
 const CACHE_TTL_MS = 60_000;
 const MAX_CACHE_ENTRIES = 1_000;
 
@@ -48,20 +61,19 @@ const MAX_CACHE_ENTRIES = 1_000;
 export class Permissions {
   readonly #options: PermissionsOptions;
   readonly #parts: PermissionsParts;
-  readonly #turns: TurnTaking;
-  readonly #cache = new Map<string, { readonly permission: Permission; readonly until: number }>();
+  readonly #turns: Readonly<Record<LookupPurpose, TurnTaking>>;
+  readonly #cache = new Map<string, { readonly answer: PermissionLookup; readonly until: number }>();
 
   constructor(options: PermissionsOptions, parts: PermissionsParts) {
     this.#options = options;
     this.#parts = parts;
-    this.#turns = new TurnTaking(
-      { self: options.self, turnMs: TURN_MS, failure: 'cannot ask GitHub for a permission' },
-      parts,
-    );
+    const createTurns = (turnMs: number) =>
+      new TurnTaking({ self: options.self, turnMs, failure: 'cannot ask GitHub for a permission' }, parts);
+    this.#turns = { approval: createTurns(TURN_MS.approval), trust: createTurns(TURN_MS.trust) };
     parts.journal.onCommit((entries) => {
       for (const { decoded } of entries) {
-        if (decoded.ok && decoded.record.type === 'event')
-          this.#scheduleLookup(decoded.record.event, decoded.record.at);
+        if (decoded.ok && decoded.record.type === 'event' && this.#isRecent(decoded.record.at))
+          this.#scheduleLookup(decoded.record.event, true);
       }
     });
   }
@@ -73,82 +85,97 @@ export class Permissions {
       const id = EventIdSchema.parse(key);
       if (this.#isDecided(id)) continue;
       const { event, receivedAt = 0 } = await loadEventHistory(id, this.#parts);
-      if (event !== undefined) this.#scheduleLookup(event, receivedAt);
+      if (event !== undefined) this.#scheduleLookup(event, this.#isRecent(receivedAt));
     }
   }
 
-  stop(): Promise<void> {
-    return this.#turns.stop();
+  async stop(): Promise<void> {
+    await Promise.all(Object.values(this.#turns).map((turns) => turns.stop()));
   }
 
-  #scheduleLookup(event: MeshEvent, at: number): void {
-    const { tables, runtime } = this.#parts;
-    if (at < runtime.wall() - MAX_EVENT_AGE_MS || !needsPermissionLookup(event, tables, this.#options.approvers))
-      return;
-    this.#turns.add({
+  #isRecent(receivedAt: number): boolean {
+    return receivedAt >= this.#parts.runtime.wall() - MAX_EVENT_AGE_MS;
+  }
+
+  #scheduleLookup(event: MeshEvent, isRecent: boolean): void {
+    const isApproval = isRecent && needsPermissionLookup(event, this.#parts.tables, this.#options.approvers);
+    const login = isApproval ? event.actor : findUnconfirmedAuthor(event);
+    if (login === undefined) return;
+    const lookup: Lookup = { event, purpose: isApproval ? 'approval' : 'trust', login };
+    this.#turns[lookup.purpose].add({
       key: event.id,
-      order: this.#turnOrder(event),
+      // The events of one author, which a poll brings together, then share an answer.
+      ...(!isApproval && { group: toCacheKey(lookup) }),
+      order: this.#turnOrder(lookup),
       facts: { eventId: event.id },
       run: async ({ signal }) => {
-        await this.#fetchAndRecord(event, signal);
+        await this.#fetchAndRecord(lookup, signal);
         return undefined;
       },
     });
   }
 
-  async #fetchAndRecord(event: MeshEvent, signal: AbortSignal): Promise<void> {
+  async #fetchAndRecord(lookup: Lookup, signal: AbortSignal): Promise<void> {
+    const { event, purpose } = lookup;
     const { tables, journal, runtime } = this.#parts;
-    if (getPermissionLookup(event.id, tables) !== undefined || this.#isDecided(event.id)) return;
-    const permission = await this.#fetchPermission(event, signal);
+    if (getPermissionLookup(event.id, tables, purpose) !== undefined || this.#isDecided(event.id)) return;
+    const answer = this.#getCached(lookup) ?? this.#addToCache(lookup, await this.#fetchPermission(lookup, signal));
     // Another node's token may cover the repository.
-    if (permission === undefined && this.#turnOrder(event).at(-1) !== this.#options.self) return;
-    await journal.append(buildPermissionRecord(event, permission, timestamp(runtime)));
+    if (answer.permission === undefined && this.#turnOrder(lookup).at(-1) !== this.#options.self) return;
+    await journal.append(buildPermissionRecord(event, purpose, answer, timestamp(runtime)));
   }
 
-  /** Undefined if the forge refuses this node's request. @throws MeshError a transient one */
-  async #fetchPermission(
-    { repository, actor: login }: MeshEvent,
-    signal: AbortSignal,
-  ): Promise<Permission | undefined> {
+  /** Returns the problem if the forge refuses this node's request. @throws MeshError a transient one */
+  async #fetchPermission({ event: { repository }, login }: Lookup, signal: AbortSignal): Promise<PermissionLookup> {
     const { forge, runtime } = this.#parts;
-    const key = `${repository} ${login}`.toLowerCase();
-    const known = this.#cache.get(key);
-    if (known !== undefined && runtime.monotonic() < known.until) return known.permission;
-    this.#cache.delete(key);
     try {
       const permission = await forge.permission({ repository, login }, signal);
-      if (permission === 'admin' || permission === 'write') this.#addToCache(key, permission);
-      return permission;
+      return { login, repository, ...(permission ? { permission } : { problem: UNKNOWN_ACCOUNT }) };
     } catch (error) {
-      if (asMeshError(error).retryable) throw error;
-      runtime.log.warn(
-        { repository, problem: asMeshError(error).message },
-        'GitHub refuses to tell this node permissions',
-      );
-      return undefined;
+      const { retryable, message: problem } = asMeshError(error);
+      if (retryable) throw error;
+      runtime.log.warn({ repository, problem }, 'GitHub refuses to tell this node permissions');
+      return { login, repository, problem };
     }
   }
 
-  #addToCache(key: string, permission: Permission): void {
+  #getCached(lookup: Lookup): PermissionLookup | undefined {
+    const known = lookup.purpose === 'trust' ? this.#cache.get(toCacheKey(lookup)) : undefined;
+    return known !== undefined && this.#parts.runtime.monotonic() < known.until ? known.answer : undefined;
+  }
+
+  #addToCache(lookup: Lookup, answer: PermissionLookup): PermissionLookup {
+    const key = toCacheKey(lookup);
+    this.#cache.delete(key);
     const [oldest] = this.#cache.keys();
     if (oldest !== undefined && this.#cache.size >= MAX_CACHE_ENTRIES) this.#cache.delete(oldest);
-    this.#cache.set(key, { permission, until: this.#parts.runtime.monotonic() + CACHE_TTL_MS });
+    this.#cache.set(key, { answer, until: this.#parts.runtime.monotonic() + CACHE_TTL_MS });
+    return answer;
   }
 
   /** Nodes that can ask, in the order of their turns. */
-  #turnOrder({ id, repository }: MeshEvent): PeerId[] {
+  #turnOrder({ event: { id, repository }, purpose }: Lookup): PeerId[] {
     const eligible = this.#parts.roster
       .members()
       .filter(
         ({ live, presence: { card } }) => live && card.org === this.#options.org && hasForgeAccess(card, repository),
       );
-    return rendezvousOrder(
+    const order = rendezvousOrder(
       id,
       eligible.map(({ peer }) => peer),
     );
+    if (purpose === 'approval') return order;
+    // Where credentials are required, the answer of a node that is only a general does not count.
+    const isGeneralOnly = (peer: PeerId) =>
+      eligible.some((each) => each.peer === peer && each.presence.card.roles.every((role) => role === 'general'));
+    return order.toSorted((a, b) => Number(isGeneralOnly(a)) - Number(isGeneralOnly(b)));
   }
 
   #isDecided(eventId: EventId): boolean {
     return listRecordPositions(eventId, this.#parts.tables, { types: ['distribution'] }).length > 0;
   }
+}
+
+function toCacheKey({ event, login }: Lookup): string {
+  return `${event.repository} ${login}`;
 }

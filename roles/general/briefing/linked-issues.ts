@@ -1,7 +1,7 @@
 import { withoutHost } from '../../../protocols/repository-name.ts';
 import type { Forge } from '../../ports/forge.ts';
 import { cleanMarkdown, cleanPlain } from '../../text/markdown/untrusted.ts';
-import { isTrustedAssociation } from '../context/step-context.ts';
+import { isTrustedAuthor } from '../context/author-trust.ts';
 import type { ToolContext } from '../context/tool-context.ts';
 import { unlessRefused } from '../context/unless-refused.ts';
 import { type BriefingDocument, cutText } from './document.ts';
@@ -37,11 +37,13 @@ export async function loadLinkedIssues(
   );
   const heading =
     numbers.length > MAX_ISSUES ? `${HEADING} Only ${MAX_ISSUES} of ${numbers.length} were read.` : HEADING;
-  return issues.flatMap((issue) => {
-    if (issue === undefined || issue.isPullRequest) return [];
-    const { number, title, state, body, association } = issue;
-    const text = `=== #${number} (${state}): ${cleanPlain(title).value}\n${cleanMarkdown(body).value.trim()}`;
-    const isByStranger = !isTrustedAssociation(association);
-    return [{ heading, label: 'ISSUES', text: cutText(redact(text), MAX_ISSUE_CHARS), isByStranger }];
-  });
+  const found = issues.flatMap((issue) => (issue === undefined || issue.isPullRequest ? [] : [issue]));
+  return Promise.all(
+    found.map(async (issue) => {
+      const { number, title, state, body } = issue;
+      const text = `=== #${number} (${state}): ${cleanPlain(title).value}\n${cleanMarkdown(body).value.trim()}`;
+      const isByStranger = !(await isTrustedAuthor(issue, forge, signal));
+      return { heading, label: 'ISSUES', text: cutText(redact(text), MAX_ISSUE_CHARS), isByStranger };
+    }),
+  );
 }

@@ -2,12 +2,14 @@ import type { Trust } from '../../../protocols/event.ts';
 import { isNodeTool, type Manifest, type ToolName } from '../../../protocols/manifest.ts';
 import type { ReviewNote } from '../../../protocols/result.ts';
 import { allowedTools, mayUseNodeTools, TOOL_ACCESS } from '../../policy/allowed-tools.ts';
+import { getEventAuthor, WRITER_ASSOCIATION } from '../../policy/trust.ts';
 import { isApprovedWork, resolveTrust } from '../../replica/tables/developed-pulls.ts';
 import { maskSecrets } from '../../text/secrets/redact.ts';
 import { resolveManifest } from '../prompts/manifests.ts';
 import { requireReviewedPaths } from '../settings/repository-settings.ts';
 import type { TaskContext } from '../workflow/workflow.ts';
 import type { AgentOptions, AgentParts } from './agent-parts.ts';
+import { isTrustedAuthor } from './author-trust.ts';
 import { locateEvent, type ToolContext, toIssueRef } from './tool-context.ts';
 
 /** What all steps of one workflow share; rebuilt from the event for each step. */
@@ -86,14 +88,10 @@ export async function isByStranger({ task, toolContext, allowed, parts }: StepCo
   if (isApprovedWork(task.event, parts.tables)) return false;
   // Without access to the forge, the author counts as a stranger.
   if (forge === undefined) return true;
-  const { association } = isPullRequest
-    ? await forge.pullRequest(issueRef, signal)
-    : await forge.issue(issueRef, signal);
-  return !isTrustedAssociation(association);
-}
-
-export function isTrustedAssociation(association: string): boolean {
-  return ['OWNER', 'MEMBER', 'COLLABORATOR'].includes(association);
+  const thread = isPullRequest ? await forge.pullRequest(issueRef, signal) : await forge.issue(issueRef, signal);
+  // The trust that was recorded for this author holds.
+  if (thread.author === getEventAuthor(task.event) && task.event.authorassociation === WRITER_ASSOCIATION) return false;
+  return !(await isTrustedAuthor(thread, forge, signal));
 }
 
 /** What a task has seen of its node, it cannot write to a repository (T10). */

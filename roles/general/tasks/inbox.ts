@@ -8,6 +8,7 @@ import type { Result } from '../../../protocols/result.ts';
 import { timestamp } from '../../../protocols/time.ts';
 import { toFailure } from '../../policy/failure.ts';
 import { parsePriority } from '../../policy/priority.ts';
+import { WRITER_ASSOCIATION, withRecordedTrust } from '../../policy/trust.ts';
 import type { Journal } from '../../ports/journal.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import { type Tables, tableKey } from '../../ports/tables.ts';
@@ -113,6 +114,8 @@ export class Inbox {
       owner,
       ...(model !== undefined && { model }),
       ...(!hasEventRecord && { event }),
+      // After a restart the event is read from its own record, and the decision may not have arrived.
+      ...(event.authorassociation === WRITER_ASSOCIATION && { trust: 'collaborator' }),
       ...(attempt !== undefined && { attempt }),
     };
     await journal.append(record);
@@ -227,8 +230,9 @@ export class Inbox {
     }
     const attempts = await this.loadAttempts(row);
     const priority = parsePriority(row.priority);
-    const { owner, model } = accepted;
-    return { eventId, slot, general, subject, number, priority, owner, ...(model && { model }), event, ...attempts };
+    const { owner, model, trust } = accepted;
+    const task = { eventId, slot, general, subject, number, priority, owner, ...(model && { model }) };
+    return { ...task, event: withRecordedTrust(event, trust), ...attempts };
   }
 
   async #loadEvent({ eventId, slot }: TaskId): Promise<MeshEvent | undefined> {

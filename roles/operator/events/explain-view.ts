@@ -97,6 +97,7 @@ function describeDecision({ distribution, distributedBy }: EventHistory): Partia
     distributedAt: at,
     ...(distributedBy !== undefined && { distributedBy }),
     ...(trust !== undefined && { trust }),
+    ...(distribution.author && { author: distribution.author }),
     ...(variants && { variants }),
     ...(weighings && { weighings }),
     ...(keptHome && { keptHome }),

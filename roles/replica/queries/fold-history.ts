@@ -1,10 +1,11 @@
 import { comparePositions, type EventId } from '../../../protocols/ids.ts';
 import type { DistributionRecord, SlotPlan } from '../../../protocols/records/record.ts';
+import { withRecordedTrust } from '../../policy/trust.ts';
 import { type EventHistory, type Fact, type FactOf, filterByType } from '../tables/event-history.ts';
 import { foldEffects } from './fold-effects.ts';
 import { countRetries, foldTasks } from './fold-tasks.ts';
 
-/** Folds facts into the history of one event, regardless of order and duplicates. */
+/** Folds facts into the history of one event, regardless of order and duplicates. The event has its recorded trust. */
 export function foldEventHistory(eventId: EventId, facts: readonly Fact[]): EventHistory {
   const sorted = [...facts].sort((a, b) => comparePositions(a.position, b.position));
   const events = filterByType(sorted, 'event');
@@ -22,7 +23,11 @@ export function foldEventHistory(eventId: EventId, facts: readonly Fact[]): Even
   const end = filterByType(sorted, 'settled').find(({ record }) => (record.retries ?? 0) >= retries);
   return {
     eventId,
-    ...(first && { event: first.record.event, position: first.position, receivedAt: first.record.at }),
+    ...(first && {
+      event: withRecordedTrust(first.record.event, decision?.record.trust),
+      position: first.position,
+      receivedAt: first.record.at,
+    }),
     ...(first?.record.act !== undefined && { act: first.record.act }),
     ...(decision && { distribution: mergeDistributions(decision, decisions), distributedBy: decision.position.origin }),
     tasks,

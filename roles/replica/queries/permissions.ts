@@ -1,19 +1,15 @@
-import type { MeshEvent } from '../../../protocols/event.ts';
+import type { MeshEvent, Trust } from '../../../protocols/event.ts';
 import { buildSlotId, computeDigest, type EventId } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
-import {
-  PERMISSION_ASKED,
-  type Permission,
-  type PermissionLookup,
-  PermissionLookupSchema,
-} from '../../../protocols/permission.ts';
+import { PERMISSION_ASKED, type PermissionLookup, PermissionLookupSchema } from '../../../protocols/permission.ts';
 import type { ActionRecord } from '../../../protocols/records/agent-records.ts';
 import { type ApproverOptions, canApprove, isWrittenByPerson, scopeApprovers } from '../../policy/approvers.ts';
 import { isAddressed, isOnlyCommands } from '../../policy/commands.ts';
 import { computeEventTextHash } from '../../policy/development.ts';
 import { isFromForge } from '../../policy/forges/forges.ts';
+import { canWrite, findUnconfirmedAuthor } from '../../policy/trust.ts';
 import { type Tables, tableKey } from '../../ports/tables.ts';
-import { lookupEventPull } from '../tables/developed-pulls.ts';
+import { lookupEventPull, resolveTrust } from '../tables/developed-pulls.ts';
 import { developmentKey } from '../tables/developments.ts';
 import { getRow } from '../tables/rows.ts';
 
@@ -22,6 +18,9 @@ import { getRow } from '../tables/rows.ts';
  * the first record with an id wins.
  */
 const PERMISSIONS_SLOT = buildSlotId('permissions');
+
+/** approval: may the actor approve? Always asked anew · trust: is the author a stranger? May come from a cache. */
+export type LookupPurpose = 'approval' | 'trust';
 
 const NEW_COMMENT_KINDS: readonly string[] = ['issue_commented', 'pr_commented', 'review_commented'];
 
@@ -61,7 +60,7 @@ export function findEarlyApproval(event: MeshEvent, tables: Pick<Tables, 'get'>)
   return isEarly && getRow(tables, 'developments', key) === undefined ? textHash : undefined;
 }
 
-/** True if the decision depends on the permission of the person behind the event. For most events it does not. */
+/** True if the decision depends on whether the person behind the event may approve. For most events it does not. */
 export function needsPermissionLookup(
   event: MeshEvent,
   tables: Pick<Tables, 'get'>,
@@ -81,10 +80,28 @@ export function needsPermissionLookup(
   return lookupEventPull(event, tables) !== undefined;
 }
 
-export function getPermissionLookup(eventId: EventId, tables: Pick<Tables, 'get'>): PermissionLookup | undefined {
-  const row = getRow(tables, 'agent_actions', deriveActionId(eventId));
+export function getPermissionLookup(
+  eventId: EventId,
+  tables: Pick<Tables, 'get'>,
+  purpose: LookupPurpose = 'approval',
+): PermissionLookup | undefined {
+  const row = getRow(tables, 'agent_actions', deriveActionId(eventId, purpose));
   // Nodes that are not authorised to record lookups could write another action with this id.
   return row?.action_type === PERMISSION_ASKED ? PermissionLookupSchema.safeParse(row.payload).data : undefined;
+}
+
+/** Returns the recorded lookup about the author of an apparent stranger's event. One for an approval serves too. */
+export function getAuthorLookup(event: MeshEvent, tables: Pick<Tables, 'get'>): PermissionLookup | undefined {
+  const author = findUnconfirmedAuthor(event);
+  if (author === undefined) return undefined;
+  const lookups = [getPermissionLookup(event.id, tables), getPermissionLookup(event.id, tables, 'trust')];
+  return lookups.find((lookup) => lookup?.login === author);
+}
+
+/** Returns the trust to record before an event is routed (T6). Later steps read the record, not the lookup. */
+export function decideTrust(event: MeshEvent, tables: Pick<Tables, 'get'>): Trust {
+  const trust = resolveTrust(event, tables);
+  return trust === 'stranger' && canWrite(getAuthorLookup(event, tables)?.permission) ? 'collaborator' : trust;
 }
 
 /**
@@ -100,20 +117,24 @@ export function canActorApprove(
   return canApprove(event, comment, approvers, getPermissionLookup(event.id, tables)?.permission);
 }
 
-/** @param permission undefined if the lookup failed */
-export function buildPermissionRecord(event: MeshEvent, permission: Permission | undefined, at: number): ActionRecord {
-  const { id: eventId, subject, actor, repository } = event;
-  const payload: PermissionLookup = { login: actor, repository, ...(permission && { permission }) };
+export function buildPermissionRecord(
+  { id: eventId, subject, actor }: MeshEvent,
+  purpose: LookupPurpose,
+  payload: PermissionLookup,
+  at: number,
+): ActionRecord {
   const base = {
     eventId,
     slot: PERMISSIONS_SLOT,
-    actionId: deriveActionId(eventId),
+    actionId: deriveActionId(eventId, purpose),
     conversationId: subject,
     agentType: PERMISSIONS_SLOT,
   };
   return { v: WIRE_VERSION, type: 'action', at, ...base, actionType: PERMISSION_ASKED, payload, actor };
 }
 
-function deriveActionId(eventId: EventId): string {
-  return `act-${computeDigest([eventId, PERMISSIONS_SLOT, PERMISSION_ASKED], 20)}`;
+/** The ids differ, so that no node takes a cached answer, or one about another person, for that of an approval. */
+function deriveActionId(eventId: EventId, purpose: LookupPurpose): string {
+  const name = purpose === 'approval' ? PERMISSION_ASKED : purpose;
+  return `act-${computeDigest([eventId, PERMISSIONS_SLOT, name], 20)}`;
 }

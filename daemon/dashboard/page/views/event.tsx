@@ -96,7 +96,7 @@ function EventDetails({ view }: { readonly view: ExplainView }) {
   );
 }
 
-function EventKind({ view: { kind, type, actor, trust } }: { readonly view: ExplainView }) {
+function EventKind({ view: { kind, type, actor, trust, author } }: { readonly view: ExplainView }) {
   return (
     <>
       {formatKind(kind)} <span class="quiet">({type})</span>
@@ -106,7 +106,7 @@ function EventKind({ view: { kind, type, actor, trust } }: { readonly view: Expl
           <Text>{actor}</Text>
         </>
       )}
-      {trust && `, ${formatTrust({ type, trust })}`}
+      {trust && <Text>{`, ${formatTrust({ type, trust, author })}`}</Text>}
     </>
   );
 }

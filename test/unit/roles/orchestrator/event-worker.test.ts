@@ -30,6 +30,7 @@ async function written(read: Read, isLostMeanwhile: boolean) {
     },
     people: {
       awaitsUntil: () => undefined,
+      describeAuthor: () => undefined,
       needsRecords: () => true,
       buildRecords: () => reading('what its commands are about', [retriedRecord(2)]),
     },

@@ -1,6 +1,6 @@
 import { scopeApprovers } from '../../../../policy/approvers.ts';
+import { canWrite, isTrustedAssociation } from '../../../../policy/trust.ts';
 import type { ForgePullRequest } from '../../../../ports/forge.ts';
-import { isTrustedAssociation } from '../../../context/step-context.ts';
 import { unlessRefused } from '../../../context/unless-refused.ts';
 import type { AssignedTask, ReviewParts } from '../publish.ts';
 
@@ -17,8 +17,7 @@ export async function findPushObstacle(
   if (author.endsWith('[bot]') || scopeApprovers(parts.approvers, repository).isOwn?.(author) === true)
     return 'a bot opened this pull request';
   const permission = await unlessRefused(parts.forge.permission({ repository, login: author }, signal), signal);
-  const mayWrite =
-    permission === undefined ? isTrustedAssociation(association) : permission === 'admin' || permission === 'write';
+  const mayWrite = permission === undefined ? isTrustedAssociation(association) : canWrite(permission);
   if (!mayWrite) return 'its author may not write to this repository';
   return head.ref === event.data.defaultBranch ? 'its branch is the default branch' : undefined;
 }

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { buildSlotId } from '../../../../../protocols/ids.ts';
 import { Inbox } from '../../../../../roles/general/tasks/inbox.ts';
+import { pullRequestEvent } from '../../../../fakes/events.ts';
 import { acceptedRecord, eventId, eventRecord, SLOT, settledRecord } from '../../../../fakes/records.ts';
 import { startedNode } from '../../../../fakes/replica-node.ts';
 
@@ -29,4 +30,16 @@ test('general / inbox / another task of that event still waits for the event', a
   assert.equal(await inbox.find(other), undefined);
   assert.equal(await inbox.find({ ...other, slot: SLOT }), undefined);
   assert.deepEqual(inbox.takeEventless(other.eventId), [other]);
+});
+
+test('general / inbox / a task keeps the trust of its offer across a restart, before the decision has arrived', async () => {
+  const { replica, peer, runtime } = await startedNode('general');
+  const openInbox = () => new Inbox({ self: peer }, { journal: replica, tables: replica.tables, runtime });
+  const event = pullRequestEvent({}, { authorassociation: 'NONE' });
+  await replica.append({ v: 1, at: 0, type: 'event', event });
+  await openInbox().accept({
+    ...{ eventId: event.id, slot: SLOT, general: SLOT, subject: event.subject, number: 0, priority: 'normal' },
+    ...{ owner: peer, begun: 0, spent: 0, event: { ...event, authorassociation: 'COLLABORATOR' } },
+  });
+  assert.equal((await openInbox().load())[0]?.event.authorassociation, 'COLLABORATOR');
 });
