@@ -8,6 +8,7 @@ import { limitJobLogs } from '../forge/job-log-limit.ts';
 import { formatRequest, type PaginationOptions, type RestApi, type RestParameters } from '../forge/rest.ts';
 import { createGiteaAddresses } from './addresses.ts';
 import { ifVisible, toConnectionError, toGiteaError } from './gitea-error.ts';
+import { MAX_PAGES, readPageSize, toTooManyPagesError } from './pages.ts';
 import { UserSchema } from './shapes.ts';
 
 export interface GiteaOptions {
@@ -30,11 +31,9 @@ export interface GiteaReply {
 
 /** Gitea sends files of up to 10 MiB in Base64, and all comments of an issue at once. */
 const MAX_REPLY_BYTES = 32 * 2 ** 20;
-const MAX_PAGE_SIZE = 100;
-const MAX_PAGES = 1_000;
 /** Delays before a failed request is retried, in multiples of `retryBaseMs`. */
 const BACKOFF_FACTORS = [1, 4];
-const SettingsSchema = z.object({ max_response_items: z.int().positive() });
+const MOVED_STATUSES: ReadonlySet<number> = new Set([301, 307, 308]);
 
 /** The REST API of Gitea and Forgejo, which each server describes at `/api/swagger`. */
 export class GiteaClient implements RestApi {
@@ -43,7 +42,6 @@ export class GiteaClient implements RestApi {
   readonly #version: string;
   /** By the state of the token, which is replaced with it: a new token may be another account's. */
   readonly #logins = new WeakMap<object, string>();
-  #pageSize: number | undefined;
 
   constructor(options: GiteaOptions, { version }: { readonly version: string }) {
     this.#options = options;
@@ -80,12 +78,12 @@ export class GiteaClient implements RestApi {
   }
 
   /**
-   * Gitea caps the size of a page in silence, and drops hidden items after it has cut the page. Some lists ignore
-   * paging, and some count only their page. So neither a short page nor the total alone proves the end.
+   * Gitea drops hidden items after it has cut the page. Some lists ignore paging, and some count only their page. So
+   * neither a short page nor the total alone proves the end. A timeline has both faults: see `listTimelineEntries`.
    */
   async fetchAll<T>(options: PaginationOptions<T>, signal?: AbortSignal): Promise<Listing<T>> {
     const { route, parameters, schema, limit = Number.POSITIVE_INFINITY, listField } = options;
-    const size = Math.min(await this.#fetchPageSize(signal), limit);
+    const size = Math.min(await readPageSize(this, signal), limit);
     const list = z.array(schema).nullable();
     const items: T[] = [];
     for (let page = 1; page <= MAX_PAGES; page++) {
@@ -98,7 +96,7 @@ export class GiteaClient implements RestApi {
       if (pageItems.length < size && page * size >= Number(headers.get('x-total-count'))) return { items, cut: false };
       if (items.length >= limit) return { items, cut: true };
     }
-    throw new MeshError('gitea-nonsense', { request: route, problem: `it has more than ${MAX_PAGES} pages` });
+    throw toTooManyPagesError(route);
   }
 
   /** Whether a read succeeds without a token. */
@@ -113,9 +111,14 @@ export class GiteaClient implements RestApi {
     }
   }
 
-  async #fetchPageSize(signal?: AbortSignal): Promise<number> {
-    this.#pageSize ??= (await this.fetchOne('GET /settings/api', {}, SettingsSchema, signal)).max_response_items;
-    return Math.min(this.#pageSize, MAX_PAGE_SIZE);
+  /** A write to a renamed or transferred repository is redirected, and is repeated once with its method and body. */
+  async #send(url: string, init: RequestInit): Promise<Response> {
+    const response = await limitJobLogs(fetch)(url, init);
+    const location = MOVED_STATUSES.has(response.status) ? response.headers.get('location') : null;
+    const target = location === null ? undefined : URL.parse(location, url)?.href;
+    if (!target?.startsWith(new URL(`${this.#apiUrl}/repos/`).href)) return response;
+    await response.body?.cancel();
+    return fetch(target, init);
   }
 
   async #attempt(route: string, parameters: RestParameters, signal?: AbortSignal): Promise<GiteaReply> {
@@ -130,7 +133,7 @@ export class GiteaClient implements RestApi {
     };
     const deadline = AbortSignal.any([AbortSignal.timeout(timeoutMs), ...(signal ? [signal] : [])]);
     try {
-      const response = await limitJobLogs(fetch)(`${this.#apiUrl}${path}`, { ...init, headers, signal: deadline });
+      const response = await this.#send(`${this.#apiUrl}${path}`, { ...init, headers, signal: deadline });
       const data = await readBody(response, request);
       if (!response.ok) throw toGiteaError(response, data, request);
       key.refusal = undefined;

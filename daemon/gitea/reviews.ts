@@ -2,10 +2,11 @@ import * as z from 'zod';
 import { parseRemarkId } from '../../protocols/marker.ts';
 import type { IssueRef, Listing } from '../../roles/ports/forge.ts';
 import { isSameLogin, type OwnAccount } from '../forge/own-account.ts';
-import { byId, ifFound, type RestApi, toIssueParameters, toPullParameters } from '../forge/rest.ts';
+import { byId, ifFound, type RestApi, toPullParameters } from '../forge/rest.ts';
 import { parseField } from './marker-fields.ts';
 import { MAX_ITEMS, PULL_PATH, REPOSITORY_PATH } from './pulls.ts';
 import { CommentSchema, type GiteaReview, ReviewSchema, UserSchema } from './shapes.ts';
+import { listTimelineEntries } from './timeline-entries.ts';
 
 export const REVIEW_PATH = `${PULL_PATH}/reviews/{id}`;
 /** Also of comments on lines, and of the texts of reviews. */
@@ -57,16 +58,8 @@ export async function listOwnReviewTexts(
   signal: AbortSignal,
 ): Promise<readonly ReviewText[]> {
   const login = await self();
-  // Without a page Gitea sends all. Pages would not do: any of them may be empty, and there is no total.
-  const route = `GET ${REPOSITORY_PATH}/issues/{issue_number}/timeline`;
-  const entries = await api.fetchOne(
-    route,
-    toIssueParameters(ref),
-    z.array(TimelineEntrySchema.nullable()).nullable(),
-    signal,
-  );
-  return (entries ?? [])
-    .flatMap((entry) => (entry?.type === 'review' && isSameLogin(entry.user?.login, login) ? entry : []))
+  return (await listTimelineEntries(api, { ref, schema: TimelineEntrySchema }, signal))
+    .filter(({ type, user }) => type === 'review' && isSameLogin(user?.login, login))
     .sort((a, b) => a.review_id - b.review_id);
 }
 

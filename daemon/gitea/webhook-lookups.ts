@@ -1,9 +1,9 @@
 import * as z from 'zod';
 import type { TimelineEntry, WebhookLookups } from '../../roles/ports/webhook-lookups.ts';
-import { type RestApi, toIssueParameters } from '../forge/rest.ts';
+import type { RestApi } from '../forge/rest.ts';
 import type { GiteaPermissions } from './permissions.ts';
-import { REPOSITORY_PATH } from './pulls.ts';
 import { UserSchema } from './shapes.ts';
+import { listTimelineEntries } from './timeline-entries.ts';
 
 const EntrySchema = z.object({
   id: z.int(),
@@ -16,17 +16,14 @@ const EntrySchema = z.object({
   label: z.object({ name: z.string() }).nullish(),
   review_id: z.int(),
 });
-const TimelineSchema = z.array(EntrySchema.nullable()).nullable();
 
 export function createWebhookLookups(api: RestApi, permissions: GiteaPermissions): WebhookLookups {
   return {
     association: (account, signal) => permissions.association(account, signal),
     timeline: async (ref, since, signal) => {
-      const route = `GET ${REPOSITORY_PATH}/issues/{issue_number}/timeline`;
-      const parameters = { ...toIssueParameters(ref), since: new Date(since).toISOString() };
-      const entries = (await api.fetchOne(route, parameters, TimelineSchema, signal)) ?? [];
+      const entries = await listTimelineEntries(api, { ref, schema: EntrySchema, since }, signal);
       // Gitea also lists older entries that were edited since.
-      return entries.flatMap((entry) => (entry && Date.parse(entry.created_at) >= since ? toEntry(entry) : []));
+      return entries.filter(({ created_at }) => Date.parse(created_at) >= since).map(toEntry);
     },
   };
 }

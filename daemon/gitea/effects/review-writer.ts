@@ -13,6 +13,7 @@ import { PULL_PATH } from '../pulls.ts';
 import {
   COMMENT_PATH,
   isPending,
+  type LineComment,
   listLineComments,
   listOwnReviews,
   listOwnReviewTexts,
@@ -102,7 +103,7 @@ export class ReviewWriter {
       for (const comment of await listLineComments(api, pull, review, signal)) {
         const isSurplus =
           parseField(comment.body, 'attempt') === attempt && isSameLogin(comment.user?.login, await self());
-        if (isSurplus) await this.#delete(COMMENT_PATH, pull, comment.id, signal);
+        if (isSurplus) await this.#deleteLineComment(pull, comment, signal);
         else isNeeded ||= review === duplicate;
       }
     }
@@ -129,6 +130,12 @@ export class ReviewWriter {
       if (isAbandoned) await this.#delete(REVIEW_PATH, pull, pending.id, signal);
       await wait(POLL_MS, undefined, { signal });
     }
+  }
+
+  /** Forgejo answers 204 to Gitea's route but keeps the comment. Gitea answers 404 to Forgejo's. */
+  async #deleteLineComment(pull: IssueRef, comment: LineComment, signal: AbortSignal): Promise<void> {
+    for (const path of [`${PULL_PATH}/reviews/${comment.pull_request_review_id}/comments/{id}`, COMMENT_PATH])
+      await this.#delete(path, pull, comment.id, signal);
   }
 
   async #delete(path: string, pull: IssueRef, id: number, signal: AbortSignal): Promise<void> {

@@ -10,10 +10,10 @@ import {
   ThreadActs,
   type ThreadChange,
 } from '../../forge/polled-thread.ts';
-import { type RestApi, toIssueParameters } from '../../forge/rest.ts';
+import type { RestApi } from '../../forge/rest.ts';
 import type { GiteaPermissions } from '../permissions.ts';
-import { REPOSITORY_PATH } from '../pulls.ts';
 import { type LineComment, listReviews, listThreads } from '../reviews.ts';
+import { listTimelineEntries } from '../timeline-entries.ts';
 
 /** The default of Gitea's WORK_IN_PROGRESS_PREFIXES. */
 export const DRAFT_PREFIX = /^(?:WIP:|\[WIP\])\s*/i;
@@ -28,7 +28,6 @@ const EntrySchema = CommentSchema.extend({
   review_id: z.int(),
 });
 type Entry = z.infer<typeof EntrySchema>;
-const TimelineSchema = z.array(EntrySchema.nullable()).nullable();
 /** A forced push lists the old head and the new one. */
 const PushSchema = z
   .object({ is_force_push: z.boolean(), commit_ids: z.array(z.string()) })
@@ -51,11 +50,8 @@ interface TimelineQuery {
 
 /** Labels, reviews and comments on lines get the keys that their webhooks get in roles/aggregator/gitea/find-acts.ts. */
 export async function readTimeline(thread: Thread, repository: JsonObject, query: TimelineQuery): Promise<Timeline> {
-  const { api, ref, since, signal } = query;
-  // Without a page Gitea sends all.
-  const route = `GET ${REPOSITORY_PATH}/issues/{issue_number}/timeline`;
-  const listed = await api.fetchOne(route, toIssueParameters(ref), TimelineSchema, signal);
-  const entries = listed?.filter((entry) => entry !== null) ?? [];
+  const { since } = query;
+  const entries = await listEntries(thread, query);
   const acts = new ThreadActs(await withAssociation(thread, query), repository);
   const items: Act[] = [];
   for (const entry of entries.filter(({ updated_at }) => Date.parse(updated_at) >= since)) {
@@ -73,6 +69,17 @@ export async function readTimeline(thread: Thread, repository: JsonObject, query
   return acts.toTimeline(all, async () => findPush(entries, thread));
 }
 
+/**
+ * Anybody can add hidden entries, and enough of them look like the end of the timeline. So if no entry explains the
+ * last update, the recent ones are read separately.
+ */
+async function listEntries(thread: Thread, { api, ref, since, signal }: TimelineQuery): Promise<readonly Entry[]> {
+  const entries = await listTimelineEntries(api, { ref, schema: EntrySchema }, signal);
+  if (entries.some(({ updated_at }) => Date.parse(updated_at) >= Date.parse(thread.updated_at))) return entries;
+  const recent = await listTimelineEntries(api, { ref, schema: EntrySchema, since }, signal);
+  return [...new Map([...entries, ...recent].map((entry) => [entry.id, entry])).values()];
+}
+
 function findChange({ type, body, label, old_title, new_title }: Entry, { head }: Thread): ThreadChange | undefined {
   if (type === 'label' && label) return body === '1' ? 'labeled' : 'unlabeled';
   if (type !== 'change_title' || head === undefined) return CHANGES[type];
@@ -85,7 +92,8 @@ function findPush(entries: readonly Entry[], { head }: Thread): Push {
   const push = entries.findLast(({ type }) => type === 'pull_push');
   if (push === undefined) return { by: undefined, isAfterOpening: false };
   const commits = PushSchema.safeParse(JSON.parse(push.body)).data;
-  return { by: commits?.includes(head?.sha ?? '') ? push.user : undefined, isAfterOpening: true };
+  const by = commits?.includes(head?.sha ?? '') ? push.user : undefined;
+  return { by, isAfterOpening: true, ...{ at: Date.parse(push.created_at) } };
 }
 
 async function listReviewActs(

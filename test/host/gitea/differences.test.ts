@@ -239,3 +239,23 @@ async function failNextJob(content: string): Promise<void> {
   await call('UpdateLog', { taskId: task.id, rows: [{ time, content }], noMore: true });
   await call('UpdateTask', { state: { id: task.id, result: 'RESULT_FAILURE', stoppedAt: time } });
 }
+
+test('a renamed repository is still written to by its old name', async () => {
+  const path = '/repos/alice/before';
+  await alice.request('POST /user/repos', { name: 'before', auto_init: true });
+  await alice.request(`PUT ${path}/collaborators/mesh-bot`, { permission: 'write' });
+  await alice.request(`POST ${path}/issues`, { title: 'A' });
+  await alice.request(`PATCH ${path}`, { name: 'after' });
+
+  const [old, renamed] = [{ repository: '127.0.0.1/alice/before' }, { repository: '127.0.0.1/alice/after' }];
+  const { id } = await effects.comment.write({ ...old, number: 1 }, MARKER, 'First', SIGNAL);
+  await effects.comment.rewrite?.({ ...old, number: 1 }, id, MARKER, 'Second', SIGNAL);
+  const sha = (await forge.tip({ ...old, branch: 'main' }, SIGNAL)) ?? assert.fail();
+  await effects.status.create({ ...old, sha }, MARKER, { context: 'ci', state: 'success', description: '' }, SIGNAL);
+  const comments = await forge.comments({ ...renamed, number: 1 }, SIGNAL);
+  const checks = await forge.checks({ ...renamed, sha }, SIGNAL);
+  assert.deepEqual(
+    [comments.items.map(({ body }) => body), checks.items.map(({ name }) => name)],
+    [[withMarker('Second', MARKER)], ['ci']],
+  );
+});

@@ -11,6 +11,7 @@ import { BareRepository } from '../github-lab/bare-repository.ts';
 import { personOf } from '../github-lab/git-objects.ts';
 import { isJson } from '../github-lab/router.ts';
 import { waitFor } from '../wait-for.ts';
+import { startPagingProxy } from './paging-proxy.ts';
 import { BOT_SCOPES, type GiteaAccount, startGitea } from './server.ts';
 
 export type GiteaLab = Awaited<ReturnType<typeof startGiteaLab>>;
@@ -19,12 +20,19 @@ export type GiteaLab = Awaited<ReturnType<typeof startGiteaLab>>;
 export const PAGE_SIZE = 4;
 const NAME = 'acme/app';
 const PATH = `/repos/${NAME}`;
+const SMALL_PAGES = `[api]\nMAX_RESPONSE_ITEMS = ${PAGE_SIZE}\nDEFAULT_PAGING_NUM = ${PAGE_SIZE}\nDEFAULT_GIT_TREES_PER_PAGE = ${PAGE_SIZE}\n`;
+
+interface LabOptions {
+  /** Nodes reach the server through a proxy that paginates like this version. */
+  readonly paginatesLike?: '1.26';
+  readonly hasDefaultPageSizes?: boolean;
+}
 
 /** Starts a `ForgeLab` on a real Gitea. The mesh's account administers the repository. */
-export async function startGiteaLab() {
-  const server = await startGitea(
-    `[api]\nMAX_RESPONSE_ITEMS = ${PAGE_SIZE}\nDEFAULT_PAGING_NUM = ${PAGE_SIZE}\nDEFAULT_GIT_TREES_PER_PAGE = ${PAGE_SIZE}\n`,
-  );
+export async function startGiteaLab({ paginatesLike, hasDefaultPageSizes }: LabOptions = {}) {
+  const server = await startGitea(hasDefaultPageSizes ? '' : SMALL_PAGES);
+  const proxy = paginatesLike && (await startPagingProxy(server.url));
+  const { url } = proxy ?? server;
   const dir = await mkdtemp(join(tmpdir(), 'gitea-lab-'));
   const accounts = {
     alice: await server.addAccount('alice'),
@@ -49,7 +57,7 @@ export async function startGiteaLab() {
   };
   const client = ({ token }: GiteaAccount) =>
     new GiteaClient({ url: server.url, token: new Secret(token, 'test') }, { version: '0.0.0' });
-  const sections = `github: {baseUrl: "${server.url}/no-github"}\ngitea: {url: "${server.url}", token: {env: TOKEN}}`;
+  const sections = `github: {baseUrl: "${server.url}/no-github"}\ngitea: {url: "${url}", token: {env: TOKEN}}`;
   const connect = ({ token }: GiteaAccount) => connectNode(dir, sections, token);
   const as = (login: 'alice' | 'bob' | 'mallory') =>
     createPerson(client(accounts[login]), async (commit) => {
@@ -58,6 +66,7 @@ export async function startGiteaLab() {
       return sha;
     });
   const stop = async () => {
+    proxy?.stop();
     await server.stop();
     await rm(dir, { recursive: true, force: true });
   };
@@ -66,6 +75,7 @@ export async function startGiteaLab() {
     ...(await connect(bot)),
     peer: await connect(bot),
     repository,
+    url,
     as,
     bare,
     stop,

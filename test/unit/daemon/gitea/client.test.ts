@@ -35,6 +35,28 @@ test('gitea client / each status has its code, and a POST is neither repeated no
   await assert.rejects(api.request('GET /429'), /for 7 s/);
 });
 
+test('gitea client / a write follows one redirect, and only to a repository of the same API', async (t) => {
+  const other = await scriptedHttp(t, () => ({}));
+  const locations: Readonly<Record<string, string>> = {
+    old: '/git/api/v1/repos/new',
+    loop: '/git/api/v1/repos/loop',
+    login: '/git/api/v1/repos/../../../user/login',
+    away: `${other.url}/git/api/v1/repos/new`,
+  };
+  const { api, asked } = await connect(t, ({ path }) => {
+    const location = locations[path.split('/').at(-1) ?? ''];
+    return location === undefined ? { status: 201 } : { status: 301, headers: { location } };
+  });
+  assert.equal((await api.request('POST /repos/old', { body: 'Hi' })).status, 201);
+  assert.deepEqual(
+    asked.splice(0).map(({ method, body }) => [method, body]),
+    Array(2).fill(['POST', { body: 'Hi' }]),
+  );
+  for (const name of ['loop', 'login', 'away'])
+    await assert.rejects(api.request(`POST /repos/${name}`), { code: 'gitea-refused' });
+  assert.deepEqual([asked.length, other.asked.length], [4, 0]);
+});
+
 test('gitea client / an edit that lost a race is repeated', async (t) => {
   const answers = [{ status: 400, json: '{"message":"the issue is already changed"}' }];
   const { api } = await connect(t, () => answers.shift() ?? { status: 201 });

@@ -1,0 +1,20 @@
+import * as z from 'zod';
+import { MeshError } from '../../protocols/errors.ts';
+import type { RestApi } from '../forge/rest.ts';
+
+export const MAX_PAGES = 1_000;
+const MAX_PAGE_SIZE = 100;
+const SettingsSchema = z.object({ max_response_items: z.int().positive() });
+const pageSizes = new WeakMap<RestApi, number>();
+
+/** Gitea caps the size of a page without saying so in the response. Asks once for each client. */
+export async function readPageSize(api: RestApi, signal = new AbortController().signal): Promise<number> {
+  const size =
+    pageSizes.get(api) ?? (await api.fetchOne('GET /settings/api', {}, SettingsSchema, signal)).max_response_items;
+  pageSizes.set(api, size);
+  return Math.min(size, MAX_PAGE_SIZE);
+}
+
+export function toTooManyPagesError(request: string): MeshError {
+  return new MeshError('gitea-nonsense', { request, problem: `it has more than ${MAX_PAGES} pages` });
+}
