@@ -21,6 +21,7 @@ import { Tailscaled } from '../mesh/overlay/tailscaled.ts';
 import { composeAccess } from './access.ts';
 import { composeBackup } from './api/backup.ts';
 import { composeMcp } from './api/mcp.ts';
+import { withResolvedNames } from './api/names.ts';
 import { composeOperatorApi } from './api/operator.ts';
 import { composeAggregatorApi, composeGeneralApi, composeOrchestratorApi } from './api/roles.ts';
 import type { Core } from './core.ts';
@@ -62,7 +63,7 @@ export async function composeServers(
   const editors = editorRoutes(composeEditors(core, roles.runs?.openEditor));
   const webhooks = roles.aggregator && composeWebhooks(config, core, roles.aggregator);
   const health = { loaded, core, roles, queries, tokens, webhooks, keys: new ServiceKeys(config, core) };
-  const api = composeOperatorApi({ ...health, servers });
+  const api = withResolvedNames(composeOperatorApi({ ...health, servers }), core.store.tables);
   const operator = operatorRoutes(api, core.redact);
   const serve = (role: RoleName, own: readonly Routes[], front?: FrontHandler) => {
     const routes = [opsRoutes(role, ops), operator, ...own];

@@ -14,7 +14,7 @@ export async function explainEventOrSubject<E, S>(
   } catch (error) {
     // A client has the node's code among the facts.
     const code = error instanceof MeshError && (error.facts.code ?? error.code);
-    if (code === 'not-found' && name.includes('/')) return explainSubject(name);
+    if (code === 'not-found' && /\/|#\d/.test(name)) return explainSubject(name);
     throw error;
   }
 }

@@ -97,6 +97,12 @@ export const CONFIGURATION_ERRORS = {
     text: 'there is no {what} {id}',
     fix: 'Check the name or id. `mindmesh events`, `mindmesh generals` and `mindmesh peers` list the known ones.',
   },
+  'repository-ambiguous': {
+    retryable: false,
+    http: 409,
+    text: '{name} matches several repositories: {candidates}',
+    fix: 'Use one of these names, or paste the URL.',
+  },
   'not-allowed': {
     retryable: false,
     http: 403,

@@ -37,6 +37,8 @@ export class EventStreams {
    * @param follow subscribes and returns the function that unsubscribes
    */
   open(response: ServerResponse, follow: (send: SendLine) => () => void): void {
+    // The reader may have left while its request was handled; `close` would not fire again.
+    if (response.destroyed) return;
     response.writeHead(200, HEADERS);
     response.write(': connected\n\n');
     this.#open.add(response);

@@ -2,9 +2,9 @@ import { LIVE_PATH, type LiveMessage, type LiveQuery, LiveQuerySchema } from '..
 import type { Routes } from '../app.ts';
 import { EventStreams } from './event-stream.ts';
 import { LiveSockets } from './live-sockets.ts';
-import { matchesEventFilter } from './operator-streams.ts';
+import { matchesEventFilter, type StreamFilters } from './operator-streams.ts';
 
-export interface LiveApi {
+export interface LiveApi extends StreamFilters {
   /** Calls back with what follows the message `after`, or from now on. The returned function unsubscribes. */
   follow(after: string | undefined, listener: (message: LiveMessage) => void): () => void;
 }
@@ -23,7 +23,7 @@ export function liveRoutes(api: LiveApi): Routes {
       querystring: LiveQuerySchema,
     };
     app.get(LIVE_PATH, { schema, config: { access: 'viewer' } }, async (request, reply) => {
-      const { query } = request;
+      const query = (await api.resolveNames?.(request.query)) ?? request.query;
       const last = request.headers['last-event-id'];
       const after = typeof last === 'string' ? last : query.after;
       const follow = (send: (message: LiveMessage) => void) =>

@@ -10,13 +10,19 @@ import {
   RunOutputQuerySchema,
 } from '../../../protocols/api/run.ts';
 import { belongsToRepository } from '../../../protocols/subject-name.ts';
+import type { NamingFields } from '../../../roles/operator/names/name-resolver.ts';
 import type { Redact } from '../../../roles/text/secrets/redact.ts';
 import type { App } from '../app.ts';
 import { EventStreams, NO_BUFFERING_HEADERS } from './event-stream.ts';
 import { MASKED_HEADER, maskBody } from './masked-body.ts';
 
+export interface StreamFilters {
+  /** Replaces URLs and short names in a filter by the mesh's names. Absent: they are compared as they are. */
+  resolveNames?<Filter extends NamingFields>(filter: Filter): Promise<Filter>;
+}
+
 /** Responses of the operator API that are not JSON documents. */
-export interface OperatorStreams {
+export interface OperatorStreams extends StreamFilters {
   /** Calls back with each new event and each event whose state changes; the returned function unsubscribes. */
   onEvent(listener: (line: EventLine) => void): () => void;
   /** Calls back with each conversation that begins or changes its state; the returned function unsubscribes. */
@@ -45,7 +51,8 @@ function tailRoutes(app: App, api: OperatorStreams): void {
   const streams = new EventStreams();
   app.addHook('preClose', async () => streams.end());
   const events = { summary: 'Events as they come (server-sent events)', querystring: EventsQuerySchema };
-  app.get(STREAM_PATHS.eventsTail, { schema: events, config: VIEWER }, ({ query }, reply) => {
+  app.get(STREAM_PATHS.eventsTail, { schema: events, config: VIEWER }, async (request, reply) => {
+    const query = (await api.resolveNames?.(request.query)) ?? request.query;
     reply.hijack();
     streams.open(reply.raw, (send) =>
       api.onEvent((line) => {
@@ -57,7 +64,8 @@ function tailRoutes(app: App, api: OperatorStreams): void {
     summary: 'Conversations as they change (server-sent events)',
     querystring: ConversationsQuerySchema,
   };
-  app.get(STREAM_PATHS.conversationsTail, { schema: conversations, config: VIEWER }, ({ query }, reply) => {
+  app.get(STREAM_PATHS.conversationsTail, { schema: conversations, config: VIEWER }, async (request, reply) => {
+    const query = (await api.resolveNames?.(request.query)) ?? request.query;
     reply.hijack();
     streams.open(reply.raw, (send) =>
       api.onConversation((line) => {
@@ -78,7 +86,7 @@ export function matchesEventFilter(
 ): boolean {
   return (
     (kind === undefined || line.kind === kind) &&
-    (repository === undefined || belongsToRepository(line, repository)) &&
+    (repository === undefined || matchesRepository(line, repository)) &&
     (subject === undefined || line.subject.toLowerCase() === subject.toLowerCase()) &&
     (state === undefined || line.state === state)
   );
@@ -90,8 +98,13 @@ function matchesConversationFilter(
 ): boolean {
   return (
     (status === undefined || line.status === status) &&
-    (repository === undefined || belongsToRepository({ ...line, subject: line.id }, repository))
+    (repository === undefined || matchesRepository({ ...line, subject: line.id }, repository))
   );
+}
+
+function matchesRepository(line: Pick<EventLine, 'repository' | 'subject'>, name: string): boolean {
+  const lowerCase = { repository: line.repository.toLowerCase(), subject: line.subject.toLowerCase() };
+  return belongsToRepository(lowerCase, name.toLowerCase());
 }
 
 function eventBodyRoute(app: App, api: OperatorStreams, redact?: Redact): void {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { after, before, describe, it } from 'node:test';
 import { parse } from 'yaml';
+import { runCli } from '../../../daemon/cli/cli.ts';
 import type { DevMesh } from '../../../daemon/dev/mesh.ts';
 import { type DevNode, nodeFilePaths } from '../../../daemon/dev/plan.ts';
 import { testMesh } from '../../e2e/mesh.ts';
@@ -10,6 +11,7 @@ import { type GiteaAccount, type GiteaServer, startGitea } from '../../support/g
 import { ACCOUNTS } from '../../support/github-lab/accounts.ts';
 import { type GitHubLab, startGitHubLab } from '../../support/github-lab/lab.ts';
 import { waitFor } from '../../support/wait-for.ts';
+import { fakeTerminal } from '../../unit/daemon/cli/fake-terminal.ts';
 
 const REPO = '/repos/acme/app';
 const WAIT_MS = 120_000;
@@ -122,6 +124,26 @@ describe('a repository of one name at Gitea and at GitHub', () => {
     assert.ok(link.startsWith(gitea.url), summary);
     assert.match(await (await fetch(link)).text(), /only-at-gitea/, 'the link leads to the code');
     await waitFor('the warning to end', async () => !(await isWarned()), WAIT_MS);
+
+    // Each pull request is found by what its forge shows.
+    const run = async (...argv: string[]) => {
+      const terminal = fakeTerminal({ env: { MINDMESH_SOCKET: mesh.sockets.orchestrator ?? '' } });
+      await runCli(argv, terminal);
+      return terminal.out() + terminal.err();
+    };
+    const [atGitea, page] = [`127.0.0.1/acme/app#${number}`, `${gitea.url}/ACME/app/pulls/${number}/files?w=1#diff-1`];
+    const explain = async (name: string) => JSON.parse(await run('explain', name, '-o', 'json')).subject;
+    assert.deepEqual([await explain(page), await explain(`acme/app#${number}`)], [atGitea, `acme/app#${number}`]);
+    for (const filter of [
+      ['--search', page],
+      ['--subject', page],
+      ['--repository', `${gitea.url}/acme/app`],
+    ]) {
+      const events: { subject: string }[] = JSON.parse(await run('events', ...filter, '-o', 'json'));
+      assert.deepEqual([...new Set(events.map(({ subject }) => subject))], [atGitea], filter.join(' '));
+    }
+    assert.ok((await run('explain', `app#${number}`)).includes(`${atGitea}, acme/app#${number}`));
+    assert.ok((await run('explain', `${gitea.url}/acme/app`)).includes('--repository 127.0.0.1/acme/app'));
   });
 
   it('host / side by side / mindmesh review reads a pull request at Gitea, and posts there once', async (t) => {

@@ -1,0 +1,135 @@
+import { MeshError } from '../../../protocols/errors.ts';
+import { toForgeHost, withoutHost } from '../../../protocols/repository-name.ts';
+import { KEY_SEPARATOR, type Tables } from '../../ports/tables.ts';
+import { resolveKnownName, resolveKnownSubject } from '../../replica/tables/repository-names.ts';
+import { getRow, rangeRows } from '../../replica/tables/rows.ts';
+import { parseTypedName, type TypedName } from './typed-name.ts';
+
+/** The fields of a request in which people name a repository, an issue or a pull request. */
+export interface NamingFields {
+  readonly repository?: string | undefined;
+  readonly subject?: string | undefined;
+  readonly search?: string | undefined;
+}
+
+interface Resolved extends Pick<TypedName, 'suffix' | 'isOtherPage'> {
+  readonly repository: string;
+  /** False if the name was only derived from a URL. */
+  readonly isKnown: boolean;
+}
+
+const MAX_NAMED_CANDIDATES = 10;
+
+/**
+ * Turns what people copy from a forge into the mesh's names. A name that the mesh has in exactly that form is never
+ * reinterpreted, so `acme/shop` stays GitHub's if Gitea has one too.
+ */
+export class NameResolver {
+  readonly #tables: Tables;
+
+  constructor(tables: Tables) {
+    this.#tables = tables;
+  }
+
+  /** @throws MeshError `repository-ambiguous` */
+  async resolve<Request extends NamingFields>(request: Request): Promise<Request> {
+    const { repository, subject } = request;
+    const resolved = {
+      ...request,
+      ...(repository && { repository: await this.#resolveRepository(repository) }),
+      ...(subject && { subject: await this.#resolveSubject(subject) }),
+    };
+    return { ...resolved, ...(await this.#extractFilters(resolved)) };
+  }
+
+  /** Returns a better fix than the general one for a resolved subject without events, if there is one. */
+  async suggestFix(subject: string): Promise<string | undefined> {
+    if (getRow(this.#tables, 'repository_names', subject.toLowerCase()) !== undefined)
+      return `That is a repository. Add a number, like ${subject}#7, or run \`mindmesh events --repository ${subject}\`.`;
+    const [typed] = parseTypedName(subject);
+    if (typed === undefined) return undefined;
+    const others = (await this.#listCandidates(typed.path))
+      .map((name) => name + typed.suffix)
+      .filter((each) => each !== subject.toLowerCase());
+    return others.length === 0 ? undefined : `Did you mean ${formatCandidates(others)}?`;
+  }
+
+  async #resolveRepository(text: string): Promise<string> {
+    for (const separator of ['#', '@', '/', KEY_SEPARATOR]) if (await this.#hasEvents(text + separator)) return text;
+    return (await this.#find(text))?.repository ?? text;
+  }
+
+  async #resolveSubject(text: string): Promise<string> {
+    if (await this.#isSubject(text)) return text;
+    const found = await this.#find(text);
+    // `host/owner/name/alert` only looks like a page.
+    if (found === undefined || (found.isOtherPage && !text.includes('://'))) return text;
+    return found.repository + found.suffix;
+  }
+
+  /** A word of a search that names a known subject, or is a known repository's URL, becomes that filter. */
+  async #extractFilters({ search, ...filters }: NamingFields): Promise<NamingFields> {
+    const words = search?.split(/\s+/) ?? [];
+    for (const word of words.filter((each) => /#\d|\/.*\//.test(each))) {
+      const found = await this.#find(word);
+      if (found?.isKnown !== true || found.isOtherPage) continue;
+      const { repository, suffix } = found;
+      const rest = words.filter((each) => each !== word).join(' ');
+      if (suffix === '' && filters.repository === undefined) return { repository, search: rest };
+      if (suffix !== '' && filters.subject === undefined && (await this.#isSubject(repository + suffix)))
+        return { subject: repository + suffix, search: rest };
+    }
+    return {};
+  }
+
+  async #find(text: string): Promise<Resolved | undefined> {
+    const readings = parseTypedName(text);
+    for (const reading of readings) {
+      const repository = reading.host === undefined ? await this.#findShort(reading) : this.#findAtHost(reading);
+      if (repository !== undefined) return { ...reading, repository, isKnown: true };
+    }
+    const [first] = readings;
+    if (first?.host === undefined) return undefined;
+    const repository = first.host === 'github.com' ? first.path : `${first.host}/${first.path}`;
+    return { ...first, repository, isKnown: false };
+  }
+
+  /** The names of GitHub and GitHub Enterprise Server have no host, but the keys of their ids do. */
+  #findAtHost({ host, path, hasSubPath }: TypedName): string | undefined {
+    const name = path.toLowerCase();
+    if (getRow(this.#tables, 'repository_names', `${host}/${name}`) !== undefined) return `${host}/${name}`;
+    const holders = hasSubPath ? [] : (getRow(this.#tables, 'repository_names', name) ?? []);
+    const isAtHost = (url: string) => URL.canParse(url) && toForgeHost(url) === host;
+    return holders.some(({ repository }) => isAtHost(`https://${repository}`)) ? name : undefined;
+  }
+
+  async #findShort({ path, suffix }: TypedName): Promise<string | undefined> {
+    if (getRow(this.#tables, 'repository_names', path.toLowerCase()) !== undefined) return path;
+    const names = await this.#listCandidates(path);
+    if (names.length <= 1) return names[0];
+    const candidates = formatCandidates(names.map((name) => name + suffix));
+    throw new MeshError('repository-ambiguous', { name: path, candidates });
+  }
+
+  /** Returns one name of each repository that has or had this `owner/name` or `name`, at any forge. */
+  async #listCandidates(path: string): Promise<string[]> {
+    const end = `/${path.toLowerCase()}`;
+    const names = (await rangeRows(this.#tables, 'repository_names'))
+      .map(([name]) => name)
+      .filter((name) => `/${withoutHost(name)}`.endsWith(end));
+    return [...new Map(names.map((name) => [resolveKnownName(name, this.#tables), name])).values()];
+  }
+
+  #isSubject(text: string): Promise<boolean> {
+    return this.#hasEvents(resolveKnownSubject(text, this.#tables) + KEY_SEPARATOR);
+  }
+
+  async #hasEvents(prefix: string): Promise<boolean> {
+    return (await this.#tables.range('subject_events', { prefix, limit: 1 })).length > 0;
+  }
+}
+
+function formatCandidates(names: readonly string[]): string {
+  const more = names.length - MAX_NAMED_CANDIDATES;
+  return names.slice(0, MAX_NAMED_CANDIDATES).join(', ') + (more > 0 ? ` and ${more} more` : '');
+}
