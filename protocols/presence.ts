@@ -32,6 +32,11 @@ export const NodeCardSchema = z.object({
   /** Repositories that this aggregator polls, each as 8 hex digits of the sha256 of its name (I5). */
   polls: z.array(z.string()).optional(),
   /**
+   * When the node first ran a build that reconciles pull requests and writes the check `mindmesh`, in wall-clock
+   * milliseconds (W12). Absent: it runs an older build.
+   */
+  reconcilesSince: z.int().optional(),
+  /**
    * The node can query GitHub for others, e.g. a person's permission in a repository. Absent: it cannot, or it runs an
    * older build.
    */
@@ -55,6 +60,8 @@ export const NodeCardSchema = z.object({
   readsKept: z.literal(true).optional(),
   /** Its generals can answer questions on pull requests. Absent: it writes no comments, or runs an older build. */
   answersQuestions: z.literal(true).optional(),
+  /** It also answers a mention of the mesh's account. Absent: an older build, which would take that for a review. */
+  answersMentions: z.literal(true).optional(),
   /** What its generals can see: `kubernetes`, `prometheus`, `mcp:NAME`. Absent: none, or an older build. */
   tools: z.array(z.string()).optional(),
   /** The node can read and route the questions of operators and generals. Absent: it runs an older build. */

@@ -2,6 +2,7 @@ import { errorMessage } from '../../protocols/errors.ts';
 import type { PeopleOptions } from '../../roles/orchestrator/people.ts';
 import { Permissions } from '../../roles/people/permissions.ts';
 import type { ApproverOptions } from '../../roles/policy/approvers.ts';
+import { toMentionedLogin } from '../../roles/policy/mentions.ts';
 import type { Platform } from '../../roles/ports/platform.ts';
 import { loadCodeKey } from '../../roles/replica/queries/code-key.ts';
 import { matchesRepository, restrictsRepository } from '../../roles/text/patterns/glob.ts';
@@ -12,24 +13,40 @@ import type { LifecycleStep } from './lifecycle.ts';
 /** Reads from the configuration who may approve in comments, and where an approval is required. */
 export function buildApprovalPolicy({ approvals }: Config, core: Core): PeopleOptions {
   const own = new Set<string>();
+  /** By the prefix of their forge's accounts. */
+  const mentionable = new Map<string, string>();
   const never = new Set(approvals.never.map((login) => login.toLowerCase()));
   const always = new Set(approvals.always.map((login) => login.toLowerCase()));
   const { github, others } = core.platform;
   const learn = async (platform: Platform, prefix: string) => {
     const login = await loadOwnLogin(platform, core);
-    if (login !== undefined) own.add(`${prefix}${login}`.toLowerCase());
+    if (login === undefined) return;
+    own.add(`${prefix}${login}`.toLowerCase());
+    mentionable.set(prefix, prefix + toMentionedLogin(login));
   };
   void learn(github, '');
   for (const [host, platform] of others) void learn(platform, `${host}/`);
   // A restriction without a host holds at every forge.
   const isOwn = (account: string) => own.has(account) || never.has(account) || never.has(account.replace(/^.*\//, ''));
+  const isAskable = (account: string) => {
+    if (!canAllAnswerMentions(core)) return false;
+    const known = mentionable.get(account.replace(/[^/]*$/, ''));
+    return known === undefined ? undefined : known === account;
+  };
   return {
     isWanted: createApprovalPredicate({ approvals }),
     isMergeWanted: (repository) => approvals.autoMerge.some((pattern) => matchesRepository(pattern, repository)),
     by: approvals.by,
     isOwn: (account) => isOwn(account.toLowerCase()),
+    isAskable: (account) => isAskable(account.toLowerCase()),
     isAlways: (account) => always.has(account.toLowerCase()),
   };
+}
+
+/** Any node that answers questions may get the task. */
+function canAllAnswerMentions({ card: { org }, roster }: Core): boolean {
+  const cards = roster.members().flatMap(({ live, presence: { card } }) => (live && card.org === org ? card : []));
+  return cards.every(({ answersQuestions, answersMentions }) => answersMentions === true || answersQuestions !== true);
 }
 
 /**

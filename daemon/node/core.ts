@@ -119,7 +119,9 @@ export async function composeCore(config: Config, version: string, commit?: stri
   const opened = await openStore({ dir }, { runtime });
   const { disk } = opened;
   const polling = withPolls(configured, config.ingest.poll.repositories);
-  const card = withSweeps(polling, config, { platform, tables: opened.tables, now: runtime.wall() });
+  const now = runtime.wall();
+  const reconcilesSince = getRow(opened.tables, 'cards', polling.peer)?.card.reconcilesSince ?? Math.round(now);
+  const card = withSweeps({ ...polling, reconcilesSince }, config, { platform, tables: opened.tables, now });
   const findOrg = (org: string) => orgPolicy.orgs().find(({ name }) => name === org);
   const keysOf = (org: string) => findOrg(org)?.keys ?? [];
   const networkOf = (org: string) => findOrg(org)?.network;
@@ -367,7 +369,7 @@ async function buildCard(
     ...(github.client && { asksGitHub: true as const }),
     forges: [...others].flatMap(([host, platform]) => (platform.client ? [host] : [])),
     ...(writes.length > 0 && { writes }),
-    ...(writes.includes('comment') && { answersQuestions: true as const }),
+    ...(writes.includes('comment') && { answersQuestions: true as const, answersMentions: true as const }),
     ...describeChannels(config),
     ...(tools.length > 0 && { tools }),
     ...(node.roles.includes('orchestrator') && { sharesSignIns: true as const }),

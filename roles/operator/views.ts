@@ -28,7 +28,9 @@ export function buildStatusView(facts: SelfFacts, members: readonly Member[], he
     opensTexts: _opensTexts,
     readsSharedDiffs: _readsDiffs,
     readsKept: _readsKept,
+    reconcilesSince: _reconcilesSince,
     answersQuestions: _answers,
+    answersMentions: _answersMentions,
     sharesSignIns: _sharesSignIns,
     ...node
   } = card;

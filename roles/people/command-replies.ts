@@ -4,7 +4,8 @@ import { MAX_HOPS } from '../../protocols/marker.ts';
 import { DAY_MS, HOUR_MS } from '../../protocols/time.ts';
 import { CODE_DIGITS } from '../policy/approval-code.ts';
 import { type ApproverOptions, isWrittenByPerson, scopeApprovers } from '../policy/approvers.ts';
-import { findMisspeltCommand, isAddressed, parseCommands } from '../policy/commands.ts';
+import { asksForHelp, findMisspeltCommand, isAddressed, parseCommands } from '../policy/commands.ts';
+import { parseQuestion } from '../policy/question.ts';
 import { TurnTaking } from '../policy/turn-taking.ts';
 import { rankWriters } from '../policy/writing-order.ts';
 import type { Effect, EffectService } from '../ports/effects.ts';
@@ -18,6 +19,7 @@ import { getLessonRow } from '../replica/queries/lessons.ts';
 import { canActorApprove, getNewCommentOrReview } from '../replica/queries/permissions.ts';
 import { getEventRow } from '../replica/queries/subject-events.ts';
 import { rangeRows } from '../replica/tables/rows.ts';
+import { formatHelp } from './command-help.ts';
 import { type CommandReply, chooseReply, OWN_ACCOUNT_REPLY } from './command-reply.ts';
 import { type DecidedComment, explainUnmetCommands } from './unmet-commands.ts';
 
@@ -63,7 +65,8 @@ export class CommandReplies {
       for (const { decoded } of entries) {
         if (!decoded.ok) continue;
         const { record } = decoded;
-        if (record.type === 'event' && isCommandComment(record.event)) this.#scheduleReply(record.event.id, record.at);
+        if (record.type === 'event' && (isCommandComment(record.event) || this.#mentionsMesh(record.event)))
+          this.#scheduleReply(record.event.id, record.at);
         if (record.type === 'distribution' && this.#undecided.delete(record.eventId)) {
           this.#scheduleReply(record.eventId, record.at);
         }
@@ -113,6 +116,7 @@ export class CommandReplies {
   async #buildReply(comment: DecidedComment): Promise<CommandReply | undefined> {
     const { event, receivedAt } = comment;
     const { tables } = this.#parts;
+    if (this.#mentionsMesh(event)) return this.#acknowledgeMention(comment);
     const statement = isCommandComment(event) ? getNewCommentOrReview(event) : undefined;
     if (statement === undefined) return undefined;
     const { approvers } = this.#options;
@@ -138,10 +142,25 @@ export class CommandReplies {
       commands,
       unforgotten,
       misspelt: findMisspeltCommand(statement.body),
+      help: asksForHelp(statement.body)
+        ? formatHelp(event.kind === 'issue_commented' ? 'issue' : 'pull request')
+        : undefined,
       isDecisionRecorded,
       code,
       unmet: await explainUnmetCommands(commands, comment, this.#parts),
     });
+  }
+
+  #mentionsMesh(event: MeshEvent): boolean {
+    const { approvers } = this.#options;
+    const { isAskable } = scopeApprovers(approvers, event.repository);
+    return parseQuestion(event, approvers)?.mentions.some((login) => isAskable?.(login) === true) === true;
+  }
+
+  /** A mention that goes to no general gets no explanation: answers may be switched off, and the account a person's. */
+  #acknowledgeMention({ event, distribution }: DecidedComment): CommandReply | undefined {
+    const isApprover = canActorApprove(event, { author: event.actor }, this.#parts.tables, this.#options.approvers);
+    return isApprover && distribution.isQuestion === true ? { react: 'eyes' } : undefined;
   }
 }
 

@@ -1,12 +1,14 @@
 import type { CommentCommand } from '../policy/commands.ts';
 
-/** Reply to a comment with commands: a reaction if they were understood and executed, else one line of help. */
+/** Reply to a comment with commands: a reaction if they were understood and executed, else a text. */
 export type CommandReply = { readonly react: '+1' | 'eyes' } | { readonly say: string };
 
 export interface CommentCommands {
   readonly commands: readonly CommentCommand[];
   /** First line that looks like a command and is not one. */
   readonly misspelt?: string | undefined;
+  /** The answer to `/mindmesh help`, if the comment asks for it. */
+  readonly help?: string | undefined;
   /** Whether the comment approved or denied a text. */
   readonly isDecisionRecorded: boolean;
   /** Ids that it asks to forget, and that are not those of forgotten lessons. */
@@ -18,14 +20,20 @@ export interface CommentCommands {
 }
 
 const COMMAND_LIST =
-  '`ok CODE`, `deny`, `pause`, `resume`, `cancel`, `steer TEXT`, `review`, `review full`, `why`, `ask QUESTION`, `fix [WHAT]`, `forget ID`';
+  '`ok CODE`, `deny`, `pause`, `resume`, `cancel`, `steer TEXT`, `review`, `review full`, `why`, `ask QUESTION`, `fix [WHAT]`, `forget ID`, `help`';
 
 /** For somebody who runs the mesh with a token of their own account. */
 export const OWN_ACCOUNT_REPLY: CommandReply = {
   say: 'Commands of this account are ignored: the mesh writes as it, or `approvals.never` lists it. Comment from another account, or give the mesh a GitHub App or an account of its own.',
 };
 
-export function chooseReply({
+export function chooseReply({ help, ...comment }: CommentCommands): CommandReply | undefined {
+  const reply = chooseCommandReply(comment);
+  if (help === undefined) return reply;
+  return { say: reply !== undefined && 'say' in reply ? `${reply.say}\n\n${help}` : help };
+}
+
+function chooseCommandReply({
   commands,
   misspelt,
   isDecisionRecorded,

@@ -11,6 +11,11 @@ export interface ApproverOptions {
   readonly by?: readonly Trust[];
   /** Accounts that the mesh itself writes as. Default: none; texts with the mesh's marker never count. */
   readonly isOwn?: (account: string) => boolean;
+  /**
+   * Whether a mention of this account asks the mesh. Undefined, the default: this node does not know the mesh's account
+   * at that forge, and leaves the decision to a general.
+   */
+  readonly isAskable?: (account: string) => boolean | undefined;
   /** People listed by name may approve whatever GitHub reports. Default: nobody. */
   readonly isAlways?: (account: string) => boolean;
 }
@@ -23,6 +28,7 @@ export function scopeApprovers(options: ApproverOptions | undefined, repository:
   return {
     ...options,
     isOwn: (login) => options?.isOwn?.(toAccount(login)) === true,
+    isAskable: (login) => options?.isAskable?.(toAccount(login)),
     isAlways: (login) => options?.isAlways?.(toAccount(login)) === true,
   };
 }

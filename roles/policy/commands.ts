@@ -25,6 +25,7 @@ const MAX_TEXT_CHARS = 4_000;
 
 const COMMAND =
   /^\/mindmesh[ \t]+(ok|deny|pause|resume|cancel|steer|review|why|ask|fix|forget)(?:[ \t]+(\S.*?))?[ \t]*$/;
+const HELP = /^\/mindmesh[ \t]+help\s*$/;
 const LESSON_ID = new RegExp(`^[0-9a-f]{${LESSON_ID_DIGITS}}$`, 'i');
 
 /**
@@ -42,9 +43,14 @@ export function isAddressed(text: string): boolean {
   return findCommandLines(text).length > 0;
 }
 
+/** `/mindmesh help` changes nothing, so it is no `CommentCommand`. */
+export function asksForHelp(text: string): boolean {
+  return findCommandLines(text).some((line) => HELP.test(line));
+}
+
 /** Returns the first line that addresses the mesh but is not a valid command, such as `/mindmesh aprove`. */
 export function findMisspeltCommand(text: string): string | undefined {
-  return findCommandLines(text).find((line) => parseCommand(line) === undefined);
+  return findCommandLines(text).find((line) => parseCommand(line) === undefined && !HELP.test(line));
 }
 
 /** Whether the comment only addresses the mesh, and says nothing about the issue. */

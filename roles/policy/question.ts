@@ -2,13 +2,16 @@ import type { MeshEvent } from '../../protocols/event.ts';
 import { findGeneralKind } from '../../protocols/generals.ts';
 import { type ApproverOptions, isWrittenByPerson, scopeApprovers } from './approvers.ts';
 import { isAddressed, parseCommands } from './commands.ts';
+import { listAddressedLogins, removeMentions } from './mentions.ts';
 import { parseReviewCommand } from './review.ts';
 
 /** A comment on a pull request that the mesh may have to answer. */
 export interface Question {
   readonly comment: NonNullable<MeshEvent['data']['comment']>;
-  /** True for `/mindmesh ask`. False for a reply in a thread, which may be anybody's: only the forge knows. */
+  /** True for `/mindmesh ask`. False for a mention, and for a reply in a thread, which may be anybody's. */
   readonly isCommand: boolean;
+  /** Logins to which the comment speaks, and which may be the mesh's. For that one it counts as `/mindmesh ask`. */
+  readonly mentions: readonly string[];
 }
 
 /** Words that ask nothing and teach nothing. A model judges the replies that have others. */
@@ -24,13 +27,15 @@ export function parseQuestion(event: MeshEvent, approvers: ApproverOptions = {})
   const { comment, issue, pullRequest, readers } = event.data;
   if ((event.kind !== 'pr_commented' && event.kind !== 'review_commented') || comment === undefined) return undefined;
   if ((pullRequest === undefined && issue?.isPullRequest !== true) || readers === 'nobody') return undefined;
-  if (!isWrittenByPerson(event, comment) || scopeApprovers(approvers, event.repository).isOwn?.(event.actor) === true)
-    return undefined;
+  const { isOwn, isAskable } = scopeApprovers(approvers, event.repository);
+  if (!isWrittenByPerson(event, comment) || isOwn?.(event.actor) === true) return undefined;
   if (isAddressed(comment.body)) {
     const isAsking = parseCommands(comment.body).some(({ name }) => name === 'ask');
-    return isAsking && parseReviewCommand(event) === undefined ? { comment, isCommand: true } : undefined;
+    return isAsking && parseReviewCommand(event) === undefined ? { comment, isCommand: true, mentions: [] } : undefined;
   }
-  return comment.inReplyTo === undefined || isCourtesy(comment.body) ? undefined : { comment, isCommand: false };
+  if (isCourtesy(removeMentions(comment.body))) return undefined;
+  const mentions = listAddressedLogins(comment.body).filter((login) => isAskable?.(login) !== false);
+  return comment.inReplyTo === undefined && mentions.length === 0 ? undefined : { comment, isCommand: false, mentions };
 }
 
 /** Custom generals get comments that are routed to them like any other event. */

@@ -255,6 +255,22 @@ describe('conversations on pull requests', () => {
     assert.equal((await lessons('-o', 'name')).out, '');
   });
 
+  it('e2e / conversations / a member’s mention of the mesh gets one answer, and nobody else’s does', async () => {
+    const { number } = await openReviewed();
+    await settle(number);
+    const [asked, reviewed] = [questions.length, reviews.length];
+    const mention = `@${APP.login.replace('[bot]', '')} is this safe to merge?`;
+    await lab.as('mallory').comment(number, mention);
+    await lab.as('linter').comment(number, mention);
+    await lab.as('mesh-bot').comment(number, `${mention}\n\n${MARKER}`);
+    await lab.as('alice').comment(number, '@bob is this safe to merge?');
+    await lab.as('alice').comment(number, mention);
+    const listAnswers = async () => (await below(number)).filter((text) => text.startsWith('It divides'));
+    await waitFor('the answer', async () => (await listAnswers()).length > 0, WAIT_MS);
+    await settle(number);
+    assert.deepEqual([(await listAnswers()).length, questions.length - asked, reviews.length - reviewed], [1, 1, 0]);
+  });
+
   it('e2e / conversations / `ask` is answered where it stands, and in fixed words if the model refuses', async () => {
     const { number } = await openReviewed();
     await lab.as('bob').review(number, { event: 'COMMENT', comments: [{ path: PATH, line: 2, body: 'Odd.' }] });

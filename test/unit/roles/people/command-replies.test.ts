@@ -4,13 +4,16 @@ import { effectKey } from '../../../../protocols/effects.ts';
 import { MeshError } from '../../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../../protocols/event.ts';
 import { CommandReplies } from '../../../../roles/people/command-replies.ts';
+import { isAddressed } from '../../../../roles/policy/commands.ts';
 import { EffectRecorder } from '../../../fakes/effect-recorder.ts';
 import { issueEvent } from '../../../fakes/events.ts';
 import { memberOf } from '../../../fakes/members.ts';
 import * as records from '../../../fakes/records.ts';
 import { startedNode } from '../../../fakes/replica-node.ts';
+import { replyEvent } from '../../../fakes/replies.ts';
 
 const ID = records.eventId(1);
+const isOwn = (login: string) => login === 'own';
 
 function comment(body: string, fields: Partial<MeshEvent> = {}): MeshEvent {
   const said = { comment: { id: 51, body, author: 'ada', url: '' }, action: 'created' };
@@ -26,7 +29,7 @@ async function world() {
   const roster = { members: () => [me], onChange: () => {} };
   const replies = () =>
     new CommandReplies(
-      { self: peer, approvers: { isOwn: (login) => login === 'own' } },
+      { self: peer, approvers: { isOwn, isAskable: isOwn } },
       { journal, tables, roster, service: effects, runtime },
     );
   const at = runtime.wall();
@@ -91,6 +94,39 @@ for (const [command, reply] of UNMET) {
     assert.match(String(effects.done[0]?.body), reply);
   });
 }
+
+test('people / replies / help lists the commands that work there, and a stranger gets none', async () => {
+  const listHelp = async (fields: Partial<MeshEvent>) => {
+    const { effects, replies, takeIn, decide } = await world();
+    replies();
+    await takeIn(comment('/mindmesh help', fields));
+    await decide();
+    const rows = effects.done.flatMap(({ body }) => [...String(body).matchAll(/^\| `\/mindmesh (\w+)/gm)]);
+    assert.ok(effects.done.every(({ body }) => !isAddressed(String(body)) && !String(body).includes('not a command')));
+    return [...new Set(rows.map(([, name]) => name))].join(' ');
+  };
+  assert.equal(await listHelp({}), 'ok deny steer pause resume cancel forget');
+  assert.equal(await listHelp({ kind: 'pr_commented' }), 'review why ask fix ok deny steer pause resume cancel forget');
+  assert.equal(await listHelp({ authorassociation: 'NONE' }), '');
+});
+
+test('people / replies / a member’s mention gets a reaction if a general was asked to answer', async () => {
+  const listReplies = async (body: string, isQuestion: boolean, fields: Partial<MeshEvent> = {}) => {
+    const { effects, replies, takeIn, replica, runtime, peer } = await world();
+    replies();
+    await takeIn(replyEvent(body, { id: ID, kind: 'pr_commented', ...fields }, {}));
+    await replica.append(
+      records.distributionRecord(1, [peer], { at: runtime.wall(), ...(isQuestion && { isQuestion }) }),
+    );
+    await runtime.advance(1);
+    return effects.done.map(({ body }) => body);
+  };
+  assert.deepEqual(await listReplies('@own is this safe?', true), [{ content: 'eyes' }]);
+  assert.deepEqual(await listReplies('@own is this safe?', false), []);
+  assert.deepEqual(await listReplies('@bob is this safe?', true), []);
+  assert.deepEqual(await listReplies('@own is this safe?', true, { authorassociation: 'NONE' }), []);
+  assert.deepEqual(await listReplies('@own is this safe?', true, { actor: 'own' }), []);
+});
 
 test('people / replies / a question that goes to nobody is not acknowledged', async () => {
   const { effects, replies, takeIn, replica, runtime } = await world();

@@ -36,6 +36,43 @@ for (const [id, event, is] of CASES) {
   });
 }
 
+const MENTIONS: readonly [body: string, isAsked: boolean, fields?: Partial<MeshEvent>][] = [
+  ['@mesh-bot is this safe to merge?', true],
+  ['Is this safe, @Mesh-Bot?', true],
+  ['@mesh-bot[bot]: explain the retry.', true],
+  ['I changed it.\n\n@mesh-bot explain the retry.', true],
+  ['@bob @mesh-bot これは安全ですか？', true],
+  ['@mesh-bot thanks!', false],
+  ['@mesh-bot', false],
+  ['As @mesh-bot said, this is wrong.', false],
+  ['As @mesh-bot said in https://example.com/?id=1, this is wrong.', false],
+  ['@bob is this safe?', false],
+  ['@mesh-bot2 or @mesh-bot/team, is this safe?', false],
+  ['Is ops@mesh-bot right?', false],
+  ['Why does `npm i @mesh-bot` fail?', false],
+  ['> @mesh-bot is this safe?\n\nI wonder too.', false],
+  ['```\n@mesh-bot is this safe?\n```', false],
+  ['Fine. <!-- @mesh-bot is this safe? -->', false],
+  ['/mindmesh pause\n\n@mesh-bot is this safe?', false],
+  ['@mesh-bot is this safe?', false, { kind: 'issue_commented' }],
+  ['@mesh-bot is this safe?', false, { kind: 'pr_updated' }],
+  ['@mesh-bot is this safe?', false, { hops: 1 }],
+  ['@mesh-bot is this safe?', false, { actortype: 'bot' }],
+  ['@mesh-bot is this safe?', false, { actor: 'mesh-bot' }],
+];
+test('policy / question / a mention asks only if a person speaks to the mesh’s account', () => {
+  const isMesh = (login: string) => login === 'mesh-bot';
+  for (const [body, isAsked, fields] of MENTIONS) {
+    const event = replyEvent(body, { kind: 'pr_commented', ...fields }, {});
+    const question = parseQuestion(event, { isOwn: isMesh, isAskable: isMesh });
+    assert.deepEqual(question?.mentions, isAsked ? ['mesh-bot'] : undefined, `${body} ${JSON.stringify(fields)}`);
+  }
+});
+
+test('policy / question / a node that does not know the mesh’s account leaves a mention to the general', () => {
+  assert.deepEqual(parseQuestion(first('@bob is this safe?'))?.mentions, ['bob']);
+});
+
 test('policy / question / forget takes one whole id', () => {
   assert.deepEqual(parseCommands('/mindmesh forget 0123ABCD'), [{ name: 'forget', id: '0123abcd' }]);
   for (const rest of ['', ' it', ' 0123', ' 0123abcd now'])

@@ -21,7 +21,7 @@ import { callTools, think } from './think.ts';
 type State = ConversationState | null;
 type ConversationStep = (state: ConversationState, step: StepContext) => Promise<StepResult<State>>;
 
-/** Answers replies in the mesh's threads, and `/mindmesh ask`. */
+/** Answers replies in the mesh's threads, `/mindmesh ask`, and questions that mention the mesh's account. */
 export function withConversations(next: AgentHandler, options: AgentOptions, parts: AgentParts): AgentHandler {
   const answering = toAgentHandler(createConversationWorkflow(options, parts));
   const isQuestion = ({ general, event, assignment }: TaskContext) =>
@@ -53,7 +53,7 @@ async function open(step: StepContext): Promise<StepResult<State>> {
   const { event } = task;
   const skip = (reason: string) => ({ end: createNoteAnalysis(`No answer: ${reason}.`) });
   const [question, ref, forge] = [parseQuestion(event, parts.approvers), toIssueRef(toolContext), toolContext.forge];
-  if (question === undefined) return skip('the comment is from an account of the mesh');
+  if (question === undefined) return skip('the comment is from an account of the mesh, or for somebody else');
   if (!manifest.trust.includes(trust)) return skip(`this general does not work for the trust level ${trust}`);
   if (ref === undefined || forge === undefined || parts.effects?.serves('reply') !== true)
     return skip('this node writes no comments');

@@ -1,6 +1,7 @@
 import { type EffectKey, sharedKey } from '../../../../../protocols/effects.ts';
 import { parseEffectKey, parseRemarkId } from '../../../../../protocols/marker.ts';
 import { canApprove } from '../../../../policy/approvers.ts';
+import { toMentionedLogin } from '../../../../policy/mentions.ts';
 import type { Question } from '../../../../policy/question.ts';
 import { canRequestReview } from '../../../../policy/review.ts';
 import type { Forge, ForgeComment, IssueRef } from '../../../../ports/forge.ts';
@@ -30,13 +31,16 @@ export function deriveAnswerKey(subject: string, comment: number): EffectKey {
 
 /** Reads the place of a question from the forge. Returns why there is no answer, if nobody is owed one. */
 export async function openConversation(
-  { comment, isCommand }: Question,
+  { comment, mentions, ...question }: Question,
   { forge, ref }: { readonly forge: Forge; readonly ref: IssueRef },
   step: StepContext,
 ): Promise<OpenedConversation | { readonly skip: string }> {
   const { event, signal } = step.task;
   const { redact } = step.toolContext;
-  const isOwn = createOwnPredicate(await step.parts.threads?.ownLogin?.(event.repository));
+  const login = await step.parts.threads?.ownLogin?.(event.repository);
+  const isCommand = question.isCommand || (login !== undefined && mentions.includes(toMentionedLogin(login)));
+  if (!isCommand && comment.inReplyTo === undefined) return { skip: 'the comment is for somebody else' };
+  const isOwn = createOwnPredicate(login);
   const onLines = (await forge.reviewComments(ref, signal)).items;
   const isInThread = event.kind === 'review_commented';
   // An older node does not record which thread a comment is in.
