@@ -1,6 +1,6 @@
 import { hasCode, MeshError } from '../../protocols/errors.ts';
 import type { ModelClass } from '../../protocols/records/agent-records.ts';
-import { isTooSlow } from '../policy/failure.ts';
+import { isTooSlow, isUnusableAnswer } from '../policy/failure.ts';
 import type { Journal } from '../ports/journal.ts';
 import {
   isContextOverflow,
@@ -19,7 +19,6 @@ import { AnswerCache } from './answer-cache.ts';
 import type { Budgets } from './budget.ts';
 import { CacheWarmup } from './cache-warmup.ts';
 import { ContextWindows } from './context-windows.ts';
-import { FormatBreaker } from './format-breaker.ts';
 import { getEscalationChain, type ModelChoice, type ModelPlan, modelIdOf, narrowPlan } from './model-plan.ts';
 import { askModel, type OneModelParts } from './one-model.ts';
 import { PaidCalls } from './paid-calls.ts';
@@ -78,7 +77,6 @@ export class GovernedModel implements Model {
     this.#timeouts = calls;
     this.#parts = {
       calls,
-      formatBreaker: new FormatBreaker(runtime),
       cache: new AnswerCache({ cache, meter }),
       warmup: new CacheWarmup(runtime),
       runtime,
@@ -126,8 +124,7 @@ export class GovernedModel implements Model {
     const above = getEscalationChain(modelClass, plan);
     const first = await this.#askChain(plan.classes[modelClass], turn);
     if (!('errors' in first)) return this.#isUnsure(first) ? this.#secondOpinion(first, above, turn) : first;
-    const isUnusable = first.errors.some((error) => hasCode(error, 'model-nonsense') || hasCode(error, 'model-cut'));
-    if (!isUnusable || above.length === 0) return first;
+    if (!first.errors.some(isUnusableAnswer) || above.length === 0) return first;
     const second = await this.#escalate('nonsense', above, turn);
     return 'errors' in second ? { errors: [...first.errors, ...second.errors] } : second;
   }
@@ -195,7 +192,8 @@ function isTaskSpecific(error: MeshError): boolean {
 
 /**
  * Combines the errors of a chain into one. If a model is only unavailable, waiting helps until the first one is back,
- * unless a model before it was too slow: that one would be paid again and again.
+ * unless a model before it was too slow or gave an unusable answer: that one would be paid again and again, and one
+ * task would pause its general.
  */
 function combineErrors(errors: readonly MeshError[]): MeshError {
   const unavailable = errors.filter((error) => hasCode(error, 'model-unavailable'));
@@ -204,7 +202,8 @@ function combineErrors(errors: readonly MeshError[]): MeshError {
     const ranked = ERROR_PRECEDENCE.flatMap((code) => errors.filter((error) => hasCode(error, code)));
     return errors.find(isContextOverflow) ?? ranked[0] ?? only;
   }
-  if (unavailable[0] !== undefined && isTooSlow(unavailable[0])) return unavailable[0];
+  const first = errors.find((error) => hasCode(error, 'model-unavailable') || isUnusableAnswer(error));
+  if (first !== undefined && (isTooSlow(first) || isUnusableAnswer(first))) return first;
   if (errors.length === 1 && only !== undefined) return only;
   const problem = errors.map(({ message }) => message).join('; ') || 'none is configured for this class';
   const times = unavailable.flatMap(({ retryAt }) => retryAt ?? []);

@@ -1,17 +1,16 @@
 import { hasCode, MeshError } from '../../protocols/errors.ts';
+import { isUnusableAnswer } from '../policy/failure.ts';
 import type { Message, TurnReply } from '../ports/model.ts';
 import type { UnusableReply, UsableReply } from '../ports/model-provider.ts';
 import type { Meter, Runtime } from '../ports/runtime.ts';
 import type { AnswerCache, CachedAnswer } from './answer-cache.ts';
 import type { CacheWarmup } from './cache-warmup.ts';
-import type { FormatBreaker } from './format-breaker.ts';
 import { type ModelChoice, modelIdOf } from './model-plan.ts';
 import type { PaidCall, PaidCalls, PaidCompletion } from './paid-calls.ts';
 import { untilAborted } from './until-aborted.ts';
 
 export interface OneModelParts {
   readonly calls: Pick<PaidCalls, 'call'>;
-  readonly formatBreaker: FormatBreaker;
   readonly cache: AnswerCache;
   readonly warmup: CacheWarmup;
   readonly runtime: Pick<Runtime, 'monotonic'>;
@@ -49,11 +48,11 @@ export async function askModel<T>(call: PaidCall<T>, parts: OneModelParts): Prom
  */
 async function askWithRetry<T>(paid: PaidCall<T>, parts: OneModelParts): Promise<CachedAnswer<T>> {
   const { choice, request } = paid;
-  const first = await ask(paid, parts);
+  const first = await parts.calls.call(paid);
   if (first.reading.ok) return toCachedAnswer(first.reading, first.model ?? choice.model);
   if (first.reading.isCut) return retryWithHigherLimit(paid, first.maxTokens, parts);
   const messages = [...request.messages, ...buildRepairMessages(first.reading)];
-  return requireUsable(await ask({ ...paid, request: { ...request, messages } }, parts), choice);
+  return requireUsable(await parts.calls.call({ ...paid, request: { ...request, messages } }), choice);
 }
 
 /** Repeating the request with the same limit would end the same way and cost the same. */
@@ -67,19 +66,11 @@ async function retryWithHigherLimit<T>(
   if (retryMaxTokens <= maxTokens) throw cut;
   const choice = { ...paid.choice, maxTokens: retryMaxTokens };
   try {
-    return requireUsable(await ask({ ...paid, choice, cutAt }, parts), choice);
+    return requireUsable(await parts.calls.call({ ...paid, choice, cutAt }), choice);
   } catch (error) {
     // The model answered a moment ago, so the refusal is about the higher limit.
     throw hasCode(error, 'model-refused') ? cut : error;
   }
-}
-
-async function ask<T>(paid: PaidCall<T>, { calls, formatBreaker }: OneModelParts): Promise<PaidCompletion<T>> {
-  const form = paid.request.form?.name ?? '';
-  formatBreaker.check(paid.choice, form);
-  const completion = await calls.call(paid);
-  formatBreaker.note(paid.choice, form, completion.reading);
-  return completion;
 }
 
 function requireUsable<T>({ reading, model, maxTokens }: PaidCompletion<T>, choice: ModelChoice): CachedAnswer<T> {
@@ -128,7 +119,7 @@ const REFUSALS = ['budget-exceeded', 'budget-too-small', 'session-over-budget'] 
 type Outcome = 'answered' | 'nonsense' | 'refused' | 'unavailable';
 
 function classifyError(error: unknown): Outcome {
-  if (hasCode(error, 'model-nonsense') || hasCode(error, 'model-cut')) return 'nonsense';
+  if (isUnusableAnswer(error)) return 'nonsense';
   return REFUSALS.some((code) => hasCode(error, code)) ? 'refused' : 'unavailable';
 }
 

@@ -56,6 +56,11 @@ export function isTooSlow(error: unknown): boolean {
   return hasCode(error, 'model-unavailable') && error.facts.reason === 'slow';
 }
 
+/** The model answered, but not in the requested form or not to the end. It pauses no other task. */
+export function isUnusableAnswer(error: unknown): boolean {
+  return hasCode(error, 'model-nonsense') || hasCode(error, 'model-cut');
+}
+
 /** Returns the outage behind an error; undefined for any other failure. */
 export function detectOutage(error: unknown): ServiceOutage | undefined {
   if (!(error instanceof MeshError) || isTooSlow(error)) return undefined;
@@ -89,7 +94,8 @@ export function isAccessRefused(error: MeshError): boolean {
 export function countsAgainstGeneral(error: MeshError): boolean {
   if (hasCategory(error, 'not-found')) return false;
   if (hasCode(error, 'git-failed') && GIT_NOT_FOUND.test(error.message)) return false;
-  return !hasCode(error, 'session-cancelled') && !isTooSlow(error) && !FINAL_CODES.some((code) => hasCode(error, code));
+  if (isTooSlow(error) || isUnusableAnswer(error)) return false;
+  return !hasCode(error, 'session-cancelled') && !FINAL_CODES.some((code) => hasCode(error, code));
 }
 
 /**

@@ -66,7 +66,6 @@ describe('a model server that decodes for real', () => {
     const outcomes: string[] = [];
     let calls = 0;
     for (let i = 0; i < 4; i++) {
-      // Uses a new client each time, because a model is suspended after three useless answers in a row.
       const { model, log } = modelAt(server.url);
       const turn = model.turn({ ...asked, form: answer, messages: messages(`How sure are you? ${i}`) });
       const outcome = await turn.then(

@@ -166,15 +166,26 @@ describe('models / repair', () => {
     assert.equal(log.records.length, 2);
   });
 
-  test('models / repair / a model that keeps failing at one form is paused for that form alone', async () => {
+  test('models / repair / unusable answers pause neither another task nor a retry', async () => {
     let isAble = false;
     const provider = new FakeProvider(() => (isAble ? saying(sure) : talk()));
     const { model } = governed({ small: [a], providers: { a: provider } });
-    await assert.rejects(model.turn(asked), /not JSON/);
-    await assert.rejects(model.turn(asked), /is paused/);
+    for (const general of ['triage-general', 'priority-general', 'triage-general']) {
+      const turn = model.turn({ ...asked, spender: spenderOf({ general }) });
+      await assert.rejects(turn, (error) => hasCode(error, 'model-nonsense'));
+    }
+    assert.equal(provider.calls.length, 6, 'no turn fails without its two calls');
     isAble = true;
-    assert.deepEqual((await model.turn({ ...asked, form: { ...form, name: 'other' } })).value, sure);
-    await assert.rejects(model.turn(asked), /is paused/);
+    for (const general of ['security-general', 'triage-general'])
+      assert.deepEqual((await model.turn({ ...asked, spender: spenderOf({ general }) })).value, sure);
+  });
+
+  test('models / repair / an unusable answer is no outage, even if the next model is down', async () => {
+    const providers = { a: new FakeProvider(talk), b: new FakeProvider(unavailable) };
+    const escalated = governed({ small: [a], large: [b], providers }).model.turn(asked);
+    await assert.rejects(escalated, (error) => hasCode(error, 'model-nonsense'));
+    const fallenBack = governed({ small: [b, a], providers }).model.turn(asked);
+    await assert.rejects(fallenBack, (error) => hasCode(error, 'model-unavailable'));
   });
 
   test('models / repair / two unusable answers are model-nonsense', async () => {

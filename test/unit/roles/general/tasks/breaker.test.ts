@@ -92,6 +92,8 @@ suite('general / breaker', () => {
     const own = [
       new MeshError('session-cancelled', { by: 'ada' }),
       new MeshError('record-too-large', { bytes: 2, limit: 1 }),
+      new MeshError('model-nonsense', { model: 'm', problem: 'the answer is not JSON' }),
+      new MeshError('model-cut', { model: 'm', limit: 100 }),
     ];
     for (const task of ['a', 'b', 'c', 'd']) for (const error of own) breaker.failed(GENERAL, task, error);
     assert.equal(breaker.msUntilTrial(GENERAL), undefined);
