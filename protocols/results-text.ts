@@ -5,6 +5,8 @@ import { SEVERITIES } from './event-constants.ts';
 
 /** What the node, the command line and the dashboard all say about findings. It loads no schema. */
 
+export const SUBJECT_STATUSES = ['open', 'draft', 'merged', 'closed', 'firing', 'resolved'] as const;
+
 export function isUnfixed({ state }: Pick<SubjectFinding, 'state'>): boolean {
   return state === 'open' || state === 'reported';
 }

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { KindSchema, SeveritySchema } from '../event.ts';
 import { EventIdSchema } from '../ids.ts';
+import { SUBJECT_STATUSES } from '../results-text.ts';
 import { AskedTreeSchema } from './ask.ts';
 import type { Endpoints } from './endpoint.ts';
 import { EffectViewSchema, SearchQuerySchema, SeverityCountsSchema } from './operator.ts';
@@ -11,7 +12,11 @@ import { DaySchema } from './usage.ts';
 const SubjectTypeSchema = z.enum(['pull-request', 'issue', 'alert', 'other']);
 export type SubjectType = z.infer<typeof SubjectTypeSchema>;
 
-const SubjectsQuerySchema = SearchQuerySchema.omit({ before: true }).extend({ type: SubjectTypeSchema.optional() });
+const SubjectsQuerySchema = SearchQuerySchema.omit({ before: true }).extend({
+  type: SubjectTypeSchema.optional(),
+  status: z.enum(SUBJECT_STATUSES).optional().describe('Current status at its source.'),
+  unfixed: z.stringbool().optional().describe('Only subjects with an open finding, of `severity` or worse if given.'),
+});
 export type SubjectsQuery = z.output<typeof SubjectsQuerySchema>;
 
 const SubjectLineSchema = z.object({

@@ -3,7 +3,7 @@ import type { Page } from '../../../protocols/api/page.ts';
 import type { SubjectLine, SubjectsQuery } from '../../../protocols/api/results.ts';
 import type { Severity } from '../../../protocols/event.ts';
 import { isAtLeast } from '../../../protocols/event-constants.ts';
-import { isDismissed } from '../../../protocols/results-text.ts';
+import { isDismissed, listSeverityCounts } from '../../../protocols/results-text.ts';
 import { parseSubjectSuffix } from '../../../protocols/subject-name.ts';
 import type { Tables } from '../../ports/tables.ts';
 import { loadDecidedEventIds } from '../../replica/queries/subject-events.ts';
@@ -41,10 +41,18 @@ export function searchSubjects(query: SubjectsQuery, parts: SearchParts): Promis
       seen.add(subject);
       const key = toSortKey(summary);
       if (key <= after) continue;
-      const events = await parts.summaries.getAll([eventId, ...(await loadDecidedEventIds(subject, parts.tables))]);
-      yield [key, toSubjectLine(subject, events)] as const;
+      // All of them: an open finding may be in the oldest.
+      const ids = await loadDecidedEventIds(subject, parts.tables, Number.POSITIVE_INFINITY);
+      const line = toSubjectLine(subject, await parts.summaries.getAll([eventId, ...ids]));
+      if (matchesSubject(line, query)) yield [key, line] as const;
     }
   });
+}
+
+/** The filters that no single event can answer. */
+function matchesSubject(line: SubjectLine, { status, unfixed, severity }: SubjectsQuery): boolean {
+  if (status !== undefined && line.status !== status) return false;
+  return unfixed !== true || listSeverityCounts(line.findings).some(([each]) => isAtLeast(each, severity ?? each));
 }
 
 async function* iterateMatches(

@@ -42,3 +42,16 @@ export function Choice({ label, name, choices, format }: ChoiceProps) {
     </select>
   );
 }
+
+export function Switch({ label, name }: { readonly label: string; readonly name: string }) {
+  return (
+    <label class="switch">
+      <input
+        type="checkbox"
+        checked={route.value.query[name] === 'true'}
+        onChange={({ currentTarget }) => setFilters({ [name]: currentTarget.checked ? 'true' : '' })}
+      />
+      {label}
+    </label>
+  );
+}

@@ -2,8 +2,8 @@ import type { ComponentChildren } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import { SEVERITIES } from '../../../../protocols/event-constants.ts';
 import { HOUR_MS } from '../../../../protocols/time.ts';
-import { route, setFilters } from '../router.ts';
-import { Choice, Search } from './filters.tsx';
+import { route } from '../router.ts';
+import { Choice, Search, Switch } from './filters.tsx';
 
 const HOURS: Readonly<Record<string, string>> = {
   1: 'Last hour',
@@ -13,8 +13,14 @@ const HOURS: Readonly<Record<string, string>> = {
 };
 const DEBOUNCE_MS = 200;
 
-/** The fields of a search on the node. `children` are further filters. */
-export function SearchForm({ children }: { readonly children?: ComponentChildren }) {
+interface SearchFormProps {
+  /** Further choices. */
+  readonly children?: ComponentChildren;
+  readonly switches?: ComponentChildren;
+}
+
+/** The fields of a search on the node. */
+export function SearchForm({ children, switches }: SearchFormProps) {
   return (
     <search>
       <div class="filters">
@@ -31,6 +37,7 @@ export function SearchForm({ children }: { readonly children?: ComponentChildren
           format={(name) => `${name} or worse`}
         />
         <Choice label="Any time" name="hours" choices={Object.keys(HOURS)} format={(hours) => HOURS[hours] ?? hours} />
+        {switches}
         <RoutineSwitch />
       </div>
     </search>
@@ -38,16 +45,7 @@ export function SearchForm({ children }: { readonly children?: ComponentChildren
 }
 
 export function RoutineSwitch() {
-  return (
-    <label class="switch">
-      <input
-        type="checkbox"
-        checked={route.value.query.all === 'true'}
-        onChange={({ currentTarget }) => setFilters({ all: currentTarget.checked ? 'true' : '' })}
-      />
-      Show echoes and housekeeping
-    </label>
-  );
+  return <Switch label="Show echoes and housekeeping" name="all" />;
 }
 
 /** Returns the filters in the address as a request, once typing pauses. The node validates them. */

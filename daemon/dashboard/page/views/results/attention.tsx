@@ -5,16 +5,13 @@ import { SCANNING, useQuery } from '../../use-query.ts';
 import { useWaitingLists } from '../../use-waiting-lists.ts';
 
 const REFRESH_MS = 15_000;
-const SERIOUS = { type: 'pull-request', severity: 'high' } as const;
+const SERIOUS = { type: 'pull-request', status: 'open', severity: 'high', unfixed: 'true' } as const;
 
 /** What needs a person. It says "nothing" only once every list has answered. */
 export function Attention() {
   const status = useQuery('status', undefined, { everyMs: REFRESH_MS });
   const lists = useWaitingLists();
   const pulls = useQuery('subjects', { ...SERIOUS, limit: 200 }, SCANNING);
-  const unfixed = pulls.answer?.filter(
-    ({ status, findings }) => status === 'open' && (findings.critical || findings.high),
-  );
   const queries = [status, pulls, ...Object.values(lists)];
   const problem = queries.find((query) => query.problem)?.problem;
   const { concerns = [], unreported = [] } = status.answer ?? {};
@@ -30,7 +27,7 @@ export function Attention() {
     {
       view: 'results',
       name: 'serious finding',
-      number: (unfixed ?? []).reduce((sum, { findings: { critical = 0, high = 0 } }) => sum + critical + high, 0),
+      number: (pulls.answer ?? []).reduce((sum, { findings: { critical = 0, high = 0 } }) => sum + critical + high, 0),
       isCut: pulls.more !== undefined,
     },
     { view: 'health', name: 'warning', number: concerns.length - errors, isCut: false },

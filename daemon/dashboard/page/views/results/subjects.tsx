@@ -1,6 +1,7 @@
 import type { SubjectLine, SubjectType } from '../../../../../protocols/api/results.ts';
+import { SUBJECT_STATUSES } from '../../../../../protocols/results-text.ts';
 import type { ApiRequest } from '../../api.ts';
-import { Choice } from '../../parts/filters.tsx';
+import { Choice, Switch } from '../../parts/filters.tsx';
 import { Empty, QueryResult } from '../../parts/query-result.tsx';
 import { SearchForm, useSearchRequest } from '../../parts/search-form.tsx';
 import { SeverityTag, WorstFindings } from '../../parts/severity.tsx';
@@ -18,8 +19,9 @@ export function Subjects() {
   return (
     <>
       <h1>Results</h1>
-      <SearchForm>
+      <SearchForm switches={<Switch label="With open findings" name="unfixed" />}>
         <Choice label="Any type" name="type" choices={TYPES} format={formatType} />
+        <Choice label="Any status" name="status" choices={SUBJECT_STATUSES} format={String} />
       </SearchForm>
       <SubjectList key={JSON.stringify(request)} request={request} />
     </>

@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import type { SubjectsQuery } from '../../../../../protocols/api/results.ts';
 import { DAY_MS } from '../../../../../protocols/time.ts';
 import { loadOverview } from '../../../../../roles/operator/results/overview.ts';
 import { searchEvents, searchSubjects } from '../../../../../roles/operator/results/search.ts';
 import { SummaryCache } from '../../../../../roles/operator/results/summary-cache.ts';
 import { peerNamed } from '../../../../fakes/cards.ts';
+import { pullRequestEvent } from '../../../../fakes/events.ts';
 import { manualRuntime } from '../../../../fakes/manual-runtime.ts';
 import {
   AT,
@@ -65,6 +67,45 @@ test('results / pages of subjects name each once', async (t) => {
     [...first.items, ...second.items].map(({ subject }) => subject),
     ['acme/app#0', 'acme/app#2', 'acme/app#1'],
   );
+});
+
+/** An event of a pull request, decided, and with a finding if it has a severity. */
+function atPull(number: number, pull: number, state: 'open' | 'closed', severity?: 'critical' | 'low') {
+  const subject = `acme/app#${pull}`;
+  const { answer, ...result } = resultOf('Found.');
+  const findings = severity ? [{ severity, title: 'SQL injection', detail: 'The name is part of the query.' }] : [];
+  return [
+    eventRecord(number, {}, { subject, data: pullRequestEvent({ number: pull, state }).data }),
+    distributionRecord(number, [SELF], { subject }),
+    doneRecord(number, { result: { ...result, answer: { ...answer, findings } } }),
+  ];
+}
+
+const SERIOUS = { status: 'open', severity: 'high', unfixed: true } as const;
+
+test('results / closed pull requests take no place on a page of open findings, and a full page has a cursor', async (t) => {
+  const parts = await open(t);
+  await parts.append(
+    ...[1, 2].flatMap((pull) => atPull(pull, pull, 'open', 'critical')),
+    ...atPull(3, 3, 'open', 'low'),
+    ...atPull(4, 4, 'open'),
+    ...[5, 6, 7].flatMap((pull) => [...atPull(pull, pull, 'open', 'critical'), ...atPull(10 + pull, pull, 'closed')]),
+  );
+  const list = async (query: SubjectsQuery) => {
+    const { items, next } = await searchSubjects(query, parts);
+    return [items.map(({ subject }) => Number(subject.split('#')[1])), next !== undefined];
+  };
+  assert.deepEqual(await list({ ...SERIOUS, limit: 2 }), [[2, 1], false]);
+  assert.deepEqual(await list({ ...SERIOUS, limit: 1 }), [[2], true]);
+  assert.deepEqual(await list({ status: 'open', unfixed: true, limit: 9 }), [[3, 2, 1], false]);
+  assert.deepEqual(await list({ status: 'closed', limit: 9 }), [[7, 6, 5], false]);
+});
+
+test('results / an open finding counts behind more than 500 later events of its pull request', async (t) => {
+  const parts = await open(t);
+  const later = Array.from({ length: 501 }, (_, at) => atPull(2 + at, 1, 'open').slice(0, 2));
+  await parts.append(...atPull(1, 1, 'open', 'critical'), ...later.flat());
+  assert.deepEqual((await searchSubjects({ limit: 1 }, parts)).items[0]?.findings, { critical: 1 });
 });
 
 test('results / a secret cannot be guessed by searching', async (t) => {
