@@ -5,7 +5,7 @@ import { DAY_MS, HOUR_MS } from '../../protocols/time.ts';
 import { CODE_DIGITS } from '../policy/approval-code.ts';
 import { type ApproverOptions, isWrittenByPerson, scopeApprovers } from '../policy/approvers.ts';
 import { asksForHelp, findMisspeltCommand, isAddressed, parseCommands } from '../policy/commands.ts';
-import { parseQuestion } from '../policy/question.ts';
+import { mentionsMesh } from '../policy/question.ts';
 import { TurnTaking } from '../policy/turn-taking.ts';
 import { rankWriters } from '../policy/writing-order.ts';
 import type { Effect, EffectService } from '../ports/effects.ts';
@@ -65,7 +65,7 @@ export class CommandReplies {
       for (const { decoded } of entries) {
         if (!decoded.ok) continue;
         const { record } = decoded;
-        if (record.type === 'event' && (isCommandComment(record.event) || this.#mentionsMesh(record.event)))
+        if (record.type === 'event' && (isCommandComment(record.event) || mentionsMesh(record.event, options.approvers)))
           this.#scheduleReply(record.event.id, record.at);
         if (record.type === 'distribution' && this.#undecided.delete(record.eventId)) {
           this.#scheduleReply(record.eventId, record.at);
@@ -116,7 +116,7 @@ export class CommandReplies {
   async #buildReply(comment: DecidedComment): Promise<CommandReply | undefined> {
     const { event, receivedAt } = comment;
     const { tables } = this.#parts;
-    if (this.#mentionsMesh(event)) return this.#acknowledgeMention(comment);
+    if (mentionsMesh(event, this.#options.approvers)) return this.#acknowledgeMention(comment);
     const statement = isCommandComment(event) ? getNewCommentOrReview(event) : undefined;
     if (statement === undefined) return undefined;
     const { approvers } = this.#options;
@@ -149,12 +149,6 @@ export class CommandReplies {
       code,
       unmet: await explainUnmetCommands(commands, comment, this.#parts),
     });
-  }
-
-  #mentionsMesh(event: MeshEvent): boolean {
-    const { approvers } = this.#options;
-    const { isAskable } = scopeApprovers(approvers, event.repository);
-    return parseQuestion(event, approvers)?.mentions.some((login) => isAskable?.(login) === true) === true;
   }
 
   /** A mention that goes to no general gets no explanation: answers may be switched off, and the account a person's. */

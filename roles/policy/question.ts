@@ -38,6 +38,12 @@ export function parseQuestion(event: MeshEvent, approvers: ApproverOptions = {})
   return comment.inReplyTo === undefined && mentions.length === 0 ? undefined : { comment, isCommand: false, mentions };
 }
 
+/** Whether a comment asks the mesh by a mention. False on a node that does not know the mesh's account. */
+export function mentionsMesh(event: MeshEvent, approvers: ApproverOptions | undefined): boolean {
+  const { isAskable } = scopeApprovers(approvers, event.repository);
+  return parseQuestion(event, approvers)?.mentions.some((login) => isAskable?.(login) === true) === true;
+}
+
 /** Custom generals get comments that are routed to them like any other event. */
 export function canAnswerQuestions(general: string): boolean {
   return findGeneralKind(general) !== undefined;

@@ -7,6 +7,7 @@ import { type ApproverOptions, canApprove, isWrittenByPerson, scopeApprovers } f
 import { isAddressed, isOnlyCommands } from '../../policy/commands.ts';
 import { computeEventTextHash } from '../../policy/development.ts';
 import { isFromForge } from '../../policy/forges/forges.ts';
+import { mentionsMesh } from '../../policy/question.ts';
 import { canWrite, findUnconfirmedAuthor } from '../../policy/trust.ts';
 import { type Tables, tableKey } from '../../ports/tables.ts';
 import { lookupEventPull, resolveTrust } from '../tables/developed-pulls.ts';
@@ -74,6 +75,7 @@ export function needsPermissionLookup(
   if (event.kind !== 'review_submitted') {
     return (
       (getNewCommentOrReview(event) !== undefined && isAddressed(comment.body)) ||
+      mentionsMesh(event, approvers) ||
       findEarlyApproval(event, tables) !== undefined
     );
   }

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import type { MeshEvent } from '../../../../protocols/event.ts';
 import { parseCommands } from '../../../../roles/policy/commands.ts';
 import { parseQuestion } from '../../../../roles/policy/question.ts';
+import { needsPermissionLookup } from '../../../../roles/replica/queries/permissions.ts';
 import { replyEvent } from '../../../fakes/replies.ts';
 
 const first = (body: string) => replyEvent(body, {}, {});
@@ -67,6 +68,12 @@ test('policy / question / a mention asks only if a person speaks to the mesh’s
     const question = parseQuestion(event, { isOwn: isMesh, isAskable: isMesh });
     assert.deepEqual(question?.mentions, isAsked ? ['mesh-bot'] : undefined, `${body} ${JSON.stringify(fields)}`);
   }
+});
+
+test('policy / question / the forge is asked about the author of a mention only if it is the mesh’s', () => {
+  const needsLookup = (isAskable: boolean | undefined) =>
+    needsPermissionLookup(first('@mesh-bot is this safe?'), { get: () => undefined }, { isAskable: () => isAskable });
+  assert.deepEqual([true, false, undefined].map(needsLookup), [true, false, false]);
 });
 
 test('policy / question / a node that does not know the mesh’s account leaves a mention to the general', () => {
