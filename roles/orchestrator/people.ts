@@ -14,7 +14,7 @@ import { isRepairEvent } from '../policy/repair.ts';
 import { buildOrderRecords } from '../policy/session-order.ts';
 import type { Journal } from '../ports/journal.ts';
 import { type Tables, tableKey } from '../ports/tables.ts';
-import { getConversation } from '../replica/queries/conversation.ts';
+import { getConversation, isCoveredByCode } from '../replica/queries/conversation.ts';
 import { findApprovalRound } from '../replica/queries/developments.ts';
 import { loadEventHistory } from '../replica/queries/event-histories.ts';
 import { isFixRequest } from '../replica/queries/fix-request.ts';
@@ -313,6 +313,7 @@ export class PeopleCommands {
       if (eventId === event.id || (hasCode && eventId === conversation.eventId && conversation.code !== undefined))
         continue;
       const { event: other, distribution, tasks } = await loadEventHistory(eventId, this.#parts);
+      if (hasCode && other !== undefined && isCoveredByCode(other, conversation)) continue;
       const isRead =
         distribution !== undefined && tasks.every((task) => task.general !== PRODUCT_OWNER || isEnded(task));
       if (!isRead && other !== undefined && isAddedByNonApprover(other, tables, this.#options)) return true;

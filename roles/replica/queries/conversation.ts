@@ -1,3 +1,5 @@
+import * as z from 'zod';
+import type { MeshEvent } from '../../../protocols/event.ts';
 import { type Tables, tableKey } from '../../ports/tables.ts';
 import { getRow, type Row } from '../tables/rows.ts';
 
@@ -9,6 +11,8 @@ export interface ConversationRow extends Row<'conversations'>, Pick<Row<'agent_r
   readonly code?: string | undefined;
 }
 
+const CoveredSchema = z.object({ covered: z.string() });
+
 /** Returns the latest state of the conversation on an issue. @param subject `<repository>#<number>` */
 export function getConversation(subject: string, tables: Pick<Tables, 'get'>): ConversationRow | undefined {
   const row = getRow(tables, 'conversations', subject);
@@ -16,4 +20,13 @@ export function getConversation(subject: string, tables: Pick<Tables, 'get'>): C
   if (row === undefined || meta === undefined) return undefined;
   const { eventId, slot, textHash = '', code } = meta;
   return { ...row, eventId, slot, textHash, code };
+}
+
+/**
+ * Whether the announced code covers a new comment. The product owner reads the whole issue for each event, so it may
+ * have read a comment whose own event is still open.
+ */
+export function isCoveredByCode({ kind, data }: MeshEvent, { analysis }: ConversationRow): boolean {
+  if (kind !== 'issue_commented' || data.action !== 'created' || data.comment === undefined) return false;
+  return data.comment.id <= Number(CoveredSchema.safeParse(analysis).data?.covered);
 }

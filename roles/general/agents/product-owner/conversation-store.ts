@@ -52,6 +52,8 @@ interface ConversationUpdate {
   readonly engine?: string;
   /** Code that approves the issue as it is now. */
   readonly code?: string | undefined;
+  /** Id of the last comment that was read from the forge for this announcement. `code` covers all up to it. */
+  readonly covered?: string | undefined;
   /** Null: there is none. Default: the known one, while the text is the same. */
   readonly plan?: IssuePlan | null;
   /** Default: as known. */
@@ -79,12 +81,13 @@ function buildConversationRecord(
   // The newest record wins, even if this node's clock is behind.
   const at = Math.max(0, Math.round(now), (row?.updated_at ?? -1) + 1);
   const same = known?.textHash === reading.textHash ? known : undefined;
-  const { status, asked, analysis, engine, code, plan = same?.plan, partOf = known?.partOf } = update;
+  const { status, asked, analysis, engine, code, covered, plan = same?.plan, partOf = known?.partOf } = update;
   const builds = same?.builds ?? 0;
   const stored = {
     ...analysis,
     asked,
     heard: reading.heard ?? known?.heard ?? '',
+    ...(code !== undefined && covered && { covered }),
     ...(builds > 0 && { builds }),
     ...(known?.resumed !== undefined && { resumed: known.resumed }),
     ...(plan && { plan }),

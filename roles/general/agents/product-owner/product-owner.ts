@@ -265,11 +265,12 @@ async function publishVerdict(
     : verdict.status === 'ready_for_dev'
       ? known?.code
       : undefined;
+  const covered = parts.forge && reading.heard?.split(' ')[0];
   // Somebody may type the code as soon as the comment shows it.
   if (isNew && code !== undefined) {
     const unread = { ...scope, reading: { ...reading, heard: known?.heard } };
     await recordConversation(
-      { status: 'analyzing', asked: known?.asked ?? [], code, plan: plan ?? null },
+      { status: 'analyzing', asked: known?.asked ?? [], code, covered, plan: plan ?? null },
       unread,
       parts,
     );
@@ -279,7 +280,7 @@ async function publishVerdict(
   if (isWait(refused)) return refused;
   const { status } = verdict;
   const update = { status, asked: verdict.asked, analysis: asked.analysis, engine: asked.by.engine, code };
-  await recordConversation({ ...update, plan: plan ?? null }, scope, parts);
+  await recordConversation({ ...update, covered, plan: plan ?? null }, scope, parts);
   const published = effects.map(({ name }) => name).filter((name) => refused.every((each) => each.name !== name));
   const action: AuditedAction = {
     type: status,
