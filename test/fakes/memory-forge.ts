@@ -1,3 +1,4 @@
+import type { Permission } from '../../protocols/permission.ts';
 import type {
   ChangedFile,
   Forge,
@@ -18,6 +19,8 @@ export interface ForgeContent {
   readonly checks?: readonly ForgeCheck[];
   /** There are checks that the credential may not read. */
   readonly hasUnreadableChecks?: boolean;
+  /** Of every account. Default: write. */
+  readonly permission?: Permission;
   readonly issue?: Partial<ForgeIssue>;
   /** Pull requests that brought any commit to its branch. */
   readonly pulls?: readonly ForgePullRequest[];
@@ -84,9 +87,9 @@ export class MemoryForge implements Forge {
     return text === undefined ? undefined : { text, cut: false };
   }
 
-  async permission() {
+  async permission(): Promise<Permission> {
     this.asked.push('permission');
-    return 'write' as const;
+    return this.#content.permission ?? 'write';
   }
 
   async paths(): Promise<Listing<string>> {

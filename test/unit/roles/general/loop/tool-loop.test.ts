@@ -168,8 +168,14 @@ test("general / tool loop / on a stranger's event only reading tools are availab
   assert.equal(world.writes, 1);
 });
 
+test("general / tool loop / a private member's issue lets the agent write", async () => {
+  const forge = new MemoryForge({ ...FORGE, issue: { association: 'CONTRIBUTOR' }, permission: 'write' });
+  const { model } = await worked({ forge, turns: [ANSWER] });
+  assert.ok(model.requests[0]?.tools?.some(({ name }) => name === 'comment'));
+});
+
 test("general / tool loop / a member's comment on a stranger's issue does not let the agent write", async () => {
-  const forge = new MemoryForge({ ...FORGE, issue: { association: 'CONTRIBUTOR' } });
+  const forge = new MemoryForge({ ...FORGE, issue: { association: 'CONTRIBUTOR' }, permission: 'read' });
   const { model, world } = await worked({ forge, turns: [calls(call('comment', { text: 'x' })), ANSWER] });
   assert.deepEqual(
     model.requests.map(({ tools }) => tools?.map(({ name }) => name)),
