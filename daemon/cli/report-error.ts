@@ -1,4 +1,4 @@
-import { asMeshError } from '../../protocols/errors.ts';
+import { asMeshError, ERRORS } from '../../protocols/errors.ts';
 import { toExitCode } from './exit-codes.ts';
 import { selectPaint } from './output/paint.ts';
 import { sanitize } from './output/sanitize.ts';
@@ -21,7 +21,9 @@ export interface ReportErrorOptions {
 /** Prints the error and its fix, for `-o json` as JSON. Returns the exit code. */
 export function reportError(error: unknown, { json, listedBy }: ReportErrorOptions, terminal: Terminal): number {
   const original = toErrorReport(error);
-  const isUnlisted = original.code === 'not-found' && listedBy !== undefined;
+  // A specific fix says more than the list does.
+  const isUnlisted =
+    original.code === 'not-found' && original.fix === ERRORS['not-found'].fix && listedBy !== undefined;
   const report = isUnlisted ? { ...original, fix: `List them with \`mindmesh ${listedBy}\`.` } : original;
   const { stderr } = terminal;
   if (json) {

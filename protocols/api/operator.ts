@@ -12,6 +12,7 @@ import { JudgementSchema } from '../verdicts.ts';
 import { AskedTreeSchema } from './ask.ts';
 import type { Endpoints } from './endpoint.ts';
 import { pageFields } from './page.ts';
+import { ReviewViewSchema } from './review-view.ts';
 import { RunLineSchema } from './run.ts';
 
 /**
@@ -390,6 +391,8 @@ export const ExplainViewSchema = z.object({
   effects: z.array(EffectViewSchema).optional(),
   /** Checks of the findings, and withdrawals of remarks. Absent when there are none. */
   judgements: z.array(JudgementSchema).optional(),
+  /** The review of its pull request's current head, while that is pending or given up. */
+  review: ReviewViewSchema.optional(),
   settled: z.object({ at: z.int(), outcome: z.string(), by: z.string().optional() }).optional(),
   ...nameFields,
 });

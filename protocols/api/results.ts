@@ -5,6 +5,7 @@ import { SUBJECT_STATUSES } from '../results-text.ts';
 import { AskedTreeSchema } from './ask.ts';
 import type { Endpoints } from './endpoint.ts';
 import { EffectViewSchema, SearchQuerySchema, SeverityCountsSchema } from './operator.ts';
+import { ReviewViewSchema } from './review-view.ts';
 import { DaySchema } from './usage.ts';
 
 /** What came of the work, by subject and by day. Times are wall-clock milliseconds. */
@@ -83,6 +84,8 @@ export type TimelineEntry = z.infer<typeof TimelineEntrySchema>;
 
 const SubjectViewSchema = SubjectLineSchema.extend({
   author: z.string().optional(),
+  /** Of an open pull request. */
+  review: ReviewViewSchema.optional(),
   links: z.array(z.object({ name: z.string(), url: z.string() })),
   /** Unfixed ones first, then by severity. */
   findings: z.array(SubjectFindingSchema),

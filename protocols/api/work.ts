@@ -5,6 +5,7 @@ import { RUN_KINDS, RunIdSchema } from '../run.ts';
 import type { Endpoints } from './endpoint.ts';
 import { RouteTestViewSchema } from './operator.ts';
 import { pageFields } from './page.ts';
+import { ReviewViewSchema } from './review-view.ts';
 
 /**
  * Work of the org that is in progress or dead-lettered, and the operator's actions on it. Any node of the org serves
@@ -19,7 +20,10 @@ const TasksQuerySchema = z.object({
 });
 export type TasksQuery = z.input<typeof TasksQuerySchema>;
 
-/** One slot of an open event, or a general that the event waits for. */
+/**
+ * One slot of an open event, a general that the event waits for, or a review without an open task: its state is
+ * `pending` or `given-up`.
+ */
 const TaskLineSchema = z.object({
   eventId: EventIdSchema,
   /** `<general>` or `<general>@<cluster>`. */
@@ -38,6 +42,10 @@ const TaskLineSchema = z.object({
   attempts: z.int(),
   /** The reason for the state: the last failure, or what the task waits for. */
   note: z.string().optional(),
+  /** When a postponed task or a pending review is retried. */
+  nextAttemptAt: z.int().optional(),
+  /** What an operator can do about a review. */
+  fix: z.string().optional(),
 });
 export type TaskLine = z.infer<typeof TaskLineSchema>;
 
@@ -79,6 +87,13 @@ const DeadLetterRequestSchema = z.strictObject({ id: z.string(), slot: z.string(
 /** The slots that an operator changed. */
 const DeadLetterChangeSchema = z.object({ eventId: EventIdSchema, slots: z.array(SlotIdSchema) });
 export type DeadLetterChange = z.infer<typeof DeadLetterChangeSchema>;
+
+/** Without a general: all reviewers of the pull request that are behind. */
+const ReviewRetryRequestSchema = z.strictObject({
+  subject: z.string().min(1).max(2_048),
+  general: z.string().max(200).optional(),
+});
+export type ReviewRetryRequest = z.infer<typeof ReviewRetryRequestSchema>;
 
 const ReplayRequestSchema = z.strictObject({
   /** An event id, or a suffix of one. */
@@ -130,7 +145,7 @@ export const WORK_ENDPOINTS = {
   tasks: {
     method: 'GET',
     path: '/v1/tasks',
-    summary: 'Tasks of open events, those of the oldest event first',
+    summary: 'Tasks of open events, those of the oldest event first, then pending reviews',
     access: 'viewer',
     request: TasksQuerySchema,
     response: z.array(TaskLineSchema),
@@ -159,7 +174,7 @@ export const WORK_ENDPOINTS = {
   retry: {
     method: 'POST',
     path: '/v1/dlq/retry',
-    summary: 'Retry dead letters',
+    summary: 'Retry the dead letters, postponed tasks or unfinished reviews of an event',
     access: 'operator',
     request: DeadLetterRequestSchema,
     response: DeadLetterChangeSchema,
@@ -190,6 +205,25 @@ export const WORK_ENDPOINTS = {
     request: DeadLetterSelectionSchema,
     response: z.array(DeadLetterChangeSchema),
     answerMs: 600_000,
+  },
+  /** Sorted by subject. */
+  stalledReviews: {
+    method: 'GET',
+    path: '/v1/reviews/stalled',
+    summary: 'Open pull requests whose review was given up, or waits for a retry or a node',
+    access: 'viewer',
+    request: z.object(pageFields()),
+    response: z.array(ReviewViewSchema),
+    paged: true,
+  },
+  /** Returns the tasks that are repeated. @throws MeshError `not-found`, `not-allowed` */
+  retryReview: {
+    method: 'POST',
+    path: '/v1/reviews/retry',
+    summary: 'Retry the pending or given-up review of a pull request now',
+    access: 'operator',
+    request: ReviewRetryRequestSchema,
+    response: z.array(DeadLetterChangeSchema),
   },
   /** Resolves once the new event is recorded. @throws MeshError `not-found` */
   replay: {

@@ -23,6 +23,7 @@ import { buildGeneralViews } from './general-views.ts';
 import { buildMindosStatus, toDistributionLine } from './mindos-view.ts';
 import { paginate } from './paging.ts';
 import { buildPeerViews } from './peer-views.ts';
+import { isUnfinished, loadReviewView } from './reviews/review-view.ts';
 import { describeRuns, type RunInspector } from './runs/run-lines.ts';
 
 export interface QueriesOptions {
@@ -114,7 +115,8 @@ export class Queries {
     const circuitsOf = (general: string) => this.#listCircuits(general);
     const names = await this.#loadNames();
     const awaited = await this.#findAwaitedApprovals(history);
-    return buildExplainView(history, {
+    const review = history.event && (await loadReviewView(history.event.subject, this.#parts));
+    const view = buildExplainView(history, {
       names,
       offers,
       runs,
@@ -124,6 +126,7 @@ export class Queries {
       judgements: history.event ? await loadEventJudgements(history.event, this.#parts.tables) : [],
       ...(owner !== undefined && { owner }),
     });
+    return view && review && isUnfinished(review) ? { ...view, review } : view;
   }
 
   /** Returns the open tasks that wait for a person. */

@@ -100,6 +100,13 @@ const ROUTES: readonly RouteCase[] = [
   { method: 'POST', path: OPERATOR_API.drop.path, body: { id: EVENT_ID }, gives: { eventId: EVENT_ID } },
   { method: 'POST', path: OPERATOR_API.retryAll.path, body: { cause: '5f0c1a9e' }, gives: [{ eventId: EVENT_ID }] },
   { method: 'POST', path: OPERATOR_API.dropAll.path, body: {}, gives: [{ eventId: EVENT_ID }] },
+  { path: OPERATOR_API.stalledReviews.path, gives: [] },
+  {
+    method: 'POST',
+    path: OPERATOR_API.retryReview.path,
+    body: { subject: 'acme/app#7' },
+    gives: [{ eventId: EVENT_ID }],
+  },
   { method: 'POST', path: OPERATOR_API.auditFeed.path, body: { since: 7 }, gives: { cursor: { since: 7 } } },
   { path: `${OPERATOR_API.lessons.path}?repository=acme/api`, gives: [{ repository: 'acme/api' }] },
   { method: 'POST', path: OPERATOR_API.forgetLesson.path, body: { id: '0123abcd' }, gives: { id: '0123abcd' } },

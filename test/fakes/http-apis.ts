@@ -122,6 +122,8 @@ function workApi(): Handlers<typeof WORK_ENDPOINTS> {
     drop: async ({ id }) => change(id),
     retryAll: async () => [change('')],
     dropAll: async () => [change('')],
+    stalledReviews: async () => ({ items: [] }),
+    retryReview: async () => [change('')],
     replay: async ({ dryRun }) => ({
       ...(dryRun !== true && { eventId: buildEventId('replay', '1') }),
       causationid: EVENT_ID,

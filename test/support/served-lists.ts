@@ -51,6 +51,7 @@ export function listsOf({ replica: journal, disk: tables, runtime, peer, card }:
         loadRemarks: (subject) => loadRemarkStates(subject, logs),
       },
     ),
+    explain: (id) => queries.explain(id),
     runs: (filter) => runs.list(filter),
     audit: (query) => listAuditLines({ ...query, now: AT }, tables),
     auditFeed: ({ since = 0, ...query }) =>

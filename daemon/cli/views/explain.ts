@@ -12,6 +12,7 @@ import { nodeName } from './candidates.ts';
 import type { ExplainViewWithText } from './explain-text.ts';
 import { renderJudgement } from './judgement.ts';
 import { renderPartnerText } from './partner-text.ts';
+import { listReviewFacts } from './review-state.ts';
 import { effectLine, renderTask } from './task.ts';
 import { renderWaiting } from './waiting.ts';
 
@@ -28,6 +29,7 @@ export const explainRendering: Rendering<ExplainViewWithText> = {
       renderSharedEffects(view, display),
       renderWaiting(view.waiting, display),
       renderOutcome(view, display),
+      renderUnfinishedReview(view, display),
     ]
       .filter((part) => part !== '')
       .join('\n'),
@@ -91,6 +93,11 @@ function renderSharedEffects({ effects = [], names = {} }: ExplainView, { paint 
   if (effects.length === 0) return '';
   const lines = effects.map((effect) => `${effectLine(effect, names)}\n`);
   return `${paint.bold('For all tasks')}\n${indent(lines.join(''))}`;
+}
+
+function renderUnfinishedReview({ review }: ExplainView, display: Display): string {
+  if (review === undefined) return '';
+  return `${display.paint.bold('The pull request now')}\n${renderFacts(listReviewFacts(review, display), display)}`;
 }
 
 function hasNoRecipients({ tasks, waiting }: ExplainView): boolean {

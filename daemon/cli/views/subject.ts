@@ -9,6 +9,7 @@ import { listTreeLines } from './asked-tree.ts';
 import { explainRendering } from './explain.ts';
 import type { ExplainViewWithText } from './explain-text.ts';
 import { formatCode, formatDetail, formatLocation } from './review.ts';
+import { listReviewFacts } from './review-state.ts';
 import { effectLine, paintState } from './task.ts';
 
 const DEFAULT_WIDTH = 100;
@@ -24,6 +25,7 @@ function renderSubject(view: SubjectView, display: Display): string {
   const facts: [string, string][] = [
     ['what', [type.replace('-', ' '), view.severity, status, author && `by ${author}`].filter(Boolean).join(', ')],
     ['work', state],
+    ...listReviewFacts(view.review, display),
     ['findings', formatSeverityCounts(countBySeverity(findings.filter(isUnfixed))) || 'none open'],
     ['cost', `$${costUsd.toFixed(4)}, ${plural(tokens, 'token')}`],
     ...links.map(({ name, url }): [string, string] => [name, url]),

@@ -1,12 +1,20 @@
-import { type QueryState, useQuery } from './use-query.ts';
+import type { ReviewView } from '../../../protocols/api/review-view.ts';
+import { type QueryState, SCANNING, useQuery } from './use-query.ts';
 
 const LIMIT = 200;
+/** A review can be given up without a message. */
+const REFRESH_MS = 60_000;
 
 /** Returns the lists of what waits for a person, by the name of one item. */
-export function useWaitingLists(): Readonly<Record<string, QueryState<readonly unknown[]>>> {
+export function useWaitingLists() {
   return {
     approval: useQuery('approvals', { limit: LIMIT }),
     'open question': useQuery('conversations', { limit: LIMIT, status: 'needs_clarification' }),
     'dead letter': useQuery('deadLetters', { limit: LIMIT }),
+    'unfinished review': useStalledReviews(),
   };
+}
+
+export function useStalledReviews(): QueryState<readonly ReviewView[]> {
+  return useQuery('stalledReviews', { limit: LIMIT }, { ...SCANNING, everyMs: REFRESH_MS });
 }

@@ -24,6 +24,7 @@ export function withResolvedNames(api: OperatorApi, tables: Tables): OperatorApi
     lessons: resolving(api.lessons),
     locks: resolving(api.locks),
     approve: resolving(api.approve),
+    retryReview: resolving(api.retryReview),
     subject: async (typed) => {
       const request = await names.resolve(typed);
       try {

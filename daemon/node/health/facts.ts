@@ -1,6 +1,7 @@
 import { SOURCES } from '../../../protocols/names.ts';
 import type { ConcernFacts } from '../../../roles/operator/concerns/concern.ts';
 import { listLocallyRouted } from '../../../roles/operator/concerns/work.ts';
+import { listStalledReviews } from '../../../roles/operator/reviews/review-view.ts';
 import { countDeadLetters } from '../../../roles/operator/work/dead-letters.ts';
 import { buildLockLines, findContestedBranches } from '../../../roles/operator/work/lock-lines.ts';
 import { countWaitingTasks } from '../../../roles/operator/work/waiting-work.ts';
@@ -93,6 +94,7 @@ export async function collectWorkFacts({ core, queries }: HealthParts): Promise<
     waiting: await countWaitingTasks(roster.members(), { journal, tables }),
     retentionHolds: core.retention.holds(),
     deadLetters: await countDeadLetters(tables),
+    stalledReviews: await listStalledReviews({ journal, tables, runtime }),
     ...(oldest && { oldestOpen: { eventId: oldest.eventId, ageMs: runtime.wall() - oldest.at } }),
   };
 }

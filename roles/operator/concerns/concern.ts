@@ -9,6 +9,7 @@ import type { RetiringModel } from '../../ports/model.ts';
 import type { DuplicateNode, Member } from '../../ports/roster.ts';
 import type { RetentionHold } from '../../replica/retention/holds.ts';
 import type { PressureFacts } from '../pressure-watch.ts';
+import type { StalledReviews } from '../reviews/review-view.ts';
 
 export interface RefusedKey {
   readonly about: 'model' | 'github' | 'gitea';
@@ -99,6 +100,8 @@ export interface ConcernFacts {
   readonly polls?:
     | readonly { readonly repository: string; readonly problem: string; readonly fix: string }[]
     | undefined;
+  /** Repositories whose open pull requests this node cannot compare with their reviews (W12). */
+  readonly unreconciled?: ConcernFacts['polls'];
   /** Why people are not notified of events. */
   readonly notices?: { readonly text: string; readonly fix: string } | undefined;
   /** Why findings of generals do not appear on pull requests. */
@@ -132,6 +135,7 @@ export interface ConcernFacts {
   readonly waiting?: ReadonlyMap<string, number>;
   /** Tasks that were given up and neither retried nor dropped since. */
   readonly deadLetters?: number;
+  readonly stalledReviews?: StalledReviews;
   /** What keeps old records from being dropped (L10). */
   readonly retentionHolds?: readonly RetentionHold[];
   /** The event that has been open longest. */

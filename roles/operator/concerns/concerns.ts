@@ -32,6 +32,7 @@ import {
 import { checkNameCollisions } from './names.ts';
 import { checkAbsentPartners, checkPartnerQuotas } from './partners.ts';
 import { checkRetentionHolds } from './retention.ts';
+import { checkReconciliation, checkStalledReviews } from './reviews.ts';
 import { checkRevocations } from './revocations.ts';
 import { checkDisabledEffects, checkModel, checkNotices, checkPolicy, checkPublishing } from './services.ts';
 import { checkBallast, checkDiskSpace, checkLogs, checkReadiness, checkStoreDamage } from './store.ts';
@@ -83,6 +84,7 @@ const NODE_CHECKS: readonly ConcernCheck[] = [
   checkIngest,
   checkSweeps,
   checkPolls,
+  checkReconciliation,
   checkNotices,
   checkPublishing,
   checkPolicy,
@@ -117,5 +119,6 @@ const WORK_CHECKS: readonly ConcernCheck[] = [
   checkUnavailableServices,
   checkFailingGenerals,
   checkDeadLetters,
+  checkStalledReviews,
   checkOldestOpenEvent,
 ];

@@ -129,7 +129,7 @@ function formatLocations(paused: readonly PausedGeneral[]): string {
 }
 
 /** `2026-12-01 12:40:00 UTC` */
-function formatTime(wall: number): string {
+export function formatTime(wall: number): string {
   return `${new Date(wall).toISOString().slice(0, 19).replace('T', ' ')} UTC`;
 }
 

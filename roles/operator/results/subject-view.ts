@@ -7,19 +7,21 @@ import { formatCause } from '../../../protocols/incomplete.ts';
 import type { Result } from '../../../protocols/result.ts';
 import { isUnfixed } from '../../../protocols/results-text.ts';
 import { parseReviewRetry } from '../../policy/review.ts';
-import { type EventHistoryParts, loadEventHistory } from '../../replica/queries/event-histories.ts';
+import { loadEventHistory } from '../../replica/queries/event-histories.ts';
+import type { ReviewStateParts } from '../../replica/queries/review-state.ts';
 import { loadDecidedEventIds, loadOpenSubjectEventIds } from '../../replica/queries/subject-events.ts';
 import { type EventHistory, findLastFailure, type Task } from '../../replica/tables/event-history.ts';
 import { resolveKnownSubject } from '../../replica/tables/repository-names.ts';
 import { loadAskedTrees, readCost } from '../asking/tree.ts';
 import { toEffectView } from '../events/explain-view.ts';
+import { loadReviewView } from '../reviews/review-view.ts';
 import type { CodeQuotes } from './code-quotes.ts';
 import { asksQuestions, mergeRepeats } from './findings.ts';
 import type { SearchParts } from './search.ts';
 import { toSubjectLine } from './subject-line.ts';
 import { describeTaskState, type EventSummary, listWaiting } from './summary.ts';
 
-export interface SubjectViewParts extends SearchParts, EventHistoryParts {
+export interface SubjectViewParts extends SearchParts, ReviewStateParts {
   readonly quotes: CodeQuotes;
   nameOf(peer: PeerId): string;
 }
@@ -41,7 +43,10 @@ export async function loadSubjectView(query: SubjectQuery, parts: SubjectViewPar
   const open = await loadOpenSubjectEventIds(subject, tables);
   const ids = [...new Set([...open, ...(await loadDecidedEventIds(subject, tables, Number.POSITIVE_INFINITY))])];
   const events = await summaries.getAll(ids.slice(0, MAX_EVENTS));
-  if (events.length === 0) throw new MeshError('not-found', { what: 'event about', id: query.subject }, { fix: FIX });
+  // The state of a pull request outlives its events.
+  const review = await loadReviewView(subject, parts);
+  if (events.length === 0 && review === undefined)
+    throw new MeshError('not-found', { what: 'event about', id: query.subject }, { fix: FIX });
 
   const steps = await Promise.all(events.map((summary) => loadStep(summary, parts)));
   const shown = steps.filter(({ isRoutine }) => query.all === true || !isRoutine);
@@ -52,6 +57,8 @@ export async function loadSubjectView(query: SubjectQuery, parts: SubjectViewPar
   const repository = own[0]?.repository;
   return {
     ...toSubjectLine(subject, events),
+    ...(review && events.length === 0 && { type: 'pull-request', title: review.title, at: review.since }),
+    ...(review && { review }),
     author: events.find(({ author }) => author)?.author,
     links: own.map(listLinks).find((links) => links.length > 0) ?? [],
     findings: repository ? await parts.quotes.attach(repository, findings) : findings,

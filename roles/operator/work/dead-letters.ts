@@ -35,6 +35,10 @@ export async function countDeadLetters(tables: Tables): Promise<number> {
   return (await rangeRows(tables, 'dead')).filter(([, row]) => isPendingDeadLetter(row)).length;
 }
 
+export function noDeadLetterError(id: string, slot: string | undefined): MeshError {
+  return new MeshError('not-found', { what: 'dead letter of', id: slot === undefined ? id : `${id} ${slot}` });
+}
+
 /** Events whose orders share a commit. */
 const BATCH_SIZE = 100;
 
@@ -91,10 +95,10 @@ export class DeadLetters {
 
   /**
    * Retries slots with all attempts and the full deadline. Event and slots stay the same, and so do their effects.
-   * Postponed work continues at once, e.g. after a budget was raised. Resolves once the order is on disk. @throws
-   * MeshError `not-found`
+   * Postponed work continues at once, e.g. after a budget was raised. Resolves once the order is on disk, with undefined
+   * if no slot is dead or postponed.
    */
-  retry(id: string, slot?: string): Promise<DeadLetterChange> {
+  retryIfStopped(id: string, slot?: string): Promise<DeadLetterChange | undefined> {
     const now = this.#parts.runtime.wall();
     return this.#applyOrder(id, slot, (task) => {
       const isPostponed = (getRetryTime(task) ?? 0) > now;
@@ -103,8 +107,10 @@ export class DeadLetters {
   }
 
   /** Removes slots from the list. Resolves once the order is on disk. @throws MeshError `not-found` */
-  drop(id: string, slot?: string): Promise<DeadLetterChange> {
-    return this.#applyOrder(id, slot, (task) => (task.state === 'dead' ? ORDERS.drop(task) : undefined));
+  async drop(id: string, slot?: string): Promise<DeadLetterChange> {
+    const change = await this.#applyOrder(id, slot, (task) => (task.state === 'dead' ? ORDERS.drop(task) : undefined));
+    if (change === undefined) throw noDeadLetterError(id, slot);
+    return change;
   }
 
   /** @param toOrder returns undefined for a slot to which the order does not apply */
@@ -112,14 +118,11 @@ export class DeadLetters {
     id: string,
     slot: string | undefined,
     toOrder: (task: Task) => DeadLetterOrder | undefined,
-  ): Promise<DeadLetterChange> {
+  ): Promise<DeadLetterChange | undefined> {
     const history = await this.#find(id);
     const tasks = (history?.tasks ?? []).filter((task) => slot === undefined || task.slot === slot);
     const orders = tasks.map(toOrder).filter((fields) => fields !== undefined);
-    if (history?.event === undefined || orders.length === 0) {
-      throw new MeshError('not-found', { what: 'dead letter of', id: slot === undefined ? id : `${id} ${slot}` });
-    }
-    return this.#write(history.eventId, orders);
+    return history?.event === undefined || orders.length === 0 ? undefined : this.#write(history.eventId, orders);
   }
 
   async #write(eventId: EventId, orders: readonly DeadLetterOrder[]): Promise<DeadLetterChange> {

@@ -24,6 +24,8 @@ export interface RoutingOptions {
   /** Name and org of this node. */
   readonly name: string;
   readonly org: string;
+  /** Default: all. */
+  readonly roles?: readonly string[];
 }
 
 export interface RoutingParts {
@@ -50,6 +52,11 @@ export class RoutingService {
   constructor(options: RoutingOptions, parts: RoutingParts) {
     this.#options = options;
     this.#parts = parts;
+  }
+
+  /** With credentials, other nodes accept events only from orchestrators and aggregators. */
+  get mayWriteEvents(): boolean {
+    return this.#options.roles?.some((role) => role === 'orchestrator' || role === 'aggregator') ?? true;
   }
 
   /**

@@ -23,7 +23,7 @@ export function buildTaskLines(history: EventHistory): TaskLine[] {
 
 /** True if there is work left. */
 export function isOpenLine({ state }: TaskLine): boolean {
-  return state !== 'done' && state !== 'superseded' && state !== 'dead';
+  return state !== 'done' && state !== 'superseded' && state !== 'dead' && state !== 'given-up';
 }
 
 type EventFields = Pick<TaskLine, 'eventId' | 'kind' | 'subject'>;
@@ -32,6 +32,7 @@ function toTaskLine(task: Task, eventFields: EventFields, decidedAt: number): Ta
   const { slot, general, state, plan, attempts } = task;
   const node = findLastNode(task);
   const note = formatNote(task);
+  const nextAttemptAt = getRetryTime(task);
   return {
     ...eventFields,
     slot,
@@ -42,6 +43,7 @@ function toTaskLine(task: Task, eventFields: EventFields, decidedAt: number): Ta
     ...(plan.priority !== undefined && { priority: plan.priority }),
     ...(node !== undefined && { node }),
     ...(note !== undefined && { note }),
+    ...(nextAttemptAt !== undefined && { nextAttemptAt }),
   };
 }
 

@@ -4,9 +4,11 @@ import { type EventId, EventIdSchema } from '../../../protocols/ids.ts';
 import type { Journal } from '../../ports/journal.ts';
 import { KEY_SEPARATOR, sortable, type Tables, tableKey } from '../../ports/tables.ts';
 import { loadEventHistory } from '../../replica/queries/event-histories.ts';
+import type { ReviewStateParts } from '../../replica/queries/review-state.ts';
 import type { EventHistory } from '../../replica/tables/event-history.ts';
 import { eachRow, getRow } from '../../replica/tables/rows.ts';
 import { type KeyedItem, paginate, sortAfter } from '../paging.ts';
+import { listReviewLines } from '../reviews/review-lines.ts';
 import { buildTaskLines, isOpenLine } from './task-lines.ts';
 
 export interface TaskListParts {
@@ -22,12 +24,29 @@ export type TasksFilter = TasksQuery & { readonly limit: number };
  * @param maxEvents limit of open events that are read. Default: all
  */
 export function listTasks(filter: TasksFilter, parts: TaskListParts, maxEvents?: number): Promise<Page<TaskLine>> {
-  const { state, general } = filter;
-  const isWanted = (line: TaskLine) =>
-    (state === undefined ? isOpenLine(line) : line.state === state) &&
-    (general === undefined || line.general === general);
-  const toLines = (history: EventHistory) => buildTaskLines(history).filter(isWanted);
-  return paginate('tasks', filter, (after) => iterateOpenEventLines(toLines, after, parts, maxEvents));
+  return paginate('tasks', filter, (after) => iterateTasks(filter, after, parts, maxEvents));
+}
+
+/** The same, followed by the reviews that have no open task. */
+export function listTasksAndReviews(
+  filter: TasksFilter,
+  parts: TaskListParts & ReviewStateParts,
+): Promise<Page<TaskLine>> {
+  return paginate('tasks', filter, async function* (after) {
+    yield* iterateTasks(filter, after, parts);
+    if (filter.state !== undefined && filter.state !== 'pending' && filter.state !== 'given-up') return;
+    yield* sortAfter(await listReviewLines(parts), after).filter(([, line]) => isWanted(line, filter));
+  });
+}
+
+function iterateTasks(filter: TasksFilter, after: string, parts: TaskListParts, maxEvents?: number) {
+  const toLines = (history: EventHistory) => buildTaskLines(history).filter((line) => isWanted(line, filter));
+  return iterateOpenEventLines(toLines, after, parts, maxEvents);
+}
+
+function isWanted(line: TaskLine, { state, general }: TasksFilter): boolean {
+  if (general !== undefined && line.general !== general) return false;
+  return state === undefined ? isOpenLine(line) : line.state === state;
 }
 
 /** Yields the lines of open events that follow a key: those of the oldest event first, then in the order of its routes. */

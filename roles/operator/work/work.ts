@@ -3,12 +3,14 @@ import type { WORK_ENDPOINTS } from '../../../protocols/api/work.ts';
 import type { Journal } from '../../ports/journal.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { Tables } from '../../ports/tables.ts';
-import { mapPage } from '../paging.ts';
+import { mapPage, paginate, sortAfter } from '../paging.ts';
 import type { Queries } from '../queries.ts';
-import { DeadLetters } from './dead-letters.ts';
+import { retryEventReviews, retryPullReview } from '../reviews/review-retries.ts';
+import { listStalledReviews } from '../reviews/review-view.ts';
+import { DeadLetters, noDeadLetterError } from './dead-letters.ts';
 import { loadLocks } from './lock-lines.ts';
 import type { RoutingService } from './routing.ts';
-import { listTasks } from './task-list.ts';
+import { listTasksAndReviews } from './task-list.ts';
 
 export interface WorkParts {
   readonly journal: Journal;
@@ -18,17 +20,34 @@ export interface WorkParts {
   readonly routing: RoutingService;
 }
 
-/** Handlers for open tasks, dead letters, locks and replays. */
+/** Handlers for open tasks, dead letters, unfinished reviews, locks and replays. */
 export function createWorkApi({ queries, routing, ...logs }: WorkParts): Handlers<typeof WORK_ENDPOINTS> {
   const letters = new DeadLetters({ ...logs, findEvent: (id) => queries.findEvent(id) });
+  const retries = { ...logs, letters, mayWriteEvents: routing.mayWriteEvents };
   return {
-    tasks: async (filter) => mapPage(await listTasks(filter, logs), queries.withNodeName),
+    tasks: async (filter) => mapPage(await listTasksAndReviews(filter, logs), queries.withNodeName),
     deadLetters: (filter) => letters.list(filter),
     locks: ({ repository }) => loadLocks(repository, logs.tables),
-    retry: ({ id, slot }) => letters.retry(id, slot),
+    retry: async ({ id, slot }) => {
+      const stopped = await letters.retryIfStopped(id, slot);
+      if (stopped !== undefined) return stopped;
+      const eventId = await queries.findEvent(id);
+      const reviews = eventId && (await retryEventReviews(eventId, slot, retries));
+      if (reviews === undefined) throw noDeadLetterError(id, slot);
+      return reviews;
+    },
     drop: ({ id, slot }) => letters.drop(id, slot),
     retryAll: (selection) => letters.applyToAll('retry', selection),
     dropAll: (selection) => letters.applyToAll('drop', selection),
+    stalledReviews: (query) =>
+      paginate('reviews', query, async (after) => {
+        const { items } = await listStalledReviews(logs);
+        return sortAfter(
+          items.map((review) => [review.subject, review] as const),
+          after,
+        );
+      }),
+    retryReview: (request) => retryPullReview(request, retries),
     replay: (request) => routing.replay(request),
   };
 }

@@ -46,8 +46,19 @@ const SEARCH_OPTIONS = [
   { name: 'all', type: 'switch', help: 'include echoes and housekeeping in a search' },
 ] as const;
 
-/** Same as in `roles/operator/work/task-lines.ts`. */
-const TASK_STATES = ['waiting', 'offered', 'accepted', 'running', 'failed', 'done', 'superseded', 'dead'];
+/** Same as in `roles/operator/work/task-lines.ts`, and the two of reviews. */
+const TASK_STATES = [
+  'waiting',
+  'offered',
+  'accepted',
+  'running',
+  'failed',
+  'done',
+  'superseded',
+  'dead',
+  'pending',
+  'given-up',
+];
 
 const EVENT = { name: 'event', help: 'event id, or a unique prefix or suffix', required: true } as const;
 
@@ -197,7 +208,8 @@ export const WORK_COMMANDS: CommandTable = [
   {
     name: 'tasks',
     summary: 'List unfinished tasks and their assignees',
-    about: 'Covers every unsettled event of the organisation. Finished tasks are shown only with --state.',
+    about:
+      'Covers every unsettled event of the organisation, and reviews that wait for a retry. Finished tasks and given-up reviews are shown only with --state.',
     isList: true,
     options: [
       LIMIT,
@@ -234,11 +246,12 @@ export const WORK_COMMANDS: CommandTable = [
   },
   {
     name: 'dlq retry',
-    summary: 'Retry dead letters',
+    summary: 'Retry dead letters, or an unfinished review',
     about:
-      'Keeps the event and its slots, and resets the attempt count and the deadline. Tasks postponed by an exhausted budget resume immediately.',
+      'Keeps the event and its slots, and resets the attempt count and the deadline. Tasks postponed by an exhausted budget resume immediately. With a pull request instead of EVENT, retries its pending or given-up review now.',
     ...DEAD_LETTERS,
     examples: [
+      ['mindmesh dlq retry acme/api#7', 'Retry the review of a pull request now'],
       ['mindmesh dlq retry --cause 5f0c1a9e', 'Retry all dead letters with the same cause'],
       ['mindmesh dlq retry --all', 'Retry all dead letters'],
     ],

@@ -1,3 +1,5 @@
+import { explainEventOrSubject } from '../../../../protocols/api/explain-any.ts';
+import { resolveGeneralName } from '../../../../protocols/generals.ts';
 import { getString, isOn, usageError } from '../../args.ts';
 import type { CommandHandler } from '../../command.ts';
 import { changeRendering, changesRendering } from '../../views/dead-letters.ts';
@@ -6,12 +8,17 @@ import { createViewHandler } from '../view-handler.ts';
 
 const PAST_TENSE = { retry: 'retried', drop: 'dropped' } as const;
 
-/** `dlq retry` and `dlq drop`, for one event or for a selection. */
+/** `dlq retry` and `dlq drop`, for one event or for a selection. `dlq retry` also takes a pull request. */
 export function createDlqHandler(order: keyof typeof PAST_TENSE): CommandHandler {
   const one = createViewHandler(
     (client, args) => client[order](parseSlotRef(args)),
     changeRendering(PAST_TENSE[order]),
   );
+  const review = createViewHandler((client, args) => {
+    const { id: subject, slot } = parseSlotRef(args);
+    const general = slot?.split('@')[0];
+    return client.retryReview({ subject, ...(general && { general: resolveGeneralName(general) }) });
+  }, changesRendering(PAST_TENSE.retry));
   const many = createViewHandler(
     (client, args) => client[`${order}All`](parseDeadLetterSelection(args)),
     changesRendering(PAST_TENSE[order]),
@@ -21,6 +28,12 @@ export function createDlqHandler(order: keyof typeof PAST_TENSE): CommandHandler
     if (isMany === (getString(args, 'event') !== undefined)) {
       throw usageError(`dlq ${order} needs EVENT, or else --cause, --general or --all`);
     }
-    return (isMany ? many : one)(args, ...rest);
+    if (isMany) return many(args, ...rest);
+    if (order === 'drop') return one(args, ...rest);
+    return explainEventOrSubject(
+      parseSlotRef(args).id,
+      () => one(args, ...rest),
+      () => review(args, ...rest),
+    );
   };
 }

@@ -6,7 +6,7 @@ import { LongList } from './long-list.tsx';
 import { Empty, QueryResult } from './query-result.tsx';
 import { State } from './state.tsx';
 import { Text } from './text.tsx';
-import { Ago } from './time.tsx';
+import { Ago, Due } from './time.tsx';
 
 /** All open tasks, or those of one general or node. */
 export function OpenTasks({ general, peer }: { readonly general?: string; readonly peer?: string }) {
@@ -30,7 +30,7 @@ export function OpenTasks({ general, peer }: { readonly general?: string; readon
   );
 }
 
-function renderTaskRow({ eventId, slot, subject, state, since, nodeName, note }: TaskLine) {
+function renderTaskRow({ eventId, slot, subject, state, since, nodeName, note, nextAttemptAt }: TaskLine) {
   return (
     <a class="row" href={buildHref('events', eventId)}>
       <span class="title">
@@ -39,6 +39,12 @@ function renderTaskRow({ eventId, slot, subject, state, since, nodeName, note }:
       <State is={state} />
       <span class="about">
         <Text>{note ?? (nodeName ? `on ${nodeName}` : 'unassigned')}</Text>
+        {nextAttemptAt !== undefined && (
+          <>
+            {' · next attempt '}
+            <Due at={nextAttemptAt} />
+          </>
+        )}
       </span>
       <Ago at={since} />
     </a>

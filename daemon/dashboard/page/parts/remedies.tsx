@@ -1,6 +1,7 @@
 import { runAction } from '../actions.ts';
 import { ActionButton } from './action-button.tsx';
 import { RetryQueueButton } from './dead-letters.tsx';
+import { RetryReviewButton } from './review-card.tsx';
 
 /** Buttons for the commands that the fix of a concern names. Another node may have written it, so each asks first. */
 export function Remedies({ fix }: { readonly fix: string }) {
@@ -8,6 +9,14 @@ export function Remedies({ fix }: { readonly fix: string }) {
     return (
       <div class="acts">
         <RetryQueueButton />
+      </div>
+    );
+  }
+  const subject = /`mindmesh dlq retry (\S+\/\S+#\d+)`/.exec(fix)?.[1];
+  if (subject !== undefined) {
+    return (
+      <div class="acts">
+        <RetryReviewButton subject={subject} confirm={`Retries the review of ${subject}.`} />
       </div>
     );
   }

@@ -3,6 +3,7 @@ const TONES: Readonly<Record<string, string>> = {
     'good',
     'done',
     'fixed',
+    'reviewed',
     'online',
     'active',
     'ok',
@@ -19,6 +20,7 @@ const TONES: Readonly<Record<string, string>> = {
     'partly failed',
     'partial',
     'waiting',
+    'pending',
     'paused',
     'suspect',
     'warning',
@@ -30,6 +32,7 @@ const TONES: Readonly<Record<string, string>> = {
   ...assignTone(
     'bad',
     'dead',
+    'given up',
     'not done',
     'failed',
     'offline',

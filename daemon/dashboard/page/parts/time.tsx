@@ -19,3 +19,13 @@ export function Ago({ at }: { readonly at: number }) {
     </time>
   );
 }
+
+/** By when something will happen. */
+export function Due({ at }: { readonly at: number }) {
+  const left = at - now.value;
+  return (
+    <time dateTime={new Date(at).toISOString()} title={FULL_DATE_FORMAT.format(at)}>
+      {left < TICK_MS ? 'in a moment' : `in ${formatElapsed(left)}`}
+    </time>
+  );
+}

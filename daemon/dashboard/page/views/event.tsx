@@ -9,6 +9,7 @@ import { Effects } from '../parts/effects.tsx';
 import { Facts } from '../parts/facts.tsx';
 import { count, formatElapsed, formatKind } from '../parts/format.ts';
 import { QueryResult } from '../parts/query-result.tsx';
+import { ReviewCard } from '../parts/review-card.tsx';
 import { State } from '../parts/state.tsx';
 import { Text } from '../parts/text.tsx';
 import { Ago } from '../parts/time.tsx';
@@ -71,6 +72,7 @@ function EventDetails({ view }: { readonly view: ExplainView }) {
           Replay
         </ActionButton>
       </div>
+      {view.review && <ReviewCard review={view.review} />}
       <h2>{count(view.tasks.length, 'task')}</h2>
       {view.tasks.map((task) => (
         <EventTask key={task.slot} eventId={eventId} task={task} names={names} />

@@ -5,10 +5,12 @@ import { DeadLetters } from '../parts/dead-letters.tsx';
 import { readFields } from '../parts/fields.ts';
 import { Markdown } from '../parts/markdown.tsx';
 import { Empty, QueryResult } from '../parts/query-result.tsx';
+import { ReviewCard } from '../parts/review-card.tsx';
 import { Prose, Text } from '../parts/text.tsx';
 import { Ago } from '../parts/time.tsx';
 import { buildHref } from '../router.ts';
 import { useQuery } from '../use-query.ts';
+import { useStalledReviews } from '../use-waiting-lists.ts';
 
 /** Everything that waits for a person's decision. */
 export function Waiting() {
@@ -22,6 +24,16 @@ export function Waiting() {
             <Empty title="No pending approvals." />
           ) : (
             approvals.map((line) => <Approval key={`${line.subject} ${line.textHash}`} line={line} />)
+          )
+        }
+      </QueryResult>
+      <h2>Unfinished reviews</h2>
+      <QueryResult asked={useStalledReviews()}>
+        {(reviews) =>
+          reviews.length === 0 ? (
+            <Empty title="No review waits for a retry or was given up." />
+          ) : (
+            reviews.map((review) => <ReviewCard key={review.subject} review={review} />)
           )
         }
       </QueryResult>

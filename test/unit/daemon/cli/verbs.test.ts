@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { runCli } from '../../../../daemon/cli/cli.ts';
 import { diffOutput } from '../../../../daemon/cli/commands/view-handler.ts';
 import { toExitCode } from '../../../../daemon/cli/exit-codes.ts';
+import { ERRORS } from '../../../../protocols/errors.ts';
 import { errorPattern } from '../../error-pattern.ts';
 import { fakeTerminal } from './fake-terminal.ts';
 import { APPROVALS, SESSION, SESSIONS } from './fixture-people.ts';
@@ -72,7 +73,7 @@ for (const [code, http, exit] of EXITS) {
 
 test('cli / explain / an event that is not there ends with 3', async (t) => {
   const { socket, asked } = await operatorServer(t, {
-    '/v1/explain': problem(404, 'not-found', 'there is no event x', 'list them'),
+    '/v1/explain': problem(404, 'not-found', 'there is no event x', ERRORS['not-found'].fix),
   });
   const terminal = fakeTerminal();
   assert.equal(await runCli(['explain', 'x', '--socket', socket], terminal), 3);
@@ -462,7 +463,7 @@ test('cli / approvals / are listed and answered, each for one text', async (t) =
 test('cli / dlq / what is not there ends with 3, also an event of which nothing was given up', async (t) => {
   const none = { ...EXPLAIN, tasks: EXPLAIN.tasks.filter(({ state }) => state !== 'dead') };
   const { socket } = await operatorServer(t, {
-    '/v1/dlq/retry': problem(404, 'not-found', 'there is no dead letter of x', 'list them'),
+    '/v1/dlq/retry': problem(404, 'not-found', 'there is no dead letter of x', ERRORS['not-found'].fix),
     '/v1/explain': json(none),
   });
   assert.equal(await runCli(['dlq', 'retry', 'x', '--socket', socket], fakeTerminal()), 3);

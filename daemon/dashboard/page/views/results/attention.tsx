@@ -1,10 +1,12 @@
 import { count } from '../../parts/format.ts';
 import { QueryResult } from '../../parts/query-result.tsx';
+import { ReviewCard } from '../../parts/review-card.tsx';
 import { buildHref } from '../../router.ts';
 import { SCANNING, useQuery } from '../../use-query.ts';
 import { useWaitingLists } from '../../use-waiting-lists.ts';
 
 const REFRESH_MS = 15_000;
+const MAX_SHOWN_REVIEWS = 3;
 const SERIOUS = { type: 'pull-request', status: 'open', severity: 'high', unfixed: 'true' } as const;
 
 /** What needs a person. It says "nothing" only once every list has answered. */
@@ -16,6 +18,9 @@ export function Attention() {
   const problem = queries.find((query) => query.problem)?.problem;
   const { concerns = [], unreported = [] } = status.answer ?? {};
   const errors = concerns.filter(({ level }) => level === 'error').length;
+  // Reviews are counted by their list.
+  const warnings = concerns.filter(({ level, about }) => level !== 'error' && about !== 'reviews').length;
+  const reviews = lists['unfinished review'].answer ?? [];
   const items = [
     { view: 'health', name: 'error', number: errors, isCut: false },
     ...Object.entries(lists).map(([name, { answer = [], more }]) => ({
@@ -30,24 +35,34 @@ export function Attention() {
       number: (pulls.answer ?? []).reduce((sum, { findings: { critical = 0, high = 0 } }) => sum + critical + high, 0),
       isCut: pulls.more !== undefined,
     },
-    { view: 'health', name: 'warning', number: concerns.length - errors, isCut: false },
+    { view: 'health', name: 'warning', number: warnings, isCut: false },
     { view: 'health', name: 'unchecked node', number: unreported.length, isCut: false },
   ].filter(({ number }) => number > 0);
   const isKnown = items.length > 0 || queries.every(({ answer }) => answer !== undefined);
   return (
     <QueryResult asked={problem ? { problem } : isKnown ? { answer: items } : {}}>
       {() => (
-        <p class={`card attention ${errors > 0 ? 'high' : items.length > 0 ? 'medium' : 'clear'}`}>
-          <strong>
-            {items.length > 0 ? 'Needs a person' : 'Nothing waits for a person, and no node reports a problem.'}
-          </strong>
-          {items.map(({ view, name, number, isCut }) => (
-            <a key={name} href={buildHref(view, '', view === 'results' ? SERIOUS : {})}>
-              {isCut && 'at least '}
-              {count(number, name)}
-            </a>
+        <>
+          <p class={`card attention ${errors > 0 ? 'high' : items.length > 0 ? 'medium' : 'clear'}`}>
+            <strong>
+              {items.length > 0 ? 'Needs a person' : 'Nothing waits for a person, and no node reports a problem.'}
+            </strong>
+            {items.map(({ view, name, number, isCut }) => (
+              <a key={name} href={buildHref(view, '', view === 'results' ? SERIOUS : {})}>
+                {isCut && 'at least '}
+                {count(number, name)}
+              </a>
+            ))}
+          </p>
+          {reviews.slice(0, MAX_SHOWN_REVIEWS).map((review) => (
+            <ReviewCard key={review.subject} review={review} />
           ))}
-        </p>
+          {reviews.length > MAX_SHOWN_REVIEWS && (
+            <p>
+              <a href={buildHref('waiting')}>All unfinished reviews</a>
+            </p>
+          )}
+        </>
       )}
     </QueryResult>
   );

@@ -4,6 +4,7 @@ import { count, formatDollars } from '../../parts/format.ts';
 import { Heading } from '../../parts/heading.tsx';
 import { Link } from '../../parts/link.tsx';
 import { QueryResult } from '../../parts/query-result.tsx';
+import { ReviewCard } from '../../parts/review-card.tsx';
 import { RoutineSwitch } from '../../parts/search-form.tsx';
 import { SeverityTag } from '../../parts/severity.tsx';
 import { State } from '../../parts/state.tsx';
@@ -21,7 +22,7 @@ export function SubjectPage({ id }: { readonly id: string }) {
 }
 
 function SubjectDetails({ view }: { readonly view: SubjectView }) {
-  const { subject, title, author, state, findings, links, hidden, omitted } = view;
+  const { subject, title, author, state, findings, links, hidden, omitted, review } = view;
   const cost = `${formatDollars(view.costUsd * 1e9)} for ${count(view.tokens, 'token')}`;
   return (
     <article class="subject">
@@ -46,6 +47,12 @@ function SubjectDetails({ view }: { readonly view: SubjectView }) {
             'no general had work'
           )}
         </li>
+        {review?.state === 'reviewed' && <li>{review.head.slice(0, 7)} is reviewed</li>}
+        {review?.state === 'skipped' && (
+          <li>
+            <Text>{`not reviewed: ${review.why}`}</Text>
+          </li>
+        )}
         <li>{cost}</li>
         {links.map(({ name, url }) => (
           <li key={name}>
@@ -53,6 +60,7 @@ function SubjectDetails({ view }: { readonly view: SubjectView }) {
           </li>
         ))}
       </ul>
+      {(review?.state === 'pending' || review?.state === 'given-up') && <ReviewCard review={review} isOnSubject />}
       {omitted > 0 && (
         <p class="banner">This page leaves out {count(omitted, 'older event')}, with their findings and cost.</p>
       )}

@@ -1,0 +1,50 @@
+import type { Concern } from '../../../protocols/api/operator.ts';
+import type { ReviewView } from '../../../protocols/api/review-view.ts';
+import { isStalled, suggestFix } from '../reviews/review-view.ts';
+import { type ConcernFacts, error, warning } from './concern.ts';
+import { formatTime } from './work.ts';
+
+const MAX_NAMES = 5;
+
+type StalledGeneral = ReviewView['generals'][number] & { readonly subject: string };
+
+/** Reviews that are stalled for the same reason are one concern: a model that is down stalls them all. */
+export function checkStalledReviews({ stalledReviews }: Pick<ConcernFacts, 'stalledReviews'>): Concern[] {
+  const { items = [], cut = false } = stalledReviews ?? {};
+  const stalled = items.flatMap(({ subject, generals }) =>
+    generals.filter(isStalled).map((general) => ({ ...general, subject })),
+  );
+  const groups = Map.groupBy(stalled, ({ state, why, canRetry }) => [state, why, canRetry].join('\n'));
+  const concerns = [...groups.values()].flatMap(describeGroup);
+  if (!cut) return concerns;
+  const problem = 'there are too many open pull requests to check all their reviews; `mindmesh tasks` omits the same';
+  return [...concerns, warning('work', problem, '`mindmesh explain SUBJECT` shows the review of any of them.')];
+}
+
+function describeGroup(group: readonly StalledGeneral[]): Concern[] {
+  const [first] = group;
+  if (first === undefined) return [];
+  const subjects = [...new Set(group.map(({ subject }) => subject))];
+  const isOne = subjects.length === 1;
+  const verb = first.state === 'pending' ? `${isOne ? 'is' : 'are'} pending` : `${isOne ? 'was' : 'were'} given up`;
+  const generals = formatNames([...new Set(group.map(({ general }) => general))]);
+  const times = group.flatMap(({ nextAttemptAt }) => nextAttemptAt ?? []);
+  const next = times.length === 0 ? '' : `; next attempt by ${formatTime(Math.min(...times))}`;
+  const problem = `the ${isOne ? 'review' : 'reviews'} of ${formatNames(subjects)} ${verb} (${generals}): ${first.why}${next}`;
+  const state = first.state === 'pending' ? '' : ' --state given-up';
+  const all = subjects.length > MAX_NAMES ? ` \`mindmesh tasks${state}\` lists all.` : '';
+  return [warning('reviews', problem, suggestFix(first, isOne ? first.subject : 'SUBJECT') + all)];
+}
+
+/** Repositories with the same fix are one concern: a forge that is down fails them all. */
+export function checkReconciliation({ unreconciled = [] }: Pick<ConcernFacts, 'unreconciled'>): Concern[] {
+  return [...Map.groupBy(unreconciled, ({ fix }) => fix)].map(([fix, failed]) => {
+    const names = formatNames(failed.map(({ repository }) => repository));
+    return error('ingest', `cannot check the open pull requests of ${names}: ${failed[0]?.problem}`, fix);
+  });
+}
+
+function formatNames(names: readonly string[]): string {
+  const more = names.length - MAX_NAMES;
+  return names.slice(0, MAX_NAMES).join(', ') + (more > 0 ? ` and ${more} more` : '');
+}
