@@ -1,7 +1,7 @@
 import type { Concern } from '../../../protocols/api/operator.ts';
 import type { ReviewView } from '../../../protocols/api/review-view.ts';
 import { isStalled, suggestFix } from '../reviews/review-view.ts';
-import { type ConcernFacts, error, warning } from './concern.ts';
+import { type ConcernFacts, warning } from './concern.ts';
 import { formatTime } from './work.ts';
 
 const MAX_NAMES = 5;
@@ -36,11 +36,16 @@ function describeGroup(group: readonly StalledGeneral[]): Concern[] {
   return [warning('reviews', problem, suggestFix(first, isOne ? first.subject : 'SUBJECT') + all)];
 }
 
-/** Repositories with the same fix are one concern: a forge that is down fails them all. */
-export function checkReconciliation({ unreconciled = [] }: Pick<ConcernFacts, 'unreconciled'>): Concern[] {
-  return [...Map.groupBy(unreconciled, ({ fix }) => fix)].map(([fix, failed]) => {
+/** Repositories with the same fix are one concern. One that cannot be polled has its error already. */
+export function checkReconciliation({
+  unreconciled = [],
+  polls = [],
+}: Pick<ConcernFacts, 'unreconciled' | 'polls'>): Concern[] {
+  const unpolled = new Set(polls.map(({ repository }) => repository));
+  const own = unreconciled.filter(({ repository }) => !unpolled.has(repository));
+  return [...Map.groupBy(own, ({ fix }) => fix)].map(([fix, failed]) => {
     const names = formatNames(failed.map(({ repository }) => repository));
-    return error('ingest', `cannot check the open pull requests of ${names}: ${failed[0]?.problem}`, fix);
+    return warning('ingest', `reconciliation of ${names}: ${failed[0]?.problem}`, fix);
   });
 }
 

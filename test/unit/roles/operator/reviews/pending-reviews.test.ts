@@ -180,4 +180,5 @@ test('pending reviews / repositories that cannot be reconciled are one concern f
     [['acme/a', 'acme/b'], 'Grant access.'],
     [['acme/c'], 'Wait.'],
   ]);
+  assert.deepEqual(checkReconciliation({ unreconciled, polls: unreconciled }), []);
 });
