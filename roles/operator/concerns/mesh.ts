@@ -24,8 +24,10 @@ export function checkIsolation({
   members,
   uptimeMs,
 }: ConcernFacts): Concern[] {
+  // The first node of a mesh names nobody: the others join it.
+  if (members.some(({ peer, live }) => live && peer !== self.peer)) return [];
   if (joined.length > 0) {
-    if (uptimeMs < STARTUP_GRACE_MS || members.some(({ peer, live }) => live && peer !== self.peer)) return [];
+    if (uptimeMs < STARTUP_GRACE_MS) return [];
     const tried = joinProblems.map(({ where, problem }) => `${where}: ${problem}`).join('; ');
     const fix = 'Check that the name resolves to running nodes, and that all nodes have the same mesh.secret.';
     return [warning('mesh', `no peer was found at ${joined.join(', ')}${tried && ` (${tried})`}`, fix)];

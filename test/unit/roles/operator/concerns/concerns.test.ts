@@ -134,9 +134,10 @@ const cases: readonly Case[] = [
   { id: 'it leaves', facts: { draining: true, closed: 'leaving' }, expected: [['warning', 'node', /shutting down/]] },
   {
     id: 'no peers are listed',
-    facts: { listed: [] },
+    facts: { listed: [], members: [memberOf('me', { roles: ['aggregator'] })], uptimeMs: 0 },
     expected: [['error', 'mesh', /no peers.*roles.*orchestrator.*general/]],
   },
+  { id: 'no peers are listed, but others have joined', facts: { listed: [] }, expected: [] },
   {
     id: 'nobody is behind the name that has the peers',
     facts: { self: whole, listed: [], joined: ['mindmesh-peers'], members: [], routed: [] },
