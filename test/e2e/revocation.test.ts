@@ -49,7 +49,7 @@ test('e2e / revocation / a revoked node gets no event and runs no task, also whe
   await waitFor('all meet', async () => isConnected(other, gone) && /other +online/.test(await issuer.text('peers')));
 
   const { code, text } = await issuer.cli('org', 'revoke', 'gone');
-  assert.equal(code, 0, text);
+  assert.equal(code, 1, text);
   assert.match(text, /only by some nodes[\s\S]*do not act on other:[\s\S]*still knows mesh\.secret/);
   assert.match(await issuer.text('status'), /revocations do not act on other/);
   assert.deepEqual([isConnected(issuer, gone), isConnected(other, gone)], [false, true]);
@@ -58,8 +58,9 @@ test('e2e / revocation / a revoked node gets no event and runs no task, also whe
   await other.configure({ ...general, org: { keys: [/org\.keys: \[(.+?)\]/.exec(text)?.[1]] } });
   await other.start();
   await waitFor('the remedy works', async () => /other +online/.test(await issuer.text('peers')));
-  const again = await issuer.text('org', 'revoke', `…${peer.slice(-8)}`);
-  assert.match(again, /Nothing changed[\s\S]*gone is refused from now on/);
+  const again = await issuer.cli('org', 'revoke', `…${peer.slice(-8)}`);
+  assert.equal(again.code, 0, again.text);
+  assert.match(again.text, /Nothing changed[\s\S]*gone is refused from now on/);
   assert.doesNotMatch(await issuer.text('status'), /revocations do not act/);
   await waitFor('all have hung up', () => gone.core.mesh.connected().length === 0);
 

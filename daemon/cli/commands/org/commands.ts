@@ -135,7 +135,7 @@ export const ORG_COMMANDS: CommandTable = [
     name: 'org revoke',
     summary: 'Revoke nodes, credentials or issuing keys',
     about:
-      "Adds them to the organisation's signed revocation list. Run this where the root key or the issuing key is; only the root key can revoke issuing keys. A node that uses this directory distributes the list within seconds, to your own nodes and to other organisations. Otherwise, copy the file to a node. Names and short ids require a running node. Revokes nothing if any ID is unknown or ambiguous. Nodes whose credential was signed by a revoked issuing key need a new invite.",
+      "Adds them to the organisation's signed revocation list. Run this where the root key or the issuing key is; only the root key can revoke issuing keys. A node that uses this directory distributes the list within seconds, to your own nodes and to other organisations. Otherwise, copy the file to a node. Names and short ids require a running node. Revokes nothing if any ID is unknown or ambiguous. Nodes whose credential was signed by a revoked issuing key need a new invite. Exits with 1 while a live node does not enforce the list: fix that node, and run it again.",
     operands: [
       {
         name: 'id',

@@ -20,6 +20,7 @@ const APPLY_TIMEOUT_S = 30;
 const PROPAGATION_TIMEOUT_MS = 6_000;
 const POLL_MS = 250;
 
+/** Exits with 1 while a live node does not enforce the list. */
 export const run: CommandHandler = async (args, terminal) => {
   const { dir, issuerFile, settings, now } = await loadOrgContext(args, terminal);
   const paths = { dir, issuerFile, recordFile: join(settings.node.dataDir, RECORD_FILE) };
@@ -41,7 +42,7 @@ export const run: CommandHandler = async (args, terminal) => {
   const { seq, peers, credentials, issuers } = claims;
   const view = { org, seq, file, peers, credentials, issuers, changed: isChanged, applied: isApplied, missing, notes };
   await print(view, revokedRendering, args, terminal);
-  return EXIT.ok;
+  return missing.length === 0 ? EXIT.ok : EXIT.failed;
 };
 
 /** Returns the nodes that the configured node knows; undefined if it does not respond or belongs to another org. */
