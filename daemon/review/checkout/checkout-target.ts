@@ -22,7 +22,7 @@ interface CheckoutChange extends Pick<ForgePullRequest, 'base' | 'head' | 'title
 /** The messages of this many commits, the newest, stand for the description of a pull request. */
 const MAX_MESSAGES = 30;
 const MAX_BODY_CHARS = 8_000;
-const MAX_NAMED_FILES = 5;
+const MAX_NAMED_FILES = 20;
 
 /** @throws MeshError `not-found` for an unknown commit, `usage`, `git-failed` */
 export async function openCheckoutTarget(
@@ -61,9 +61,17 @@ async function readUncommitted(checkout: Checkout, { dataDir, keyFile }: Config[
   const base = last ?? (await commitEmptyTree(checkout));
   // A node that runs in this folder has its keys there.
   const isNodeHere = existsSync(keyFile) && existsSync(dataDir);
-  const { sha, leftOut } = await commitWorkingTree(checkout, base, isNodeHere ? realpathSync(dataDir) : undefined);
-  const more = leftOut.length > MAX_NAMED_FILES ? [`and ${leftOut.length - MAX_NAMED_FILES} more`] : [];
-  const names = [...leftOut.slice(0, MAX_NAMED_FILES), ...more].join(', ');
+  const { sha, leftOut, secretFiles } = await commitWorkingTree(
+    checkout,
+    base,
+    isNodeHere ? realpathSync(dataDir) : undefined,
+  );
+  const notes = [
+    leftOut.length > 0 &&
+      `Left out as larger than 8 MiB, another repository or the data of a node: ${formatNames(leftOut)}.`,
+    secretFiles.length > 0 &&
+      `Left out as untracked files that usually hold secrets: ${formatNames(secretFiles)}. To review one, stage it with \`git add\`.`,
+  ];
   return {
     change: { kind: 'uncommitted', name: 'uncommitted changes', ...(last !== undefined && { base: last }) },
     title: 'Uncommitted changes',
@@ -71,8 +79,13 @@ async function readUncommitted(checkout: Checkout, { dataDir, keyFile }: Config[
     base: { ref: await findBranchName(checkout, 'HEAD'), sha: base },
     head: { ref: 'working-tree', sha },
     baseTip: base,
-    notes: names === '' ? [] : [`Left out as larger than 8 MiB, another repository or the data of a node: ${names}.`],
+    notes: notes.filter((note) => note !== false),
   };
+}
+
+function formatNames(paths: readonly string[]): string {
+  const more = paths.length > MAX_NAMED_FILES ? [`and ${paths.length - MAX_NAMED_FILES} more`] : [];
+  return [...paths.slice(0, MAX_NAMED_FILES), ...more].join(', ');
 }
 
 async function readCommits(checkout: Checkout, baseName: string, headName: string): Promise<CheckoutChange> {

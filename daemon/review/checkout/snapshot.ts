@@ -2,6 +2,7 @@ import { lstatSync } from 'node:fs';
 import { copyFile, stat, utimes } from 'node:fs/promises';
 import { join, sep } from 'node:path';
 import type { Checkout } from './checkout.ts';
+import { isSecretFile } from './secret-files.ts';
 
 /** A larger untracked file is data that nobody ignored yet. Copying it would hold up the review. */
 const MAX_UNTRACKED_BYTES = 8 * 2 ** 20;
@@ -21,6 +22,8 @@ export interface Snapshot {
   readonly sha: string;
   /** Untracked paths that it lacks: large files, other repositories, and the private folder. */
   readonly leftOut: readonly string[];
+  /** Further untracked paths that it lacks, because they usually hold secrets. */
+  readonly secretFiles: readonly string[];
 }
 
 /**
@@ -42,12 +45,13 @@ export async function commitWorkingTree(checkout: Checkout, parent: string, priv
     DEFAULT_DATA_DIR.test(path) ||
     (privateDir !== undefined && join(checkout.root, path).startsWith(`${privateDir}${sep}`));
   const leftOut = untracked.filter((path) => path !== '' && (path.endsWith('/') || isPrivate(path) || isLarge(path)));
-  const input = ['.', ...leftOut.map((path) => `:(exclude,literal)${path}`)].join('\0');
+  const secretFiles = [...new Set(untracked.filter(isSecretFile)).difference(new Set(leftOut))];
+  const input = ['.', ...[...leftOut, ...secretFiles].map((path) => `:(exclude,literal)${path}`)].join('\0');
   const isSparse = (await checkout.query(['config', '--bool', 'core.sparseCheckout'])) === 'true';
   const paths = [...(isSparse ? ['--sparse'] : []), '--pathspec-from-file=-', '--pathspec-file-nul'];
   await checkout.run(['add', '--all', ...paths], { env, input });
   const tree = (await checkout.run(['write-tree'], { env })).trim();
-  return { sha: await commitTree(checkout, tree, ['-p', parent]), leftOut };
+  return { sha: await commitTree(checkout, tree, ['-p', parent]), leftOut, secretFiles };
 }
 
 /** Returns a commit without files, as the base of a repository that has no commit. */
