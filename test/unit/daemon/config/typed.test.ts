@@ -46,6 +46,11 @@ const READ: readonly (readonly [yaml: string, key: string, value: unknown])[] = 
   ['routes: { match: { label: true } }', 'routes.0.match.label', ['true']],
   [`${SCHEDULE}ask: Is incident #12 over? # ask daily`, 'routes.0.schedule.ask', 'Is incident #12 over?'],
   [`${SCHEDULE}ask: Why?\n      timeZone: CET`, 'routes.0.schedule.timeZone', 'CET'],
+  [
+    'gitea: { url: "https://git.example.com", token: { env: T } }\ningest: { poll: { repositories: Git.Example.com/Acme/App } }',
+    'ingest.poll.repositories',
+    ['git.example.com/Acme/App'],
+  ],
   ['node:\n  cluster: &c prod\n  region: *c', 'node.region', 'prod'],
 ];
 for (const [yaml, key, value] of READ) {
