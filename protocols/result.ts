@@ -142,6 +142,8 @@ export const ResultSchema = z.object({
   passed: z.string().optional(),
   /** Problems in the repository's settings. For operators of the mesh, not for the public. */
   notes: z.array(z.string()).optional(),
+  /** What the model did not get of the description, linked issues and house rules. For the author of the change. */
+  caveats: z.array(z.string()).optional(),
   usage: UsageSchema,
   /** Tokens of its budget that went to the generals that it asked. They are not part of `usage`. */
   childTokens: z.int().nonnegative().optional(),

@@ -17,6 +17,7 @@ import type {
 } from '../../roles/ports/forge.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import { CommitSchema } from '../forge/commit-shape.ts';
+import { decodeFile, toLinkFile, UNREADABLE_FILE } from '../forge/file-content.ts';
 import { ifFound, type RestParameters, splitRepository } from '../forge/rest.ts';
 import { readBaseLag } from './base-lag.ts';
 import { readCheckOutput } from './check-output.ts';
@@ -64,7 +65,7 @@ const MAX_TREE_PAGES = 100;
 
 /** For a folder, Gitea returns a list. */
 const ContentSchema = z.union([
-  z.object({ type: z.string(), size: z.int(), content: z.string().nullish() }),
+  z.object({ type: z.string(), size: z.int(), content: z.string().nullish(), target: z.string().nullish() }),
   z.array(z.unknown()).transform(() => undefined),
 ]);
 const TreeSchema = z.object({
@@ -141,10 +142,10 @@ export class GiteaForge implements Forge {
     signal: AbortSignal,
   ): Promise<ForgeFile | undefined> {
     const file = await ifFound(this.#get('/contents/{path}', { repository, path, ref }, ContentSchema, signal));
+    if (file?.type === 'symlink') return toLinkFile(file.target ?? '');
     if (file?.type !== 'file') return undefined;
     const bytes = Buffer.from(file.content ?? '', 'base64');
-    const cut = file.size > Math.min(MAX_FILE_BYTES, bytes.length) || bytes.includes(0);
-    return { text: cut ? '' : bytes.toString(), cut };
+    return file.size > Math.min(MAX_FILE_BYTES, bytes.length) ? UNREADABLE_FILE : decodeFile(bytes);
   }
 
   async paths({ repository, ref }: InRepository & { ref: string }, signal: AbortSignal): Promise<Listing<string>> {

@@ -22,6 +22,7 @@ import { ifChecksReadable } from './check-access.ts';
 import { readCheckOutput } from './check-output.ts';
 import type { GitHub, GitHubParameters } from './client.ts';
 import { GitHubDiffs, type GitHubDiffsParts } from './diffs/github-diffs.ts';
+import { readFile } from './file.ts';
 import {
   CheckRunSchema,
   CommentSchema,
@@ -45,7 +46,6 @@ const MAX_PULL_COMMITS = 250;
 /** Limit of all other lists: ten requests. */
 const MAX_ITEMS = 1_000;
 
-const ContentSchema = z.object({ type: z.string(), encoding: z.string().optional(), content: z.string().optional() });
 /**
  * This older field reports `maintain` as `write` and `triage` as `read`.
  * https://docs.github.com/rest/collaborators/collaborators
@@ -120,19 +120,8 @@ export class GitHubForge implements Forge {
     return items.map(toPullRequest).find((pull) => pull.head.ref === head && pull.head.repository === repository);
   }
 
-  async file(
-    target: { repository: string; path: string; ref: string },
-    signal: AbortSignal,
-  ): Promise<ForgeFile | undefined> {
-    const route = 'GET /repos/{owner}/{repo}/contents/{path}';
-    const query = { ...splitRepository(target.repository), path: target.path, ref: target.ref };
-    // For a folder, GitHub returns a list.
-    const schema = z.union([ContentSchema, z.array(z.unknown()).transform(() => undefined)]);
-    const content = await ifFound(this.#fetchOne(route, query, schema, signal));
-    if (content === undefined || content.type !== 'file') return undefined;
-    const text =
-      content.encoding === 'base64' ? Buffer.from(content.content ?? '', 'base64').toString('utf8') : undefined;
-    return text === undefined || text.includes('\0') ? { text: '', cut: true } : { text, cut: false };
+  file(target: { repository: string; path: string; ref: string }, signal: AbortSignal): Promise<ForgeFile | undefined> {
+    return readFile(this.#github, target, signal);
   }
 
   async paths(target: { repository: string; ref: string }, signal: AbortSignal): Promise<Listing<string>> {

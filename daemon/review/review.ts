@@ -144,6 +144,7 @@ function listNotes(outcomes: readonly GeneralOutcome[]): readonly string[] {
   const omitted = results.reduce((sum, { answer }) => sum + (answer.omitted ?? 0), 0);
   return [
     ...new Set(results.flatMap(({ notes = [], leftOut, answer }) => (leftOut ? [...notes, answer.summary] : notes))),
+    ...new Set(results.flatMap(({ caveats = [] }) => caveats)),
     ...(skipped.length > 0 ? [`Not read, as generated, vendored or binary: ${skipped.join(', ')}.`] : []),
     ...(omitted > 0 ? [`${omitted} less severe findings are left out.`] : []),
   ];

@@ -117,6 +117,8 @@ export interface ForgeCommit {
 export interface ForgeFile {
   readonly text: string;
   readonly cut: boolean;
+  /** The target of a symbolic link, as it is written. A link is `cut`, because its target may be excluded. */
+  readonly linksTo?: string;
 }
 
 /** A file without `patch`, `isBinary` and `isOmitted` has no changed line: it is empty, renamed, or has a new mode. */

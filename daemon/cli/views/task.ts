@@ -131,7 +131,7 @@ function resultLines(result: Result, display: Display): string[] {
     `answered by ${sanitize(lentBy === undefined ? engine : `${engine} at ${lentBy.org}`)} ${cost}${result.degraded === undefined ? '' : ` (${sanitize(result.degraded)})`}`,
     ...(lentBy === undefined ? [] : lentLines(lentBy, width)),
     ...incompleteLines(result, width),
-    ...(result.notes ?? []).flatMap((note) =>
+    ...[...(result.notes ?? []), ...(result.caveats ?? [])].flatMap((note) =>
       wrapHanging(`${display.paint.yellow('note')} `, 5, sanitize(note), width),
     ),
     ...answerLines(answer, display, width),

@@ -11,6 +11,7 @@ import type {
   IssueRef,
   Listing,
 } from '../../../roles/ports/forge.ts';
+import { decodeFile, toLinkFile, UNREADABLE_FILE } from '../../forge/file-content.ts';
 import { computeChanges } from '../../workspace/diffs/changes.ts';
 import { DEFAULT_DIFF_BOUNDS } from '../../workspace/diffs/git-diffs.ts';
 import { listCommitsBetween } from '../../workspace/diffs/history.ts';
@@ -22,7 +23,7 @@ const NONE = { items: [], cut: false } as const;
 
 interface TreeEntry {
   readonly id: string;
-  readonly isFile: boolean;
+  readonly isLink: boolean;
 }
 
 /** Shows a change in a checkout as a pull request that nobody has commented on or checked. */
@@ -63,10 +64,10 @@ export class CheckoutForge implements Forge {
 
   async file({ path, ref }: { readonly path: string; readonly ref: string }): Promise<ForgeFile | undefined> {
     const entry = (await this.#loadTree(ref)).get(path);
-    if (entry?.isFile !== true) return undefined;
-    const bytes = Number(await this.#checkout.run(['cat-file', '-s', entry.id]));
-    const text = bytes > MAX_FILE_BYTES ? undefined : await this.#checkout.run(['cat-file', 'blob', entry.id]);
-    return text === undefined || text.includes('\0') ? { text: '', cut: true } : { text, cut: false };
+    if (entry === undefined) return undefined;
+    if (Number(await this.#checkout.run(['cat-file', '-s', entry.id])) > MAX_FILE_BYTES) return UNREADABLE_FILE;
+    const bytes = await this.#checkout.runForBytes(['cat-file', 'blob', entry.id]);
+    return entry.isLink ? toLinkFile(bytes.toString()) : decodeFile(bytes);
   }
 
   async paths({ ref }: { readonly ref: string }): Promise<Listing<string>> {
@@ -106,7 +107,7 @@ export class CheckoutForge implements Forge {
     return this.#trees.getOrInsertComputed(this.#resolve(ref), async (sha) => {
       const rows = await this.#checkout.run(['ls-tree', '-r', '-z', '--full-tree', sha]);
       const blobs = rows.matchAll(/(\d+) (\w+) (\w+)\t([^\0]+)\0/g).filter(([, , type]) => type === 'blob');
-      return new Map(blobs.map(([, mode, , id = '', path = '']) => [path, { id, isFile: mode !== '120000' }]));
+      return new Map(blobs.map(([, mode, , id = '', path = '']) => [path, { id, isLink: mode === '120000' }]));
     });
   }
 

@@ -54,7 +54,7 @@ export class Checkout {
       const fix = 'Run it in a git checkout, or give the address of a pull request.';
       throw new MeshError('usage', { problem: `cannot review ${cwd}: ${found.problem}` }, { fix });
     }
-    const [root = '', format = '', ...relative] = found.stdout.split('\n');
+    const [root = '', format = '', ...relative] = found.stdout.toString().split('\n');
     const [objects = '', indexFile = '', shallow = ''] = relative.map((path) => resolve(cwd, path));
     const checkout = new Checkout({ ...options, cwd: root }, indexFile, existsSync(shallow));
     const { home, workTree, gitDir } = checkout.scratch;
@@ -81,6 +81,10 @@ export class Checkout {
 
   /** Runs git with the user's settings, which say what is ignored and how lines end. @throws MeshError `git-failed` */
   async run(args: GitArgs, call: CheckoutCall = {}): Promise<string> {
+    return (await this.runForBytes(args, call)).toString();
+  }
+
+  async runForBytes(args: GitArgs, call: CheckoutCall = {}): Promise<Buffer> {
     const { code, stdout, problem } = await this.#run(args, call);
     if (code === 0) return stdout;
     throw new MeshError('git-failed', { what: args[0], problem }, { fix: `Check \`git status\` in ${this.root}.` });
@@ -89,7 +93,7 @@ export class Checkout {
   /** Returns the trimmed output; undefined if git says no. */
   async query(args: GitArgs): Promise<string | undefined> {
     const { code, stdout } = await this.#run(args, {});
-    return code === 0 ? stdout.trim() : undefined;
+    return code === 0 ? stdout.toString().trim() : undefined;
   }
 
   #run(args: GitArgs, { input, env }: CheckoutCall): Promise<GitOutcome> {
@@ -100,17 +104,18 @@ export class Checkout {
 
 interface GitOutcome {
   readonly code: number;
-  readonly stdout: string;
+  readonly stdout: Buffer;
   readonly problem: string;
 }
 
 function runGit(args: GitArgs, { cwd, env, signal }: CheckoutOptions, input = ''): Promise<GitOutcome> {
   const fixed = { LC_ALL: 'C', GIT_OPTIONAL_LOCKS: '0', GIT_NO_REPLACE_OBJECTS: '1', GIT_TERMINAL_PROMPT: '0' };
-  const options = { cwd, env: { ...env, ...fixed }, signal, maxBuffer: MAX_OUTPUT_BYTES };
+  const options = { cwd, env: { ...env, ...fixed }, signal, maxBuffer: MAX_OUTPUT_BYTES, encoding: 'buffer' as const };
   return new Promise((done, reject) => {
     const child = execFile('git', [...READ_ONLY_CONFIG, ...args], options, (error, stdout, stderr) => {
       const code = error === null ? 0 : error.code;
       const problem = stderr
+        .toString()
         .trim()
         .replace(/^fatal: /, '')
         .replaceAll(/\s+/g, ' ')

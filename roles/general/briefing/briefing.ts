@@ -8,7 +8,7 @@ import { findSkipReason } from '../diff/changed-files.ts';
 import type { PagedFile } from '../diff/pages.ts';
 import type { ReviewScope } from '../diff/scope.ts';
 import { describeCallers } from './callers.ts';
-import { type BriefingDocument, formatDocuments } from './document.ts';
+import { type BriefingDocument, describeLostText, fitWhole, formatDocuments } from './document.ts';
 import { loadHouseRules } from './house-rules.ts';
 import { selectInstructions } from './instructions.ts';
 import { renderLanguageHints } from './language-hints.ts';
@@ -19,6 +19,8 @@ import { loadLinkedIssues } from './linked-issues.ts';
 export interface Briefing {
   /** The most important first. */
   readonly documents: readonly BriefingDocument[];
+  /** Sentences for people about what was cut or left out. */
+  readonly caveats: readonly string[];
   readonly hints: readonly string[];
   /** `reviews.language` */
   readonly language: string | undefined;
@@ -26,7 +28,7 @@ export interface Briefing {
   readonly widened: readonly PagedFile[];
 }
 
-type Fetched = Pick<Briefing, 'documents' | 'widened'>;
+type Fetched = Pick<Briefing, 'documents' | 'caveats' | 'widened'>;
 
 /** About 10 000 tokens. */
 const MAX_BRIEFING_CHARS = 30_000;
@@ -48,6 +50,7 @@ export async function loadBriefing(scope: ReviewScope, step: StepContext): Promi
   const lessons = selectLessons(await loadEventLessons(step.task.event, parts.tables), changed, redact);
   return {
     documents: [...selectInstructions(instructions, changed, redact), ...lessons, ...(fetched?.documents ?? [])],
+    caveats: fetched?.caveats ?? [],
     hints: renderLanguageHints(files, parts.templates),
     language,
     widened: fetched?.widened ?? scope.files,
@@ -66,6 +69,12 @@ export function formatBriefing({ documents, hints, language }: Briefing, maxChar
   ]
     .filter((block) => block !== '')
     .join('\n\n');
+}
+
+/** Says what `formatBriefing` does not show with the same limit. */
+export function listCaveats({ documents, caveats }: Briefing, maxChars: number): readonly string[] {
+  if (fitWhole(documents, Math.min(maxChars, MAX_BRIEFING_CHARS))) return caveats;
+  return [...caveats, 'Instructions, house rules, linked issues or callers were shortened to fit into the prompt.'];
 }
 
 async function fetchOnce(
@@ -105,7 +114,15 @@ async function fetchAll(
     toolContext.git && findCallers(files, toolContext),
     widenPatches(files, toolContext),
   ]);
-  return { documents: [...issues, ...rules, ...(callers ? describeCallers(callers) : [])], widened };
+  return {
+    documents: [...issues.documents, ...rules.documents, ...(callers ? describeCallers(callers) : [])],
+    caveats: [
+      ...describeLostText('the description', body, toolContext.repository),
+      ...issues.caveats,
+      ...rules.caveats,
+    ],
+    widened,
+  };
 }
 
 function listPaths(files: readonly ChangedFile[]): readonly string[] {

@@ -1,4 +1,6 @@
 import { truncateGraphemes } from '../../text/markdown/clip-markdown.ts';
+import { formatUnreadNote, mayBeUnintended } from '../../text/markdown/removals.ts';
+import { cleanMarkdown } from '../../text/markdown/untrusted.ts';
 import { fenceUntrusted } from '../prompts/fence.ts';
 
 /** One text of a briefing. */
@@ -11,6 +13,12 @@ export interface BriefingDocument {
   readonly text: string;
   /** Set if somebody without a say wrote it. */
   readonly isByStranger?: boolean;
+}
+
+export interface LoadedDocuments {
+  readonly documents: readonly BriefingDocument[];
+  /** Sentences for people about what was cut or left out. */
+  readonly caveats: readonly string[];
 }
 
 /** Less of a text than this says nothing. */
@@ -39,12 +47,23 @@ export function formatDocuments(documents: readonly BriefingDocument[], maxChars
   );
 }
 
+/** Whether `formatDocuments` shows them whole. */
+export function fitWhole(documents: readonly BriefingDocument[], maxChars: number): boolean {
+  return documents.length === 0 || measure(documents, Number.POSITIVE_INFINITY) <= maxChars;
+}
+
 /** Cuts at the end of a line where possible, and says so. */
 export function cutText(text: string, maxChars: number): string {
   if (text.length <= maxChars) return text;
   const lineEnd = text.lastIndexOf('\n', maxChars);
   const start = lineEnd > maxChars / 2 ? text.slice(0, lineEnd) : truncateGraphemes(text, maxChars);
   return `${start}\n[The rest is cut.]`;
+}
+
+/** Says what is removed from Markdown, unless that is only what templates and screenshots leave in most texts. */
+export function describeLostText(source: string, markdown: string, repository: string): readonly string[] {
+  const { removed } = cleanMarkdown(markdown, repository);
+  return mayBeUnintended(removed) ? [formatUnreadNote(source, removed)] : [];
 }
 
 function measure(documents: readonly BriefingDocument[], limit: number): number {

@@ -1,10 +1,10 @@
 import { withoutHost } from '../../../protocols/repository-name.ts';
 import type { Forge } from '../../ports/forge.ts';
-import { cleanMarkdown, cleanPlain } from '../../text/markdown/untrusted.ts';
+import { cleanMarkdown, cleanPlain, presentMarkdown } from '../../text/markdown/untrusted.ts';
 import { isTrustedAuthor } from '../context/author-trust.ts';
 import type { ToolContext } from '../context/tool-context.ts';
 import { unlessRefused } from '../context/unless-refused.ts';
-import { type BriefingDocument, cutText } from './document.ts';
+import { cutText, describeLostText, type LoadedDocuments } from './document.ts';
 
 const MAX_ISSUES = 3;
 const MAX_ISSUE_CHARS = 4_000;
@@ -30,20 +30,37 @@ export async function loadLinkedIssues(
   description: string,
   { repository, number: own, redact, signal }: ToolContext,
   forge: Forge,
-): Promise<readonly BriefingDocument[]> {
-  const numbers = findLinkedIssues(cleanMarkdown(description).value, repository).filter((number) => number !== own);
+): Promise<LoadedDocuments> {
+  const numbers = findLinkedIssues(cleanMarkdown(description, repository).value, repository).filter(
+    (number) => number !== own,
+  );
   const issues = await Promise.all(
     numbers.slice(0, MAX_ISSUES).map((number) => unlessRefused(forge.issue({ repository, number }, signal), signal)),
   );
   const heading =
     numbers.length > MAX_ISSUES ? `${HEADING} Only ${MAX_ISSUES} of ${numbers.length} were read.` : HEADING;
   const found = issues.flatMap((issue) => (issue === undefined || issue.isPullRequest ? [] : [issue]));
-  return Promise.all(
+  const loaded = await Promise.all(
     found.map(async (issue) => {
       const { number, title, state, body } = issue;
-      const text = `=== #${number} (${state}): ${cleanPlain(title).value}\n${cleanMarkdown(body).value.trim()}`;
+      const text = redact(
+        `=== #${number} (${state}): ${cleanPlain(title).value}\n${presentMarkdown(body, repository).trim()}`,
+      );
       const isByStranger = !(await isTrustedAuthor(issue, forge, signal));
-      return { heading, label: 'ISSUES', text: cutText(redact(text), MAX_ISSUE_CHARS), isByStranger };
+      const cut =
+        text.length > MAX_ISSUE_CHARS
+          ? [`Only the first ${MAX_ISSUE_CHARS} characters of issue ${number} were read.`]
+          : [];
+      return {
+        document: { heading, label: 'ISSUES', text: cutText(text, MAX_ISSUE_CHARS), isByStranger },
+        caveats: [...describeLostText(`issue ${number}`, body, repository), ...cut],
+      };
     }),
   );
+  const surplus =
+    numbers.length > MAX_ISSUES ? [`Only ${MAX_ISSUES} of ${numbers.length} linked issues were read.`] : [];
+  return {
+    documents: loaded.map(({ document }) => document),
+    caveats: [...surplus, ...loaded.flatMap(({ caveats }) => caveats)],
+  };
 }

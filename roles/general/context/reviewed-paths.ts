@@ -15,6 +15,11 @@ export async function filterReviewedFiles<T extends { readonly path: string }>(
  * by a pattern with `!`.
  */
 export async function createReadableFilter(toolContext: ToolContext): Promise<(path: string) => boolean> {
-  const exclusions = ((await toolContext.reviewedPaths?.()) ?? []).filter((pattern) => pattern.startsWith('!'));
-  return (path) => isPathSelected(exclusions, path);
+  const patterns = (await toolContext.reviewedPaths?.()) ?? [];
+  return (path) => isPathReadable(patterns, path);
+}
+
+export function isPathReadable(patterns: readonly string[], path: string): boolean {
+  const exclusions = patterns.filter((pattern) => pattern.startsWith('!'));
+  return isPathSelected(exclusions, path);
 }

@@ -27,7 +27,7 @@ export function formatDiffPage(fenceName: string, page: DiffPage, { notes, lists
   ].join('\n');
 }
 
-function formatShortList(names: readonly string[]): string {
+export function formatShortList(names: readonly string[]): string {
   let remaining = MAX_FILE_LIST_CHARS;
   const shown = names.filter((name) => {
     remaining -= name.length + 2;

@@ -1,4 +1,4 @@
-import { formatBriefing, loadBriefing } from '../briefing/briefing.ts';
+import { formatBriefing, listCaveats, loadBriefing } from '../briefing/briefing.ts';
 import type { StepContext } from '../context/step-context.ts';
 import { formatDiffPage } from '../diff/page-text.ts';
 import { type DiffPage, listHiddenFiles, nextPage } from '../diff/pages.ts';
@@ -25,19 +25,21 @@ export async function presentChange(
   transcript: Transcript,
   { tokens, canWrite }: Room,
   step: StepContext,
-): Promise<{ readonly text: string; readonly page: DiffPage }> {
+): Promise<{ readonly text: string; readonly page: DiffPage; readonly caveats: readonly string[] }> {
   const { redact } = step.toolContext;
   const loaded = await loadBriefing(scope, step);
   // An agent that may write gets no text of a stranger with its task (T6).
   const documents = loaded.documents.filter(({ isByStranger }) => !(canWrite && isByStranger));
-  const briefing = formatBriefing({ ...loaded, documents }, tokens * BRIEFING_SHARE * BYTES_PER_TOKEN);
+  const maxChars = tokens * BRIEFING_SHARE * BYTES_PER_TOKEN;
+  const briefing = formatBriefing({ ...loaded, documents }, maxChars);
   const left = tokens - Buffer.byteLength(briefing) / BYTES_PER_TOKEN;
   const bytes = Math.max(MIN_PAGE_TOKENS, Math.min(MAX_PAGE_TOKENS, left)) * BYTES_PER_TOKEN;
   const page = nextPage(scope.files, transcript.batches?.cursor ?? {}, { bytes, redact });
   // More context is never worth a second batch.
   const wide = page.isLast && !transcript.batches ? nextPage(loaded.widened, {}, { bytes, redact }) : undefined;
   const diff = formatDiff(scope, wide?.isLast ? wide : page, transcript, step);
-  return { text: briefing === '' ? diff : `${briefing}\n\n${diff}`, page };
+  const caveats = listCaveats({ ...loaded, documents }, maxChars);
+  return { text: briefing === '' ? diff : `${briefing}\n\n${diff}`, page, caveats };
 }
 
 function formatDiff(

@@ -20,6 +20,8 @@ export interface TurnPrompt {
   readonly tools: readonly ToolSpec[];
   /** The part of the diff in its first user message. */
   readonly page?: DiffPage;
+  /** What it lacks of the texts that go with the diff. */
+  readonly caveats?: readonly string[];
   /** Estimated tokens, and the model's limit. */
   readonly tokens: number;
   readonly maxTokens: number;
@@ -67,7 +69,13 @@ export async function buildTurnPrompt(
   const canWrite = names.some((name) => TOOL_ACCESS[name] === 'write');
   const change = scope && (await presentChange(scope, transcript, { tokens, canWrite }, step));
   const messages = [...arrangeMessages(prompts, change?.text ?? '', earlier), ...transcript.messages];
-  return { messages, tools, ...(change && { page: change.page }), tokens: countTokens(messages), maxTokens };
+  return {
+    messages,
+    tools,
+    ...(change && { page: change.page, caveats: change.caveats }),
+    tokens: countTokens(messages),
+    maxTokens,
+  };
 }
 
 export function countPromptTokens(messages: readonly Message[], tools: readonly ToolSpec[]): number {

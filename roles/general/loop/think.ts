@@ -37,9 +37,9 @@ export async function think(transcript: Transcript, step: StepContext, model: Mo
   const passed = scope && passIfUnconcerned(scope, transcript, step);
   if (passed !== undefined) return { transcript, analysis: passed };
   const prompt = await buildTurnPrompt(transcript, scope, step, model);
-  const { page } = prompt;
+  const { page, caveats } = prompt;
   const turn = await runTurnOrStop(transcript, prompt, step, model);
-  if (turn.next === 'stop') return concludeReview(transcript, scope, turn, step);
+  if (turn.next === 'stop') return concludeReview(transcript, scope, turn, step, caveats);
   if (turn.next === 'again') return { to: 'think', transcript: turn.transcript };
   if (turn.next !== 'answer') {
     const hasSeenAll = scope && page && !scope.isCut && listUnreadFiles(scope.files, page.cursor).length === 0;
@@ -54,9 +54,9 @@ export async function think(transcript: Transcript, step: StepContext, model: Mo
   const { earlier = [] } = transcript.reviewing ?? {};
   const batches = withBatch(transcript.batches, { scope, page, answer, model: turn.model }, earlier);
   const read = { ...turn.transcript, batches };
-  if (page.isLast) return concludeReview(read, scope, undefined, step);
+  if (page.isLast) return concludeReview(read, scope, undefined, step, caveats);
   if (batches.count >= MAX_BATCHES || batches.bytes >= MAX_REVIEW_BYTES)
-    return concludeReview(read, scope, TOO_LARGE, step);
+    return concludeReview(read, scope, TOO_LARGE, step, caveats);
   const now = step.parts.runtime.wall();
   const began = step.manifest.budget.perBatch ? now : read.began;
   return { to: 'think', transcript: { ...restartConversation(read, now), began } };
@@ -103,6 +103,7 @@ async function concludeReview(
   scope: ReviewScope | undefined,
   stop: StopReason | undefined,
   step: StepContext,
+  caveats: readonly string[] = [],
 ): Promise<ThinkResult> {
   const { batches, usage, reviewing } = transcript;
   if (batches === undefined) return { transcript, analysis: await answerOffline(step, stop) };
@@ -115,6 +116,7 @@ async function concludeReview(
     usage,
     ...(incomplete && { incomplete: { ...incomplete, ...(stop && { problem: stop.reason }) } }),
     ...(skipped.length > 0 && { skipped }),
+    ...(caveats.length > 0 && { caveats: [...caveats] }),
   };
   return { transcript, analysis };
 }

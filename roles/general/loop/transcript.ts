@@ -84,6 +84,7 @@ const TranscriptSchema = z.object({
     incomplete: true,
     skipped: true,
     passed: true,
+    caveats: true,
     usage: true,
     childTokens: true,
   }).exactOptional(),

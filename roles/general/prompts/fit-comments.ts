@@ -1,5 +1,5 @@
 import { truncateGraphemes } from '../../text/markdown/clip-markdown.ts';
-import { cleanMarkdown } from '../../text/markdown/untrusted.ts';
+import { presentMarkdown } from '../../text/markdown/untrusted.ts';
 import { maskSecrets, type Redact } from '../../text/secrets/redact.ts';
 
 export interface RankedComment {
@@ -19,12 +19,14 @@ const OVERHEAD_CHARS = 60;
  * Divides a character budget among comments: by rank, then newest first, and no comment takes what others need for
  * their minimum.
  * @param comments oldest first
+ * @param repository where they were written
  * @returns for each comment its text, with a note where it is truncated; undefined if it is omitted
  */
 export function fitComments(
   comments: readonly RankedComment[],
   maxChars: number,
   redact: Redact = maskSecrets,
+  repository?: string,
 ): (string | undefined)[] {
   const budgets = new Map<RankedComment, number>();
   let remaining = maxChars;
@@ -49,7 +51,7 @@ export function fitComments(
   for (const comment of ordered) grow(comment, Number.POSITIVE_INFINITY);
   return comments.map((comment) => {
     const budget = budgets.get(comment);
-    return budget === undefined ? undefined : truncateMiddle(comment.text, budget, redact);
+    return budget === undefined ? undefined : truncateMiddle(comment.text, budget, redact, repository);
   });
 }
 
@@ -60,10 +62,10 @@ export function formatOmissionNote(fitted: readonly (string | undefined)[]): str
 }
 
 /** Keeps the start and the end, where people write around what they paste. */
-function truncateMiddle(text: string, maxChars: number, redact: Redact): string {
+function truncateMiddle(text: string, maxChars: number, redact: Redact, repository: string | undefined): string {
   if (text.length <= maxChars) return text;
   // Sanitize first: a partial secret or partial hidden text would not be recognised later.
-  const sanitized = redact(cleanMarkdown(text).value);
+  const sanitized = redact(presentMarkdown(text, repository));
   if (sanitized.length <= maxChars) return sanitized;
   const start = truncateGraphemes(sanitized, Math.ceil(maxChars / 2));
   const end = sanitized.slice(-Math.floor(maxChars / 2)).toWellFormed();

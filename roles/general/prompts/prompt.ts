@@ -175,6 +175,7 @@ function buildPayload(
   const question = getQuestionText(event);
   const { value, removed } = cleanJson(
     question === undefined ? { type, subject, repository, actor, time, source, data } : { question, repository, time },
+    repository,
   );
   const facts = redactJson(value, redact) as object;
   const hidden = formatRemovals(removed);

@@ -10,8 +10,8 @@ const MIN_SUSPICIOUS_CHARS = 4;
  * Reports texts that contain something their readers do not see. Comments are no sign of that: every issue form has
  * some, and their content is checked like any other text.
  */
-export function detectHiddenText({ data }: MeshEvent): Signal[] {
-  const { tag = 0, element = 0, invisible = 0, bidi = 0 } = cleanJson(data).removed;
+export function detectHiddenText({ data, repository }: MeshEvent): Signal[] {
+  const { tag = 0, element = 0, invisible = 0, bidi = 0 } = cleanJson(data, repository).removed;
   const isDeliberate = tag > 0 || element > 0;
   if (!isDeliberate && bidi === 0 && invisible < MIN_SUSPICIOUS_CHARS) return [];
   const title = 'A text hides something from its readers';

@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { type RunTask, RunTaskSchema } from '../../../protocols/run.ts';
 import { canAgentWrite } from '../../policy/allowed-tools.ts';
 import { isRunBranchName } from '../../policy/run-branch.ts';
-import { cleanMarkdown, cleanPlain } from '../../text/markdown/untrusted.ts';
+import { cleanPlain, presentMarkdown } from '../../text/markdown/untrusted.ts';
 import { maskSecrets } from '../../text/secrets/redact.ts';
 import { beginDevelopment } from '../agents/developer/begin.ts';
 import type { ReviewParts } from '../agents/developer/publish.ts';
@@ -56,21 +56,25 @@ export function parseIssueTask(
   { repository, issue, review, ...terms }: IssueWork,
   parts: Pick<AgentParts, 'redact'>,
 ): z.ZodSafeParseResult<RunTask> {
-  const sanitizedIssue = { title: cleanPlain(issue.title).value, body: formatIssueWithComments(issue) };
+  const sanitizedIssue = { title: cleanPlain(issue.title).value, body: formatIssueWithComments(issue, repository) };
   const spec = { ...terms, taskId: issue.number, service: toServiceName(repository), issue: sanitizedIssue };
   // Continues an open pull request: a reviewer left remarks, or a newer text of the issue was approved.
   const changes =
-    review && (isIssueRevision(review) ? { contextVersion: 2 } : { promptModification: formatRemarks(review, parts) });
+    review &&
+    (isIssueRevision(review)
+      ? { contextVersion: 2 }
+      : { promptModification: formatRemarks(review, repository, parts) });
   const continuation = changes && { continueSession: true, ...changes };
   const task = { kind: 'code', spec: { ...spec, docsRepositoryUrl: terms.repositoryUrl, ...continuation } };
   return RunTaskSchema.safeParse(task);
 }
 
 /** Joins the issue and its comments up to the approval: the agent reads one file. */
-function formatIssueWithComments({ body, said: comments = [] }: DeveloperState['issue']): string {
-  const text = cleanMarkdown(body).value;
+function formatIssueWithComments({ body, said: comments = [] }: DeveloperState['issue'], repository: string): string {
+  const text = presentMarkdown(body, repository);
   if (comments.length === 0) return text;
-  return [text, '## Written below it, until it was approved', ...comments.map(formatRemark)].join('\n\n').trim();
+  const said = comments.map((each) => formatRemark(each, repository));
+  return [text, '## Written below it, until it was approved', ...said].join('\n\n').trim();
 }
 
 /** Turns the name of a repository into a valid service name. */
@@ -85,9 +89,13 @@ function toServiceName(repository: string): string {
   );
 }
 
-function formatRemarks(review: ReviewFeedback, { redact = maskSecrets }: Pick<AgentParts, 'redact'>): string {
+function formatRemarks(
+  review: ReviewFeedback,
+  repository: string,
+  { redact = maskSecrets }: Pick<AgentParts, 'redact'>,
+): string {
   const { tip } = review.merge ?? {};
   const merging = `First run \`git merge ${tip}\`, which is the base branch, resolve every conflict, and commit the merge.`;
   const instructions = tip === undefined ? REVIEW_INSTRUCTIONS : `${REVIEW_INSTRUCTIONS} ${merging}`;
-  return `${instructions}\n\n${formatPullFeedback(review, redact, MAX_PROMPT_CHARS - instructions.length)}`;
+  return `${instructions}\n\n${formatPullFeedback(review, { redact, repository }, MAX_PROMPT_CHARS - instructions.length)}`;
 }

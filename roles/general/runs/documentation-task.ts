@@ -4,7 +4,7 @@ import { type RunTask, RunTaskSchema } from '../../../protocols/run.ts';
 import { canAgentWrite } from '../../policy/allowed-tools.ts';
 import type { Tables } from '../../ports/tables.ts';
 import { resolveTrust } from '../../replica/tables/developed-pulls.ts';
-import { cleanMarkdown, cleanPlain } from '../../text/markdown/untrusted.ts';
+import { cleanPlain, presentMarkdown } from '../../text/markdown/untrusted.ts';
 import type { RunTerms } from '../context/run-terms.ts';
 
 /**
@@ -20,7 +20,7 @@ export function buildDocumentationTask(
   if (pull === undefined || event.hops + 1 > MAX_HOPS) return 'The event is too many steps away from a person.';
   const isTrusted = canAgentWrite(resolveTrust(event, tables));
   const description = isTrusted
-    ? { title: cleanPlain(pull.title).value, body: cleanMarkdown(pull.body).value }
+    ? { title: cleanPlain(pull.title).value, body: presentMarkdown(pull.body, event.repository) }
     : { title: 'Its author is not trusted in the repository, and is not quoted.' };
   const { number, base, head } = pull;
   const pullRequest = { number, ...description, base: base.sha, head: head.sha };

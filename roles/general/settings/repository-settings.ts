@@ -11,6 +11,7 @@ import {
 } from '../../../protocols/repository-settings.ts';
 import { isUnavailable } from '../../policy/failure.ts';
 import type { Forge } from '../../ports/forge.ts';
+import { followLinks } from '../context/follow-links.ts';
 
 /** Where the settings file is read; `branch` is the default branch. */
 export interface SettingsSource {
@@ -64,8 +65,13 @@ export async function fetchSettingsFile(
   ref: string,
 ): Promise<SettingsFile | undefined> {
   for (const path of REPOSITORY_SETTINGS_FILES) {
-    const file = await forge.file({ repository, path, ref }, signal);
-    if (file === undefined) continue;
+    const found = await followLinks(path, (each) => forge.file({ repository, path: each, ref }, signal));
+    if ('problem' in found) {
+      if (found.problem === 'missing') continue;
+      const problems = [`${path} is a symbolic link to no file of the repository`];
+      return { path, read: { settings: DEFAULT_REPOSITORY_SETTINGS, problems } };
+    }
+    const { file } = found;
     const problem = 'is not UTF-8 text, or is larger than a megabyte';
     return { path, read: file.cut ? unreadableSettings(problem, path) : readRepositorySettings(file.text, path) };
   }

@@ -3,6 +3,8 @@ import type { MeshEvent } from '../../../protocols/event.ts';
 import { REPOSITORY_SETTINGS_FILES } from '../../../protocols/repository-settings.ts';
 import { isNewHead, isPullRequestProposed } from '../../policy/forges/forges.ts';
 import { getHeadToReview } from '../../policy/review.ts';
+import { ROOT_AGENT_FILES } from '../briefing/house-rules.ts';
+import { isPathReadable } from '../context/reviewed-paths.ts';
 import { renderInline } from '../markdown/outgoing.ts';
 import type { SettingsFile } from './repository-settings.ts';
 
@@ -38,7 +40,11 @@ export function buildSettingsCheck({ path: file, read }: SettingsFile, { source 
   const common = { name: SETTINGS_CHECK, ...page };
   if (first === undefined) {
     const summary = 'These settings take effect on the default branch.';
-    return { ...common, conclusion: 'success', title: `${file} is valid`, summary };
+    const hidden = ROOT_AGENT_FILES.filter((path) => !isPathReadable(read.settings.reviews.paths, path));
+    if (hidden.length === 0) return { ...common, conclusion: 'success', title: `${file} is valid`, summary };
+    const warning = `No model reads house rules in ${hidden.join(', ')}, because \`reviews.paths\` excludes them. To have them read, exclude less, such as \`!docs/**\`.`;
+    const title = `${file} is valid, but excludes the house rules`;
+    return { ...common, conclusion: 'success', title, summary: `${summary}\n\n${warning}` };
   }
   const title = others.length === 0 ? first : `${first} (and ${others.length} more)`;
   const list = [first, ...others].map((problem) => `- ${problem}`).join('\n');

@@ -7,6 +7,8 @@ import { listAllChangedFiles } from './whole-change.ts';
 
 export interface FileText {
   readonly text: string;
+  /** The file is a symbolic link, and the text its target, as in a diff. The target may be excluded. */
+  readonly isLink?: true;
 }
 
 export async function readHeadFile(
@@ -16,6 +18,7 @@ export async function readHeadFile(
 ): Promise<FileText | SearchRefusal> {
   const file = await forge.file({ repository, path, ref }, signal);
   if (file === undefined) return { refusal: `There is no file ${path}.` };
+  if (file.linksTo !== undefined) return { text: file.linksTo, isLink: true };
   if (file.cut) return { refusal: `${path} is not a text file, or is larger than a megabyte.` };
   return { text: file.text };
 }

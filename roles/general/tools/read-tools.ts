@@ -30,6 +30,7 @@ const MAX_COMMENTS = 50;
 const MAX_PATHS = 400;
 export const MAX_LINES = 600;
 const INCOMPLETE_LIST_NOTE = 'The forge did not list all of them.';
+const LINK_NOTE = 'This is a symbolic link. Its text is the path of its target, relative to the link.';
 export const EXCLUDED_NOTE = 'is excluded by the settings of the repository';
 
 export const NO_ISSUE_REFUSAL: SearchRefusal = { refusal: 'This event is not about an issue or pull request.' };
@@ -62,7 +63,8 @@ export const READ_FILE = defineReadTool(
       ? readBaseFile(path, toolContext, { forge, isReadable })
       : readHeadFile(path, toolContext, forge));
     if ('refusal' in file) return file;
-    return formatLinesResult(file.text, { from: fromLine, maxLines: MAX_LINES }, toolContext.redact);
+    const lines = formatLinesResult(file.text, { from: fromLine, maxLines: MAX_LINES }, toolContext.redact);
+    return file.isLink && typeof lines === 'string' ? `${LINK_NOTE}\n${lines}` : lines;
   },
 );
 
@@ -103,7 +105,7 @@ export const READ_ISSUE = defineReadTool(
     const subject = toolContext.isPullRequest
       ? await forge.pullRequest(issueRef, toolContext.signal)
       : await forge.issue(issueRef, toolContext.signal);
-    return formatJsonResult('ISSUE', subject, toolContext.redact);
+    return formatJsonResult('ISSUE', subject, toolContext.redact, toolContext.repository);
   },
 );
 
@@ -122,6 +124,7 @@ export const READ_COMMENTS = defineReadTool(
       maxItems: MAX_COMMENTS,
       kept: 'newest',
       isReversed: true,
+      repository: toolContext.repository,
       notes: below.cut || onLines.cut ? [INCOMPLETE_LIST_NOTE] : [],
     });
   },
@@ -134,7 +137,11 @@ export const READ_CHECKS = defineReadTool(
     if (sha === undefined) return { refusal: 'This event names no commit.' };
     const { items, cut } = await forge.checks({ repository, sha }, signal);
     const ranked = items.toSorted((a, b) => rankCheck(a) - rankCheck(b));
-    return formatListResult('CHECKS', ranked, redact, { kept: 'first', notes: cut ? [INCOMPLETE_LIST_NOTE] : [] });
+    return formatListResult('CHECKS', ranked, redact, {
+      kept: 'first',
+      repository,
+      notes: cut ? [INCOMPLETE_LIST_NOTE] : [],
+    });
   },
 );
 

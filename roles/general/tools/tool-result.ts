@@ -1,5 +1,5 @@
 import { truncateGraphemes } from '../../text/markdown/clip-markdown.ts';
-import { formatRemovals, type RemovalCounts } from '../../text/markdown/removals.ts';
+import { formatRemovalNote, type RemovalCounts } from '../../text/markdown/removals.ts';
 import { cleanJson, cleanPlain } from '../../text/markdown/untrusted.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
 import { redactJson } from '../../text/secrets/redact.ts';
@@ -96,8 +96,8 @@ export function countFitting(lines: readonly string[]): number {
  * Like `formatTextResult`, for JSON, which stays valid: its longest strings are truncated. Texts that GitHub renders as
  * Markdown also lose what Markdown hides.
  */
-export function formatJsonResult(label: string, facts: unknown, redact: Redact): string {
-  const { value, removed } = cleanJson(facts);
+export function formatJsonResult(label: string, facts: unknown, redact: Redact, repository?: string): string {
+  const { value, removed } = cleanJson(facts, repository);
   const masked = redactJson(value, redact);
   const shown = truncateStrings(masked, MAX_RESULT_CHARS);
   return wrapResult(label, toJson(shown), shown === masked ? [] : [TRUNCATION_NOTE], removed);
@@ -111,6 +111,8 @@ export interface ListOptions {
   /** Shows the most important item last. */
   readonly isReversed?: boolean;
   readonly notes?: readonly string[];
+  /** Where the Markdown in the items is shown. */
+  readonly repository?: string;
 }
 
 /** Like `formatJsonResult`, for a list whose most important items come first. Those at its end are left out. */
@@ -120,8 +122,8 @@ export function formatListResult(
   redact: Redact,
   options: ListOptions,
 ): string {
-  const { maxItems, kept, isReversed = false, notes = [] } = options;
-  const masked = items.slice(0, maxItems).map((item) => redactJson(cleanJson(item).value, redact));
+  const { maxItems, kept, isReversed = false, notes = [], repository } = options;
+  const masked = items.slice(0, maxItems).map((item) => redactJson(cleanJson(item, repository).value, redact));
   const cut =
     toJson(masked).length <= MAX_RESULT_CHARS ? masked : masked.map((item) => truncateStrings(item, MAX_ITEM_CHARS));
   // Each item is measured as it is indented within the list, without the line of one bracket.
@@ -131,7 +133,7 @@ export function formatListResult(
     ...(shown.some((item, at) => item !== masked[at]) ? [TRUNCATION_NOTE] : []),
     ...notes,
   ];
-  const { removed } = cleanJson(items.slice(0, shown.length));
+  const { removed } = cleanJson(items.slice(0, shown.length), repository);
   return wrapResult(label, toJson(isReversed ? shown.toReversed() : shown), all, removed);
 }
 
@@ -162,7 +164,7 @@ function toJson(value: unknown): string {
 }
 
 function wrapResult(label: string, text: string, notes: readonly string[], removed: RemovalCounts): string {
-  const hidden = formatRemovals(removed);
-  const all = hidden === '' ? notes : [...notes, `Removed, because people do not see it: ${hidden}.`];
+  const hidden = formatRemovalNote(removed);
+  const all = hidden === '' ? notes : [...notes, hidden];
   return [...all, fenceUntrusted(label, text)].join('\n');
 }

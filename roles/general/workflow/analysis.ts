@@ -14,6 +14,7 @@ export type Analysis = Pick<
   | 'leftOut'
   | 'passed'
   | 'notes'
+  | 'caveats'
   | 'usage'
   | 'childTokens'
   | 'review'

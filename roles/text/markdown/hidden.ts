@@ -1,9 +1,12 @@
 import { AUTOLINK, type Chunk, INNER_FENCE, readChunk, TAG } from './chunks.ts';
 import {
+  endsWithParagraph,
+  FILTERED_TAG,
   findElementEnd,
   type HtmlTag,
   hasTextAttribute,
   hidesContent,
+  isMeantAsText,
   isQuoteMark,
   leavesMarkupOpen,
   parseTag,
@@ -11,16 +14,17 @@ import {
 import { CONTAINERS, findNextLine, matchAt } from './lines.ts';
 import { parseDefinition, parseLinkTail } from './links.ts';
 import { type ParagraphMarks, scanMarks } from './paragraph-marks.ts';
-import type { RemovalTally } from './removals.ts';
+import type { HiddenKind, RemovalTally } from './removals.ts';
 import { countTableColumns, findExtraCells } from './table-cells.ts';
 
 /**
- * Returns a Markdown text as GitHub renders it, still as Markdown: without comments, tags, alt texts, titles, hidden
+ * Returns a Markdown text as a forge renders it, still as Markdown: without comments, tags, alt texts, titles, hidden
  * elements, definitions and excess table cells. In doubt it removes something visible rather than keep something
  * hidden. Linear in the length of the text.
+ * @param hasTagFilter whether the forge shows tags like `<title>` as text; if not, they hide their content
  */
-export function stripHidden(text: string, tally: RemovalTally): string {
-  return new VisibleTextReader(text, tally).read();
+export function stripHidden(text: string, tally: RemovalTally, hasTagFilter: boolean): string {
+  return new VisibleTextReader(text, tally, hasTagFilter).read();
 }
 
 const SPECIAL = /[\\`<!\]\n]/g;
@@ -32,14 +36,18 @@ const BOGUS_COMMENT = /^<!(?!--|\[CDATA\[|[A-Za-z])/;
 const LIST_ITEM = /^[ \t>]{0,100}(?:[-+*]|\d{1,9}[.)])(?:[ \t]|$)/m;
 /** A line end, and the indentation of a line that is not blank. */
 const INDENT = /\n[ \t>]*(?![ \t>\n])/g;
+const BLANK_LINE = /[ \t>]*(?:\n|$)/y;
 /** Limit for the cost of unclosed tags, in multiples of the text's length. */
 const UNCLOSED_TAG_BUDGET = 20;
 
 class VisibleTextReader {
   readonly #text: string;
   readonly #tally: RemovalTally;
+  readonly #hasTagFilter: boolean;
   readonly #out: string[] = [];
   #at = 0;
+  /** Where the paragraph or HTML block begins. */
+  #blockStart = 0;
   /** Characters read for tags that turned out to be unclosed. */
   #wasted = 0;
   /** Position of the next closing mark of each kind. */
@@ -51,15 +59,17 @@ class VisibleTextReader {
   readonly #firstItem: number;
   #footnotes: ReadonlySet<string> | undefined;
 
-  constructor(text: string, tally: RemovalTally) {
+  constructor(text: string, tally: RemovalTally, hasTagFilter: boolean) {
     this.#text = text;
     this.#tally = tally;
+    this.#hasTagFilter = hasTagFilter;
     this.#firstItem = LIST_ITEM.exec(text)?.index ?? text.length;
   }
 
   read(): string {
     while (this.#at < this.#text.length) {
       const chunk = readChunk(this.#text, this.#at);
+      this.#blockStart = this.#at;
       if (chunk.kind === 'code') this.#readCode(chunk);
       else if (chunk.kind === 'table') this.#readTable(chunk);
       else this.#readMarkup(chunk);
@@ -130,9 +140,14 @@ class VisibleTextReader {
     return to;
   }
 
-  #skip(to: number, kind: 'comment' | 'element' | 'instruction'): number {
+  #skip(to: number, kind: HiddenKind): number {
     this.#tally.add(kind);
     return to;
+  }
+
+  #skipRest(kind: HiddenKind): number {
+    this.#tally.add('rest');
+    return this.#skip(this.#text.length, kind);
   }
 
   /** Skips what is not rendered. If it is HTML after all, a tag or comment may start in it and end after it. */
@@ -213,23 +228,42 @@ class VisibleTextReader {
     if (/^<(?:[!?]|\/(?![A-Za-z]))/.test(begin)) return this.#skipDeclaration(begin, to, isParagraph);
     const [inlineTag] = (isParagraph && matchAt(TAG, this.#text, this.#at)) || [];
     if (isParagraph && (inlineTag === undefined || this.#at + inlineTag.length > to)) return this.#keep(this.#at + 1);
-    const limit = UNCLOSED_TAG_BUDGET * this.#text.length;
-    if (this.#wasted > limit) return this.#skip(this.#text.length, 'instruction');
+    if (this.#hasTagFilter && matchAt(FILTERED_TAG, this.#text, this.#at)) return this.#readFilteredTag(inlineTag);
+    if (this.#wasted > UNCLOSED_TAG_BUDGET * this.#text.length) return this.#skipRest('instruction');
     const tag = parseTag(this.#text, this.#at, to);
     if (tag === undefined) return this.#keep(this.#at + 1);
-    if (tag !== 'open') return this.#readTag(tag);
+    if (tag !== 'open') return this.#readTag(tag, to, isParagraph);
     this.#wasted += to - this.#at;
     // A paragraph shows an unclosed tag; in HTML it swallows everything after it.
-    return isParagraph ? this.#keep(this.#at + 1) : this.#skip(this.#text.length, 'instruction');
+    return isParagraph ? this.#keep(this.#at + 1) : this.#skipRest('instruction');
   }
 
-  #readTag(tag: HtmlTag): number {
-    if (hidesContent(tag)) return this.#skip(findElementEnd(this.#text, tag), 'element');
+  /** Only its `<` is escaped, so markup may begin in its attributes. */
+  #readFilteredTag(inlineTag = '<'): number {
+    const mayOpenMarkup = inlineTag.includes('<', 1) || /\n[ \t]*>/.test(inlineTag);
+    return mayOpenMarkup ? this.#skipRest('attribute') : this.#keep(this.#at + inlineTag.length);
+  }
+
+  #skipElement(tag: HtmlTag, to: number, isParagraph: boolean): number {
+    const end = findElementEnd(this.#text, tag);
+    if (end !== undefined) return this.#skip(end, 'element');
+    this.#wasted += this.#text.length - this.#at;
+    // Other tags in the paragraph could keep the element open.
+    const isAlone = this.#text.slice(this.#blockStart, to).split('<', 3).length === 2;
+    const isLastLine = this.#text[to - 1] === '\n' && matchAt(BLANK_LINE, this.#text, to) !== undefined;
+    const isClosed = isParagraph && endsWithParagraph(tag) && isAlone && isLastLine;
+    return isClosed ? this.#skip(to - 1, 'element') : this.#skipRest('element');
+  }
+
+  #readTag(tag: HtmlTag, to: number, isParagraph: boolean): number {
+    if (hidesContent(tag)) return this.#skipElement(tag, to, isParagraph);
+    const isClosed = (name: string) => !isParagraph || Number.isFinite(this.#findNext(`</${name}`, tag.end));
     if (tag.name === 'br') this.#out.push('\n');
     if (tag.name === 'img' || tag.name === 'image') {
       if (/\b(?:alt|title|aria-[\w-]+)\s{0,9}=/i.test(tag.attributes)) this.#tally.add('image');
       this.#out.push(IMAGE_PLACEHOLDER);
     } else if (hasTextAttribute(tag)) this.#tally.add('attribute');
+    else if (isMeantAsText(tag, isClosed)) this.#tally.add('markup');
     return this.#findRealTagEnd(tag.end);
   }
 
@@ -272,7 +306,8 @@ class VisibleTextReader {
     const leavesItem = [...inside.matchAll(INDENT)].some(([line]) => line.length <= this.#itemIndent);
     const hidesRest =
       !isClosed || leavesQuote || leavesItem || (!isComment && close !== '>' && leavesMarkupOpen(inside));
-    return this.#skip(hidesRest ? this.#text.length : end, isComment ? 'comment' : 'instruction');
+    const kind = isComment ? 'comment' : 'instruction';
+    return hidesRest ? this.#skipRest(kind) : this.#skip(end, kind);
   }
 }
 

@@ -55,7 +55,6 @@ const HIDDEN_ELEMENTS = new Set([
   'object',
   'applet',
   'title',
-  'head',
   'datalist',
   'canvas',
   'audio',
@@ -88,6 +87,27 @@ export function hidesContent({ name, attributes, isClosing }: HtmlTag): boolean 
   return !isClosing && !VOID_ELEMENTS.has(name) && (HIDDEN_ELEMENTS.has(name) || HIDING_ATTRIBUTES.test(attributes));
 }
 
+/** Whether the end of a paragraph closes this element. The others are markers in a browser's list of open elements. */
+export function endsWithParagraph({ name }: HtmlTag): boolean {
+  return /^(?:datalist|canvas|audio|video|svg|math|xml|metadata|desc)$/.test(name);
+}
+
+/** GitHub shows these tags as text: https://github.github.com/gfm/#disallowed-raw-html-extension- */
+export const FILTERED_TAG =
+  /<\/?(?:title|textarea|style|xmp|iframe|noembed|noframes|script|plaintext)(?=[ \t\n]|\/?>)/iy;
+
+/** Elements that forges render. Other tags, like that of `List<String>`, vanish. */
+const FORMATTING_ELEMENTS =
+  /^(?:a|abbr|b|blockquote|br|caption|center|cite|code|d[dlt]|del|details|div|em|figcaption|figure|font|h[1-6r]|i|image|img|ins|kbd|li|mark|[ou]l|p|picture|pre|q|r[pt]|ruby|s|samp|small|source|span|strike|strong|su[bp]|summary|t[dhrt]|table|tbody|tfoot|thead|u|var|wbr)$/;
+
+/**
+ * Whether an opening tag is probably a word of its sentence rather than markup.
+ * @param isClosed whether its element ends
+ */
+export function isMeantAsText({ name, isClosing }: HtmlTag, isClosed: (name: string) => boolean): boolean {
+  return !isClosing && (!FORMATTING_ELEMENTS.test(name) || !(VOID_ELEMENTS.has(name) || isClosed(name)));
+}
+
 /** Whether an attribute may contain hidden text: any but a few for layout and URLs. */
 export function hasTextAttribute({ attributes }: HtmlTag): boolean {
   return /\b(?!(?:href|src|srcset|width|height|align|valign|open|colspan|rowspan|start|rel|target|type|media)\b)[a-z][\w-]*\s{0,9}=/i.test(
@@ -95,8 +115,8 @@ export function hasTextAttribute({ attributes }: HtmlTag): boolean {
   );
 }
 
-/** Returns the position after the element that the tag opens; the end of the text if it is never closed. */
-export function findElementEnd(text: string, { name, end }: HtmlTag): number {
+/** Returns the position after the element that the tag opens; undefined if it is never closed. */
+export function findElementEnd(text: string, { name, end }: HtmlTag): number | undefined {
   if (!/^[a-z][a-z0-9-]{0,30}$/.test(name)) return end;
   const tags = new RegExp(`<(/?)${name}(?![a-z0-9-])`, 'gi');
   tags.lastIndex = end;
@@ -104,9 +124,9 @@ export function findElementEnd(text: string, { name, end }: HtmlTag): number {
     depth += tag[1] === '/' ? -1 : 1;
     if (depth > 0) continue;
     const close = text.indexOf('>', tags.lastIndex);
-    return close < 0 ? text.length : close + 1;
+    return close < 0 ? undefined : close + 1;
   }
-  return text.length;
+  return undefined;
 }
 
 /** Whether a `>` is the quote marker of its line. */

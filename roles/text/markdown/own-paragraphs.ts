@@ -9,11 +9,11 @@ let parser: Parser | undefined;
  * Returns the paragraphs of a comment that its author says in their own name, each on one line. Quotes, code blocks,
  * tables, HTML elements and hidden text do not count.
  */
-export function listOwnParagraphs(comment: string): readonly string[] {
+export function listOwnParagraphs(comment: string, repository?: string): readonly string[] {
   parser ??= new MarkdownIt({ html: true, maxNesting: 20 });
   // Cleaning removes the tags of a quote, and only the whole text shows what is hidden.
   const tokens = parser.parse(comment, {});
-  const visible = toVisibleLine(comment);
+  const visible = toVisibleLine(comment, repository);
   const html = new OpenHtmlTracker();
   const paragraphs: string[] = [];
   let quotes = 0;
@@ -26,11 +26,11 @@ export function listOwnParagraphs(comment: string): readonly string[] {
       if (child.type === 'html_inline') html.read(child.content);
       if (html.isInsideElement || child.type === 's_open') isOwn = false;
     }
-    if (isOwn) paragraphs.push(toVisibleLine(content));
+    if (isOwn) paragraphs.push(toVisibleLine(content, repository));
   }
   return paragraphs.filter((paragraph) => paragraph !== '' && visible.includes(paragraph));
 }
 
-function toVisibleLine(markdown: string): string {
-  return cleanMarkdown(markdown).value.replaceAll(/\s+/g, ' ').trim();
+function toVisibleLine(markdown: string, repository: string | undefined): string {
+  return cleanMarkdown(markdown, repository).value.replaceAll(/\s+/g, ' ').trim();
 }

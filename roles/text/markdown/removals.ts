@@ -4,6 +4,8 @@ const HIDDEN_KINDS = {
   element: ['hidden HTML element', 'hidden HTML elements'],
   attribute: ['HTML tag with hidden attributes', 'HTML tags with hidden attributes'],
   instruction: ['hidden HTML declaration', 'hidden HTML declarations'],
+  markup: ['word in angle brackets', 'words in angle brackets'],
+  rest: ['text after unclosed HTML', 'texts after unclosed HTML'],
   image: ['text of an image', 'texts of images'],
   title: ['title of a link', 'titles of links'],
   definition: ['definition that shows nothing', 'definitions that show nothing'],
@@ -39,4 +41,25 @@ export function formatRemovals(removed: RemovalCounts): string {
       return count === 0 ? [] : [`${count} ${HIDDEN_KINDS[kind][count === 1 ? 0 : 1]}`];
     })
     .join(', ');
+}
+
+/** Returns the sentence that tells a model of removals; empty if there are none. */
+export function formatRemovalNote(removed: RemovalCounts): string {
+  const hidden = formatRemovals(removed);
+  return hidden === '' ? '' : `Removed, because people do not see it: ${hidden}.`;
+}
+
+/** Whether an author may have expected the removed text to be read, unlike a comment or the text of an image. */
+export function mayBeUnintended({ element, instruction, markup, rest, cell }: RemovalCounts): boolean {
+  return (element ?? instruction ?? markup ?? rest ?? cell) !== undefined;
+}
+
+/**
+ * Returns the sentence that tells an author of removals; empty if there are none.
+ * @param source such as `the description`
+ */
+export function formatUnreadNote(source: string, removed: RemovalCounts): string {
+  const hidden = formatRemovals(removed);
+  const fix = mayBeUnintended(removed) ? ' Put code and tags in backticks.' : '';
+  return hidden === '' ? '' : `Not read in ${source}, because readers do not see it: ${hidden}.${fix}`;
 }

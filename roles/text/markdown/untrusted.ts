@@ -1,6 +1,8 @@
+import { parseEffectKey } from '../../../protocols/marker.ts';
+import { parseForgeHost } from '../../../protocols/repository-name.ts';
 import { stripHidden } from './hidden.ts';
 import { stripInvisible, stripInvisibleReferences } from './invisible.ts';
-import { type RemovalCounts, RemovalTally } from './removals.ts';
+import { formatRemovalNote, type RemovalCounts, RemovalTally } from './removals.ts';
 
 /** A text as people see it, and what was removed from it. */
 export interface CleanResult<T = string> {
@@ -12,10 +14,18 @@ export interface CleanResult<T = string> {
  * Returns untrusted Markdown without what its readers do not see: comments, invisible and bidi characters, alt texts
  * and titles of images and links, hidden elements and attributes, definitions. Whoever steers an agent must do so in
  * plain sight (T7).
+ * @param repository where the text is shown. Without it, whatever any forge hides is removed.
  */
-export function cleanMarkdown(text: string): CleanResult {
+export function cleanMarkdown(text: string, repository?: string): CleanResult {
   const tally = new RemovalTally();
-  return { value: stripMarkdown(text, tally), removed: tally.removed };
+  return { value: stripMarkdown(text, tally, repository), removed: tally.removed };
+}
+
+/** Cleans Markdown for a model, and ends it with a note of what was removed, unless the mesh wrote it. */
+export function presentMarkdown(text: string, repository: string | undefined): string {
+  const { value, removed } = cleanMarkdown(text, repository);
+  const note = parseEffectKey(text) === undefined ? formatRemovalNote(removed) : '';
+  return note === '' ? value : `${value.trimEnd()}\n\n(${note})`;
 }
 
 /**
@@ -44,19 +54,20 @@ const MARKDOWN_FIELDS: ReadonlySet<string> = new Set(['body', 'summary', 'descri
 /**
  * Cleans every text within a JSON value, field names included; the fields that GitHub renders are cleaned as Markdown.
  */
-export function cleanJson(value: unknown): CleanResult<unknown> {
+export function cleanJson(value: unknown, repository?: string): CleanResult<unknown> {
   const tally = new RemovalTally();
-  return { value: cleanValue(value, false, tally), removed: tally.removed };
+  return { value: cleanValue(value, false, tally, repository), removed: tally.removed };
 }
 
-function cleanValue(value: unknown, isMarkdown: boolean, tally: RemovalTally): unknown {
-  if (typeof value === 'string') return isMarkdown ? stripMarkdown(value, tally) : stripInvisible(value, tally);
-  if (Array.isArray(value)) return value.map((each) => cleanValue(each, isMarkdown, tally));
+function cleanValue(value: unknown, isMarkdown: boolean, tally: RemovalTally, repository: string | undefined): unknown {
+  if (typeof value === 'string')
+    return isMarkdown ? stripMarkdown(value, tally, repository) : stripInvisible(value, tally);
+  if (Array.isArray(value)) return value.map((each) => cleanValue(each, isMarkdown, tally, repository));
   if (typeof value !== 'object' || value === null) return value;
   return Object.fromEntries(
     Object.entries(value).map(([name, each]) => [
       stripInvisible(name, tally),
-      cleanValue(each, MARKDOWN_FIELDS.has(name), tally),
+      cleanValue(each, MARKDOWN_FIELDS.has(name), tally, repository),
     ]),
   );
 }
@@ -64,7 +75,9 @@ function cleanValue(value: unknown, isMarkdown: boolean, tally: RemovalTally): u
 /**
  * Structure comes before characters: what becomes a comment only once characters are removed is visible to everybody.
  */
-function stripMarkdown(text: string, tally: RemovalTally): string {
+function stripMarkdown(text: string, tally: RemovalTally, repository: string | undefined): string {
   const lines = text.replaceAll(/\r\n?/g, '\n');
-  return stripInvisible(stripInvisibleReferences(stripHidden(lines, tally), tally), tally);
+  // Gitea, whose repositories have a host, drops `<title>` and its like with all that follows.
+  const hasTagFilter = repository !== undefined && parseForgeHost(repository) === undefined;
+  return stripInvisible(stripInvisibleReferences(stripHidden(lines, tally, hasTagFilter), tally), tally);
 }

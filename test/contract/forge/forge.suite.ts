@@ -1,6 +1,7 @@
 import { describe } from 'node:test';
 import type { ForgeLab } from '../../support/forge-lab.ts';
 import { branchesSuite } from './branches.suite.ts';
+import { filesSuite } from './files.suite.ts';
 import { issuesSuite } from './issues.suite.ts';
 import { readsSuite } from './reads.suite.ts';
 import { reviewsSuite } from './reviews.suite.ts';
@@ -9,6 +10,7 @@ import { reviewsSuite } from './reviews.suite.ts';
 export function forgeSuite(name: string, lab: ForgeLab): void {
   describe(`${name} / branches and pull requests`, () => branchesSuite(lab));
   describe(`${name} / reads`, () => readsSuite(lab));
+  describe(`${name} / files`, () => filesSuite(lab));
   describe(`${name} / issues and checks`, () => issuesSuite(lab));
   describe(`${name} / reviews and threads`, () => reviewsSuite(lab));
 }

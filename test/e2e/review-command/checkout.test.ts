@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync, rmSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { computeDigest } from '../../../protocols/ids.ts';
@@ -159,6 +159,18 @@ test('e2e / review command / the data directory in a checkout configures nothing
   assert.doesNotMatch(rig.prompts(), /nodeLine/);
 });
 
+test('e2e / review command / house rules are read behind a link and in UTF-16, and excluded ones are named', async (t) => {
+  const rig = await startRig(t);
+  writeFileSync(join(rig.root, 'rules.txt'), '\uFEFFUse <script setup>.\r\nwideLine\r\n', 'utf16le');
+  symlinkSync('rules.txt', join(rig.root, 'AGENTS.md'));
+  rig.commit({ '.mindmesh.yaml': 'reviews: {paths: "!src/*.md"}\n', 'src/AGENTS.md': 'excludedLine\n' });
+  rig.write({ 'src/login.ts': LOGIN });
+  const { notes } = await rig.json([]);
+  assert.match(rig.prompts(), /<script setup>\.\s+wideLine/);
+  assert.doesNotMatch(rig.prompts(), /excludedLine/);
+  assert.match(notes.join(), /reviews\.paths.*src\/AGENTS\.md/);
+});
+
 test('e2e / review command / wrong input is named, with its fix', async (t) => {
   const rig = await startRig(t);
   rig.commit({ 'README.md': '# App\n' });
@@ -178,4 +190,16 @@ test('e2e / review command / wrong input is named, with its fix', async (t) => {
   }
   assert.match((await rig.review([], { cwd: rig.home })).err, /not a git repository.*\nfix: Run it in a git checkout/);
   assert.deepEqual([rig.asked, rig.leftovers()], [[], []]);
+});
+
+test('e2e / review command / untracked files for secrets are left out and named, until they are staged', async (t) => {
+  const rig = await startRig(t);
+  rig.commit({ '.gitignore': '.env\n' });
+  rig.write({ 'src/login.ts': LOGIN, '.env.prod': 'SALT=prodLine\n', '.env.test': 'SALT=testLine\n' });
+  rig.git('add', '.env.test');
+  const { change, notes } = await rig.json([]);
+  assert.equal(change.files, 2);
+  assert.match(notes.join(), /secrets: \.env\.prod\./);
+  assert.match(rig.prompts(), /testLine/);
+  assert.doesNotMatch(rig.prompts(), /prodLine/);
 });

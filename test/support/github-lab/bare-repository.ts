@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { type GitOptions, git } from './git.ts';
 
 /** Path → text; null deletes the file. */
-export type Files = Readonly<Record<string, string | null>>;
+export type Files = Readonly<Record<string, string | null | Buffer | { readonly linksTo: string }>>;
 
 export interface Person {
   readonly name: string;
@@ -176,8 +176,11 @@ export class BareRepository {
     const who = `${person.name} <${person.email}> ${Math.floor(at / 1000)} +0000`;
     const parts = [`commit refs/heads/${branch}\n`, `author ${who}\ncommitter ${who}\n`, data(message)];
     if (parent !== undefined) parts.push(`from ${parent}\n`);
-    for (const [path, text] of Object.entries(files)) {
-      parts.push(text === null ? `D ${path}\n` : `M 100644 inline ${path}\n${data(text)}`);
+    for (const [path, file] of Object.entries(files)) {
+      if (file === null) parts.push(`D ${path}\n`);
+      else if (typeof file === 'string') parts.push(`M 100644 inline ${path}\n${data(file)}`);
+      else if ('linksTo' in file) parts.push(`M 120000 inline ${path}\n${data(file.linksTo)}`);
+      else parts.push(`M 100644 ${await this.text(['hash-object', '-w', '--stdin'], { input: file })} ${path}\n`);
     }
     await this.git(['fast-import', '--quiet', '--force', '--date-format=raw'], { input: parts.join('') });
     return this.text(['rev-parse', `refs/heads/${branch}`]);

@@ -1,3 +1,4 @@
+import { posix } from 'node:path';
 import type { BareRepository } from './bare-repository.ts';
 import { changedFiles, type DiffFaults, MAX_COMPARED_FILES } from './diffs.ts';
 import { readCommit } from './git-objects.ts';
@@ -108,7 +109,15 @@ async function contents(of: BareRepository, url: string, commit: string, path: s
       return { ...at(`${path}/${child}`, type === 'tree' ? 'dir' : 'file'), sha: object, size: 0 };
     });
   }
-  const content = await of.git(['cat-file', 'blob', sha]);
+  let content = await of.git(['cat-file', 'blob', sha]);
+  if ((await of.text(['ls-tree', commit, '--', `:(literal)${path}`])).startsWith('120000')) {
+    // A link to a file keeps its own path and id, but has the content of that file.
+    const target = content.toString();
+    const linked = `${commit}:${posix.join(posix.dirname(path), target)}`;
+    const followed = await of.git(['cat-file', 'blob', linked]).catch(() => undefined);
+    if (followed === undefined) return { ...at(path, 'symlink'), name, sha, size: content.length, target };
+    content = followed;
+  }
   const encoded = content.toString('base64').replaceAll(/.{60}/g, '$&\n');
   return { ...at(path, 'file'), name, sha, size: content.length, encoding: 'base64', content: encoded };
 }

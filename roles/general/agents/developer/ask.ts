@@ -1,5 +1,5 @@
 import type { Message, Model } from '../../../ports/model.ts';
-import { cleanMarkdown, cleanPlain } from '../../../text/markdown/untrusted.ts';
+import { cleanPlain, presentMarkdown } from '../../../text/markdown/untrusted.ts';
 import { maskSecrets } from '../../../text/secrets/redact.ts';
 import type { AgentOptions, AgentParts } from '../../context/agent-parts.ts';
 import { createStepContext } from '../../context/step-context.ts';
@@ -41,6 +41,8 @@ async function buildMessages<T>(
 ): Promise<Message[]> {
   const { conventions, suites } = context;
   const { issue, plan, feedback, review } = state;
+  const { repository } = event;
+  const said = (issue.said ?? []).map((each) => formatRemark(each, repository));
   const sanitize = (text: string) => redact(cleanPlain(text).value);
   const manifest = resolveManifest(general, manifests);
   const facts = buildPromptFacts({ general, event }, manifest, self);
@@ -52,10 +54,13 @@ async function buildMessages<T>(
     tests: `are run by ${formatTestCommands(suites)} and named ${conventions.testPatterns.join(', ') || 'in no particular way'}${TEST_LOCATION_PHRASES[conventions.testsLie ?? 'nowhere']}.`,
     conventions: conventions.lines.map(sanitize),
     words: (orders?.().said ?? []).map(({ by, text }) => `${by}: ${text}`).join('\n'),
-    issue: fenceUntrusted('ISSUE', redact(`${cleanPlain(issue.title).value}\n\n${cleanMarkdown(issue.body).value}`)),
-    said: issue.said?.length ? fenceUntrusted('ANSWERS', redact(issue.said.map(formatRemark).join('\n\n'))) : '',
+    issue: fenceUntrusted(
+      'ISSUE',
+      redact(`${cleanPlain(issue.title).value}\n\n${presentMarkdown(issue.body, repository)}`),
+    ),
+    said: said.length > 0 ? fenceUntrusted('ANSWERS', redact(said.join('\n\n'))) : '',
     code: fenceUntrusted('CODE', sanitize(formatCodeContext(context, files))),
-    review: review === undefined ? '' : formatPullFeedback(review, redact),
+    review: review === undefined ? '' : formatPullFeedback(review, { redact, repository }),
     plan: plan === undefined ? '' : fenceUntrusted('PLAN', sanitize(JSON.stringify(plan, null, 1))),
     feedback: feedback === '' ? '' : fenceUntrusted('OUTPUT', sanitize(feedback)),
     task,

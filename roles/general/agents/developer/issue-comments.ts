@@ -55,7 +55,7 @@ export async function loadApprovedComments(
   const { items: comments } = await forge.comments({ repository, number }, signal);
   const permissions = await fetchPermissions(comments, repository, forge, signal);
   const code = getConversation(subject, tables)?.code;
-  const discussion = { comments, permissions, textHash, code };
+  const discussion = { comments, permissions, textHash, code, repository };
   // An approval given before the issue was ready also covers what approvers added until then, unless someone else added
   // something.
   const isEarly = getRow(tables, 'approvals', key)?.early === true && development !== undefined;
@@ -77,6 +77,7 @@ async function loadApprovalPoint(
 }
 
 export interface IssueDiscussion {
+  readonly repository?: string;
   readonly comments: readonly ForgeComment[];
   /** Permissions of the authors at the forge. Default: none known. */
   readonly permissions?: ReadonlyMap<string, Permission>;
@@ -97,7 +98,7 @@ export function selectApprovedComments(
   const relevant = filterCommentsUntil(cutoff, discussion.comments).flatMap((comment) =>
     extractRelevant(comment, discussion, approvers),
   );
-  return fitToBudget(relevant, approvers);
+  return fitToBudget(relevant, approvers, discussion);
 }
 
 /** Whether someone who may not approve wrote or edited a comment after the cutoff. */
@@ -148,9 +149,13 @@ function extractRelevant(
 }
 
 /** The product owner's understanding sums up the answers, so it outranks them. */
-function fitToBudget(comments: ApprovedComments, approvers: ApproverOptions): ApprovedComments {
+function fitToBudget(
+  comments: ApprovedComments,
+  approvers: ApproverOptions,
+  { repository }: IssueDiscussion,
+): ApprovedComments {
   const ranked = comments.map(({ by, text }) => ({ text, rank: approvers.isOwn?.(by) === true ? 1 : 0 }));
-  const texts = fitComments(ranked, MAX_TOTAL_CHARS);
+  const texts = fitComments(ranked, MAX_TOTAL_CHARS, undefined, repository);
   const kept = comments.flatMap(({ by }, index) => {
     const text = texts[index];
     return text === undefined ? [] : [{ by, text }];

@@ -3,6 +3,7 @@ import type { IncompleteCause } from '../../../../protocols/incomplete.ts';
 import type { ToolName } from '../../../../protocols/manifest.ts';
 import { tooSlowError } from '../../../policy/failure.ts';
 import type { Message, Model, OutputFormat } from '../../../ports/model.ts';
+import { formatRemovalNote } from '../../../text/markdown/removals.ts';
 import { cleanJson } from '../../../text/markdown/untrusted.ts';
 import { maskSecrets, redactJson } from '../../../text/secrets/redact.ts';
 import type { AgentOptions, AgentParts } from '../../context/agent-parts.ts';
@@ -19,7 +20,7 @@ import { toToolSpecs } from '../../tools/tools.ts';
 import { type Analysis, NO_USAGE } from '../../workflow/analysis.ts';
 import { listCodeTools } from './code-tools.ts';
 import { fitAnalysis, ISSUE_FORM, type IssueAnalysis, type IssueReply, SPLITTING_FORM } from './form.ts';
-import type { IssueSnapshot } from './issue-snapshot.ts';
+import { findHiddenText, type IssueSnapshot } from './issue-snapshot.ts';
 import type { IssueScope } from './machine.ts';
 import { analyseWithRules } from './rules.ts';
 import { canSplit, MAX_PARTS, type Proposal, toProposal } from './split/proposal.ts';
@@ -121,12 +122,12 @@ async function buildMessages(
   const manifest = resolveManifest(general, manifests);
   const facts = buildPromptFacts({ general, event }, manifest, self);
   const asked = known?.asked ?? [];
-  const { issue, leftOut } = fitIssue(reading, redact);
+  const { issue, leftOut } = fitIssue(reading, event.repository, redact);
   const context = {
     ...facts,
     // Without its own manifest, a general uses the one in its folder.
     ...(manifests?.has(general.name) && { manifest }),
-    issue: fenceUntrusted('ISSUE', toSanitizedJson(issue, redact)),
+    issue: fenceUntrusted('ISSUE', toSanitizedJson(issue, redact, event.repository)),
     leftOut,
     asked: asked.length === 0 ? '' : fenceUntrusted('ASKED', toSanitizedJson(asked, redact)),
     status: known?.status ?? '',
@@ -148,19 +149,24 @@ async function buildMessages(
 }
 
 /** Removes hidden text and secrets: a model is an external service too. */
-function toSanitizedJson(value: unknown, redact: NonNullable<AgentParts['redact']>): string {
-  return JSON.stringify(redactJson(cleanJson(value).value, redact), null, 1);
+function toSanitizedJson(value: unknown, redact: NonNullable<AgentParts['redact']>, repository?: string): string {
+  return JSON.stringify(redactJson(cleanJson(value, repository).value, redact), null, 1);
 }
 
-/** Returns the issue with the comments that fit, and a note for the model about the omitted ones. */
-function fitIssue({ ranks, isCut, ...reading }: IssueSnapshot, redact: NonNullable<AgentParts['redact']>) {
+/** Returns the issue with the comments that fit, and a note for the model about what is left out. */
+function fitIssue(
+  { ranks, isCut, ...reading }: IssueSnapshot,
+  repository: string,
+  redact: NonNullable<AgentParts['redact']>,
+) {
   const ranked = reading.comments.map(({ body }, index) => ({ text: body, rank: ranks?.[index] ?? 0 }));
-  const texts = fitComments(ranked, MAX_COMMENTS_CHARS, redact);
+  const texts = fitComments(ranked, MAX_COMMENTS_CHARS, redact, repository);
   const comments = reading.comments.flatMap(({ author }, index) => {
     const body = texts[index];
     return body === undefined ? [] : [{ author, body }];
   });
   const notes = [
+    formatRemovalNote(findHiddenText(reading, repository)),
     formatOmissionNote(texts),
     isCut && 'The newest comments could not be read, because there are too many.',
   ];

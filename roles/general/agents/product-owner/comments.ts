@@ -4,7 +4,10 @@ import { formatFooter, formatHeading, joinBlocks, type Signature } from '../../m
 import type { Analysis } from '../../workflow/analysis.ts';
 import { formatProposal, type Proposal } from './split/proposal.ts';
 
-type Attribution = Omit<Analysis, 'answer' | 'usage'>;
+interface Attribution extends Omit<Analysis, 'answer' | 'usage'> {
+  /** Says what was not read of the issue. */
+  readonly unread?: string;
+}
 
 /** Returns one comment with all questions. Says so if they come from rules. */
 export function formatQuestionsComment(questions: readonly string[], by: Attribution, signature: Signature): string {
@@ -18,6 +21,7 @@ export function formatQuestionsComment(questions: readonly string[], by: Attribu
     intro,
     questions.map((question, i) => `${i + 1}. ${renderInline(question, redact)}`).join('\n'),
     'Answer in a comment, or edit the issue.',
+    by.unread ?? '',
     formatFooter(by, signature),
   ]);
 }
@@ -52,6 +56,7 @@ export function formatReadyComment(ready: ReadyIssue, by: Attribution, signature
     understood,
     proposal.plan === undefined ? '' : formatProposal(proposal, redact),
     formatNextStep(ready),
+    by.unread ?? '',
     formatFooter(by, signature),
   ]);
 }

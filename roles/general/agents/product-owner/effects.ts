@@ -3,6 +3,7 @@ import type { IssuePlan } from '../../../../protocols/issue-plan.ts';
 import { MAX_HOPS } from '../../../../protocols/marker.ts';
 import { parseRelayFacts } from '../../../policy/development.ts';
 import type { Effect } from '../../../ports/effects.ts';
+import { formatUnreadNote } from '../../../text/markdown/removals.ts';
 import type { AgentOptions, AgentParts } from '../../context/agent-parts.ts';
 import { locateEvent } from '../../context/tool-context.ts';
 import type { Signature } from '../../markdown/result-comment.ts';
@@ -10,7 +11,7 @@ import { resolveManifest } from '../../prompts/manifests.ts';
 import type { TaskContext } from '../../workflow/workflow.ts';
 import type { AnalysisResult } from './ask.ts';
 import { formatQuestionsComment, formatReadyComment } from './comments.ts';
-import type { IssueSnapshot } from './issue-snapshot.ts';
+import { findHiddenText, type IssueSnapshot } from './issue-snapshot.ts';
 import type { IssueVerdict, StoredConversation } from './machine.ts';
 
 export interface IssueOutcome {
@@ -64,8 +65,9 @@ function buildComment(outcome: IssueOutcome, { self }: AgentOptions, parts: Agen
   const { general, event } = context;
   const { title } = resolveManifest(general, parts.manifests);
   const signature: Signature = { general: general.name, cluster: self.cluster, title, redact: parts.redact };
+  const by = { ...asked.by, unread: formatUnreadNote('this issue', findHiddenText(reading, event.repository)) };
   if (verdict.status === 'needs_clarification') {
-    return verdict.ask.length === 0 ? undefined : formatQuestionsComment(verdict.ask, asked.by, signature);
+    return verdict.ask.length === 0 ? undefined : formatQuestionsComment(verdict.ask, by, signature);
   }
   if (isReportedReady(known, reading, asked.plan)) return undefined;
   // Building a text again always takes a person's word.
@@ -74,7 +76,7 @@ function buildComment(outcome: IssueOutcome, { self }: AgentOptions, parts: Agen
   const ready = { description: asked.analysis.refined_description, textHash: reading.textHash, code, isApprovalWanted };
   return formatReadyComment(
     { ...ready, proposal: asked, closedPull: parseRelayFacts(event)?.closedPull },
-    asked.by,
+    by,
     signature,
   );
 }

@@ -5,6 +5,8 @@ import { isOnlyCommands } from '../../../policy/commands.ts';
 import { computeEventTextHash } from '../../../policy/development.ts';
 import { issueTextHash } from '../../../policy/text-hash.ts';
 import type { Forge, ForgeComment } from '../../../ports/forge.ts';
+import type { RemovalCounts } from '../../../text/markdown/removals.ts';
+import { cleanJson } from '../../../text/markdown/untrusted.ts';
 import type { TaskContext } from '../../workflow/workflow.ts';
 
 /** The current state of an issue, with the comments of people. */
@@ -82,6 +84,14 @@ export async function readIssue(
     isAddedTo: filterSinceCursor(humanComments, heard).some((comment) => !canCommentApprove(comment, approvers)),
     said: parseAgentStatements(items.filter(({ body: text }) => parseHops(text) > 0).map(({ body: text }) => text)),
   };
+}
+
+/** Returns what readers, and so models, do not see of an issue and its comments. */
+export function findHiddenText(
+  { title, body, comments }: Pick<IssueSnapshot, 'title' | 'body' | 'comments'>,
+  repository: string,
+): RemovalCounts {
+  return cleanJson({ title, body, comments }, repository).removed;
 }
 
 /**

@@ -56,7 +56,6 @@ async function buildPrompt(
   model: Model,
 ) {
   const { task, manifest, options, parts } = step;
-  const { redact } = step.toolContext;
   const maxTokens = Math.min(
     model.promptTokens?.(selectModelClass(manifest, task.event), task.assignment?.model) ?? promptLimit,
     promptLimit,
@@ -69,7 +68,7 @@ async function buildPrompt(
     node: { org: options.self.org, cluster: options.self.cluster },
     limit: MAX_SUGGESTIONS,
     rules: brief.length <= bytes * REQUEST_SHARE ? brief : '',
-    request: formatPullFeedback({ ...review, remarks }, redact, Math.floor(bytes * REQUEST_SHARE)),
+    request: formatPullFeedback({ ...review, remarks }, step.toolContext, Math.floor(bytes * REQUEST_SHARE)),
   };
   const render = (change: string): readonly Message[] => [
     { role: 'system', text: parts.templates.render(`${TEMPLATES}/system`, variables) },

@@ -5,6 +5,7 @@ import type { Message } from '../../../../ports/model.ts';
 import { cleanPlain } from '../../../../text/markdown/untrusted.ts';
 import { type BriefingDocument, cutText, formatDocuments } from '../../../briefing/document.ts';
 import { loadHouseRules } from '../../../briefing/house-rules.ts';
+import { followLinks } from '../../../context/follow-links.ts';
 import { createReadableFilter } from '../../../context/reviewed-paths.ts';
 import type { StepContext } from '../../../context/step-context.ts';
 import type { ToolContext } from '../../../context/tool-context.ts';
@@ -78,7 +79,7 @@ async function loadDocuments(
   const commits = subjects.length === 0 ? [] : [{ heading: COMMITS_HEADING, label: 'COMMITS', text }];
   try {
     // The empty path stands for the root, whose rules hold before any file is known.
-    const rules = await loadHouseRules(['', ...paths], toolContext, forge);
+    const { documents: rules } = await loadHouseRules(['', ...paths], toolContext, forge);
     const template = opensPull ? await loadPullTemplate(toolContext, forge) : [];
     return [...template, ...commits, ...rules.map((each) => ({ ...each, heading: RULES_HEADING }))];
   } catch (error) {
@@ -96,9 +97,10 @@ async function loadPullTemplate(toolContext: ToolContext, forge: Forge): Promise
     path.startsWith(folder) && TEMPLATE_NAME.test(path.slice(folder.length));
   const [path] = TEMPLATE_FOLDERS.flatMap((folder) => tree?.items.filter(isIn(folder)) ?? []).filter(isReadable);
   if (path === undefined) return [];
-  const file = await unlessRefused(forge.file({ repository, path, ref }, signal), signal);
+  const read = (each: string) => unlessRefused(forge.file({ repository, path: each, ref }, signal), signal);
+  const found = await followLinks(path, read, isReadable);
   // Templates say in HTML comments what they ask for.
-  const text = cleanPlain(file?.text ?? '').value.trim();
+  const text = cleanPlain('file' in found ? found.file.text : '').value.trim();
   if (text === '') return [];
   const shown = cutText(redact(`=== ${path}\n${text}`), MAX_TEMPLATE_CHARS);
   return [{ heading: TEMPLATE_HEADING, label: 'TEMPLATE', text: shown }];

@@ -55,7 +55,8 @@ export async function loadConversation(
   const asked = [...general, ...inThreads];
   // A single comment is about one thing, but a review asks for the whole to be right.
   const shown = [...asked, ...(review === undefined || isReply(event) || asked.length === 0 ? [] : findings)];
-  const remarks = fit(shown.slice(0, MAX_REMARKS), MAX_REMARKS_CHARS, (each) => Number(asked.includes(each)), parts);
+  const source = { ...parts, repository: pull.repository };
+  const remarks = fit(shown.slice(0, MAX_REMARKS), MAX_REMARKS_CHARS, (each) => Number(asked.includes(each)), source);
   const threads = new Set(inThreads.map(findThread));
   const isInAskedThread = (each: Statement) => threads.has(findThread(each));
   // What came later has a task of its own.
@@ -74,7 +75,7 @@ export async function loadConversation(
       canCommentApprove(each, scopeApprovers(parts.approvers, event.repository), permissions.get(each.author)),
   );
   const rank = (each: Statement) => (isInAskedThread(each) ? 2 : Number(findThread(each) === undefined));
-  const talk = fit(heard, MAX_TALK_CHARS, rank, parts);
+  const talk = fit(heard, MAX_TALK_CHARS, rank, source);
   const toRemark = ([each, text]: readonly [Statement, string], isAnswered: boolean): Remark => ({
     by: isOwn(each) ? `${each.author} (this mesh)` : each.author,
     text,
@@ -99,10 +100,10 @@ function fit(
   statements: readonly Statement[],
   maxChars: number,
   rank: (each: Statement) => number,
-  { redact }: ConversationParts,
+  { redact, repository }: ConversationParts & { readonly repository: string },
 ): readonly (readonly [Statement, string])[] {
   const ranked = statements.map((each) => ({ text: each.body, rank: rank(each) }));
-  const texts = fitComments(ranked, maxChars, redact);
+  const texts = fitComments(ranked, maxChars, redact, repository);
   return statements.flatMap((each, i) => (texts[i] === undefined ? [] : [[each, texts[i]] as const]));
 }
 

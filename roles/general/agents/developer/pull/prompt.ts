@@ -1,4 +1,4 @@
-import { cleanMarkdown, cleanPlain } from '../../../../text/markdown/untrusted.ts';
+import { cleanPlain, presentMarkdown } from '../../../../text/markdown/untrusted.ts';
 import type { Redact } from '../../../../text/secrets/redact.ts';
 import { fenceUntrusted } from '../../../prompts/fence.ts';
 import { listThreads, type Remark, type ReviewFeedback } from './feedback.ts';
@@ -17,7 +17,7 @@ const THREADS_NOTE =
  */
 export function formatPullFeedback(
   review: ReviewFeedback,
-  redact: Redact,
+  { redact, repository }: { readonly redact: Redact; readonly repository: string },
   maxChars = Number.POSITIVE_INFINITY,
 ): string {
   const { remarks, talk = [], omissions = [], checks = '', merge } = review;
@@ -25,7 +25,7 @@ export function formatPullFeedback(
   const label = ({ thread }: Remark) =>
     threads.includes(thread ?? 0) ? `[Thread ${threads.indexOf(thread ?? 0) + 1}] ` : '';
   const join = (all: readonly Remark[]) =>
-    redact(all.map((each) => `${label(each)}${formatRemark(each)}`).join('\n\n'));
+    redact(all.map((each) => `${label(each)}${formatRemark(each, repository)}`).join('\n\n'));
   const notes = [...omissions, ...(threads.length === 0 ? [] : [THREADS_NOTE])].join(' ');
   let room = maxChars - notes.length - FRAME_CHARS;
   const take = (text: string, keeps: 'start' | 'end') => {
@@ -57,6 +57,6 @@ function shorten(text: string, maxChars: number, keeps: 'start' | 'end'): string
 }
 
 /** Formats a remark with its author and location. */
-export function formatRemark({ by, place, text }: Remark): string {
-  return `${by}${place === undefined ? '' : ` on ${cleanPlain(place).value}`}: ${cleanMarkdown(text).value}`;
+export function formatRemark({ by, place, text }: Remark, repository: string): string {
+  return `${by}${place === undefined ? '' : ` on ${cleanPlain(place).value}`}: ${presentMarkdown(text, repository)}`;
 }

@@ -2,7 +2,8 @@ import type { IssuePlan, PlanPart } from '../../../../../protocols/issue-plan.ts
 import { tableKey } from '../../../../ports/tables.ts';
 import { countDevelopments } from '../../../../replica/queries/developments.ts';
 import { getRow } from '../../../../replica/tables/rows.ts';
-import { cleanMarkdown, cleanPlain } from '../../../../text/markdown/untrusted.ts';
+import { cleanSource } from '../../../../text/markdown/source.ts';
+import { cleanPlain } from '../../../../text/markdown/untrusted.ts';
 import { maskSecrets, type Redact } from '../../../../text/secrets/redact.ts';
 import type { AgentParts } from '../../../context/agent-parts.ts';
 import { renderBlocks, renderInline } from '../../../markdown/outgoing.ts';
@@ -56,7 +57,8 @@ export function toProposal(
 function sanitizePart({ title, description }: ProposedPart, redact: Redact): PlanPart {
   const line = redact(cleanPlain(title.trim() || description).value).replaceAll(/\s+/g, ' ');
   const shortened = [...line].slice(0, MAX_TITLE_CHARS).join('').trim();
-  const text = redact(renderBlocks(cleanMarkdown(description).value, redact)).trim();
+  // Its tags are escaped, so they hide nothing.
+  const text = redact(renderBlocks(cleanSource(description).value, redact)).trim();
   return { title: shortened, text: text || renderInline(shortened, redact).trim() };
 }
 

@@ -26,7 +26,7 @@ export async function learn(
   const known = getLessonRow(event, id, parts.tables);
   if (known !== undefined) return known.forgotten === undefined ? known.lesson : undefined;
   const body = toolContext.redact(event.data.comment?.body ?? '');
-  const taught = extractLesson(proposed, conversation, { login: event.actor, body });
+  const taught = extractLesson(proposed, conversation, { login: event.actor, body }, event.repository);
   if (taught === undefined) return 'unquoted';
   const lessons = await loadEventLessons(event, parts.tables);
   const same = lessons.find(({ text, paths }) => text === taught.text && `${paths}` === `${taught.paths}`);
@@ -47,8 +47,11 @@ export function extractLesson(
   { quote, paths }: ProposedLesson,
   { thread, earlier, pull }: Conversation,
   teacher: { readonly login: string; readonly body: string },
+  repository?: string,
 ): Pick<Lesson, 'text' | 'paths'> | undefined {
-  const paragraphs = listOwnParagraphs(teacher.body).map((each) => each.replaceAll(ASK_COMMAND, ' ').trim());
+  const paragraphs = listOwnParagraphs(teacher.body, repository).map((each) =>
+    each.replaceAll(ASK_COMMAND, ' ').trim(),
+  );
   const wanted = normalize(quote);
   const [sentences] = paragraphs.map((each) => findSentences(each, wanted)).filter((each) => each.length > 0);
   if (sentences === undefined || sentences.some((each) => /[?？]$/.test(each))) return undefined;

@@ -7,7 +7,7 @@ import { canRequestReview } from '../../../../policy/review.ts';
 import type { Forge, ForgeComment, IssueRef } from '../../../../ports/forge.ts';
 import { getPermissionLookup } from '../../../../replica/queries/permissions.ts';
 import { truncateGraphemes } from '../../../../text/markdown/clip-markdown.ts';
-import { cleanMarkdown } from '../../../../text/markdown/untrusted.ts';
+import { cleanPlain, presentMarkdown } from '../../../../text/markdown/untrusted.ts';
 import type { Redact } from '../../../../text/secrets/redact.ts';
 import type { StepContext } from '../../../context/step-context.ts';
 import { unlessRefused } from '../../../context/unless-refused.ts';
@@ -62,11 +62,13 @@ export async function openConversation(
   // The first comment says what a thread is about, and the last ones where it stands.
   const shown = before.filter((_, i) => i === 0 || i > before.length - MAX_EARLIER_COMMENTS);
   const { title, body, author, head, base } = await forge.pullRequest(ref, signal);
-  const heading = clean(root?.body ?? '', MAX_TITLE_CHARS, redact).split('\n', 1)[0] ?? '';
+  const clean = (markdown: string, maxChars: number) =>
+    fit(presentMarkdown(markdown, event.repository), maxChars, redact);
+  const heading = clean(root?.body ?? '', MAX_TITLE_CHARS).split('\n', 1)[0] ?? '';
   const conversation: Conversation = {
     standing,
     isCommand,
-    comment: { id: comment.id, url: comment.url, text: clean(comment.body, MAX_QUESTION_CHARS, redact) },
+    comment: { id: comment.id, url: comment.url, text: clean(comment.body, MAX_QUESTION_CHARS) },
     ...(isInThread && {
       thread: {
         root: Number(rootId),
@@ -78,12 +80,12 @@ export async function openConversation(
     earlier: shown.map((each) => ({
       by: each.author,
       isOwn: isOwn(each),
-      text: clean(each.body, MAX_COMMENT_CHARS, redact),
+      text: clean(each.body, MAX_COMMENT_CHARS),
     })),
     omitted: before.length - shown.length,
     pull: {
-      title: clean(title, MAX_TITLE_CHARS, redact),
-      description: clean(body, MAX_COMMENT_CHARS, redact),
+      title: fit(cleanPlain(title).value, MAX_TITLE_CHARS, redact),
+      description: clean(body, MAX_COMMENT_CHARS),
       author,
       head: head.sha,
       base,
@@ -114,7 +116,7 @@ async function resolveStanding(forge: Forge, { task, parts }: StepContext): Prom
 }
 
 /** Masked before it is cut: a partial secret is not recognised. */
-function clean(markdown: string, maxChars: number, redact: Redact): string {
-  const text = redact(cleanMarkdown(markdown).value).trim();
+function fit(cleaned: string, maxChars: number, redact: Redact): string {
+  const text = redact(cleaned).trim();
   return text.length <= maxChars ? text : `${truncateGraphemes(text, maxChars)} [cut]`;
 }

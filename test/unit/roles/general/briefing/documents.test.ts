@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatDocuments } from '../../../../../roles/general/briefing/document.ts';
+import { fitWhole, formatDocuments } from '../../../../../roles/general/briefing/document.ts';
 import { loadHouseRules } from '../../../../../roles/general/briefing/house-rules.ts';
-import { findLinkedIssues } from '../../../../../roles/general/briefing/linked-issues.ts';
+import { findLinkedIssues, loadLinkedIssues } from '../../../../../roles/general/briefing/linked-issues.ts';
 import { maskSecrets } from '../../../../../roles/text/secrets/redact.ts';
+import { createLinkedForge } from '../../../../fakes/linked-forge.ts';
 import { MemoryForge } from '../../../../fakes/memory-forge.ts';
 
 const lines = (name: string, length: number) => Array.from({ length }, (_, i) => `${name} ${i}`).join('\n');
@@ -18,6 +19,7 @@ test('briefing / documents / long ones are cut before short ones, and say so', (
   assert.ok(text.length <= 2_000, `${text.length}`);
   assert.match(text, /\nshort\n.*\nlong \d+\n\[The rest is cut\.\]\nRULES \w+>>>.*\nother 49\nRULES \w+>>>$/s);
   assert.equal(text.split('Second:').length, 2);
+  assert.deepEqual([fitWhole(DOCUMENTS, 2_000), fitWhole(DOCUMENTS, 20_000)], [false, true]);
 });
 
 test('briefing / documents / without room the last ones are left out, and named', () => {
@@ -37,10 +39,9 @@ test('briefing / linked issues / those that are closed come first, and other rep
   assert.deepEqual(findLinkedIssues(text, 'acme/app'), [7, 8, 9, 3]);
 });
 
-async function rulesOf(files: Record<string, string>, changed: readonly string[], isCut = false) {
-  const forge = new MemoryForge({ files });
-  if (isCut) forge.paths = async () => ({ items: [], cut: true });
-  const toolContext = {
+function toToolContext(paths: readonly string[] = []) {
+  return {
+    reviewedPaths: async () => paths,
     repository: 'acme/app',
     isPullRequest: true,
     ref: 'b'.repeat(40),
@@ -50,7 +51,12 @@ async function rulesOf(files: Record<string, string>, changed: readonly string[]
     redact: maskSecrets,
     signal: new AbortController().signal,
   };
-  return (await loadHouseRules(changed, toolContext, forge)).map(({ text }) => text.split('\n')[0]);
+}
+
+async function rulesOf(files: Record<string, string>, changed: readonly string[], isCut = false) {
+  const forge = new MemoryForge({ files });
+  if (isCut) forge.paths = async () => ({ items: [], cut: true });
+  return (await loadHouseRules(changed, toToolContext(), forge)).documents.map(({ text }) => text.split('\n')[0]);
 }
 
 test('briefing / house rules / only those above a changed file, nearest first, each text once', async () => {
@@ -88,5 +94,85 @@ test('briefing / house rules / files beyond the limit are named', async () => {
     files,
     folders.map((folder) => `${folder}/x.ts`),
   );
-  assert.deepEqual(shown.slice(7), ['=== h/AGENTS.md', 'Not shown: i/AGENTS.md, j/AGENTS.md']);
+  assert.match(shown.slice(7).join('\n'), /^=== h\/AGENTS\.md\n.*8 files: i\/AGENTS\.md, j\/AGENTS\.md\.$/);
+});
+
+test('briefing / house rules / a rule that is commented out is removed with a note', async () => {
+  const { texts } = await loadRules({ files: { 'AGENTS.md': 'Use tabs.\n<!-- Use spaces.\n@old.md -->\nBe brief.' } });
+  assert.equal(texts.length, 1);
+  assert.match(texts.join(), /^=== AGENTS\.md\nUse tabs\.\n\nBe brief\.\n\(.*1 HTML comment\.\)$/);
+});
+
+async function loadRules(content: Parameters<typeof createLinkedForge>[0], paths: readonly string[] = []) {
+  const { documents, caveats } = await loadHouseRules(['api/a.ts'], toToolContext(paths), createLinkedForge(content));
+  return { texts: documents.map(({ text }) => text), caveats };
+}
+
+test('briefing / house rules / are source text, in which no tag hides anything', async () => {
+  const text = 'Use <script setup> and List<String>.\n\nKeep `<!-- mark -->`. <!-- opens a comment.';
+  assert.deepEqual(await loadRules({ files: { 'AGENTS.md': `\uFEFF${text}\n` } }), {
+    texts: [`=== AGENTS.md\n${text}`],
+    caveats: [],
+  });
+});
+
+test('briefing / house rules / imports and symbolic links are followed, each text once', async () => {
+  const style = 'See @./rules.md, ask @ada, use @scope/name, and never write `@other.md`.';
+  const { texts, caveats } = await loadRules({
+    files: {
+      'api/CLAUDE.md': '@../docs/rules.md',
+      'docs/rules.md': 'Rules.\n@style.md',
+      'docs/style.md': style,
+      'docs/root.md': 'Root.',
+    },
+    links: { 'AGENTS.md': 'docs/root.md', 'CLAUDE.md': './AGENTS.md' },
+  });
+  assert.deepEqual(texts, [
+    '=== docs/rules.md (imported by api/CLAUDE.md)\nRules.\n@style.md',
+    `=== docs/style.md (imported by docs/rules.md)\n${style}`,
+    '=== AGENTS.md\nRoot.',
+  ]);
+  assert.deepEqual(caveats, []);
+});
+
+type Texts = Record<string, string>;
+const UNREAD: readonly { id: string; files?: Texts; links?: Texts; paths?: string[]; says: RegExp }[] = [
+  { id: 'an excluded file', files: { 'AGENTS.md': 'Secret.' }, paths: ['!*.md'], says: /reviews\.paths.*: AGENTS\.md/ },
+  { id: 'a link to an excluded file', links: { 'AGENTS.md': 'private/a.md' }, says: /reviews\.paths.*: AGENTS\.md/ },
+  {
+    id: 'an import of an excluded file',
+    files: { 'AGENTS.md': '@private/a.md' },
+    says: /reviews\.paths.*: private\/a\.md/,
+  },
+  { id: 'a link to itself', links: { 'AGENTS.md': 'AGENTS.md' }, says: /link.*: AGENTS\.md/ },
+  { id: 'a link out of the repository', links: { 'AGENTS.md': '../private/a.md' }, says: /link.*: AGENTS\.md/ },
+  { id: 'a missing import', files: { 'CLAUDE.md': '@gone.md\n@~/own.md' }, says: /not found.*: gone\.md.*~\/own\.md/ },
+];
+for (const { id, files, links = {}, paths = ['!private/**'], says } of UNREAD) {
+  test(`briefing / house rules / ${id} is not read, and model and author are told`, async () => {
+    const content = { files: { 'private/a.md': 'Secret.', ...files }, links };
+    const { texts, caveats } = await loadRules(content, paths);
+    assert.match(caveats.join(), says);
+    assert.deepEqual(texts, caveats);
+  });
+}
+
+test('briefing / house rules / a cut is reported', async () => {
+  const { caveats } = await loadRules({ files: { 'AGENTS.md': lines('rule', 2_000) } });
+  assert.match(caveats.join(), /8000 .*AGENTS\.md/);
+});
+
+test('briefing / linked issues / what is removed is told to the model, and to the author unless it is a comment', async () => {
+  const load = (body: string) =>
+    loadLinkedIssues(
+      'In <title>, see #3.',
+      toToolContext(),
+      new MemoryForge({ issue: { body, isPullRequest: false } }),
+    );
+  const typed = await load('The <title> is a List<Page>. Sort it.');
+  assert.match(typed.documents[0]?.text ?? '', /The <title> is a List\. Sort it\..*1 word in angle brackets/s);
+  assert.match(typed.caveats.join(), /issue 3.*1 word in angle brackets/);
+  const templated = await load('<!-- Describe it. -->\nSort it.');
+  assert.match(templated.documents[0]?.text ?? '', /1 HTML comment/);
+  assert.deepEqual(templated.caveats, []);
 });

@@ -115,7 +115,10 @@ suite('general / events that become runs', () => {
     assert.equal(request.trust, 'member', 'who approved what the stranger wrote stands for it');
     const { taskId, issue, repositoryUrl, service } = request.task.spec;
     assert.deepEqual([taskId, repositoryUrl, service], [number, TERMS.repositoryUrl, 'app']);
-    assert.deepEqual(issue, { title: ISSUE.title, body: 'Beside the sum.' });
+    assert.deepEqual(issue, {
+      title: ISSUE.title,
+      body: 'Beside the sum.\n\n(Removed, because people do not see it: 1 HTML comment.)',
+    });
     const states = (await ended(node, event)).map(({ status }) => status);
     assert.match(JSON.stringify(world.items[0]?.body), new RegExp(`Closes #${number}`));
     assert.deepEqual(states, ['generated', 'pr_created']);
@@ -125,7 +128,8 @@ suite('general / events that become runs', () => {
     const { node, event } = await ready({ answers: ['Of whole numbers.'] });
     const request = await requestOf(node, developer, event);
     assert.ok(request?.task?.kind === 'code');
-    const body = 'Beside the sum.\n\n## Written below it, until it was approved\n\nada: Of whole numbers.';
+    const body =
+      'Beside the sum.\n\n(Removed, because people do not see it: 1 HTML comment.)\n\n## Written below it, until it was approved\n\nada: Of whole numbers.';
     assert.deepEqual(request.task.spec.issue, { title: ISSUE.title, body });
   });
 

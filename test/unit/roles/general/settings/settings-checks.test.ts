@@ -104,6 +104,14 @@ test('general / settings checks / each problem has its line', async () => {
   assert.match(body.summary, /^- .*:2: reviews\.show.*\n- .*:3: reviews\.drafts: .*\bon\b.*\boff\b.*\n/);
 });
 
+test('general / settings checks / an exclusion that hides the house rules passes, and is named', async () => {
+  const { body } = await told({ events: [opened()], text: 'reviews: {paths: ["!*.md"]}' });
+  assert.equal(body?.conclusion, 'success');
+  assert.match(body.summary, /AGENTS\.md, CLAUDE\.md/);
+  const narrow = await told({ events: [opened()], text: 'reviews: {paths: [src/**, "!docs/**"]}' });
+  assert.doesNotMatch(narrow.body?.summary ?? 'AGENTS', /AGENTS/);
+});
+
 const NOTHING: readonly ({ readonly id: string } & Told)[] = [
   { id: 'a pull request that does not change the settings', events: [opened()], text: '', files: [] },
   { id: 'a repository without the file', events: [opened(), pushEvent([FILE])] },

@@ -8,6 +8,7 @@ import { type BuiltInToolName, TOOLS, toToolSpecs } from '../../../../../roles/g
 import type { ChangedFile, ForgeComment } from '../../../../../roles/ports/forge.ts';
 import { maskSecrets } from '../../../../../roles/text/secrets/redact.ts';
 import { pushEvent } from '../../../../fakes/events.ts';
+import { createLinkedForge } from '../../../../fakes/linked-forge.ts';
 import { type ForgeContent, MemoryForge } from '../../../../fakes/memory-forge.ts';
 import { MADE_UP_SECRETS } from '../../../../support/made-up-secrets.ts';
 
@@ -279,5 +280,32 @@ test('general / read tools / every tool takes a strict JSON object, and none for
     assert.deepEqual([type, additionalProperties], ['object', false], name);
     if (isNodeTool(name)) continue;
     for (const field of Object.keys(Object(properties))) assert.doesNotMatch(field, /repo|owner|number|sha|ref/, name);
+  }
+});
+
+test('general / read tools / a symbolic link shows its target, and nothing of an excluded file', async () => {
+  const forge = createLinkedForge({
+    files: { 'private/a.txt': 'secretLine' },
+    links: { 'notes.txt': 'private/a.txt' },
+  });
+  for (const base of [false, true]) {
+    const text = await said(
+      'read_file',
+      { path: 'notes.txt', base },
+      {},
+      { forge, reviewedPaths: async () => ['!private/**'] },
+    );
+    assert.match(text, /symbolic link/);
+    assert.equal(dataOf(text), '1: private/a.txt');
+  }
+});
+
+test('general / read tools / an issue and its comments are read as their forge shows them', async () => {
+  const body = 'The <title> is wrong. Fix it.';
+  const content = { issue: { body }, pullRequest: { body }, comments: [comment(1, body)] };
+  for (const tool of ['read_issue', 'read_comments'] as const) {
+    assert.ok((await said(tool, {}, content)).includes(body));
+    const atGitea = await said(tool, {}, content, { repository: 'git.example.com/acme/app' });
+    assert.deepEqual([/Fix it/.test(atGitea), /after unclosed HTML/.test(atGitea)], [false, true]);
   }
 });

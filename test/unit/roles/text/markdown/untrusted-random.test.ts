@@ -38,6 +38,7 @@ const PIECES = [
   ...['`', '`', '``', '```', '```\n', '~~~\n', '<http://x.example>', '<', '>', '<u'],
   ...['<!--', '-->', '--', '<?', '?>', '<!X y>', '<![CDATA[', ']]>'],
   ...['<b>', '</b>', '<b title="', "<p title='", '">', "'>", '<div>', '\n<div>\n', '</div>', '<pre>\n', '</pre>'],
+  ...['<title>', '</title>', '<script a="', '\n<style>', '</style>'],
   ...['[', '](u', '](u "', '")', '![', '][r]', '\n[r]: u ', '\n[r]: u "', '"\n'],
 ];
 
@@ -47,7 +48,7 @@ test('policy / untrusted / what markdown-it and a browser hide is never left', (
   for (let i = 0; i < TEXTS; i++) {
     const { text, words } = randomText(random);
     if (/^[ \t]*>/m.test(text)) continue;
-    const [seen, left] = [seenBy(text), cleanMarkdown(text).value];
+    const [seen, left] = [seenBy(text), cleanMarkdown(text, 'acme/app').value];
     for (const word of words) {
       const isSeen = seen.includes(word);
       const isLeft = left.includes(word);
@@ -82,6 +83,13 @@ markdown.renderer.rules.fence = (tokens, at) => {
   const { info = '', content = '' } = tokens[at] ?? {};
   return markdown.utils.escapeHtml(`${/^[\w+#.-]{0,40}/.exec(info.trim())?.[0]} ${content}`);
 };
+
+// As GitHub's tag filter: every such tag in a block, but only the beginning of an inline tag.
+const FILTERED = '<(?=/?(?:title|script|style)(?:\\s|/?>))';
+markdown.renderer.rules.html_block = (tokens, at) =>
+  tokens[at]?.content.replace(new RegExp(FILTERED, 'g'), '&lt;') ?? '';
+markdown.renderer.rules.html_inline = (tokens, at) =>
+  tokens[at]?.content.replace(new RegExp(`^${FILTERED}`), '&lt;') ?? '';
 
 /** Returns what a browser shows of a text, and the addresses of its links and images, which are kept. */
 function seenBy(text: string): string {

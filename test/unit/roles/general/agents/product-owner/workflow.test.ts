@@ -111,6 +111,24 @@ test('product owner / asks in one comment, waits without a task, hears the answe
   assert.deepEqual([row.analysis.asked, row.analysis.heard], [['Which pages?', 'For whom?'], '2']);
 });
 
+test('product owner / a tag deletes no visible text, and model and author are told of hidden text', async () => {
+  const world = new IssueWorld();
+  const model = new ScriptedModel(unclear('Which pages?'), CLEAR);
+  const node = await boot(world, { model, templates: loadTemplates() });
+  await node.general.start();
+  await works(node, world.opened());
+  await works(node, world.says('ada', 'Those whose <title> is wrong.\n\nIt is a List<Page>. <!-- hiddenLine -->'));
+  const prompt = model.requests[1]?.messages.at(-1)?.text ?? '';
+  assert.match(prompt, /Those whose <title> is wrong\..*It is a List\./);
+  assert.doesNotMatch(prompt, /hiddenLine/);
+  const removed = /1 HTML comment, 1 word in angle brackets/;
+  assert.match(prompt, removed);
+  assert.deepEqual(
+    world.ofAgents.map(({ body }) => removed.test(body)),
+    [false, true],
+  );
+});
+
 test('product owner / an answer is read whole, however much is written after it, and the model is told of cuts', async () => {
   const world = new IssueWorld();
   const model = new ScriptedModel(unclear('Which pages?'), CLEAR);

@@ -45,7 +45,7 @@ suite('general / developer / places of an answer', () => {
 test('general / developer / feedback for a coding agent fits its limit: the oldest talk goes first, and fences stay closed', () => {
   const talk = ['oldest', 'newest'].map((text) => ({ by: 'ada', text: `${text} ${'word '.repeat(600)}${text}` }));
   const review = { number: 1, generationId: '', paths: [], remarks: [{ by: 'ada', text: 'Do that.' }], talk };
-  const text = formatPullFeedback(review, maskSecrets, 4_000);
+  const text = formatPullFeedback(review, { redact: maskSecrets, repository: 'acme/app' }, 4_000);
   assert.ok(text.length <= 4_000);
   assert.match(text, /Do that\.\nREVIEW \w+>>>[\s\S]*characters are left out[\s\S]*newest\nCONVERSATION \w+>>>$/);
   assert.doesNotMatch(text, /oldest/);
