@@ -15,8 +15,8 @@ export interface ReviewedHead {
 
 /** The recorded reason for which a general waits if no known node offers it, not even one that is down. */
 export const NOBODY_OFFERS = 'nobody offers it';
-/** `leftOut` of a retry that found the pull request at another head. */
-export const OUTDATED_RETRY = 'outdated';
+/** `leftOut` of a task that found the pull request at another head, and so says nothing about the one it was for. */
+export const OUTDATED_REQUEST = 'outdated';
 
 /** Kinds of events whose own routes name reviewers. */
 const REVIEW_REQUEST_KINDS: ReadonlySet<Kind> = new Set(['pr_created', 'review_started', 'review_submitted']);

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import type { MeshEvent } from '../../../protocols/event.ts';
 import { computeDigest } from '../../../protocols/ids.ts';
-import { OUTDATED_RETRY, parseReviewCommand, parseReviewRetry } from '../../policy/review.ts';
+import { getHeadToReview, OUTDATED_REQUEST, parseReviewCommand, parseReviewRetry } from '../../policy/review.ts';
 import type { ForgePullRequest, IssueRef } from '../../ports/forge.ts';
 import { cleanJson } from '../../text/markdown/untrusted.ts';
 import { pinToHead, type StepContext } from '../context/step-context.ts';
@@ -113,9 +113,12 @@ function findSkipCause(own: readonly Review[], target: ReviewTarget, event: Mesh
   const isKnown = last !== undefined && isReviewOf(last, target, event);
   const retry = parseReviewRetry(event);
   if (retry !== undefined && retry.head !== target.head)
-    return { skip: 'The pull request has a newer commit by now.', leftOut: OUTDATED_RETRY };
+    return { skip: 'The pull request has a newer commit by now.', leftOut: OUTDATED_REQUEST };
   const isWanted = retry === undefined ? isExplicitlyRequested(event) : last?.incomplete !== undefined;
-  return isKnown && !isWanted ? { skip: 'It has already reviewed this commit.' } : undefined;
+  if (!isKnown || isWanted) return undefined;
+  const { head = target.head, base = target.base?.ref } = getHeadToReview(event) ?? {};
+  const isOutdated = head !== target.head || base !== target.base?.ref;
+  return { skip: 'It has already reviewed this commit.', ...(isOutdated && { leftOut: OUTDATED_REQUEST }) };
 }
 
 /** Older nodes do not record the base. It counts as unchanged, unless this event changed it. */

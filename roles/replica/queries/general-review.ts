@@ -1,7 +1,7 @@
 import type { GeneralReview } from '../../../protocols/review-state.ts';
 import { HOUR_MS, MINUTE_MS } from '../../../protocols/time.ts';
 import { serviceName } from '../../policy/failure.ts';
-import { NOBODY_OFFERS, OUTDATED_RETRY, type ReviewedHead } from '../../policy/review.ts';
+import { NOBODY_OFFERS, OUTDATED_REQUEST, type ReviewedHead } from '../../policy/review.ts';
 import { deriveRetryId, type RetriedTask } from '../../policy/review-retry.ts';
 import { type Tables, tableKey } from '../../ports/tables.ts';
 import { type EventHistory, findLastFailure, isEnded, type Task } from '../tables/event-history.ts';
@@ -147,7 +147,7 @@ function isReviewOf(end: TaskEnd, pull: ReviewedHead): boolean {
 /** A draft that was skipped is to be reviewed once it is ready, and a closed pull request once it is reopened. */
 function isStillValid({ cause, at }: TaskEnd, pull: CurrentPull): boolean {
   if (cause === 'closed') return pull.at < at - CLOSED_SLACK_MS;
-  return cause === 'reviews.drafts' ? pull.isDraft : cause !== OUTDATED_RETRY;
+  return cause === 'reviews.drafts' ? pull.isDraft : cause !== OUTDATED_REQUEST;
 }
 
 function locate({ eventId, slot, at }: TaskEnd): Pick<GeneralReview, 'eventId' | 'slot' | 'since'> {

@@ -20,7 +20,7 @@ export interface HeadReview extends HeadEvents {
 const MAX_LISTED_PULLS = 5_000;
 
 /** What is furthest behind comes first. */
-const STATE_ORDER: readonly ReviewProgress['state'][] = ['pending', 'given-up', 'reviewed', 'skipped'];
+const STATE_ORDER: readonly ReviewProgress['state'][] = ['pending', 'given-up', 'skipped', 'reviewed'];
 const REASON_ORDER: readonly ReviewProgress['reason'][] = [
   'no-node',
   'retry',

@@ -21,8 +21,9 @@ export async function expireReviews(cutoff: number, now: number, { tables, repli
   const since = now - REVIEW_TTL_MS;
   const isDeadBeforeCutoff = (eventId: string) => {
     const settled = getRow(tables, 'settled', eventId);
-    // Where its ends are recorded, they say that it was given up.
-    return settled?.outcome === 'dead' && settled.at <= cutoff && tables.get('review_ends', eventId) === undefined;
+    // Recorded ends keep saying that it was given up.
+    const hasEnds = Object.keys(getRow(tables, 'review_ends', eventId)?.ends ?? {}).length > 0;
+    return settled?.outcome === 'dead' && settled.at <= cutoff && !hasEnds;
   };
   const isKept = ([eventId, { at }]: [string, Row<'reviews'>[keyof Row<'reviews'>]]) =>
     at > since && !isDeadBeforeCutoff(eventId);

@@ -37,7 +37,11 @@ test('replica / reviews / a reviewed head is remembered for three months, a revi
   assert.deepEqual(known().sort(), [eventId(1), eventId(2)]);
   await expire(AT + 8 * DAY, AT + 15 * DAY);
   assert.deepEqual(known(), [eventId(2)]);
-  assert.equal(disk.rows('pull_heads').length, 1);
+  const tables = ['pull_heads', 'pulls', 'open_pulls', 'pull_commits', 'review_ends'] as const;
+  assert.deepEqual(
+    tables.filter((table) => disk.rows(table).length === 0),
+    [],
+  );
   await expire(AT + 84 * DAY, AT + 91 * DAY);
-  assert.deepEqual([known(), disk.rows('pull_heads')], [[], []]);
+  assert.deepEqual([known(), tables.flatMap((table) => disk.rows(table))], [[], []]);
 });

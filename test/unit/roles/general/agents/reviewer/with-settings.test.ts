@@ -43,7 +43,7 @@ async function reviewed({ settings, event = pullRequestEvent(), files = ['src/a.
 
 test('general / settings / an excluded pull request costs no request to a model, and its result says why', async () => {
   const { model, world, result } = await reviewed({
-    settings: 'reviews:\n  drafts: no',
+    forge: new MemoryForge({ files: { '.mindmesh.yaml': 'reviews:\n  drafts: no' }, pullRequest: { draft: true } }),
     event: pullRequestEvent({ draft: true }),
   });
   assert.equal(model.requests.length, 0);
@@ -53,6 +53,11 @@ test('general / settings / an excluded pull request costs no request to a model,
     result.answer.summary,
     'Not reviewed: reviews.drafts in .mindmesh.yaml excludes this pull request, because it is a draft.',
   );
+});
+
+test('general / settings / a draft that is ready by the time of its task is reviewed', async () => {
+  const { model } = await reviewed({ settings: 'reviews:\n  drafts: no', event: pullRequestEvent({ draft: true }) });
+  assert.equal(model.requests.length, 1);
 });
 
 test('general / settings / without a file everything is reviewed', async () => {
