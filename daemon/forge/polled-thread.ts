@@ -35,12 +35,15 @@ export const ThreadSchema = z.looseObject({
   body: z.string().nullish(),
   user: AccountSchema,
   labels: z.array(z.looseObject({ name: z.string() })).nullish(),
+  draft: z.boolean().nullish(),
   created_at: TimeSchema,
   updated_at: TimeSchema,
   head: BranchSchema.optional(),
   base: BranchSchema.optional(),
 });
 export type Thread = z.infer<typeof ThreadSchema>;
+
+export const RepositorySchema = z.object({ id: z.int(), full_name: z.string(), html_url: z.string() });
 
 export const CommentSchema = z.looseObject({
   id: IdSchema,
@@ -54,16 +57,21 @@ export interface Push {
   readonly by: Account;
   /** Whether it came after the pull request was opened. */
   readonly isAfterOpening: boolean;
+  /** Absent if the forge does not show its record of the push. */
+  readonly at?: number;
 }
 
-export function toThreadState({ number, state, title, body, updated_at, head, base }: Thread): ThreadState {
+export function toThreadState({ number, state, title, body, updated_at, head, base, draft }: Thread): ThreadState {
   const isFork = head?.repo?.full_name !== base?.repo?.full_name;
   return {
     number,
     updatedAt: Date.parse(updated_at),
     isOpen: state === 'open',
     text: computeDigest([title, body ?? ''], 16),
-    ...(head && base && { pull: { head: head.sha, base: base.ref, ...(!isFork && { branch: head.ref }) } }),
+    ...(head &&
+      base && {
+        pull: { head: head.sha, base: base.ref, ...(!isFork && { branch: head.ref }), ...(draft && { isDraft: true }) },
+      }),
   };
 }
 
@@ -111,6 +119,7 @@ export function isThreadChange(name: string): name is ThreadChange {
 export class ThreadActs {
   readonly #thread: Thread;
   readonly #repository: JsonObject;
+  #resumedAt = 0;
 
   constructor(thread: Thread, repository: JsonObject) {
     this.#thread = thread;
@@ -120,7 +129,9 @@ export class ThreadActs {
   change(change: ThreadChange, entry: Pick<Comment, 'id' | 'user' | 'created_at'> & { readonly label?: unknown }): Act {
     const fields = { action: change === 'merged' ? 'closed' : change, sender: entry.user, label: entry.label };
     const webhook = this.#describe(fields, { ...STATE_AFTER[change], updated_at: entry.created_at });
-    return { id: `change ${entry.id}`, at: Date.parse(entry.created_at), describe: () => webhook };
+    const at = Date.parse(entry.created_at);
+    if (change === 'reopened' || change === 'ready_for_review') this.#resumedAt = Math.max(this.#resumedAt, at);
+    return { id: `change ${entry.id}`, at, describe: () => webhook };
   }
 
   comment(comment: Comment): Act {
@@ -163,6 +174,14 @@ export class ThreadActs {
         const standing = isFork && by?.login !== user?.login && { author_association: 'UNKNOWN' };
         return { ...this.#describe(fields, { ...standing }), isPusherKnown: Boolean(by) };
       },
+      describeHead: async () => {
+        const { by, isAfterOpening, at } = await findPush();
+        const isByOther = isFork && isAfterOpening && by?.login !== user?.login;
+        const fields = { action: 'synchronize', after: head?.sha, sender: isByOther ? by : user };
+        const webhook = this.#describe(fields, isByOther ? { author_association: 'UNKNOWN' } : {});
+        return { ...webhook, pushedAt: at, resumedAt: this.#resumedAt };
+      },
+      describeState: () => this.#describe({ action: 'reconciled', ...toUnknownEditor(user) }),
       describeEdit: (from) =>
         this.#describe({
           action: 'edited',

@@ -2,6 +2,7 @@ import { MeshError } from '../../protocols/errors.ts';
 import { Aggregator } from '../../roles/aggregator/aggregator.ts';
 import type { Sweeper } from '../../roles/aggregator/github/sweeper.ts';
 import type { Poller } from '../../roles/aggregator/poll/poller.ts';
+import type { Reconciler } from '../../roles/aggregator/reconcile/reconciler.ts';
 import type { General } from '../../roles/general/general.ts';
 import type { DoctorCheck } from '../../roles/operator/doctor.ts';
 import { Orchestrator } from '../../roles/orchestrator/orchestrator.ts';
@@ -21,6 +22,7 @@ import type { GeneralDependencies } from './general.ts';
 import type { LifecycleStep } from './lifecycle.ts';
 import { composeNotices, type NoticesStep } from './notices.ts';
 import { composeActMatcher, composePoller } from './poller.ts';
+import { composeReconciler } from './reconciler.ts';
 import type { RunHostQueries } from './runs/host-queries.ts';
 import { composeRuns, type Runs } from './runs/runs.ts';
 import { composeSweeper } from './sweeper.ts';
@@ -32,6 +34,8 @@ export interface Roles {
   /** Absent if there is no webhook to sweep. */
   readonly sweeper?: Sweeper;
   readonly poller?: Poller | undefined;
+  /** Absent without credentials for a forge. */
+  readonly reconciler?: Reconciler | undefined;
   /** Absent if notices are switched off. */
   readonly notices?: NoticesStep;
   readonly orchestrator?: Orchestrator;
@@ -61,6 +65,7 @@ export async function composeRoles(config: Config, core: Core): Promise<Roles> {
   const aggregator = has('aggregator') ? await composeAggregator(config, core) : undefined;
   const sweeper = aggregator && composeSweeper(config, core);
   const poller = aggregator && composePoller(config, core, aggregator);
+  const reconciler = composeReconciler(config, core, poller);
   const notices = aggregator && (await composeNotices(config, core));
   const approvals = buildApprovalPolicy(config, core);
   const permissions = composePermissions(approvals, core);
@@ -75,6 +80,7 @@ export async function composeRoles(config: Config, core: Core): Promise<Roles> {
     ...(aggregator && { aggregator }),
     ...(sweeper && { sweeper }),
     poller,
+    reconciler,
     ...(notices && { notices }),
     ...(orchestrator && { orchestrator }),
     ...(runs && { runs: runs.queries, runObstacle: runs.obstacle, gatewayUrl: runs.gatewayUrl }),
@@ -89,6 +95,7 @@ export async function composeRoles(config: Config, core: Core): Promise<Roles> {
       ...(aggregator ? [createAggregatorStep(aggregator)] : []),
       ...toSteps('sweeper', sweeper),
       ...toSteps('poller', poller),
+      ...toSteps('reconciler', reconciler),
       ...(notices ? [notices] : []),
       ...(orchestrator
         ? [{ name: 'orchestrator', start: () => orchestrator.start(), stop: () => orchestrator.stop() }]
@@ -116,7 +123,7 @@ async function loadGeneral(config: Config, core: Core, parts: GeneralDependencie
   return composeGeneral(config, core, parts);
 }
 
-function toSteps(name: string, service: Sweeper | Poller | undefined): LifecycleStep[] {
+function toSteps(name: string, service: Sweeper | Poller | Reconciler | undefined): LifecycleStep[] {
   return service ? [{ name, start: () => service.start(), stop: () => service.stop() }] : [];
 }
 

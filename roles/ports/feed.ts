@@ -8,13 +8,24 @@ import type { Webhook } from './ingest.ts';
  */
 export interface Feed {
   readonly source: Source;
+  /** Follows a rename or a transfer. */
+  readRepository(signal: AbortSignal): Promise<FeedRepository>;
   /** Most recently updated first. */
   listOpenPulls(signal: AbortSignal): Promise<DatedListing<ThreadState>>;
   /** Lists the threads that were updated at `since` or later. */
   listUpdated(since: number, signal: AbortSignal): Promise<DatedListing<ThreadUpdate>>;
   readThread(thread: ThreadUpdate, signal: AbortSignal): Promise<FeedThread>;
+  /** Returns when a commit was made, which is before its push. Absent: the forge records every push. */
+  readCommitTime?(sha: string, signal: AbortSignal): Promise<number>;
   /** Lists the finished checks of a pull request, in one list for each permission that they need. */
   listChecks(pull: PullState, signal: AbortSignal): readonly Promise<readonly Act[]>[];
+}
+
+export interface FeedRepository {
+  readonly id: number;
+  /** As events name it. */
+  readonly name: string;
+  readonly url: string;
 }
 
 export interface DatedListing<T> extends Listing<T> {
@@ -43,6 +54,7 @@ export interface PullState {
   /** Absent for a fork. */
   readonly branch?: string | undefined;
   readonly base: string;
+  readonly isDraft?: true | undefined;
 }
 
 export interface FeedThread {
@@ -61,6 +73,17 @@ export interface Timeline extends Listing<Act> {
   describePush(before: string | undefined): Promise<Webhook & { readonly isPusherKnown: boolean }>;
   /** Describes the edit that led to the current text and base. It has no sender. */
   describeEdit(oldBase: string | undefined): Webhook;
+  /** Describes the current head as a push by the author, unless somebody else has pushed it to a fork. */
+  describeHead(): Promise<Webhook & HeadTimes>;
+  /** Describes the thread as it is, without an act. It has no sender. */
+  describeState(): Webhook;
+}
+
+export interface HeadTimes {
+  /** Undefined if the forge does not show its record of the push. */
+  readonly pushedAt: number | undefined;
+  /** When the pull request was last reopened or marked as ready; 0 if the timeline has no such entry. */
+  readonly resumedAt: number;
 }
 
 export interface Act {

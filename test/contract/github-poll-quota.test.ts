@@ -2,15 +2,17 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createGitHubFeed } from '../../daemon/github/poll/feed.ts';
 import { HOUR_MS } from '../../protocols/time.ts';
+import { RECONCILE_INTERVAL_MS } from '../../roles/aggregator/reconcile/reconciler.ts';
 import { APP } from '../support/github-lab/accounts.ts';
 import { startGitHubLab } from '../support/github-lab/lab.ts';
 import { INTERVAL_MS, startPollingNode } from '../support/polling-node.ts';
+import { startReconcilingNode } from '../support/reconciling-node.ts';
 
 const HOURLY_LIMIT = 5_000;
 /** Three of these in each repository are more than the client's cache of responses holds. */
 const DESCRIPTION = 'x'.repeat(60_000);
 
-test('github poll / an hour of 50 quiet repositories uses less than a tenth of the hourly limit', {
+test('github poll / an hour of polling and reconciling 50 quiet repositories uses less than a tenth of the hourly limit', {
   timeout: 600_000,
 }, async (t) => {
   t.mock.timers.enable({ apis: ['Date'], now: Date.now() });
@@ -35,10 +37,13 @@ test('github poll / an hour of 50 quiet repositories uses less than a tenth of t
   lab.quota.isFrozen = true;
 
   const github = lab.client('app');
-  const node = await startPollingNode({ repositories, openFeed: async (name) => createGitHubFeed(github, name) });
+  const openFeed = async (name: string) => createGitHubFeed(github, name);
+  const node = await startPollingNode({ repositories, openFeed });
+  const reconciling = startReconcilingNode({ repositories, since: Date.now(), openFeed });
   for (let ms = 0; ms < HOUR_MS; ms += INTERVAL_MS) {
     t.mock.timers.tick(INTERVAL_MS);
     await node.round();
+    if (ms % RECONCILE_INTERVAL_MS === 0) assert.deepEqual(await reconciling.round(), []);
   }
 
   const count = (end: string) => paths.filter((path) => path.endsWith(end)).length;
@@ -48,5 +53,6 @@ test('github poll / an hour of 50 quiet repositories uses less than a tenth of t
   assert.equal(count('/issues'), 50 * (1 + HOUR_MS / INTERVAL_MS));
   assert.equal(count('/check-suites'), HOUR_MS / INTERVAL_MS);
   assert.equal(count('/access_tokens'), 2, 'a new token voids all ETags');
-  assert.deepEqual(node.lines(), []);
+  assert.equal(count('/pulls'), 50 * (1 + HOUR_MS / RECONCILE_INTERVAL_MS));
+  assert.deepEqual([node.lines(), reconciling.events()], [[], []]);
 });

@@ -3,13 +3,15 @@ import type { Epoch, Position } from '../../protocols/ids.ts';
 import type { DecodedRecord, MeshRecord } from '../../protocols/records/record.ts';
 import type { CommittedRecord, Journal } from '../../roles/ports/journal.ts';
 import type { KeyRange, TableName, Tables } from '../../roles/ports/tables.ts';
+import { CONNECTIONS } from '../../roles/replica/tables/connections.ts';
 import { EVENTS } from '../../roles/replica/tables/events.ts';
 import { CARDS } from '../../roles/replica/tables/nodes.ts';
+import { PULLS } from '../../roles/replica/tables/pulls.ts';
 import { REPOSITORIES } from '../../roles/replica/tables/repositories.ts';
 import { getRow } from '../../roles/replica/tables/rows.ts';
 import { epochNumber, peerNamed } from './cards.ts';
 
-/** In-memory tables with the projections of events and repositories. */
+/** In-memory tables with the projections of events, repositories and pull requests. */
 export class MemoryTables implements Tables {
   readonly #rows = new Map<TableName, Map<string, string>>();
 
@@ -29,7 +31,7 @@ export class MemoryTables implements Tables {
 
   project(position: Position, record: MeshRecord): void {
     const reader = { get: <T extends TableName>(table: T, key: string) => getRow(this, table, key) };
-    for (const { project } of [EVENTS, REPOSITORIES, CARDS]) {
+    for (const { project } of [EVENTS, REPOSITORIES, CONNECTIONS, PULLS, CARDS]) {
       const ops = project({ position, decoded: { ok: true, record }, mine: true }, reader);
       for (const { table, key, value } of ops) this.#write(table, key, value);
     }

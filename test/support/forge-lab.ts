@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdtemp } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { EffectAdapters } from '../../roles/ports/effects.ts';
+import type { Feed } from '../../roles/ports/feed.ts';
 import type { Forge } from '../../roles/ports/forge.ts';
 import type { ReviewThreads } from '../../roles/ports/review-threads.ts';
 import { configOf } from '../unit/daemon/config/loading.ts';
@@ -27,6 +28,7 @@ export interface ForgeNode {
   readonly forge: Forge;
   readonly threads: ReviewThreads;
   readonly effects: Required<EffectAdapters>;
+  openFeed(repository: string): Promise<Feed>;
 }
 
 /** A forge with one public repository, whose `main` begins with `FIRST_FILES`. */
@@ -46,9 +48,11 @@ const EFFECTS = 'comments: on, reviews: verdicts, labels: on, issues: on, checks
 export async function connectNode(dir: string, sections: string, token: string): Promise<ForgeNode> {
   const yaml = `node: {dataDir: ${await mkdtemp(join(dir, 'node-'))}}\neffects: {${EFFECTS}}\n${sections}\n`;
   const { config } = await configOf({ yaml, env: { TOKEN: token } });
-  const client = (await createPlatform(config)).client ?? assert.fail('no client');
+  const platforms = await createPlatform(config);
+  const client = platforms.client ?? assert.fail('no client');
+  const openFeed = (name: string) => platforms.of(name).client?.openFeed?.(name) ?? assert.fail('no feed');
   const effects = (await client.loadEffects()) as ForgeNode['effects'];
-  return { forge: client.forge, threads: await client.loadThreads(), effects };
+  return { forge: client.forge, threads: await client.loadThreads(), effects, openFeed };
 }
 
 let branches = 0;

@@ -1,9 +1,11 @@
 import * as z from 'zod';
+import { withHostOf } from '../../../protocols/repository-name.ts';
 import type { Act, Feed } from '../../../roles/ports/feed.ts';
 import type { PlatformParts } from '../../forge/platform-parts.ts';
 import {
   POLL_LIMITS,
   parseForgeTime,
+  RepositorySchema,
   StatusSchema,
   type Thread,
   ThreadSchema,
@@ -48,6 +50,10 @@ export function createGiteaFeed(repository: string, { api, runtime }: FeedParts)
 
   return {
     source: 'gitea',
+    readRepository: async (signal) => {
+      const { id, full_name, html_url: url } = await api.fetchOne(ROUTE, where, RepositorySchema, signal);
+      return { id, name: withHostOf(repository, full_name), url };
+    },
     listOpenPulls: async (signal) => {
       const now = await readTime(signal);
       const request = toRequest('/pulls', { state: 'open', sort: 'recentupdate' });

@@ -88,5 +88,6 @@ async function findPush(reader: RepositoryReader, { head, created_at }: Thread):
   });
   const push = activity.find(({ after }) => after === head.sha);
   const pushedAt = Date.parse(push?.timestamp ?? String(head.repo.pushed_at));
-  return { by: push?.actor, isAfterOpening: Number.isNaN(pushedAt) || pushedAt > Date.parse(created_at) };
+  const isAfterOpening = Number.isNaN(pushedAt) || pushedAt > Date.parse(created_at);
+  return { by: push?.actor, isAfterOpening, ...(push && { at: pushedAt }) };
 }

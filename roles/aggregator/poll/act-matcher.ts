@@ -6,6 +6,7 @@ import { isFromForge, isPolled, POLLED_ID_MARK } from '../../policy/forges/forge
 import type { IngestOutcome, PollOrigin } from '../../ports/ingest.ts';
 import type { Journal } from '../../ports/journal.ts';
 import type { Tables } from '../../ports/tables.ts';
+import { listRepositoryNames } from '../../replica/tables/connections.ts';
 import { getRow } from '../../replica/tables/rows.ts';
 import type { EventDelivery } from '../prepare-delivery.ts';
 import { type ActSignature, computeActSignature } from './act-signature.ts';
@@ -85,7 +86,10 @@ export class ActMatcher {
   }
 
   #isPolled({ event, polled }: EventDelivery): boolean {
-    return polled !== undefined || (isFromForge(event) && this.#parts.isPolled(event.repository));
+    if (polled !== undefined || !isFromForge(event)) return polled !== undefined;
+    // A renamed repository is still polled under its old name.
+    const names = [event.repository, ...listRepositoryNames(event, this.#parts.tables)];
+    return names.some((name) => this.#parts.isPolled(name));
   }
 
   async #chooseKey({ event, polled, act, mac }: EventDelivery, { digest, nature }: ActSignature): Promise<string> {

@@ -10,7 +10,14 @@ const ThreadCursorSchema = z.object({
     updatedAt: z.number(),
     isOpen: z.boolean(),
     text: z.string(),
-    pull: z.object({ head: z.string(), branch: z.string().optional(), base: z.string() }).optional(),
+    pull: z
+      .object({
+        head: z.string(),
+        branch: z.string().optional(),
+        base: z.string(),
+        isDraft: z.literal(true).optional(),
+      })
+      .optional(),
   }),
   /** 0 if its timeline was never read. */
   readAt: z.number(),

@@ -8,6 +8,8 @@ import { type Reporter, selectNewActs } from './reporter.ts';
 export const OVERLAP_MS = 10 * 60_000;
 /** Times are whole seconds, and an act is written in several steps: a thread is read again until this has passed. */
 const SETTLE_MS = 10_000;
+/** A pull request may lag behind the list of updates. After this time, the two routes just report different times. */
+const MAX_LAG_MS = 60_000;
 
 export interface ThreadPollContext {
   readonly feed: Feed;
@@ -39,7 +41,8 @@ export async function pollThread(
   const thread = await feed.readThread(update, signal);
   const { state } = thread;
   const timeline = await thread.readTimeline(context.since);
-  const isStale = state.updatedAt < Math.max(update.updatedAt - SETTLE_MS, known?.state.updatedAt ?? 0);
+  const mayLag = state.updatedAt < update.updatedAt - SETTLE_MS && now < update.updatedAt + MAX_LAG_MS;
+  const isStale = mayLag || state.updatedAt < (known?.state.updatedAt ?? 0);
   // An event must not carry a thread that is older than its act.
   if (isStale || !isUnchanged(thread, await feed.readThread(update, signal), known)) return undefined;
   if (timeline.cut) context.log.warn({ number: state.number }, 'timeline is too long to be polled in full');

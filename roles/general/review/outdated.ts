@@ -1,5 +1,5 @@
 import { DAY_MS } from '../../../protocols/time.ts';
-import { isIssueOnly, isThreadChange } from '../../policy/forges/forges.ts';
+import { isIssueOnly, isPullRequestResumed, isReconciledState, isThreadChange } from '../../policy/forges/forges.ts';
 import { pause } from '../../ports/pause.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { Tables } from '../../ports/tables.ts';
@@ -43,5 +43,7 @@ export async function* findOutdatedSubjects(parts: OutdatedParts, signal: AbortS
 export function findAffectedPull(line: Row<'events'> | undefined, tables: Tables): string | undefined {
   if (line === undefined || !/#\d+$/.test(line.subject)) return undefined;
   const isProcessed = listRecordPositions(line.eventId, tables, { types: ['done', 'dead'] }).length > 0;
-  return isProcessed || isThreadChange(line) ? line.subject : undefined;
+  // Nothing is published while a pull request is closed.
+  const mayBeReopened = isPullRequestResumed(line) || isReconciledState(line);
+  return isProcessed || isThreadChange(line) || mayBeReopened ? line.subject : undefined;
 }

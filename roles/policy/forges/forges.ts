@@ -39,6 +39,11 @@ export function isPullRequestResumed(event: TypedEvent): boolean {
   return hasMeaning(event, 'pullRequestResumed');
 }
 
+/** Whether reconciliation found a pull request in a state that no event had reported (W12). */
+export function isReconciledState(event: TypedEvent): boolean {
+  return shortTypeOf(event) === 'pull_request.reconciled';
+}
+
 /** Whether commits were pushed to a pull request. */
 export function isNewHead(event: TypedEvent): boolean {
   return hasMeaning(event, 'newHead');

@@ -1,0 +1,54 @@
+import type { NodeCard } from '../../../protocols/presence.ts';
+import { hasForgeAccess } from '../../policy/forge-access.ts';
+import { rendezvousOwner } from '../../policy/rendezvous.ts';
+import type { CursorStore } from '../../ports/feed.ts';
+import type { Roster } from '../../ports/roster.ts';
+import type { Tables } from '../../ports/tables.ts';
+import { getRow, rangeRows } from '../../replica/tables/rows.ts';
+import { parseCursor } from '../poll/cursor.ts';
+
+export interface ConnectedRepository {
+  readonly name: string;
+  /** When polling began or its first event arrived, in milliseconds. */
+  readonly since: number;
+  /** Its key in the table `connections`; absent if it is polled, and so known only by name. */
+  readonly key?: string;
+}
+
+export interface ConnectedParts {
+  readonly tables: Tables;
+  readonly roster: Pick<Roster, 'members'>;
+  /** Absent: this node polls nothing. */
+  readonly polling?: { readonly cursors: Pick<CursorStore, 'load'>; repositories(): readonly string[] } | undefined;
+}
+
+/**
+ * Returns the repositories that this node reconciles: those that it polls, and its share of those with a webhook.
+ * @param webhookCutoff wall clock; older webhooks connect nothing
+ */
+export async function listConnected(
+  self: NodeCard,
+  webhookCutoff: number,
+  { tables, roster, polling }: ConnectedParts,
+): Promise<ConnectedRepository[]> {
+  const polled: ConnectedRepository[] = [];
+  for (const name of polling?.repositories() ?? []) {
+    const cursor = parseCursor((await polling?.cursors.load(name)) ?? '');
+    if (cursor !== undefined) polled.push({ name, since: cursor.startedAt });
+  }
+  const polledNames = new Set(polled.map(({ name }) => name.toLowerCase()));
+  const others = roster.members().flatMap(({ live, presence }) => (live && presence.ready ? [presence.card] : []));
+  const cards = [self, ...others.filter(({ peer, org }) => peer !== self.peer && org === self.org)];
+  const delivering = (await rangeRows(tables, 'connections')).flatMap(([key, { name, webhookAt }]) => {
+    const peers = cards.filter((card) => canReconcile(card) && hasForgeAccess(card, name)).map(({ peer }) => peer);
+    const isOwn = webhookAt > webhookCutoff && rendezvousOwner(key, peers) === self.peer;
+    const since = getRow(tables, 'repositories', key)?.at ?? webhookAt;
+    return isOwn && !polledNames.has(name.toLowerCase()) ? [{ name, since, key }] : [];
+  });
+  return [...polled, ...delivering];
+}
+
+/** Only these roles may write events. */
+export function canReconcile({ roles, reconcilesSince }: NodeCard): boolean {
+  return reconcilesSince !== undefined && (roles.includes('aggregator') || roles.includes('orchestrator'));
+}

@@ -1,0 +1,179 @@
+import { asMeshError, hasCategory } from '../../../protocols/errors.ts';
+import type { NodeCard } from '../../../protocols/presence.ts';
+import type { MeshRecord } from '../../../protocols/records/record.ts';
+import { MINUTE_MS } from '../../../protocols/time.ts';
+import type { Feed } from '../../ports/feed.ts';
+import type { Runtime } from '../../ports/runtime.ts';
+import { loadReconciliationStart } from '../../replica/queries/reconciliation-start.ts';
+import type { ReviewStateParts } from '../../replica/queries/review-state.ts';
+import { getEventRow } from '../../replica/queries/subject-events.ts';
+import { getSubjectRepository, pullCommitKey } from '../../replica/tables/pulls.ts';
+import { resolveKnownName } from '../../replica/tables/repository-names.ts';
+import { getRow } from '../../replica/tables/rows.ts';
+import type { PollProblem } from '../poll/poller.ts';
+import { type ConnectedParts, type ConnectedRepository, listConnected } from './connected.ts';
+import { RepositoryReconciler, type RoundBudget } from './repository-reconciler.ts';
+
+export interface ReconcilerOptions {
+  readonly self: NodeCard;
+  /** `node.retention`: of older heads, the records may have expired. */
+  readonly horizonMs: number;
+}
+
+export interface ReconcilerParts extends ConnectedParts, ReviewStateParts {
+  readonly runtime: Runtime;
+  openFeed(repository: string): Promise<Feed>;
+  /** True once this node has caught up with the logs, and so knows which heads have a review. */
+  isReady(): boolean;
+}
+
+export const RECONCILE_INTERVAL_MS = 5 * MINUTE_MS;
+/** Time for a node to meet its peers, and for the first poll to report what it has missed. */
+const START_DELAY_MS = 15_000;
+/** Before a repository is compared again that has work left. */
+const FOLLOW_UP_MS = 30_000;
+/** The tasks of one event end within moments of each other. */
+const DEBOUNCE_MS = 3_000;
+/** For all repositories together. A read costs up to nine requests. */
+const ROUND_BUDGET: RoundBudget = { requests: 10, reads: 20 };
+
+interface Watch {
+  readonly reconciler: RepositoryReconciler;
+  /** Monotonic milliseconds. */
+  dueAt: number;
+  problem?: Omit<PollProblem, 'repository'> | undefined;
+}
+
+/**
+ * Compares the open pull requests of connected repositories with their states, and requests the reviews that are
+ * missing (W12). Events make a review fast; this makes it certain.
+ */
+export class Reconciler {
+  readonly #options: ReconcilerOptions;
+  readonly #parts: ReconcilerParts;
+  readonly #watches = new Map<string, Watch>();
+  /** Repositories, as subjects name them, in which a review may just have gone missing. */
+  readonly #suspects = new Set<string>();
+  readonly #shutdown = new AbortController();
+  #round: Promise<void> = Promise.resolve();
+  #timer: { readonly at: number; readonly cancel: () => void } | undefined;
+  #isStarted = false;
+
+  constructor(options: ReconcilerOptions, parts: ReconcilerParts) {
+    this.#options = options;
+    this.#parts = parts;
+    parts.journal.onCommit((entries) => {
+      for (const { decoded } of entries) if (decoded.ok && this.#isStarted) this.#onRecord(decoded.record);
+    });
+  }
+
+  start(): void {
+    this.#isStarted = true;
+    this.#schedule(START_DELAY_MS);
+  }
+
+  async stop(): Promise<void> {
+    this.#shutdown.abort();
+    this.#timer?.cancel();
+    await this.#round;
+  }
+
+  /** Resolves when the current round has ended. */
+  drained(): Promise<void> {
+    return this.#round;
+  }
+
+  problems(): PollProblem[] {
+    return [...this.#watches].flatMap(([repository, { problem }]) => (problem ? [{ repository, ...problem }] : []));
+  }
+
+  #onRecord(record: MeshRecord): void {
+    const subject = this.#findSuspect(record);
+    if (subject === undefined) return;
+    this.#suspects.add(getSubjectRepository(subject));
+    this.#schedule(DEBOUNCE_MS);
+  }
+
+  /** Returns the pull request whose review a record may leave undone. */
+  #findSuspect(record: MeshRecord): string | undefined {
+    const { tables } = this.#parts;
+    if (record.type === 'done') {
+      const { leftOut } = record.result;
+      const subject = leftOut === undefined ? undefined : getEventRow(record.eventId, tables)?.subject;
+      const pull = subject === undefined ? undefined : getRow(tables, 'pulls', subject);
+      const isOutdated = leftOut === 'closed' || (leftOut === 'reviews.drafts' && !pull?.isDraft);
+      return pull?.isOpen && isOutdated ? subject : undefined;
+    }
+    if (record.type !== 'distribution' || record.review === undefined) return undefined;
+    const { subject, review, reviewedFor, kind } = record;
+    const isPartial = getRow(tables, 'pull_commits', pullCommitKey(subject, review))?.isForAll === false;
+    // A pull request that is resumed relies on earlier tasks, which may be about to skip it.
+    return isPartial || (reviewedFor !== undefined && kind !== 'review_submitted') ? subject : undefined;
+  }
+
+  #schedule(ms: number): void {
+    const { runtime } = this.#parts;
+    const at = runtime.monotonic() + ms;
+    if (this.#shutdown.signal.aborted || (this.#timer !== undefined && this.#timer.at <= at)) return;
+    this.#timer?.cancel();
+    const cancel = runtime.after(ms, () => {
+      this.#timer = undefined;
+      this.#round = this.#round.then(() => this.#runRound());
+    });
+    this.#timer = { at, cancel };
+  }
+
+  async #runRound(): Promise<void> {
+    const { runtime, isReady } = this.#parts;
+    if (!isReady()) return this.#schedule(START_DELAY_MS);
+    try {
+      await this.#compareDue();
+    } catch (error) {
+      runtime.log.warn({ problem: asMeshError(error).message }, 'cannot list the connected repositories');
+    }
+    const waits = [...this.#watches.values()].map(({ dueAt }) => dueAt - runtime.monotonic());
+    this.#schedule(Math.max(FOLLOW_UP_MS, Math.min(RECONCILE_INTERVAL_MS, ...waits)));
+  }
+
+  async #compareDue(): Promise<void> {
+    const { self, horizonMs } = this.#options;
+    const { runtime, tables } = this.#parts;
+    const connected = await listConnected(self, runtime.wall() - horizonMs, this.#parts);
+    const names = new Set(connected.map(({ name }) => name));
+    for (const name of this.#watches.keys()) if (!names.has(name)) this.#watches.delete(name);
+    const suspects = new Set(this.#suspects);
+    this.#suspects.clear();
+    const start = await loadReconciliationStart(self, tables);
+    const budget = { ...ROUND_BUDGET };
+    const dueAt = ({ name }: ConnectedRepository) => this.#watches.get(name)?.dueAt ?? 0;
+    // The longest overdue first, so that one repository cannot use up the budget of every round.
+    for (const repository of connected.toSorted((a, b) => dueAt(a) - dueAt(b))) {
+      const isDue = dueAt(repository) <= runtime.monotonic() || suspects.has(resolveKnownName(repository.name, tables));
+      if (isDue && !this.#shutdown.signal.aborted) await this.#compare(repository, start, budget);
+    }
+  }
+
+  async #compare(repository: ConnectedRepository, start: number, budget: RoundBudget): Promise<void> {
+    const { runtime } = this.#parts;
+    const { name } = repository;
+    const watch = this.#watches.get(name) ?? {
+      reconciler: new RepositoryReconciler(this.#options, { ...this.#parts, signal: this.#shutdown.signal }),
+      dueAt: 0,
+    };
+    this.#watches.set(name, watch);
+    try {
+      const feed = await this.#parts.openFeed(name);
+      const { isUnfinished, problem } = await watch.reconciler.run(feed, repository, start, budget);
+      watch.problem = problem;
+      watch.dueAt = runtime.monotonic() + (isUnfinished ? FOLLOW_UP_MS : RECONCILE_INTERVAL_MS);
+    } catch (error) {
+      if (this.#shutdown.signal.aborted) return;
+      const { message, fix, retryAt = 0 } = asMeshError(error);
+      const problem = `its open pull requests cannot be compared with their reviews: ${message}`;
+      if (problem !== watch.problem?.problem) runtime.log.warn({ repository: name, problem, fix }, 'cannot reconcile');
+      // The poller reports its own repositories, and one that was deleted has no pull requests.
+      watch.problem = repository.key === undefined || hasCategory(error, 'not-found') ? undefined : { problem, fix };
+      watch.dueAt = runtime.monotonic() + Math.max(RECONCILE_INTERVAL_MS, retryAt - runtime.wall());
+    }
+  }
+}

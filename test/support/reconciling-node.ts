@@ -1,0 +1,44 @@
+import { DAY_MS } from '../../protocols/time.ts';
+import { RECONCILE_INTERVAL_MS, Reconciler } from '../../roles/aggregator/reconcile/reconciler.ts';
+import type { Feed } from '../../roles/ports/feed.ts';
+import { cardOf } from '../fakes/cards.ts';
+import { MemoryJournal } from '../fakes/journal.ts';
+import { manualRuntime } from '../fakes/manual-runtime.ts';
+
+export interface ReconcilingNodeOptions {
+  readonly repositories: readonly string[];
+  /** When they were connected, by the forge's clock. */
+  readonly since: number;
+  openFeed(repository: string): Promise<Feed>;
+}
+
+/** Starts an aggregator that gets no event but those of its reconciler, on a manual clock. */
+export function startReconcilingNode({ repositories, since, openFeed }: ReconcilingNodeOptions) {
+  const [journal, runtime] = [new MemoryJournal(), manualRuntime()];
+  const cursors = { load: async () => JSON.stringify({ startedAt: since, since, threads: {} }) };
+  const failures: unknown[] = [];
+  const log = { ...runtime.log, warn: (facts: object) => failures.push(facts) };
+  const reconciler = new Reconciler(
+    { self: { ...cardOf('gate', { roles: ['aggregator'] }), reconcilesSince: 0 }, horizonMs: 7 * DAY_MS },
+    {
+      journal,
+      tables: journal.tables,
+      runtime: { ...runtime, log },
+      roster: { members: () => [] },
+      polling: { cursors, repositories: () => repositories },
+      openFeed,
+      isReady: () => true,
+    },
+  );
+  reconciler.start();
+  return {
+    reconciler,
+    events: () => journal.records.flatMap((record) => (record.type === 'event' ? [record.event] : [])),
+    /** Returns what went wrong. */
+    round: async () => {
+      await runtime.advance(RECONCILE_INTERVAL_MS);
+      await reconciler.drained();
+      return failures.splice(0);
+    },
+  };
+}
