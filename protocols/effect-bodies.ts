@@ -97,7 +97,7 @@ export const CheckBodySchema = z.object({
   url: z.url().optional(),
   /**
    * The work behind the check is still pending (in progress; as a status `pending`) or was abandoned (as a status
-   * `error`). `conclusion` is then `neutral`.
+   * `error`). `conclusion` is then `neutral`, or `failure` if that must block a merge.
    */
   unfinished: z.enum(['pending', 'given-up']).optional(),
 });

@@ -1,6 +1,7 @@
 import { type AssembledEffects, assembleEffects } from '../../roles/effects/assemble.ts';
 import { withMasking } from '../../roles/effects/masking-adapters.ts';
 import { DevelopmentFailureNotifier } from '../../roles/general/agents/developer/failure-notifier.ts';
+import { MergeChecks } from '../../roles/general/review/merge-check/merge-checks.ts';
 import { ReviewPublisher, type ReviewPublisherParts } from '../../roles/general/review/publisher.ts';
 import { SettingsChecks } from '../../roles/general/settings/settings-checks.ts';
 import { CommandReplies } from '../../roles/people/command-replies.ts';
@@ -35,22 +36,27 @@ export async function composeEffects(
   );
   const replies = new CommandReplies({ self: card.peer, approvers }, { ...parts, roster, service });
   const settings = new SettingsChecks({ self: card.peer }, { ...parts, roster, service, forge });
+  const publishing = { ...parts, ...reviewing, roster, service, redact, forge, threads: await client.loadThreads() };
   const publisher = new ReviewPublisher(
     { self: card.peer, verdicts: config.effects.reviews === 'verdicts' },
-    { ...parts, ...reviewing, roster, service, redact, forge, threads: await client.loadThreads() },
+    publishing,
   );
+  const checks = service.serves('check-run')
+    ? new MergeChecks({ self: card }, { ...publishing, isReady: () => core.isReady() })
+    : undefined;
   return {
     service: service,
-    problem: () => publisher.problem,
+    problem: () => publisher.problem ?? checks?.problem,
     start: async () => {
       await start();
       await unbuilt.start();
       await replies.start();
       await settings.start();
       publisher.start();
+      await checks?.start();
     },
     stop: async () => {
-      await Promise.all([unbuilt.stop(), replies.stop(), settings.stop(), publisher.stop()]);
+      await Promise.all([unbuilt.stop(), replies.stop(), settings.stop(), publisher.stop(), checks?.stop()]);
       await stop();
     },
   };

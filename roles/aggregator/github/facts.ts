@@ -31,7 +31,12 @@ const FACTS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   issues: { movedTo: 'changes.new_repository.full_name', type: 'type.name' },
   label: { description: 'label.description', oldName: 'changes.name.from' },
   member: { member: 'member.login', permission: 'changes.permission.to', oldPermission: 'changes.permission.from' },
-  merge_group: { headRef: 'merge_group.head_ref', baseRef: 'merge_group.base_ref', reason: 'reason' },
+  merge_group: {
+    headSha: 'merge_group.head_sha',
+    headRef: 'merge_group.head_ref',
+    baseRef: 'merge_group.base_ref',
+    reason: 'reason',
+  },
   milestone: { number: 'milestone.number', state: 'milestone.state', dueOn: 'milestone.due_on' },
   package: { packageType: 'package.package_type', version: 'package.package_version.version' },
   personal_access_token_request: { owner: 'personal_access_token_request.owner.login' },

@@ -103,11 +103,10 @@ export function extractReviews(history: EventHistory): RecordedReview[] {
   const { eventId, tasks } = history;
   const done = tasks.flatMap(({ slot, done }): RecordedReview[] => {
     if (done?.result.review === undefined) return [];
-    const { general, engine, model, answer, review: note, degraded, passed } = done.result;
+    const { general, engine, model, answer, review: note, degraded, passed, caveats } = done.result;
     const incomplete = done.result.incomplete ?? (note.unread === undefined ? undefined : PARTLY_READ);
-    return [
-      { at: done.at, review: { eventId, slot, general, engine, model, answer, note, incomplete, degraded, passed } },
-    ];
+    const review = { eventId, slot, general, engine, model, answer, note, incomplete, degraded, passed };
+    return [{ at: done.at, review: { ...review, ...(caveats && { caveats }) } }];
   });
   return [...done, ...filterReviewTasks(history).flatMap((task) => toDeadReview(task, history))];
 }

@@ -84,7 +84,7 @@ export function planReview({
   };
 }
 
-/** A check is also written if nothing was found. */
+/** Where only checks may be written, the check `mindmesh` has the summary (`merge-check/`). */
 function chooseSummaryTarget(
   facts: Pick<ReviewPlanInput, 'settings' | 'allowed' | 'hasNotice'> & { readonly hasContent: boolean },
 ) {

@@ -6,9 +6,11 @@ import { GENERALS } from '../../../protocols/generals.ts';
 import { computeDigest } from '../../../protocols/ids.ts';
 import { formatCause } from '../../../protocols/incomplete.ts';
 import type { Effect, EffectResult, EffectService } from '../../ports/effects.ts';
-import type { Forge } from '../../ports/forge.ts';
+import type { Forge, ForgePullRequest } from '../../ports/forge.ts';
 import type { ReviewThreads } from '../../ports/review-threads.ts';
 import type { Syntax } from '../../ports/syntax.ts';
+import { withCurrentName } from '../../replica/tables/connections.ts';
+import { getSubjectNumber } from '../../replica/tables/pulls.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
 import { unlessRefused } from '../context/unless-refused.ts';
 import { formatIncompleteNotice, formatIncompleteTitle } from '../markdown/incomplete.ts';
@@ -25,13 +27,7 @@ import { isOpening, readPublished } from './published.ts';
 import { loadVerdicts, type PullRecords } from './pull-records.ts';
 import { collectRemarks } from './remarks.ts';
 import { collectAllRemarks } from './restore-remarks.ts';
-import {
-  formatHeadline,
-  formatLineComment,
-  formatReviewSummary,
-  formatReviewText,
-  type SummaryFacts,
-} from './summary.ts';
+import { formatLineComment, formatReviewSummary, formatReviewText, type SummaryFacts } from './summary.ts';
 import { encodeCoverage, summaryKey } from './summary-coverage.ts';
 
 export interface PublishReviewOptions {
@@ -50,9 +46,6 @@ export interface PublishReviewParts extends OutcomeParts, Pick<RecordedCheckPart
   readonly threads?: ReviewThreads | undefined;
   readonly redact: Redact;
 }
-
-/** Name of the check that replaces comments and reviews if only checks may be written. */
-const CHECK_NAME = 'mindmesh';
 
 const SHIPPED_TITLES = GENERALS.map(({ name, title }) => [name, title] as const);
 
@@ -77,10 +70,9 @@ export async function publishReview(
     review: service.serves('review'),
     check: service.serves('check-run'),
   };
-  // Only a check says that nothing was found.
   const isClean = collectRemarks(reviews).length === 0 && reviews.every(({ incomplete }) => incomplete === undefined);
-  if (isClean && written.length === 0 && (allowed.comment || allowed.review) && isOpening(event)) return undefined;
-  const at = { repository: event.repository, number: Number(subject.slice(subject.lastIndexOf('#') + 1)) };
+  if (isClean && written.length === 0 && isOpening(event)) return undefined;
+  const at = { repository: withCurrentName(event, parts.tables).repository, number: getSubjectNumber(subject) };
   const pull = await forge.pullRequest(at, signal);
   if (options.waitsForLag && isLagging(pull, event, parts.tables)) return 'lagging';
   const head = pull.head.sha;
@@ -124,20 +116,7 @@ export async function publishReview(
     hasPublished: written.length > 0 || hasSummary,
     hasNotice: gaps.some(({ needsNotice }) => needsNotice) || hasSummary,
   });
-  const newest = selectReviewsForHead(head, reviews);
-  const facts: SummaryFacts = {
-    open: plan.open,
-    settled: plan.settled,
-    withdrawn: plan.withdrawn.length,
-    reviews: newest,
-    head,
-    gaps,
-    hasComplete: newest.some(isFullyRead),
-    omitted: newest.reduce((sum, { answer }) => sum + (answer.omitted ?? 0), 0),
-    titles: new Map([...SHIPPED_TITLES, ...reviews.map(({ general, note }) => [general, note.title] as const)]),
-    repositoryUrl: pull.url.replace(/\/pulls?\/\d+$/, ''),
-    redact,
-  };
+  const facts = buildSummaryFacts(pull, plan, recorded, redact);
   const perform = (effect: Pick<Effect, 'name' | 'kind' | 'target' | 'body' | 'key' | 'isStanding' | 'says'>) => {
     const work = { eventId: event.id, slot: SUMMARY_SLOT, hops: event.hops + 1, isRepeat: false };
     return service.perform({ ...work, ...effect }, signal);
@@ -159,6 +138,29 @@ export async function publishReview(
   await writeSummary({ ...publication, facts: { ...facts, open } });
   if (plan.summary !== undefined) await countOutcomes(pullFacts, open, parts);
   return undefined;
+}
+
+export function buildSummaryFacts(
+  { head: { sha: head }, url }: ForgePullRequest,
+  plan: ReviewPlan,
+  recorded: PullRecords,
+  redact: Redact,
+): SummaryFacts {
+  const { reviews } = recorded;
+  const newest = selectReviewsForHead(head, reviews);
+  return {
+    open: plan.open,
+    settled: plan.settled,
+    withdrawn: plan.withdrawn.length,
+    reviews: newest,
+    head,
+    gaps: findReviewGaps(head, recorded, redact),
+    hasComplete: newest.some(isFullyRead),
+    omitted: newest.reduce((sum, { answer }) => sum + (answer.omitted ?? 0), 0),
+    titles: new Map([...SHIPPED_TITLES, ...reviews.map(({ general, note }) => [general, note.title] as const)]),
+    repositoryUrl: url.replace(/\/pulls?\/\d+$/, ''),
+    redact,
+  };
 }
 
 async function isStillAt(head: string, at: Publication['at'], forge: Forge, signal: AbortSignal): Promise<boolean> {
@@ -296,23 +298,6 @@ async function writeSummary(publication: Publication): Promise<void> {
     const ids = encodeRemarks({ lines: all.filter(isOnLine), blocking: all.filter((each) => !isOnLine(each)) });
     await ignoreStaleHead(perform({ ...standing, kind: 'review', target: at, body, key, says: `${ids} =${says}` }));
   }
-  // Results of other checks alone do not count as a review.
-  if (plan.summary === 'check' && (facts.hasComplete || facts.gaps.length + facts.open.length > 0)) {
-    const target = { repository: at.repository, sha: head };
-    const key = sharedKey(subject, `check ${head}`);
-    await perform({ ...standing, kind: 'check-run', target, body: buildCheckBody(facts, text), key });
-  }
-}
-
-function buildCheckBody(facts: SummaryFacts, text: string): CheckBody {
-  const { open, gaps } = facts;
-  if (open.length + gaps.length === 0)
-    return { name: CHECK_NAME, conclusion: 'success', title: 'Nothing found', summary: '' };
-  const check = { name: CHECK_NAME, title: formatHeadline(facts), summary: text };
-  if (open.some(({ isBlocking }) => isBlocking)) return { ...check, conclusion: 'failure' };
-  if (gaps.length === 0 && open.every(({ isWish }) => isWish)) return { ...check, conclusion: 'success' };
-  const unfinished = gaps.some(({ isPending }) => isPending) ? 'pending' : 'given-up';
-  return { ...check, conclusion: 'neutral', ...(gaps.length > 0 && { unfinished }) };
 }
 
 /** Ignores a replaced head: the new one has its own event and its own review. */

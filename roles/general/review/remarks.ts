@@ -22,6 +22,8 @@ export interface Review {
   readonly answer: Answer;
   readonly note: ReviewNote;
   readonly incomplete?: Incomplete | undefined;
+  /** What the model was not shown of the texts around the change. */
+  readonly caveats?: Result['caveats'];
   /** Set if rules answered. */
   readonly degraded?: string | undefined;
   /** Set if the change is outside the general's field, so that it read nothing. */

@@ -13,6 +13,7 @@ import { hasCodeBlock, joinBlocks } from '../markdown/result-comment.ts';
 import type { ReviewGap } from './gaps.ts';
 import { chooseOpeningSentence, type OpeningFacts } from './opening-sentence.ts';
 import { bySeverityDesc, type RemarkAtForge, type ReviewPlan } from './plan.ts';
+import type { Review } from './remarks.ts';
 
 export interface SummaryFacts extends Pick<ReviewPlan, 'open' | 'settled'>, Pick<OpeningFacts, 'reviews'> {
   /** Number of withdrawn remarks. */
@@ -113,8 +114,15 @@ function renderWithin(facts: SummaryFacts, limits: SummaryLimits): string {
       ? ''
       : `${pluralize(settled.length, 'earlier remark')} ${settled.length === 1 ? 'is' : 'are'} settled.`,
     withdrawn === 0 ? '' : `${pluralize(withdrawn, 'remark')} ${withdrawn === 1 ? 'was' : 'were'} withdrawn.`,
+    ...formatCaveats(facts.reviews ?? [], redact),
     `<sub>Commit ${renderCode(head.slice(0, 7))}. Comment \`/mindmesh review\` for another review.</sub>`,
   ]);
+}
+
+/** Tells the author what the models were not shown. */
+export function formatCaveats(reviews: readonly Review[], redact: Redact): string[] {
+  const caveats = new Set(reviews.flatMap((review) => review.caveats ?? []));
+  return [...caveats].map((text) => `<sub>${truncateMarkdown(renderInline(text, redact), MAX_SENTENCE_CHARS)}</sub>`);
 }
 
 function fold(label: string, items: readonly string[]): string {

@@ -75,6 +75,11 @@ test('journey / issue to merge / a reply to the remark leads to a fix', async ()
 
 test('journey / issue to merge / a passed check and an approval lead to the merge', async () => {
   const { sha } = (await readPull()).head;
+  await post('branch_protections', {
+    rule_name: 'main',
+    enable_status_check: true,
+    status_check_contexts: ['mindmesh'],
+  });
   await post(`statuses/${sha}`, { context: 'tests', state: 'success' });
   await terminal.until('the draft to become ready', async () => !(await readPull()).draft);
   await post(`pulls/${PULL}/reviews`, { event: 'APPROVED', commit_id: sha });
@@ -132,7 +137,7 @@ async function assertPullRequest(): Promise<void> {
   );
   for (const { sha } of commits) {
     const statuses = await read<{ context: string; status: string }[]>(`statuses/${sha}`);
-    const own = statuses.filter(({ context, status }) => context !== 'tests' && status !== 'pending');
+    const own = statuses.filter(({ context, status }) => context.endsWith('-general') && status !== 'pending');
     assert.deepEqual(
       own.map(({ status }) => status),
       ['success'],

@@ -2,12 +2,13 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import type { ExplainView, StatusView } from '../../../protocols/api/operator.ts';
 import type { SubjectView } from '../../../protocols/api/results.ts';
+import { parseRemarkId } from '../../../protocols/marker.ts';
 import type { Running } from '../../journeys/terminal.ts';
 import { openBrowser } from '../../support/browser.ts';
 import { DashboardPage } from '../dashboard-page.ts';
 import { needTool } from '../need.ts';
 import { CODE, FINDING, PATH } from './scripted-model.ts';
-import { REPOSITORY, Shop } from './shop.ts';
+import { API, REPOSITORY, Shop } from './shop.ts';
 
 const TITLE = 'Add a discount';
 const DEFECTIVE_LINE = CODE.split('\n')[FINDING.line - 1]?.trim() ?? '';
@@ -38,6 +39,7 @@ test('journey / review / a pull request is answered, although the node is killed
   await shop.awaitComment(PULL, FINDING.title);
   // Exits with 0 once the first pull request is answered.
   await terminal.type('mindmesh init --timeout 1m');
+  await awaitCheck(PULL, 'success');
   await shop.awaitEvents();
 });
 
@@ -51,7 +53,7 @@ test('journey / review / Gitea shows the summary and the remark once, and the ch
   for (const text of [PATH, DEFECTIVE_LINE, FINDING.title, FINDING.replacement.trim()])
     assert.ok((await threads.innerText()).includes(text), text);
   const checks = await page.locator('.pull-merge-box .commit-status-item .status-context').allInnerTexts();
-  assert.equal(checks.filter((text) => text.startsWith('quality-assurance-general')).length, 1, checks.join());
+  assert.deepEqual(checks.map((text) => text.trim().split(/\s/)[0]).sort(), ['mindmesh', 'quality-assurance-general']);
   const link = (await summaries.getByRole('link', { name: PATH }).getAttribute('href')) ?? '';
   await page.goto(link);
   assert.equal((await page.locator('tr.active .lines-code').innerText()).trim(), DEFECTIVE_LINE);
@@ -79,3 +81,47 @@ test('journey / review / explain and status agree', async () => {
   const status = await terminal.json<StatusView>('mindmesh status');
   assert.deepEqual([status.ready, status.events.open, status.concerns], [true, 0, []]);
 });
+
+test('journey / review / branch protection refuses the merge with a critical finding, and allows it after the fix', async () => {
+  const { alice } = shop;
+  const rule = { rule_name: 'main', enable_status_check: true, status_check_contexts: ['mindmesh'] };
+  await alice.request(`POST ${API}/branch_protections`, { ...rule, block_admin_merge_override: true });
+  model.find({ ...FINDING, severity: 'critical' });
+  const number = await shop.openPull('Lower the prices');
+  const merge = () => alice.request(`POST ${API}/pulls/${number}/merge`, { Do: 'merge' });
+  await awaitCheck(number, 'failure');
+  await terminal.until('Gitea to refuse the merge because of the check', () =>
+    merge().then(
+      () => assert.fail('it was merged'),
+      (error: Error) => /status checks/.test(error.message),
+    ),
+  );
+
+  const [remark] = await terminal.until('the remark', async () => {
+    const remarks = await shop.listLineComments(number);
+    return remarks.length > 0 ? remarks : undefined;
+  });
+  model.settle(parseRemarkId(remark?.body ?? '') ?? assert.fail('the remark has no id'));
+  const branch = 'lower-the-prices';
+  const { sha } = await alice.request<{ sha: string }>(`GET ${API}/contents/${PATH}?ref=${branch}`);
+  const content = btoa(CODE.replace(DEFECTIVE_LINE, FINDING.replacement.trim()));
+  await alice.request(`PUT ${API}/contents/${PATH}`, { branch, sha, content, message: 'Round the discount' });
+  await awaitCheck(number, 'success');
+  await terminal.until('Gitea to look for conflicts', () => readPull(number).then(({ mergeable }) => mergeable));
+  await merge();
+  assert.equal((await readPull(number)).merged, true);
+});
+
+function readPull(number: number) {
+  return shop.alice.request<{ head: { sha: string }; mergeable: boolean; merged: boolean }>(
+    `GET ${API}/pulls/${number}`,
+  );
+}
+
+async function awaitCheck(number: number, wanted: string): Promise<void> {
+  await terminal.until(`the check of #${number} to be ${wanted}`, async () => {
+    const route = `GET ${API}/commits/${(await readPull(number)).head.sha}/status`;
+    const { statuses } = await shop.alice.request<{ statuses: { context: string; status: string }[] | null }>(route);
+    return statuses?.some(({ context, status }) => context === 'mindmesh' && status === wanted);
+  });
+}

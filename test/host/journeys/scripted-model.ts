@@ -97,6 +97,14 @@ export class ScriptedModel {
     return this.#pause;
   }
 
+  /** Makes the reviewer find this in the pull requests that are opened from now on. */
+  find(finding: object): void {
+    this.#script(
+      { userMessage: /^Event of kind pr_created.*\nYou are code-review-general/s },
+      { ...REVIEW, findings: [finding] },
+    );
+  }
+
   /** Makes the reviewer find that the next commit settles its remark. */
   settle(remarkId: string): void {
     this.#script(

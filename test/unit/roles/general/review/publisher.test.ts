@@ -144,10 +144,9 @@ test('review / findings at a replaced commit are published with the next one, on
   assert.match(world.texts('review').join(), /Compares with ==/);
 });
 
-const MAY: readonly { id: string; kinds: readonly EffectKind[]; where: 'comment' | 'review' | 'check-run' }[] = [
+const MAY: readonly { id: string; kinds: readonly EffectKind[]; where: 'comment' | 'review' }[] = [
   { id: 'comments', kinds: ['comment'], where: 'comment' },
   { id: 'reviews', kinds: ['review'], where: 'review' },
-  { id: 'checks', kinds: ['check-run'], where: 'check-run' },
 ];
 for (const { id, kinds, where } of MAY) {
   test(`review / with ${id} alone everything is written there, late findings too`, async () => {

@@ -1,0 +1,211 @@
+import { asMeshError } from '../../../../protocols/errors.ts';
+import type { PeerId } from '../../../../protocols/ids.ts';
+import type { NodeCard } from '../../../../protocols/presence.ts';
+import type { MeshRecord } from '../../../../protocols/records/record.ts';
+import { REVIEW_CHECK } from '../../../../protocols/review-state.ts';
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../../protocols/time.ts';
+import { REMARKS_JUDGED } from '../../../../protocols/verdicts.ts';
+import { isPullRequestChange, isThreadChange } from '../../../policy/forges/forges.ts';
+import { parseReviewCommand } from '../../../policy/review.ts';
+import { TurnTaking } from '../../../policy/turn-taking.ts';
+import { rankWriters } from '../../../policy/writing-order.ts';
+import type { Roster } from '../../../ports/roster.ts';
+import type { Runtime } from '../../../ports/runtime.ts';
+import { loadEventHistory } from '../../../replica/queries/event-histories.ts';
+import { loadReconciliationStart } from '../../../replica/queries/reconciliation-start.ts';
+import { getEventRow } from '../../../replica/queries/subject-events.ts';
+import { getSubjectNumber, getSubjectRepository } from '../../../replica/tables/pulls.ts';
+import { getRow, rangeRows } from '../../../replica/tables/rows.ts';
+import type { PublishReviewParts } from '../publish-review.ts';
+import { type CommitCheckInput, updateCommitCheck } from './commit-check.ts';
+import { findQueuedCommit, isQueueSubject, type QueuedCommit } from './merge-queue.ts';
+
+export interface MergeChecksParts extends PublishReviewParts {
+  readonly roster: Pick<Roster, 'members'>;
+  readonly runtime: Pick<Runtime, 'after' | 'random' | 'wall' | 'log'>;
+  /** A node that lacks records might take a pending review for a finished one. */
+  isReady(): boolean;
+}
+
+/** Several generals finish within moments of each other, and rows appear a little later than their records. */
+const DEBOUNCE_MS = 400;
+const TURN_MS = 20_000;
+const NOT_READY_MS = 2_000;
+/** Catches what a node that is gone has left, and states that time alone changes. It reads only this node's tables. */
+const SWEEP_INTERVAL_MS = 5 * MINUTE_MS;
+/** A write that the forge refuses is tried again after this time, or at the next record about its pull request. */
+const REFUSAL_TTL_MS = HOUR_MS;
+/** Recent events that a starting node searches for commits of merge queues. */
+const CATCH_UP_EVENTS = 500;
+const MAX_REMEMBERED_PULLS = 1_000;
+
+/** Keeps the check `mindmesh` of every open pull request's head equal to its state and its open findings (W12). */
+export class MergeChecks {
+  readonly #self: NodeCard;
+  readonly #parts: MergeChecksParts;
+  readonly #turns: TurnTaking;
+  /** By the subject of the pull request. */
+  readonly #queued = new Map<string, QueuedCommit>();
+  readonly #problems = new Map<string, { readonly text: string; readonly fix: string; readonly until: number }>();
+  readonly #timers = new Set<() => void>();
+  /** Pull requests that no event has described, with their repository's name. A command has asked for their review. */
+  readonly #undescribed = new Map<string, string>();
+  #sweeping: Promise<void> = Promise.resolve();
+
+  constructor({ self }: { readonly self: NodeCard }, parts: MergeChecksParts) {
+    this.#self = self;
+    this.#parts = parts;
+    this.#turns = new TurnTaking({ self: self.peer, turnMs: TURN_MS, failure: 'cannot write the check' }, parts);
+    parts.journal.onCommit((entries) => {
+      const records = entries.flatMap(({ decoded }) =>
+        decoded.ok && isRelevant(decoded.record) ? [decoded.record] : [],
+      );
+      if (records.length > 0) this.#after(DEBOUNCE_MS, () => this.#onRecords(records));
+    });
+  }
+
+  /** Why checks do not reach the forge; undefined if they do. */
+  get problem(): { readonly text: string; readonly fix: string } | undefined {
+    const [[subject, first] = []] = this.#problems;
+    const others = this.#problems.size > 1 ? ` and ${this.#problems.size - 1} more` : '';
+    return (
+      first && { text: `cannot write the check ${REVIEW_CHECK} of ${subject}${others}: ${first.text}`, fix: first.fix }
+    );
+  }
+
+  async start(): Promise<void> {
+    const lines = await rangeRows(this.#parts.tables, 'events', { limit: CATCH_UP_EVENTS });
+    for (const [, { eventId }] of lines.filter(([, { subject }]) => isQueueSubject(subject)).reverse()) {
+      const { event } = await loadEventHistory(eventId, this.#parts);
+      if (event !== undefined) this.#rememberQueued(findQueuedCommit(event));
+    }
+    this.#sweep();
+  }
+
+  async stop(): Promise<void> {
+    for (const cancel of this.#timers) cancel();
+    await Promise.all([this.#turns.stop(), this.#sweeping]);
+  }
+
+  #after(ms: number, run: () => void): void {
+    if (this.#turns.isStopped) return;
+    const cancel = this.#parts.runtime.after(ms, () => {
+      this.#timers.delete(cancel);
+      run();
+    });
+    this.#timers.add(cancel);
+  }
+
+  #sweep(): void {
+    const { tables, runtime } = this.#parts;
+    this.#after(SWEEP_INTERVAL_MS, () => this.#sweep());
+    for (const [subject, { until }] of this.#problems) if (until < runtime.wall()) this.#problems.delete(subject);
+    this.#sweeping = tables.range('open_pulls').then(
+      (rows) => {
+        for (const [subject] of rows) if (!this.#problems.has(subject)) this.#update(subject, 'sweep');
+      },
+      (error: unknown) => runtime.log.warn({ problem: asMeshError(error).message }, 'cannot list open pull requests'),
+    );
+  }
+
+  #onRecords(records: readonly MeshRecord[]): void {
+    const subjects = new Set(records.flatMap((record) => this.#findSubject(record) ?? []));
+    const isKnown = (subject: string) => this.#undescribed.has(subject) || this.#parts.tables.get('pulls', subject);
+    for (const subject of subjects) if (isKnown(subject)) this.#update(subject, 'record');
+  }
+
+  #findSubject(record: MeshRecord): string | undefined {
+    if (record.type === 'action') return record.conversationId;
+    if (record.type !== 'event')
+      return 'eventId' in record && record.eventId
+        ? getEventRow(record.eventId, this.#parts.tables)?.subject
+        : undefined;
+    const { event } = record;
+    const queued = findQueuedCommit(event);
+    this.#rememberQueued(queued);
+    if (parseReviewCommand(event)?.name === 'review') setBounded(this.#undescribed, event.subject, event.repository);
+    return queued?.subject ?? event.subject;
+  }
+
+  #rememberQueued(queued: QueuedCommit | undefined): void {
+    if (queued !== undefined) setBounded(this.#queued, queued.subject, queued);
+  }
+
+  #update(subject: string, cause: 'record' | 'sweep'): void {
+    const order = this.#rankWriters(subject);
+    if (cause === 'sweep' && order[0] !== this.#self.peer) return;
+    this.#turns.add({
+      // A sweep must not take the place of an update that is waiting.
+      key: `${cause} ${subject}`,
+      // Pull requests of a repository may share a commit.
+      group: getSubjectRepository(subject),
+      order,
+      facts: { subject },
+      run: async ({ signal }) => {
+        if (!this.#parts.isReady()) return NOT_READY_MS;
+        // As long as the first node lives, it retries.
+        if (this.#rankWriters(subject)[0] !== this.#self.peer) return undefined;
+        return this.#write(subject, cause === 'record' ? () => true : isRefreshDue, signal);
+      },
+    });
+  }
+
+  /** One node writes all checks of a repository. Older builds write none. */
+  #rankWriters(subject: string): readonly PeerId[] {
+    const members = this.#parts.roster.members().filter(({ presence }) => presence.card.reconcilesSince !== undefined);
+    return rankWriters(getSubjectRepository(subject), { kind: 'check-run', subject }, members);
+  }
+
+  async #write(
+    subject: string,
+    isRefreshDue: CommitCheckInput['isRefreshDue'],
+    signal: AbortSignal,
+  ): Promise<number | undefined> {
+    const { tables, runtime } = this.#parts;
+    try {
+      const pull = getRow(tables, 'pulls', subject) ?? (await this.#fetchPull(subject, signal));
+      if (pull === undefined) return undefined;
+      const input = { subject, pull, since: await loadReconciliationStart(this.#self, tables), isRefreshDue };
+      const againMs = await updateCommitCheck(input, this.#parts, signal);
+      const queued = pull.isOpen ? this.#queued.get(subject) : undefined;
+      if (queued !== undefined) await updateCommitCheck({ ...input, queued }, this.#parts, signal);
+      this.#problems.delete(subject);
+      return againMs;
+    } catch (error) {
+      const { message: text, fix } = asMeshError(error);
+      if (!signal.aborted) this.#problems.set(subject, { text, fix, until: runtime.wall() + REFUSAL_TTL_MS });
+      throw error;
+    }
+  }
+
+  async #fetchPull(subject: string, signal: AbortSignal): Promise<CommitCheckInput['pull'] | undefined> {
+    const repository = this.#undescribed.get(subject);
+    if (repository === undefined) return undefined;
+    const pull = await this.#parts.forge.pullRequest({ repository, number: getSubjectNumber(subject) }, signal);
+    const { base, head, draft: isDraft, merged: isMerged, state } = pull;
+    const at = this.#parts.runtime.wall();
+    return { base: base.ref, head: head.sha, isDraft, isMerged, isOpen: state === 'open', at };
+  }
+}
+
+const TASK_RECORDS: ReadonlySet<string> = new Set(['distribution', 'failed', 'done', 'dead', 'superseded', 'retried']);
+
+function isRelevant(record: MeshRecord): boolean {
+  if (record.type === 'action') return record.actionType === REMARKS_JUDGED;
+  if (record.type !== 'event') return TASK_RECORDS.has(record.type);
+  const { event } = record;
+  const isComment = event.hops === 0 && (event.kind === 'pr_commented' || event.kind === 'review_commented');
+  return isPullRequestChange(event) || isThreadChange(event) || isComment || isQueueSubject(event.subject);
+}
+
+/** Neither Gitea nor a poll reports a resolved thread: each sweep looks for an hour, and one an hour for a day. */
+function isRefreshDue(ageMs: number): boolean {
+  return ageMs < HOUR_MS || (ageMs < DAY_MS && ageMs % HOUR_MS < SWEEP_INTERVAL_MS);
+}
+
+function setBounded<V>(map: Map<string, V>, key: string, value: V): void {
+  map.delete(key);
+  map.set(key, value);
+  const [oldest] = map.keys();
+  if (oldest !== undefined && map.size > MAX_REMEMBERED_PULLS) map.delete(oldest);
+}

@@ -1,0 +1,27 @@
+import type { MeshEvent } from '../../../../protocols/event.ts';
+
+/** A commit that GitHub made to test a pull request in a merge queue. Required checks must pass there too. */
+export interface QueuedCommit {
+  /** Of the pull request. */
+  readonly subject: string;
+  readonly sha: string;
+  readonly event: MeshEvent;
+}
+
+const QUEUE_SUBJECT = /^(?<repository>[^@]+)@(?:refs\/heads\/)?gh-readonly-queue\/.+\/pr-(?<number>\d+)-[0-9a-f]+$/;
+const QUEUE_ACCOUNT = 'github-merge-queue[bot]';
+
+export function isQueueSubject(subject: string): boolean {
+  return QUEUE_SUBJECT.test(subject);
+}
+
+/** Reads the event of the merge group, or the push to its branch: an App may have only that. */
+export function findQueuedCommit(event: MeshEvent): QueuedCommit | undefined {
+  const { repository, number } = QUEUE_SUBJECT.exec(event.subject)?.groups ?? {};
+  const { push, facts } = event.data;
+  const pushed = event.actor === QUEUE_ACCOUNT && push?.deleted === false ? push.after : undefined;
+  const sha = event.type === 'com.github.merge_group.checks_requested' ? facts?.headSha : pushed;
+  return number !== undefined && typeof sha === 'string'
+    ? { subject: `${repository}#${number}`, sha, event }
+    : undefined;
+}

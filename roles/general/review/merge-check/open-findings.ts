@@ -1,0 +1,98 @@
+import type { MeshEvent } from '../../../../protocols/event.ts';
+import { MINUTE_MS } from '../../../../protocols/time.ts';
+import type { HeadReview } from '../../../replica/queries/review-state.ts';
+import { getSubjectNumber } from '../../../replica/tables/pulls.ts';
+import { loadSettingsWithProblems } from '../../settings/repository-settings.ts';
+import { CHECK_TIMEOUT_MS } from '../check/check-findings.ts';
+import { selectReviewsForHead } from '../gaps.ts';
+import { planReview, type RemarkAtForge } from '../plan.ts';
+import { withForgeState } from '../posted-comments.ts';
+import { buildSummaryFacts, type PublishReviewParts } from '../publish-review.ts';
+import { isOpening, type PublishedState, readPublished } from '../published.ts';
+import { loadPullRecords, type PullRecords } from '../pull-records.ts';
+import { collectRemarks, hasId, isFact, isOpenRemark, type Remark } from '../remarks.ts';
+import { collectAllRemarks } from '../restore-remarks.ts';
+import { formatCaveats, formatReviewSummary } from '../summary.ts';
+import { computeWaitDeadline } from '../wait-deadline.ts';
+import { isSerious, type OpenFindings } from './verdict.ts';
+
+/** After this time, findings count although nobody has checked them. */
+export const UNCHECKED_MS = CHECK_TIMEOUT_MS + MINUTE_MS;
+
+/**
+ * Returns what is open at a head: from the records, and from the pull request for what has expired or people closed.
+ * @param event any recent one of the repository
+ * @throws MeshError while the forge is unavailable
+ */
+export async function loadOpenFindings(
+  review: HeadReview,
+  event: MeshEvent,
+  parts: PublishReviewParts,
+  signal: AbortSignal,
+): Promise<OpenFindings> {
+  const { subject, head } = review.state;
+  const { forge, redact, runtime, service } = parts;
+  const at = { repository: event.repository, number: getSubjectNumber(subject) };
+  const recorded = await loadPullRecords(subject, parts);
+  const isNew = recorded.event !== undefined && isOpening(recorded.event);
+  const isClean = isNew && recorded.written.length === 0 && collectRemarks(recorded.reviews).length === 0;
+  // Any other kind than that of an opening has the summary read too.
+  const about = { ...event, subject, kind: 'pr_updated' } as const;
+  const published = isClean ? { threads: [] } : await readPublished(at, about, parts.threads, signal);
+  const hasUnlisted = findUnlisted(review, recorded, published);
+  const found = listOpenAt(head, recorded, published, parts);
+  // Other generals than reviewers may add remarks too, such as the one for deployments.
+  const histories = review.events.flatMap(({ history }) => (history && !history.settled ? [history] : []));
+  const mayGrow = computeWaitDeadline(histories, { now: runtime.wall(), isOffered: () => true }) > 0;
+  const caveats = formatCaveats(selectReviewsForHead(head, recorded.reviews), redact);
+  if (found.length === 0) return { remarks: [], hasUnlisted, mayGrow, caveats };
+  const branch = event.data.defaultBranch;
+  const { settings } = await loadSettingsWithProblems({ ...at, ...(branch && { branch }), forge, signal });
+  const plan = (remarks: readonly RemarkAtForge[]) =>
+    planReview({ remarks, settings: settings.reviews, allowed: ONLY_CHECKS, isReviewed: true, hasPublished: true });
+  const { open } = plan(found.map((remark) => ({ ...remark, isInChange: false, isClosed: false })));
+  const checked = recorded.judgements.flatMap(({ remarks }) => remarks);
+  const isUnchecked = (remark: Remark) =>
+    !isFact(remark) && !remark.isRestored && !checked.some((id) => hasId(remark, id));
+  const areUnchecked = runtime.wall() < recorded.at + UNCHECKED_MS && open.filter(isSerious).every(isUnchecked);
+  const findings = { remarks: open, hasUnlisted, mayGrow, areUnchecked, caveats };
+  const isShownElsewhere = service.serves('comment') || service.serves('review');
+  // A stranger's text may steer a model, and a check looks more official than a comment.
+  if (isShownElsewhere || open.some(({ isOnLine }) => !isOnLine)) return findings;
+  const pull = await forge.pullRequest(at, signal);
+  const located = await withForgeState(found, recorded, { ...parts, pull, threads: published.threads, signal });
+  return { ...findings, summary: formatReviewSummary(buildSummaryFacts(pull, plan(located), recorded, redact)) };
+}
+
+const ONLY_CHECKS = { comment: false, review: false, check: true, verdicts: false } as const;
+
+function listOpenAt(
+  head: string,
+  { reviews, verdicts }: PullRecords,
+  published: PublishedState,
+  { redact }: PublishReviewParts,
+): readonly Remark[] {
+  const collect = (some: PullRecords['reviews']) =>
+    collectAllRemarks(some, published, { head, redact, verdicts }).filter(({ isOfChecks }) => !isOfChecks);
+  const findThread = (remark: Remark) => published.threads.find((thread) => hasId(remark, thread.remark));
+  const all = collect(reviews);
+  const open = all.filter((remark) => isOpenRemark(remark) && !findThread(remark)?.isResolved);
+  const later = reviews.findLastIndex(({ note }) => note.head === head && !note.ofChecks) + 1;
+  if (later === 0 || reviews.slice(later).every(({ note }) => note.ofChecks)) return open;
+  // The pull request is back at an earlier commit, which lacks the fixes of the later ones.
+  const isUndone = (remark: Remark) =>
+    isOpenRemark(remark) &&
+    !findThread(remark)?.isResolvedByPerson &&
+    all.some((each) => each.isSettled && hasId(each, remark.id));
+  return [...open, ...collect(reviews.slice(0, later)).filter(isUndone)];
+}
+
+/** The oldest release publishes by itself, and so does nobody beyond the limit of hops. Records also expire. */
+function findUnlisted({ generals }: HeadReview, { reviews }: PullRecords, published: PublishedState): boolean {
+  const isRestorable = published.summary !== undefined || published.threads.length > 0;
+  return generals.some(({ end }) => {
+    if (end?.isSerious !== true) return false;
+    const isRecorded = reviews.some(({ eventId, slot }) => eventId === end.eventId && slot === end.slot);
+    return !isRecorded && (end.head === undefined || !isRestorable);
+  });
+}
