@@ -8,11 +8,14 @@ export function flawReview(prompt: string) {
     const finding = { severity: 'high', title: `Flaw ${name}`, detail: 'It goes wrong.', where, line: Number(line) };
     if (name !== undefined) found.set(`Flaw ${name}`, finding);
   }
-  const open: { id: string; title: string }[] = JSON.parse(
+  const open: { id: string; title: string; where?: string }[] = JSON.parse(
     /<<<OPEN \w+\n(.*?)\nOPEN \w+>>>/s.exec(prompt)?.[1] ?? '[]',
   );
-  const isRemoved = ({ title }: { title: string }) =>
-    !found.has(title) && new RegExp(`^ +-.*FLAW ${title.slice(5)}$`, 'm').test(prompt);
+  // Without an earlier review to start from, a new file is shown whole, and has no removed line.
+  const isWhole = (path = '') => prompt.includes(`=== ${path}\n       @@ -0,0 `);
+  const isRemoved = ({ title, where }: (typeof open)[number]) =>
+    !found.has(title) &&
+    (isWhole(where?.split(':')[0]) || new RegExp(`^ +-.*FLAW ${title.slice(5)}$`, 'm').test(prompt));
   const settled = open.filter(isRemoved).map(({ id }) => id);
   return { summary: 'Read.', findings: [...found.values()], recommendations: [], confidence: 0.9, settled };
 }

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { ThreadActs, ThreadSchema, toFeedThread, toThreadState } from '../../../daemon/forge/polled-thread.ts';
 import {
   type CheckBody,
   CheckBodySchema,
@@ -10,10 +11,11 @@ import {
 import type { EffectKey, EffectTarget } from '../../../protocols/effects.ts';
 import { type Marker, parseEffectKey, withMarker } from '../../../protocols/marker.ts';
 import type { ConvergingAdapter, EffectAdapters, ExactAdapter } from '../../../roles/ports/effects.ts';
+import type { Feed } from '../../../roles/ports/feed.ts';
 import type { Forge, ForgeComment, ForgeIssue, ForgePullRequest, Listing } from '../../../roles/ports/forge.ts';
 import type { ReviewThreads } from '../../../roles/ports/review-threads.ts';
 import { changesBetween, type Snapshot } from './patch.ts';
-import { BOT, issueJson, type Json, payloadOf, pullJson, REPOSITORY, userOf } from './payloads.ts';
+import { BOT, issueJson, type Json, payloadOf, pullJson, REPOSITORY, userOf, WHERE } from './payloads.ts';
 
 interface Thing {
   readonly number: number;
@@ -26,6 +28,12 @@ interface Thing {
   readonly branch?: string;
   readonly heads: string[];
   isMerged: boolean;
+  isDraft?: boolean;
+  readonly createdAt: string;
+  updatedAt: string;
+  pushedAt: string;
+  /** When it was last reopened or marked as ready. */
+  resumedAt?: string;
 }
 
 interface Written {
@@ -56,6 +64,11 @@ export class TeamGitHub {
   readonly resolved = new Set<string>();
   /** Number of edited comments. */
   edits = 0;
+  /** The text of `.mindmesh.yaml`. */
+  settings: string | undefined;
+  /** The names of the repository that effects were sent to, in their order. */
+  readonly writtenTo: string[] = [];
+  #where = WHERE;
   readonly #things = new Map<number, Thing>();
   readonly #commits = new Map<string, Snapshot>([[BASE, MAIN]]);
   readonly #tell: (event: string, payload: Json) => void;
@@ -74,19 +87,25 @@ export class TeamGitHub {
     return thing.number;
   }
 
-  openPull(author: string, { branch, files }: { readonly branch: string; readonly files: Snapshot }): number {
-    const thing = this.#open({ author, title: `Add ${branch}`, body: 'Customers asked for it.', branch });
-    this.#commit(thing, files);
+  /** @param pull has new files, or an existing commit as its head */
+  openPull(author: string, pull: { branch: string; files?: Snapshot; head?: string; isDraft?: boolean }): number {
+    const { branch, files = {}, head, isDraft = false } = pull;
+    const thing = this.#open({ author, title: `Add ${branch}`, body: 'Customers asked for it.', branch, isDraft });
+    if (head === undefined) this.#commit(thing, files);
+    else thing.heads.push(head);
     this.tellOf('pull_request opened', thing.number, author);
     return thing.number;
   }
 
-  push(number: number, files: Snapshot): void {
+  /** @param files or an earlier commit, for a forced push */
+  push(number: number, files: Snapshot | string): void {
     const thing = this.#thing(number);
     const before = thing.heads.at(-1);
-    const after = this.#commit(thing, files);
+    const after = typeof files === 'string' ? files : this.#commit(thing, files);
+    if (typeof files === 'string') thing.heads.push(files);
+    thing.pushedAt = this.#now();
     const refs = { ref: `refs/heads/${thing.branch}`, before, after, created: false, deleted: false, forced: false };
-    this.#tell('push', payloadOf('push', thing.author, { ...refs, commits: [], head_commit: null }));
+    this.#tell('push', payloadOf('push', thing.author, { ...refs, commits: [], head_commit: null }, this.#where));
     this.tellOf('pull_request synchronize', number, thing.author, { before, after });
   }
 
@@ -112,6 +131,57 @@ export class TeamGitHub {
     this.tellOf(thing.branch ? 'pull_request closed' : 'issues closed', number, by);
   }
 
+  reopen(number: number, by: string): void {
+    Object.assign(this.#thing(number), { state: 'open', resumedAt: this.#now() });
+    this.tellOf('pull_request reopened', number, by);
+  }
+
+  setDraft(number: number, by: string, isDraft: boolean): void {
+    Object.assign(this.#thing(number), { isDraft }, !isDraft && { resumedAt: this.#now() });
+    this.tellOf(`pull_request ${isDraft ? 'converted_to_draft' : 'ready_for_review'}`, number, by);
+  }
+
+  rename(name: string, by: string): void {
+    const changes = { repository: { name: { from: this.#where.name } } };
+    this.#where = { ...WHERE, name, full_name: `acme/${name}`, html_url: `https://github.com/acme/${name}` };
+    this.#tell('repository', payloadOf('repository renamed', by, { changes }, this.#where));
+  }
+
+  /** Sends an event about the repository that starts no work. */
+  tellOfRepository(key = 'repository edited', own: Json = {}, by = 'ada'): void {
+    this.#tell(key.split(' ')[0] ?? '', payloadOf(key, by, own, this.#where));
+  }
+
+  stateOf(number: number): { readonly isOpen: boolean; readonly isDraft: boolean; readonly head: string } {
+    const { state, isDraft = false, heads } = this.#thing(number);
+    return { isOpen: state === 'open', isDraft, head: heads.at(-1) ?? '' };
+  }
+
+  /** What a reconciler reads. Like GitHub, it answers under every name that the repository has had. */
+  feed(): Feed {
+    const read = (thing: Thing) => ThreadSchema.parse(this.#pullJson(thing));
+    const readTimeline = async (thing: Thing) => {
+      const acts = new ThreadActs(read(thing), this.#where);
+      const { resumedAt: created_at, pushedAt, author } = thing;
+      const items = created_at === undefined ? [] : [acts.change('reopened', { id: 1, user: null, created_at })];
+      const push = { by: { login: author }, isAfterOpening: true, at: Date.parse(pushedAt) };
+      return acts.toTimeline({ items, cut: false, lastEntryAt: 0 }, async () => push);
+    };
+    return {
+      source: 'github',
+      readRepository: async () => ({ id: WHERE.id, name: this.#where.full_name, url: this.#where.html_url }),
+      listOpenPulls: async () => {
+        const open = [...this.#things.values()].filter(({ branch, state }) => branch && state === 'open');
+        const items = open.map((each) => toThreadState(read(each))).sort((a, b) => b.updatedAt - a.updatedAt);
+        return { items, cut: false, now: Date.parse(this.#now()) };
+      },
+      readThread: async ({ number }) =>
+        toFeedThread(read(this.#thing(number)), () => readTimeline(this.#thing(number))),
+      listUpdated: () => Promise.reject(new Error('nothing polls this forge')),
+      listChecks: () => [],
+    };
+  }
+
   headsOf(number: number): readonly string[] {
     return this.#thing(number).heads;
   }
@@ -124,10 +194,11 @@ export class TeamGitHub {
   tellOf(key: string, number: number, by: string, more: Json = {}): void {
     const [event = ''] = key.split(' ');
     const thing = this.#thing(number);
+    thing.updatedAt = this.#now();
     const isAboutPull = event.startsWith('pull_request');
     const about = isAboutPull ? { pull_request: this.#pullJson(thing), number } : { issue: this.#issueJson(thing) };
     const known = KEYS.get(key) ?? key;
-    this.#tell(event, { ...payloadOf(known, by, { ...about, ...more }), action: key.split(' ')[1] });
+    this.#tell(event, { ...payloadOf(known, by, { ...about, ...more }, this.#where), action: key.split(' ')[1] });
   }
 
   forge(): Forge {
@@ -144,7 +215,7 @@ export class TeamGitHub {
         all([...this.#things.values()].flatMap((each) => (each.heads.includes(sha) ? [this.#pull(each.number)] : []))),
       openPullRequest: async () => undefined,
       file: async ({ path, ref }) => {
-        const text = after(ref)[path];
+        const text = path === '.mindmesh.yaml' && ref === 'main' ? this.settings : after(ref)[path];
         return text === undefined ? undefined : { text, cut: false };
       },
       paths: async ({ ref }) => all(Object.keys(after(ref))),
@@ -185,7 +256,15 @@ export class TeamGitHub {
     return {
       comment: this.#texts(this.comments, (target, text) => this.#write(Number(target.number), BOT, text)),
       review: this.#texts(this.reviews, (target, _text, body) => this.#review(Number(target.number), body)),
-      'check-run': this.#texts([], (target, _text, body) => this.#check(String(target.sha), body)),
+      'check-run': {
+        ...this.#texts([], (target, _text, body) => this.#check(String(target.sha), body)),
+        rewrite: async ({ sha, repository }, _id, _marker, body) => {
+          this.writtenTo.push(String(repository));
+          const check = { ...CheckBodySchema.parse(body), sha };
+          const shown = this.checks.findLast((each) => each.sha === sha && each.name === check.name);
+          if (JSON.stringify(shown) !== JSON.stringify(check)) this.#check(String(sha), body);
+        },
+      },
       label: exact(({ number }, body) => {
         for (const label of LabelBodySchema.parse(body).add) this.label(Number(number), BOT, label);
       }),
@@ -207,12 +286,15 @@ export class TeamGitHub {
       write: async (target, marker, body) => {
         const made = write(target, marked(marker, body), body);
         made.body = marked(marker, body);
+        if (!written.includes(made)) written.push(made);
+        this.writtenTo.push(String(target.repository));
         return { id: made.id };
       },
       remove: async (_target, id) => {
         written.splice(0, written.length, ...written.filter((each) => each.id !== id));
       },
-      rewrite: async ({ number }, id, marker, body) => {
+      rewrite: async ({ number, repository }, id, marker, body) => {
+        this.writtenTo.push(String(repository));
         const found = written.find((each) => each.id === id);
         const text = marked(marker, body);
         if (found === undefined || found.body === text) return;
@@ -223,9 +305,12 @@ export class TeamGitHub {
     };
   }
 
-  #open(of: Pick<Thing, 'author' | 'title' | 'body' | 'branch'>): Thing {
+  #open(of: Pick<Thing, 'author' | 'title' | 'body' | 'branch' | 'isDraft'>): Thing {
     const thing: Thing = {
       ...of,
+      createdAt: this.#now(),
+      updatedAt: this.#now(),
+      pushedAt: this.#now(),
       number: this.#things.size + 1,
       state: 'open',
       labels: [],
@@ -273,7 +358,11 @@ export class TeamGitHub {
   #pullJson(thing: Thing): Json {
     const { number, title, author, branch = '', state, isMerged: merged, labels, heads } = thing;
     const facts = { number, title, author, branch, state, merged, labels, sha: heads.at(-1) ?? BASE, base: BASE };
-    return pullJson({ ...facts, at: this.#now() });
+    return {
+      ...pullJson({ ...facts, at: thing.updatedAt }),
+      created_at: thing.createdAt,
+      draft: thing.isDraft === true,
+    };
   }
 
   #issueJson({ number, title, body, author, state, labels, branch }: Thing): Json {
@@ -283,12 +372,12 @@ export class TeamGitHub {
   #pull(number: number): ForgePullRequest {
     const { title, body, state, author, labels, branch = '', heads, isMerged: merged } = this.#thing(number);
     return {
-      repository: REPOSITORY,
+      repository: this.#where.full_name,
       number,
       title,
       body,
       state,
-      draft: false,
+      draft: this.#thing(number).isDraft === true,
       merged,
       author,
       association: 'MEMBER',

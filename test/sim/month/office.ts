@@ -6,7 +6,9 @@ import { mergeRoutes } from '../../../roles/orchestrator/routing/routes.ts';
 import type { EffectKind } from '../../../roles/ports/effects.ts';
 import type { Forge } from '../../../roles/ports/forge.ts';
 import type { Delivery } from '../../../roles/ports/ingest.ts';
+import type { Journal } from '../../../roles/ports/journal.ts';
 import type { Model } from '../../../roles/ports/model.ts';
+import type { ReviewStateParts } from '../../../roles/replica/queries/review-state.ts';
 import { rangeRows } from '../../../roles/replica/tables/rows.ts';
 import { signatureOf } from '../../support/github.ts';
 import { SimClock } from '../whole/clock.ts';
@@ -38,6 +40,15 @@ export interface OfficeOptions {
   readonly forge?: (forge: Forge) => Forge;
   /** Effects that the mesh may have. Default: all. */
   readonly kinds?: readonly EffectKind[];
+  /** Default: `NODES`. */
+  readonly nodes?: readonly NodeSpec[];
+  /** Names of the nodes that run a build without reconciliation, until they are upgraded. */
+  readonly older?: readonly string[];
+  /** `node.retention`. Default: records never expire. */
+  readonly keepMs?: number;
+  readonly seed?: number;
+  /** Plants a bug in what the nodes record. */
+  readonly journal?: (journal: Journal) => Journal;
 }
 
 /**
@@ -49,6 +60,8 @@ export class OfficeMesh {
   readonly model: TeamModel;
   /** All records in the nodes' logs, without duplicates. */
   readonly records: readonly MeshRecord[];
+  /** Returns the delays, in milliseconds, after which a webhook is sent once each. Default: at once, until answered. */
+  weather: (() => readonly number[]) | undefined;
   readonly #world: World;
   #sent = 0;
   /** Number of unanswered webhooks. */
@@ -63,7 +76,7 @@ export class OfficeMesh {
     generals: Pick<Awaited<ReturnType<typeof loadGenerals>>, 'templates' | 'manifests'>,
     options: OfficeOptions,
   ) {
-    const { model, kinds, forge = (same) => same } = options;
+    const { model, kinds, forge = (same) => same, nodes = NODES, older = [], keepMs, seed = 1 } = options;
     const clock = new SimClock();
     const records: MeshRecord[] = [];
     const troubles: string[] = [];
@@ -87,6 +100,8 @@ export class OfficeMesh {
         Object.entries(this.github.adapters()).filter(([kind]) => kinds?.some((each) => each === kind) ?? true),
       ),
       forge: forge(this.github.forge()),
+      feed: this.github.feed(),
+      journal: options.journal,
       generals: {
         ...generals,
         model: model ?? this.model,
@@ -94,7 +109,10 @@ export class OfficeMesh {
         threads: this.github.threads(),
       },
     };
-    this.#world = new World(NODES, { seed: 1, mode: 'copied', office }, { clock, probe, trace: new Trace() });
+    const specs = nodes.map((spec) =>
+      older.includes(spec.name) ? spec : { ...spec, card: { reconcilesSince: wallAt(0) } },
+    );
+    this.#world = new World(specs, { seed, mode: 'copied', keepMs, office }, { clock, probe, trace: new Trace() });
     this.#world.mend();
   }
 
@@ -111,8 +129,38 @@ export class OfficeMesh {
     };
     const receivedAt = wallAt(this.#world.clock.now);
     const delivery = readDelivery({ source: 'github', headers, body, receivedAt }, { secrets: [SECRET], org: 'acme' });
-    this.#pending += 1;
-    this.#deliver(delivery);
+    if (this.weather === undefined) {
+      this.#pending += 1;
+      this.#deliver(delivery);
+    }
+    for (const ms of this.weather?.() ?? []) {
+      this.#world.clock.after(ms, () => void this.#world.host('gate').node?.aggregator?.admit(delivery, 'github'));
+    }
+  }
+
+  /** Restarts a node with the current build. */
+  upgrade(name: string): void {
+    const host = this.#world.host(name);
+    host.card = { ...host.card, reconcilesSince: wallAt(this.#world.clock.now) };
+    this.killIn(0, name);
+  }
+
+  /** Returns what a running node knows. */
+  partsOf(name: string): ReviewStateParts {
+    const { clock } = this.#world;
+    const { replica } = this.#world.host(name).node ?? {};
+    if (replica === undefined) throw new Error(`${name} is down`);
+    return { journal: replica, tables: replica.tables, runtime: { wall: () => wallAt(clock.now) } };
+  }
+
+  /** Lets time pass until the promise is settled: a simulated disk needs it. */
+  async during<T>(work: Promise<T>): Promise<T> {
+    let isSettled = false;
+    const watched = work.finally(() => {
+      isSettled = true;
+    });
+    while (!isSettled) await this.pass(10);
+    return watched;
   }
 
   /** Sends a delivery, and repeats it if it was not answered, as the sweeper requests from GitHub. */
@@ -129,14 +177,14 @@ export class OfficeMesh {
   }
 
   /** Kills a node after this many simulated milliseconds; it restarts soon after. */
-  killIn(ms: number, name: string): void {
+  killIn(ms: number, name: string, downMs = DOWN_MS): void {
     const { clock } = this.#world;
     clock.after(ms, () => {
       const host = this.#world.host(name);
       if (host.node === undefined) return;
       this.#world.end(host, 'closed');
       host.disk = host.disk.afterKill();
-      clock.after(DOWN_MS, () => this.#world.boot(host));
+      clock.after(downMs, () => this.#world.boot(host));
     });
   }
 

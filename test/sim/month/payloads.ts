@@ -13,7 +13,7 @@ for (const { event, payload } of exampleWebhooks()) {
 export const REPOSITORY = 'acme/shop';
 export const BOT = 'mesh-bot';
 
-const WHERE = {
+export const WHERE = {
   id: 4_711,
   name: 'shop',
   full_name: REPOSITORY,
@@ -24,11 +24,11 @@ const WHERE = {
 };
 
 /** Returns a webhook in the shape of `@octokit/webhooks-examples`, about this repository. @param key `event action` */
-export function payloadOf(key: string, by: string, own: Json): Json {
+export function payloadOf(key: string, by: string, own: Json, repository: Json = WHERE): Json {
   const example = EXAMPLES.get(key);
   if (example === undefined) throw new Error(`there is no example of ${key}`);
   const { installation: _installation, organization: _organization, ...rest } = example;
-  return { ...rest, ...own, repository: WHERE, sender: userOf(by) };
+  return { ...rest, ...own, repository, sender: userOf(by) };
 }
 
 export function userOf(login: string): Json {

@@ -4,12 +4,16 @@ import { errorMessage } from '../../../protocols/errors.ts';
 import { compareText, type Epoch, type LogId, type PeerId } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import type { GeneralLoad, NodeCard } from '../../../protocols/presence.ts';
+import { DAY_MS } from '../../../protocols/time.ts';
 import { Aggregator } from '../../../roles/aggregator/aggregator.ts';
 import { Sweeper } from '../../../roles/aggregator/github/sweeper.ts';
+import { canReconcile } from '../../../roles/aggregator/reconcile/connected.ts';
+import { Reconciler } from '../../../roles/aggregator/reconcile/reconciler.ts';
 import { assembleEffects } from '../../../roles/effects/assemble.ts';
 import { LogLedger } from '../../../roles/effects/ledger.ts';
 import type { AgentParts } from '../../../roles/general/context/agent-parts.ts';
 import { General } from '../../../roles/general/general.ts';
+import { MergeChecks } from '../../../roles/general/review/merge-check/merge-checks.ts';
 import { ReviewPublisher } from '../../../roles/general/review/publisher.ts';
 import { Announcer } from '../../../roles/membership/announcer.ts';
 import { MeshRoster } from '../../../roles/membership/roster.ts';
@@ -17,7 +21,9 @@ import { Orchestrator } from '../../../roles/orchestrator/orchestrator.ts';
 import type { Route } from '../../../roles/orchestrator/routing/routes.ts';
 import type { Dispatcher, DispatchHandler } from '../../../roles/ports/dispatcher.ts';
 import type { EffectAdapters } from '../../../roles/ports/effects.ts';
+import type { Feed } from '../../../roles/ports/feed.ts';
 import type { Forge } from '../../../roles/ports/forge.ts';
+import type { Journal } from '../../../roles/ports/journal.ts';
 import type { Identity } from '../../../roles/ports/runtime.ts';
 import type { Tables } from '../../../roles/ports/tables.ts';
 import { Replica } from '../../../roles/replica/replica.ts';
@@ -63,6 +69,9 @@ export interface Office {
   readonly routes: readonly Route[];
   readonly adapters: EffectAdapters;
   readonly forge: Forge;
+  readonly feed?: Feed;
+  /** Plants a bug in what the nodes record. */
+  readonly journal?: ((journal: Journal) => Journal) | undefined;
   readonly generals: Pick<AgentParts, 'model' | 'templates' | 'manifests' | 'threads'>;
 }
 
@@ -161,7 +170,7 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
   const announcer = new Announcer({ self: card }, { mesh, roster, runtime, epoch, status });
   const isNext = card.version === NEXT_VERSION;
   const journal = plantedJournal(plant, isNext ? nextBuild(replica, { ...card, peer: peerNamed('nobody') }) : replica);
-  const common = { journal, tables: replica.tables, runtime, meter };
+  const common = { journal: office?.journal?.(journal) ?? journal, tables: replica.tables, runtime, meter };
   const has = (role: NodeCard['roles'][number]) => card.roles.includes(role);
   const copies = mode === 'copied' ? { copies: logSync.copies } : {};
   const aggregator = has('aggregator') ? new Aggregator({}, { ...common, blobs: keeperOf(), ...copies }) : undefined;
@@ -196,21 +205,25 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
         { ...common, dispatcher, ...(card.knowsAsking && { roster }), ...engine, effects: effects.service, isReady },
       )
     : undefined;
-  const publisher =
-    office &&
-    effects &&
-    new ReviewPublisher(
-      { self: card.peer, verdicts: false },
-      {
-        ...common,
-        roster,
-        service: effects.service,
-        redact: maskSecrets,
-        forge: office.forge,
-        threads: office.generals.threads,
-        model: office.generals.model,
-        templates: office.generals.templates,
-      },
+  const publishing = office &&
+    effects && {
+      ...common,
+      ...office.generals,
+      roster,
+      service: effects.service,
+      redact: maskSecrets,
+      forge: office.forge,
+    };
+  const publisher = publishing && new ReviewPublisher({ self: card.peer, verdicts: false }, publishing);
+  const writesChecks = card.reconcilesSince !== undefined && publishing?.service.serves('check-run');
+  const checks = publishing && writesChecks ? new MergeChecks({ self: card }, { ...publishing, isReady }) : undefined;
+  const feed = canReconcile(card) ? office?.feed : undefined;
+  const reconciler =
+    feed &&
+    new Reconciler(
+      // No card announces that, so several nodes reconcile at once, as they do in a partition.
+      { self: { ...card, asksGitHub: true }, horizonMs: keepMs ?? 7 * DAY_MS },
+      { ...common, roster, isReady, openFeed: async () => feed },
     );
   const { branches } = github;
   const writer =
@@ -252,11 +265,15 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
       await effects?.start();
       if (writer) void writer.start();
       await publisher?.start();
+      await checks?.start();
+      reconciler?.start();
       await general?.start();
     },
     stop: async () => {
       announcer.announceShutdown();
       await general?.stop();
+      await reconciler?.stop();
+      await checks?.stop();
       await publisher?.stop();
       await effects?.stop();
       await controller?.stop();

@@ -22,7 +22,8 @@ import type { Trace } from './trace.ts';
 
 /** A machine: its disk and its clock outlive its processes. */
 export interface Host {
-  readonly card: NodeCard;
+  /** That of its next process. */
+  card: NodeCard;
   readonly identity: Identity;
   disk: SimDisk;
   node: SimNode | undefined;

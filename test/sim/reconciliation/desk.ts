@@ -1,0 +1,78 @@
+import { MeshError } from '../../../protocols/errors.ts';
+import { REVIEW_CHECK } from '../../../protocols/review-state.ts';
+import type { Model } from '../../../roles/ports/model.ts';
+import { loadReviewState } from '../../../roles/replica/queries/review-state.ts';
+import { flawReview } from '../../fakes/flaw-finder.ts';
+import { replyWith } from '../../fakes/scripted-model.ts';
+import { OfficeMesh, type OfficeOptions } from '../month/office.ts';
+import { REPOSITORY } from '../month/payloads.ts';
+
+const about = { model: 'm', problem: 'it is switched off' };
+export const MODEL_FAILURES = {
+  refused: new MeshError('model-refused', about),
+  unavailable: new MeshError('model-unavailable', about),
+  nonsense: new MeshError('model-nonsense', about),
+};
+export const LOST = () => [];
+
+export type ReviewDesk = Awaited<ReturnType<typeof openReviewDesk>>;
+
+/** A mesh with the shipped generals and routes that is connected to its repository. Its model finds planted flaws. */
+export async function openReviewDesk(options: OfficeOptions = {}) {
+  const habit: { failure?: Error | undefined; delayMs: number } = { delayMs: 0 };
+  const model: Model = {
+    promptTokens: () => 200_000,
+    turn: async (request) => {
+      if (habit.failure !== undefined) throw habit.failure;
+      await mesh.pause(habit.delayMs);
+      const prompt = request.messages.map(({ text }) => text).join('\n');
+      return replyWith(request, { value: { ...flawReview(prompt), labels: [] } });
+    },
+  };
+  const mesh: OfficeMesh = await OfficeMesh.open({ ...options, model });
+  const { github } = mesh;
+  await mesh.pass(5_000);
+  github.tellOfRepository();
+  await mesh.pass(2_000);
+  const checkAt = (sha: string) => github.checks.findLast((each) => each.name === REVIEW_CHECK && each.sha === sha);
+  const subjectOf = (number: number) => `${REPOSITORY}#${number}`;
+  const listReconciled = () =>
+    mesh.records.flatMap((each) =>
+      each.type === 'event' && each.event.data.facts?.reconciled && !each.event.causationid ? [each.event] : [],
+    );
+  return {
+    mesh,
+    github,
+    habit,
+    subjectOf,
+    checkAt,
+    /** `pending`, `given-up` or the conclusion. */
+    check: (number: number) => {
+      const check = checkAt(github.stateOf(number).head);
+      return check?.unfinished ?? check?.conclusion;
+    },
+    state: (number: number) => mesh.during(loadReviewState(subjectOf(number), mesh.partsOf('desk'))),
+    /** Lists the generals that have completed a review of a head, once for each time. */
+    reviewers: (number: number, head = github.stateOf(number).head) => {
+      const subjects = new Map(
+        mesh.records.flatMap((each) => (each.type === 'event' ? [[each.event.id, each.event.subject] as const] : [])),
+      );
+      const ends = mesh.records.flatMap((each) =>
+        each.type === 'done' && subjects.get(each.eventId) === subjectOf(number) ? [each] : [],
+      );
+      // A node that returns may finish a task that another one has taken over. That is one review.
+      return [...new Map(ends.map(({ eventId, slot, result }) => [`${eventId} ${slot}`, result])).values()]
+        .filter(
+          ({ review, incomplete, general }) => review?.head === head && !incomplete && REVIEWERS.includes(general),
+        )
+        .map(({ general }) => general)
+        .sort();
+    },
+    /** Two nodes may write the same event. */
+    reconciled: () => [...new Map(listReconciled().map((event) => [event.id, event])).values()],
+  };
+}
+
+export const REVIEWERS = ['architecture', 'code-review', 'quality-assurance', 'security'].map(
+  (name) => `${name}-general`,
+);
