@@ -70,6 +70,7 @@ export async function collectNodeFacts(parts: HealthParts): Promise<ConcernFacts
       problem === undefined || fix === undefined ? [] : [{ hook, problem, fix }],
     ),
     polls: roles.poller?.problems(),
+    unreconciled: roles.reconciler?.problems(),
     notices: roles.notices?.problem(),
     publishProblem: roles.publishProblem?.(),
     settings: [...findSettingsConcerns(loaded.settings, offered), ...core.orgPolicy.concerns],
