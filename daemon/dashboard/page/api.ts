@@ -25,6 +25,8 @@ const ENDPOINTS = {
   drop: ['POST', '/v1/dlq/drop'],
   retryAll: ['POST', '/v1/dlq/retry-all'],
   dropAll: ['POST', '/v1/dlq/drop-all'],
+  stalledReviews: ['GET', '/v1/reviews/stalled'],
+  retryReview: ['POST', '/v1/reviews/retry'],
   sessions: ['GET', '/v1/sessions'],
   session: ['GET', '/v1/sessions/show'],
   orderSession: ['POST', '/v1/sessions/order'],
