@@ -4,6 +4,7 @@ import { branchesSuite } from './branches.suite.ts';
 import { filesSuite } from './files.suite.ts';
 import { issuesSuite } from './issues.suite.ts';
 import { readsSuite } from './reads.suite.ts';
+import { reconciliationSuite } from './reconciliation.suite.ts';
 import { reviewsSuite } from './reviews.suite.ts';
 
 /** What roles rely on at every forge. */
@@ -13,4 +14,5 @@ export function forgeSuite(name: string, lab: ForgeLab): void {
   describe(`${name} / files`, () => filesSuite(lab));
   describe(`${name} / issues and checks`, () => issuesSuite(lab));
   describe(`${name} / reviews and threads`, () => reviewsSuite(lab));
+  describe(`${name} / reconciliation`, () => reconciliationSuite(lab));
 }
