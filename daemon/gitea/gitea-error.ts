@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { errorMessage, hasCategory, MeshError } from '../../protocols/errors.ts';
+import { errorMessage, hasCategory, hasCode, MeshError } from '../../protocols/errors.ts';
 import { truncateMessage } from '../forge/rest.ts';
 
 const MessageSchema = z.object({ message: z.string().min(1) });
@@ -36,6 +36,17 @@ export async function ifVisible<T>(request: Promise<T>): Promise<T | undefined> 
     return await request;
   } catch (error) {
     if (hasCategory(error, 'not-found') || hasCategory(error, 'forbidden')) return undefined;
+    throw error;
+  }
+}
+
+/** Returns undefined if this server lacks the route. It answers 405 where the path matches another method's. */
+export async function ifSupported<T>(request: Promise<T>): Promise<T | undefined> {
+  try {
+    return await request;
+  } catch (error) {
+    if (hasCategory(error, 'not-found') || (hasCode(error, 'gitea-refused') && error.facts.status === 405))
+      return undefined;
     throw error;
   }
 }

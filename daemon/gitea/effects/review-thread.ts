@@ -1,10 +1,9 @@
 import { ThreadBodySchema, ThreadTargetSchema } from '../../../protocols/effect-bodies.ts';
 import type { EffectTarget } from '../../../protocols/effects.ts';
-import { hasCode } from '../../../protocols/errors.ts';
 import type { Marker } from '../../../protocols/marker.ts';
 import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects.ts';
 import { decodeInput, ifFound, type RestApi, splitRepository } from '../../forge/rest.ts';
-import { ifVisible } from '../gitea-error.ts';
+import { ifSupported, ifVisible } from '../gitea-error.ts';
 import { parseField, splitMarker, withField } from '../marker-fields.ts';
 import { REPOSITORY_PATH } from '../pulls.ts';
 import { RESOLVED_NOTE } from '../review-threads.ts';
@@ -34,16 +33,7 @@ export class ReviewThreadEffect implements ExactAdapter {
       body: `${text}${RESOLVED_NOTE}\n\n${withField(marker, 'resolved', 1)}`,
     };
     await ifFound(this.#api.request(`PATCH ${COMMENT_PATH}`, change, signal));
-    await this.#resolve(pull.repository, id, signal);
+    await ifVisible(ifSupported(this.#api.request(RESOLVE, { ...splitRepository(pull.repository), id }, signal)));
     return { outcome: 'created', ref: { id } };
-  }
-
-  async #resolve(repository: string, id: string, signal: AbortSignal): Promise<void> {
-    try {
-      await ifVisible(this.#api.request(RESOLVE, { ...splitRepository(repository), id }, signal));
-    } catch (error) {
-      // Older servers have only a GET route that matches this path.
-      if (!hasCode(error, 'gitea-refused') || error.facts.status !== 405) throw error;
-    }
   }
 }

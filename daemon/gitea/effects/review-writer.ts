@@ -8,6 +8,7 @@ import { RETRACTION_NOTE } from '../../forge/effects/review-text.ts';
 import { isSameLogin, type OwnAccount } from '../../forge/own-account.ts';
 import { ifFound, splitRepository, toEffectRef, toPullParameters } from '../../forge/rest.ts';
 import { Turns } from '../../forge/turns.ts';
+import { ifSupported } from '../gitea-error.ts';
 import { parseField, splitMarker, withField } from '../marker-fields.ts';
 import { PULL_PATH } from '../pulls.ts';
 import {
@@ -132,10 +133,11 @@ export class ReviewWriter {
     }
   }
 
-  /** Forgejo answers 204 to Gitea's route but keeps the comment. Gitea answers 404 to Forgejo's. */
+  /** Forgejo answers 204 to Gitea's route but keeps the comment. */
   async #deleteLineComment(pull: IssueRef, comment: LineComment, signal: AbortSignal): Promise<void> {
-    for (const path of [`${PULL_PATH}/reviews/${comment.pull_request_review_id}/comments/{id}`, COMMENT_PATH])
-      await this.#delete(path, pull, comment.id, signal);
+    const forgejoPath = `${PULL_PATH}/reviews/${comment.pull_request_review_id}/comments/{id}`;
+    await ifSupported(this.#delete(forgejoPath, pull, comment.id, signal));
+    await this.#delete(COMMENT_PATH, pull, comment.id, signal);
   }
 
   async #delete(path: string, pull: IssueRef, id: number, signal: AbortSignal): Promise<void> {
