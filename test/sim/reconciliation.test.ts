@@ -3,7 +3,8 @@ import { test } from 'node:test';
 import type { Journal } from '../../roles/ports/journal.ts';
 import { runReconciliation } from './reconciliation/run.ts';
 
-const SEEDS = Array.from({ length: 16 }, (_, i) => i + 1);
+/** The last two have found a check that passed too early. */
+const SEEDS = [...Array.from({ length: 14 }, (_, i) => i + 1), 20, 39];
 const SITUATIONS = [
   ...['open', 'push', 'draft', 'close', 'rename', 'restart', 'model', 'expire', 'older node', 'reconciled'],
   ...['passed', 'failed', 'skipped', 'pending'],
