@@ -6,6 +6,9 @@ import { REPOSITORY_SETTINGS_FILE } from './repository-settings.ts';
 /** Name of the check that stands for the whole review of a commit. */
 export const REVIEW_CHECK = 'mindmesh';
 
+/** `leftOut` of a general whose manifest leaves out the trust level of the pull request. */
+export const UNTRUSTED = 'trust';
+
 const REASONS = [
   /** Pending: the event is not routed yet, or its task waits for its turn. */
   'queued',
@@ -25,7 +28,7 @@ const REASONS = [
   'incomplete',
   /** Given up: the task is a dead letter. */
   'dead',
-  /** Skipped: `cause` is the setting of the repository that excludes the pull request, or `closed`. */
+  /** Skipped: `cause` is the setting of the repository that excludes the pull request, `closed` or `trust`. */
   'excluded',
   /** Skipped: no route sends the pull request to a reviewer. */
   'no-route',
@@ -91,6 +94,7 @@ export function formatReviewReason({ reason, cause = '' }: Pick<ReviewProgress, 
     case 'dead':
       return 'the task failed too often';
     case 'excluded':
+      if (cause === UNTRUSTED) return 'the manifest of the reviewer leaves out the trust level of the author';
       return cause === 'closed'
         ? 'the pull request was closed'
         : `${cause} in ${REPOSITORY_SETTINGS_FILE} excludes this pull request`;

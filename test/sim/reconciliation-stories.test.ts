@@ -147,6 +147,16 @@ test('check / a reviewer whose node is down holds it; one that no node offers do
   assert.deepEqual([check(number), (await state(number))?.generals.length], ['success', 2]);
 });
 
+test('check / cancelling the review does not pass it', async () => {
+  const { mesh, github, habit, check, state } = await openReviewDesk();
+  habit.delayMs = MINUTE_MS;
+  const number = github.openPull('ada', { branch: 'cart', files: FLAWED });
+  await mesh.pass(5_000);
+  github.comment(number, 'ada', '/mindmesh cancel');
+  await mesh.pass(5 * MINUTE_MS);
+  assert.deepEqual([(await state(number))?.state, check(number)], ['given-up', 'given-up']);
+});
+
 test('state / a review waits for its retry, is given up and fails, and an operator retries it', async () => {
   const { mesh, github, habit, check, state, subjectOf, reconciled, reviewers } = await openReviewDesk();
   habit.failure = MODEL_FAILURES.nonsense;

@@ -1,5 +1,6 @@
 import { CheckBodySchema } from '../../../protocols/effect-bodies.ts';
 import { formatCause } from '../../../protocols/incomplete.ts';
+import { UNTRUSTED } from '../../../protocols/review-state.ts';
 import type { AgentOptions, AgentParts } from '../context/agent-parts.ts';
 import {
   createStepContext,
@@ -10,7 +11,7 @@ import {
 } from '../context/step-context.ts';
 import { buildReviewResult } from '../review/note.ts';
 import { withRetry } from '../review/retry.ts';
-import { isHeadCurrent, startReview } from '../review/reviewing.ts';
+import { isHeadCurrent, isReview, startReview } from '../review/reviewing.ts';
 import { answerOffline } from '../rules/offline-answer.ts';
 import { listMcpTools } from '../tools/node/mcp-calls.ts';
 import type { Intent } from '../tools/tool.ts';
@@ -45,7 +46,7 @@ export function createToolLoop(options: AgentOptions, parts: AgentParts): Workfl
 
 async function askModel(before: Transcript, initial: StepContext): Promise<StepResult<Transcript>> {
   const { manifest, trust } = initial;
-  if (!manifest.trust.includes(trust)) return completeWithAnswer(before, toUntrustedAnalysis(trust), initial);
+  if (!manifest.trust.includes(trust)) return completeWithAnswer(before, toUntrustedAnalysis(initial), initial);
   const start = before.turns === 0 && before.reviewing === undefined ? await startReview(initial) : undefined;
   // Leaves no visible trace, not even a check.
   if (start?.skip !== undefined && start.reviewing === undefined) {
@@ -149,9 +150,11 @@ function completeWithAnswer(transcript: Transcript, analysis: Analysis, step: St
   return { to: 'publish', state, isCheap: analysis.engine !== 'model' && turns === 0 };
 }
 
-function toUntrustedAnalysis(trust: string): Analysis {
+function toUntrustedAnalysis({ trust, task }: StepContext): Analysis {
   return {
     ...createNoteAnalysis(`This general does not work on events of the trust level ${trust}.`),
     degraded: 'the manifest of this general leaves such events out',
+    // It must not count as a review.
+    ...(isReview(task.event) && { leftOut: UNTRUSTED }),
   };
 }

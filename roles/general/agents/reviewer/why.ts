@@ -1,6 +1,7 @@
 import { findGeneralKind } from '../../../../protocols/generals.ts';
 import type { EventId } from '../../../../protocols/ids.ts';
 import { REPOSITORY_SETTINGS_FILE } from '../../../../protocols/repository-settings.ts';
+import { formatReviewReason, UNTRUSTED } from '../../../../protocols/review-state.ts';
 import { canRequestReview, getHeadToReview, OUTDATED_REQUEST, parseReviewCommand } from '../../../policy/review.ts';
 import { loadEventHistory } from '../../../replica/queries/event-histories.ts';
 import { getPermissionLookup } from '../../../replica/queries/permissions.ts';
@@ -157,6 +158,7 @@ function describeTasks(
   }
   const last = tasks.find(({ task }) => task.state !== 'superseded')?.task;
   const leftOut = last?.done?.result.leftOut;
+  if (leftOut === UNTRUSTED) return `${formatReviewReason({ reason: 'excluded', cause: leftOut })}.`;
   if (leftOut === 'closed') return 'the pull request was closed when its turn came.';
   if (leftOut !== undefined && leftOut !== OUTDATED_REQUEST)
     return `\`${leftOut}\` in \`${REPOSITORY_SETTINGS_FILE}\` excludes this pull request.`;
