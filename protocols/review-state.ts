@@ -63,8 +63,6 @@ export type GeneralReview = z.infer<typeof GeneralReviewSchema>;
 /** How far the review of a pull request's head is (W12). The reason is that of the general that is furthest behind. */
 export const ReviewStateSchema = ProgressSchema.extend({
   subject: z.string(),
-  /** Empty if no event has described the pull request. */
-  title: z.string(),
   base: z.string(),
   head: z.string(),
   generals: z.array(GeneralReviewSchema),

@@ -58,7 +58,6 @@ export async function loadHeadReview(subject: string, pull: CurrentPull, parts: 
   const generals = all.every(({ isAbsent }) => isAbsent) ? all : all.filter(({ isAbsent }) => !isAbsent);
   const state = {
     subject,
-    title: getRow(tables, 'pulls', subject)?.title ?? '',
     base: pull.base,
     head: pull.head,
     ...combine(generals, { events, commit }, pull),

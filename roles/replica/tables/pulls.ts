@@ -9,7 +9,6 @@ import type { Row } from './rows.ts';
 
 /** Of one head. */
 const MAX_REQUESTS = 50;
-const MAX_TITLE_CHARS = 200;
 
 /** Pull requests as their newest events describe them, and who was asked to review each head (W12). */
 export const PULLS: Projection = {
@@ -48,9 +47,9 @@ function projectPull({ record: { event, at } }: EntryOf<'event'>, rows: RowReade
   const known = rows.get('pulls', event.subject);
   // Forges count whole seconds, so the order of arrival decides within one.
   if (known && (time - known.time || at - known.at || compareText(event.id, known.eventId)) <= 0) return [];
-  const { state, merged: isMerged, draft: isDraft, title, base, head } = pullRequest;
+  const { state, merged: isMerged, draft: isDraft, base, head } = pullRequest;
   const isOpen = state === 'open' && !isMerged;
-  const described = { title: title.slice(0, MAX_TITLE_CHARS), base: base.ref, head: head.sha };
+  const described = { base: base.ref, head: head.sha };
   return [
     put('pulls', event.subject, { time, at, eventId: event.id, isOpen, isMerged, isDraft, ...described }),
     isOpen ? put('open_pulls', event.subject, true) : remove('open_pulls', event.subject),

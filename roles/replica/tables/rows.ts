@@ -238,7 +238,6 @@ export const ROWS = {
     isOpen: z.boolean(),
     isMerged: z.boolean(),
     isDraft: z.boolean(),
-    title: z.string(),
     base: z.string(),
     head: z.string(),
   }),
