@@ -36,6 +36,7 @@ test('contract / github-lab / what happens there is taken in as what it is, abou
   });
   const alice = lab.as('alice');
   const bob = lab.as('bob');
+  lab.memberships.publicize('bob');
   const place = { owner: 'acme', repo: 'app' };
 
   /** What an act is told as. */
@@ -52,7 +53,7 @@ test('contract / github-lab / what happens there is taken in as what it is, abou
   await told(async () => {
     issue = await lab.as('mallory').openIssue({ title: 'Broken' });
   }, 'issue_opened acme/app#1 mallory user NONE');
-  await told(() => alice.comment(issue, 'Which version?'), 'issue_commented acme/app#1 alice user MEMBER');
+  await told(() => alice.comment(issue, 'Which version?'), 'issue_commented acme/app#1 alice user CONTRIBUTOR');
   await told(() => bob.label(issue, 'bug'), 'issue_labeled acme/app#1 bob user NONE');
   await told(
     () => alice.push({ branch: 'fix', files: { 'a.txt': 'b\n' } }),
@@ -61,7 +62,7 @@ test('contract / github-lab / what happens there is taken in as what it is, abou
   );
   await told(async () => {
     pull = await alice.openPull({ head: 'fix', body: `Fixes #${issue}`, draft: true });
-  }, 'pr_created acme/app#2 alice user MEMBER');
+  }, 'pr_created acme/app#2 alice user CONTRIBUTOR');
   await told(async () => {
     const { node_id } = await alice.request('GET /repos/{owner}/{repo}/pulls/{pull_number}', { pull_number: pull });
     const query =
@@ -69,15 +70,15 @@ test('contract / github-lab / what happens there is taken in as what it is, abou
     await lab
       .client('alice')
       .request('POST /graphql', { ...place, query, variables: { input: { pullRequestId: node_id } } });
-  }, 'review_started acme/app#2 alice user MEMBER');
+  }, 'review_started acme/app#2 alice user CONTRIBUTOR');
   await told(
     async () => {
       sha = await alice.push({ branch: 'fix', files: { 'a.txt': 'c\n' } });
     },
     'commit_graph acme/app@refs/heads/fix alice user UNKNOWN',
-    'pr_updated acme/app#2 alice user MEMBER',
+    'pr_updated acme/app#2 alice user CONTRIBUTOR',
   );
-  await told(() => bob.label(pull, 'urgent'), 'pr_labeled acme/app#2 bob user MEMBER');
+  await told(() => bob.label(pull, 'urgent'), 'pr_labeled acme/app#2 bob user CONTRIBUTOR');
   await told(() => lab.as('mallory').comment(pull, 'Nice'), 'pr_commented acme/app#2 mallory user NONE');
   await told(
     () => bob.review(pull, { event: 'COMMENT', body: 'Hm', comments: [{ path: 'a.txt', line: 1, body: 'Why?' }] }),
@@ -115,7 +116,7 @@ test('contract / github-lab / what happens there is taken in as what it is, abou
   );
   await told(
     () => bob.merge(pull),
-    'pr_merged acme/app#2 bob user MEMBER',
+    'pr_merged acme/app#2 bob user CONTRIBUTOR',
     'commit_graph acme/app@refs/heads/main bob user UNKNOWN',
     'issue_closed acme/app#1 bob user NONE',
   );

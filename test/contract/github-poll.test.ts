@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import type { GitHub } from '../../daemon/github/client.ts';
 import { createGitHubFeed } from '../../daemon/github/poll/feed.ts';
-import { MeshError } from '../../protocols/errors.ts';
 import { DAY_MS, HOUR_MS } from '../../protocols/time.ts';
 import { getTrustLevel } from '../../roles/policy/trust.ts';
 import { getNewCommentOrReview, isAddedByNonApprover } from '../../roles/replica/queries/permissions.ts';
@@ -14,10 +13,10 @@ const REPOSITORY = 'acme/app';
 const SLOW = { timeout: 600_000 };
 const UNPOLLED_EVENTS = ['push', 'create', 'label', 'check_run'];
 
-async function setUp(t: TestContext) {
+async function setUp(t: TestContext, { isPrivate = false } = {}) {
   t.mock.timers.enable({ apis: ['Date'], now: Math.floor(Date.now() / 1_000) * 1_000 });
   const hook = await collectWebhooks(t, 'github');
-  const repositories = [{ name: REPOSITORY, files: { 'README.md': '# App\n' } }];
+  const repositories = [{ name: REPOSITORY, files: { 'README.md': '# App\n' }, isPrivate }];
   const lab = await startGitHubLab({ repositories, webhook: { url: hook.url, secret: SECRET } });
   t.after(() => lab.stop());
   const alice = lab.as('alice');
@@ -224,6 +223,24 @@ test('github poll / a push to a member’s fork that cannot be traced is a stran
   assert.deepEqual(late.events().map(getTrustLevel), ['stranger']);
 });
 
+test('github poll / a pull request whose own time stays behind that of its issue is still reported', async (t) => {
+  const { lab, bob, start, pass, openPull } = await setUp(t);
+  const github = lab.client('app');
+  const openedAt = new Date().toISOString();
+  const request: GitHub['request'] = async (route, ...rest) => {
+    const reply = await github.request(route, ...rest);
+    return route.endsWith('/pulls/1') ? { ...reply, data: { ...Object(reply.data), updated_at: openedAt } } : reply;
+  };
+  const node = await start({}, { request });
+  await openPull();
+  await pass().then(node.round);
+  await bob.comment(1, '/mindmesh review');
+  await pass().then(node.round);
+  assert.deepEqual(node.lines(), ['pull_request.opened by alice'], 'it may only lag');
+  for (let round = 0; round < 3; round++) await pass().then(node.round);
+  assert.deepEqual(node.lines(), ['pull_request.opened by alice', 'issue_comment.created by bob']);
+});
+
 test('github poll / a burst of several pages is reported whole, across a rate limit', SLOW, async (t) => {
   const { lab, alice, start, pass } = await setUp(t);
   const node = await start({}, lab.client('mesh-bot'));
@@ -252,18 +269,14 @@ test('github poll / what a closed aggregator refuses is reported later', async (
   assert.deepEqual(node.lines(), ['issues.opened by alice']);
 });
 
-test('github poll / a token that cannot read check suites is told so, and polls the rest', async (t) => {
-  const { lab, bob, start, openPull } = await setUp(t);
-  const github = lab.client('mesh-bot');
-  const request: GitHub['request'] = async (route, ...rest) => {
-    if (route.endsWith('/check-suites')) throw new MeshError('github-forbidden', { request: route, problem: 'no' });
-    return github.request(route, ...rest);
-  };
-  const node = await start({}, { request });
+test('github poll / a token that cannot read check suites polls the rest, and no round fails', async (t) => {
+  const { lab, bob, start, openPull } = await setUp(t, { isPrivate: true });
+  lab.permissions.fineGrained.add('mesh-bot');
+  const node = await start({}, lab.client('mesh-bot'));
   await bob.status(await openPull(), { state: 'success' });
-  for (let round = 0; round < 3; round++) assert.match((await node.tryRound())[0]?.fix ?? '', /checks/);
+  await node.round();
   await bob.comment(1, 'Still there?');
-  await node.tryRound();
+  await node.round();
   assert.deepEqual(node.lines(), ['pull_request.opened by alice', 'status by bob', 'issue_comment.created by bob']);
 });
 

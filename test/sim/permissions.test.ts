@@ -107,8 +107,8 @@ test('permissions / an outage / a member’s comment counts after a while, and t
   assert.equal((await other).begins, true);
 });
 
-test('permissions / a comment without a command / is decided at once, without a request to GitHub', async () => {
+test('permissions / a member’s comment without a command / is decided at once, without a request to GitHub', async () => {
   const { decide, asked } = await meshWith({ gen1: 'never', gen2: 'never' });
-  assert.ok((await decide(okOf('CONTRIBUTOR', 'I have it too.'))).ms < 1_000);
+  assert.ok((await decide(okOf('MEMBER', 'I have it too.'))).ms < 1_000);
   assert.deepEqual(asked, []);
 });

@@ -71,6 +71,24 @@ describe('mindmesh review with the address of a pull request', () => {
     assert.match(comments[0] ?? '', /Loose comparison[\s\S]*Call them given and stored/);
   });
 
+  it('e2e / review command / --post puts remarks on lines only if an apparent stranger has write permission', async (t) => {
+    for (const permission of ['write', 'read'] as const) {
+      const rig = await startRig(t);
+      rig.write({ 'mindmesh.yaml': `github: {baseUrl: "${lab.url}", throttle: false}\n` }, rig.home);
+      lab.permissions.give('eli', permission);
+      await lab.as('eli').push({ branch: permission, files: { 'src/login.ts': LOGIN } });
+      const number = await lab.as('eli').openPull({ head: permission, title: 'Accept numbers' });
+      const env = { ...rig.env, MINDMESH_CONFIG: 'mindmesh.yaml', GITHUB_TOKEN: ACCOUNTS['mesh-bot'].token };
+      const view = await rig.json([`${lab.url}/acme/app/pull/${number}`, '--post'], { cwd: rig.home, env });
+      const remarks = lab.reviews.comments.filter((each) => each.number === number).length;
+      const isExplained = view.notes.some((note) => note.includes('eli has read permission'));
+      assert.deepEqual(
+        [view.posted, remarks, isExplained],
+        permission === 'write' ? [true, 1, false] : [true, 0, true],
+      );
+    }
+  });
+
   it('e2e / review command / a push during the review keeps it from being posted, and it is still shown', async (t) => {
     const { rig, url, readWritten, withToken } = await openPull(t, 'moving', async (asked) => {
       if (isCheck(asked) || !isAskedAs(asked, 'code-review')) return finding()(asked);

@@ -39,7 +39,12 @@ export class Deliveries {
   readonly #hooks: LabHook[] = [];
   readonly #tries: Try[] = [];
   readonly #stopping = new AbortController();
+  readonly #stringify: (payload: Json) => string;
   #queue: Promise<unknown> = Promise.resolve();
+
+  constructor(stringify: (payload: Json) => string) {
+    this.#stringify = stringify;
+  }
 
   /** @returns its number, as in `/repos/{owner}/{repo}/hooks/{hook_id}` */
   hook(hook: LabHook): number {
@@ -76,7 +81,7 @@ export class Deliveries {
       if (told === undefined) return;
       const { event, payload } = told;
       this.onEvent(event, payload);
-      const body = JSON.stringify(payload);
+      const body = this.#stringify(payload);
       const guid = randomUUID();
       for (const i of this.#hooks.keys()) await this.#try(i + 1, { guid, event, body, redelivery: false });
     });

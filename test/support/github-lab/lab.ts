@@ -19,6 +19,7 @@ import { gitPathOf, serveGit } from './git-http.ts';
 import { objectRoutes, personOf } from './git-objects.ts';
 import { graphqlRoutes } from './graphql.ts';
 import { JobLogs } from './job-logs.ts';
+import { Memberships } from './memberships.ts';
 import { mergeRoutes } from './merge.ts';
 import { Mergeability } from './mergeability.ts';
 import { LabPermissions } from './permissions.ts';
@@ -55,7 +56,7 @@ export interface GitHubLabOptions {
  *
  *     const lab = await startGitHubLab({ repositories: [{ name: 'acme/app', files: { 'README.md': '# App\n' } }] });
  *     lab.hook({ url: `${mesh}/webhook/github`, secret });
- *     const alice = lab.as('alice');                       // a member; `mallory` is a stranger
+ *     const alice = lab.as('alice');                       // a private member; `mallory` is a stranger
  *     const number = await alice.openIssue({ title: 'Broken', body: '…' });
  *     await alice.push({ branch: 'feature/x', files: { 'x.ts': '…' }, message: 'Add x' });
  *     await alice.openPull({ head: 'feature/x', title: 'X', body: 'Closes #1' });
@@ -99,7 +100,8 @@ export async function startGitHubLab({ repositories, webhook, observe, host = '1
   const url = `http://${host}:${typeof address === 'object' && address !== null ? address.port : 0}`;
 
   const accounts = new Accounts();
-  const deliveries = new Deliveries();
+  const memberships = new Memberships();
+  const deliveries = new Deliveries((payload) => memberships.stringify(payload));
   const diffs = new DiffFaults();
   const quota = new Quota();
   /** Personal tokens that expire, which GitHub says in each answer. */
@@ -193,7 +195,8 @@ export async function startGitHubLab({ repositories, webhook, observe, host = '1
       .slice(0, 19);
     if (expiry) response.setHeader('github-authentication-token-expiration', `${expiry.replace('T', ' ')} UTC`);
     const metered = { login: account?.login ?? '', path: at.pathname, request };
-    send(response, await quota.serve(metered, () => rest(request, at, raw)));
+    const { json, ...reply } = await quota.serve(metered, () => rest(request, at, raw));
+    send(response, json === undefined ? reply : { ...reply, text: memberships.stringify(json, account) });
   }
 
   async function rest(request: IncomingMessage, at: URL, raw: Buffer): Promise<Answer> {
@@ -228,6 +231,7 @@ export async function startGitHubLab({ repositories, webhook, observe, host = '1
       account: accounts.of(headers),
       pass,
     };
+    permissions.refuseChecks(ask, repository !== '' && lab.repository(repository).isPrivate);
     return found.route.handler(ask);
   }
 
@@ -287,6 +291,7 @@ export async function startGitHubLab({ repositories, webhook, observe, host = '1
       pulls.lag(repository, number, only),
     /** Permissions of people in the repositories. */
     permissions,
+    memberships,
     reactions,
     /** Rules of base branches, and the merge queue. */
     mergeability,

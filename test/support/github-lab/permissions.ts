@@ -7,6 +7,8 @@ import { type Ask, accountOf, LabProblem, ok, type Routes } from './router.ts';
  * https://docs.github.com/rest/collaborators/collaborators#get-repository-permissions-for-a-user
  */
 export class LabPermissions {
+  /** Logins whose token is fine-grained. Such a token cannot have the permission Checks. */
+  readonly fineGrained = new Set<string>();
   readonly #given = new Map<string, Permission>();
 
   /**
@@ -15,6 +17,12 @@ export class LabPermissions {
    */
   give(login: string, permission: Permission): void {
     this.#given.set(login, permission);
+  }
+
+  /** @throws LabProblem 403 for the check runs and suites of a private repository */
+  refuseChecks({ account, url }: Ask, isPrivate: boolean): void {
+    if (isPrivate && this.fineGrained.has(account?.login ?? '') && /\/check-(runs|suites)/.test(url.pathname))
+      throw new LabProblem(403, 'Resource not accessible by personal access token');
   }
 
   routes(): Routes {
