@@ -56,7 +56,7 @@ export function suggestFix({ state, reason, cause, canRetry }: GeneralReview, su
   }
   const explain = `\`mindmesh explain ${subject}\` shows the error.`;
   if (reason === 'failed' || reason === 'unavailable') return `It is retried automatically. ${explain}`;
-  const retry = canRetry ? `Retry now: \`mindmesh dlq retry ${subject}\`.` : ASK_AGAIN;
+  const retry = canRetry ? `Retry now with \`mindmesh dlq retry ${subject}\`.` : ASK_AGAIN;
   const before = REMEDIES.get(cause);
   return before === undefined ? retry : `${before} ${retry}`;
 }
