@@ -57,7 +57,7 @@ export async function loadSubjectView(query: SubjectQuery, parts: SubjectViewPar
   const repository = own[0]?.repository;
   return {
     ...toSubjectLine(subject, events),
-    ...(review && events.length === 0 && { type: 'pull-request', title: review.title, at: review.since }),
+    ...(review && events.length === 0 && { type: 'pull-request', at: review.since }),
     ...(review && { review }),
     author: events.find(({ author }) => author)?.author,
     links: own.map(listLinks).find((links) => links.length > 0) ?? [],

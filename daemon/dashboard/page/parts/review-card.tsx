@@ -9,13 +9,13 @@ import { Due } from './time.tsx';
 
 interface ReviewCardProps {
   readonly review: ReviewView;
-  /** On the pull request's own page, which has its title. */
+  /** On the pull request's own page, which needs no link to it. */
   readonly isOnSubject?: boolean;
 }
 
 /** An unfinished review: why each reviewer is behind, its next attempt, and what a person can do. */
 export function ReviewCard({ review, isOnSubject = false }: ReviewCardProps) {
-  const { subject, title, head, state, why, fix, canRetry } = review;
+  const { subject, head, state, why, fix, canRetry } = review;
   const behind = review.generals.filter((each) => each.state === 'pending' || each.state === 'given-up');
   return (
     <section class="card review">
@@ -25,7 +25,7 @@ export function ReviewCard({ review, isOnSubject = false }: ReviewCardProps) {
             `Review of ${head.slice(0, 7)}`
           ) : (
             <a href={buildHref('results', subject)}>
-              <Text>{title ? `${subject}: ${title}` : subject}</Text>
+              <Text>{subject}</Text>
             </a>
           )}
         </strong>{' '}
