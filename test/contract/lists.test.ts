@@ -7,6 +7,7 @@ import { NEXT_CURSOR } from '../../protocols/api/page.ts';
 import { buildSlotId } from '../../protocols/ids.ts';
 import type { MeshRecord } from '../../protocols/records/record.ts';
 import { actionRecord, approvalAskedRecord, conversationRecord, lessonRecord } from '../fakes/agent-records.ts';
+import { pullRequestEvent } from '../fakes/events.ts';
 import {
   AT,
   deadRecord,
@@ -29,9 +30,10 @@ function recordsOf(number: number, { peer }: ReplicaNode): MeshRecord[] {
   const [at, subject] = [AT, `acme/app#${number}`];
   const plans = distributionRecord(number, [peer]).slots;
   const slots = SLOTS.flatMap((slot) => plans.map((plan) => ({ ...plan, slot })));
+  const review = { base: 'main', head: 'b'.repeat(40), generals: ['triage-general'] };
   return [
-    eventRecord(number, { at }, { subject }),
-    distributionRecord(number, [peer], { at, slots }),
+    eventRecord(number, { at }, { subject, data: pullRequestEvent({ number }).data }),
+    distributionRecord(number, [peer], { at, slots, subject, review }),
     ...SLOTS.map((slot, i) => (i === 2 ? deadRecord : startedRecord)(number, { at, slot })),
     actionRecord(number, { at }),
     effectRecord(number, { at }),
@@ -56,7 +58,7 @@ test('lists / http / every list with a limit is read whole by its links, and the
   const limited = endpoints.filter(
     ({ method, request }) => method === 'GET' && 'limit' in Object(Object(request).shape),
   );
-  assert.equal(limited.length, 11);
+  assert.equal(limited.length, 12);
   for (const { path } of limited) {
     const whole = await fetch(url + path, { headers: BEARER });
     assert.equal(whole.headers.get(NEXT_CURSOR), null, path);

@@ -35,7 +35,7 @@ export async function countDeadLetters(tables: Tables): Promise<number> {
   return (await rangeRows(tables, 'dead')).filter(([, row]) => isPendingDeadLetter(row)).length;
 }
 
-export function noDeadLetterError(id: string, slot: string | undefined): MeshError {
+function noDeadLetterError(id: string, slot: string | undefined): MeshError {
   return new MeshError('not-found', { what: 'dead letter of', id: slot === undefined ? id : `${id} ${slot}` });
 }
 
@@ -95,9 +95,16 @@ export class DeadLetters {
 
   /**
    * Retries slots with all attempts and the full deadline. Event and slots stay the same, and so do their effects.
-   * Postponed work continues at once, e.g. after a budget was raised. Resolves once the order is on disk, with undefined
-   * if no slot is dead or postponed.
+   * Postponed work continues at once, e.g. after a budget was raised. Resolves once the order is on disk.
+   * @throws MeshError `not-found`
    */
+  async retry(id: string, slot?: string): Promise<DeadLetterChange> {
+    const change = await this.retryIfStopped(id, slot);
+    if (change === undefined) throw noDeadLetterError(id, slot);
+    return change;
+  }
+
+  /** The same, but resolves with undefined if no slot is dead or postponed. */
   retryIfStopped(id: string, slot?: string): Promise<DeadLetterChange | undefined> {
     const now = this.#parts.runtime.wall();
     return this.#applyOrder(id, slot, (task) => {

@@ -1,5 +1,6 @@
 import type { Handlers } from '../../../protocols/api/endpoint.ts';
 import type { WORK_ENDPOINTS } from '../../../protocols/api/work.ts';
+import { hasCode } from '../../../protocols/errors.ts';
 import type { Journal } from '../../ports/journal.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { Tables } from '../../ports/tables.ts';
@@ -7,7 +8,7 @@ import { mapPage, paginate, sortAfter } from '../paging.ts';
 import type { Queries } from '../queries.ts';
 import { retryEventReviews, retryPullReview } from '../reviews/review-retries.ts';
 import { listStalledReviews } from '../reviews/review-view.ts';
-import { DeadLetters, noDeadLetterError } from './dead-letters.ts';
+import { DeadLetters } from './dead-letters.ts';
 import { loadLocks } from './lock-lines.ts';
 import type { RoutingService } from './routing.ts';
 import { listTasksAndReviews } from './task-list.ts';
@@ -28,14 +29,13 @@ export function createWorkApi({ queries, routing, ...logs }: WorkParts): Handler
     tasks: async (filter) => mapPage(await listTasksAndReviews(filter, logs), queries.withNodeName),
     deadLetters: (filter) => letters.list(filter),
     locks: ({ repository }) => loadLocks(repository, logs.tables),
-    retry: async ({ id, slot }) => {
-      const stopped = await letters.retryIfStopped(id, slot);
-      if (stopped !== undefined) return stopped;
-      const eventId = await queries.findEvent(id);
-      const reviews = eventId && (await retryEventReviews(eventId, slot, retries));
-      if (reviews === undefined) throw noDeadLetterError(id, slot);
-      return reviews;
-    },
+    retry: ({ id, slot }) =>
+      letters.retry(id, slot).catch(async (error: unknown) => {
+        const eventId = hasCode(error, 'not-found') ? await queries.findEvent(id) : undefined;
+        const reviews = eventId && (await retryEventReviews(eventId, slot, retries));
+        if (reviews === undefined) throw error;
+        return reviews;
+      }),
     drop: ({ id, slot }) => letters.drop(id, slot),
     retryAll: (selection) => letters.applyToAll('retry', selection),
     dropAll: (selection) => letters.applyToAll('drop', selection),
