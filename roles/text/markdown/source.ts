@@ -1,3 +1,4 @@
+import { normalizeNewlines } from '../../../protocols/settings/text.ts';
 import { type CleanResult, cleanPlain } from './untrusted.ts';
 
 const CODE = /```[\s\S]*?(?:```|$)|`[^`\n]*`/g;
@@ -9,7 +10,7 @@ const CODE_OR_COMMENT = new RegExp(`${CODE.source}|<!--[\\s\\S]*?(?:(-->)|$)`, '
  */
 export function cleanSource(markdown: string): CleanResult {
   let comment = 0;
-  const text = markdown.replaceAll(CODE_OR_COMMENT, (match, end?: string) => {
+  const text = normalizeNewlines(markdown).replaceAll(CODE_OR_COMMENT, (match, end?: string) => {
     if (end === undefined) return match;
     comment += 1;
     return '';
