@@ -65,7 +65,10 @@ export class CommandReplies {
       for (const { decoded } of entries) {
         if (!decoded.ok) continue;
         const { record } = decoded;
-        if (record.type === 'event' && (isCommandComment(record.event) || mentionsMesh(record.event, options.approvers)))
+        if (
+          record.type === 'event' &&
+          (isCommandComment(record.event) || mentionsMesh(record.event, options.approvers))
+        )
           this.#scheduleReply(record.event.id, record.at);
         if (record.type === 'distribution' && this.#undecided.delete(record.eventId)) {
           this.#scheduleReply(record.eventId, record.at);
