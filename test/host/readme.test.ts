@@ -21,6 +21,8 @@ const PAGES = ['README.md', 'docs/getting-started.md'];
 
 /** All commands on these pages: `run` below, or the reason why not. */
 const COMMANDS_OF_PAGES: Readonly<Record<string, string>> = {
+  'npm pack': 'readme-install.test.ts runs it',
+  'npm install --global ./mindmesh-*.tgz': 'readme-install.test.ts runs it',
   'npm start': 'run',
   'npm test': 'this test is one of those it does not run, and the others have been or will be',
   [EMIT]: 'run',
