@@ -1,3 +1,4 @@
+import { constants } from 'node:fs';
 import { hostname } from 'node:os';
 import { basename, dirname, join, relative } from 'node:path';
 import { errorMessage, MeshError } from '../../protocols/errors.ts';
@@ -7,6 +8,7 @@ import { decodeText } from '../../protocols/settings/text.ts';
 import type { Config, Settings } from './config.ts';
 import { parseConfig, restrictDocument } from './document.ts';
 import { readEnvironment } from './environment.ts';
+import { cacheByStamp } from './file-stamp.ts';
 import { type ConfigFileSystem, REAL_FILE_SYSTEM } from './files.ts';
 import { type FlagValues, readFlags } from './flags.ts';
 import { invalidConfigError } from './invalid-config.ts';
@@ -37,10 +39,14 @@ export interface LoadedSettings {
   readonly sources: SettingSources;
   /** Absolute path of the file that was read, if any. */
   readonly file?: string;
+  /** Its text. */
+  readonly text?: string;
 }
 
 export interface LoadedConfig extends LoadedSettings {
   readonly config: Config;
+  /** Loads the settings again; undefined if the file is as it was at the last call, or at the start. */
+  readonly reloadSettings?: () => Promise<LoadedSettings | undefined>;
 }
 
 export const CONFIG_FILE = 'mindmesh.yaml';
@@ -54,7 +60,27 @@ const DISCOVERY_FILE = 'discovery.yml';
  */
 export async function loadConfig(options: LoadOptions): Promise<LoadedConfig> {
   const loaded = await loadSettings(options);
-  return { ...loaded, config: await readSecrets(loaded.settings, options) };
+  const reloadSettings = await createReloader(loaded, options);
+  return { ...loaded, config: await readSecrets(loaded.settings, options), ...(reloadSettings && { reloadSettings }) };
+}
+
+async function createReloader(loaded: LoadedSettings, options: LoadOptions): Promise<LoadedConfig['reloadSettings']> {
+  const { files = REAL_FILE_SYSTEM } = options;
+  const { file } = loaded;
+  const stats = file === undefined ? undefined : await files.owner(file).catch(() => undefined);
+  // A pipe, as in `--config <(…)`, can be read only once.
+  if (file === undefined || ((stats?.mode ?? 0) & constants.S_IFMT) !== constants.S_IFREG) return undefined;
+  const read = cacheByStamp(
+    () => files.stamp?.(file),
+    () => readText(file, files),
+  );
+  let lastText = loaded.text;
+  return async () => {
+    const text = await read();
+    if (text === lastText) return undefined;
+    lastText = text;
+    return loadSettings({ ...options, file });
+  };
 }
 
 /** The same for a process that is no node. It does without the secrets of a node if it cannot read them all. */
@@ -95,7 +121,7 @@ export async function loadSettings(options: LoadOptions): Promise<LoadedSettings
   const roots = { bases: [folder, options.cwd, settings.node.dataDir], home: getHomeDir(options.env) };
   const stranded = await findStrandedState(settings, roots, files);
   if (stranded.length > 0) throw invalidConfigError(withSources(stranded, sources));
-  return { settings, sources, ...(main && { file: main.path }) };
+  return { settings, sources, ...(main && { file: main.path, text: main.text }) };
 }
 
 /** Merges the layers, and returns a function that resolves them to settings. */
@@ -132,11 +158,11 @@ async function readJoined(
 async function readMain(
   { file, env, cwd }: LoadOptions,
   files: ConfigFileSystem,
-): Promise<{ path: string; document: SettingsDocument } | undefined> {
+): Promise<{ path: string; text: string; document: SettingsDocument } | undefined> {
   const explicit = file ?? (env.MINDMESH_CONFIG || undefined);
   const path = resolveUserPath(cwd, explicit ?? CONFIG_FILE, getHomeDir(env));
   const text = await readText(path, files);
-  if (text !== undefined) return { path, document: parseConfig(text, toDisplayPath(path, cwd)) };
+  if (text !== undefined) return { path, text, document: parseConfig(text, toDisplayPath(path, cwd)) };
   if (explicit === undefined) return undefined;
   throw new MeshError('config-unreadable', { file: path, problem: 'there is no such file' });
 }

@@ -9,6 +9,8 @@ import { releaseMemoryWhenIdle, tuneHeap } from './heap.ts';
 import { createLifecycle, type Lifecycle, type LifecycleStep } from './lifecycle.ts';
 import { logAcceptedEvents } from './log-accepted-events.ts';
 import { createRequireCredentialsStep } from './org-nodes.ts';
+import { PollListWatch } from './poll-list.ts';
+import { changePolledRepositories } from './poller.ts';
 import { createRolesStep } from './retirement.ts';
 import { composeRoles } from './roles.ts';
 import { composeServers } from './servers.ts';
@@ -37,7 +39,10 @@ export async function composeNode(loaded: LoadedConfig, version: string, commit?
   if (isPrettyFormat(config.log.format)) logAcceptedEvents(core);
   countTransitions({ meter, runtime, journal, tables: store.tables });
   const roles = await composeRoles(config, core);
-  const surfaces = await composeServers(loaded, core, roles);
+  const { poller } = roles;
+  const pollList =
+    poller && new PollListWatch(loaded, { runtime, apply: (list) => changePolledRepositories(core, poller, list) });
+  const surfaces = await composeServers(pollList?.loaded ?? loaded, core, roles);
   const { below, above } = buildCoreSteps(core);
   const required = createRequireCredentialsStep(config, core);
   const log = core.runtime.log;
@@ -52,6 +57,7 @@ export async function composeNode(loaded: LoadedConfig, version: string, commit?
         required,
         createRolesStep(core, roles),
         createDamageWatchStep(core, roles),
+        ...(pollList ? [pollList] : []),
         ...surfaces,
         createStartedStep(core),
       ],

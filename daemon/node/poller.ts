@@ -1,8 +1,10 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { errorMessage, MeshError } from '../../protocols/errors.ts';
+import { WIRE_VERSION } from '../../protocols/names.ts';
+import { timestamp } from '../../protocols/time.ts';
 import { ActMatcher } from '../../roles/aggregator/poll/act-matcher.ts';
-import { watchPolledRepositories } from '../../roles/aggregator/poll/polled-repositories.ts';
+import { watchPolledRepositories, withPolls } from '../../roles/aggregator/poll/polled-repositories.ts';
 import { Poller } from '../../roles/aggregator/poll/poller.ts';
 import type { CursorStore } from '../../roles/ports/feed.ts';
 import type { Ingest } from '../../roles/ports/ingest.ts';
@@ -10,11 +12,10 @@ import type { Config } from '../config/config.ts';
 import { writeFileAtomic } from '../config/write-file.ts';
 import type { Core } from './core.ts';
 
-/** Builds the poller; undefined if there is no repository to poll. */
-export function composePoller(config: Config, core: Core, ingest: Ingest): Poller | undefined {
+/** Builds the poller, also for an empty list, which may grow while the node runs. */
+export function composePoller(config: Config, core: Core, ingest: Ingest): Poller {
   const { repositories, interval } = config.ingest.poll;
   const { card, replica, store, runtime, metrics, platform, isReady } = core;
-  if (repositories.length === 0) return undefined;
   const openFeed = (repository: string) =>
     platform.of(repository).client?.openFeed?.(repository) ??
     Promise.reject(new MeshError('forge-unconfigured', { repository }));
@@ -23,6 +24,19 @@ export function composePoller(config: Config, core: Core, ingest: Ingest): Polle
     { org: card.org, repositories, intervalMs: interval, horizonMs: config.node.retention },
     { openFeed, cursors, ingest, journal: replica, tables: store.tables, runtime, meter: metrics, isReady },
   );
+}
+
+/** Announces the list first, so that all aggregators pair their webhooks with the polled acts (I5). */
+export async function changePolledRepositories(
+  { card, replica, announcer, runtime }: Core,
+  poller: Poller,
+  repositories: readonly string[],
+): Promise<void> {
+  // In place, because the log repeats this card with each new credential.
+  card.polls = withPolls(card, repositories).polls;
+  announcer.setCard(withPolls(card, repositories));
+  await replica.append({ v: WIRE_VERSION, type: 'card', at: timestamp(runtime), card });
+  poller.setRepositories(repositories);
 }
 
 /** Every aggregator needs one, because another may poll what it receives webhooks for. */

@@ -55,7 +55,7 @@ const MAX_PARTNERS = 64;
 
 /** Announces this node's card and load (W1). */
 export class Announcer {
-  readonly #options: AnnouncerOptions;
+  #card: NodeCard;
   readonly #parts: AnnouncerParts;
   readonly #pace: Throttler;
   #epoch: Presence['epoch'] | undefined;
@@ -68,7 +68,7 @@ export class Announcer {
   #cancelNext: (() => void) | undefined;
 
   constructor(options: AnnouncerOptions, parts: AnnouncerParts) {
-    this.#options = options;
+    this.#card = options.self;
     this.#parts = parts;
     this.#pace = createThrottler(
       parts.runtime,
@@ -88,6 +88,11 @@ export class Announcer {
   /** Call whenever something in the presence has changed, such as load or readiness. Cheap. */
   changed(): void {
     if (this.#running) this.#pace.request();
+  }
+
+  setCard(card: NodeCard): void {
+    this.#card = card;
+    this.changed();
   }
 
   /** Announces at once that this node takes no new work from now on. */
@@ -141,7 +146,7 @@ export class Announcer {
     const revoked = this.#parts.revoked?.();
     return {
       v: WIRE_VERSION,
-      card: this.#options.self,
+      card: this.#card,
       epoch: this.#epoch,
       counter: this.#counter++,
       clock: timestamp(this.#parts.runtime),

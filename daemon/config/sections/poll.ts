@@ -3,7 +3,7 @@ import { listOf } from '../../../protocols/settings/type-hints.ts';
 import { HOUR_MS } from '../../../protocols/time.ts';
 import { duration } from '../values.ts';
 
-const MAX_REPOSITORIES = 500;
+export const MAX_POLLED_REPOSITORIES = 500;
 const MIN_INTERVAL_MS = 100;
 
 const repository = z
@@ -15,11 +15,14 @@ const repository = z
 export const pollSchema = z
   .strictObject({
     repositories: listOf(repository)
-      .refine((names) => names.length <= MAX_REPOSITORIES, `has more than ${MAX_REPOSITORIES} entries: use webhooks`)
+      .refine(
+        (names) => names.length <= MAX_POLLED_REPOSITORIES,
+        `has more than ${MAX_POLLED_REPOSITORIES} entries: use webhooks`,
+      )
       .refine((names) => new Set(names.map((name) => name.toLowerCase())).size === names.length, 'names one twice')
       .default([])
       .describe(
-        'Repositories that this aggregator polls for events, so that it needs no public address: OWNER/NAME at GitHub, HOST/OWNER/NAME at Gitea. Webhooks may be on as well.',
+        'Repositories that this aggregator polls for events, so that it needs no public address: OWNER/NAME at GitHub, HOST/OWNER/NAME at Gitea. Webhooks may be on as well. A change in the file applies within seconds, without a restart.',
       ),
     interval: duration('30s')
       .refine((ms) => ms >= MIN_INTERVAL_MS && ms <= HOUR_MS, 'is not between 100ms and 1h')

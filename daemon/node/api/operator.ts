@@ -40,7 +40,7 @@ export interface OperatorParts extends HealthParts {
 /** Composes the handlers of the operator API. */
 export function composeOperatorApi(parts: OperatorParts): OperatorApi {
   const { loaded, core, roles, queries, tokens } = parts;
-  const { config, settings, sources } = loaded;
+  const { config } = loaded;
   const { card, replica: journal, blobs, runtime } = core;
   const { tables } = core.store;
   const logs = { journal, tables, runtime };
@@ -62,7 +62,7 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
   const routing = new RoutingService(card, { ...logs, queries, orchestrator, normalize: NORMALIZERS.github });
   return {
     status: () => loadStatus(parts),
-    config: async () => buildConfigRows(settings, sources),
+    config: async () => buildConfigRows(loaded.settings, loaded.sources),
     version: async () => ({ version: card.version, commit: card.commit, node: process.version }),
     ...composePeers(core, queries),
     generals: async () => queries.generals(),

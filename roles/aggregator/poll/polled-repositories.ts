@@ -5,7 +5,7 @@ import type { Tables } from '../../ports/tables.ts';
 import { rangeRows } from '../../replica/tables/rows.ts';
 
 /** Announces the repositories that an aggregator polls. */
-export function withPolls(card: NodeCard, repositories: readonly string[]): NodeCard {
+export function withPolls({ polls: _, ...card }: NodeCard, repositories: readonly string[]): NodeCard {
   const isPolling = card.roles.includes('aggregator') && repositories.length > 0;
   return isPolling ? { ...card, polls: repositories.map(digestName) } : card;
 }

@@ -38,12 +38,14 @@ interface Watch {
 export class Poller {
   readonly #options: PollerOptions;
   readonly #parts: PollerParts;
-  readonly #watches: readonly Watch[];
+  #watches: readonly Watch[];
   readonly #shutdown = new AbortController();
   /** Idle pull requests take turns, one in each round, so that their number does not raise the cost of a round. */
   #idlePulls: { readonly watch: Watch; readonly number: number }[] = [];
   #round: Promise<void> = Promise.resolve();
   #cancel: () => void = () => undefined;
+  #state: 'new' | 'polling' | 'pausing' = 'new';
+  #isOutdated = false;
 
   constructor(options: PollerOptions, parts: PollerParts) {
     this.#options = options;
@@ -52,9 +54,29 @@ export class Poller {
   }
 
   start(): void {
+    this.#state = 'polling';
+    this.#isOutdated = false;
     this.#round = this.#runRound().then(() => {
-      this.#cancel = this.#parts.runtime.after(this.#options.intervalMs, () => this.start());
+      if (this.#shutdown.signal.aborted) return;
+      if (this.#isOutdated) {
+        this.start();
+        return this.#round;
+      }
+      this.#state = 'pausing';
+      if (this.#watches.length > 0)
+        this.#cancel = this.#parts.runtime.after(this.#options.intervalMs, () => this.start());
+      return undefined;
     });
+  }
+
+  /** Replaces the list. The next round has no pause before it, because a new repository reports only later acts. */
+  setRepositories(repositories: readonly string[]): void {
+    const known = new Map(this.#watches.map((watch) => [watch.repository, watch]));
+    this.#watches = repositories.map((repository) => known.get(repository) ?? { repository });
+    this.#isOutdated = true;
+    if (this.#state !== 'pausing') return;
+    this.#cancel();
+    this.start();
   }
 
   async stop(): Promise<void> {

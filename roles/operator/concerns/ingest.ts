@@ -4,10 +4,10 @@ import { lacksOrchestrator } from './work.ts';
 
 const MAX_NAMED_REPOSITORIES = 5;
 
-export function checkIngest({ self, webhookSecrets, polls, closed, draining }: ConcernFacts): Concern[] {
+export function checkIngest({ self, webhookSecrets, closed, draining }: ConcernFacts): Concern[] {
   if (!self.roles.includes('aggregator')) return [];
   return [
-    ...(webhookSecrets > 0 || polls !== undefined
+    ...(webhookSecrets > 0 || self.polls !== undefined
       ? []
       : [
           error(
