@@ -1,30 +1,60 @@
 import * as z from 'zod';
-import type { ForgeSetup } from '../../roles/ports/forge-setup.ts';
+import type { ForgeSetup, TokenCheck } from '../../roles/ports/forge-setup.ts';
 import { type RestApi, type RestParameters, splitRepository } from './rest.ts';
 
 /** https://docs.github.com/rest/repos/webhooks */
 const HOOKS = '/repos/{owner}/{repo}/hooks';
 const UserSchema = z.object({ login: z.string() });
-const RepositorySchema = z.object({ permissions: z.object({ push: z.boolean() }) });
-const HookSchema = z.object({ id: z.int(), active: z.boolean(), config: z.object({ url: z.string().default('') }) });
+const RepositorySchema = z.object({
+  full_name: z.string(),
+  private: z.boolean(),
+  archived: z.boolean().default(false),
+  permissions: z.object({ push: z.boolean() }),
+});
+const HookSchema = z.object({
+  id: z.int(),
+  active: z.boolean(),
+  events: z.array(z.string()),
+  config: z.object({ url: z.string().default('') }),
+});
 
-/** @param webhook the fields of a new webhook in which forges differ */
-export function createTokenSetup(api: RestApi, webhook: RestParameters, signal: AbortSignal): ForgeSetup {
+/** What differs between forges. */
+interface SetupDialect {
+  /** Fields of a new webhook. */
+  readonly webhook: RestParameters;
+  /** Events without which pull requests or commands are missed, as the list of webhooks names them. */
+  readonly requiredEvents: readonly string[];
+  readonly checkToken: TokenCheck;
+}
+
+export function createTokenSetup(api: RestApi, dialect: SetupDialect, signal: AbortSignal): ForgeSetup {
+  const { webhook, requiredEvents, checkToken } = dialect;
   return {
+    checkToken,
     ownLogin: async () => (await api.fetchOne('GET /user', {}, UserSchema, signal)).login,
-    mayPush: async (repository) => {
+    readRepository: async (repository) => {
       const found = await api.fetchOne(
         'GET /repos/{owner}/{repo}',
         splitRepository(repository),
         RepositorySchema,
         signal,
       );
-      return found.permissions.push;
+      return {
+        name: found.full_name,
+        isPrivate: found.private,
+        isArchived: found.archived,
+        mayPush: found.permissions.push,
+      };
     },
     listWebhooks: async (repository) => {
       const list = { route: `GET ${HOOKS}`, parameters: splitRepository(repository), schema: HookSchema };
       const { items } = await api.fetchAll(list, signal);
-      return items.map(({ id, active, config }) => ({ id, url: config.url, isActive: active }));
+      return items.map(({ id, active, events, config }) => ({
+        id,
+        url: config.url,
+        isActive: active,
+        missingEvents: events.includes('*') ? [] : requiredEvents.filter((event) => !events.includes(event)),
+      }));
     },
     addWebhook: async (repository, target) => {
       const fields = { ...webhook, active: true, config: { ...target, content_type: 'json' } };

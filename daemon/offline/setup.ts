@@ -1,15 +1,19 @@
+import * as z from 'zod';
 import packageJson from '../../package.json' with { type: 'json' };
+import { hasCode } from '../../protocols/errors.ts';
 import type { ForgeSetup } from '../../roles/ports/forge-setup.ts';
 import type { Config, Settings } from '../config/config.ts';
 import type { Secret } from '../config/secret.ts';
 import { createTokenSetup } from '../forge/token-setup.ts';
 import { GiteaClient } from '../gitea/client.ts';
-import { GITEA_WEBHOOK } from '../gitea/setup/webhook.ts';
+import { createGiteaTokenCheck } from '../gitea/setup/scopes.ts';
+import { GITEA_WEBHOOK, REQUIRED_GITEA_EVENTS } from '../gitea/setup/webhook.ts';
 import { GitHubClient } from '../github/client.ts';
 import type { GitHubOptions } from '../github/github-options.ts';
 import { createOwnLogin, toOwnAccount } from '../github/own-login.ts';
 import { AppSetup } from '../github/setup/app-setup.ts';
 import { WEBHOOK_EVENTS } from '../github/setup/permissions.ts';
+import { createGitHubTokenCheck } from '../github/setup/token-permissions.ts';
 import { createLog } from '../log.ts';
 import { OpenAiProvider } from '../model/openai.ts';
 import { buildModelPlan, listConfiguredProviders } from '../node/model-plan.ts';
@@ -22,6 +26,7 @@ const PARTS = { log: createLog({ level: 'silent' }), version: packageJson.versio
 const PROBE_TIMEOUT_MS = 120_000;
 /** The smallest limit that OpenAI accepts. An answer that is cut off proves enough. */
 const PROBE_TOKENS = 16;
+const DETECT_TIMEOUT_MS = 5_000;
 
 /**
  * Asks the first small and the first large model for one word. A list of models would be free, but proves neither the
@@ -55,11 +60,34 @@ export function openForgeSetup(
 ): ForgeSetup {
   if (forge === 'gitea') {
     const api = new GiteaClient({ url: settings.gitea.url ?? '', token }, PARTS);
-    return createTokenSetup(api, GITEA_WEBHOOK, signal);
+    const checkToken = createGiteaTokenCheck(api, signal);
+    return createTokenSetup(api, { webhook: GITEA_WEBHOOK, requiredEvents: REQUIRED_GITEA_EVENTS, checkToken }, signal);
   }
   const github = openGitHub({ baseUrl: settings.github.baseUrl, token });
   const { api } = toOwnAccount({ github, self: createOwnLogin({ as: 'token' }, { github }) });
-  return createTokenSetup(api, { name: 'web', events: WEBHOOK_EVENTS }, signal);
+  const dialect = {
+    webhook: { name: 'web', events: WEBHOOK_EVENTS },
+    requiredEvents: ['pull_request', 'issue_comment'],
+    checkToken: createGitHubTokenCheck(github, signal),
+  };
+  return createTokenSetup(api, dialect, signal);
+}
+
+/** Asks a server what it is, without a credential. Undefined if it does not tell. */
+export async function detectForge(siteUrl: string, signal: AbortSignal): Promise<'github' | 'gitea' | undefined> {
+  if (siteUrl.endsWith('.ghe.com')) return 'github';
+  const deadline = AbortSignal.any([signal, AbortSignal.timeout(DETECT_TIMEOUT_MS)]);
+  const gitea = new GiteaClient({ url: siteUrl, retryBaseMs: 0 }, PARTS);
+  const isGitea = await gitea.fetchOne('GET /version', {}, z.object({ version: z.string() }), deadline).then(
+    () => true,
+    // With REQUIRE_SIGNIN_VIEW.
+    (error: unknown) => hasCode(error, 'gitea-forbidden') && /signed in user/i.test(error.message),
+  );
+  if (isGitea) return 'gitea';
+  // An Enterprise Server sends this header with a refusal too.
+  const response = await fetch(`${siteUrl}/api/v3/meta`, { signal: deadline }).catch(() => undefined);
+  await response?.body?.cancel();
+  return response?.headers.has('x-github-enterprise-version') ? 'github' : undefined;
 }
 
 /** The throttle's timers would not keep the process alive, and these requests go one at a time. */

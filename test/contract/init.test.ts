@@ -127,8 +127,17 @@ test('contract / init / a token adds one webhook, and the file keeps its text, m
 test('contract / init / a terminal is asked again after a wrong answer, and shows no secret', async (t) => {
   const { github, init, config, read } = await setUp(t);
   const model = await startModel(t);
-  const forge = ['app', `${github.url}/acme/app.git`, 'gitlab', 'github', '', 'coments', ''];
-  const answers = [...forge, model.url, 'gpt-6-luna', 'wrong-key', 'key', 'wrong-token', TOKEN.stdin];
+  const forge = ['app', `${github.url}/acme/app/pull/7`, '', 'coments', ''];
+  const answers = [
+    ...forge,
+    model.url,
+    'gpt-6-luna',
+    'wrong-key',
+    'key',
+    'wrong-token',
+    github.issueToken({ scopes: 'gist' }),
+    TOKEN.stdin,
+  ];
   assert.doesNotMatch(await init(0, '--no-wait', { answers }), /wrong-|token-of/);
   assert.deepEqual(config().effects, { comments: 'on', reviews: 'on', checks: 'on' });
   assert.deepEqual([read(config().model.apiKey.file), read(config().github.token.file)], ['key\n', `${TOKEN.stdin}\n`]);
@@ -139,10 +148,10 @@ test('contract / init / a terminal is asked again after a wrong answer, and show
 });
 
 test('contract / init / what is missing or wrong is named at once, and nothing is written', async (t) => {
-  const { github, target, init, dir, write } = await setUp(t);
+  const { target, init, dir, write } = await setUp(t);
   const cases = [
     [2, '', /mindmesh init OWNER\/NAME/],
-    [2, `${github.url}/acme/app`, /--forge/],
+    [2, `${(await startModel(t)).url}/acme/app`, /--forge/],
     [2, target, /--model-key-file/],
     [2, `${target} --provider none`, /--timeout 10m/],
     [2, `${target} --effects coments`, /coments is no effect/],
@@ -163,4 +172,83 @@ test('contract / init / what is missing or wrong is named at once, and nothing i
   assert.deepEqual(readdirSync(dir), []);
   write('node: [\n');
   assert.match(await init(2, target), /mindmesh.yaml/);
+});
+
+test('contract / init / after ctrl-C, the printed arguments replace the typed answers', async (t) => {
+  const { github, init, config } = await setUp(t);
+  const printed = await init(130, '', { answers: [`${github.url}/acme/app`, '', 'labels,reviews', 'none'] });
+  await init(0, `${/(?<=add: ).*/.exec(printed)?.[0]} --token-file -`, TOKEN);
+  assert.deepEqual(config().effects, { labels: 'on', reviews: 'on' });
+});
+
+test('contract / init / a token is saved only with the scopes or permissions that the effects need', async (t) => {
+  const repositories = ['acme/app', 'acme/web'].map((name) => ({ name, files: { 'README.md': '# App\n' } }));
+  const { lab, github, target } = await startEnterprise(t, { repositories });
+  const { init, dir, config } = createInitFolder(t);
+  const reviewing = { issues: 'write', pull_requests: 'write', statuses: 'write' };
+  const line = `${target} ${github.url}/acme/web ${WITH_TOKEN}`;
+  const cases = [
+    [{ scopes: '' }, /lacks the scope repo /],
+    [{ scopes: 'repo:status, read:org' }, /lacks the scope repo /],
+    [{ permissions: {} }, /lacks issues: write, pull_requests: write, statuses: write for acme\/app/],
+    [{ permissions: { ...reviewing, statuses: 'read' } }, /lacks statuses: write for/],
+    [{ permissions: reviewing, repositories: ['acme/app'] }, /lacks issues: write for acme\/web/],
+  ] as const;
+  for (const [grant, problem] of cases) {
+    const printed = await init(1, line, { stdin: github.issueToken(grant) });
+    assert.match(printed, problem);
+    assert.doesNotMatch(printed, /✓/);
+  }
+  assert.deepEqual(readdirSync(dir), []);
+
+  await init(0, line, { stdin: github.issueToken({ scopes: 'gist, repo' }) });
+  const printed = await init(0, line, { stdin: github.issueToken({ permissions: reviewing }) });
+  assert.match(printed, /✓ mesh-bot may write to acme\/web.*`mindmesh ui`.*`\/mindmesh review`/s);
+  assert.doesNotMatch(printed, /does not tell/);
+  assert.match(await init(1, '--effects all'), /lacks contents: write for/);
+  assert.equal(config().effects.merges, undefined);
+  assert.deepEqual(await lab.as('alice').all('GET /repos/{owner}/{repo}/issues'), []);
+});
+
+test('contract / init / a renamed repository gets its new name, with a token and with an App', async (t) => {
+  const { github, target, init, config, start } = await setUp(t);
+  github.renames.set('acme/old', 'acme/app');
+  const old = target.replace('/app', '/old');
+  const run = start(`${old} ${WITH_APP}`);
+  await fetch(await submitManifest(run.printed));
+  assert.equal(await run.ended, 0, run.printed());
+  assert.deepEqual(config().ingest.poll.repositories, ['acme/app']);
+
+  const other = createInitFolder(t);
+  await other.init(0, `${target} ${WITH_TOKEN}`, TOKEN);
+  other.write(other.read().replace('- acme/app', '- acme/old\n      - acme/app'));
+  assert.doesNotMatch(await other.init(0, ''), /✓.*acme\/old/);
+  assert.deepEqual(other.config().ingest.poll.repositories, ['acme/app']);
+  assert.match(await init(0, ''), /Nothing has changed/);
+});
+
+test('contract / init / a new configuration turns routes off, and an existing one keeps its routes', async (t) => {
+  const { target, init, config, read, write } = await setUp(t);
+  const listNames = () => config().routes?.map(({ name }: { name: string }) => name);
+  await init(0, `${target} ${WITH_TOKEN}`, TOKEN);
+  assert.deepEqual(listNames(), ['commit-graph', 'issue-sorted', 'pr-merged', 'pull-request-closed']);
+  await init(0, '--effects all');
+  assert.deepEqual(listNames(), ['commit-graph']);
+  write(read().replace(/routes:\n.*\n/, ''));
+  await init(0, `${target} --effects reviews`);
+  assert.equal(listNames(), undefined);
+
+  write('routes: [{ name: mine, generals: [triage] }]\n');
+  await init(0, `${target} ${WITH_TOKEN}`, TOKEN);
+  assert.deepEqual(listNames(), ['mine']);
+});
+
+test('contract / init / a webhook that sends no pull requests is not ticked', async (t) => {
+  const { lab, target, init } = await setUp(t);
+  const line = `${target} ${WITH_TOKEN} --webhook-url http://127.0.0.1:1`;
+  await init(0, line, TOKEN);
+  const alice = lab.as('alice');
+  const hook = (await alice.all('GET /repos/{owner}/{repo}/hooks')).at(-1);
+  await alice.request('PATCH /repos/{owner}/{repo}/hooks/{id}', { id: hook?.id, events: ['push', 'issue_comment'] });
+  assert.match(await init(1, line, TOKEN), /✗ .*lacks the events pull_request\n/);
 });

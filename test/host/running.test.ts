@@ -28,8 +28,9 @@ admin off
 http://127.0.0.1:8999 {
 bind 127.0.0.1
 header content-type application/json
+header x-oauth-scopes repo
 respond /api/v3/repos/acme/app/hooks []
-respond \`{"login": "mesh", "permissions": {"push": true}}\`
+respond \`{"login": "mesh", "full_name": "acme/app", "private": true, "permissions": {"push": true}}\`
 }
 END
 caddy start --adapter caddyfile --config forge > /dev/null 2>&1

@@ -35,6 +35,7 @@ test('journey / connect a repository and get a review', async (t) => {
   const terminal = await Terminal.open(t);
   let onWrite = (_path: string): unknown => undefined;
   const { lab, github, target } = await startEnterprise(t, {
+    repositories: ['acme/app', 'acme/web'].map((name) => ({ name, files: { 'README.md': '# App\n' } })),
     observe: ({ login, method, path }) => login === APP.login && method !== 'GET' && onWrite(path),
   });
   const alice = lab.as('alice');
@@ -66,7 +67,7 @@ test('journey / connect a repository and get a review', async (t) => {
   assert.equal(await node.ended, 'SIGKILL');
   onWrite = () => undefined;
   await alice.label(number, 'bug');
-  await terminal.run(RUN);
+  const restarted = await terminal.run(RUN);
   await awaitEnd(terminal, 'pr_updated', `acme/app#${number}`);
   const second = await terminal.until('the summary of the fix', async () => {
     const view = await viewPull(alice, number);
@@ -90,6 +91,19 @@ test('journey / connect a repository and get a review', async (t) => {
   assert.doesNotMatch(await terminal.type('git status --porcelain'), /secrets|\.mindmesh\//);
   assert.ok(!(init.printed() + node.printed()).includes(MODEL_KEY));
   assert.match(await terminal.type('mindmesh init --timeout 1m'), /✓ acme\/app#1/);
+
+  // The running node polls a further repository without a restart.
+  const adding = terminal.start(`mindmesh init ${target.replace('/app', '/web')} --timeout 1m`);
+  await terminal.until('the new repository to be polled', () =>
+    /polling begins.*acme\/web|acme\/web.*polling begins/.test(restarted.printed()),
+  );
+  const web = lab.as('alice', 'acme/web');
+  await web.push({ branch: 'login', files: { 'src/login.ts': LOGIN } });
+  await web.openPull({ head: 'login', title: 'Add a login', body: '' });
+  assert.equal(await adding.ended, 0, adding.printed());
+  assert.match(adding.printed(), /✓ acme\/web#1 .*`mindmesh ui`/s);
+  assert.doesNotMatch(adding.printed(), /Restart/);
+
   const changed = terminal.start('mindmesh init --effects comments,reviews');
   await changed.ended;
   assert.match(changed.printed(), /○ Restart .*effects\.checks/);

@@ -50,7 +50,7 @@ test('journey / an organisation lends a general to another', async (t) => {
   globex.write('orgs.yaml', fillIn(ACCEPT, { KEY: ofAcme.key }));
   // With `self` first, the general of globex would only stand in for that of acme.
   const route = fillIn(ROUTE, { '[self, globex]': '[globex]' });
-  acme.write('mindmesh.yaml', readFileSync(join(acme.dir, 'mindmesh.yaml'), 'utf8') + route);
+  acme.write('mindmesh.yaml', fillIn(readFileSync(join(acme.dir, 'mindmesh.yaml'), 'utf8'), { 'routes:\n': route }));
   await Promise.all([
     acme.type(`${POLICY_TEST}\n${EXPLAIN_SHARE}`),
     globex.type(`${POLICY_TEST}\n${EXPLAIN_ACCEPT}`),

@@ -79,6 +79,12 @@ export class AppSetup {
     return ifFound(this.#read(InstallationSchema, 'GET /repos/{account}/{name}/installation', { account, name }));
   }
 
+  /** Returns the present name of a repository on which the App is installed. */
+  async fetchName(repository: string): Promise<string> {
+    const schema = z.object({ full_name: z.string() });
+    return (await this.#read(schema, 'GET /repos/{owner}/{repo}', splitRepository(repository))).full_name;
+  }
+
   /** Undefined if the App has no webhook, which only a person can switch on. */
   async webhookUrl(): Promise<string | undefined> {
     return (

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { createHmac } from 'node:crypto';
 import { once } from 'node:events';
+import { readdirSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
@@ -25,7 +26,7 @@ after(() => gitea.stop());
 async function addRepository(name: string, permission: string): Promise<string> {
   await alice.request('POST /user/repos', { name, private: true });
   await alice.request(`PUT /repos/alice/${name}/collaborators/mesh`, { permission });
-  return `${gitea.url}/alice/${name} --forge gitea --provider none --token-file -`;
+  return `${gitea.url}/alice/${name} --provider none --token-file -`;
 }
 
 test('host / gitea init / a repository gets one webhook, with the secret of the newest setup', async (t) => {
@@ -42,6 +43,7 @@ test('host / gitea init / a repository gets one webhook, with the secret of the 
   assert.match(await first.init(0, line, { stdin: bot.token }), /Nothing has changed/);
   assert.match(await second.init(0, line, { stdin: bot.token }), /✓ Replaced the webhook/);
 
+  assert.deepEqual(second.config().ingest.poll.repositories, ['127.0.0.1/alice/app']);
   const hooks = await alice.request<{ events: string[] }[]>('GET /repos/alice/app/hooks');
   assert.equal(hooks.length, 1);
   for (const event of ['issue_comment', 'issue_label', 'pull_request_sync', 'pull_request_review', 'push', 'status'])
@@ -74,4 +76,39 @@ test('host / gitea init / GitHub joins as the second forge, and the owner’s to
   assert.deepEqual(config().ingest.poll.repositories, ['127.0.0.1/alice/site', 'acme/app']);
   assert.equal(config().effects.merges, 'on');
   assert.match(await init(0, ''), /GitHub accepts.*Gitea accepts.*Nothing has changed/s);
+});
+
+test('host / gitea init / a token is saved only with the scopes that the effects need, and trying it writes nothing', async (t) => {
+  const { init, dir } = createInitFolder(t);
+  const line = await addRepository('scoped', 'write');
+  await alice.request('POST /repos/alice/scoped/contents/README.md', { content: btoa('# Scoped') });
+  const createToken = async (login: string, scopes: string) => {
+    const { token } = await gitea.addAccount(login, ['read:user', ...scopes.split(' ')]);
+    await alice.request(`PUT /repos/alice/scoped/collaborators/${login}`, { permission: 'write' });
+    return { stdin: token };
+  };
+  const reader = await createToken('reader', 'read:repository read:issue read:organization');
+  const pusher = await createToken('pusher', 'write:repository');
+  assert.match(await init(1, line, reader), /lacks write:issue, write:repository for alice\/scoped/);
+  assert.match(await init(1, `${line} --effects checks`, pusher), /lacks read:issue for/);
+  assert.match(await init(1, line, await createToken('talker', 'write:issue')), /read:repository/);
+  assert.deepEqual(readdirSync(dir), []);
+
+  assert.match(await init(0, `${line} --effects none`, reader), /✓ reader may read alice\/scoped/);
+  const writer = await createToken('writer', 'write:repository write:issue');
+  assert.match(await init(0, `${line} --effects all`, writer), /! .*read:organization.*✓ writer may write/s);
+  assert.doesNotMatch(await init(0, line, { stdin: bot.token }), /lacks/);
+  assert.deepEqual(await alice.request('GET /repos/alice/scoped/issues?state=all'), []);
+  await alice.request('PATCH /repos/alice/scoped', { archived: true });
+  assert.match(await init(1, ''), /✗ alice\/scoped is archived/);
+});
+
+test('host / gitea init / a short name is at the only forge, and a renamed repository gets its new name', async (t) => {
+  const { init, config } = createInitFolder(t);
+  await init(0, (await addRepository('old', 'write')).replace('/old', '/old/pulls/1'), { stdin: bot.token });
+  await addRepository('web', 'write');
+  await init(0, 'alice/web');
+  await alice.request('PATCH /repos/alice/old', { name: 'new' });
+  assert.doesNotMatch(await init(0, ''), /✓.*alice\/old/);
+  assert.deepEqual(config().ingest.poll.repositories, ['127.0.0.1/alice/new', '127.0.0.1/alice/web']);
 });

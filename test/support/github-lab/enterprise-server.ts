@@ -28,6 +28,11 @@ interface Call {
   pass(): Promise<Response>;
 }
 
+/** A classic token, or a fine-grained one. Without `repositories` it has all. */
+type TokenGrant =
+  | { readonly scopes: string }
+  | { readonly permissions: Permissions; readonly repositories?: readonly string[] };
+
 const RELAY_PATH = '/_lab/app-hook';
 const CONNECTION_HEADERS = /^(host|connection|keep-alive|content-length|transfer-encoding)$/;
 
@@ -43,7 +48,10 @@ export class EnterpriseServer {
   readonly refused: string[] = [];
   /** Runs before a code is redeemed, and may delay that or throw. */
   beforeConversion: () => unknown = () => undefined;
+  /** Former names of repositories, with the present ones. */
+  readonly renames = new Map<string, string>();
   readonly #lab: GitHubLab;
+  readonly #grants = new Map<string, TokenGrant>();
   readonly #codeExpiries = new Map<string, number>();
   readonly #tokens = new Set<string>();
   readonly #server = createServer(async (request, response) => {
@@ -51,7 +59,9 @@ export class EnterpriseServer {
       Response.json({ message: error.message }, { status: error instanceof LabProblem ? error.status : 500 }),
     );
     const body = Buffer.from(await answer.arrayBuffer());
-    response.writeHead(answer.status, copyHeaders([...answer.headers])).end(body);
+    response
+      .writeHead(answer.status, copyHeaders([...answer.headers, ['x-github-enterprise-version', '3.19.0']]))
+      .end(body);
   });
 
   private constructor(lab: GitHubLab) {
@@ -80,6 +90,13 @@ export class EnterpriseServer {
     this.app.accepted = this.app.permissions;
   }
 
+  /** Returns a limited token of `mesh-bot`. */
+  issueToken(grant: TokenGrant): string {
+    const token = randomBytes(20).toString('hex');
+    this.#grants.set(token, grant);
+    return token;
+  }
+
   stop(): void {
     this.#server.close().closeAllConnections();
   }
@@ -93,6 +110,15 @@ export class EnterpriseServer {
     if (path === RELAY_PATH) return this.#deliver(headers, body);
     if (path === at.pathname) return path.includes('.git/') ? pass() : this.#answerBrowser(method, at, body);
     const [, token = ''] = headers.authorization?.split(' ') ?? [];
+    const [, repository = '', below] = /^\/repos\/([^/]+\/[^/]+)(.*)/.exec(path) ?? [];
+    const renamed = this.renames.get(repository);
+    if (renamed !== undefined)
+      return Response.redirect(`${this.url}/api/v3/repos/${renamed}${below}${at.search}`, method === 'GET' ? 301 : 307);
+    const grant = this.#grants.get(token);
+    if (grant !== undefined) {
+      headers.authorization = `token ${ACCOUNTS['mesh-bot'].token}`;
+      return answerToken(grant, repository, { method, path, body, pass });
+    }
     if (token.startsWith('ey')) return this.#answerApp({ method, path, body, pass });
     if (this.#tokens.has(token) && !mayRequest(this.app.accepted ?? {}, method, path, body))
       throw this.#refuse(403, `${method} ${path}`);
@@ -177,6 +203,25 @@ export class EnterpriseServer {
     this.refused.push(request);
     return new LabProblem(status, 'Resource not accessible by integration');
   }
+}
+
+/** The lab's repositories are public, so every token reads them. */
+async function answerToken(
+  grant: TokenGrant,
+  repository: string,
+  { method, path, body, pass }: Call,
+): Promise<Response> {
+  if ('permissions' in grant) {
+    const permissions = grant.repositories?.includes(repository) === false ? {} : grant.permissions;
+    if (method === 'GET' || mayRequest(permissions, method, path, body)) return pass();
+    throw new LabProblem(403, 'Resource not accessible by personal access token');
+  }
+  if (method !== 'GET' && !/\b(public_)?repo(,|$)/.test(grant.scopes)) throw new LabProblem(404, 'Not Found');
+  const answer = await pass();
+  return new Response(answer.body, {
+    status: answer.status,
+    headers: [...answer.headers, ['x-oauth-scopes', grant.scopes]],
+  });
 }
 
 async function extend(answer: Response, fields: Json): Promise<Response> {

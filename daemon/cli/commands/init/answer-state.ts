@@ -3,10 +3,15 @@ import { formatCause } from '../../../../protocols/incomplete.ts';
 import type { Settings } from '../../../config/config.ts';
 import type { StepState } from './checklist.ts';
 
-/** An event is answered once all its work is complete and posted. Undefined if it is no general's business. */
+/**
+ * An event is answered once all its work is complete and posted. Undefined if it is no general's business, or if
+ * another event has the answer.
+ * @param hasOpenFindings of its subject, from any event
+ */
 export function judgeAnswer(
   view: ExplainView,
   { comments, reviews }: Pick<Settings['effects'], 'comments' | 'reviews'>,
+  hasOpenFindings: boolean,
 ): StepState | undefined {
   const { subject, waiting, settled } = view;
   const tasks = view.tasks.filter(({ supersededBy }) => supersededBy === undefined);
@@ -29,6 +34,9 @@ export function judgeAnswer(
   if (isOwed || texts.some(({ doneAt }) => doneAt === undefined))
     return blocked(`The findings in ${subject} are not posted yet.`);
   if (texts.length > 0) return { done: `${subject} is answered: ${texts[0]?.ref?.url ?? explain}` };
+  if (!hasFindings && (hasOpenFindings || (view.reviewedFor ?? []).length > 0)) return undefined;
+  const leftOut = tasks.find(({ result }) => result?.leftOut)?.result?.leftOut;
+  if (leftOut !== undefined) return blocked(`${subject} was skipped (${leftOut}). Open another pull request.`);
   return {
     done: `${subject} is answered without a comment, as ${hasFindings ? 'those are off' : 'nothing was found'}: ${explain}`,
   };

@@ -55,6 +55,11 @@ export class Checklist {
     else this.#stdout.write(format('○', state.blockers.join(' ')));
   }
 
+  /** Prints lines that are no step. */
+  note(title: string, ...lines: string[]): void {
+    this.#stdout.write(`\n${[title, ...lines].map((line) => sanitize(line)).join('\n    ')}\n`);
+  }
+
   warn(text: string, ...details: string[]): void {
     this.#stdout.write(format(this.#paint.yellow('!'), text, details));
   }

@@ -7,9 +7,20 @@ export const INIT_COMMANDS: CommandTable = [
     summary: 'Connect a node to GitHub or Gitea, and to a model',
     about:
       'Asks for what the options leave open, writes the configuration and its secrets, and waits for the first answered event. Options of `mindmesh run` are written to the file. Run it again to check or change the setup. Exits with 1 if a step stays open. See docs/getting-started.md.',
-    operands: [{ name: 'repository', help: 'OWNER/NAME at GitHub, or the address of a repository', many: true }],
+    operands: [
+      {
+        name: 'repository',
+        help: 'OWNER/NAME, or the address of a repository or of one of its pull requests',
+        many: true,
+      },
+    ],
     options: [
-      { name: 'forge', type: 'text', choices: ['github', 'gitea'], help: 'what runs on a server of your own' },
+      {
+        name: 'forge',
+        type: 'text',
+        choices: ['github', 'gitea'],
+        help: 'what runs on your server, if it does not tell',
+      },
       {
         name: 'token-file',
         type: 'text',
@@ -24,7 +35,7 @@ export const INIT_COMMANDS: CommandTable = [
         fallback: 'comments,reviews,checks',
       },
       { name: 'webhook-url', type: 'text', value: 'URL', help: 'address at which the forge reaches this node' },
-      { name: 'poll', type: 'switch', help: 'poll the repositories, as without a webhook' },
+      { name: 'poll', type: 'switch', help: 'poll beside the webhook, as always at Gitea' },
       { name: 'poll-interval', type: 'text', value: 'TIME', help: 'time between two polls' },
       { name: 'provider', type: 'text', choices: ['openai', 'anthropic', 'none'], help: 'provider of the model' },
       {
@@ -54,7 +65,7 @@ export const INIT_COMMANDS: CommandTable = [
     takesConfig: true,
     examples: [
       ['mindmesh init acme/app', 'Create a GitHub App for a repository'],
-      ['mindmesh init https://git.example.com/acme/app --forge gitea', 'Connect to Gitea or Forgejo'],
+      ['mindmesh init https://git.example.com/acme/app', 'Connect to Gitea or Forgejo'],
       ['mindmesh init --effects all', 'Let the mesh also build and merge'],
     ],
     load: () => import('./init.ts'),

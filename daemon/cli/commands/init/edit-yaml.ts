@@ -1,9 +1,24 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type Document, isAlias, isMap, isNode, parseDocument } from 'yaml';
+import { type Document, isAlias, isMap, isNode, isSeq, parseDocument } from 'yaml';
 import { getAtPath } from '../../../../protocols/settings/tree.ts';
 
 /** Values by dotted key. Undefined removes a key. */
 export type Changes = Readonly<Record<string, unknown>>;
+
+/** As the value of a top-level key: adds and removes items of its list by their `name`, and keeps the others. */
+export class ListEdit {
+  /** Stands above the key, if that is new. */
+  readonly comment: string;
+  /** One line each. An item of the same name wins. */
+  readonly added: readonly { readonly value: { readonly name: string }; readonly comment: string }[];
+  readonly removed: readonly string[];
+
+  constructor(comment: string, added: ListEdit['added'], removed: ListEdit['removed']) {
+    this.comment = comment;
+    this.added = added;
+    this.removed = removed;
+  }
+}
 
 /** Sets keys in valid YAML, and keeps its other keys and comments. Returns the same text if no value differs. */
 export function editYaml(text: string, changes: Changes): string {
@@ -12,6 +27,7 @@ export function editYaml(text: string, changes: Changes): string {
   const document: Document = parseDocument(text, { schema: 'failsafe' });
   const before: unknown = document.toJS();
   const edits = Object.entries(changes)
+    .filter(([, value]) => !(value instanceof ListEdit))
     .map(([key, value]) => ({ path: key.split('.'), value: toStrings(value) }))
     .filter(({ path, value }) => !isDeepStrictEqual(getAtPath(before, path), value));
   for (const { path, value } of edits) {
@@ -19,7 +35,28 @@ export function editYaml(text: string, changes: Changes): string {
     if (value === undefined) document.deleteIn(path);
     else setValue(document, path, value);
   }
-  return edits.length === 0 ? text : document.toString({ lineWidth: 0 });
+  for (const [key, value] of Object.entries(changes)) if (value instanceof ListEdit) editList(document, key, value);
+  return isDeepStrictEqual(document.toJS(), before) ? text : document.toString({ lineWidth: 0 });
+}
+
+function editList(document: Document, key: string, { comment, added, removed }: ListEdit): void {
+  ensureMap(document, []);
+  if (!document.has(key)) {
+    const name = Object.assign(document.createNode(key), { commentBefore: ` ${comment}` });
+    document.add(document.createPair(name, []));
+  }
+  const list = document.get(key, true);
+  // The user's own notation, such as an alias or a single item, stays as it is.
+  if (!isSeq(list)) return;
+  const getName = (item: unknown) => (isMap(item) ? String(item.get('name')) : '');
+  list.items = list.items.filter((item) => !removed.includes(getName(item)));
+  for (const item of added.filter(({ value }) => !list.items.map(getName).includes(value.name))) {
+    list.flow = false;
+    list.add(
+      Object.assign(document.createNode(toStrings(item.value), { flow: true }), { comment: ` ${item.comment}` }),
+    );
+  }
+  if (list.items.length === 0) document.delete(key);
 }
 
 /** A section may be absent, blank, or an alias whose anchor must not change with it. */

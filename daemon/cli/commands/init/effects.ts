@@ -1,23 +1,26 @@
+import { SOURCES } from '../../../../protocols/names.ts';
 import type { Settings } from '../../../config/config.ts';
 import { usageError } from '../../args.ts';
 import type { InitContext } from './context.ts';
 import type { Changes } from './edit-yaml.ts';
+import { planRoutes, replanRoutes } from './unused-routes.ts';
 
 const DEFAULT_EFFECTS = 'comments,reviews,checks';
 
 export interface EffectChoice {
   /** State of each switch. */
   readonly switches: Readonly<Record<string, string>>;
-  /** Valid only together with a credential. */
+  /** Also the routes that go with them. Valid only together with a credential. */
   readonly changes: Changes;
 }
 
 /** A connected node keeps its effects, unless the option names others. */
 export async function chooseEffects(
   { args, questions }: InitContext,
-  { offline: _, ...current }: Settings['effects'],
+  settings: Settings,
   isConnected: boolean,
 ): Promise<EffectChoice> {
+  const { offline: _, ...current } = settings.effects;
   if (isConnected && args.effects === undefined) return { switches: current, changes: {} };
   const names = Object.keys(current);
   const chosen = await questions.ask({
@@ -29,10 +32,18 @@ export async function chooseEffects(
   const toggled = Object.entries(current)
     .filter(([name, state]) => chosen.includes(name) === (state === 'off'))
     .map(([name, state]) => [name, state === 'off' ? 'on' : 'off'] as const);
+  const switches = { ...current, ...Object.fromEntries(toggled) };
+  const routes = isConnected || isInUse(settings) ? replanRoutes(settings, current, switches) : planRoutes(switches);
   return {
-    switches: { ...current, ...Object.fromEntries(toggled) },
-    changes: Object.fromEntries(toggled.map(([name, state]) => [`effects.${name}`, state])),
+    switches,
+    changes: { ...Object.fromEntries(toggled.map(([name, state]) => [`effects.${name}`, state])), ...routes },
   };
+}
+
+/** Whether the configuration already receives or routes events, although it has no credential of a forge. */
+function isInUse({ routes, routing, ingest, runs }: Settings): boolean {
+  const hasSource = SOURCES.some((source) => ingest[source].secrets.length > 0);
+  return hasSource || routes.length > 0 || runs.length > 0 || !routing.defaults;
 }
 
 function parseEffects(answer: string, names: readonly string[]): readonly string[] {

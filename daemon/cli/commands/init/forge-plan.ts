@@ -4,20 +4,17 @@ import { repositoryKey } from '../../../../protocols/repository-pattern.ts';
 import type { Settings } from '../../../config/config.ts';
 import type { LoadedSettings } from '../../../config/load.ts';
 import { listEnabledWrites } from '../../../config/sections/effects.ts';
+import { MAX_POLLED_REPOSITORIES } from '../../../config/sections/poll.ts';
 import { toSiteUrl } from '../../../github/addresses.ts';
 import { isLoopback } from '../../../network/proxy-router.ts';
+import { detectForge } from '../../../offline/setup.ts';
 import { getList, getString, isOn, usageError } from '../../args.ts';
 import type { InitContext } from './context.ts';
 import type { Changes } from './edit-yaml.ts';
+import { GITHUB_SITE, parseRepositories, parseWebUrl, type Repositories } from './repository-address.ts';
 
 export const FORGE_NAMES = { github: 'GitHub', gitea: 'Gitea' } as const;
 export type ForgeKind = keyof typeof FORGE_NAMES;
-
-interface Repositories {
-  readonly siteUrl: string;
-  /** `owner/name`. Empty if only webhooks name them. */
-  readonly repositories: readonly string[];
-}
 
 interface ForgeTarget extends Repositories {
   readonly forge: ForgeKind;
@@ -34,10 +31,6 @@ export interface ForgePlan extends ForgeTarget {
   /** Also the repositories to poll. Valid only together with a credential. */
   readonly changes: Changes;
 }
-
-const GITHUB_SITE = 'https://github.com';
-const MAX_REPOSITORIES = 100;
-const REPOSITORY_PATH = /^(.*)\/(\w[\w.-]{0,99}\/[\w.-]{1,100}?)(?:\.git)?\/?$/;
 
 export function listConnectedForges({ settings, sources }: LoadedSettings, isService: boolean): ForgeKind[] {
   const { github, gitea, effects } = settings;
@@ -73,19 +66,21 @@ export function toMeshNames({ forge, siteUrl, repositories }: ForgeTarget): stri
 }
 
 async function askTarget(
-  { args, questions }: InitContext,
+  { args, questions, signal }: InitContext,
   settings: Settings,
   connected: readonly ForgeKind[],
 ): Promise<ForgeTarget> {
   const named = getString(args, 'forge');
+  const home = (named ?? connected[0]) === 'gitea' ? 'gitea' : 'github';
   const { siteUrl, repositories } = await questions.ask({
     option: 'repository',
-    text: 'Repository (OWNER/NAME at GitHub, or its address)',
-    parse: (answer) => parseRepositories(answer, findSiteUrl(settings, named === 'gitea' ? 'gitea' : 'github')),
+    text: `Repository (OWNER/NAME at ${FORGE_NAMES[home]}, or its address)`,
+    parse: (answer) => parseRepositories(answer, findSiteUrl(settings, home)),
   });
   const kinds = ['gitea', 'github'] as const;
   const forge =
     kinds.find((kind) => findSiteUrl(settings, kind) === siteUrl && kind === (named ?? kind)) ??
+    (named === undefined ? await detectForge(siteUrl, signal) : undefined) ??
     (await questions.choose({ option: 'forge', text: `What runs at ${siteUrl}` }, kinds));
   const isConnected = connected.includes(forge);
   const current = findSiteUrl(settings, forge);
@@ -97,22 +92,6 @@ async function askTarget(
     });
   }
   return { forge, siteUrl, repositories, isConnected };
-}
-
-function parseRepositories(answer: string, defaultSite: string | undefined): Repositories {
-  const found = answer.split(/[\s,]+/).map((text) => {
-    const site = text.split('/').length === 2 ? (defaultSite ?? '') : 'https:/';
-    const url = parseWebUrl(text.includes('://') ? text : `${site}/${text}`);
-    const [, folder, name] = REPOSITORY_PATH.exec(url?.pathname ?? '') ?? [];
-    if (url === undefined || name === undefined || (url.origin === GITHUB_SITE && folder !== ''))
-      throw usageError('a repository is like acme/app at GitHub, else like https://git.example.com/acme/app');
-    return { siteUrl: `${url.origin}${folder}`, name };
-  });
-  const [siteUrl = '', other] = new Set(found.map((each) => each.siteUrl));
-  if (other !== undefined)
-    throw usageError(`name the repositories of ${siteUrl} now, and those of ${other} in a second run`);
-  if (found.length > MAX_REPOSITORIES) throw usageError(`name at most ${MAX_REPOSITORIES} repositories in one run`);
-  return { siteUrl, repositories: [...new Set(found.map(({ name }) => name))] };
 }
 
 async function planDelivery(
@@ -133,7 +112,10 @@ async function planDelivery(
         fallback: 'none',
         parse: (answer) => (answer === 'none' ? undefined : parseWebhookUrl(answer, path, siteUrl)),
       });
-  const polls = isOn(args, 'poll') || (webhookUrl === undefined && (wasPolling || !hadWebhook));
+  // Gitea sends each webhook only once, and Forgejo none for commit statuses.
+  const pollsToo =
+    forge === 'gitea' && repositories.length > 0 && listPolledAfter(settings, target).length <= MAX_POLLED_REPOSITORIES;
+  const polls = isOn(args, 'poll') || pollsToo || (webhookUrl === undefined && (wasPolling || !hadWebhook));
   const isApp = forge === 'github' && settings.github.app !== undefined;
   if (repositories.length === 0 && (polls || (webhookUrl !== undefined && !isApp)))
     throw usageError(`name the repositories: mindmesh init ${siteUrl}/OWNER/NAME`);
@@ -148,11 +130,16 @@ async function planDelivery(
   };
 }
 
-function planPolling({ ingest: { poll } }: Settings, target: ForgeTarget): Changes {
+function planPolling(settings: Settings, target: ForgeTarget): Changes {
+  const polled = listPolledAfter(settings, target);
+  return polled.length === settings.ingest.poll.repositories.length ? {} : { 'ingest.poll.repositories': polled };
+}
+
+function listPolledAfter({ ingest: { poll } }: Settings, target: ForgeTarget): string[] {
   const added = toMeshNames(target).filter(
     (name) => !poll.repositories.map(repositoryKey).includes(repositoryKey(name)),
   );
-  return added.length === 0 ? {} : { 'ingest.poll.repositories': [...poll.repositories, ...added] };
+  return [...poll.repositories, ...added];
 }
 
 function parseWebhookUrl(answer: string, path: string, siteUrl: string): string {
@@ -162,12 +149,6 @@ function parseWebhookUrl(answer: string, path: string, siteUrl: string): string 
     throw usageError(`GitHub cannot reach ${url.host}: give no address, and the node polls`);
   const folder = url.pathname.replace(/\/+$/, '');
   return `${url.origin}${folder.endsWith(path) ? folder : folder + path}`;
-}
-
-/** Refuses credentials, which would be printed and stored. */
-export function parseWebUrl(text: string): URL | undefined {
-  const url = URL.parse(text);
-  return url !== null && /^https?:$/.test(url.protocol) && url.username + url.password === '' ? url : undefined;
 }
 
 function findSiteUrl({ github, gitea }: Settings, forge: ForgeKind): string | undefined {

@@ -16,10 +16,14 @@ import type { StepState } from './checklist.ts';
 import type { InitContext } from './context.ts';
 import type { EffectChoice } from './effects.ts';
 import type { ForgePlan } from './forge-plan.ts';
+import { followRenames } from './renames.ts';
 import { ensureWebhookSecret } from './webhooks.ts';
 
-/** Creates the App unless the node has one, and waits until it is installed with the permissions of the effects. */
-export async function connectApp(context: InitContext, plan: ForgePlan, effects: EffectChoice): Promise<void> {
+/**
+ * Creates the App unless the node has one, and waits until it is installed with the permissions of the effects.
+ * @returns the plan with the present names of its repositories
+ */
+export async function connectApp(context: InitContext, plan: ForgePlan, effects: EffectChoice): Promise<ForgePlan> {
   const { files, checklist, signal } = context;
   const { baseUrl, app: configured } = (await files.load(plan.address)).settings.github;
   if (configured === undefined) {
@@ -40,11 +44,16 @@ export async function connectApp(context: InitContext, plan: ForgePlan, effects:
     if (missing.length === 0) return { done: `The App ${app.slug} has the permissions that the effects need` };
     return { blockers: [`It lacks ${missing.join(', ')}`, `Grant that at ${page}/permissions`] };
   });
-  for (const repository of plan.repositories.length > 0 ? plan.repositories : [undefined])
+  const names: string[] = [];
+  for (const repository of plan.repositories.length > 0 ? plan.repositories : [undefined]) {
     await checklist.waitFor('the App’s installation', () => checkInstallation(setup, app, needed, repository));
+    if (repository !== undefined) names.push(await setup.fetchName(repository));
+  }
+  const current = await followRenames(context, plan, names);
   // Only now, because work with an effect that GitHub refuses would end as dead letters.
-  await files.save({ ...plan.changes, ...effects.changes });
+  await files.save({ ...current.changes, ...effects.changes });
   if (plan.webhookUrl !== undefined || !plan.polls) await setUpAppWebhook(context, plan, setup, page);
+  return current;
 }
 
 async function createApp(context: InitContext, plan: ForgePlan, effects: EffectChoice, setup: AppSetup): Promise<void> {

@@ -1,22 +1,26 @@
 import { DAY_MS, HOUR_MS } from '../../../../protocols/time.ts';
+import type { Settings } from '../../../config/config.ts';
 import { readFlags } from '../../../config/flags.ts';
 import { listEnabledWrites } from '../../../config/sections/effects.ts';
+import { MAX_POLLED_REPOSITORIES } from '../../../config/sections/poll.ts';
 import { formatDuration, parseDuration } from '../../../config/units.ts';
 import { type Args, getString, isOn, usageError } from '../../args.ts';
 import type { CommandHandler } from '../../command.ts';
 import { toLoadOptions } from '../../config-flags.ts';
 import { EXIT, REVIEW_EXIT } from '../../exit-codes.ts';
 import { useNetwork } from '../../network.ts';
+import { sanitize } from '../../output/sanitize.ts';
 import { Checklist } from './checklist.ts';
 import type { InitContext } from './context.ts';
 import { chooseEffects, type EffectChoice } from './effects.ts';
-import { awaitFirstAnswer, checkNode } from './first-event.ts';
+import { awaitFirstAnswer, checkNode, formatCommand } from './first-event.ts';
 import { type ForgePlan, listConnectedForges, planForges, toMeshNames } from './forge-plan.ts';
 import { connectApp } from './github-app.ts';
 import { setUpModel } from './model.ts';
 import { NodeFiles } from './node-files.ts';
 import { Questions } from './questions.ts';
 import { askToken, connectToken } from './token.ts';
+import { listRoutesOff } from './unused-routes.ts';
 
 /** Each step saves what it has achieved, so that another run continues where this one ends. */
 export const run: CommandHandler = async (args, terminal) => {
@@ -32,8 +36,12 @@ export const run: CommandHandler = async (args, terminal) => {
     await setUp({ args, terminal, questions, checklist, signal, files: await NodeFiles.open(args, terminal) });
     return checklist.isComplete ? EXIT.ok : EXIT.failed;
   } catch (error) {
+    // Most answers can be saved only together with a credential.
+    const typed = questions.typedArguments && `To keep your answers, add: ${sanitize(questions.typedArguments)}\n`;
+    terminal.stderr.write(
+      `${signal.aborted ? '\nInterrupted. Run the command again: it keeps what is ticked.\n' : ''}${typed}`,
+    );
     if (!signal.aborted) throw error;
-    terminal.stderr.write('\nInterrupted. Run the command again: it keeps what is ticked.\n');
     return REVIEW_EXIT.interrupted;
   }
 };
@@ -43,8 +51,8 @@ async function setUp(context: InitContext): Promise<void> {
   const startedAt = terminal.now();
   const loaded = await files.load();
   const connected = listConnectedForges(loaded, files.service !== undefined);
-  const plans = await planForges(context, loaded.settings, connected);
-  const effects = await chooseEffects(context, loaded.settings.effects, connected.length > 0);
+  const wanted = await planForges(context, loaded.settings, connected);
+  const effects = await chooseEffects(context, loaded.settings, connected.length > 0);
   // Those of the model are saved once it has answered.
   const flags = readFlags(toLoadOptions(args, terminal).flags ?? {}, terminal).filter(
     ({ key }) => !key.startsWith('model.'),
@@ -53,27 +61,46 @@ async function setUp(context: InitContext): Promise<void> {
   const interval = getString(args, 'poll-interval');
   if (interval !== undefined) await files.save({ 'ingest.poll.interval': interval });
   const adopted = await setUpModel(context, connected.length > 0);
-  for (const plan of plans) await connectForge(context, plan, effects);
+  const plans: ForgePlan[] = [];
+  for (const plan of wanted) plans.push(await connectForge(context, plan, effects));
 
   for (const { name, key } of files.listOverrides().filter(({ key }) => !adopted.includes(key)))
     checklist.warn(`${name} overrides ${key} of the file`, 'If they differ, start the node without this variable.');
   const isChanged = files.hasChanged || checklist.hasChanges;
-  const writes = listEnabledWrites((await files.load()).settings.effects).join(', ') || 'none';
+  const { settings } = await files.load();
+  const writes = listEnabledWrites(settings.effects).join(', ') || 'none';
   checklist.tick(`${isChanged ? 'Saved' : 'Nothing has changed'} in ${files.file}; effects: ${writes}`);
 
-  if (checklist.canWait && !isOn(args, 'no-wait')) return awaitFirstAnswer(context, plans, isChanged ? startedAt : 0);
-  checklist.show(await checkNode(context));
+  if (checklist.canWait && !isOn(args, 'no-wait')) await awaitFirstAnswer(context, plans, isChanged ? startedAt : 0);
+  else checklist.show(await checkNode(context));
+  if (checklist.isComplete) checklist.note('Next:', ...listNextSteps(context, settings));
 }
 
-async function connectForge(context: InitContext, plan: ForgePlan, effects: EffectChoice): Promise<void> {
+function listNextSteps({ files, terminal }: InitContext, settings: Settings): string[] {
+  const off = listRoutesOff(settings);
+  return [
+    `\`${files.service ? 'mindmesh ui' : formatCommand('ui', files.file, terminal.cwd)}\` opens the dashboard.`,
+    'The comment `/mindmesh review` starts a review, also of a pull request that is already open.',
+    ...(settings.effects.checks === 'on' ? ['Branch protection can require the check `mindmesh`.'] : []),
+    ...(off.length > 0 ? [`These routes are off, and the file says how to turn them on: ${off.join(', ')}.`] : []),
+  ];
+}
+
+async function connectForge(context: InitContext, plan: ForgePlan, effects: EffectChoice): Promise<ForgePlan> {
   const { github } = (await context.files.load()).settings;
   const token = await askToken(context, plan);
   const isApp = plan.forge === 'github' && (github.app !== undefined || (token === undefined && !plan.isConnected));
   if (isApp && token !== undefined) throw usageError('this node has a GitHub App, so it would ignore a token');
-  await (isApp ? connectApp(context, plan, effects) : connectToken(context, plan, effects, token));
-  if (!plan.polls) return;
-  const { interval } = (await context.files.load()).settings.ingest.poll;
-  context.checklist.tick(`Polling is configured, every ${formatDuration(interval)}: ${toMeshNames(plan).join(', ')}`);
+  const connected = await (isApp ? connectApp(context, plan, effects) : connectToken(context, plan, effects, token));
+  const interval = formatDuration((await context.files.load()).settings.ingest.poll.interval);
+  if (plan.polls)
+    context.checklist.tick(`Polling is configured, every ${interval}: ${toMeshNames(connected).join(', ')}`);
+  else if (plan.forge === 'gitea')
+    context.checklist.warn(
+      'Without polling, a webhook that the node misses is lost: Gitea sends it only once',
+      `To poll up to ${MAX_POLLED_REPOSITORIES} repositories as well: mindmesh init ${plan.siteUrl}/OWNER/NAME`,
+    );
+  return connected;
 }
 
 function readTimeout(args: Args): number | undefined {

@@ -9,7 +9,7 @@ import { probeModels } from '../../../offline/setup.ts';
 import { getString, usageError } from '../../args.ts';
 import type { InitContext } from './context.ts';
 import type { Changes } from './edit-yaml.ts';
-import { parseWebUrl } from './forge-plan.ts';
+import { parseWebUrl } from './repository-address.ts';
 
 interface ModelAnswer {
   readonly changes: Changes;

@@ -26,6 +26,7 @@ export class Questions {
   readonly #args: Args;
   readonly #terminal: Terminal;
   readonly #interruption: AbortController;
+  readonly #typed: string[] = [];
 
   constructor(args: Args, terminal: Terminal, interruption: AbortController) {
     this.#args = args;
@@ -37,12 +38,24 @@ export class Questions {
     return this.#terminal.stdin.isTTY && this.#terminal.stderr.isTTY;
   }
 
+  /** The answers that were typed so far, as arguments for a shell. Never a secret. */
+  get typedArguments(): string {
+    return this.#typed
+      .map((word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`))
+      .join(' ');
+  }
+
   /** @throws MeshError `usage` if an answer is needed and nobody can be asked */
   async ask<T>({ option, text, fallback, parse }: Question<T>): Promise<T> {
     const given = getList(this.#args, option).join(',');
     if (given !== '') return parse(given);
     if (this.isInteractive)
-      return this.#prompt(fallback ? `${text} [${fallback}]` : text, false, (line) => parse(line || (fallback ?? '')));
+      return this.#prompt(fallback ? `${text} [${fallback}]` : text, false, (line) => {
+        const answer = line || (fallback ?? '');
+        const value = parse(answer);
+        this.#typed.push(...toArguments(option, answer));
+        return value;
+      });
     if (fallback !== undefined) return parse(fallback);
     throw noTerminalError(option, text);
   }
@@ -97,6 +110,13 @@ export class Questions {
       }
     }
   }
+}
+
+function toArguments(option: string, answer: string): string[] {
+  if (answer === '') return [];
+  if (option === 'repository') return answer.split(/[\s,]+/);
+  if (option === 'provider' && answer.includes('://')) return ['--model-url', answer];
+  return [`--${option}`, ['forge', 'owner-type'].includes(option) ? answer.toLowerCase() : answer];
 }
 
 function noTerminalError(option: string, text: string): MeshError {

@@ -54,8 +54,14 @@ async function setUpWebhook(
   const hooks = (await setup.listWebhooks(repository)).filter((hook) => hook.url.endsWith(path));
   const own = hooks.find((hook) => hook.url === (url ?? hook.url));
   if (own !== undefined && !isNew) {
-    if (own.isActive) checklist.tick(`${repository} has a webhook to ${own.url}`);
-    else checklist.fail(`The webhook of ${repository} is switched off`, 'Activate it in the repository’s settings.');
+    if (!own.isActive)
+      checklist.fail(`The webhook of ${repository} is switched off`, 'Activate it in the repository’s settings.');
+    else if (own.missingEvents.length > 0)
+      checklist.fail(
+        `The webhook of ${repository} lacks the events ${own.missingEvents.join(', ')}`,
+        'Select them in the repository’s settings.',
+      );
+    else checklist.tick(`${repository} has a webhook to ${own.url}`);
     return;
   }
   if (url === undefined) return checklist.fail(`${repository} has no webhook`, 'Add --webhook-url URL, or --poll.');

@@ -7,9 +7,9 @@ const CLEAN = { attempts: [], result: { answer: { findings: [] } } };
 const FOUND = { attempts: [], result: { answer: { findings: [{}] } } };
 const POSTED = { kind: 'review', doneAt: 1, ref: { url: 'link' } };
 
-function judge(fields: object, state: 'on' | 'off' = 'on'): string | undefined {
+function judge(fields: object, state: 'on' | 'off' = 'on', hasOpenFindings = false): string | undefined {
   const view: Partial<ExplainView> = { waiting: [], tasks: [], settled: { at: 1, outcome: 'done' }, ...fields };
-  return JSON.stringify(judgeAnswer(view as ExplainView, { comments: state, reviews: state }));
+  return JSON.stringify(judgeAnswer(view as ExplainView, { comments: state, reviews: state }, hasOpenFindings));
 }
 
 const CASES = [
@@ -18,6 +18,11 @@ const CASES = [
   ['rejected findings', { tasks: [FOUND], judgements: [{ verdicts: [{ outcome: 'rejected' }] }] }, /"done"/],
   ['only a check run', { tasks: [FOUND], effects: [{ ...POSTED, kind: 'check-run' }] }, /"blockers".*not posted/],
   ['an unfinished comment', { tasks: [FOUND], effects: [POSTED, { kind: 'comment' }] }, /"blockers".*not posted/],
+  [
+    'a skipped draft',
+    { tasks: [{ result: { ...CLEAN.result, leftOut: 'reviews.drafts' } }] },
+    /"blockers".*reviews\.drafts/,
+  ],
   ['open work', { tasks: [CLEAN], settled: undefined }, /"blockers".*working/],
   ['a dead task', { tasks: [{ attempts: [], dead: 'refused', fix: 'Grant it.' }] }, /"blockers":\["refused","Grant it/],
   [
@@ -33,4 +38,10 @@ for (const [name, fields, expected] of CASES)
 test('cli / init / an event without work is no answer, and effects that are off are named', () => {
   assert.equal(judge({}), undefined);
   assert.match(judge({ tasks: [FOUND] }, 'off') ?? '', /"done".*those are off/);
+});
+
+test('cli / init / an event without findings is no answer if another event has the review', () => {
+  assert.equal(judge({ tasks: [CLEAN] }, 'on', true), undefined);
+  assert.equal(judge({ tasks: [CLEAN], reviewedFor: [{ general: 'security-general', eventId: 'other' }] }), undefined);
+  assert.match(judge({ tasks: [FOUND], effects: [POSTED] }, 'on', true) ?? '', /"done".*link/);
 });
