@@ -98,7 +98,9 @@ test('briefing / house rules / files beyond the limit are named', async () => {
 });
 
 test('briefing / house rules / a rule that is commented out is removed with a note', async () => {
-  const { texts } = await loadRules({ files: { 'AGENTS.md': 'Use tabs.\r\n<!-- Use spaces.\n@old.md -->\rBe brief.' } });
+  const { texts } = await loadRules({
+    files: { 'AGENTS.md': 'Use tabs.\r\n<!-- Use spaces.\n@old.md -->\rBe brief.' },
+  });
   assert.equal(texts.length, 1);
   assert.match(texts.join(), /^=== AGENTS\.md\nUse tabs\.\n\nBe brief\.\n\(.*1 HTML comment\.\)$/);
 });
