@@ -63,7 +63,9 @@ test('e2e / experiments / each variant asks its model, also after kill -9, and i
     await lab.as('alice').push({ branch, files: { 'a.js': `f(${names.length});\n` } });
     const subject = `acme/app#${await lab.as('alice').openPull({ head: branch })}`;
     const findVariant = async () => {
-      const line = (await client.events({ limit: 50 })).find((each) => each.subject === subject);
+      const line = (await client.events({ limit: 50 })).find(
+        (each) => each.subject === subject && each.kind === 'pr_created',
+      );
       const view = line && (await client.explain(line.eventId));
       return view?.variants && explainRendering.table(view, DISPLAY).match(/variant +(\w+) of review: /)?.[1];
     };
