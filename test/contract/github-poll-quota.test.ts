@@ -12,7 +12,7 @@ const HOURLY_LIMIT = 5_000;
 /** Three of these in each repository are more than the client's cache of responses holds. */
 const DESCRIPTION = 'x'.repeat(60_000);
 
-test('github poll / an hour of polling and reconciling 50 quiet repositories uses less than a tenth of the hourly limit', {
+test('github poll / an hour of polling 50 quiet repositories, or of reconciling them, uses less than a tenth of the hourly limit', {
   timeout: 600_000,
 }, async (t) => {
   t.mock.timers.enable({ apis: ['Date'], now: Date.now() });
@@ -39,11 +39,9 @@ test('github poll / an hour of polling and reconciling 50 quiet repositories use
   const github = lab.client('app');
   const openFeed = async (name: string) => createGitHubFeed(github, name);
   const node = await startPollingNode({ repositories, openFeed });
-  const reconciling = startReconcilingNode({ repositories, since: Date.now(), openFeed });
   for (let ms = 0; ms < HOUR_MS; ms += INTERVAL_MS) {
     t.mock.timers.tick(INTERVAL_MS);
     await node.round();
-    if (ms % RECONCILE_INTERVAL_MS === 0) assert.deepEqual(await reconciling.round(), []);
   }
 
   const count = (end: string) => paths.filter((path) => path.endsWith(end)).length;
@@ -53,6 +51,17 @@ test('github poll / an hour of polling and reconciling 50 quiet repositories use
   assert.equal(count('/issues'), 50 * (1 + HOUR_MS / INTERVAL_MS));
   assert.equal(count('/check-suites'), HOUR_MS / INTERVAL_MS);
   assert.equal(count('/access_tokens'), 2, 'a new token voids all ETags');
-  assert.equal(count('/pulls'), 50 * (1 + HOUR_MS / RECONCILE_INTERVAL_MS));
-  assert.deepEqual([node.lines(), reconciling.events()], [[], []]);
+  assert.deepEqual(node.lines(), []);
+
+  const reconciling = startReconcilingNode({ repositories, since: Date.now(), openFeed });
+  const polled = count('/issues');
+  for (let ms = 0; ms <= HOUR_MS; ms += RECONCILE_INTERVAL_MS) {
+    assert.deepEqual(await reconciling.round(), []);
+    t.mock.timers.tick(RECONCILE_INTERVAL_MS);
+  }
+  const reconciled = lab.quota.used(APP.login) + lab.quota.used('') - used;
+  t.diagnostic(`${reconciled} requests counted for reconciling`);
+  assert.ok(reconciled > 0 && reconciled < HOURLY_LIMIT / 10, `${reconciled} requests counted`);
+  assert.equal(count('/issues') - polled, 50 * (HOUR_MS / RECONCILE_INTERVAL_MS));
+  assert.deepEqual(reconciling.events(), []);
 });

@@ -7,7 +7,7 @@ import { type Reporter, selectNewActs } from './reporter.ts';
 /** A forge may list an update late. Polls look back this far. */
 export const OVERLAP_MS = 10 * 60_000;
 /** Times are whole seconds, and an act is written in several steps: a thread is read again until this has passed. */
-const SETTLE_MS = 10_000;
+export const SETTLE_MS = 10_000;
 /** A pull request may lag behind the list of updates. After this time, the two routes just report different times. */
 const MAX_LAG_MS = 60_000;
 

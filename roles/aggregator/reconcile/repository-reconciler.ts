@@ -17,6 +17,7 @@ import { NORMALIZERS } from '../normalize.ts';
 import { derivePolledId } from '../poll/act-matcher.ts';
 import type { PollProblem } from '../poll/poller.ts';
 import type { ConnectedRepository } from './connected.ts';
+import { OpenPulls } from './open-pulls.ts';
 
 /** What is left for this round. */
 export interface RoundBudget {
@@ -62,6 +63,7 @@ interface OpenPull extends ThreadState {
 export class RepositoryReconciler {
   readonly #options: { readonly self: NodeCard; readonly horizonMs: number };
   readonly #parts: RepositoryReconcilerParts;
+  readonly #openPulls = new OpenPulls();
   /** By number: the update at which reading the pull request showed that there is nothing to do. */
   readonly #dismissed = new Map<number, number>();
   /** By number: since when the forge has shown what no event has reported. */
@@ -85,7 +87,7 @@ export class RepositoryReconciler {
     const key = repositoryIdKey(identity) ?? '';
     // Another repository has taken its name.
     if (connected.key !== undefined && connected.key !== key) return { isUnfinished: false };
-    const { items, now, cut } = await feed.listOpenPulls(signal);
+    const { items, now, cut } = await this.#openPulls.list(feed, signal);
     const toForgeTime = (wall: number) => wall + Math.round((now - runtime.wall()) / MINUTE_MS) * MINUTE_MS;
     const firstEventAt = toForgeTime(getRow(tables, 'repositories', key)?.at ?? Number.POSITIVE_INFINITY);
     const connectedAt = connected.key === undefined ? Math.min(connected.since, firstEventAt) : firstEventAt;

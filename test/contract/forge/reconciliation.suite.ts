@@ -17,13 +17,17 @@ export function reconciliationSuite(lab: ForgeLab): void {
       aheadMs += HOUR_MS;
       return { ...listing, now: listing.now + aheadMs };
     };
+    const listUpdated: Feed['listUpdated'] = async (time, signal) => {
+      const listing = await feed.listUpdated(time - aheadMs, signal);
+      return { ...listing, now: listing.now + aheadMs + HOUR_MS };
+    };
     let aheadMs = 0;
     const since = Math.ceil((Date.now() + 1) / 1_000) * 1_000;
     await waitFor('the next second', () => Date.now() >= since);
     const node = startReconcilingNode({
       repositories: [lab.repository],
       since,
-      openFeed: async () => ({ ...feed, listOpenPulls }),
+      openFeed: async () => ({ ...feed, listOpenPulls, listUpdated }),
     });
     const round = async (number: number) => {
       assert.deepEqual(await node.round(), []);

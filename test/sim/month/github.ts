@@ -177,7 +177,14 @@ export class TeamGitHub {
       },
       readThread: async ({ number }) =>
         toFeedThread(read(this.#thing(number)), () => readTimeline(this.#thing(number))),
-      listUpdated: () => Promise.reject(new Error('nothing polls this forge')),
+      listUpdated: async (since) => {
+        const all = [...this.#things.values()].map(({ number, branch, updatedAt }) => ({
+          number,
+          isPull: branch !== undefined,
+          updatedAt: Date.parse(updatedAt),
+        }));
+        return { items: all.filter(({ updatedAt }) => updatedAt >= since), cut: false, now: Date.parse(this.#now()) };
+      },
       listChecks: () => [],
     };
   }

@@ -1,0 +1,29 @@
+import { HOUR_MS } from '../../../protocols/time.ts';
+import type { DatedListing, Feed, ThreadState, ThreadUpdate } from '../../ports/feed.ts';
+import { OVERLAP_MS, SETTLE_MS } from '../poll/thread-poll.ts';
+
+/** In case a change has left the time of its pull request as it was. */
+const MAX_AGE_MS = HOUR_MS;
+
+/**
+ * The open pull requests of a repository, listed again only if one was updated. Their list is large: Gitea takes long
+ * to make it, and those of many repositories do not fit into the cache that makes GitHub's answers free.
+ */
+export class OpenPulls {
+  #last: { readonly listing: DatedListing<ThreadState>; readonly updates: readonly ThreadUpdate[] } | undefined;
+
+  async list(feed: Feed, signal: AbortSignal): Promise<DatedListing<ThreadState>> {
+    const last = this.#last;
+    const probe = last && (await feed.listUpdated(last.listing.now - OVERLAP_MS, signal));
+    const updates = probe?.items.filter(({ isPull }) => isPull) ?? [];
+    if (last !== undefined && probe !== undefined && probe.now < last.listing.now + MAX_AGE_MS && !probe.cut) {
+      const isListed = ({ number, updatedAt }: ThreadUpdate) =>
+        updatedAt < last.listing.now - SETTLE_MS &&
+        [...last.updates, ...last.listing.items].some((each) => each.number === number && each.updatedAt === updatedAt);
+      if (updates.every(isListed)) return { ...last.listing, now: probe.now };
+    }
+    const listing = await feed.listOpenPulls(signal);
+    this.#last = { listing, updates };
+    return listing;
+  }
+}
