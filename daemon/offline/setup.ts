@@ -1,6 +1,9 @@
 import * as z from 'zod';
 import packageJson from '../../package.json' with { type: 'json' };
 import { hasCode } from '../../protocols/errors.ts';
+import type { EventId } from '../../protocols/ids.ts';
+import { DEFAULT_ROUTES } from '../../roles/orchestrator/routing/default-routes.ts';
+import { isPolled } from '../../roles/policy/forges/forges.ts';
 import type { ForgeSetup } from '../../roles/ports/forge-setup.ts';
 import type { Config, Settings } from '../config/config.ts';
 import type { Secret } from '../config/secret.ts';
@@ -93,4 +96,13 @@ export async function detectForge(siteUrl: string, signal: AbortSignal): Promise
 /** The throttle's timers would not keep the process alive, and these requests go one at a time. */
 function openGitHub(options: GitHubOptions): GitHubClient {
   return new GitHubClient({ ...options, throttle: false }, PARTS);
+}
+
+/** Returns the kinds of events that a built-in route matches. */
+export function findRouteKind(name: string): string | readonly string[] | undefined {
+  return DEFAULT_ROUTES.find((route) => route.name === name)?.match.kind;
+}
+
+export function describeArrival(id: EventId): 'polling' | 'webhook' {
+  return isPolled({ id }) ? 'polling' : 'webhook';
 }

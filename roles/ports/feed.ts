@@ -79,7 +79,7 @@ export interface Timeline extends Listing<Act> {
   describeState(): Webhook;
 }
 
-export interface HeadTimes {
+interface HeadTimes {
   /** Undefined if the forge does not show its record of the push. */
   readonly pushedAt: number | undefined;
   /** When the pull request was last reopened or marked as ready; 0 if the timeline has no such entry. */

@@ -1,5 +1,6 @@
 import { Readable } from 'node:stream';
 import type * as z from 'zod';
+import type { NamingFields } from '../../../protocols/api/naming-fields.ts';
 import { type EventLine, EventsQuerySchema, ExplainQuerySchema } from '../../../protocols/api/operator.ts';
 import { STREAM_PATHS } from '../../../protocols/api/operator-api.ts';
 import { type ConversationLine, ConversationsQuerySchema } from '../../../protocols/api/people.ts';
@@ -10,7 +11,6 @@ import {
   RunOutputQuerySchema,
 } from '../../../protocols/api/run.ts';
 import { belongsToRepository } from '../../../protocols/subject-name.ts';
-import type { NamingFields } from '../../../roles/operator/names/name-resolver.ts';
 import type { Redact } from '../../../roles/text/secrets/redact.ts';
 import type { App } from '../app.ts';
 import { EventStreams, NO_BUFFERING_HEADERS } from './event-stream.ts';

@@ -1,5 +1,6 @@
+import type { NamingFields } from '../../../protocols/api/naming-fields.ts';
 import { hasCode, MeshError } from '../../../protocols/errors.ts';
-import { NameResolver, type NamingFields } from '../../../roles/operator/names/name-resolver.ts';
+import { NameResolver } from '../../../roles/operator/names/name-resolver.ts';
 import type { Tables } from '../../../roles/ports/tables.ts';
 import type { OperatorApi } from '../../http/routes/operator.ts';
 

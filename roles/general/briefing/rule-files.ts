@@ -1,7 +1,7 @@
 import type { ForgeFile } from '../../ports/forge.ts';
 import { formatRemovalNote } from '../../text/markdown/removals.ts';
 import { cleanSource, stripCode } from '../../text/markdown/source.ts';
-import { followLinks, resolveRelativePath } from '../context/follow-links.ts';
+import { followLinks, resolveRelativePath } from '../settings/follow-links.ts';
 
 export interface RuleFiles {
   /** `name` is the path, and for an imported file also the path of its importer. */

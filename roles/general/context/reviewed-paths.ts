@@ -1,4 +1,4 @@
-import { isPathSelected } from '../../text/patterns/selection.ts';
+import { isPathReadable, isPathSelected } from '../../text/patterns/selection.ts';
 import type { ToolContext } from './tool-context.ts';
 
 /** Selects the changed files that the repository's settings include in reviews. */
@@ -17,9 +17,4 @@ export async function filterReviewedFiles<T extends { readonly path: string }>(
 export async function createReadableFilter(toolContext: ToolContext): Promise<(path: string) => boolean> {
   const patterns = (await toolContext.reviewedPaths?.()) ?? [];
   return (path) => isPathReadable(patterns, path);
-}
-
-export function isPathReadable(patterns: readonly string[], path: string): boolean {
-  const exclusions = patterns.filter((pattern) => pattern.startsWith('!'));
-  return isPathSelected(exclusions, path);
 }

@@ -59,9 +59,7 @@ const TRUNCATION_LEVELS: readonly SummaryLimits[] = [
 ];
 
 /** Returns a headline with the number of remarks about defects, and whether the commit was fully reviewed. */
-export function formatHeadline(
-  facts: Pick<SummaryFacts, 'open' | 'settled' | 'withdrawn' | 'gaps' | 'hasComplete'>,
-): string {
+function formatHeadline(facts: Pick<SummaryFacts, 'open' | 'settled' | 'withdrawn' | 'gaps' | 'hasComplete'>): string {
   const { settled, withdrawn = 0, gaps, hasComplete } = facts;
   const open = facts.open.filter(({ isWish }) => !isWish);
   const isPartial = hasComplete || gaps.some((gap) => gap.isPartial);

@@ -11,7 +11,7 @@ import {
 } from '../../../protocols/repository-settings.ts';
 import { isUnavailable } from '../../policy/failure.ts';
 import type { Forge } from '../../ports/forge.ts';
-import { followLinks } from '../context/follow-links.ts';
+import { followLinks } from './follow-links.ts';
 
 /** Where the settings file is read; `branch` is the default branch. */
 export interface SettingsSource {

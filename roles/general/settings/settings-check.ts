@@ -3,9 +3,9 @@ import type { MeshEvent } from '../../../protocols/event.ts';
 import { REPOSITORY_SETTINGS_FILES } from '../../../protocols/repository-settings.ts';
 import { isNewHead, isPullRequestProposed } from '../../policy/forges/forges.ts';
 import { getHeadToReview } from '../../policy/review.ts';
-import { ROOT_AGENT_FILES } from '../briefing/house-rules.ts';
-import { isPathReadable } from '../context/reviewed-paths.ts';
+import { isPathReadable } from '../../text/patterns/selection.ts';
 import { renderInline } from '../markdown/outgoing.ts';
+import { ROOT_AGENT_FILES } from './agent-files.ts';
 import type { SettingsFile } from './repository-settings.ts';
 
 export const SETTINGS_CHECK = 'mindmesh settings';

@@ -1,16 +1,10 @@
+import type { NamingFields } from '../../../protocols/api/naming-fields.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import { toForgeHost, withoutHost } from '../../../protocols/repository-name.ts';
 import { KEY_SEPARATOR, type Tables } from '../../ports/tables.ts';
 import { resolveKnownName, resolveKnownSubject } from '../../replica/tables/repository-names.ts';
 import { getRow, rangeRows } from '../../replica/tables/rows.ts';
-import { parseTypedName, type TypedName } from './typed-name.ts';
-
-/** The fields of a request in which people name a repository, an issue or a pull request. */
-export interface NamingFields {
-  readonly repository?: string | undefined;
-  readonly subject?: string | undefined;
-  readonly search?: string | undefined;
-}
+import { PUBLIC_HOST, parseTypedName, type TypedName } from './typed-name.ts';
 
 interface Resolved extends Pick<TypedName, 'suffix' | 'isOtherPage'> {
   readonly repository: string;
@@ -90,7 +84,7 @@ export class NameResolver {
     }
     const [first] = readings;
     if (first?.host === undefined) return undefined;
-    const repository = first.host === 'github.com' ? first.path : `${first.host}/${first.path}`;
+    const repository = first.host === PUBLIC_HOST ? first.path : `${first.host}/${first.path}`;
     return { ...first, repository, isKnown: false };
   }
 

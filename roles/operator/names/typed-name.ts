@@ -1,4 +1,5 @@
 import { toForgeHost } from '../../../protocols/repository-name.ts';
+import { DEFAULT_FORGE } from '../../policy/forges/forges.ts';
 
 /** One way to read what somebody typed or pasted. */
 export interface TypedName {
@@ -13,6 +14,9 @@ export interface TypedName {
   /** The repository follows a sub-path, under which only Gitea can be installed. */
   readonly hasSubPath?: boolean;
 }
+
+/** The host of the repositories whose names have none. */
+export const PUBLIC_HOST = toForgeHost(DEFAULT_FORGE.publicUrl);
 
 const SCHEME = /^https?:\/\//i;
 /** Browsers show a URL without its scheme. An owner at Gitea may have a dot too, but only one segment follows it. */
@@ -35,7 +39,8 @@ export function parseTypedName(typed: string): readonly TypedName[] {
 function parseUrl(text: string): readonly TypedName[] {
   const url = URL.parse(text);
   if (url === null) return [];
-  const host = toForgeHost(url.origin).replace(/^www\.(?=github\.com$)/, '');
+  const named = toForgeHost(url.origin);
+  const host = named === `www.${PUBLIC_HOST}` ? PUBLIC_HOST : named;
   const [pathname = '', ...ref] = url.pathname.split('@');
   const segments = pathname.split('/').filter(Boolean);
   const written = ref.length > 0 ? `@${ref.join('@')}` : (/^#\d+$/.exec(url.hash)?.[0] ?? '');

@@ -18,3 +18,9 @@ export function isSelected(
 export function isPathSelected(patterns: readonly string[], path: string): boolean {
   return isSelected(patterns, [path], matchesPath);
 }
+
+/** Whether no pattern with `!` excludes the path. */
+export function isPathReadable(patterns: readonly string[], path: string): boolean {
+  const exclusions = patterns.filter((pattern) => pattern.startsWith('!'));
+  return isPathSelected(exclusions, path);
+}

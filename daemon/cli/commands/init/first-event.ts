@@ -4,9 +4,9 @@ import type { ConfigRow, EventLine } from '../../../../protocols/api/operator.ts
 import { hasCode } from '../../../../protocols/errors.ts';
 import type { Kind } from '../../../../protocols/event.ts';
 import { repositoryKey } from '../../../../protocols/repository-pattern.ts';
-import { isPolled } from '../../../../roles/policy/forges/forges.ts';
 import { CONFIG_FILE } from '../../../config/load.ts';
 import { buildConfigRows } from '../../../config/view.ts';
+import { describeArrival } from '../../../offline/setup.ts';
 import { OperatorClient } from '../../client/client.ts';
 import { judgeAnswer } from './answer-state.ts';
 import type { StepState } from './checklist.ts';
@@ -88,9 +88,9 @@ export async function awaitFirstAnswer(
   await checklist.waitFor('the node', () => checkNode(context));
   await checklist.waitFor('the first event', async () => {
     const events = await listEvents();
-    const first = events.findLast(({ eventId: id }) => !isPolled({ id })) ?? events.at(-1);
+    const first = events.findLast(({ eventId }) => describeArrival(eventId) === 'webhook') ?? events.at(-1);
     if (first !== undefined) {
-      const way = isPolled({ id: first.eventId }) ? 'polling' : 'webhook';
+      const way = describeArrival(first.eventId);
       for (const plan of plans.filter((each) => way === 'polling' && each.webhookUrl !== undefined))
         checklist.warn('Polling was faster than the webhook, which may not work', ...listWebhookHints(plan, port));
       return { done: `An event has arrived by ${way}: ${first.subject}` };

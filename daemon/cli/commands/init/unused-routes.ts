@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
-import { DEFAULT_ROUTES } from '../../../../roles/orchestrator/routing/default-routes.ts';
 import type { Settings } from '../../../config/config.ts';
+import { findRouteKind } from '../../../offline/setup.ts';
 import { type Changes, ListEdit } from './edit-yaml.ts';
 
 type Switches = Readonly<Record<string, string>>;
@@ -45,7 +45,7 @@ export function listRoutesOff({ routes }: Pick<Settings, 'routes'>): string[] {
       (route) =>
         route.name === name &&
         route.generals.length === 0 &&
-        isDeepStrictEqual(route.match, { kind: [findKind(name)].flat() }),
+        isDeepStrictEqual(route.match, { kind: [findRouteKind(name)].flat() }),
     );
   return OPTIONAL_ROUTES.map(({ name }) => name).filter(isOff);
 }
@@ -59,12 +59,8 @@ function listUnused(effects: Switches): string[] {
 /** With `enabled: false` the events would be unrouted, and go to the general-purpose general. */
 function toChanges(added: readonly string[], removed: readonly string[]): Changes {
   const items = OPTIONAL_ROUTES.filter(({ name }) => added.includes(name)).map(({ name, about, effect }) => ({
-    value: { name, match: { kind: findKind(name) }, generals: [] },
+    value: { name, match: { kind: findRouteKind(name) }, generals: [] },
     comment: effect === undefined ? about : `${about}; needs effects.${effect}`,
   }));
   return items.length + removed.length === 0 ? {} : { routes: new ListEdit(COMMENT, items, removed) };
-}
-
-function findKind(name: string): string | readonly string[] | undefined {
-  return DEFAULT_ROUTES.find((route) => route.name === name)?.match.kind;
 }

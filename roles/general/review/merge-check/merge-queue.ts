@@ -1,4 +1,5 @@
 import type { MeshEvent } from '../../../../protocols/event.ts';
+import { shortTypeOf } from '../../../policy/forges/forges.ts';
 
 /** A commit that GitHub made to test a pull request in a merge queue. Required checks must pass there too. */
 export interface QueuedCommit {
@@ -20,7 +21,7 @@ export function findQueuedCommit(event: MeshEvent): QueuedCommit | undefined {
   const { repository, number } = QUEUE_SUBJECT.exec(event.subject)?.groups ?? {};
   const { push, facts } = event.data;
   const pushed = event.actor === QUEUE_ACCOUNT && push?.deleted === false ? push.after : undefined;
-  const sha = event.type === 'com.github.merge_group.checks_requested' ? facts?.headSha : pushed;
+  const sha = shortTypeOf(event) === 'merge_group.checks_requested' ? facts?.headSha : pushed;
   return number !== undefined && typeof sha === 'string'
     ? { subject: `${repository}#${number}`, sha, event }
     : undefined;

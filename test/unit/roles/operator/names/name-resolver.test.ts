@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { NameResolver, type NamingFields } from '../../../../../roles/operator/names/name-resolver.ts';
+import type { NamingFields } from '../../../../../protocols/api/naming-fields.ts';
+import { NameResolver } from '../../../../../roles/operator/names/name-resolver.ts';
 import { peerNamed } from '../../../../fakes/cards.ts';
 import { distributionRecord, eventRecord } from '../../../../fakes/records.ts';
 import { openTemporaryReplica } from '../../../../support/temporary-replica.ts';
@@ -9,7 +10,12 @@ const TEA = 'git.example.com';
 const SHOP = `${TEA}/acme/shop`;
 
 /** Each has an event about `#1`, or about the given subject. */
-const REPOSITORIES: readonly (readonly [repository: string, source: string, id?: number, subject?: string])[] = [
+const REPOSITORIES: readonly (readonly [
+  repository: string,
+  source: string,
+  id?: number | undefined,
+  subject?: string,
+])[] = [
   [`${TEA}/Acme/Shop`, `https://${TEA}/Acme/Shop`, 1],
   ['acme/app', 'https://github.com/acme/app', 2],
   [`${TEA}/acme/app`, `https://${TEA}/acme/app`, 3],
