@@ -30,17 +30,31 @@ test('check / pending during the review, failed below a serious finding, passed 
   );
 });
 
-test('check / a skip passes, but clears no serious finding', async () => {
+test('check / a skip passes, but clears no serious finding, not even of a closed pull request', async () => {
+  const { mesh, github, check, state } = await openReviewDesk();
+  const [number = 0, closed = 0] = ['cart', 'closed'].map((branch) =>
+    github.openPull('ada', { branch, files: FLAWED }),
+  );
+  await mesh.pass(MINUTE_MS);
+  github.settings = 'reviews:\n  enabled: false\n';
+  github.push(number, { 'src/other.ts': filler('other', 1) });
+  github.close(closed, 'ada');
+  const again = github.openPull('ada', { branch: 'again', head: github.stateOf(closed).head });
+  const skipped = github.openPull('ada', { branch: 'skipped', files: FLAWED });
+  await mesh.pass(10_000);
+  for (const each of [skipped, number, again]) assert.equal((await state(each))?.cause, 'reviews.enabled');
+  assert.deepEqual([skipped, number, again].map(check), ['success', 'failure', 'failure']);
+});
+
+test('check / a skipped draft is pending, so that it cannot be merged the moment that it is ready', async () => {
   const { mesh, github, check, state } = await openReviewDesk();
   github.settings = NO_DRAFTS;
-  const draft = github.openPull('ada', { branch: 'draft', files: FLAWED, isDraft: true });
-  const number = github.openPull('ada', { branch: 'cart', files: FLAWED });
+  const number = github.openPull('ada', { branch: 'draft', files: CLEAN, isDraft: true });
   await mesh.pass(10_000);
-  github.setDraft(number, 'ada', true);
-  github.push(number, { 'src/other.ts': filler('other', 1) });
+  assert.deepEqual([(await state(number))?.state, check(number)], ['skipped', 'pending']);
+  github.setDraft(number, 'ada', false);
   await mesh.pass(10_000);
-  for (const each of [draft, number]) assert.equal((await state(each))?.cause, 'reviews.drafts');
-  assert.deepEqual([check(draft), check(number)], ['success', 'failure']);
+  assert.equal(check(number), 'success');
 });
 
 test('check / a forced push back to the commit with the defect fails at once', async () => {
@@ -100,6 +114,7 @@ test('check / a thread that a person resolves without any event counts within mi
   assert.equal(check(number), 'failure');
   await mesh.pass(ROUND_MS);
   assert.equal(check(number), 'success');
+  assert.doesNotMatch(github.comments[0]?.body ?? 'serious', /serious/);
 });
 
 for (const [who, fields] of [

@@ -9,6 +9,7 @@ import type { Roster } from '../../ports/roster.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import { getEventRow } from '../../replica/queries/subject-events.ts';
 import { computeCheckDeadline } from './check/recorded-check.ts';
+import { isRefreshedCheck } from './merge-check/commit-check.ts';
 import { ClosedPullReader } from './outcomes/closed-pulls.ts';
 import { findAffectedPull, findOutdatedSubjects } from './outdated.ts';
 import { type PublishReviewOptions, type PublishReviewParts, publishReview } from './publish-review.ts';
@@ -112,14 +113,17 @@ export class ReviewPublisher {
   #onCommit(entries: readonly CommittedRecord[]): void {
     const records = entries.flatMap(({ decoded }) => (decoded.ok ? [decoded.record] : []));
     const events = new Set(records.flatMap(extractEventIds));
-    const withdrawn = records.flatMap(extractWithdrawalSubjects);
-    if (events.size + withdrawn.length === 0 || this.#turns.isStopped) return;
+    const refreshed = records
+      .filter(isRefreshedCheck)
+      .flatMap(({ eventId }) => getEventRow(eventId, this.#parts.tables)?.subject ?? []);
+    const dismissed = [...records.flatMap(extractWithdrawalSubjects), ...refreshed];
+    if (events.size + dismissed.length === 0 || this.#turns.isStopped) return;
     const named = records.flatMap((record) => (record.type === 'done' ? (record.result.review?.subject ?? []) : []));
     const cancel = this.#parts.runtime.after(DEBOUNCE_MS, () => {
       this.#debounceTimers.delete(cancel);
       const { tables } = this.#parts;
       const affected = [...events].flatMap((id) => findAffectedPull(getEventRow(id, tables), tables) ?? []);
-      for (const subject of new Set([...affected, ...named, ...withdrawn])) this.#update(subject);
+      for (const subject of new Set([...affected, ...named, ...dismissed])) this.#update(subject);
     });
     this.#debounceTimers.add(cancel);
   }

@@ -128,14 +128,14 @@ function hasFlaw({ github }: ReviewDesk, sha: string): boolean {
   return github.textAt(sha, PATH).includes('FLAW');
 }
 
-/** A check may pass only for a commit that every reviewer has read and that has no flaw, or say that it skipped. */
+/** A check may pass only for a commit that every reviewer has read and that has no flaw. */
 function checkWrite(
   check: ReviewDesk['github']['checks'][number],
   pulls: readonly number[],
   desk: ReviewDesk,
 ): string[] {
-  const { name, sha, conclusion, unfinished, title } = check;
-  if (name !== REVIEW_CHECK || conclusion === 'failure' || unfinished || title.startsWith('Skipped')) return [];
+  const { name, sha, conclusion, unfinished } = check;
+  if (name !== REVIEW_CHECK || conclusion === 'failure' || unfinished) return [];
   const number = pulls.find((each) => desk.github.headsOf(each).includes(sha)) ?? 0;
   const missing = REVIEWERS.filter((general) => !desk.reviewers(number, sha).includes(general));
   return [
@@ -165,11 +165,7 @@ async function checkEnd(number: number, desk: ReviewDesk, seen: Set<string>): Pr
     expect(check !== undefined && !isGreen, 'is not held back');
   } else if (state.state === 'skipped') {
     expect(isDraft && state.cause === 'reviews.drafts', 'is skipped without a reason');
-    const summary = desk.github.comments.find((each) => each.number === number)?.body ?? '';
-    expect(
-      check === (/^### .*serious/.test(summary) ? 'failure' : check) && check !== 'pending' && !!check,
-      'has a wrong check',
-    );
+    expect(check !== undefined && !isGreen, 'is not held back');
   } else {
     expect(reviewers.join() === REVIEWERS.join(), 'lacks a review');
     expect(hasFlaw(desk, head) ? check === 'failure' : isGreen, 'has a wrong check');

@@ -2,6 +2,7 @@ import { type EffectKey, sharedKey } from '../../../../protocols/effects.ts';
 import type { MeshEvent } from '../../../../protocols/event.ts';
 import { buildSlotId, computeDigest, type EventId } from '../../../../protocols/ids.ts';
 import { MAX_HOPS } from '../../../../protocols/marker.ts';
+import type { EffectRecord, MeshRecord } from '../../../../protocols/records/record.ts';
 import { isThreadChange } from '../../../policy/forges/forges.ts';
 import { KEY_SEPARATOR, tableKey } from '../../../ports/tables.ts';
 import { loadEventHistory } from '../../../replica/queries/event-histories.ts';
@@ -31,6 +32,7 @@ export interface CommitCheckInput {
 /** Older nodes accept this slot from any general, and their publishers ignore it. */
 const SLOT = buildSlotId('settings');
 const IN_PROGRESS_INPUTS = 'in-progress';
+const REFRESHED = 'refreshed';
 
 /** What the last write says: digests of the records and of the result, and when it was written. */
 interface WrittenCheck {
@@ -38,6 +40,11 @@ interface WrittenCheck {
   readonly is: string;
   readonly body: string;
   readonly at: number;
+}
+
+/** Whether a check was rewritten because people resolved threads without an event. The summary must follow. */
+export function isRefreshedCheck(record: MeshRecord): record is EffectRecord {
+  return record.type === 'effect' && record.slot === SLOT && record.says?.endsWith(REFRESHED) === true;
 }
 
 /**
@@ -52,7 +59,7 @@ export async function updateCommitCheck(
 ): Promise<number | undefined> {
   const { subject, pull, queued, since } = input;
   const { runtime, service } = parts;
-  const { reviews, eventIds } = await loadReviewsOfCommit(input, parts);
+  const { reviews, closed, eventIds } = await loadReviewsOfCommit(input, parts);
   const sha = queued?.sha ?? pull.head;
   const key = sharedKey(getSubjectRepository(subject), `check ${sha}`);
   const last = findLastWrite(queued ? [queued.event.id] : eventIds, key, parts);
@@ -68,7 +75,7 @@ export async function updateCommitCheck(
   const event = queued?.event ?? (await loadFirstEvent(eventIds, parts));
   if (event === undefined) return undefined;
   const current = withCurrentName(event, parts.tables);
-  const verdict = isMergedEarly ? MERGED_EARLY : await judgeAll(reviews, current, parts, signal);
+  const verdict = isMergedEarly ? MERGED_EARLY : await judgeAll(reviews, closed, current, parts, signal);
   if (verdict === undefined) return undefined;
   const body = computeDigest([JSON.stringify(verdict)], 12);
   if (isChanged || last?.body !== body) {
@@ -83,7 +90,7 @@ export async function updateCommitCheck(
         key,
         isStanding: true,
         // The time makes each write differ from whatever this event has recorded before.
-        says: [inputs, verdict.is, body, now].join(' '),
+        says: [inputs, verdict.is, body, now, ...(!isChanged && last?.is === 'serious' ? [REFRESHED] : [])].join(' '),
         // Its echo changes no state, and a marker in a description must not keep a failure from being shown.
         hops: Math.min(event.hops + 1, MAX_HOPS),
         isRepeat: false,
@@ -101,6 +108,7 @@ async function loadReviewsOfCommit({ subject, pull }: CommitCheckInput, parts: P
   const keys = await tables.range('pull_commits', { prefix: tableKey(repository, pull.head, '') });
   const subjects = new Set([subject, ...keys.map(([key]) => `${repository}#${key.split(KEY_SEPARATOR)[2]}`)]);
   const reviews: HeadReview[] = [];
+  const closed: HeadReview[] = [];
   const events = keys.flatMap(([key]) => Object.entries<number>(getRow(tables, 'pull_commits', key)?.requests ?? {}));
   for (const each of [...subjects].sort()) {
     const current = each === subject ? pull : getRow(tables, 'pulls', each);
@@ -108,9 +116,10 @@ async function loadReviewsOfCommit({ subject, pull }: CommitCheckInput, parts: P
     const review = await loadHeadReview(each, current, parts);
     events.push(...review.events.map(({ eventId, at }): [string, number] => [eventId, at]));
     if (current.isOpen && review.state.reason !== 'not-requested') reviews.push(review);
+    if (!current.isOpen && review.generals.some(({ end }) => end?.isSerious)) closed.push(review);
   }
   const eventIds = new Set(events.sort((a, b) => b[1] - a[1]).map(([id]) => id as EventId));
-  return { reviews, eventIds: [...eventIds] };
+  return { reviews, closed, eventIds: [...eventIds] };
 }
 
 /** Undefined if none is known, or if the last one may have been interrupted. */
@@ -156,8 +165,10 @@ async function loadFirstEvent(ids: readonly EventId[], parts: PublishReviewParts
   return undefined;
 }
 
+/** @param closed pull requests at this commit whose reviews found serious defects, which no skip may clear */
 async function judgeAll(
   reviews: readonly HeadReview[],
+  closed: readonly HeadReview[],
   event: MeshEvent,
   parts: PublishReviewParts,
   signal: AbortSignal,
@@ -166,6 +177,10 @@ async function judgeAll(
   for (const review of reviews) {
     const findings = isInProgress(review) ? undefined : await loadOpenFindings(review, event, parts, signal);
     verdicts.set(getSubjectNumber(review.state.subject), findings ? judgeReview(review.state, findings) : IN_PROGRESS);
+  }
+  for (const review of reviews.every(({ state }) => state.state === 'skipped') ? closed : []) {
+    const verdict = judgeReview(review.state, await loadOpenFindings(review, event, parts, signal));
+    if (verdict.is === 'serious') verdicts.set(getSubjectNumber(review.state.subject), verdict);
   }
   return pickWorst(verdicts);
 }

@@ -70,6 +70,8 @@ export function judgeReview(state: ReviewState, findings: OpenFindings): Verdict
   if (state.state === 'pending') return conclude('pending', `Review pending: ${reason}`);
   if (state.state === 'given-up') return conclude('given-up', `Review given up: ${reason}`, ASK_AGAIN);
   if (mayGrow) return PROVISIONAL;
+  // A passed check would let the draft be merged before the mesh has learnt that it is ready.
+  if (state.cause === 'reviews.drafts') return conclude('pending', 'Review pending: it begins when the draft is ready');
   if (state.state === 'skipped') return conclude('passed', `Skipped: ${reason}`);
   if (defects.length === 0) return conclude('passed', 'No open findings');
   const hasMedium = defects.some(({ severity }) => severity === 'medium');
