@@ -39,6 +39,7 @@ const ROUND_BUDGET: RoundBudget = { requests: 10, reads: 20 };
 
 interface Watch {
   readonly reconciler: RepositoryReconciler;
+  readonly isPolled: boolean;
   /** Monotonic milliseconds. */
   dueAt: number;
   problem?: Omit<PollProblem, 'repository'> | undefined;
@@ -84,7 +85,11 @@ export class Reconciler {
   }
 
   problems(): PollProblem[] {
-    return [...this.#watches].flatMap(([repository, { problem }]) => (problem ? [{ repository, ...problem }] : []));
+    const polled = this.#parts.polling?.repositories() ?? [];
+    // The list may have been corrected since the last round.
+    return [...this.#watches].flatMap(([repository, { problem, isPolled }]) =>
+      problem && (!isPolled || polled.includes(repository)) ? [{ repository, ...problem }] : [],
+    );
   }
 
   #onRecord(record: MeshRecord): void {
@@ -158,6 +163,7 @@ export class Reconciler {
     const { name } = repository;
     const watch = this.#watches.get(name) ?? {
       reconciler: new RepositoryReconciler(this.#options, { ...this.#parts, signal: this.#shutdown.signal }),
+      isPolled: repository.key === undefined,
       dueAt: 0,
     };
     this.#watches.set(name, watch);
