@@ -125,7 +125,8 @@ describe('a review with fixes, a wish and a mistake', () => {
     const { check_runs: runs } = Object(
       await lab.as('alice').request('GET /repos/{owner}/{repo}/commits/{ref}/check-runs', about),
     );
-    assert.equal(runs.toSorted((a: { id: number }, b: { id: number }) => a.id - b.id).at(-1).conclusion, 'success');
+    const own = runs.filter(({ name }: { name: string }) => name !== 'mindmesh');
+    assert.equal(own.toSorted((a: { id: number }, b: { id: number }) => a.id - b.id).at(-1).conclusion, 'success');
   });
 
   it('e2e / checked review / the rejected finding is counted', async () => {

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { DevMesh } from '../../daemon/dev/mesh.ts';
 import { parseEffectKey } from '../../protocols/marker.ts';
+import { REVIEW_CHECK } from '../../protocols/review-state.ts';
 import { APP } from '../support/github-lab/accounts.ts';
 import type { GitHubLab } from '../support/github-lab/lab.ts';
 import { waitFor } from '../support/wait-for.ts';
@@ -291,16 +292,20 @@ export class IssueStory {
     return all.map(({ body, state }) => (state === 'PENDING' ? 'pending' : body));
   }
 
-  /** Returns the keys of the mesh's check runs, or of the statuses that replace them without an App. */
+  /** Returns the keys of the generals' check runs, or of the statuses that replace them without an App. */
   async #checks(): Promise<string[]> {
     const alice = this.#parts.lab.as('alice');
     const commit = '/repos/{owner}/{repo}/commits/{ref}';
     const { check_runs } = await alice.request(`GET ${commit}/check-runs`, { ref: this.#sha, filter: 'all' });
-    const runs = check_runs as { output: { summary: string } }[];
+    const runs = (check_runs as { name: string; output: { summary: string } }[]).filter(
+      ({ name }) => name !== REVIEW_CHECK,
+    );
     const statuses = await alice.all(`GET ${commit}/statuses`, { ref: this.#sha });
     return [
       ...runs.flatMap(({ output }) => parseEffectKey(output.summary) ?? []),
-      ...statuses.map((status) => new URL(String(status.target_url)).hash.slice(1)),
+      ...statuses
+        .filter(({ context }) => context !== REVIEW_CHECK)
+        .map((status) => new URL(String(status.target_url)).hash.slice(1)),
     ];
   }
 

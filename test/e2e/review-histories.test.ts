@@ -57,14 +57,15 @@ describe('histories of a pull request', () => {
   const isBlocked = (number: number) =>
     lab.reviews.reviews.some((each) => each.number === number && each.state === 'CHANGES_REQUESTED');
 
-  /** Waits for the newest check of the branch's tip to have this state, and returns its title. */
+  /** Waits for the general's newest check of the branch's tip to have this state, and returns its title. */
   async function checked(branch: string, state: string): Promise<string> {
     const newest = async () => {
       const route = 'GET /repos/{owner}/{repo}/commits/{ref}/check-runs';
       const runs = Object(
         await alice().request(route, { ref: await lab.bare().tip(branch), filter: 'all' }),
       ).check_runs;
-      const run = runs.toSorted((a: { id: number }, b: { id: number }) => a.id - b.id).at(-1);
+      const own = runs.filter(({ name }: { name: string }) => name !== 'mindmesh');
+      const run = own.toSorted((a: { id: number }, b: { id: number }) => a.id - b.id).at(-1);
       return (run?.conclusion ?? run?.status) === state ? String(run.output.title) : undefined;
     };
     return waitFor(`the check of ${branch} to be ${state}`, newest, WAIT_MS);

@@ -10,6 +10,7 @@ import {
   awaitEnd,
   awaitReview,
   connect,
+  isChecked,
   listConcerns,
   MODEL_KEY,
   startInit,
@@ -58,7 +59,7 @@ test('journey / connect a repository and get a review', async (t) => {
   assert.equal(first.comments.length, 1);
   assert.match(first.comments[0] ?? '', /\*\*high\*\* Loose comparison .*src\/login\.ts:2/);
   assert.deepEqual([first.reviews, first.remarks], [['COMMENTED'], ['src/login.ts:2']]);
-  assert.ok(first.checks.includes(`${CHECK}: failure`), first.checks.join());
+  assert.deepEqual(first.checks, ['mindmesh: failure', `${CHECK}: failure`]);
   assert.deepEqual(github.refused, [], 'the App has every permission that a first review needs');
 
   // The node dies while it reports the check of the fix.
@@ -71,7 +72,7 @@ test('journey / connect a repository and get a review', async (t) => {
   await awaitEnd(terminal, 'pr_updated', `acme/app#${number}`);
   const second = await terminal.until('the summary of the fix', async () => {
     const view = await viewPull(alice, number);
-    return view.comments[0]?.includes('**high**') ? undefined : view;
+    return view.comments[0]?.includes('**high**') || !isChecked(view) ? undefined : view;
   });
   assert.equal(second.comments.length, 1);
   assert.deepEqual([second.reviews, second.remarks], [first.reviews, first.remarks]);

@@ -51,8 +51,13 @@ export async function awaitReview(terminal: Terminal, person: Person, number: nu
   await awaitEnd(terminal, 'pr_created', `acme/app#${number}`);
   return terminal.until(`the review and the summary of #${number}`, async () => {
     const view = await viewPull(person, number);
-    return view.comments.length > 0 && view.reviews.includes('COMMENTED') ? view : undefined;
+    return view.comments.length > 0 && view.reviews.includes('COMMENTED') && isChecked(view) ? view : undefined;
   });
+}
+
+/** Whether the check `mindmesh` has a result. */
+export function isChecked({ checks }: { readonly checks: readonly string[] }): boolean {
+  return checks.some((check) => /^mindmesh: (?!in_progress)/.test(check));
 }
 
 /** Returns what `mindmesh status` lists, except about the sandbox, which depends on the machine's packages. */
