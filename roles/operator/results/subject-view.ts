@@ -33,7 +33,7 @@ interface SubjectQuery {
 
 const MAX_EVENTS = 500;
 const FIX =
-  'Name it like acme/app#7. `mindmesh events --search WORDS` finds subjects; events are kept for node.retention.';
+  'Name it like acme/app#7. `mindmesh events --search WORDS` finds subjects; events are kept for node.retention. For a pull request from before the repository was connected, comment `/mindmesh review` on it.';
 
 /** @throws MeshError `not-found` */
 export async function loadSubjectView(query: SubjectQuery, parts: SubjectViewParts): Promise<SubjectView> {

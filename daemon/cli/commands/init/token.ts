@@ -12,9 +12,13 @@ import { setUpWebhooks } from './webhooks.ts';
 const TOKEN_OPTION = 'token-file';
 /** Effects that need write permission in the repository. */
 const PUSH_EFFECTS = ['labels', 'checks', 'pullRequests', 'merges'];
+const SCOPES = {
+  github: 'scope repo',
+  gitea: 'scopes write:repository, write:issue, read:user, read:organization',
+} as const;
 const TOKEN_QUESTIONS = {
-  github: 'Press Enter to create a GitHub App, or paste a token (scope repo)',
-  gitea: 'Token of an account for the mesh (scopes write:repository, write:issue, read:user, read:organization)',
+  github: `Press Enter to create a GitHub App, or paste a token (${SCOPES.github})`,
+  gitea: `Token of an account for the mesh (${SCOPES.gitea})`,
 } as const;
 
 /** Returns a new token; undefined if the configured credential stays, or an App is to be created. */
@@ -89,7 +93,7 @@ async function verifyToken(context: InitContext, attempt: Attempt): Promise<Veri
   const ref = settings[forge].token;
   const token = attempt.newToken ?? (ref && (await files.readSecret(`${forge}.token`, ref, 'token')));
   const page = `${siteUrl}${forge === 'gitea' ? '/user/settings/applications' : '/settings/tokens'}`;
-  const fix = `Create a token at ${page}, and give it with --${TOKEN_OPTION}.`;
+  const fix = `Create a token (${SCOPES[forge]}) at ${page}, and give it with --${TOKEN_OPTION}.`;
   if (token === undefined) throw new MeshError('usage', { problem: `${FORGE_NAMES[forge]} needs a token` }, { fix });
   const result = await tryToken(openForgeSetup(forge, settings, token, signal), attempt).catch((error: unknown) => {
     if (!hasCategory(error, 'unauthorized') && !hasCategory(error, 'forbidden')) throw error;
