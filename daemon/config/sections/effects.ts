@@ -22,7 +22,7 @@ const schema = z
       'on lets the product owner propose to split a large issue, and open the sub-issues of a plan that a person has approved; and the triage general open those of `alerts.issues`.',
     ),
     checks: permissionSwitch(
-      'on lets generals report their findings on a commit: as check runs with github.app, as commit statuses with a token, because GitHub lets only Apps write check runs.',
+      'on writes the check mindmesh, which branch protection can require, and the checks of single generals: as check runs with github.app, as commit statuses with a token, because GitHub lets only Apps write check runs.',
     ),
     pullRequests: permissionSwitch(
       'on lets generals create branches with commits, open pull requests from them, and mark drafts as ready for review.',
