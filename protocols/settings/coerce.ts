@@ -76,7 +76,7 @@ function coerceScalar(schema: z.ZodType, value: unknown, sourceText: string | un
   return candidates.find((candidate) => schema.safeParse(candidate).success) ?? value;
 }
 
-/** A text that takes `on` as any other word may be for a program that knows only `true`. */
+/** A string setting keeps the original spelling: the program that reads it may accept `true` but not `on`. */
 function keepSpelling(schema: z.ZodType, candidate: unknown, spelling: string): unknown[] {
   const isText = unwrapSchema(schema) instanceof z.ZodString && schema.safeParse(candidate).success;
   return isText ? [spelling, candidate] : [candidate];

@@ -93,7 +93,7 @@ function findPush(entries: readonly Entry[], { head }: Thread): Push {
   if (push === undefined) return { by: undefined, isAfterOpening: false };
   const commits = PushSchema.safeParse(JSON.parse(push.body)).data;
   const by = commits?.includes(head?.sha ?? '') ? push.user : undefined;
-  return { by, isAfterOpening: true, ...{ at: Date.parse(push.created_at) } };
+  return { by, isAfterOpening: true, at: Date.parse(push.created_at) };
 }
 
 async function listReviewActs(

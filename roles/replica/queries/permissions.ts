@@ -20,7 +20,7 @@ import { getRow } from '../tables/rows.ts';
  */
 const PERMISSIONS_SLOT = buildSlotId('permissions');
 
-/** approval: may the actor approve? Always asked anew · trust: is the author a stranger? May come from a cache. */
+/** approval: may the actor approve? Never cached · trust: is the author a stranger? May come from a cache. */
 export type LookupPurpose = 'approval' | 'trust';
 
 const NEW_COMMENT_KINDS: readonly string[] = ['issue_commented', 'pr_commented', 'review_commented'];
