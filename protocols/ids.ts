@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
 import * as z from 'zod';
-import { EVENT_ID } from './event-id.ts';
+import { EVENT_ID } from './events/event-id.ts';
 
 /**
  * Branded identifiers and how they are derived. A brand keeps a slot from being passed as an event id. Values from

@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import { compileDataSchema, type DataSchema } from './answer-data.ts';
-import { TrustSchema } from './event.ts';
-import { TRUST_LEVELS } from './event-constants.ts';
+import { TrustSchema } from './events/event.ts';
+import { TRUST_LEVELS } from './events/event-constants.ts';
 import { ModelClassSchema } from './records/agent-records.ts';
+import { compileDataSchema, type DataSchema } from './work/answer-data.ts';
 
 /** Tools that reach beyond the repository (docs/cluster-tools.md). `mcp` stands for those of all MCP servers. */
 const NODE_TOOL_NAMES = [

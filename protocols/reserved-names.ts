@@ -1,4 +1,4 @@
-import { isBorrowedName } from './lent-work.ts';
+import { isBorrowedName } from './orgs/lent-work.ts';
 
 /** The general that requests approval for offers of other orgs. */
 export const APPROVAL_GENERAL = 'approval-general';

@@ -1,4 +1,4 @@
-import type { MeshEvent } from '../../protocols/event.ts';
+import type { MeshEvent } from '../../protocols/events/event.ts';
 import { buildEventId, type EventId } from '../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
 import { encodeRecord } from '../../protocols/records/encode-record.ts';

@@ -1,4 +1,4 @@
-import type { CommittedRecord, Journal } from '../../roles/ports/journal.ts';
+import type { CommittedRecord, Journal } from '../../roles/ports/store/journal.ts';
 import { getRecordEventId } from '../../roles/replica/tables/event-history.ts';
 import { monotonicMs } from '../monotonic.ts';
 import type { Traced } from './messages.ts';

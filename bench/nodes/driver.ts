@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { EventId } from '../../protocols/ids.ts';
-import type { CommittedRecord } from '../../roles/ports/journal.ts';
+import type { CommittedRecord } from '../../roles/ports/store/journal.ts';
 import type { Replica } from '../../roles/replica/replica.ts';
 import { monotonicMs } from '../monotonic.ts';
 import { benchEvent } from './bench-event.ts';

@@ -2,7 +2,7 @@ import { CodeRetrieval } from '../../daemon/retrieval/code-retrieval.ts';
 import type { Embedder } from '../../daemon/retrieval/embeddings.ts';
 import { classifyFile, findExclusionByName } from '../../daemon/retrieval/file-kinds.ts';
 import { Grammars } from '../../daemon/retrieval/grammars.ts';
-import type { FileKind, IndexedFile } from '../../roles/ports/retrieval.ts';
+import type { FileKind, IndexedFile } from '../../roles/ports/code/retrieval.ts';
 import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 import type { Commit } from './git-history.ts';
 import { isQuestion, recallOf } from './queries.ts';

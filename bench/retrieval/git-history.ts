@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import type { IndexedFile } from '../../roles/ports/retrieval.ts';
+import type { IndexedFile } from '../../roles/ports/code/retrieval.ts';
 import { BlobReader } from './blob-reader.ts';
 
 const execute = promisify(execFile);

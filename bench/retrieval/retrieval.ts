@@ -1,6 +1,6 @@
 import { basename, resolve } from 'node:path';
 import type { Embedder } from '../../daemon/retrieval/embeddings.ts';
-import type { FileKind } from '../../roles/ports/retrieval.ts';
+import type { FileKind } from '../../roles/ports/code/retrieval.ts';
 import { round } from '../percentiles.ts';
 import { AskedIndex } from './asked-index.ts';
 import { type Commit, GitHistory } from './git-history.ts';

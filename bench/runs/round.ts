@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { RunLine, RunRequestResult } from '../../protocols/api/run.ts';
 import type { EventId } from '../../protocols/ids.ts';
-import { RunTaskSchema } from '../../protocols/run.ts';
+import { RunTaskSchema } from '../../protocols/work/run.ts';
 import { monotonicMs } from '../monotonic.ts';
 import type { BenchMesh } from '../nodes/bench-mesh.ts';
 import { ORCHESTRATOR } from '../nodes/task-mesh.ts';

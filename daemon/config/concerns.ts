@@ -1,7 +1,7 @@
 import type { Concern } from '../../protocols/api/operator.ts';
 import { GENERALS, resolveGeneralName } from '../../protocols/generals.ts';
-import { toForgeHost, withoutHost } from '../../protocols/repository-name.ts';
-import { isOwnerAndName, readRepositoryPattern } from '../../protocols/repository-pattern.ts';
+import { toForgeHost, withoutHost } from '../../protocols/repositories/repository-name.ts';
+import { isOwnerAndName, readRepositoryPattern } from '../../protocols/repositories/repository-pattern.ts';
 import { findNearest } from '../../protocols/settings/nearest.ts';
 import type { Settings } from './config.ts';
 import { listToolNames } from './node-tools.ts';

@@ -1,6 +1,6 @@
 import { Cron } from 'croner';
-import type { RouteSchedule } from '../../protocols/cron.ts';
 import { errorMessage } from '../../protocols/errors.ts';
+import type { RouteSchedule } from '../../protocols/work/cron.ts';
 
 /**
  * Returns the first time of a schedule after a given one, both wall-clock milliseconds; undefined if none follows.

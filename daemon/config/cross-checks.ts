@@ -1,5 +1,5 @@
 import { type RoleName, SOURCES, type Source } from '../../protocols/names.ts';
-import { parseRepositoryName, toForgeHost } from '../../protocols/repository-name.ts';
+import { parseRepositoryName, toForgeHost } from '../../protocols/repositories/repository-name.ts';
 import type { Settings } from './config.ts';
 import { checkLearningRoutes, checkSchedules } from './route-checks.ts';
 import { listEnabledWrites } from './sections/effects.ts';

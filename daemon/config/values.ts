@@ -5,7 +5,7 @@ import {
   isEventRepository,
   isOwnerAndName,
   readRepositoryPattern,
-} from '../../protocols/repository-pattern.ts';
+} from '../../protocols/repositories/repository-pattern.ts';
 import { sizeInBytes } from '../../protocols/settings/size.ts';
 import { TYPE_HINTS } from '../../protocols/settings/type-hints.ts';
 import { resolveArgPath } from './paths.ts';

@@ -1,3 +1,5 @@
+import { MeshError } from '../../protocols/errors.ts';
+import type { PeerId } from '../../protocols/ids.ts';
 import {
   CREDENTIAL_TIMES,
   type Credential,
@@ -5,9 +7,7 @@ import {
   CredentialSchema,
   computeKeyId,
   type SignedRevocations,
-} from '../../protocols/credential.ts';
-import { MeshError } from '../../protocols/errors.ts';
-import type { PeerId } from '../../protocols/ids.ts';
+} from '../../protocols/orgs/credential.ts';
 import {
   type CredentialClaims,
   findCredentialProblem,
@@ -15,7 +15,7 @@ import {
   findValidityProblem,
   toValidity,
 } from '../../roles/policy/credential.ts';
-import type { CredentialHolder, Credentials } from '../../roles/ports/credentials.ts';
+import type { CredentialHolder, Credentials } from '../../roles/ports/orgs/credentials.ts';
 import type { Identity, Runtime } from '../../roles/ports/runtime.ts';
 import { readJws, signJwsWith } from './jws.ts';
 import type { CredentialRecord } from './record.ts';

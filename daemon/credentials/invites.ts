@@ -1,10 +1,10 @@
 import { createHmac, hash, randomBytes, timingSafeEqual } from 'node:crypto';
 import { join } from 'node:path';
 import * as z from 'zod';
-import { CREDENTIAL_ROLES, KeyIdSchema } from '../../protocols/credential.ts';
-import { type EnrolmentClaims, type Welcome, WelcomeSchema } from '../../protocols/enrolment.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import { type PeerId, PeerIdSchema } from '../../protocols/ids.ts';
+import { CREDENTIAL_ROLES, KeyIdSchema } from '../../protocols/orgs/credential.ts';
+import { type EnrolmentClaims, type Welcome, WelcomeSchema } from '../../protocols/orgs/enrolment.ts';
 import { createFileAtomic } from '../config/write-file.ts';
 import type { CredentialGrant } from './issue.ts';
 import { readJson } from './read-json.ts';

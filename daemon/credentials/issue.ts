@@ -5,7 +5,7 @@ import {
   type IssuerClaims,
   type NodeClaims,
   type RevocationClaims,
-} from '../../protocols/credential.ts';
+} from '../../protocols/orgs/credential.ts';
 import { signJws } from './jws.ts';
 import type { OrgKey } from './org-key.ts';
 

@@ -1,14 +1,14 @@
-import { CREDENTIAL_ROLES, CREDENTIAL_TIMES, CREDENTIAL_TYPES } from '../../protocols/credential.ts';
+import { MeshError } from '../../protocols/errors.ts';
+import type { PeerId } from '../../protocols/ids.ts';
+import { CREDENTIAL_ROLES, CREDENTIAL_TIMES, CREDENTIAL_TYPES } from '../../protocols/orgs/credential.ts';
 import {
   ENROLMENT_TYPE,
   EnrolmentClaimsSchema,
   type EnrolmentReply,
   type EnrolmentRequest,
   type Welcome,
-} from '../../protocols/enrolment.ts';
-import { MeshError } from '../../protocols/errors.ts';
-import type { PeerId } from '../../protocols/ids.ts';
-import type { CredentialHolder } from '../../roles/ports/credentials.ts';
+} from '../../protocols/orgs/enrolment.ts';
+import type { CredentialHolder } from '../../roles/ports/orgs/credentials.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { SignedCredentials } from './credentials.ts';
 import { type Invite, type NodeRights, redeemInvite, sealWelcome } from './invites.ts';

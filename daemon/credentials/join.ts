@@ -1,6 +1,6 @@
-import { computeKeyId, type IssuerClaims, type NodeClaims } from '../../protocols/credential.ts';
-import type { Welcome } from '../../protocols/enrolment.ts';
 import { MeshError } from '../../protocols/errors.ts';
+import { computeKeyId, type IssuerClaims, type NodeClaims } from '../../protocols/orgs/credential.ts';
+import type { Welcome } from '../../protocols/orgs/enrolment.ts';
 import type { Identity } from '../../roles/ports/runtime.ts';
 import { enrol } from './enrol.ts';
 import { claimInvite, type InviteLink, openWelcome } from './invites.ts';

@@ -1,7 +1,7 @@
 import { createPublicKey, type KeyObject } from 'node:crypto';
 import { base64url, CompactSign, compactVerify } from 'jose';
 import * as z from 'zod';
-import { KeyIdSchema } from '../../protocols/credential.ts';
+import { KeyIdSchema } from '../../protocols/orgs/credential.ts';
 
 /** The only algorithm: EdDSA with Ed25519 (RFC 8037). */
 const ALGORITHM = 'EdDSA';

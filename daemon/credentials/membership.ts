@@ -1,7 +1,7 @@
 import { dirname, join } from 'node:path';
-import type { Credential, CredentialRole, NodeClaims } from '../../protocols/credential.ts';
-import type { EnrolmentClaims } from '../../protocols/enrolment.ts';
 import { errorMessage, hasCode, MeshError } from '../../protocols/errors.ts';
+import type { Credential, CredentialRole, NodeClaims } from '../../protocols/orgs/credential.ts';
+import type { EnrolmentClaims } from '../../protocols/orgs/enrolment.ts';
 import type { Identity, Runtime } from '../../roles/ports/runtime.ts';
 import { cacheByStamp, computeFileStamp } from '../config/file-stamp.ts';
 import { SignedCredentials } from './credentials.ts';

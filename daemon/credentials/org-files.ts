@@ -1,14 +1,14 @@
 import { join } from 'node:path';
 import * as z from 'zod';
+import { MeshError } from '../../protocols/errors.ts';
 import {
   CREDENTIAL_TYPES,
   IssuerClaimsSchema,
   KeyIdSchema,
   OrgNameSchema,
   SignedRevocationsSchema,
-} from '../../protocols/credential.ts';
-import { MembershipSchema } from '../../protocols/enrolment.ts';
-import { MeshError } from '../../protocols/errors.ts';
+} from '../../protocols/orgs/credential.ts';
+import { MembershipSchema } from '../../protocols/orgs/enrolment.ts';
 import { REAL_FILE_SYSTEM } from '../config/files.ts';
 import { readSecretFile } from '../config/read-secret.ts';
 import { writeFileAtomic } from '../config/write-file.ts';

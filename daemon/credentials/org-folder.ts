@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import { KeyIdSchema, type RevocationClaims, RevocationClaimsSchema } from '../../protocols/credential.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import { PeerIdSchema } from '../../protocols/ids.ts';
+import { KeyIdSchema, type RevocationClaims, RevocationClaimsSchema } from '../../protocols/orgs/credential.ts';
 import { createFileAtomic } from '../config/write-file.ts';
 import { type CredentialGrant, certifyIssuer, issueCredential, signRevocations } from './issue.ts';
 import {

@@ -1,8 +1,8 @@
-import { CREDENTIAL_TIMES, type Credential, type SignedRevocations } from '../../protocols/credential.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import type { PeerId } from '../../protocols/ids.ts';
-import type { CredentialHolder } from '../../roles/ports/credentials.ts';
-import type { MemberCheck } from '../../roles/ports/member-check.ts';
+import { CREDENTIAL_TIMES, type Credential, type SignedRevocations } from '../../protocols/orgs/credential.ts';
+import type { CredentialHolder } from '../../roles/ports/orgs/credentials.ts';
+import type { MemberCheck } from '../../roles/ports/orgs/member-check.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { SignedCredentials } from './credentials.ts';
 import type { CredentialRecord } from './record.ts';

@@ -1,7 +1,7 @@
-import type { EnrolmentReply, EnrolmentRequest } from '../../protocols/enrolment.ts';
 import { asMeshError, hasCode, MeshError } from '../../protocols/errors.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import { PROTOCOLS } from '../../protocols/names.ts';
+import type { EnrolmentReply, EnrolmentRequest } from '../../protocols/orgs/enrolment.ts';
 import {
   decodeOrgReply,
   decodeOrgRequest,
@@ -9,8 +9,8 @@ import {
   type OrgReply,
   type OrgRequest,
 } from '../../protocols/wire/org-frames.ts';
-import type { Mesh } from '../../roles/ports/links.ts';
-import { requestOnce, respondOnce } from '../../roles/ports/request-reply.ts';
+import type { Mesh } from '../../roles/ports/mesh/links.ts';
+import { requestOnce, respondOnce } from '../../roles/ports/mesh/request-reply.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { SignedCredentials } from './credentials.ts';
 import type { CredentialRecord, RevocationListRow } from './record.ts';

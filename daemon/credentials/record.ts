@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { KeyIdSchema, RevocationClaimsSchema, SignedRevocationsSchema } from '../../protocols/credential.ts';
+import { KeyIdSchema, RevocationClaimsSchema, SignedRevocationsSchema } from '../../protocols/orgs/credential.ts';
 import { mergeRevocations, type RevocationList, type RevokedSet } from '../../roles/policy/credential.ts';
 import { writeFileAtomic } from '../config/write-file.ts';
 import { readJson } from './read-json.ts';

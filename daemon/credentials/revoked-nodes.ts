@@ -1,6 +1,6 @@
-import type { SignedRevocations } from '../../protocols/credential.ts';
 import { computeDigest, type PeerId } from '../../protocols/ids.ts';
-import type { LoggedCredential } from '../../roles/ports/writer-credentials.ts';
+import type { SignedRevocations } from '../../protocols/orgs/credential.ts';
+import type { LoggedCredential } from '../../roles/ports/orgs/writer-credentials.ts';
 import type { CredentialRecord } from './record.ts';
 import { readUnverifiedClaims } from './signatures.ts';
 

@@ -1,5 +1,5 @@
 import type { PeerId } from '../../protocols/ids.ts';
-import type { Proof } from '../../protocols/proof.ts';
+import type { Proof } from '../../protocols/orgs/proof.ts';
 import { findCredentialProblem, type RevokedSet } from '../../roles/policy/credential.ts';
 import type { Identity } from '../../roles/ports/runtime.ts';
 import { readJws } from './jws.ts';

@@ -1,6 +1,6 @@
 import type { ExplainView } from '../../protocols/api/operator.ts';
-import { SEVERITIES } from '../../protocols/event-constants.ts';
-import type { Finding } from '../../protocols/result.ts';
+import { SEVERITIES } from '../../protocols/events/event-constants.ts';
+import type { Finding } from '../../protocols/work/result.ts';
 
 /** As many as fit on a screen with the addresses. */
 const MAX_FINDINGS = 10;

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { ExplainView } from '../../protocols/api/operator.ts';
 import { hasCode } from '../../protocols/errors.ts';
 import { buildEventId, type EventId } from '../../protocols/ids.ts';
-import { lentEventId } from '../../protocols/lent-work.ts';
+import { lentEventId } from '../../protocols/orgs/lent-work.ts';
 import { ORG_FILES, writeOrgFile } from '../credentials/org-files.ts';
 import { createOrg, issueMemberFile, loadValidIssuer, replaceIssuer } from '../credentials/org-folder.ts';
 import { DevMesh, type DevMeshOptions } from './mesh.ts';

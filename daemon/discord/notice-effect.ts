@@ -1,10 +1,10 @@
 import { DiscordAPIError } from '@discordjs/rest';
 import * as z from 'zod';
 import { escapeControls } from '../../protocols/controls.ts';
-import type { EffectKey, EffectRef, EffectTarget } from '../../protocols/effects.ts';
+import type { EffectKey, EffectRef, EffectTarget } from '../../protocols/effects/effects.ts';
+import type { Marker } from '../../protocols/effects/marker.ts';
+import { clipNoticeText, type Notice, NoticeSchema, NoticeTargetSchema } from '../../protocols/effects/notice.ts';
 import { MeshError } from '../../protocols/errors.ts';
-import type { Marker } from '../../protocols/marker.ts';
-import { clipNoticeText, type Notice, NoticeSchema, NoticeTargetSchema } from '../../protocols/notice.ts';
 import type { ConvergingAdapter } from '../../roles/ports/effects.ts';
 import { type Clock, Discord, type DiscordCall, type DiscordOptions } from './discord.ts';
 

@@ -1,5 +1,5 @@
-import type { Diffs } from '../../roles/ports/diffs.ts';
-import type { GitAuth } from '../../roles/ports/platform.ts';
+import type { Diffs } from '../../roles/ports/forge/diffs.ts';
+import type { GitAuth } from '../../roles/ports/forge/platform.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 
 export interface PlatformParts {

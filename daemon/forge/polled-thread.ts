@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { computeDigest } from '../../protocols/ids.ts';
 import type { JsonObject } from '../../protocols/json.ts';
-import type { Act, FeedThread, ThreadState, ThreadUpdate, Timeline } from '../../roles/ports/feed.ts';
+import type { Act, FeedThread, ThreadState, ThreadUpdate, Timeline } from '../../roles/ports/forge/feed.ts';
 import type { Webhook } from '../../roles/ports/ingest.ts';
 import { IdSchema } from './rest.ts';
 

@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import type { EffectRef } from '../../protocols/effects.ts';
+import type { EffectRef } from '../../protocols/effects/effects.ts';
 import { hasCategory, MeshError } from '../../protocols/errors.ts';
-import { parseRepositoryName } from '../../protocols/repository-name.ts';
-import type { IssueRef, Listing } from '../../roles/ports/forge.ts';
+import { parseRepositoryName } from '../../protocols/repositories/repository-name.ts';
+import type { IssueRef, Listing } from '../../roles/ports/forge/forge.ts';
 
 /** Values for the placeholders in the route. The others become the query of a GET or the body. */
 export type RestParameters = Readonly<Record<string, unknown>>;

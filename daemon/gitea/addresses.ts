@@ -1,5 +1,5 @@
-import { toForgeHost, withoutHost } from '../../protocols/repository-name.ts';
-import type { ForgeAddresses } from '../../roles/ports/platform.ts';
+import { toForgeHost, withoutHost } from '../../protocols/repositories/repository-name.ts';
+import type { ForgeAddresses } from '../../roles/ports/forge/platform.ts';
 
 export function createGiteaAddresses(url: string): ForgeAddresses {
   const siteUrl = url.replace(/\/+$/, '');

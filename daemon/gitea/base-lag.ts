@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { BaseLag, ChangedFile, IssueRef } from '../../roles/ports/forge.ts';
+import type { BaseLag, ChangedFile, IssueRef } from '../../roles/ports/forge/forge.ts';
 import { type RestApi, splitRepository } from '../forge/rest.ts';
 import type { GiteaDiffs } from './diffs.ts';
 import { ifVisible } from './gitea-error.ts';

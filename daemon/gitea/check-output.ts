@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { CheckOutput } from '../../roles/ports/forge.ts';
+import type { CheckOutput } from '../../roles/ports/forge/forge.ts';
 import { type RestApi, splitRepository } from '../forge/rest.ts';
 import { ifVisible } from './gitea-error.ts';
 import { REPOSITORY_PATH } from './pulls.ts';

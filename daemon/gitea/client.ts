@@ -2,7 +2,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import * as z from 'zod';
 import { errorMessage, hasCode, MeshError } from '../../protocols/errors.ts';
-import type { Listing } from '../../roles/ports/forge.ts';
+import type { Listing } from '../../roles/ports/forge/forge.ts';
 import type { Secret } from '../config/secret.ts';
 import { limitJobLogs } from '../forge/job-log-limit.ts';
 import { formatRequest, type PaginationOptions, type RestApi, type RestParameters } from '../forge/rest.ts';

@@ -1,6 +1,6 @@
 import { hasCode, MeshError } from '../../protocols/errors.ts';
 import { isUnavailable } from '../../roles/policy/failure.ts';
-import type { Clone } from '../../roles/ports/clones.ts';
+import type { Clone } from '../../roles/ports/forge/clones.ts';
 import type { GitObjects, ListedCommit, NewCommit, TreeEntry } from '../forge/branches/git-objects.ts';
 
 /** How far below a tip an earlier commit is looked for. */

@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { withoutHost } from '../../protocols/repository-name.ts';
-import type { Diffs } from '../../roles/ports/diffs.ts';
-import type { ChangedFile, CommitRange, Comparison } from '../../roles/ports/forge.ts';
+import { withoutHost } from '../../protocols/repositories/repository-name.ts';
+import type { Diffs } from '../../roles/ports/forge/diffs.ts';
+import type { ChangedFile, CommitRange, Comparison } from '../../roles/ports/forge/forge.ts';
 import { BoundedCache } from '../forge/bounded-cache.ts';
 import { estimateSize, hasBinaryName } from '../forge/changed-files.ts';
 import { type RestApi, splitRepository } from '../forge/rest.ts';

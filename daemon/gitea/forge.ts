@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { Diffs } from '../../roles/ports/diffs.ts';
+import type { Diffs } from '../../roles/ports/forge/diffs.ts';
 import type {
   ChangedFile,
   CommitRange,
@@ -14,7 +14,7 @@ import type {
   ForgeReview,
   IssueRef,
   Listing,
-} from '../../roles/ports/forge.ts';
+} from '../../roles/ports/forge/forge.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import { CommitSchema } from '../forge/commit-shape.ts';
 import { decodeFile, toLinkFile, UNREADABLE_FILE } from '../forge/file-content.ts';

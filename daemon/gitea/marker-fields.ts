@@ -1,4 +1,4 @@
-import { parseEffectKey } from '../../protocols/marker.ts';
+import { parseEffectKey } from '../../protocols/effects/marker.ts';
 
 /**
  * What Gitea cannot store is kept in the marker of a text:

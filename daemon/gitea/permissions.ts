@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { hasCode } from '../../protocols/errors.ts';
-import type { Association } from '../../protocols/event.ts';
-import type { Permission } from '../../protocols/permission.ts';
+import type { Association } from '../../protocols/events/event.ts';
+import type { Permission } from '../../protocols/repositories/permission.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import { BoundedCache } from '../forge/bounded-cache.ts';
 import { isSameLogin } from '../forge/own-account.ts';

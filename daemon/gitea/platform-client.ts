@@ -1,5 +1,5 @@
-import type { Clones } from '../../roles/ports/clones.ts';
-import type { GitAuth, PlatformClient } from '../../roles/ports/platform.ts';
+import type { Clones } from '../../roles/ports/forge/clones.ts';
+import type { GitAuth, PlatformClient } from '../../roles/ports/forge/platform.ts';
 import type { Config } from '../config/config.ts';
 import type { Secret } from '../config/secret.ts';
 import type { PlatformParts } from '../forge/platform-parts.ts';

@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import type { EffectKey } from '../../protocols/effects.ts';
-import { parseEffectKey, parseRemarkId } from '../../protocols/marker.ts';
-import type { IssueRef } from '../../roles/ports/forge.ts';
-import type { ReviewThread, ReviewThreads } from '../../roles/ports/review-threads.ts';
+import type { EffectKey } from '../../protocols/effects/effects.ts';
+import { parseEffectKey, parseRemarkId } from '../../protocols/effects/marker.ts';
+import type { IssueRef } from '../../roles/ports/forge/forge.ts';
+import type { ReviewThread, ReviewThreads } from '../../roles/ports/forge/review-threads.ts';
 import { listOwnComments } from '../forge/effects/comment.ts';
 import { isSameLogin, type OwnAccount } from '../forge/own-account.ts';
 import { ifFound, splitRepository, toIssueParameters } from '../forge/rest.ts';

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { parseRemarkId } from '../../protocols/marker.ts';
-import type { IssueRef, Listing } from '../../roles/ports/forge.ts';
+import { parseRemarkId } from '../../protocols/effects/marker.ts';
+import type { IssueRef, Listing } from '../../roles/ports/forge/forge.ts';
 import { isSameLogin, type OwnAccount } from '../forge/own-account.ts';
 import { byId, ifFound, type RestApi, toPullParameters } from '../forge/rest.ts';
 import { parseField } from './marker-fields.ts';

@@ -1,4 +1,4 @@
-import type { ChangedFile } from '../../roles/ports/forge.ts';
+import type { ChangedFile } from '../../roles/ports/forge/forge.ts';
 
 interface LinePosition {
   readonly path: string;

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { IssueRef } from '../../roles/ports/forge.ts';
+import type { IssueRef } from '../../roles/ports/forge/forge.ts';
 import { type RestApi, type RestParameters, toIssueParameters, toPullParameters } from '../forge/rest.ts';
 import { ifVisible } from './gitea-error.ts';
 import { MAX_PAGES, readPageSize, toTooManyPagesError } from './pages.ts';

@@ -1,4 +1,4 @@
-import type { ForgeAddresses } from '../../roles/ports/platform.ts';
+import type { ForgeAddresses } from '../../roles/ports/forge/platform.ts';
 
 export function createGitHubAddresses(apiUrl: string): ForgeAddresses {
   const siteUrl = toSiteUrl(apiUrl);

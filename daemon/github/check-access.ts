@@ -1,5 +1,5 @@
 import { hasCode, type MeshError } from '../../protocols/errors.ts';
-import type { Listing } from '../../roles/ports/forge.ts';
+import type { Listing } from '../../roles/ports/forge/forge.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { Secret } from '../config/secret.ts';
 import type { GitHub } from './client.ts';

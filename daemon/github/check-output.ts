@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { MeshError } from '../../protocols/errors.ts';
-import type { CheckOutput } from '../../roles/ports/forge.ts';
+import type { CheckOutput } from '../../roles/ports/forge/forge.ts';
 import { IdSchema, splitRepository } from '../forge/rest.ts';
 import type { GitHub, GitHubParameters } from './client.ts';
 import { decodeReply } from './reply.ts';

@@ -2,7 +2,7 @@ import { createPrivateKey } from 'node:crypto';
 import type { Octokit } from '@octokit/core';
 import * as z from 'zod';
 import { hasCode, MeshError } from '../../protocols/errors.ts';
-import type { GitAccess } from '../../roles/ports/platform.ts';
+import type { GitAccess } from '../../roles/ports/forge/platform.ts';
 import type { KeyState } from '../config/secret.ts';
 import { formatRequest, splitRepository } from '../forge/rest.ts';
 import { ConditionalFetch } from './conditional-fetch.ts';

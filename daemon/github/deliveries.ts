@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { MeshError } from '../../protocols/errors.ts';
-import type { Deliveries, DeliveryPage, HookDelivery } from '../../roles/ports/deliveries.ts';
+import type { Deliveries, DeliveryPage, HookDelivery } from '../../roles/ports/forge/deliveries.ts';
 import type { SweepTarget } from '../config/sections/sweep.ts';
 import type { GitHub, GitHubParameters, GitHubReply } from './client.ts';
 

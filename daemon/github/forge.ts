@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { PERMISSIONS } from '../../protocols/permission.ts';
+import { PERMISSIONS } from '../../protocols/repositories/permission.ts';
 import type {
   ChangedFile,
   CommitRange,
@@ -14,7 +14,7 @@ import type {
   ForgeReview,
   IssueRef,
   Listing,
-} from '../../roles/ports/forge.ts';
+} from '../../roles/ports/forge/forge.ts';
 import { CommitSchema } from '../forge/commit-shape.ts';
 import { ifFound, splitRepository, toIssueParameters, toPullParameters } from '../forge/rest.ts';
 import { readBaseLag } from './base-lag.ts';

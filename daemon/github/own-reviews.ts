@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { parseEffectKey } from '../../protocols/marker.ts';
+import { parseEffectKey } from '../../protocols/effects/marker.ts';
 import { isSameLogin } from '../forge/own-account.ts';
 import { byId, IdSchema } from '../forge/rest.ts';
 import type { GitHubParameters } from './client.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { Listing } from '../../roles/ports/forge.ts';
+import type { Listing } from '../../roles/ports/forge/forge.ts';
 import type { PaginationOptions } from '../forge/rest.ts';
 import type { GitHub } from './client.ts';
 import { decodeReply } from './reply.ts';

@@ -1,4 +1,4 @@
-import type { GitAccess, GitAuth, PlatformClient } from '../../roles/ports/platform.ts';
+import type { GitAccess, GitAuth, PlatformClient } from '../../roles/ports/forge/platform.ts';
 import type { Config } from '../config/config.ts';
 import type { SweepTarget } from '../config/sections/sweep.ts';
 import type { PlatformParts } from '../forge/platform-parts.ts';

@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import type { EffectKey } from '../../protocols/effects.ts';
-import { parseRemarkId } from '../../protocols/marker.ts';
-import type { IssueRef } from '../../roles/ports/forge.ts';
-import type { ReviewThread, ReviewThreads } from '../../roles/ports/review-threads.ts';
+import type { EffectKey } from '../../protocols/effects/effects.ts';
+import { parseRemarkId } from '../../protocols/effects/marker.ts';
+import type { IssueRef } from '../../roles/ports/forge/forge.ts';
+import type { ReviewThread, ReviewThreads } from '../../roles/ports/forge/review-threads.ts';
 import { listOwnComments } from '../forge/effects/comment.ts';
 import { splitRepository, toIssueParameters, toPullParameters } from '../forge/rest.ts';
 import { requestGraphql } from './graphql.ts';

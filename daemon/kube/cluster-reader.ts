@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { errorMessage, hasCode, MeshError } from '../../protocols/errors.ts';
 import type { JsonObject } from '../../protocols/json.ts';
-import type { Listing } from '../../roles/ports/forge.ts';
+import type { Listing } from '../../roles/ports/forge/forge.ts';
 import {
   type ClusterReader,
   IS_NAMESPACED,

@@ -3,7 +3,7 @@ import { connect, type Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import * as z from 'zod';
 import { MeshError } from '../../protocols/errors.ts';
-import type { JobName } from '../../roles/ports/jobs.ts';
+import type { JobName } from '../../roles/ports/runs/jobs.ts';
 import type { KubeClient } from './client.ts';
 import { hasKubeStatus } from './cluster-errors.ts';
 import { EDITOR_PORT, editorSecretName } from './editor-manifest.ts';

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { MeshError } from '../../protocols/errors.ts';
-import type { JobSpec } from '../../roles/ports/jobs.ts';
+import type { JobSpec } from '../../roles/ports/runs/jobs.ts';
 import { EDITOR, EDITOR_FOLDERS, EDITOR_PORT } from './editor-manifest.ts';
 import { type JobSettings, resolvePriorityClass } from './job-manifest.ts';
 

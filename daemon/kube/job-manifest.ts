@@ -1,6 +1,6 @@
-import { RunIdSchema } from '../../protocols/run.ts';
 import { DAY_MS } from '../../protocols/time.ts';
-import { JOB_PATHS, type JobSpec, type ObservedJob } from '../../roles/ports/jobs.ts';
+import { RunIdSchema } from '../../protocols/work/run.ts';
+import { JOB_PATHS, type JobSpec, type ObservedJob } from '../../roles/ports/runs/jobs.ts';
 import { buildCaVariables, CA_BUNDLE_FILE } from '../network/child-variables.ts';
 import { buildEditorContainer, EDITOR_FOLDERS, type EditorSettings } from './editor-manifest.ts';
 

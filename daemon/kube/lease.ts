@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { errorMessage } from '../../protocols/errors.ts';
-import type { Leadership } from '../../roles/ports/leadership.ts';
+import type { Leadership } from '../../roles/ports/runs/leadership.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { KubeClient } from './client.ts';
 import { hasKubeStatus } from './cluster-errors.ts';

@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
 import * as z from 'zod';
-import { JOB_PATHS } from '../../roles/ports/jobs.ts';
+import { JOB_PATHS } from '../../roles/ports/runs/jobs.ts';
 import { AGENT, APP_LABELS, buildRestrictedPodSpec, CONTAINER_SECURITY, type JobSettings } from './job-manifest.ts';
 
 /** What the probe Job of `mindmesh doctor` connects to. */

@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import * as z from 'zod';
-import { deriveAgentSessionId } from '../../protocols/agent-session.ts';
 import { buildEventId, type EventId, EventIdSchema } from '../../protocols/ids.ts';
-import { type CodeRunSpec, RUN_KINDS, type RunKind, RunTaskSchema } from '../../protocols/run.ts';
-import type { ObservedRunResource, RunResourceStatus } from '../../roles/ports/run-resources.ts';
+import { deriveAgentSessionId } from '../../protocols/work/agent-session.ts';
+import { type CodeRunSpec, RUN_KINDS, type RunKind, RunTaskSchema } from '../../protocols/work/run.ts';
+import type { ObservedRunResource, RunResourceStatus } from '../../roles/ports/runs/run-resources.ts';
 import { RUN_LABEL } from './job-manifest.ts';
 import { RUN_GROUP, RUN_RESOURCES, RUN_VERSION, type RunStatus, RunStatusSchema } from './run-resource.ts';
 

@@ -1,7 +1,7 @@
 import { errorMessage } from '../../protocols/errors.ts';
 import type { EventId } from '../../protocols/ids.ts';
-import { RUN_KINDS } from '../../protocols/run.ts';
-import type { ObservedRunResource, RunResourceStatus, RunResources } from '../../roles/ports/run-resources.ts';
+import { RUN_KINDS } from '../../protocols/work/run.ts';
+import type { ObservedRunResource, RunResourceStatus, RunResources } from '../../roles/ports/runs/run-resources.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { KubeClient, KubeRequest } from './client.ts';
 import { hasKubeStatus } from './cluster-errors.ts';

@@ -1,5 +1,5 @@
 import { errorMessage } from '../../protocols/errors.ts';
-import type { JobSpec, ObservedJob } from '../../roles/ports/jobs.ts';
+import type { JobSpec, ObservedJob } from '../../roles/ports/runs/jobs.ts';
 import { Bubblewrap } from '../sandbox/bubblewrap.ts';
 import type { SandboxPaths } from '../sandbox/bubblewrap-args.ts';
 import { Tail } from '../sandbox/tail.ts';

@@ -4,7 +4,7 @@ import { explainEventOrSubject } from '../../protocols/api/explain-any.ts';
 import { SearchQuerySchema } from '../../protocols/api/operator.ts';
 import { type Page, type PageQuery, pageFields } from '../../protocols/api/page.ts';
 import { asMeshError } from '../../protocols/errors.ts';
-import { KindSchema } from '../../protocols/event.ts';
+import { KindSchema } from '../../protocols/events/event.ts';
 import { type AskBackend, AskShape, askAndWait } from './ask-tool.ts';
 
 /** The API behind the tools: this node, or a remote daemon. */

@@ -4,7 +4,7 @@ import { asMeshError, errorMessage, hasCode, MeshError } from '../../protocols/e
 import type { PeerId } from '../../protocols/ids.ts';
 import { PROTOCOLS } from '../../protocols/names.ts';
 import type { EditorFrame } from '../../protocols/wire/editor.ts';
-import type { Mesh } from '../../roles/ports/links.ts';
+import type { Mesh } from '../../roles/ports/mesh/links.ts';
 import type { Logger } from '../../roles/ports/runtime.ts';
 import { type EditorControlFrame, LinkStream } from './link-stream.ts';
 

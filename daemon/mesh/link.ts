@@ -2,7 +2,7 @@ import type { Stream, StreamMessageEvent } from '@libp2p/interface';
 import { asMeshError, errorMessage, MeshError } from '../../protocols/errors.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import { LIMITS } from '../../protocols/names.ts';
-import type { Link, LinkHandler } from '../../roles/ports/links.ts';
+import type { Link, LinkHandler } from '../../roles/ports/mesh/links.ts';
 import type { Logger } from '../../roles/ports/runtime.ts';
 import { type FrameLimits, FrameSplitter, joinFrames } from './frame-splitter.ts';
 

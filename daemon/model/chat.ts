@@ -1,7 +1,7 @@
 import type { ChatCompletionCreateParamsBase, ChatCompletionFunctionTool } from 'openai/resources/chat/completions';
 import * as z from 'zod';
-import type { Message, OutputFormat, ToolSpec } from '../../roles/ports/model.ts';
-import type { Completion, ModelCall, TokenCounts } from '../../roles/ports/model-provider.ts';
+import type { Message, OutputFormat, ToolSpec } from '../../roles/ports/models/model.ts';
+import type { Completion, ModelCall, TokenCounts } from '../../roles/ports/models/model-provider.ts';
 import { readChatMessage, toMessageParam } from './chat-message.ts';
 import { ChatAssembler } from './chat-stream.ts';
 import { withFormInPrompt } from './form-in-prompt.ts';

@@ -1,5 +1,5 @@
-import type { Message } from '../../roles/ports/model.ts';
-import type { ModelCall } from '../../roles/ports/model-provider.ts';
+import type { Message } from '../../roles/ports/models/model.ts';
+import type { ModelCall } from '../../roles/ports/models/model-provider.ts';
 
 const NO_TOOLS_NOTE = 'No tool can be called here. Answer from what this conversation contains.';
 

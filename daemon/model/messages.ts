@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { asObject, parseJson } from '../../protocols/json.ts';
-import type { Message, OutputFormat, ToolSpec } from '../../roles/ports/model.ts';
-import type { Completion, ModelCall, TokenCounts } from '../../roles/ports/model-provider.ts';
+import type { Message, OutputFormat, ToolSpec } from '../../roles/ports/models/model.ts';
+import type { Completion, ModelCall, TokenCounts } from '../../roles/ports/models/model-provider.ts';
 import { isChatReasoning } from './chat-message.ts';
 import { withFormInPrompt } from './form-in-prompt.ts';
 import { MessagesAssembler } from './messages-stream.ts';

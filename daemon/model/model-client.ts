@@ -5,7 +5,7 @@ import {
   contextOverflowError,
   idleTimeoutError,
   type ModelCall,
-} from '../../roles/ports/model-provider.ts';
+} from '../../roles/ports/models/model-provider.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { Config } from '../config/config.ts';
 import { isOfficialEndpoint } from '../config/sections/model-defaults.ts';

@@ -1,6 +1,6 @@
 import { APIConnectionError, APIConnectionTimeoutError, APIError } from 'openai';
 import { errorMessage, MeshError } from '../../protocols/errors.ts';
-import { contextOverflowError, keyRefusedError, type TokenCounts } from '../../roles/ports/model-provider.ts';
+import { contextOverflowError, keyRefusedError, type TokenCounts } from '../../roles/ports/models/model-provider.ts';
 import { parseRetryAt } from './retry-at.ts';
 import { isPaymentRequired } from './server-errors.ts';
 import { detectContextOverflow } from './server-quirks.ts';

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { isObject, parseJson } from '../../protocols/json.ts';
-import type { OutputFormat, ToolCall } from '../../roles/ports/model.ts';
-import type { ParsedReply } from '../../roles/ports/model-provider.ts';
+import type { OutputFormat, ToolCall } from '../../roles/ports/models/model.ts';
+import type { ParsedReply } from '../../roles/ports/models/model-provider.ts';
 import { readForm } from './read-form.ts';
 
 /** The output of a model, independent of the protocol. */

@@ -5,7 +5,7 @@ import {
   isKeyRefused,
   type ModelCall,
   type ModelProvider,
-} from '../../roles/ports/model-provider.ts';
+} from '../../roles/ports/models/model-provider.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import { ModelClient, type ModelClientOptions } from './model-client.ts';
 

@@ -1,5 +1,5 @@
 import { asObject } from '../../protocols/json.ts';
-import type { WirePath } from '../../roles/ports/run-models.ts';
+import type { WirePath } from '../../roles/ports/models/run-models.ts';
 
 type RequestBody = Readonly<Record<string, unknown>>;
 

@@ -1,6 +1,6 @@
 import type { JsonObject } from '../../protocols/json.ts';
-import type { OutputFormat } from '../../roles/ports/model.ts';
-import type { Completion, ModelCall } from '../../roles/ports/model-provider.ts';
+import type { OutputFormat } from '../../roles/ports/models/model.ts';
+import type { Completion, ModelCall } from '../../roles/ports/models/model-provider.ts';
 import type { Config } from '../config/config.ts';
 
 export type ProtocolName = NonNullable<Config['model']['protocol']>;

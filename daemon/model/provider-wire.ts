@@ -2,14 +2,14 @@ import { Readable } from 'node:stream';
 import type { ReadableStream } from 'node:stream/web';
 import { errorMessage, MeshError } from '../../protocols/errors.ts';
 import type { JsonObject } from '../../protocols/json.ts';
-import { idleTimeoutError } from '../../roles/ports/model-provider.ts';
+import { idleTimeoutError } from '../../roles/ports/models/model-provider.ts';
 import {
   type ModelWire,
   type ProviderRequest,
   WIRE_PATHS,
   type WirePath,
   type WireReply,
-} from '../../roles/ports/run-models.ts';
+} from '../../roles/ports/models/run-models.ts';
 import type { Config } from '../config/config.ts';
 import { isOfficialEndpoint } from '../config/sections/model-defaults.ts';
 import { buildProviderUrl } from './addresses.ts';

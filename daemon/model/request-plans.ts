@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { JsonObject } from '../../protocols/json.ts';
-import type { ModelCall } from '../../roles/ports/model-provider.ts';
+import type { ModelCall } from '../../roles/ports/models/model-provider.ts';
 import type { Config } from '../config/config.ts';
 import { isOfficialEndpoint } from '../config/sections/model-defaults.ts';
 import { flattenToolCalls, withoutTools } from './flatten-tool-calls.ts';

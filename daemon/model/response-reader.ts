@@ -1,5 +1,5 @@
 import { asList, asObject, isObject, parseJson } from '../../protocols/json.ts';
-import type { Completion, ModelCall, TokenCounts } from '../../roles/ports/model-provider.ts';
+import type { Completion, ModelCall, TokenCounts } from '../../roles/ports/models/model-provider.ts';
 import type { Assembler, Protocol } from './protocol.ts';
 import { extractServerError } from './server-errors.ts';
 import { readEventsOrBody } from './server-events.ts';

@@ -1,7 +1,7 @@
 import type { FunctionTool, ResponseCreateParamsBase, ResponseInputItem } from 'openai/resources/responses/responses';
 import * as z from 'zod';
-import type { Message, OutputFormat, ToolSpec } from '../../roles/ports/model.ts';
-import type { Completion, ModelCall, TokenCounts } from '../../roles/ports/model-provider.ts';
+import type { Message, OutputFormat, ToolSpec } from '../../roles/ports/models/model.ts';
+import type { Completion, ModelCall, TokenCounts } from '../../roles/ports/models/model-provider.ts';
 import { isChatReasoning } from './chat-message.ts';
 import { withFormInPrompt } from './form-in-prompt.ts';
 import { ensureObjectArguments, normalizeToolCalls, readOutput, toTokenCount } from './model-output.ts';

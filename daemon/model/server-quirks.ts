@@ -1,5 +1,5 @@
 import { asObject } from '../../protocols/json.ts';
-import type { ContextOverflow } from '../../roles/ports/model-provider.ts';
+import type { ContextOverflow } from '../../roles/ports/models/model-provider.ts';
 import type { OptionalPart, ProtocolName } from './protocol.ts';
 import { getErrorText, type ServerError } from './server-errors.ts';
 

@@ -1,5 +1,5 @@
-import type { Message } from '../../roles/ports/model.ts';
-import type { TokenCounts } from '../../roles/ports/model-provider.ts';
+import type { Message } from '../../roles/ports/models/model.ts';
+import type { TokenCounts } from '../../roles/ports/models/model-provider.ts';
 
 /** Ollama keeps half of its context, which has at least 2 048 tokens. Lower figures are placeholders. */
 const MIN_REPORTED_TOKENS = 1_024;

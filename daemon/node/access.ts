@@ -14,7 +14,7 @@ import { TokenStore } from '../http/auth/token-store.ts';
 import type { Core } from './core.ts';
 import type { LifecycleStep } from './lifecycle.ts';
 import { SIGN_INS_FILE, TOKENS_FILE } from './node-files.ts';
-import { isOrgOrchestrator, listLoggedNodes } from './org-nodes.ts';
+import { isOrgOrchestrator, listLoggedNodes } from './orgs/org-nodes.ts';
 
 /** How long browsers wait after a start for this node to learn what was revoked while it was away. */
 const CATCH_UP_TIMEOUT_MS = 10_000;

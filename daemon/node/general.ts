@@ -4,18 +4,18 @@ import type { Accounts } from '../../roles/models/accounts.ts';
 import { MaskingModel } from '../../roles/models/masking-model.ts';
 import type { PeopleOptions } from '../../roles/orchestrator/people.ts';
 import { canAccept } from '../../roles/policy/pressure.ts';
-import type { Model } from '../../roles/ports/model.ts';
+import type { Model } from '../../roles/ports/models/model.ts';
 import type { Config } from '../config/config.ts';
 import { listToolNames } from '../config/node-tools.ts';
 import { SAMPLE_PULL } from '../sample/sample-change.ts';
 import { createSampleForge } from '../sample/sample-forge.ts';
 import { loadGenerals } from '../templates/generals.ts';
-import { createCodeKeyLoader } from './approvers.ts';
 import type { Core } from './core.ts';
-import { type ComposedEffects, composeEffects } from './effects.ts';
-import { formatModelNames, listConfiguredProviders } from './model-plan.ts';
+import { createCodeKeyLoader } from './forges/approvers.ts';
+import { type ComposedEffects, composeEffects } from './forges/effects.ts';
+import { composeRepositoryAccess } from './forges/repository-access.ts';
+import { formatModelNames, listConfiguredProviders } from './models/model-plan.ts';
 import type { ComposedNodeTools } from './node-tools.ts';
-import { composeRepositoryAccess } from './repository-access.ts';
 import { composeHomeClusters, composeRunTerms } from './run-terms.ts';
 
 export interface ComposedGeneral {
@@ -47,7 +47,9 @@ export async function composeGeneral(
   const logs = { journal: replica, tables: store.tables, blobs, runtime };
   // Loaded on demand: the model client is a seventh of a node's code.
   const hasModel = listConfiguredProviders(config.model).length > 0;
-  const governed = hasModel ? (await import('./model.ts')).composeModel(config.model, core, accounts) : undefined;
+  const governed = hasModel
+    ? (await import('./models/model.ts')).composeModel(config.model, core, accounts)
+    : undefined;
   const model = governed && new MaskingModel({ model: governed, redact });
   const { isWanted, isMergeWanted, ...approvers } = approvals;
   const folders = await loadGenerals({ own: config.node.generalsDir });

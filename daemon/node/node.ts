@@ -5,18 +5,18 @@ import { isPrettyFormat } from '../log.ts';
 import { applyNetwork } from '../network/process-wide.ts';
 import { buildCoreSteps, type Core, composeCore, exitOnDiskFailure } from './core.ts';
 import { createDamageWatchStep } from './damage.ts';
+import { PollListWatch } from './forges/poll-list.ts';
+import { changePolledRepositories } from './forges/poller.ts';
 import { releaseMemoryWhenIdle, tuneHeap } from './heap.ts';
 import { createLifecycle, type Lifecycle, type LifecycleStep } from './lifecycle.ts';
-import { logAcceptedEvents } from './log-accepted-events.ts';
-import { createRequireCredentialsStep } from './org-nodes.ts';
-import { PollListWatch } from './poll-list.ts';
-import { changePolledRepositories } from './poller.ts';
-import { createRolesStep } from './retirement.ts';
+import { createRequireCredentialsStep } from './orgs/org-nodes.ts';
+import { createRolesStep } from './orgs/retirement.ts';
 import { composeRoles } from './roles.ts';
 import { composeServers } from './servers.ts';
 import { STARTED_CHANNEL } from './started.ts';
-import { composeTracing } from './tracing.ts';
-import { countTransitions } from './transitions.ts';
+import { logAcceptedEvents } from './telemetry/log-accepted-events.ts';
+import { composeTracing } from './telemetry/tracing.ts';
+import { countTransitions } from './telemetry/transitions.ts';
 
 export interface Daemon extends Lifecycle {
   readonly log: Logger;

@@ -4,8 +4,8 @@ import { Notices } from '../../roles/notices/notices.ts';
 import type { EffectAdapters } from '../../roles/ports/effects.ts';
 import type { NoticeProblem } from '../../roles/ports/notice-channel.ts';
 import type { Config } from '../config/config.ts';
-import { createApprovalPredicate } from './approvers.ts';
 import type { Core } from './core.ts';
+import { createApprovalPredicate } from './forges/approvers.ts';
 import type { LifecycleStep } from './lifecycle.ts';
 import { type Chat, listChannels } from './notice-channels.ts';
 

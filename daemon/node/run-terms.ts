@@ -1,6 +1,6 @@
-import type { RunSource } from '../../protocols/run.ts';
+import type { RunSource } from '../../protocols/work/run.ts';
 import { type RunTerms, resolveRunTerms } from '../../roles/general/context/run-terms.ts';
-import type { Platforms } from '../../roles/ports/platform.ts';
+import type { Platforms } from '../../roles/ports/forge/platform.ts';
 import { chooseHomeCluster } from '../../roles/runs/home-cluster.ts';
 import type { Config } from '../config/config.ts';
 import type { Core } from './core.ts';

@@ -26,15 +26,15 @@ import { composeOperatorApi } from './api/operator.ts';
 import { composeAggregatorApi, composeGeneralApi, composeOrchestratorApi } from './api/roles.ts';
 import type { Core } from './core.ts';
 import { Dashboard } from './dashboard.ts';
-import { composeEnrolment } from './enrolment.ts';
-import { registerGauges } from './gauges.ts';
 import { composeHealth } from './health/health.ts';
 import { ServiceKeys } from './health/service-keys.ts';
 import { combineSteps, type LifecycleStep } from './lifecycle.ts';
+import { composeEnrolment } from './orgs/enrolment.ts';
 import type { Roles } from './roles.ts';
 import { composeEditors } from './runs/editors.ts';
 import { SecretWatch } from './secret-watch.ts';
 import { listRotatableSecrets } from './secrets.ts';
+import { registerGauges } from './telemetry/gauges.ts';
 import { composeWebhooks, resolveWebhookPaths } from './webhooks.ts';
 
 /** Only the node's own user can connect, so the check for slow clients can be infrequent. */

@@ -1,5 +1,5 @@
 import { SOURCES, type Source } from '../../protocols/names.ts';
-import { toForgeHost } from '../../protocols/repository-name.ts';
+import { toForgeHost } from '../../protocols/repositories/repository-name.ts';
 import type { Aggregator, Completer } from '../../roles/aggregator/aggregator.ts';
 import { GiteaCompleter } from '../../roles/aggregator/gitea/completer.ts';
 import { prepareDelivery } from '../../roles/aggregator/prepare-delivery.ts';

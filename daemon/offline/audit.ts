@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { VerifyQuery, VerifyView } from '../../protocols/api/audit.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import { verifyStored } from '../../roles/operator/verify/verify.ts';
-import { tableKey } from '../../roles/ports/tables.ts';
+import { tableKey } from '../../roles/ports/store/tables.ts';
 import { catchUpProjections } from '../../roles/replica/log/rebuild.ts';
 import { PROJECTIONS } from '../../roles/replica/tables/projections.ts';
 import { Projector } from '../../roles/replica/tables/projector.ts';

@@ -15,13 +15,13 @@ import { createAgentHandlers } from '../../roles/general/handlers.ts';
 import { WorkflowRunner } from '../../roles/general/workflow/runner.ts';
 import { isWait } from '../../roles/general/workflow/waits.ts';
 import { GovernedModel } from '../../roles/models/governed-model.ts';
-import type { Journal } from '../../roles/ports/journal.ts';
-import type { Model } from '../../roles/ports/model.ts';
+import type { Model } from '../../roles/ports/models/model.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
+import type { Journal } from '../../roles/ports/store/journal.ts';
 import type { Config } from '../config/config.ts';
 import { createLog } from '../log.ts';
-import { openProviders } from '../node/model.ts';
-import { buildModelPlan, listConfiguredProviders } from '../node/model-plan.ts';
+import { openProviders } from '../node/models/model.ts';
+import { buildModelPlan, listConfiguredProviders } from '../node/models/model-plan.ts';
 import { createRuntime } from '../runtime.ts';
 import { type LoadedGenerals, loadGenerals } from '../templates/generals.ts';
 

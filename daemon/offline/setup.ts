@@ -4,7 +4,7 @@ import { hasCode } from '../../protocols/errors.ts';
 import type { EventId } from '../../protocols/ids.ts';
 import { DEFAULT_ROUTES } from '../../roles/orchestrator/routing/default-routes.ts';
 import { isPolled } from '../../roles/policy/forges/forges.ts';
-import type { ForgeSetup } from '../../roles/ports/forge-setup.ts';
+import type { ForgeSetup } from '../../roles/ports/forge/forge-setup.ts';
 import type { Config, Settings } from '../config/config.ts';
 import type { Secret } from '../config/secret.ts';
 import { createTokenSetup } from '../forge/token-setup.ts';
@@ -19,7 +19,7 @@ import { WEBHOOK_EVENTS } from '../github/setup/permissions.ts';
 import { createGitHubTokenCheck } from '../github/setup/token-permissions.ts';
 import { createLog } from '../log.ts';
 import { OpenAiProvider } from '../model/openai.ts';
-import { buildModelPlan, listConfiguredProviders } from '../node/model-plan.ts';
+import { buildModelPlan, listConfiguredProviders } from '../node/models/model-plan.ts';
 import { createRuntime } from '../runtime.ts';
 
 // The clients with which `mindmesh init` tries what a node will use.

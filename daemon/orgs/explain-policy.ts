@@ -1,5 +1,5 @@
-import type { SharedEvent } from '../../protocols/border.ts';
 import { resolveGeneralName } from '../../protocols/generals.ts';
+import type { SharedEvent } from '../../protocols/orgs/border.ts';
 import { acceptOffer, decideShare } from '../../roles/policy/orgs/decide.ts';
 import type { ShareQuestion } from '../../roles/policy/orgs/questions.ts';
 import { createSampleEvent } from '../../roles/policy/orgs/sample-event.ts';

@@ -1,5 +1,5 @@
 import { errorMessage, hasCode } from '../../protocols/errors.ts';
-import type { FileKind, IndexedFile, IndexUpdate, Retrieval, SearchHit } from '../../roles/ports/retrieval.ts';
+import type { FileKind, IndexedFile, IndexUpdate, Retrieval, SearchHit } from '../../roles/ports/code/retrieval.ts';
 import { chunkFile } from './chunks.ts';
 import type { CodeChunk } from './code-chunk.ts';
 import { FileIndex } from './file-index.ts';

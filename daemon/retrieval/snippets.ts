@@ -1,4 +1,4 @@
-import type { Snippet } from '../../roles/ports/retrieval.ts';
+import type { Snippet } from '../../roles/ports/code/retrieval.ts';
 import type { CodeChunk } from './code-chunk.ts';
 import { extractTerms } from './terms.ts';
 

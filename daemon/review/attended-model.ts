@@ -9,13 +9,13 @@ import {
   type ToolCall,
   type TurnReply,
   type TurnRequest,
-} from '../../roles/ports/model.ts';
+} from '../../roles/ports/models/model.ts';
 import { pause } from '../../roles/ports/pause.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { Redact } from '../../roles/text/secrets/redact.ts';
 import type { Config } from '../config/config.ts';
-import { openProviders } from '../node/model.ts';
-import { buildModelPlan, listConfiguredProviders, resolveBudgets } from '../node/model-plan.ts';
+import { openProviders } from '../node/models/model.ts';
+import { buildModelPlan, listConfiguredProviders, resolveBudgets } from '../node/models/model-plan.ts';
 
 interface AttendedModelParts {
   readonly model: Model;

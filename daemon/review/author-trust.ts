@@ -1,8 +1,8 @@
+import { formatAuthorPermission } from '../../protocols/display/explain-text.ts';
 import { errorMessage } from '../../protocols/errors.ts';
-import { formatAuthorPermission } from '../../protocols/explain-text.ts';
-import type { AuthorPermission } from '../../protocols/permission.ts';
+import type { AuthorPermission } from '../../protocols/repositories/permission.ts';
 import { canWrite, mayBePrivateMember, UNKNOWN_ACCOUNT, WRITER_ASSOCIATION } from '../../roles/policy/trust.ts';
-import type { Forge, ForgePullRequest } from '../../roles/ports/forge.ts';
+import type { Forge, ForgePullRequest } from '../../roles/ports/forge/forge.ts';
 
 export interface AuthorTrust {
   readonly association: string;

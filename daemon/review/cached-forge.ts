@@ -1,4 +1,4 @@
-import type { Forge } from '../../roles/ports/forge.ts';
+import type { Forge } from '../../roles/ports/forge/forge.ts';
 
 /** Asks a forge each question once, so that all generals read one state, and a small rate limit suffices. */
 export function withCache(forge: Forge): Forge {

@@ -1,8 +1,8 @@
 import type { ReviewedChange } from '../../protocols/api/review.ts';
-import { AssociationSchema, type MeshEvent } from '../../protocols/event.ts';
+import { AssociationSchema, type MeshEvent } from '../../protocols/events/event.ts';
 import { buildEventId } from '../../protocols/ids.ts';
 import { DEFAULT_FORGE } from '../../roles/policy/forges/forges.ts';
-import type { ChangedFile, ForgePullRequest } from '../../roles/ports/forge.ts';
+import type { ChangedFile, ForgePullRequest } from '../../roles/ports/forge/forge.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import { rankFiles } from '../../roles/text/diff/rank.ts';
 

@@ -1,5 +1,5 @@
 import type { ReviewFinding } from '../../protocols/api/review.ts';
-import type { MeshEvent } from '../../protocols/event.ts';
+import type { MeshEvent } from '../../protocols/events/event.ts';
 import type { AgentParts } from '../../roles/general/context/agent-parts.ts';
 import { needsCheck } from '../../roles/general/review/check/check-findings.ts';
 import { checkNewFindings } from '../../roles/general/review/check/recorded-check.ts';
@@ -13,7 +13,7 @@ import type { ReadFile } from '../../roles/general/review/repeats.ts';
 import { collectAllRemarks } from '../../roles/general/review/restore-remarks.ts';
 import { formatPlainFix } from '../../roles/general/review/summary.ts';
 import { loadSettingsWithProblems } from '../../roles/general/settings/repository-settings.ts';
-import type { Forge, ForgePullRequest } from '../../roles/ports/forge.ts';
+import type { Forge, ForgePullRequest } from '../../roles/ports/forge/forge.ts';
 import { quoteLines } from '../../roles/text/diff/quote-lines.ts';
 import type { Redact } from '../../roles/text/secrets/redact.ts';
 

@@ -1,12 +1,12 @@
 import { asMeshError, MeshError } from '../../protocols/errors.ts';
-import type { MeshEvent } from '../../protocols/event.ts';
+import type { MeshEvent } from '../../protocols/events/event.ts';
 import { resolveGeneralName } from '../../protocols/generals.ts';
 import { buildSlotId } from '../../protocols/ids.ts';
 import type { Manifest } from '../../protocols/manifest.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
-import type { Result } from '../../protocols/result.ts';
 import { timestamp } from '../../protocols/time.ts';
+import type { Result } from '../../protocols/work/result.ts';
 import type { AgentParts } from '../../roles/general/context/agent-parts.ts';
 import { createAgentHandlers } from '../../roles/general/handlers.ts';
 import { type Analysis, createNoteAnalysis } from '../../roles/general/workflow/analysis.ts';

@@ -1,4 +1,4 @@
-import type { MeshEvent } from '../../protocols/event.ts';
+import type { MeshEvent } from '../../protocols/events/event.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import { assembleEffects } from '../../roles/effects/assemble.ts';
 import { withMasking } from '../../roles/effects/masking-adapters.ts';
@@ -6,7 +6,7 @@ import type { AgentParts } from '../../roles/general/context/agent-parts.ts';
 import { deriveReviewKey } from '../../roles/general/review/posted-comments.ts';
 import { publishReview } from '../../roles/general/review/publish-review.ts';
 import type { PullRecords } from '../../roles/general/review/pull-records.ts';
-import type { ForgePullRequest } from '../../roles/ports/forge.ts';
+import type { ForgePullRequest } from '../../roles/ports/forge/forge.ts';
 import type { Redact } from '../../roles/text/secrets/redact.ts';
 import type { ReviewDestination } from './target.ts';
 

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import packageJson from '../../package.json' with { type: 'json' };
 import { MeshError } from '../../protocols/errors.ts';
-import { toForgeHost } from '../../protocols/repository-name.ts';
-import type { IssueRef } from '../../roles/ports/forge.ts';
-import type { GitAuth, PlatformClient } from '../../roles/ports/platform.ts';
+import { toForgeHost } from '../../protocols/repositories/repository-name.ts';
+import type { IssueRef } from '../../roles/ports/forge/forge.ts';
+import type { GitAuth, PlatformClient } from '../../roles/ports/forge/platform.ts';
 import type { Config } from '../config/config.ts';
 import { toSiteUrl } from '../github/addresses.ts';
 import { GitDiffs } from '../workspace/diffs/git-diffs.ts';

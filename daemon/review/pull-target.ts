@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { hasCategory, MeshError } from '../../protocols/errors.ts';
-import type { Forge } from '../../roles/ports/forge.ts';
+import type { Forge } from '../../roles/ports/forge/forge.ts';
 import { CloneCache } from '../workspace/reader/clone-cache.ts';
 import { type AuthorTrust, resolveAuthorTrust } from './author-trust.ts';
 import { withCache } from './cached-forge.ts';

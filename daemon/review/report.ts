@@ -1,10 +1,10 @@
 import type { GeneralReview, ReviewFinding, ReviewUsage, ReviewView } from '../../protocols/api/review.ts';
 import type { ErrorCode, MeshError } from '../../protocols/errors.ts';
-import { SEVERITIES } from '../../protocols/event-constants.ts';
-import { formatCause, type IncompleteCause, type PartnerCause } from '../../protocols/incomplete.ts';
+import { SEVERITIES } from '../../protocols/events/event-constants.ts';
 import type { MeshRecord } from '../../protocols/records/record.ts';
+import { formatCause, type IncompleteCause, type PartnerCause } from '../../protocols/work/incomplete.ts';
 import type { PullRecords } from '../../roles/general/review/pull-records.ts';
-import type { ConfiguredProvider } from '../node/model-plan.ts';
+import type { ConfiguredProvider } from '../node/models/model-plan.ts';
 import type { GeneralOutcome } from './generals.ts';
 
 export const NO_MODEL_NOTE =

@@ -1,7 +1,7 @@
 import type { ReviewedChange } from '../../protocols/api/review.ts';
 import type { EffectAdapters } from '../../roles/ports/effects.ts';
-import type { Forge, ForgePullRequest } from '../../roles/ports/forge.ts';
-import type { ReviewThreads } from '../../roles/ports/review-threads.ts';
+import type { Forge, ForgePullRequest } from '../../roles/ports/forge/forge.ts';
+import type { ReviewThreads } from '../../roles/ports/forge/review-threads.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { Redact } from '../../roles/text/secrets/redact.ts';
 import type { Config } from '../config/config.ts';

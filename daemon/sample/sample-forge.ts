@@ -1,5 +1,5 @@
 import { MeshError } from '../../protocols/errors.ts';
-import type { Forge, Listing } from '../../roles/ports/forge.ts';
+import type { Forge, Listing } from '../../roles/ports/forge/forge.ts';
 import { loadSampleFiles, SAMPLE_PULL } from './sample-change.ts';
 
 /** Returns the forge of the sample's repository, which has one pull request and needs neither git nor a network. */

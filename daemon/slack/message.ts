@@ -1,6 +1,6 @@
 import { escapeControls } from '../../protocols/controls.ts';
-import type { EffectKey } from '../../protocols/effects.ts';
-import { clipNoticeText, type Notice } from '../../protocols/notice.ts';
+import type { EffectKey } from '../../protocols/effects/effects.ts';
+import { clipNoticeText, type Notice } from '../../protocols/effects/notice.ts';
 
 const MAX_TITLE_CHARS = 256;
 /** The length that Slack recommends for a message. */

@@ -1,10 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import * as z from 'zod';
-import type { EffectKey, EffectRef, EffectTarget } from '../../protocols/effects.ts';
+import type { EffectKey, EffectRef, EffectTarget } from '../../protocols/effects/effects.ts';
+import type { Marker } from '../../protocols/effects/marker.ts';
+import { NoticeSchema, NoticeTargetSchema } from '../../protocols/effects/notice.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import { compareText } from '../../protocols/ids.ts';
-import type { Marker } from '../../protocols/marker.ts';
-import { NoticeSchema, NoticeTargetSchema } from '../../protocols/notice.ts';
 import type { ConvergingAdapter } from '../../roles/ports/effects.ts';
 import { buildMessage } from './message.ts';
 import { type Clock, getSlackErrorCode, Slack, type SlackOptions } from './slack.ts';

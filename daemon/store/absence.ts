@@ -1,4 +1,4 @@
-import { EVENT_TABLES, KEY_SEPARATOR, TASK_TABLES, type TableName } from '../../roles/ports/tables.ts';
+import { EVENT_TABLES, KEY_SEPARATOR, TASK_TABLES, type TableName } from '../../roles/ports/store/tables.ts';
 import type { Sublevels } from './tables.ts';
 
 /**

@@ -6,7 +6,7 @@ import { BlobKindSchema, type BlobName, BlobNameSchema, splitBlob } from '../../
 import { computeBlobName } from '../../protocols/blob-name.ts';
 import type { MeshError } from '../../protocols/errors.ts';
 import { EventIdSchema } from '../../protocols/ids.ts';
-import type { BlobMetadata, BlobStore } from '../../roles/ports/blobs.ts';
+import type { BlobMetadata, BlobStore } from '../../roles/ports/store/blobs.ts';
 import { toReadError, toWriteError } from './failures.ts';
 import { type FileBackedDatabase, isFileBacked, listTableFiles } from './files/live-files.ts';
 import { type Database, prefixUpperBound, type Sublevels } from './tables.ts';

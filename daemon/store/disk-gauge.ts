@@ -1,6 +1,6 @@
 import { statfs } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { DiskSpaceProbe } from '../../roles/ports/disk-space.ts';
+import type { DiskSpaceProbe } from '../../roles/ports/store/disk-space.ts';
 import { cacheByStamp, computeFileStamp } from '../config/file-stamp.ts';
 import { measureFolder } from './folder-size.ts';
 

@@ -1,7 +1,7 @@
 import { MeshError } from '../../protocols/errors.ts';
 import { type LogId, logKey } from '../../protocols/ids.ts';
 import type { SignedHead } from '../../protocols/records/log-chain.ts';
-import type { Batch, CommitGroup, Disk } from '../../roles/ports/disk.ts';
+import type { Batch, CommitGroup, Disk } from '../../roles/ports/store/disk.ts';
 import type { AbsenceFilters } from './absence.ts';
 import { toReadError, toWriteError } from './failures.ts';
 import { encodeFloorRow, readFloor } from './floor-row.ts';

@@ -1,4 +1,10 @@
-import { type BulkTables, compareKeys, type KeyRange, type Rows, type TableName } from '../../roles/ports/tables.ts';
+import {
+  type BulkTables,
+  compareKeys,
+  type KeyRange,
+  type Rows,
+  type TableName,
+} from '../../roles/ports/store/tables.ts';
 import type { AbsenceFilters } from './absence.ts';
 import { toReadError } from './failures.ts';
 import { prefixUpperBound, type ReadOptions, type Sublevels } from './tables.ts';

@@ -1,6 +1,6 @@
 import type { Level } from 'level';
 import { type LogId, logKey } from '../../protocols/ids.ts';
-import { sortable, TABLES, type TableName } from '../../roles/ports/tables.ts';
+import { sortable, TABLES, type TableName } from '../../roles/ports/store/tables.ts';
 
 /** All sublevels of the store. Once released, a name is never reused for anything else. */
 export const SUBLEVELS = {

@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { MeshError } from '../../protocols/errors.ts';
-import type { GrepQuery, GrepResult } from '../../roles/ports/git-reader.ts';
+import type { GrepQuery, GrepResult } from '../../roles/ports/code/git-reader.ts';
 import type {
   AddedPackages,
   BaseFile,
@@ -9,7 +9,7 @@ import type {
   SandboxCommand,
   SandboxResult,
   Workspace,
-} from '../../roles/ports/workspace.ts';
+} from '../../roles/ports/code/workspace.ts';
 import type { Git, GitCredential } from './git.ts';
 import type { Installer, WorkspaceState } from './packages/installer.ts';
 import { grepCommit } from './reader/grep.ts';

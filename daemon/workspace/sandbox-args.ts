@@ -1,4 +1,4 @@
-import type { SandboxCommand } from '../../roles/ports/workspace.ts';
+import type { SandboxCommand } from '../../roles/ports/code/workspace.ts';
 import {
   type BubblewrapLimits,
   buildBubblewrapArgs,

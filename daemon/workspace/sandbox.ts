@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { MeshError } from '../../protocols/errors.ts';
-import type { SandboxCommand, SandboxResult } from '../../roles/ports/workspace.ts';
+import type { SandboxCommand, SandboxResult } from '../../roles/ports/code/workspace.ts';
 import { Bubblewrap } from '../sandbox/bubblewrap.ts';
 import { listRootOnlyDirs, type SandboxPaths } from '../sandbox/bubblewrap-args.ts';
 import { estimateTmpfsBytes, resolveSandboxPaths } from '../sandbox/sandbox-paths.ts';

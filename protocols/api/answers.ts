@@ -1,5 +1,5 @@
-import { formatCause, toDisplayState } from '../incomplete.ts';
-import type { Answer } from '../result.ts';
+import { formatCause, toDisplayState } from '../work/incomplete.ts';
+import type { Answer } from '../work/result.ts';
 import type { AskedTree, AskResult } from './ask.ts';
 import type { ExplainView, TaskView } from './operator.ts';
 

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { EventIdSchema } from '../ids.ts';
-import { MAX_QUESTION_CHARS } from '../question.ts';
+import { MAX_QUESTION_CHARS } from '../work/question.ts';
 import type { Endpoints } from './endpoint.ts';
 
 /** Answers a question that names no general. It has the tools of its node. */

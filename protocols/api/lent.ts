@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { EventIdSchema, SlotIdSchema } from '../ids.ts';
-import { AnswerSchema } from '../result.ts';
+import { AnswerSchema } from '../work/result.ts';
 import type { Endpoints } from './endpoint.ts';
 
 /** What another org sent with a task, and what generals here answered. */

@@ -1,9 +1,9 @@
 import * as z from 'zod';
-import { StrategySchema } from '../dispatch.ts';
-import { KindSchema, MeshEventSchema } from '../event.ts';
+import { KindSchema, MeshEventSchema } from '../events/event.ts';
+import { asRfc3339 } from '../events/loose-time.ts';
 import { EventIdSchema, PeerIdSchema } from '../ids.ts';
-import { asRfc3339 } from '../loose-time.ts';
-import { FindingSchema, UsageSchema } from '../result.ts';
+import { StrategySchema } from '../work/dispatch.ts';
+import { FindingSchema, UsageSchema } from '../work/result.ts';
 import { GeneralViewSchema } from './operator.ts';
 
 /**

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { QuotaStateSchema } from '../border.ts';
+import { QuotaStateSchema } from '../orgs/border.ts';
 import type { Endpoints } from './endpoint.ts';
 import { DaySchema } from './usage.ts';
 

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { KindSchema } from '../event.ts';
+import { KindSchema } from '../events/event.ts';
 import { EventIdSchema, PeerIdSchema, SlotIdSchema } from '../ids.ts';
 import { ConversationStateSchema, SESSION_ORDERS } from '../records/agent-records.ts';
 import { LessonSchema } from '../records/lesson-record.ts';

@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { KindSchema, SeveritySchema } from '../event.ts';
+import { SUBJECT_STATUSES } from '../display/results-text.ts';
+import { KindSchema, SeveritySchema } from '../events/event.ts';
 import { EventIdSchema } from '../ids.ts';
-import { SUBJECT_STATUSES } from '../results-text.ts';
 import { AskedTreeSchema } from './ask.ts';
 import type { Endpoints } from './endpoint.ts';
 import { EffectViewSchema, SearchQuerySchema, SeverityCountsSchema } from './operator.ts';

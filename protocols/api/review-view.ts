@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { ReviewStateSchema } from '../review-state.ts';
+import { ReviewStateSchema } from '../work/review-state.ts';
 
 /** The state of a pull request's review, worded for operators. */
 export const ReviewViewSchema = ReviewStateSchema.extend({

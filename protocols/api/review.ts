@@ -1,5 +1,5 @@
-import type { Severity } from '../event.ts';
-import type { Incomplete } from '../result.ts';
+import type { Severity } from '../events/event.ts';
+import type { Incomplete } from '../work/result.ts';
 
 /** What `mindmesh review` reviews. Nothing set: the uncommitted changes of the checkout. */
 export interface ReviewRequest {

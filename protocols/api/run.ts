@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { EventIdSchema, SlotIdSchema } from '../ids.ts';
-import { RUN_KINDS, RUN_PHASES, RunIdSchema, RunTaskSchema } from '../run.ts';
+import { RUN_KINDS, RUN_PHASES, RunIdSchema, RunTaskSchema } from '../work/run.ts';
 import type { Endpoints } from './endpoint.ts';
 import { pageFields } from './page.ts';
 import { UsageFiguresSchema } from './usage.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { TEXT_LIMITS } from '../event-constants.ts';
+import { TEXT_LIMITS } from '../events/event-constants.ts';
 import { EventIdSchema } from '../ids.ts';
 import type { Endpoints } from './endpoint.ts';
 

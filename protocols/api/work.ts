@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { KindSchema } from '../event.ts';
+import { KindSchema } from '../events/event.ts';
 import { EventIdSchema, PeerIdSchema, SlotIdSchema } from '../ids.ts';
-import { RUN_KINDS, RunIdSchema } from '../run.ts';
+import { RUN_KINDS, RunIdSchema } from '../work/run.ts';
 import type { Endpoints } from './endpoint.ts';
 import { RouteTestViewSchema } from './operator.ts';
 import { pageFields } from './page.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { EffectKeySchema } from '../effects.ts';
+import { EffectKeySchema } from '../effects/effects.ts';
 import { EventIdSchema, SlotIdSchema } from '../ids.ts';
 import { WIRE_VERSION } from '../names.ts';
 

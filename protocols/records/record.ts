@@ -1,14 +1,14 @@
 import * as z from 'zod';
 import { BlobNameSchema } from '../blob.ts';
 import { createParser } from '../compiled-parser.ts';
-import { EffectKeySchema, EffectRefSchema, EffectTargetSchema } from '../effects.ts';
+import { EffectKeySchema, EffectRefSchema, EffectTargetSchema } from '../effects/effects.ts';
 import { errorMessage } from '../errors.ts';
-import { MeshEventSchema } from '../event.ts';
+import { MeshEventSchema } from '../events/event.ts';
 import { EpochSchema, EventIdSchema, PeerIdSchema, SlotIdSchema } from '../ids.ts';
 import { WIRE_VERSION } from '../names.ts';
-import { AuthorPermissionSchema } from '../permission.ts';
 import { NodeCardSchema } from '../presence.ts';
-import { ResultSchema } from '../result.ts';
+import { AuthorPermissionSchema } from '../repositories/permission.ts';
+import { ResultSchema } from '../work/result.ts';
 import { AGENT_RECORD_SCHEMAS, ApprovalAskedRecordSchema, SessionOrderRecordSchema } from './agent-records.ts';
 import { AskedRecordSchema } from './asked-record.ts';
 import { LessonRecordSchema } from './lesson-record.ts';

@@ -1,9 +1,9 @@
 import * as z from 'zod';
 import { BlobNameSchema } from '../blob.ts';
-import { TrustSchema } from '../event.ts';
+import { TrustSchema } from '../events/event.ts';
 import { EventIdSchema, SlotIdSchema } from '../ids.ts';
 import { WIRE_VERSION } from '../names.ts';
-import { LastPrSchema, RUN_KINDS, RUN_OUTCOMES, RunTaskSchema } from '../run.ts';
+import { LastPrSchema, RUN_KINDS, RUN_OUTCOMES, RunTaskSchema } from '../work/run.ts';
 
 /**
  * Fields of every record about a run. Event and slot identify the run (`deriveRunId`); `attempt` numbers its jobs, and

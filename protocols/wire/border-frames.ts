@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import { BORDER_LIMITS, BorderReplySchema, BorderRequestSchema, HelloSchema } from '../border.ts';
 import { createParser, type ParseResult } from '../compiled-parser.ts';
-import { type Credential, SignedRevocationsSchema } from '../credential.ts';
 import { MeshError } from '../errors.ts';
+import { BORDER_LIMITS, BorderReplySchema, BorderRequestSchema, HelloSchema } from '../orgs/border.ts';
+import { type Credential, SignedRevocationsSchema } from '../orgs/credential.ts';
 import { decodeFrame, encodeFrame } from './frames.ts';
 
 /**

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { createParser, type ParseResult } from '../compiled-parser.ts';
+import { MeshError } from '../errors.ts';
 import {
   type Note,
   type Offer,
@@ -8,8 +9,7 @@ import {
   OfferSchema,
   ResultHintSchema,
   RunningNoteSchema,
-} from '../dispatch.ts';
-import { MeshError } from '../errors.ts';
+} from '../work/dispatch.ts';
 import { decodeFrame, encodeFrame } from './frames.ts';
 
 /**

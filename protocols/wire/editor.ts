@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { MeshError } from '../errors.ts';
-import { RunIdSchema } from '../run.ts';
+import { RunIdSchema } from '../work/run.ts';
 import { decodeFrame, encodeFrame } from './frames.ts';
 
 /**

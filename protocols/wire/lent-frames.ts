@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import { type BorderReply, BorderReplySchema, BorderRequestSchema } from '../border.ts';
 import { createParser, type ParseResult } from '../compiled-parser.ts';
 import { MeshError } from '../errors.ts';
 import { PeerIdSchema } from '../ids.ts';
+import { type BorderReply, BorderReplySchema, BorderRequestSchema } from '../orgs/border.ts';
 import { decodeFrame, encodeFrame } from './frames.ts';
 
 /**

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { CredentialSchema, SignedRevocationsSchema } from '../credential.ts';
 import { MeshError } from '../errors.ts';
+import { CredentialSchema, SignedRevocationsSchema } from '../orgs/credential.ts';
 import { decodeFrame, encodeFrame } from './frames.ts';
 
 /**

@@ -1,8 +1,8 @@
 import * as z from 'zod';
 import { createParser, type ParseResult } from '../compiled-parser.ts';
-import { SignedRevocationsSchema } from '../credential.ts';
-import { EnrolmentReplySchema, EnrolmentRequestSchema } from '../enrolment.ts';
 import { MeshError } from '../errors.ts';
+import { SignedRevocationsSchema } from '../orgs/credential.ts';
+import { EnrolmentReplySchema, EnrolmentRequestSchema } from '../orgs/enrolment.ts';
 import { decodeFrame, encodeFrame } from './frames.ts';
 
 /**

@@ -1,9 +1,9 @@
 import type { BlobName } from '../../protocols/blob.ts';
 import { errorMessage } from '../../protocols/errors.ts';
 import type { EventId } from '../../protocols/ids.ts';
-import type { Blobs } from '../ports/blobs.ts';
-import type { Journal } from '../ports/journal.ts';
 import type { Runtime } from '../ports/runtime.ts';
+import type { Blobs } from '../ports/store/blobs.ts';
+import type { Journal } from '../ports/store/journal.ts';
 
 export interface BodyReplicatorParts {
   readonly journal: Pick<Journal, 'onCommit'>;

@@ -1,10 +1,10 @@
-import { parseHops } from '../../protocols/marker.ts';
+import { parseHops } from '../../protocols/effects/marker.ts';
 
 /**
  * Counts how far an event is from a person's act (T6). The mesh marks whatever it writes in public places, and the
  * webhook that comes back is read here:
  *
- * - texts (a comment, a body, a commit message) carry the hidden marker of `protocols/marker.ts`;
+ * - texts (a comment, a body, a commit message) carry the hidden marker of `protocols/effects/marker.ts`;
  * - a push or a check carries no text, so the name of its branch says it: `mindmesh/hops-2/…`.
  *
  * An effect has one hop more than the event that caused it. The number is untrusted, but a forged marker can only raise

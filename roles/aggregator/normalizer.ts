@@ -1,4 +1,4 @@
-import type { MeshEvent } from '../../protocols/event.ts';
+import type { MeshEvent } from '../../protocols/events/event.ts';
 import type { EventId } from '../../protocols/ids.ts';
 import type { JsonObject } from '../../protocols/json.ts';
 import type { AlertsState } from '../../protocols/records/record.ts';

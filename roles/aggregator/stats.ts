@@ -1,5 +1,5 @@
 import type { IngestStats } from '../ports/ingest.ts';
-import type { Tables } from '../ports/tables.ts';
+import type { Tables } from '../ports/store/tables.ts';
 import { COUNTERS, readCount } from '../replica/tables/events.ts';
 import { rangeRows } from '../replica/tables/rows.ts';
 

@@ -1,4 +1,8 @@
 import { computeBlobName } from '../../protocols/blob-name.ts';
+import { hasCode } from '../../protocols/errors.ts';
+import type { MeshEvent } from '../../protocols/events/event.ts';
+import type { PeerId, SlotId } from '../../protocols/ids.ts';
+import { asObject } from '../../protocols/json.ts';
 import {
   BORDER_LIMITS,
   type BorderOffer,
@@ -9,22 +13,18 @@ import {
   OFFER_TYPE,
   OfferClaimsSchema,
   RESULT_TYPE,
-} from '../../protocols/border.ts';
-import { hasCode } from '../../protocols/errors.ts';
-import type { MeshEvent } from '../../protocols/event.ts';
-import type { PeerId, SlotId } from '../../protocols/ids.ts';
-import { asObject } from '../../protocols/json.ts';
-import { lentEventId, toApprovedEventId } from '../../protocols/lent-work.ts';
+} from '../../protocols/orgs/border.ts';
+import { lentEventId, toApprovedEventId } from '../../protocols/orgs/lent-work.ts';
 import { APPROVAL_GENERAL } from '../../protocols/reserved-names.ts';
-import type { Incomplete } from '../../protocols/result.ts';
 import { DAY_MS, timestamp } from '../../protocols/time.ts';
+import type { Incomplete } from '../../protocols/work/result.ts';
 import { buildOrderRecords } from '../policy/session-order.ts';
-import type { CredentialHolder, Credentials } from '../ports/credentials.ts';
-import type { Journal } from '../ports/journal.ts';
-import type { OrgPolicy } from '../ports/org-policy.ts';
+import type { CredentialHolder, Credentials } from '../ports/orgs/credentials.ts';
+import type { OrgPolicy } from '../ports/orgs/org-policy.ts';
 import { pause } from '../ports/pause.ts';
 import type { Runtime } from '../ports/runtime.ts';
-import type { Tables } from '../ports/tables.ts';
+import type { Journal } from '../ports/store/journal.ts';
+import type { Tables } from '../ports/store/tables.ts';
 import { loadEventHistory } from '../replica/queries/event-histories.ts';
 import type { LentTexts } from '../replica/queries/lent-texts.ts';
 import { selectTasksForOrder } from '../replica/queries/session-orders.ts';

@@ -1,5 +1,12 @@
 import * as z from 'zod';
 import { computeBlobName } from '../../protocols/blob-name.ts';
+import { createParser } from '../../protocols/compiled-parser.ts';
+import { MAX_HOPS } from '../../protocols/effects/marker.ts';
+import { hasCode, MeshError } from '../../protocols/errors.ts';
+import type { MeshEvent } from '../../protocols/events/event.ts';
+import { findGeneralKind } from '../../protocols/generals.ts';
+import type { EventId, SlotId } from '../../protocols/ids.ts';
+import { WIRE_VERSION } from '../../protocols/names.ts';
 import {
   type BorderReply,
   type BorderRequest,
@@ -9,29 +16,28 @@ import {
   OFFER_TYPE,
   type OfferClaims,
   RESULT_TYPE,
-} from '../../protocols/border.ts';
-import { createParser } from '../../protocols/compiled-parser.ts';
-import { hasCode, MeshError } from '../../protocols/errors.ts';
-import type { MeshEvent } from '../../protocols/event.ts';
-import { findGeneralKind } from '../../protocols/generals.ts';
-import type { EventId, SlotId } from '../../protocols/ids.ts';
-import { deriveLentTaskId } from '../../protocols/lent-work.ts';
-import { MAX_HOPS } from '../../protocols/marker.ts';
-import { WIRE_VERSION } from '../../protocols/names.ts';
-import { createProof } from '../../protocols/proof.ts';
-import { REPOSITORY_SETTINGS_FILE } from '../../protocols/repository-settings.ts';
-import { type Answer, IncompleteSchema, type LentBy, type Result, type ReviewNote } from '../../protocols/result.ts';
-import { deriveRunId, type RunId } from '../../protocols/run.ts';
+} from '../../protocols/orgs/border.ts';
+import { deriveLentTaskId } from '../../protocols/orgs/lent-work.ts';
+import { createProof } from '../../protocols/orgs/proof.ts';
+import { REPOSITORY_SETTINGS_FILE } from '../../protocols/repositories/repository-settings.ts';
 import { DAY_MS, timestamp } from '../../protocols/time.ts';
+import {
+  type Answer,
+  IncompleteSchema,
+  type LentBy,
+  type Result,
+  type ReviewNote,
+} from '../../protocols/work/result.ts';
+import { deriveRunId, type RunId } from '../../protocols/work/run.ts';
 import { fitAnswer } from '../policy/fit-answer.ts';
 import { parsePriority } from '../policy/priority.ts';
-import type { Blobs } from '../ports/blobs.ts';
-import type { Border } from '../ports/border.ts';
-import type { Credentials } from '../ports/credentials.ts';
-import type { Journal } from '../ports/journal.ts';
+import type { Border } from '../ports/orgs/border.ts';
+import type { Credentials } from '../ports/orgs/credentials.ts';
 import { pause } from '../ports/pause.ts';
 import type { Runtime } from '../ports/runtime.ts';
-import { type Tables, tableKey } from '../ports/tables.ts';
+import type { Blobs } from '../ports/store/blobs.ts';
+import type { Journal } from '../ports/store/journal.ts';
+import { type Tables, tableKey } from '../ports/store/tables.ts';
 import { loadEventHistory } from '../replica/queries/event-histories.ts';
 import { getRow } from '../replica/tables/rows.ts';
 import { cleanJson } from '../text/markdown/untrusted.ts';

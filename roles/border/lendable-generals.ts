@@ -1,11 +1,11 @@
-import { BORDER_LIMITS, type BorderReply } from '../../protocols/border.ts';
 import { errorMessage } from '../../protocols/errors.ts';
 import { findGeneralKind, isShippedReviewer } from '../../protocols/generals.ts';
-import { borrowedName } from '../../protocols/lent-work.ts';
 import { GENERAL_NAME } from '../../protocols/manifest.ts';
+import { BORDER_LIMITS, type BorderReply } from '../../protocols/orgs/border.ts';
+import { borrowedName } from '../../protocols/orgs/lent-work.ts';
 import type { OfferedGeneral } from '../../protocols/presence.ts';
-import type { Border } from '../ports/border.ts';
-import type { OrgPolicy } from '../ports/org-policy.ts';
+import type { Border } from '../ports/orgs/border.ts';
+import type { OrgPolicy } from '../ports/orgs/org-policy.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { QuotaPauses } from './quota-pauses.ts';
 

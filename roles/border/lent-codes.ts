@@ -1,14 +1,14 @@
-import type { BorderReply } from '../../protocols/border.ts';
 import { errorMessage, MeshError } from '../../protocols/errors.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import { PROTOCOLS } from '../../protocols/names.ts';
+import type { BorderReply } from '../../protocols/orgs/border.ts';
 import {
   type CodeRequest,
   decodeCodeRequest,
   decodeLentReply,
   encodeLentFrame,
 } from '../../protocols/wire/lent-frames.ts';
-import { requestOnce, respondOnce } from '../ports/request-reply.ts';
+import { requestOnce, respondOnce } from '../ports/mesh/request-reply.ts';
 import { listBorderNodes, type OfferCounterParts } from './offer-counter.ts';
 
 /** Location of a task's code. The token grants access to nothing else, and expires within an hour. */

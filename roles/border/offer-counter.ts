@@ -1,6 +1,6 @@
-import type { BorderOffer, BorderReply } from '../../protocols/border.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import { PROTOCOLS } from '../../protocols/names.ts';
+import type { BorderOffer, BorderReply } from '../../protocols/orgs/border.ts';
 import { APPROVAL_GENERAL } from '../../protocols/reserved-names.ts';
 import {
   decodeForwardedOffer,
@@ -9,9 +9,9 @@ import {
   type ForwardedOffer,
 } from '../../protocols/wire/lent-frames.ts';
 import { rendezvousOwner } from '../policy/rendezvous.ts';
-import type { Mesh } from '../ports/links.ts';
-import { requestOnce, respondOnce } from '../ports/request-reply.ts';
-import type { Member } from '../ports/roster.ts';
+import type { Mesh } from '../ports/mesh/links.ts';
+import { requestOnce, respondOnce } from '../ports/mesh/request-reply.ts';
+import type { Member } from '../ports/mesh/roster.ts';
 import type { Runtime } from '../ports/runtime.ts';
 
 export interface OfferCounterParts {

@@ -1,8 +1,8 @@
-import type { BorderReply } from '../../protocols/border.ts';
-import { borrowedName } from '../../protocols/lent-work.ts';
+import type { BorderReply } from '../../protocols/orgs/border.ts';
+import { borrowedName } from '../../protocols/orgs/lent-work.ts';
 import { APPROVAL_GENERAL } from '../../protocols/reserved-names.ts';
-import type { KnownOrg } from '../ports/org-policy.ts';
-import type { Member } from '../ports/roster.ts';
+import type { Member } from '../ports/mesh/roster.ts';
+import type { KnownOrg } from '../ports/orgs/org-policy.ts';
 
 type GeneralSummary = Extract<BorderReply, { type: 'generals' }>['generals'][number];
 

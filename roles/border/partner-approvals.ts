@@ -1,6 +1,6 @@
 import { hasCode } from '../../protocols/errors.ts';
 import type { EventId, SlotId } from '../../protocols/ids.ts';
-import type { Border } from '../ports/border.ts';
+import type { Border } from '../ports/orgs/border.ts';
 
 interface PartnerTask {
   readonly org: string;

@@ -1,16 +1,16 @@
-import type { QuotaState } from '../../protocols/border.ts';
-import type { MeshEvent } from '../../protocols/event.ts';
+import type { MeshEvent } from '../../protocols/events/event.ts';
 import type { EventId } from '../../protocols/ids.ts';
-import { orgUsageAccount, parseRequestingOrg, toRequestEventId } from '../../protocols/lent-work.ts';
+import type { QuotaState } from '../../protocols/orgs/border.ts';
+import { orgUsageAccount, parseRequestingOrg, toRequestEventId } from '../../protocols/orgs/lent-work.ts';
 import type { MeshRecord } from '../../protocols/records/record.ts';
 import { APPROVAL_GENERAL } from '../../protocols/reserved-names.ts';
 import { DAY_MS } from '../../protocols/time.ts';
 import { findQuotaProblem, type QuotaProblem } from '../policy/orgs/quota.ts';
 import { plaintextSize } from '../policy/sealed-text.ts';
-import type { Journal } from '../ports/journal.ts';
-import type { OrgPolicy } from '../ports/org-policy.ts';
+import type { OrgPolicy } from '../ports/orgs/org-policy.ts';
 import type { Runtime } from '../ports/runtime.ts';
-import type { Tables } from '../ports/tables.ts';
+import type { Journal } from '../ports/store/journal.ts';
+import type { Tables } from '../ports/store/tables.ts';
 import { getRow, rangeRows } from '../replica/tables/rows.ts';
 import { createSpendReader, toUtcDay } from '../replica/tables/usage.ts';
 

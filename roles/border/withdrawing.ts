@@ -1,10 +1,10 @@
 import { errorMessage } from '../../protocols/errors.ts';
 import { generalOfSlot } from '../../protocols/ids.ts';
 import type { SessionOrderRecord } from '../../protocols/records/agent-records.ts';
-import type { Border } from '../ports/border.ts';
-import type { Journal } from '../ports/journal.ts';
+import type { Border } from '../ports/orgs/border.ts';
 import type { Runtime } from '../ports/runtime.ts';
-import { type Tables, tableKey } from '../ports/tables.ts';
+import type { Journal } from '../ports/store/journal.ts';
+import { type Tables, tableKey } from '../ports/store/tables.ts';
 import { getRow } from '../replica/tables/rows.ts';
 import { OfferStateSchema } from './borrowing.ts';
 

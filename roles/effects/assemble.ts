@@ -1,8 +1,8 @@
 import type { PeerId } from '../../protocols/ids.ts';
 import type { EffectAdapters, EffectService } from '../ports/effects.ts';
-import type { Journal } from '../ports/journal.ts';
 import type { Meter, Runtime } from '../ports/runtime.ts';
-import type { Tables } from '../ports/tables.ts';
+import type { Journal } from '../ports/store/journal.ts';
+import type { Tables } from '../ports/store/tables.ts';
 import { Convergence, type ConvergenceOptions } from './convergence.ts';
 import { Effects, type EffectsOptions } from './effects.ts';
 import { type EffectLedger, LogLedger } from './ledger.ts';

@@ -3,8 +3,8 @@ import type { PeerId } from '../../protocols/ids.ts';
 import { HOUR_MS } from '../../protocols/time.ts';
 import { detectOutage } from '../policy/failure.ts';
 import type { EffectAdapters, EffectKind } from '../ports/effects.ts';
-import type { CommittedRecord, Journal } from '../ports/journal.ts';
 import type { Meter, Runtime } from '../ports/runtime.ts';
+import type { CommittedRecord, Journal } from '../ports/store/journal.ts';
 import { keepLowest } from './keep-lowest.ts';
 import type { EffectDescriptor, EffectLedger } from './ledger.ts';
 

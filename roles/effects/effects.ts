@@ -1,7 +1,7 @@
-import { type EffectRef, effectKey, standingKey } from '../../protocols/effects.ts';
+import { type EffectRef, effectKey, standingKey } from '../../protocols/effects/effects.ts';
+import type { Marker } from '../../protocols/effects/marker.ts';
 import { asMeshError, hasCode, MeshError } from '../../protocols/errors.ts';
 import type { PeerId } from '../../protocols/ids.ts';
-import type { Marker } from '../../protocols/marker.ts';
 import { backoffMs } from '../policy/backoff.ts';
 import { detectOutage } from '../policy/failure.ts';
 import type {

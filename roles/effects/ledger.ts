@@ -1,10 +1,10 @@
-import type { EffectKey, EffectRef, EffectTarget } from '../../protocols/effects.ts';
+import type { EffectKey, EffectRef, EffectTarget } from '../../protocols/effects/effects.ts';
 import type { EventId, PeerId, SlotId } from '../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
 import { timestamp } from '../../protocols/time.ts';
-import type { Journal } from '../ports/journal.ts';
 import type { Runtime } from '../ports/runtime.ts';
-import { type Tables, tableKey } from '../ports/tables.ts';
+import type { Journal } from '../ports/store/journal.ts';
+import { type Tables, tableKey } from '../ports/store/tables.ts';
 import { getRow, type Row, rangeRows } from '../replica/tables/rows.ts';
 
 /** Identifies an effect in log records. */

@@ -1,11 +1,11 @@
-import { MAX_ATTEMPTS, type Offer, type OfferReply, RUNNING_INTERVAL_MS } from '../../protocols/dispatch.ts';
 import { MeshError } from '../../protocols/errors.ts';
-import type { MeshEvent } from '../../protocols/event.ts';
+import type { MeshEvent } from '../../protocols/events/event.ts';
 import type { EventId, PeerId } from '../../protocols/ids.ts';
 import type { GeneralLoad, NodeCard, OfferedGeneral } from '../../protocols/presence.ts';
-import type { Result } from '../../protocols/result.ts';
-import type { Dispatcher, DispatchHandler } from '../ports/dispatcher.ts';
-import type { CommittedRecord } from '../ports/journal.ts';
+import { MAX_ATTEMPTS, type Offer, type OfferReply, RUNNING_INTERVAL_MS } from '../../protocols/work/dispatch.ts';
+import type { Result } from '../../protocols/work/result.ts';
+import type { Dispatcher, DispatchHandler } from '../ports/mesh/dispatcher.ts';
+import type { CommittedRecord } from '../ports/store/journal.ts';
 import type { AgentParts } from './context/agent-parts.ts';
 import { createAgentHandlers } from './handlers.ts';
 import { type AdmissionState, DRAINING_RETRY_MS } from './tasks/admission.ts';

@@ -1,4 +1,4 @@
-import type { MeshEvent } from '../../protocols/event.ts';
+import type { MeshEvent } from '../../protocols/events/event.ts';
 import { isFromOtherOrg } from '../policy/orgs/questions.ts';
 import { LentTexts } from '../replica/queries/lent-texts.ts';
 import { maskSecrets, type Redact, redactJson } from '../text/secrets/redact.ts';

@@ -8,8 +8,8 @@ import {
 } from '../../protocols/presence.ts';
 import { timestamp } from '../../protocols/time.ts';
 import { createThrottler, type Throttler } from '../policy/throttle.ts';
-import type { Mesh } from '../ports/links.ts';
-import type { Roster } from '../ports/roster.ts';
+import type { Mesh } from '../ports/mesh/links.ts';
+import type { Roster } from '../ports/mesh/roster.ts';
 import type { Runtime } from '../ports/runtime.ts';
 
 export interface AnnouncerOptions {

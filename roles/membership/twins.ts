@@ -1,6 +1,6 @@
 import type { PeerId } from '../../protocols/ids.ts';
 import type { Presence } from '../../protocols/presence.ts';
-import type { DuplicateNode } from '../ports/roster.ts';
+import type { DuplicateNode } from '../ports/mesh/roster.ts';
 
 interface Boot {
   readonly presence: Presence;

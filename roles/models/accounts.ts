@@ -1,6 +1,6 @@
-import type { Journal } from '../ports/journal.ts';
 import type { Meter, Runtime } from '../ports/runtime.ts';
-import type { Tables } from '../ports/tables.ts';
+import type { Journal } from '../ports/store/journal.ts';
+import type { Tables } from '../ports/store/tables.ts';
 import { createSpendReader, toUtcDay } from '../replica/tables/usage.ts';
 import { addAmounts, type BudgetAccount, type Budgets } from './budget.ts';
 import { type Amount, ZERO_AMOUNT } from './cost.ts';

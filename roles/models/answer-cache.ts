@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import * as z from 'zod';
-import { orgUsageAccount } from '../../protocols/lent-work.ts';
-import type { TurnRequest } from '../ports/model.ts';
-import type { ModelCache } from '../ports/model-cache.ts';
-import type { UsableReply } from '../ports/model-provider.ts';
+import { orgUsageAccount } from '../../protocols/orgs/lent-work.ts';
+import type { TurnRequest } from '../ports/models/model.ts';
+import type { ModelCache } from '../ports/models/model-cache.ts';
+import type { UsableReply } from '../ports/models/model-provider.ts';
 import type { Meter } from '../ports/runtime.ts';
 import { toFormJsonSchema } from './form-schema.ts';
 import type { ModelChoice } from './model-plan.ts';

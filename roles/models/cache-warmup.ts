@@ -1,6 +1,6 @@
 import { computeDigest } from '../../protocols/ids.ts';
 import { MINUTE_MS } from '../../protocols/time.ts';
-import type { TurnRequest } from '../ports/model.ts';
+import type { TurnRequest } from '../ports/models/model.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import { toFormJsonSchema } from './form-schema.ts';
 import { type ModelChoice, modelIdOf } from './model-plan.ts';

@@ -1,5 +1,5 @@
-import type { TurnRequest } from '../ports/model.ts';
-import type { TokenCounts } from '../ports/model-provider.ts';
+import type { TurnRequest } from '../ports/models/model.ts';
+import type { TokenCounts } from '../ports/models/model-provider.ts';
 
 /** US dollars per million tokens. */
 export interface Prices extends Rates {

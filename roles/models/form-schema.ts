@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { OutputFormat } from '../ports/model.ts';
+import type { OutputFormat } from '../ports/models/model.ts';
 
 const CACHE = new WeakMap<z.ZodType, unknown>();
 

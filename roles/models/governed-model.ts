@@ -1,7 +1,6 @@
 import { hasCode, MeshError } from '../../protocols/errors.ts';
 import type { ModelClass } from '../../protocols/records/agent-records.ts';
 import { isTooSlow, isUnusableAnswer } from '../policy/failure.ts';
-import type { Journal } from '../ports/journal.ts';
 import {
   isContextOverflow,
   isModelFailure,
@@ -9,11 +8,12 @@ import {
   type RetiringModel,
   type TurnReply,
   type TurnRequest,
-} from '../ports/model.ts';
-import type { ModelCache } from '../ports/model-cache.ts';
-import { isKeyRefused, type ModelProvider } from '../ports/model-provider.ts';
+} from '../ports/models/model.ts';
+import type { ModelCache } from '../ports/models/model-cache.ts';
+import { isKeyRefused, type ModelProvider } from '../ports/models/model-provider.ts';
 import type { Meter, Runtime } from '../ports/runtime.ts';
-import type { Tables } from '../ports/tables.ts';
+import type { Journal } from '../ports/store/journal.ts';
+import type { Tables } from '../ports/store/tables.ts';
 import { type Accounts, openAccounts } from './accounts.ts';
 import { AnswerCache } from './answer-cache.ts';
 import type { Budgets } from './budget.ts';

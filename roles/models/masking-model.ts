@@ -1,5 +1,5 @@
 import type { ModelClass } from '../../protocols/records/agent-records.ts';
-import type { Message, Model, TurnReply, TurnRequest } from '../ports/model.ts';
+import type { Message, Model, TurnReply, TurnRequest } from '../ports/models/model.ts';
 import { type Redact, redactJsonText } from '../text/secrets/redact.ts';
 
 /** A model that never gets to see a secret. */

@@ -1,5 +1,5 @@
 import type { ModelClass } from '../../protocols/records/agent-records.ts';
-import type { Effort } from '../ports/model-provider.ts';
+import type { Effort } from '../ports/models/model-provider.ts';
 import type { Prices } from './cost.ts';
 
 /** A model of a provider, with the settings for its requests. */

@@ -1,7 +1,7 @@
 import { hasCode, MeshError } from '../../protocols/errors.ts';
 import { isUnusableAnswer } from '../policy/failure.ts';
-import type { Message, TurnReply } from '../ports/model.ts';
-import type { UnusableReply, UsableReply } from '../ports/model-provider.ts';
+import type { Message, TurnReply } from '../ports/models/model.ts';
+import type { UnusableReply, UsableReply } from '../ports/models/model-provider.ts';
 import type { Meter, Runtime } from '../ports/runtime.ts';
 import type { AnswerCache, CachedAnswer } from './answer-cache.ts';
 import type { CacheWarmup } from './cache-warmup.ts';

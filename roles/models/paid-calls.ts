@@ -1,6 +1,6 @@
 import { asMeshError, hasCode, MeshError } from '../../protocols/errors.ts';
 import type { ModelClass } from '../../protocols/records/agent-records.ts';
-import type { Message, TurnRequest } from '../ports/model.ts';
+import type { Message, TurnRequest } from '../ports/models/model.ts';
 import {
   type Completion,
   getContextOverflow,
@@ -9,7 +9,7 @@ import {
   type ModelCall,
   type ModelProvider,
   type TokenCounts,
-} from '../ports/model-provider.ts';
+} from '../ports/models/model-provider.ts';
 import type { Meter, Runtime } from '../ports/runtime.ts';
 import type { EndSpan, OperationResult } from '../ports/tracer.ts';
 import { type ContextWindows, MIN_ANSWER_TOKENS, type RefusedRequest } from './context-windows.ts';

@@ -1,6 +1,6 @@
 import { DAY_MS } from '../../protocols/time.ts';
-import type { RetiringModel } from '../ports/model.ts';
-import type { ModelProvider } from '../ports/model-provider.ts';
+import type { RetiringModel } from '../ports/models/model.ts';
+import type { ModelProvider } from '../ports/models/model-provider.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { ModelChoice } from './model-plan.ts';
 

@@ -1,7 +1,7 @@
 import { asMeshError, hasCode, MeshError } from '../../protocols/errors.ts';
 import { generalOfSlot } from '../../protocols/ids.ts';
-import type { Spender } from '../ports/model.ts';
-import type { TokenCounts } from '../ports/model-provider.ts';
+import type { Spender } from '../ports/models/model.ts';
+import type { TokenCounts } from '../ports/models/model-provider.ts';
 import {
   type ModelWire,
   type ProviderRequest,
@@ -9,9 +9,9 @@ import {
   WIRE_PATHS,
   type WireReply,
   type WireRequest,
-} from '../ports/run-models.ts';
+} from '../ports/models/run-models.ts';
 import type { Meter } from '../ports/runtime.ts';
-import type { Tables } from '../ports/tables.ts';
+import type { Tables } from '../ports/store/tables.ts';
 import type { EndSpan, Tracer } from '../ports/tracer.ts';
 import { findRunByToken } from '../replica/queries/open-runs.ts';
 import type { Accounts } from './accounts.ts';

@@ -1,5 +1,5 @@
 import { MeshError } from '../../protocols/errors.ts';
-import type { Spender } from '../ports/model.ts';
+import type { Spender } from '../ports/models/model.ts';
 import type { Meter, Runtime } from '../ports/runtime.ts';
 import {
   addAmounts,

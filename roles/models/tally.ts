@@ -1,5 +1,5 @@
-import type { Usage } from '../../protocols/result.ts';
-import type { TokenCounts } from '../ports/model-provider.ts';
+import type { Usage } from '../../protocols/work/result.ts';
+import type { TokenCounts } from '../ports/models/model-provider.ts';
 import type { Amount } from './cost.ts';
 
 /** Usage of one turn, summed over all its calls. */

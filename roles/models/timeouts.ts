@@ -1,6 +1,6 @@
 import { hasCode, type MeshError } from '../../protocols/errors.ts';
 import { tooSlowError } from '../policy/failure.ts';
-import { isModelFailure } from '../ports/model.ts';
+import { isModelFailure } from '../ports/models/model.ts';
 import { modelIdOf } from './model-plan.ts';
 import { isTimeout, type PaidCall, type PaidCalls, type PaidCompletion } from './paid-calls.ts';
 import { untilAborted } from './until-aborted.ts';

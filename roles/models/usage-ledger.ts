@@ -2,10 +2,10 @@ import { errorMessage } from '../../protocols/errors.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
 import type { ModelClass, UsageRecord } from '../../protocols/records/agent-records.ts';
 import { timestamp } from '../../protocols/time.ts';
-import type { Journal } from '../ports/journal.ts';
-import type { Spender } from '../ports/model.ts';
-import type { TokenCounts } from '../ports/model-provider.ts';
+import type { Spender } from '../ports/models/model.ts';
+import type { TokenCounts } from '../ports/models/model-provider.ts';
 import type { Runtime } from '../ports/runtime.ts';
+import type { Journal } from '../ports/store/journal.ts';
 import type { Amount } from './cost.ts';
 
 export interface CallUsage {

@@ -1,5 +1,5 @@
 import { asObject } from '../../protocols/json.ts';
-import type { WirePath, WireRequest } from '../ports/run-models.ts';
+import type { WirePath, WireRequest } from '../ports/models/run-models.ts';
 
 /** Size of a prompt sent by an agent. */
 export interface PromptTokens {

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { TokenCounts } from '../ports/model-provider.ts';
+import type { TokenCounts } from '../ports/models/model-provider.ts';
 
 const count = z.number().int().nonnegative().catch(0);
 const DetailsSchema = z.object({ cached_tokens: count, cache_write_tokens: count }).nullish().catch(undefined);

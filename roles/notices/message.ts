@@ -1,9 +1,9 @@
-import { type EffectKey, effectKey } from '../../protocols/effects.ts';
+import { type EffectKey, effectKey } from '../../protocols/effects/effects.ts';
+import type { Notice } from '../../protocols/effects/notice.ts';
 import { buildSlotId, type EventId } from '../../protocols/ids.ts';
-import type { Notice } from '../../protocols/notice.ts';
 import { HOUR_MS } from '../../protocols/time.ts';
 import type { NoticeChannel } from '../ports/notice-channel.ts';
-import { type Tables, tableKey } from '../ports/tables.ts';
+import { type Tables, tableKey } from '../ports/store/tables.ts';
 import type { EventHistoryParts } from '../replica/queries/event-histories.ts';
 import { getRow, type Row } from '../replica/tables/rows.ts';
 

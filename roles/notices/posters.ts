@@ -1,5 +1,5 @@
 import type { PeerId } from '../../protocols/ids.ts';
-import type { Member } from '../ports/roster.ts';
+import type { Member } from '../ports/mesh/roster.ts';
 
 /**
  * Returns the nodes that share the subjects of a channel between them. One that has not caught up is left out: it does

@@ -1,7 +1,7 @@
 import type { GeneralView } from '../../protocols/api/operator.ts';
 import { compareText } from '../../protocols/ids.ts';
 import type { OfferedGeneral } from '../../protocols/presence.ts';
-import type { Member } from '../ports/roster.ts';
+import type { Member } from '../ports/mesh/roster.ts';
 
 /** Returns the status that a person set for a general, if any. */
 export type GeneralStatusLookup = (cluster: string, general: string) => 'active' | 'inactive' | 'busy' | undefined;

@@ -1,7 +1,7 @@
 import type { OutcomeGroup, OutcomeLine, OutcomesView } from '../../protocols/api/outcomes.ts';
 import { compareText } from '../../protocols/ids.ts';
 import { buildOutcomeCounts, type OutcomeCounts } from '../../protocols/records/outcome-records.ts';
-import { KEY_SEPARATOR, type Tables } from '../ports/tables.ts';
+import { KEY_SEPARATOR, type Tables } from '../ports/store/tables.ts';
 import { OUTCOME_KEY } from '../replica/tables/outcomes.ts';
 import { eachRow } from '../replica/tables/rows.ts';
 import { computeDefaultSince, type UsageFilter } from './usage-view.ts';

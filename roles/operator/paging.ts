@@ -1,6 +1,6 @@
 import type { Page, PageQuery } from '../../protocols/api/page.ts';
 import { MeshError } from '../../protocols/errors.ts';
-import { compareKeys } from '../ports/tables.ts';
+import { compareKeys } from '../ports/store/tables.ts';
 
 /** An item with its sort key, which is unique in its list and the same on every node. */
 export type KeyedItem<T> = readonly [key: string, item: T];

@@ -1,9 +1,9 @@
 import type { PartnerLine, PartnersView, PartnerWork } from '../../protocols/api/partners.ts';
 import { type EventId, generalOfSlot, SlotIdSchema } from '../../protocols/ids.ts';
-import { borrowedName, parseRequestingOrg, toRequestEventId } from '../../protocols/lent-work.ts';
+import { borrowedName, parseRequestingOrg, toRequestEventId } from '../../protocols/orgs/lent-work.ts';
 import { DAY_MS } from '../../protocols/time.ts';
-import type { PartnerState } from '../ports/border.ts';
-import type { Member } from '../ports/roster.ts';
+import type { Member } from '../ports/mesh/roster.ts';
+import type { PartnerState } from '../ports/orgs/border.ts';
 import { type EventHistoryParts, loadEventHistory } from '../replica/queries/event-histories.ts';
 import { isEnded } from '../replica/tables/event-history.ts';
 import { listRecordRefs } from '../replica/tables/record-positions.ts';

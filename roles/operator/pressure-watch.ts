@@ -6,8 +6,8 @@ import {
   type Pressure,
   type Watermarks,
 } from '../policy/pressure.ts';
-import type { BallastFile, DiskSpaceProbe } from '../ports/disk-space.ts';
 import type { Runtime } from '../ports/runtime.ts';
+import type { BallastFile, DiskSpaceProbe } from '../ports/store/disk-space.ts';
 
 export interface PressureWatchParts {
   readonly room: DiskSpaceProbe;

@@ -1,6 +1,6 @@
 import type { UsageGroup, UsageLine, UsageView } from '../../protocols/api/usage.ts';
 import { DAY_MS } from '../../protocols/time.ts';
-import { KEY_SEPARATOR, type KeyRange, type Tables, tableKey } from '../ports/tables.ts';
+import { KEY_SEPARATOR, type KeyRange, type Tables, tableKey } from '../ports/store/tables.ts';
 import type { RowReader } from '../replica/tables/projection.ts';
 import { getRow, type Row, rangeRows } from '../replica/tables/rows.ts';
 import {

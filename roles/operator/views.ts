@@ -1,6 +1,6 @@
 import type { RouteView, StatusView } from '../../protocols/api/operator.ts';
 import type { GeneralLoad, NodeCard } from '../../protocols/presence.ts';
-import type { Member } from '../ports/roster.ts';
+import type { Member } from '../ports/mesh/roster.ts';
 import type { OrgHealth } from './health/org-health.ts';
 
 /** What a node knows about itself: everything that `status` shows and the roster does not have. */

@@ -1,6 +1,6 @@
-import type { MeshEvent } from '../../protocols/event.ts';
+import type { MeshEvent } from '../../protocols/events/event.ts';
 import type { EventId } from '../../protocols/ids.ts';
-import type { AuthorPermission } from '../../protocols/permission.ts';
+import type { AuthorPermission } from '../../protocols/repositories/permission.ts';
 import { type ApproverOptions, canApprove } from '../policy/approvers.ts';
 import { getNewCommentOrReview, getPermissionLookup, needsPermissionLookup } from '../replica/queries/permissions.ts';
 import { AwaitedTrust, type AwaitedTrustParts } from './awaited-trust.ts';

@@ -1,10 +1,10 @@
-import type { MeshEvent } from '../../protocols/event.ts';
+import type { MeshEvent } from '../../protocols/events/event.ts';
 import type { EventId } from '../../protocols/ids.ts';
-import type { AuthorPermission } from '../../protocols/permission.ts';
+import type { AuthorPermission } from '../../protocols/repositories/permission.ts';
 import { isFromForge } from '../policy/forges/forges.ts';
 import { findUnconfirmedAuthor } from '../policy/trust.ts';
 import type { Runtime } from '../ports/runtime.ts';
-import type { Tables } from '../ports/tables.ts';
+import type { Tables } from '../ports/store/tables.ts';
 import { getAuthorLookup } from '../replica/queries/permissions.ts';
 import { listRecordPositions } from '../replica/tables/record-positions.ts';
 

@@ -1,7 +1,7 @@
-import type { MeshEvent } from '../../protocols/event.ts';
+import type { MeshEvent } from '../../protocols/events/event.ts';
 import type { EventId } from '../../protocols/ids.ts';
 import type { MeshRecord } from '../../protocols/records/record.ts';
-import type { CommittedRecord } from '../ports/journal.ts';
+import type { CommittedRecord } from '../ports/store/journal.ts';
 import { foldEventHistory } from '../replica/queries/fold-history.ts';
 import { type Fact, getRecordEventId } from '../replica/tables/event-history.ts';
 import type { EventWorker } from './event-worker.ts';

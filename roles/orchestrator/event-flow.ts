@@ -1,10 +1,10 @@
 import { asMeshError } from '../../protocols/errors.ts';
-import type { MeshEvent } from '../../protocols/event.ts';
+import type { MeshEvent } from '../../protocols/events/event.ts';
 import { compareText, type EventId, EventIdSchema, type PeerId, type Position } from '../../protocols/ids.ts';
 import type { MeshRecord } from '../../protocols/records/record.ts';
-import type { CommittedRecord } from '../ports/journal.ts';
 import type { Runtime } from '../ports/runtime.ts';
-import type { Tables } from '../ports/tables.ts';
+import type { CommittedRecord } from '../ports/store/journal.ts';
+import type { Tables } from '../ports/store/tables.ts';
 import type { EventHistory } from '../replica/tables/event-history.ts';
 import { countEventRecords } from '../replica/tables/record-positions.ts';
 import { getRow, rangeRows } from '../replica/tables/rows.ts';

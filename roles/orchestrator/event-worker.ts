@@ -1,13 +1,13 @@
 import { errorMessage } from '../../protocols/errors.ts';
-import type { MeshEvent } from '../../protocols/event.ts';
+import type { MeshEvent } from '../../protocols/events/event.ts';
 import { buildSlotId, type EventId, type SlotId } from '../../protocols/ids.ts';
-import { isSlotOfGeneral } from '../../protocols/lent-work.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
+import { isSlotOfGeneral } from '../../protocols/orgs/lent-work.ts';
 import type { DistributionRecord, MeshRecord } from '../../protocols/records/record.ts';
 import { timestamp } from '../../protocols/time.ts';
 import { getPushHeadState } from '../policy/supersede.ts';
-import type { Journal } from '../ports/journal.ts';
 import type { Meter, Runtime } from '../ports/runtime.ts';
+import type { Journal } from '../ports/store/journal.ts';
 import { type EventHistory, type Fact, filterByType, isEnded, type Task } from '../replica/tables/event-history.ts';
 import type { OpenEvent, OpenEvents } from './open-events.ts';
 import type { PeopleCommands } from './people.ts';

@@ -1,8 +1,8 @@
-import type { MeshEvent } from '../../protocols/event.ts';
+import type { MeshEvent } from '../../protocols/events/event.ts';
 import type { EventId, PeerId, Position, SlotId } from '../../protocols/ids.ts';
 import type { MeshRecord } from '../../protocols/records/record.ts';
-import type { Journal } from '../ports/journal.ts';
-import type { Tables } from '../ports/tables.ts';
+import type { Journal } from '../ports/store/journal.ts';
+import type { Tables } from '../ports/store/tables.ts';
 import { loadFacts } from '../replica/queries/event-histories.ts';
 import { foldEventHistory } from '../replica/queries/fold-history.ts';
 import type { EventHistory, Fact } from '../replica/tables/event-history.ts';

@@ -1,7 +1,7 @@
 import type { PeerId } from '../../protocols/ids.ts';
-import { isQuestionSubject } from '../../protocols/question.ts';
+import { isQuestionSubject } from '../../protocols/work/question.ts';
 import { rendezvousOwner } from '../policy/rendezvous.ts';
-import type { Member } from '../ports/roster.ts';
+import type { Member } from '../ports/mesh/roster.ts';
 
 /**
  * Returns the nodes that may own subjects of an org (W1): its live orchestrators that are not draining. Nodes that have

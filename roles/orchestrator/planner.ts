@@ -1,5 +1,5 @@
 import type { RouteTestView } from '../../protocols/api/operator.ts';
-import type { MeshEvent } from '../../protocols/event.ts';
+import type { MeshEvent } from '../../protocols/events/event.ts';
 import type { SlotId } from '../../protocols/ids.ts';
 import { isMonitoringAlert } from '../../protocols/node-tools.ts';
 import type { DistributionRecord } from '../../protocols/records/record.ts';

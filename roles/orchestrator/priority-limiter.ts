@@ -1,4 +1,4 @@
-import { PRIORITIES, type Priority } from '../../protocols/dispatch.ts';
+import { PRIORITIES, type Priority } from '../../protocols/work/dispatch.ts';
 import { effectiveRank, priorityRank } from '../policy/priority.ts';
 
 interface QueuedJob {

@@ -1,4 +1,4 @@
-import type { Tables } from '../ports/tables.ts';
+import type { Tables } from '../ports/store/tables.ts';
 import { getRow } from '../replica/tables/rows.ts';
 
 /**

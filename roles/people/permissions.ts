@@ -1,18 +1,18 @@
 import { asMeshError } from '../../protocols/errors.ts';
-import type { MeshEvent } from '../../protocols/event.ts';
+import type { MeshEvent } from '../../protocols/events/event.ts';
 import { type EventId, EventIdSchema, type PeerId } from '../../protocols/ids.ts';
-import type { PermissionLookup } from '../../protocols/permission.ts';
+import type { PermissionLookup } from '../../protocols/repositories/permission.ts';
 import { HOUR_MS, timestamp } from '../../protocols/time.ts';
 import type { ApproverOptions } from '../policy/approvers.ts';
 import { hasForgeAccess } from '../policy/forge-access.ts';
 import { rendezvousOrder } from '../policy/rendezvous.ts';
 import { findUnconfirmedAuthor, UNKNOWN_ACCOUNT } from '../policy/trust.ts';
 import { TurnTaking } from '../policy/turn-taking.ts';
-import type { Forge } from '../ports/forge.ts';
-import type { Journal } from '../ports/journal.ts';
-import type { Roster } from '../ports/roster.ts';
+import type { Forge } from '../ports/forge/forge.ts';
+import type { Roster } from '../ports/mesh/roster.ts';
 import type { Runtime } from '../ports/runtime.ts';
-import type { Tables } from '../ports/tables.ts';
+import type { Journal } from '../ports/store/journal.ts';
+import type { Tables } from '../ports/store/tables.ts';
 import { loadEventHistory } from '../replica/queries/event-histories.ts';
 import {
   buildPermissionRecord,

@@ -1,8 +1,8 @@
-import type { MeshEvent } from '../../protocols/event.ts';
+import type { MeshEvent } from '../../protocols/events/event.ts';
 import type { DistributionRecord } from '../../protocols/records/record.ts';
 import type { CommentCommand } from '../policy/commands.ts';
 import { computeEventTextHash, DEVELOPER, READY_LABEL } from '../policy/development.ts';
-import { tableKey } from '../ports/tables.ts';
+import { tableKey } from '../ports/store/tables.ts';
 import { countDevelopments, loadDevelopmentState } from '../replica/queries/developments.ts';
 import type { EventHistoryParts } from '../replica/queries/event-histories.ts';
 import { isFeedbackOnOwnPull } from '../replica/queries/fix-request.ts';

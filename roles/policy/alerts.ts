@@ -1,7 +1,7 @@
-import type { MeshEvent } from '../../protocols/event.ts';
-import { DEFAULT_CLUSTER_LABEL } from '../../protocols/event-constants.ts';
+import type { MeshEvent } from '../../protocols/events/event.ts';
+import { DEFAULT_CLUSTER_LABEL } from '../../protocols/events/event-constants.ts';
 import { isMonitoringAlert } from '../../protocols/node-tools.ts';
-import { isOwnerAndName, readRepositoryPattern } from '../../protocols/repository-pattern.ts';
+import { isOwnerAndName, readRepositoryPattern } from '../../protocols/repositories/repository-pattern.ts';
 import { MINUTE_MS } from '../../protocols/time.ts';
 
 /** A group of alerts that fires again within this time is flapping: it is still the same incident. */

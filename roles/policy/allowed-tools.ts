@@ -1,4 +1,4 @@
-import type { MeshEvent, Trust } from '../../protocols/event.ts';
+import type { MeshEvent, Trust } from '../../protocols/events/event.ts';
 import { OUTPUT_KINDS, type OutputKind, type ToolName } from '../../protocols/manifest.ts';
 import {
   GENERAL_QUESTION_TYPE,

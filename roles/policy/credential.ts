@@ -1,3 +1,4 @@
+import type { PeerId } from '../../protocols/ids.ts';
 import {
   CREDENTIAL_TIMES,
   type CredentialRole,
@@ -5,8 +6,7 @@ import {
   type IssuerClaims,
   type NodeClaims,
   type RevocationClaims,
-} from '../../protocols/credential.ts';
-import type { PeerId } from '../../protocols/ids.ts';
+} from '../../protocols/orgs/credential.ts';
 
 /** Claims whose signatures are valid. Times are seconds since 1970. */
 export interface CredentialClaims {

@@ -1,4 +1,4 @@
-import type { MeshEvent } from '../../protocols/event.ts';
+import type { MeshEvent } from '../../protocols/events/event.ts';
 import { issueTextHash } from './text-hash.ts';
 
 /** The label that marks an issue as ready to build. It authorises nothing on its own. */

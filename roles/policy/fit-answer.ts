@@ -1,5 +1,5 @@
-import { SEVERITIES } from '../../protocols/event-constants.ts';
-import { type Answer, type Finding, isWish } from '../../protocols/result.ts';
+import { SEVERITIES } from '../../protocols/events/event-constants.ts';
+import { type Answer, type Finding, isWish } from '../../protocols/work/result.ts';
 import { clipMarkdown, truncateGraphemes } from '../text/markdown/clip-markdown.ts';
 
 /** Limits of an answer, in items and UTF-16 code units. */

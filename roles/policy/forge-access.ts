@@ -1,5 +1,5 @@
 import type { NodeCard } from '../../protocols/presence.ts';
-import { parseForgeHost } from '../../protocols/repository-name.ts';
+import { parseForgeHost } from '../../protocols/repositories/repository-name.ts';
 
 export type ForgeAccess = Pick<NodeCard, 'asksGitHub' | 'forges'>;
 

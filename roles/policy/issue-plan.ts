@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import { sharedKey } from '../../protocols/effects.ts';
+import { sharedKey } from '../../protocols/effects/effects.ts';
+import { type Marker, withMarker } from '../../protocols/effects/marker.ts';
 import { computeDigest } from '../../protocols/ids.ts';
-import { type IssuePlan, IssuePlanSchema } from '../../protocols/issue-plan.ts';
-import { type Marker, withMarker } from '../../protocols/marker.ts';
+import { type IssuePlan, IssuePlanSchema } from '../../protocols/work/issue-plan.ts';
 import { issueTextHash } from './text-hash.ts';
 
 const SplitSchema = z.object({

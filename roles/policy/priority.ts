@@ -1,4 +1,4 @@
-import { PRIORITIES, type Priority, PrioritySchema } from '../../protocols/dispatch.ts';
+import { PRIORITIES, type Priority, PrioritySchema } from '../../protocols/work/dispatch.ts';
 
 /** Returns the rank of a priority: 0 comes first. */
 export function priorityRank(priority: Priority): number {

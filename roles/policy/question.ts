@@ -1,4 +1,4 @@
-import type { MeshEvent } from '../../protocols/event.ts';
+import type { MeshEvent } from '../../protocols/events/event.ts';
 import { findGeneralKind } from '../../protocols/generals.ts';
 import { type ApproverOptions, isWrittenByPerson, scopeApprovers } from './approvers.ts';
 import { isAddressed, parseCommands } from './commands.ts';

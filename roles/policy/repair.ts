@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { MeshEvent } from '../../protocols/event.ts';
+import type { MeshEvent } from '../../protocols/events/event.ts';
 import { EventIdSchema } from '../../protocols/ids.ts';
 
 /** Type of the event by which the owner of a developer's pull request asks whether it needs a repair. */

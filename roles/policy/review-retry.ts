@@ -1,4 +1,4 @@
-import type { MeshEvent } from '../../protocols/event.ts';
+import type { MeshEvent } from '../../protocols/events/event.ts';
 import { buildEventId, computeDigest, type EventId, type SlotId } from '../../protocols/ids.ts';
 import { parseCommands } from './commands.ts';
 import { parseReviewRetry } from './review.ts';

@@ -1,5 +1,5 @@
 import type { ErrorCode } from '../../protocols/errors.ts';
-import type { Kind, MeshEvent } from '../../protocols/event.ts';
+import type { Kind, MeshEvent } from '../../protocols/events/event.ts';
 import type { EventId } from '../../protocols/ids.ts';
 import type { JsonObject } from '../../protocols/json.ts';
 import type { Source } from '../../protocols/names.ts';

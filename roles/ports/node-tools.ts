@@ -1,5 +1,5 @@
 import type { JsonObject } from '../../protocols/json.ts';
-import type { Listing } from './forge.ts';
+import type { Listing } from './forge/forge.ts';
 
 /**
  * What only this node can see. Everything that comes from there is untrusted, and may hold secrets. Every method throws

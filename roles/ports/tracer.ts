@@ -1,6 +1,6 @@
 import type { EventId, SlotId } from '../../protocols/ids.ts';
-import type { Message, ToolCall } from './model.ts';
-import type { TokenCounts } from './model-provider.ts';
+import type { Message, ToolCall } from './models/model.ts';
+import type { TokenCounts } from './models/model-provider.ts';
 
 /** Work that no record times. */
 export type Operation =

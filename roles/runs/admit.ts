@@ -1,4 +1,4 @@
-import type { RunId } from '../../protocols/run.ts';
+import type { RunId } from '../../protocols/work/run.ts';
 import { branchLockKeys, compareLockOrder, type OpenRun } from '../policy/run-order.ts';
 
 /**

@@ -1,13 +1,13 @@
 import { MeshError } from '../../protocols/errors.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
 import type { RunRequestedRecord } from '../../protocols/records/run-records.ts';
-import { deriveRunId } from '../../protocols/run.ts';
 import { timestamp } from '../../protocols/time.ts';
+import { deriveRunId } from '../../protocols/work/run.ts';
 import { buildRunToken, hashRunToken } from '../policy/run-token.ts';
-import type { JobName, JobSpec, Jobs } from '../ports/jobs.ts';
-import type { Journal } from '../ports/journal.ts';
+import type { JobName, JobSpec, Jobs } from '../ports/runs/jobs.ts';
 import type { Runtime } from '../ports/runtime.ts';
-import { type Tables, tableKey } from '../ports/tables.ts';
+import type { Journal } from '../ports/store/journal.ts';
+import { type Tables, tableKey } from '../ports/store/tables.ts';
 import type { OpenRunRow } from '../replica/queries/open-runs.ts';
 import { getRow } from '../replica/tables/rows.ts';
 import { retryTransient } from './retry-transient.ts';

@@ -1,9 +1,9 @@
 import { asMeshError, errorMessage } from '../../protocols/errors.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
-import { deriveRunId } from '../../protocols/run.ts';
-import type { JobName, Jobs, ObservedJob } from '../ports/jobs.ts';
-import type { Journal } from '../ports/journal.ts';
-import type { Tables } from '../ports/tables.ts';
+import { deriveRunId } from '../../protocols/work/run.ts';
+import type { JobName, Jobs, ObservedJob } from '../ports/runs/jobs.ts';
+import type { Journal } from '../ports/store/journal.ts';
+import type { Tables } from '../ports/store/tables.ts';
 import { loadOpenRunRows, type OpenRunRow } from '../replica/queries/open-runs.ts';
 import { getSessionOrders, isResumedSince } from '../replica/queries/session-orders.ts';
 import { affectsRuns } from './affects-runs.ts';

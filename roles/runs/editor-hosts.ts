@@ -2,8 +2,8 @@ import type { RunLine } from '../../protocols/api/run.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
-import type { RunPhase } from '../../protocols/run.ts';
-import type { Member } from '../ports/roster.ts';
+import type { RunPhase } from '../../protocols/work/run.ts';
+import type { Member } from '../ports/mesh/roster.ts';
 
 interface NoEditorReason {
   readonly problem: string;

@@ -1,4 +1,4 @@
-import type { JobName, ObservedJob } from '../ports/jobs.ts';
+import type { JobName, ObservedJob } from '../ports/runs/jobs.ts';
 import type { Runtime } from '../ports/runtime.ts';
 
 /** Measures how long each job has been in its state, by this node's own clock. */

@@ -1,6 +1,6 @@
 import { MeshError } from '../../protocols/errors.ts';
-import type { RunId, RunOutcome } from '../../protocols/run.ts';
-import type { JobName, ObservedJob } from '../ports/jobs.ts';
+import type { RunId, RunOutcome } from '../../protocols/work/run.ts';
+import type { JobName, ObservedJob } from '../ports/runs/jobs.ts';
 import { computeRunStatus, type RunStages, type RunStatus } from './status.ts';
 
 /**

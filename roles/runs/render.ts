@@ -1,8 +1,8 @@
-import { deriveAgentSessionId } from '../../protocols/agent-session.ts';
 import { computeDigest } from '../../protocols/ids.ts';
-import type { CodeRunSpec, DocsRunSpec, RunId, RunTask } from '../../protocols/run.ts';
+import { deriveAgentSessionId } from '../../protocols/work/agent-session.ts';
+import type { CodeRunSpec, DocsRunSpec, RunId, RunTask } from '../../protocols/work/run.ts';
 import { formatTagPrefix, formatTaskName } from '../policy/run-branch.ts';
-import { JOB_PATHS, type JobSpec } from '../ports/jobs.ts';
+import { JOB_PATHS, type JobSpec } from '../ports/runs/jobs.ts';
 import type { Templates } from '../ports/templates.ts';
 import { buildModelSecretEnv, buildModelUrlEnv } from './model-access.ts';
 import { renderRunFiles } from './run-files.ts';

@@ -1,10 +1,10 @@
 import { errorMessage } from '../../protocols/errors.ts';
 import type { RunEndedRecord, RunRequestedRecord } from '../../protocols/records/run-records.ts';
-import { deriveRunId } from '../../protocols/run.ts';
-import type { Blobs } from '../ports/blobs.ts';
-import type { Journal } from '../ports/journal.ts';
+import { deriveRunId } from '../../protocols/work/run.ts';
 import type { Runtime } from '../ports/runtime.ts';
-import { type Tables, tableKey } from '../ports/tables.ts';
+import type { Blobs } from '../ports/store/blobs.ts';
+import type { Journal } from '../ports/store/journal.ts';
+import { type Tables, tableKey } from '../ports/store/tables.ts';
 import { getRow, type Row } from '../replica/tables/rows.ts';
 
 export interface ReplicateArtifactsParts {

@@ -1,7 +1,7 @@
 import { MeshError } from '../../protocols/errors.ts';
-import type { RunTask } from '../../protocols/run.ts';
+import type { RunTask } from '../../protocols/work/run.ts';
 import { parseRepositoryUrl } from '../policy/run-branch.ts';
-import type { GitAccess } from '../ports/platform.ts';
+import type { GitAccess } from '../ports/forge/platform.ts';
 
 /** A repository that a run may access with its token. */
 export interface RepositoryGrant {

@@ -1,6 +1,6 @@
 import type { PeerId } from '../../protocols/ids.ts';
-import { deriveRunId, type RunId } from '../../protocols/run.ts';
-import type { Tables } from '../ports/tables.ts';
+import { deriveRunId, type RunId } from '../../protocols/work/run.ts';
+import type { Tables } from '../ports/store/tables.ts';
 import { loadOpenRunRows } from '../replica/queries/open-runs.ts';
 import { getRow } from '../replica/tables/rows.ts';
 

@@ -1,12 +1,12 @@
 import { errorMessage, hasCode } from '../../protocols/errors.ts';
 import type { EventId } from '../../protocols/ids.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
-import { deriveRunId, type RunPhase } from '../../protocols/run.ts';
-import type { Jobs } from '../ports/jobs.ts';
-import type { Journal } from '../ports/journal.ts';
-import type { ObservedRunResource, RunResources } from '../ports/run-resources.ts';
+import { deriveRunId, type RunPhase } from '../../protocols/work/run.ts';
+import type { Jobs } from '../ports/runs/jobs.ts';
+import type { ObservedRunResource, RunResources } from '../ports/runs/run-resources.ts';
 import type { Runtime } from '../ports/runtime.ts';
-import { type Tables, tableKey } from '../ports/tables.ts';
+import type { Journal } from '../ports/store/journal.ts';
+import { type Tables, tableKey } from '../ports/store/tables.ts';
 import { getRow, type Row, rangeRows } from '../replica/tables/rows.ts';
 import { affectsRuns } from './affects-runs.ts';
 import { jobNameOf } from './begin-job.ts';

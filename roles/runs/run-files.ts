@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { MeshError } from '../../protocols/errors.ts';
-import type { RunKind } from '../../protocols/run.ts';
+import type { RunKind } from '../../protocols/work/run.ts';
 import type { Templates } from '../ports/templates.ts';
 
 const COMMON_FILES = [

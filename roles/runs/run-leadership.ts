@@ -1,8 +1,8 @@
 import type { NodeCard } from '../../protocols/presence.ts';
-import type { Leadership } from '../ports/leadership.ts';
-import type { Roster } from '../ports/roster.ts';
+import type { Roster } from '../ports/mesh/roster.ts';
+import type { Leadership } from '../ports/runs/leadership.ts';
 import type { Runtime } from '../ports/runtime.ts';
-import type { Tables } from '../ports/tables.ts';
+import type { Tables } from '../ports/store/tables.ts';
 import { rangeRows } from '../replica/tables/rows.ts';
 import { canControl } from './roster-leadership.ts';
 

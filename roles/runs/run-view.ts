@@ -1,9 +1,9 @@
-import { effectKey } from '../../protocols/effects.ts';
-import { deriveRunId, type RunId } from '../../protocols/run.ts';
-import type { ObservedJob } from '../ports/jobs.ts';
-import type { Journal } from '../ports/journal.ts';
-import type { ObservedRunResource, RunResourceStatus } from '../ports/run-resources.ts';
-import { type Tables, tableKey } from '../ports/tables.ts';
+import { effectKey } from '../../protocols/effects/effects.ts';
+import { deriveRunId, type RunId } from '../../protocols/work/run.ts';
+import type { ObservedJob } from '../ports/runs/jobs.ts';
+import type { ObservedRunResource, RunResourceStatus } from '../ports/runs/run-resources.ts';
+import type { Journal } from '../ports/store/journal.ts';
+import { type Tables, tableKey } from '../ports/store/tables.ts';
 import { isSuspended } from '../replica/queries/session-orders.ts';
 import { getRow, type Row } from '../replica/tables/rows.ts';
 import { computeRunStatus } from './status.ts';

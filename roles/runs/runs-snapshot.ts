@@ -1,7 +1,7 @@
 import type { NodeCard } from '../../protocols/presence.ts';
-import { deriveRunId, type RunId } from '../../protocols/run.ts';
-import type { JobName, Jobs, ObservedJob } from '../ports/jobs.ts';
-import type { Tables } from '../ports/tables.ts';
+import { deriveRunId, type RunId } from '../../protocols/work/run.ts';
+import type { JobName, Jobs, ObservedJob } from '../ports/runs/jobs.ts';
+import type { Tables } from '../ports/store/tables.ts';
 import { loadOpenRuns, type OpenRunDetails } from '../replica/queries/open-runs.ts';
 import { isSuspended } from '../replica/queries/session-orders.ts';
 import type { Row } from '../replica/tables/rows.ts';

@@ -1,5 +1,11 @@
-import { RUN_CONDITIONS, type RunCondition, type RunId, type RunOutcome, type RunPhase } from '../../protocols/run.ts';
-import type { ObservedJob } from '../ports/jobs.ts';
+import {
+  RUN_CONDITIONS,
+  type RunCondition,
+  type RunId,
+  type RunOutcome,
+  type RunPhase,
+} from '../../protocols/work/run.ts';
+import type { ObservedJob } from '../ports/runs/jobs.ts';
 import type { Row } from '../replica/tables/rows.ts';
 
 /** Status of a run for people, shown at its object in the cluster. No decision depends on it. */

@@ -1,4 +1,4 @@
-import { TEXT_LIMITS } from '../../protocols/event-constants.ts';
+import { TEXT_LIMITS } from '../../protocols/events/event-constants.ts';
 import { LIMITS } from '../../protocols/names.ts';
 
 export type TextKind = keyof typeof TEXT_LIMITS;

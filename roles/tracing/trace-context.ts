@@ -1,4 +1,4 @@
-import type { MeshEvent } from '../../protocols/event.ts';
+import type { MeshEvent } from '../../protocols/events/event.ts';
 import { computeDigest, type EventId, EventIdSchema, type SlotId } from '../../protocols/ids.ts';
 import type { MeshRecord } from '../../protocols/records/record.ts';
 import { type EventHistoryParts, loadFacts } from '../replica/queries/event-histories.ts';

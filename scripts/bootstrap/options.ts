@@ -2,7 +2,7 @@ import { accessSync, constants } from 'node:fs';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { deriveNamespaces, type Layout, LayoutSchema } from '../../daemon/cli/commands/org/layout.ts';
-import { OrgNameSchema } from '../../protocols/credential.ts';
+import { OrgNameSchema } from '../../protocols/orgs/credential.ts';
 
 export const USAGE = `usage: scripts/bootstrap-org.sh NAME [OPTIONS]
 

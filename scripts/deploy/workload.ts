@@ -1,6 +1,6 @@
 import packageJson from '../../package.json' with { type: 'json' };
 import { PORTS, type RoleName } from '../../protocols/names.ts';
-import { RUN_KINDS } from '../../protocols/run.ts';
+import { RUN_KINDS } from '../../protocols/work/run.ts';
 
 export interface Workload {
   readonly name: string;

@@ -113,7 +113,7 @@ export const LAYER_RULES: LayerRules = {
         ...COMMAND,
         'daemon/templates/generals.ts',
         'daemon/orgs/load-policy.ts',
-        'daemon/node/model-concerns.ts',
+        'daemon/node/models/model-concerns.ts',
       ],
       pure: false,
     },

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { join, resolve } from 'node:path';
 import { renameNamespaces } from '../../daemon/cli/commands/org/layout.ts';
-import { TRUST_LEVELS } from '../../protocols/event-constants.ts';
+import { TRUST_LEVELS } from '../../protocols/events/event-constants.ts';
 import { kubectl } from './kubectl.ts';
 
 const DEPLOY = join(import.meta.dirname, '../../deploy');

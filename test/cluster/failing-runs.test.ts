@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { RunTaskSchema } from '../../protocols/run.ts';
+import { RunTaskSchema } from '../../protocols/work/run.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { kubeconfigWith } from './kube-jobs.ts';
 import { launcherToken } from './launcher-token.ts';

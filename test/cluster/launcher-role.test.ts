@@ -5,7 +5,7 @@ import { KubeJobs } from '../../daemon/kube/jobs.ts';
 import { KubeLease } from '../../daemon/kube/lease.ts';
 import { KubeRuns } from '../../daemon/kube/runs.ts';
 import { buildEventId } from '../../protocols/ids.ts';
-import { RunTaskSchema } from '../../protocols/run.ts';
+import { RunTaskSchema } from '../../protocols/work/run.ts';
 import { isOver, orderOf, said, seen } from '../contract/jobs.suite.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { clientWith, runtime, SETTINGS } from './kube-jobs.ts';

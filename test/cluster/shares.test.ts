@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { before, test } from 'node:test';
-import type { JobSpec } from '../../roles/ports/jobs.ts';
+import type { JobSpec } from '../../roles/ports/runs/jobs.ts';
 import { isOver, orderOf, seen } from '../contract/jobs.suite.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { kubeJobs } from './kube-jobs.ts';

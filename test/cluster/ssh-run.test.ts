@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { RunTaskSchema } from '../../protocols/run.ts';
+import { RunTaskSchema } from '../../protocols/work/run.ts';
 import { AGENT_IMAGE, agentImage } from '../../scripts/images/agent-image.ts';
 import { makeBareRepository } from '../support/git-server.ts';
 import { startSshServer } from '../support/ssh-server.ts';

@@ -8,7 +8,7 @@ import { describe, test } from 'node:test';
 import { openStore } from '../../daemon/store/level.ts';
 import { BLOB_PART_BYTES } from '../../protocols/blob.ts';
 import { computeBlobName } from '../../protocols/blob-name.ts';
-import type { BlobStore } from '../../roles/ports/blobs.ts';
+import type { BlobStore } from '../../roles/ports/store/blobs.ts';
 import { MemoryBlobs } from '../fakes/memory-blobs.ts';
 import { eventId } from '../fakes/records.ts';
 import { silentLogger } from '../fakes/runtime-lite.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { type EffectKey, effectKey } from '../../protocols/effects.ts';
+import { type EffectKey, effectKey } from '../../protocols/effects/effects.ts';
 import { buildEventId, buildSlotId } from '../../protocols/ids.ts';
 import type { ConvergingAdapter } from '../../roles/ports/effects.ts';
 

@@ -4,7 +4,7 @@ import { Secret } from '../../daemon/config/secret.ts';
 import { CommentEffect } from '../../daemon/forge/effects/comment.ts';
 import type { GitHub } from '../../daemon/github/client.ts';
 import { createOwnLogin, toOwnAccount } from '../../daemon/github/own-login.ts';
-import { withMarker } from '../../protocols/marker.ts';
+import { withMarker } from '../../protocols/effects/marker.ts';
 import { OutsideWorld } from '../fakes/effect-world.ts';
 import {
   APP_LOGIN,

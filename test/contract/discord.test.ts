@@ -3,7 +3,7 @@ import { after, before, describe, test } from 'node:test';
 import { clock } from '../../daemon/clock.ts';
 import { Secret } from '../../daemon/config/secret.ts';
 import { createDiscordNotices } from '../../daemon/discord/notice-effect.ts';
-import type { Notice } from '../../protocols/notice.ts';
+import type { Notice } from '../../protocols/effects/notice.ts';
 import { BOT_TOKEN, type DiscordLab, startDiscordLab } from '../support/discord-lab.ts';
 import { scriptedHttp } from '../support/scripted-http.ts';
 import { waitFor } from '../support/wait-for.ts';

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { LogId } from '../../protocols/ids.ts';
 import type { SignedHead } from '../../protocols/records/log-chain.ts';
-import type { Batch, Disk } from '../../roles/ports/disk.ts';
-import type { BulkTables, TableOp, Tables } from '../../roles/ports/tables.ts';
+import type { Batch, Disk } from '../../roles/ports/store/disk.ts';
+import type { BulkTables, TableOp, Tables } from '../../roles/ports/store/tables.ts';
 import { epochNumber, peerNamed } from '../fakes/cards.ts';
 
 export interface OpenDisk {

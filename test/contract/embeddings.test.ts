@@ -5,12 +5,12 @@ import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
 import { LLMock } from '@copilotkit/aimock';
-import { composeEmbedder } from '../../daemon/node/repository-access.ts';
+import { composeEmbedder } from '../../daemon/node/forges/repository-access.ts';
 import { collectSecrets } from '../../daemon/node/secrets.ts';
 import { CodeRetrieval } from '../../daemon/retrieval/code-retrieval.ts';
 import { OpenAiEmbedder } from '../../daemon/retrieval/embeddings.ts';
 import { Grammars } from '../../daemon/retrieval/grammars.ts';
-import type { IndexedFile } from '../../roles/ports/retrieval.ts';
+import type { IndexedFile } from '../../roles/ports/code/retrieval.ts';
 import { createRedactor, maskSecrets } from '../../roles/text/secrets/redact.ts';
 import { configOf } from '../unit/daemon/config/loading.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import type { Marker } from '../../protocols/marker.ts';
+import type { Marker } from '../../protocols/effects/marker.ts';
 import type { CreationOutcome, ExactAdapter } from '../../roles/ports/effects.ts';
 import { keyNumber } from './converging.suite.ts';
 

@@ -7,7 +7,7 @@ import { after, afterEach, before, describe, test } from 'node:test';
 import { GitHubForge } from '../../daemon/github/forge.ts';
 import { GitDiffs, type GitDiffsOptions } from '../../daemon/workspace/diffs/git-diffs.ts';
 import { isUnavailable } from '../../roles/policy/failure.ts';
-import type { ChangedFile } from '../../roles/ports/forge.ts';
+import type { ChangedFile } from '../../roles/ports/forge/forge.ts';
 import { liteRuntime } from '../fakes/runtime-lite.ts';
 import { ACCOUNTS } from '../support/github-lab/accounts.ts';
 import type { Files } from '../support/github-lab/bare-repository.ts';

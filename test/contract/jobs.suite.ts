@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { hasCode } from '../../protocols/errors.ts';
-import type { JobName, JobSpec, Jobs, ObservedJob } from '../../roles/ports/jobs.ts';
+import type { JobName, JobSpec, Jobs, ObservedJob } from '../../roles/ports/runs/jobs.ts';
 import { runNamed } from '../fakes/runs.ts';
 import { waitFor } from '../support/wait-for.ts';
 

@@ -3,7 +3,7 @@ import { describe, test } from 'node:test';
 import { hasCode } from '../../protocols/errors.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import { PROTOCOLS, TOPICS } from '../../protocols/names.ts';
-import type { Link, LinkHandler, Mesh } from '../../roles/ports/links.ts';
+import type { Link, LinkHandler, Mesh } from '../../roles/ports/mesh/links.ts';
 import { presenceOf } from '../mesh/presence-of.ts';
 import { waitFor } from '../support/wait-for.ts';
 

@@ -1,5 +1,5 @@
 // Needs its own process: in a shared one, tests that another file declares would not count as those of this one.
-import type { Mesh } from '../../roles/ports/links.ts';
+import type { Mesh } from '../../roles/ports/mesh/links.ts';
 import { peerNamed } from '../fakes/cards.ts';
 import { GossipBus } from '../fakes/gossip-bus.ts';
 import { join, newNode, stopAll } from '../mesh/mesh-of.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { TurnRequest } from '../../roles/ports/model.ts';
+import type { TurnRequest } from '../../roles/ports/models/model.ts';
 import { manualRuntime } from '../fakes/manual-runtime.ts';
 import { listOf, startModelServer } from '../support/model-servers/model-server.ts';
 import { modelAt, SERVERS } from '../support/model-servers/servers.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { loadTemplates } from '../../daemon/templates/templates.ts';
 import { ManifestSchema } from '../../protocols/manifest.ts';
-import type { Model } from '../../roles/ports/model.ts';
+import type { Model } from '../../roles/ports/models/model.ts';
 import { OutsideWorld } from '../fakes/effect-world.ts';
 import { pullRequestEvent } from '../fakes/events.ts';
 import { type BootOptions, bootGeneral, type GeneralNode, OWNER, offerOf, recordsOn } from '../fakes/general-node.ts';

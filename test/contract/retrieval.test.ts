@@ -8,7 +8,7 @@ import { CodeRetrieval } from '../../daemon/retrieval/code-retrieval.ts';
 import { OpenAiEmbedder } from '../../daemon/retrieval/embeddings.ts';
 import { Grammars } from '../../daemon/retrieval/grammars.ts';
 import { GrammarSyntax } from '../../daemon/retrieval/syntax.ts';
-import type { IndexedFile } from '../../roles/ports/retrieval.ts';
+import type { IndexedFile } from '../../roles/ports/code/retrieval.ts';
 import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 
 const FILES = {

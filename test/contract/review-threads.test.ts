@@ -6,8 +6,8 @@ import { ReviewEffect } from '../../daemon/github/effects/review.ts';
 import { ReviewThreadEffect } from '../../daemon/github/effects/review-thread.ts';
 import { createOwnLogin, toOwnAccount } from '../../daemon/github/own-login.ts';
 import { GitHubReviewThreads } from '../../daemon/github/review-threads.ts';
-import type { ReviewBody } from '../../protocols/effect-bodies.ts';
-import { sharedKey } from '../../protocols/effects.ts';
+import type { ReviewBody } from '../../protocols/effects/effect-bodies.ts';
+import { sharedKey } from '../../protocols/effects/effects.ts';
 import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
 
 const SIGNAL = new AbortController().signal;

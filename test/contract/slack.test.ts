@@ -5,7 +5,7 @@ import { clock } from '../../daemon/clock.ts';
 import { Secret } from '../../daemon/config/secret.ts';
 import { buildMessage } from '../../daemon/slack/message.ts';
 import { createSlackNotices } from '../../daemon/slack/notice-effect.ts';
-import type { Notice } from '../../protocols/notice.ts';
+import type { Notice } from '../../protocols/effects/notice.ts';
 import { SLACK_TOKEN, type SlackFault, type SlackLab, startSlackLab } from '../support/slack-lab.ts';
 import { convergingSuite, idsOf, keyNumber } from './converging.suite.ts';
 

@@ -10,7 +10,7 @@ import { RECORD_FILE } from '../../daemon/credentials/record.ts';
 import { pickPort } from '../../daemon/dev/ports.ts';
 import { loadIdentity } from '../../daemon/mesh/identity.ts';
 import { composeNode, type Daemon } from '../../daemon/node/node.ts';
-import type { CredentialRole } from '../../protocols/credential.ts';
+import type { CredentialRole } from '../../protocols/orgs/credential.ts';
 import { getRow } from '../../roles/replica/tables/rows.ts';
 import { approvalRecord } from '../fakes/agent-records.ts';
 import { waitFor } from '../support/wait-for.ts';

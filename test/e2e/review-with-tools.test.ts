@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { LLMock } from '@copilotkit/aimock';
 import type { DevMesh } from '../../daemon/dev/mesh.ts';
-import { parseEffectKey } from '../../protocols/marker.ts';
+import { parseEffectKey } from '../../protocols/effects/marker.ts';
 import { scriptCheck } from '../fakes/findings-check.ts';
 import { ACCOUNTS } from '../support/github-lab/accounts.ts';
 import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';

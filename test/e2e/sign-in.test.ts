@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { isOrgOrchestrator } from '../../daemon/node/org-nodes.ts';
+import { isOrgOrchestrator } from '../../daemon/node/orgs/org-nodes.ts';
 import { PROTOCOLS } from '../../protocols/names.ts';
 import { encodeFrame } from '../../protocols/wire/frames.ts';
-import { requestOnce } from '../../roles/ports/request-reply.ts';
+import { requestOnce } from '../../roles/ports/mesh/request-reply.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { OrgNode } from './org-node.ts';
 

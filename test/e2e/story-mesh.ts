@@ -3,7 +3,7 @@ import type { LLMock } from '@copilotkit/aimock';
 import type { DevMesh } from '../../daemon/dev/mesh.ts';
 import type { DevNode } from '../../daemon/dev/plan.ts';
 import type { ExplainView } from '../../protocols/api/operator.ts';
-import { parseEffectKey } from '../../protocols/marker.ts';
+import { parseEffectKey } from '../../protocols/effects/marker.ts';
 import { ACCOUNTS, APP } from '../support/github-lab/accounts.ts';
 import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
 import { waitFor } from '../support/wait-for.ts';

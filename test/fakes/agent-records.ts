@@ -1,7 +1,7 @@
-import { effectKey } from '../../protocols/effects.ts';
-import { buildQuestionId } from '../../protocols/question.ts';
+import { effectKey } from '../../protocols/effects/effects.ts';
 import type { RemarkOutcomes } from '../../protocols/records/outcome-records.ts';
 import type { MeshRecord, RecordType } from '../../protocols/records/record.ts';
+import { buildQuestionId } from '../../protocols/work/question.ts';
 import { AT, eventId, SLOT } from './records.ts';
 
 type Of<T extends RecordType> = Extract<MeshRecord, { type: T }>;

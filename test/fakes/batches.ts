@@ -1,7 +1,7 @@
 import type { LogId } from '../../protocols/ids.ts';
 import { encodeRecord } from '../../protocols/records/encode-record.ts';
-import type { Batch } from '../../roles/ports/disk.ts';
 import type { Identity } from '../../roles/ports/runtime.ts';
+import type { Batch } from '../../roles/ports/store/disk.ts';
 import { emptyTip, extendTip, signHead } from '../../roles/replica/log/chain.ts';
 import { epochNumber, peerNamed } from './cards.ts';
 import { fakeIdentity } from './fake-identity.ts';

@@ -1,4 +1,4 @@
-import { effectKey } from '../../protocols/effects.ts';
+import { effectKey } from '../../protocols/effects/effects.ts';
 import type { MeshError } from '../../protocols/errors.ts';
 import type { Effect, EffectResult, EffectService } from '../../roles/ports/effects.ts';
 

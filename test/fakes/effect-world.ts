@@ -1,6 +1,6 @@
-import type { EffectKey, EffectRef, EffectTarget } from '../../protocols/effects.ts';
+import type { EffectKey, EffectRef, EffectTarget } from '../../protocols/effects/effects.ts';
+import type { Marker } from '../../protocols/effects/marker.ts';
 import { MeshError } from '../../protocols/errors.ts';
-import type { Marker } from '../../protocols/marker.ts';
 import type { ConvergingAdapter, CreationOutcome, ExactAdapter } from '../../roles/ports/effects.ts';
 
 interface Item {

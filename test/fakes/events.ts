@@ -1,4 +1,4 @@
-import { type EventData, type MeshEvent, MeshEventSchema } from '../../protocols/event.ts';
+import { type EventData, type MeshEvent, MeshEventSchema } from '../../protocols/events/event.ts';
 
 export function meshEvent(fields: Partial<Record<keyof MeshEvent, unknown>> = {}): MeshEvent {
   return MeshEventSchema.parse({

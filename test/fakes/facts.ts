@@ -1,7 +1,7 @@
-import { type MeshEvent, MeshEventSchema } from '../../protocols/event.ts';
+import { type MeshEvent, MeshEventSchema } from '../../protocols/events/event.ts';
 import { buildEventId, buildSlotId, type EventId } from '../../protocols/ids.ts';
 import type { Candidate, DistributionRecord, MeshRecord, SlotPlan } from '../../protocols/records/record.ts';
-import type { Result } from '../../protocols/result.ts';
+import type { Result } from '../../protocols/work/result.ts';
 import type { Fact } from '../../roles/replica/tables/event-history.ts';
 import { epochNumber, peerNamed } from './cards.ts';
 

@@ -1,14 +1,14 @@
+import { MeshError } from '../../protocols/errors.ts';
+import type { PeerId } from '../../protocols/ids.ts';
 import {
   type BorderReply,
   BorderReplySchema,
   type BorderRequest,
   BorderRequestSchema,
-} from '../../protocols/border.ts';
-import type { Credential } from '../../protocols/credential.ts';
-import { MeshError } from '../../protocols/errors.ts';
-import type { PeerId } from '../../protocols/ids.ts';
-import type { Border } from '../../roles/ports/border.ts';
-import type { CredentialHolder, Credentials } from '../../roles/ports/credentials.ts';
+} from '../../protocols/orgs/border.ts';
+import type { Credential } from '../../protocols/orgs/credential.ts';
+import type { Border } from '../../roles/ports/orgs/border.ts';
+import type { CredentialHolder, Credentials } from '../../roles/ports/orgs/credentials.ts';
 
 type Answer = Parameters<Border['serve']>[0];
 

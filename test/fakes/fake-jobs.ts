@@ -1,5 +1,5 @@
 import { MeshError } from '../../protocols/errors.ts';
-import type { JobName, JobSpec, Jobs, ObservedJob } from '../../roles/ports/jobs.ts';
+import type { JobName, JobSpec, Jobs, ObservedJob } from '../../roles/ports/runs/jobs.ts';
 
 interface FakeJob {
   readonly order: JobSpec;

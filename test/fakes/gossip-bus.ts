@@ -1,7 +1,7 @@
 import type { PeerId } from '../../protocols/ids.ts';
 import type { Topic } from '../../protocols/names.ts';
 import type { GossipMessages } from '../../protocols/wire/gossip-validation.ts';
-import type { Mesh } from '../../roles/ports/links.ts';
+import type { Mesh } from '../../roles/ports/mesh/links.ts';
 
 type Gossip = Pick<Mesh, 'connected' | 'onPeer' | 'publish' | 'onGossip'>;
 

@@ -1,4 +1,4 @@
-import type { Deliveries, HookDelivery } from '../../roles/ports/deliveries.ts';
+import type { Deliveries, HookDelivery } from '../../roles/ports/forge/deliveries.ts';
 
 /** Webhook with a list of deliveries; `repeat` handles each redelivery. */
 export class FakeHook implements Deliveries {

@@ -11,7 +11,7 @@ import { MeshError } from '../../protocols/errors.ts';
 import { buildEventId } from '../../protocols/ids.ts';
 import { LessonSchema } from '../../protocols/records/lesson-record.ts';
 import { buildOutcomeCounts } from '../../protocols/records/outcome-records.ts';
-import { deriveRunId } from '../../protocols/run.ts';
+import { deriveRunId } from '../../protocols/work/run.ts';
 import { buildAgentCard } from '../../roles/operator/agent-card.ts';
 import { eventFromDistributeRequest } from '../../roles/operator/events/api-event.ts';
 import { buildExplainView } from '../../roles/operator/events/explain-view.ts';

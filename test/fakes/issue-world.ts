@@ -1,10 +1,10 @@
-import { LabelBodySchema } from '../../protocols/effect-bodies.ts';
-import type { EffectKey, EffectRef } from '../../protocols/effects.ts';
-import type { Issue, MeshEvent } from '../../protocols/event.ts';
+import { LabelBodySchema } from '../../protocols/effects/effect-bodies.ts';
+import type { EffectKey, EffectRef } from '../../protocols/effects/effects.ts';
+import { parseEffectKey, withMarker } from '../../protocols/effects/marker.ts';
+import type { Issue, MeshEvent } from '../../protocols/events/event.ts';
 import { buildEventId } from '../../protocols/ids.ts';
-import { parseEffectKey, withMarker } from '../../protocols/marker.ts';
 import type { EffectAdapters } from '../../roles/ports/effects.ts';
-import type { Forge, ForgeComment } from '../../roles/ports/forge.ts';
+import type { Forge, ForgeComment } from '../../roles/ports/forge/forge.ts';
 import { issueEvent } from './events.ts';
 import { MemoryForge } from './memory-forge.ts';
 

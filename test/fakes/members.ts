@@ -1,5 +1,5 @@
 import type { Presence } from '../../protocols/presence.ts';
-import type { Member } from '../../roles/ports/roster.ts';
+import type { Member } from '../../roles/ports/mesh/roster.ts';
 import { cardOf, presenceOf } from './cards.ts';
 
 type MemberFields = Partial<Omit<Member, 'peer' | 'presence'>> & { presence?: Partial<Presence> };

@@ -1,7 +1,7 @@
 import type { BlobName } from '../../protocols/blob.ts';
 import { computeBlobName } from '../../protocols/blob-name.ts';
 import { MeshError } from '../../protocols/errors.ts';
-import type { BlobMetadata, BlobStore, Blobs } from '../../roles/ports/blobs.ts';
+import type { BlobMetadata, BlobStore, Blobs } from '../../roles/ports/store/blobs.ts';
 
 /** In-memory blob store. */
 export class MemoryBlobs implements BlobStore {

@@ -1,5 +1,5 @@
 import type { EventId } from '../../protocols/ids.ts';
-import type { ObservedRunResource, RunResourceStatus, RunResources } from '../../roles/ports/run-resources.ts';
+import type { ObservedRunResource, RunResourceStatus, RunResources } from '../../roles/ports/runs/run-resources.ts';
 
 interface Hung {
   readonly note: ObservedRunResource;

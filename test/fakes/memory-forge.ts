@@ -1,4 +1,4 @@
-import type { Permission } from '../../protocols/permission.ts';
+import type { Permission } from '../../protocols/repositories/permission.ts';
 import type {
   ChangedFile,
   Forge,
@@ -8,7 +8,7 @@ import type {
   ForgePullRequest,
   ForgeReview,
   Listing,
-} from '../../roles/ports/forge.ts';
+} from '../../roles/ports/forge/forge.ts';
 
 /** Contents of one repository; anything else does not exist. */
 export interface ForgeContent {

@@ -1,4 +1,4 @@
-import type { Message, Model, ToolCall, TurnReply, TurnRequest } from '../../roles/ports/model.ts';
+import type { Message, Model, ToolCall, TurnReply, TurnRequest } from '../../roles/ports/models/model.ts';
 import { replyWith } from './scripted-model.ts';
 
 /** Matches `CALL tool name=value name=value END` anywhere in a text. */

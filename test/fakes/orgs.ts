@@ -1,8 +1,8 @@
 import { type CredentialGrant, certifyIssuer, issueCredential } from '../../daemon/credentials/issue.ts';
 import { signJws } from '../../daemon/credentials/jws.ts';
 import { createOrgKey, type OrgKey } from '../../daemon/credentials/org-key.ts';
-import { CREDENTIAL_TYPES, type Credential, type NodeClaims } from '../../protocols/credential.ts';
 import type { PeerId } from '../../protocols/ids.ts';
+import { CREDENTIAL_TYPES, type Credential, type NodeClaims } from '../../protocols/orgs/credential.ts';
 
 /** An org with real keys. */
 export interface TestOrg {

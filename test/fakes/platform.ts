@@ -1,6 +1,6 @@
 import { createGitHubAddresses } from '../../daemon/github/addresses.ts';
-import { joinPlatforms } from '../../daemon/node/join-platforms.ts';
-import type { Platforms } from '../../roles/ports/platform.ts';
+import { joinPlatforms } from '../../daemon/node/forges/join-platforms.ts';
+import type { Platforms } from '../../roles/ports/forge/platform.ts';
 
 export const ADDRESSES = createGitHubAddresses('https://api.github.com');
 

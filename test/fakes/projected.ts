@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { Epoch, Position } from '../../protocols/ids.ts';
 import { encodeRecord } from '../../protocols/records/encode-record.ts';
 import { type DecodedRecord, decodeRecord, type MeshRecord } from '../../protocols/records/record.ts';
-import { PROJECTION_TABLES } from '../../roles/ports/tables.ts';
+import { PROJECTION_TABLES } from '../../roles/ports/store/tables.ts';
 import { Draft } from '../../roles/replica/tables/draft.ts';
 import { PROJECTIONS } from '../../roles/replica/tables/projections.ts';
 import { Projector } from '../../roles/replica/tables/projector.ts';

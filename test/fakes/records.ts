@@ -1,7 +1,7 @@
-import { effectKey } from '../../protocols/effects.ts';
+import { effectKey } from '../../protocols/effects/effects.ts';
 import { buildEventId, buildSlotId, type EventId, type PeerId, type SlotId } from '../../protocols/ids.ts';
 import type { MeshRecord, RecordType } from '../../protocols/records/record.ts';
-import type { Result } from '../../protocols/result.ts';
+import type { Result } from '../../protocols/work/result.ts';
 import { cardOf, epochNumber, peerNamed } from './cards.ts';
 import { meshEvent } from './events.ts';
 

@@ -1,7 +1,7 @@
 import type { PeerId } from '../../protocols/ids.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
+import type { WriterCredentials } from '../../roles/ports/orgs/writer-credentials.ts';
 import type { Identity } from '../../roles/ports/runtime.ts';
-import type { WriterCredentials } from '../../roles/ports/writer-credentials.ts';
 import { Replica } from '../../roles/replica/replica.ts';
 import type { Projection } from '../../roles/replica/tables/projection.ts';
 import { PROJECTIONS } from '../../roles/replica/tables/projections.ts';

@@ -1,4 +1,4 @@
-import type { MeshEvent } from '../../protocols/event.ts';
+import type { MeshEvent } from '../../protocols/events/event.ts';
 import { pullRequestEvent } from './events.ts';
 
 /** A member's comment in the review thread that comment 1 began. */

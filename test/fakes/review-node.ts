@@ -1,10 +1,10 @@
 import type { PeerId } from '../../protocols/ids.ts';
-import type { Finding } from '../../protocols/result.ts';
+import type { Finding } from '../../protocols/work/result.ts';
 import { assembleEffects } from '../../roles/effects/assemble.ts';
 import { ReviewPublisher, type ReviewPublisherParts } from '../../roles/general/review/publisher.ts';
 import type { EffectAdapters, EffectKind } from '../../roles/ports/effects.ts';
-import type { ForgePullRequest } from '../../roles/ports/forge.ts';
-import type { ReviewThread, ReviewThreads } from '../../roles/ports/review-threads.ts';
+import type { ForgePullRequest } from '../../roles/ports/forge/forge.ts';
+import type { ReviewThread, ReviewThreads } from '../../roles/ports/forge/review-threads.ts';
 import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 import { peerNamed } from './cards.ts';
 import { type Door, OutsideWorld } from './effect-world.ts';

@@ -1,5 +1,5 @@
 import { buildSlotId } from '../../protocols/ids.ts';
-import type { Answer, Finding, Result, ReviewNote } from '../../protocols/result.ts';
+import type { Answer, Finding, Result, ReviewNote } from '../../protocols/work/result.ts';
 import type { RemarkAtForge } from '../../roles/general/review/plan.ts';
 import type { Review } from '../../roles/general/review/remarks.ts';
 import { eventId } from './records.ts';

@@ -1,4 +1,4 @@
-import type { JobSpec } from '../../roles/ports/jobs.ts';
+import type { JobSpec } from '../../roles/ports/runs/jobs.ts';
 import { RunController } from '../../roles/runs/controller.ts';
 import { RunDriver, type RunDriverParts } from '../../roles/runs/driver.ts';
 import { RunLeadership } from '../../roles/runs/run-leadership.ts';

@@ -1,5 +1,5 @@
 import { buildEventId, buildSlotId } from '../../protocols/ids.ts';
-import { deriveRunId, type RunId } from '../../protocols/run.ts';
+import { deriveRunId, type RunId } from '../../protocols/work/run.ts';
 import type { OpenRun } from '../../roles/policy/run-order.ts';
 import type { OpenRunDetails } from '../../roles/replica/queries/open-runs.ts';
 

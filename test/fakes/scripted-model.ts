@@ -1,6 +1,6 @@
 import { MeshError } from '../../protocols/errors.ts';
-import type { Answer } from '../../protocols/result.ts';
-import type { Model, ToolCall, TurnReply, TurnRequest } from '../../roles/ports/model.ts';
+import type { Answer } from '../../protocols/work/result.ts';
+import type { Model, ToolCall, TurnReply, TurnRequest } from '../../roles/ports/models/model.ts';
 
 export const ANSWER: Answer = {
   summary: 'It was read.',

@@ -1,10 +1,10 @@
-import type { Note, Offer, OfferReply } from '../../protocols/dispatch.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import type { EventId, PeerId, SlotId } from '../../protocols/ids.ts';
 import type { GeneralLoad, NodeCard } from '../../protocols/presence.ts';
 import type { Failure, MeshRecord } from '../../protocols/records/record.ts';
-import type { Result } from '../../protocols/result.ts';
-import type { DispatchHandler } from '../../roles/ports/dispatcher.ts';
+import type { Note, Offer, OfferReply } from '../../protocols/work/dispatch.ts';
+import type { Result } from '../../protocols/work/result.ts';
+import type { DispatchHandler } from '../../roles/ports/mesh/dispatcher.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 
 export interface SimBehaviour {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { MeshError } from '../../protocols/errors.ts';
-import type { MeshEvent } from '../../protocols/event.ts';
+import type { MeshEvent } from '../../protocols/events/event.ts';
 import type { EventId, PeerId } from '../../protocols/ids.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
 import type { MeshRecord } from '../../protocols/records/record.ts';
@@ -8,7 +8,7 @@ import { findSupersedingReview, isReview } from '../../roles/general/tasks/redun
 import { Announcer } from '../../roles/membership/announcer.ts';
 import { MeshRoster } from '../../roles/membership/roster.ts';
 import { Orchestrator, type OrchestratorOptions } from '../../roles/orchestrator/orchestrator.ts';
-import type { Dispatcher } from '../../roles/ports/dispatcher.ts';
+import type { Dispatcher } from '../../roles/ports/mesh/dispatcher.ts';
 import { loadEventHistory, loadFacts } from '../../roles/replica/queries/event-histories.ts';
 import { Replica } from '../../roles/replica/replica.ts';
 import type { EventHistory } from '../../roles/replica/tables/event-history.ts';

@@ -1,4 +1,4 @@
-import { type MeshEvent, MeshEventSchema } from '../../protocols/event.ts';
+import { type MeshEvent, MeshEventSchema } from '../../protocols/events/event.ts';
 import { buildSlotId } from '../../protocols/ids.ts';
 import type { OrchestratorOptions } from '../../roles/orchestrator/orchestrator.ts';
 import { type FileRule, mergeRoutes } from '../../roles/orchestrator/routing/routes.ts';

@@ -1,7 +1,7 @@
 import type { PeerId, Position } from '../../protocols/ids.ts';
 import type { MeshRecord } from '../../protocols/records/record.ts';
-import { PROJECTION_TABLES, type TableName } from '../../roles/ports/tables.ts';
-import type { WriterCredentials } from '../../roles/ports/writer-credentials.ts';
+import type { WriterCredentials } from '../../roles/ports/orgs/writer-credentials.ts';
+import { PROJECTION_TABLES, type TableName } from '../../roles/ports/store/tables.ts';
 import { LogSync } from '../../roles/replica/sync/log-sync.ts';
 import { peerNamed } from './cards.ts';
 import { FakeNetwork, type FakeNetworkOptions } from './fake-mesh.ts';

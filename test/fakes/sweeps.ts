@@ -1,4 +1,4 @@
-import type { Member } from '../../roles/ports/roster.ts';
+import type { Member } from '../../roles/ports/mesh/roster.ts';
 import { Retention } from '../../roles/replica/retention/retention.ts';
 import { memberOf } from './members.ts';
 import type { SimReplica, SimReplicas } from './sim-replicas.ts';

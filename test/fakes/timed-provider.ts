@@ -1,5 +1,5 @@
 import { MeshError } from '../../protocols/errors.ts';
-import { type Completion, idleTimeoutError, type ModelCall } from '../../roles/ports/model-provider.ts';
+import { type Completion, idleTimeoutError, type ModelCall } from '../../roles/ports/models/model-provider.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import { FakeProvider } from './governed.ts';
 

@@ -1,5 +1,5 @@
 import type { PeerId } from '../../protocols/ids.ts';
-import type { LoggedCredential, WriterCredentials } from '../../roles/ports/writer-credentials.ts';
+import type { LoggedCredential, WriterCredentials } from '../../roles/ports/orgs/writer-credentials.ts';
 
 /** What a fake credential grants. */
 export interface FakeGrant {

@@ -5,7 +5,7 @@ import { OrgLimiter } from '../../daemon/mesh/border/org-limiter.ts';
 import { joinFrames } from '../../daemon/mesh/frame-splitter.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import { decodeHello } from '../../protocols/wire/border-frames.ts';
-import type { Credentials } from '../../roles/ports/credentials.ts';
+import type { Credentials } from '../../roles/ports/orgs/credentials.ts';
 import { FakeStream } from '../fakes/fake-stream.ts';
 import { settled } from '../fakes/manual-runtime.ts';
 import { liteRuntime, silentLogger, silentMeter } from '../fakes/runtime-lite.ts';

@@ -1,7 +1,7 @@
 import { createHash, createHmac } from 'node:crypto';
 import { type OrgKey, parseOrgKey } from '../../daemon/credentials/org-key.ts';
-import { CREDENTIAL_TIMES, type Credential, type NodeClaims } from '../../protocols/credential.ts';
 import type { PeerId } from '../../protocols/ids.ts';
+import { CREDENTIAL_TIMES, type Credential, type NodeClaims } from '../../protocols/orgs/credential.ts';
 import { type TestOrg, testOrg } from '../fakes/orgs.ts';
 import { damagedBytes, pick, type Random, randomBytes } from './damage.ts';
 

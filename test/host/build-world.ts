@@ -11,7 +11,7 @@ import { detectTestSuites } from '../../roles/general/agents/developer/testing/s
 import { formatTestResults } from '../../roles/general/agents/developer/testing/summary.ts';
 import { judgeTrial } from '../../roles/general/agents/developer/trial.ts';
 import { tryChanges } from '../../roles/general/agents/developer/workbench.ts';
-import type { Workspace, WorkspaceSpec } from '../../roles/ports/workspace.ts';
+import type { Workspace, WorkspaceSpec } from '../../roles/ports/code/workspace.ts';
 import { makeBareRepository, startGitServer } from '../support/git-server.ts';
 import { needTool } from './need.ts';
 

@@ -7,7 +7,7 @@ import { LLMock } from '@copilotkit/aimock';
 import type { Launcher } from '../../daemon/dev/child.ts';
 import { DevMesh } from '../../daemon/dev/mesh.ts';
 import { type DevNode, nodeFilePaths } from '../../daemon/dev/plan.ts';
-import { RunTaskSchema } from '../../protocols/run.ts';
+import { RunTaskSchema } from '../../protocols/work/run.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';
 import { scriptCheck } from '../fakes/findings-check.ts';
 import { type CompanyNetwork, NO_NETWORK_VARIABLES, startCompanyNetwork } from '../support/company-network.ts';

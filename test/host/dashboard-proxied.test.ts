@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { Client, StreamableHTTPClientTransport } from '@modelcontextprotocol/client';
 import type { Page } from 'playwright-core';
-import { RunTaskSchema } from '../../protocols/run.ts';
+import { RunTaskSchema } from '../../protocols/work/run.ts';
 import { ONE_OF_EACH, testMesh } from '../e2e/mesh.ts';
 import { openBrowser } from '../support/browser.ts';
 import { startNginx } from '../support/nginx.ts';

@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { LLMock } from '@copilotkit/aimock';
 import { loadTemplates } from '../../daemon/templates/templates.ts';
-import { RunTaskSchema } from '../../protocols/run.ts';
+import { RunTaskSchema } from '../../protocols/work/run.ts';
 import { buildModelSecretEnv } from '../../roles/runs/model-access.ts';
 import { renderRun } from '../../roles/runs/render.ts';
 import { choiceOf } from '../fakes/governed.ts';

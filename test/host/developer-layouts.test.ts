@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import type { Model } from '../../roles/ports/model.ts';
+import type { Model } from '../../roles/ports/models/model.ts';
 import { OWNER } from '../fakes/general-node.ts';
 import { MemoryDisk } from '../fakes/memory-disk.ts';
 import { replyWith } from '../fakes/scripted-model.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as z from 'zod';
-import type { Model } from '../../roles/ports/model.ts';
+import type { Model } from '../../roles/ports/models/model.ts';
 import { manualRuntime } from '../fakes/manual-runtime.ts';
 import { ScriptedModel } from '../fakes/scripted-model.ts';
 import { type Mind, startModelServer } from '../support/model-servers/model-server.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { parseRemarkId } from '../../protocols/marker.ts';
+import { parseRemarkId } from '../../protocols/effects/marker.ts';
 import { IssueStory } from '../e2e/issue-story.ts';
 import type { StoryMesh } from '../e2e/story-mesh.ts';
 import { waitFor } from '../support/wait-for.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MeshEvent } from '../../protocols/event.ts';
+import type { MeshEvent } from '../../protocols/events/event.ts';
 import { rangeRows } from '../../roles/replica/tables/rows.ts';
 import { OWNER } from '../fakes/general-node.ts';
 import { MemoryDisk } from '../fakes/memory-disk.ts';

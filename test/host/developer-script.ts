@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { Model, TurnRequest } from '../../roles/ports/model.ts';
+import type { Model, TurnRequest } from '../../roles/ports/models/model.ts';
 import { OWNER, recordsOn } from '../fakes/general-node.ts';
 import { MemoryDisk } from '../fakes/memory-disk.ts';
 import type { Said } from '../fakes/scripted-model.ts';

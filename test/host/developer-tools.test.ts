@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MeshError } from '../../protocols/errors.ts';
-import type { Model, TurnRequest } from '../../roles/ports/model.ts';
+import type { Model, TurnRequest } from '../../roles/ports/models/model.ts';
 import { replyWith, type Said, ScriptedModel } from '../fakes/scripted-model.ts';
 import { changing, developWith, developWithKill, planning, promptOf, whole } from './developer-script.ts';
 import { BRANCH, withRepository, withWorld } from './developer-world.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Model } from '../../roles/ports/model.ts';
+import type { Model } from '../../roles/ports/models/model.ts';
 import { OWNER, recordsOn } from '../fakes/general-node.ts';
 import { MemoryDisk } from '../fakes/memory-disk.ts';
 import { replyWith } from '../fakes/scripted-model.ts';

@@ -9,7 +9,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { ProcessJobs, type ProcessJobsOptions } from '../../daemon/launcher/process-jobs.ts';
 import { SANDBOX_MARK } from '../../daemon/sandbox/orphans.ts';
 import { hasCode } from '../../protocols/errors.ts';
-import type { JobSpec } from '../../roles/ports/jobs.ts';
+import type { JobSpec } from '../../roles/ports/runs/jobs.ts';
 import { isOver, jobsSuite, orderOf, said, seen } from '../contract/jobs.suite.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { needTool } from './need.ts';

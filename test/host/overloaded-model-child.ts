@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { LLMock } from '@copilotkit/aimock';
 import { loadTemplates } from '../../daemon/templates/templates.ts';
-import { RunTaskSchema } from '../../protocols/run.ts';
+import { RunTaskSchema } from '../../protocols/work/run.ts';
 import { buildModelSecretEnv } from '../../roles/runs/model-access.ts';
 import { renderRun } from '../../roles/runs/render.ts';
 import { choiceOf } from '../fakes/governed.ts';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { LLMock, MCPMock } from '@copilotkit/aimock';
 import { loadTemplates } from '../../daemon/templates/templates.ts';
-import { LastPrSchema, RunTaskSchema } from '../../protocols/run.ts';
+import { LastPrSchema, RunTaskSchema } from '../../protocols/work/run.ts';
 import { AgentOutput } from '../../roles/runs/agent-output.ts';
 import { buildModelSecretEnv } from '../../roles/runs/model-access.ts';
 import { renderRun } from '../../roles/runs/render.ts';

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { loadTemplates } from '../../daemon/templates/templates.ts';
-import { LastPrSchema, RunTaskSchema } from '../../protocols/run.ts';
+import { LastPrSchema, RunTaskSchema } from '../../protocols/work/run.ts';
 import { splitOutput } from '../../roles/runs/output-patch.ts';
 import { renderRun } from '../../roles/runs/render.ts';
 import { runNamed } from '../fakes/runs.ts';

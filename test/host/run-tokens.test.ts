@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { RunTaskSchema } from '../../protocols/run.ts';
+import { RunTaskSchema } from '../../protocols/work/run.ts';
 import { testMesh } from '../e2e/mesh.ts';
 import { startGitHubLab } from '../support/github-lab/lab.ts';
 import { waitFor } from '../support/wait-for.ts';

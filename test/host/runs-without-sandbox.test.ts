@@ -4,7 +4,7 @@ import { chmod, mkdir, mkdtemp, readdir, rm, symlink, writeFile } from 'node:fs/
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import type { RunLine } from '../../protocols/api/run.ts';
-import { RunTaskSchema } from '../../protocols/run.ts';
+import { RunTaskSchema } from '../../protocols/work/run.ts';
 import { testMesh } from '../e2e/mesh.ts';
 import { makeBareRepository, startGitServer } from '../support/git-server.ts';
 import { waitFor } from '../support/wait-for.ts';

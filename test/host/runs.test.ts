@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { LLMock } from '@copilotkit/aimock';
 import type { RunLine } from '../../protocols/api/run.ts';
-import { RunTaskSchema } from '../../protocols/run.ts';
+import { RunTaskSchema } from '../../protocols/work/run.ts';
 import { testMesh } from '../e2e/mesh.ts';
 import { type GitServer, makeBareRepository, startGitServer } from '../support/git-server.ts';
 import { waitFor } from '../support/wait-for.ts';

@@ -3,7 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { composeSandbox } from '../../daemon/node/repository-access.ts';
+import { composeSandbox } from '../../daemon/node/forges/repository-access.ts';
 import { manualRuntime } from '../fakes/manual-runtime.ts';
 import { configOf } from '../unit/daemon/config/loading.ts';
 import { needTool } from './need.ts';

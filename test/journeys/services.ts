@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { OperatorClient } from '../../daemon/cli/client/client.ts';
 import type { Concern, StatusView } from '../../protocols/api/operator.ts';
-import type { Kind } from '../../protocols/event.ts';
+import type { Kind } from '../../protocols/events/event.ts';
 import type { Person } from '../support/github-lab/person.ts';
 import { submitManifest } from '../support/init-rig.ts';
 import { type Dialect, type Mind, startModelServer } from '../support/model-servers/model-server.ts';

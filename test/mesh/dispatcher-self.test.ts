@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createDispatcher } from '../../daemon/mesh/dispatch/dispatcher.ts';
-import type { Note, Offer } from '../../protocols/dispatch.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import { buildEventId, buildSlotId, type PeerId } from '../../protocols/ids.ts';
+import type { Note, Offer } from '../../protocols/work/dispatch.ts';
 import { peerNamed } from '../fakes/cards.ts';
 import { manualRuntime } from '../fakes/manual-runtime.ts';
 import { eventOf } from '../unit/roles/orchestrator/samples.ts';

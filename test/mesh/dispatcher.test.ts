@@ -5,12 +5,12 @@ import {
   type DispatcherOptions,
   type MeshDispatcher,
 } from '../../daemon/mesh/dispatch/dispatcher.ts';
-import type { Note, Offer, OfferReply } from '../../protocols/dispatch.ts';
 import { hasCode } from '../../protocols/errors.ts';
 import { buildEventId, buildSlotId, type PeerId } from '../../protocols/ids.ts';
 import { LIMITS, PROTOCOLS } from '../../protocols/names.ts';
 import { encodeDispatchReply } from '../../protocols/wire/dispatch-frames.ts';
-import type { Mesh } from '../../roles/ports/links.ts';
+import type { Note, Offer, OfferReply } from '../../protocols/work/dispatch.ts';
+import type { Mesh } from '../../roles/ports/mesh/links.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { introduce, join, newKey, newNode, stopEverything, type TestNode } from './mesh-of.ts';
 import { offerOf } from './offers.ts';

@@ -3,7 +3,7 @@ import { after, before, test } from 'node:test';
 import type { Stream } from '@libp2p/interface';
 import { hasCode } from '../../protocols/errors.ts';
 import { LIMITS, PROTOCOLS } from '../../protocols/names.ts';
-import type { Link, LinkHandler } from '../../roles/ports/links.ts';
+import type { Link, LinkHandler } from '../../roles/ports/mesh/links.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { introduce, join, newKey, newNode, stopEverything, type TestNode } from './mesh-of.ts';
 import { assertNothingUncaught } from './process-watch.ts';

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import type { Credential } from '../../protocols/credential.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import { PROTOCOLS } from '../../protocols/names.ts';
-import type { MemberCheck } from '../../roles/ports/member-check.ts';
+import type { Credential } from '../../protocols/orgs/credential.ts';
+import type { MemberCheck } from '../../roles/ports/orgs/member-check.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { introduce, newKey, newNode, stopEverything, type TestNode } from './mesh-of.ts';
 import { assertNothingUncaught } from './process-watch.ts';

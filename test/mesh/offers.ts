@@ -1,5 +1,5 @@
-import type { Offer } from '../../protocols/dispatch.ts';
 import { buildEventId, buildSlotId } from '../../protocols/ids.ts';
+import type { Offer } from '../../protocols/work/dispatch.ts';
 
 /** A well-formed offer; `body` makes it as large as wanted. */
 export function offerOf(number: number, body = ''): Offer {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MeshEvent } from '../../protocols/event.ts';
+import type { MeshEvent } from '../../protocols/events/event.ts';
 import type { OrchestratorOptions } from '../../roles/orchestrator/orchestrator.ts';
 import { mergeRoutes } from '../../roles/orchestrator/routing/routes.ts';
 import { SimMesh } from '../fakes/sim-mesh.ts';

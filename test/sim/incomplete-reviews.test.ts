@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MeshError } from '../../protocols/errors.ts';
-import { MAX_REVIEW_RETRIES } from '../../protocols/incomplete.ts';
+import { MAX_REVIEW_RETRIES } from '../../protocols/work/incomplete.ts';
 import { tooSlowError } from '../../roles/policy/failure.ts';
-import type { Forge } from '../../roles/ports/forge.ts';
-import type { Model, TurnRequest } from '../../roles/ports/model.ts';
-import { contextOverflowError } from '../../roles/ports/model-provider.ts';
+import type { Forge } from '../../roles/ports/forge/forge.ts';
+import type { Model, TurnRequest } from '../../roles/ports/models/model.ts';
+import { contextOverflowError } from '../../roles/ports/models/model-provider.ts';
 import { filler, flaw, flawReview } from '../fakes/flaw-finder.ts';
 import { replyWith } from '../fakes/scripted-model.ts';
 import { OfficeMesh, type OfficeOptions } from './month/office.ts';

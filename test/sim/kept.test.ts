@@ -6,7 +6,7 @@ import { DAY_MS } from '../../protocols/time.ts';
 import { loadOutcomesView } from '../../roles/operator/outcomes-view.ts';
 import { loadUsageView } from '../../roles/operator/usage-view.ts';
 import { DeadLetters } from '../../roles/operator/work/dead-letters.ts';
-import { tableKey } from '../../roles/ports/tables.ts';
+import { tableKey } from '../../roles/ports/store/tables.ts';
 import { rebuildProjections } from '../../roles/replica/log/rebuild.ts';
 import { loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
 import { buildForgetRecord, loadLessons } from '../../roles/replica/queries/lessons.ts';

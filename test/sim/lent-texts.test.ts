@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { lentEventId } from '../../protocols/lent-work.ts';
+import { lentEventId } from '../../protocols/orgs/lent-work.ts';
 import { LentTexts, replicateKeys } from '../../roles/replica/queries/lent-texts.ts';
 import { Retention } from '../../roles/replica/retention/retention.ts';
 import { BlobSync } from '../../roles/replica/sync/blob-sync.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MeshEvent } from '../../protocols/event.ts';
+import type { MeshEvent } from '../../protocols/events/event.ts';
 import type { EventId } from '../../protocols/ids.ts';
 import { type FileRule, mergeRoutes } from '../../roles/orchestrator/routing/routes.ts';
 import { computeEventTextHash } from '../../roles/policy/development.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MeshError } from '../../protocols/errors.ts';
-import type { MeshEvent } from '../../protocols/event.ts';
-import type { Permission } from '../../protocols/permission.ts';
+import type { MeshEvent } from '../../protocols/events/event.ts';
+import type { Permission } from '../../protocols/repositories/permission.ts';
 import { Permissions } from '../../roles/people/permissions.ts';
 import { computeEventTextHash } from '../../roles/policy/development.ts';
 import { rendezvousOrder } from '../../roles/policy/rendezvous.ts';

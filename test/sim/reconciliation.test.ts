@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Journal } from '../../roles/ports/journal.ts';
+import type { Journal } from '../../roles/ports/store/journal.ts';
 import { runReconciliation } from './reconciliation/run.ts';
 
 /** The last two have found a check that passed too early. */

@@ -4,7 +4,7 @@ import { logKey, type PeerId } from '../../protocols/ids.ts';
 import { encodeRecord } from '../../protocols/records/encode-record.ts';
 import { decodeRecord } from '../../protocols/records/record.ts';
 import { decodeFrame, encodeFrame } from '../../protocols/wire/frames.ts';
-import type { Batch } from '../../roles/ports/disk.ts';
+import type { Batch } from '../../roles/ports/store/disk.ts';
 import { emptyTip, extendTip, signHead } from '../../roles/replica/log/chain.ts';
 import { epochNumber, peerNamed } from '../fakes/cards.ts';
 import { fakeIdentity } from '../fakes/fake-identity.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { EventData, MeshEvent } from '../../protocols/event.ts';
+import type { EventData, MeshEvent } from '../../protocols/events/event.ts';
 import type { EventId } from '../../protocols/ids.ts';
 import { createReplayEvent } from '../../roles/operator/events/replay.ts';
 import { DeadLetters } from '../../roles/operator/work/dead-letters.ts';

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { loadTemplates } from '../../daemon/templates/templates.ts';
-import { MAX_ATTEMPTS } from '../../protocols/dispatch.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import type { EventId } from '../../protocols/ids.ts';
 import { ManifestSchema } from '../../protocols/manifest.ts';
+import { MAX_ATTEMPTS } from '../../protocols/work/dispatch.ts';
 import { Orchestrator } from '../../roles/orchestrator/orchestrator.ts';
-import type { ModelCall } from '../../roles/ports/model-provider.ts';
+import type { ModelCall } from '../../roles/ports/models/model-provider.ts';
 import { loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
 import { cardOf } from '../fakes/cards.ts';
 import { issueEvent } from '../fakes/events.ts';

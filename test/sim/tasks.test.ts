@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { LEASE_MS, MAX_ATTEMPTS } from '../../protocols/dispatch.ts';
-import type { MeshEvent } from '../../protocols/event.ts';
+import type { MeshEvent } from '../../protocols/events/event.ts';
 import { type EventId, EventIdSchema } from '../../protocols/ids.ts';
+import { LEASE_MS, MAX_ATTEMPTS } from '../../protocols/work/dispatch.ts';
 import { createReplayEvent } from '../../roles/operator/events/replay.ts';
 import { DeadLetters } from '../../roles/operator/work/dead-letters.ts';
 import { listTasks } from '../../roles/operator/work/task-list.ts';

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
-import { BranchBodySchema } from '../../protocols/effect-bodies.ts';
-import { appendTrailer } from '../../protocols/marker.ts';
+import { BranchBodySchema } from '../../protocols/effects/effect-bodies.ts';
+import { appendTrailer } from '../../protocols/effects/marker.ts';
 import type { ExactAdapter } from '../../roles/ports/effects.ts';
 
 /** Writes branches of a local bare repository as a forge's API does: the same commit made again has the same sha. */

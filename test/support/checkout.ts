@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { CommitReader } from '../../daemon/workspace/reader/commit-reader.ts';
 import { LocalDirectory } from '../../daemon/workspace/reader/local-directory.ts';
 import type { ToolContext } from '../../roles/general/context/tool-context.ts';
-import type { ChangedFile } from '../../roles/ports/forge.ts';
+import type { ChangedFile } from '../../roles/ports/forge/forge.ts';
 import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 
 const STATUSES = { A: 'added', D: 'removed', R: 'renamed' } as const;

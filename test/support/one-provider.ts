@@ -1,7 +1,7 @@
 import { OpenAiProvider, type ProviderOptions } from '../../daemon/model/openai.ts';
 import { GovernedModel } from '../../roles/models/governed-model.ts';
 import type { ModelChoice } from '../../roles/models/model-plan.ts';
-import type { Model } from '../../roles/ports/model.ts';
+import type { Model } from '../../roles/ports/models/model.ts';
 import type { Meter, Runtime } from '../../roles/ports/runtime.ts';
 import { NO_BUDGETS, UsageLog } from '../fakes/governed.ts';
 

@@ -1,6 +1,6 @@
 import type { Config } from '../../daemon/config/config.ts';
-import { composePlatform } from '../../daemon/node/platform.ts';
-import type { Platforms } from '../../roles/ports/platform.ts';
+import { composePlatform } from '../../daemon/node/forges/platform.ts';
+import type { Platforms } from '../../roles/ports/forge/platform.ts';
 import { liteRuntime } from '../fakes/runtime-lite.ts';
 
 /** Builds the forge as a node with this configuration does. Building sends no request. */

@@ -8,7 +8,7 @@ import { Secret } from '../../daemon/config/secret.ts';
 import { OpenAiProvider, type ProviderOptions } from '../../daemon/model/openai.ts';
 import type { ProtocolName } from '../../daemon/model/protocol.ts';
 import { MeshError } from '../../protocols/errors.ts';
-import type { Completion, ModelCall } from '../../roles/ports/model-provider.ts';
+import type { Completion, ModelCall } from '../../roles/ports/models/model-provider.ts';
 import { manualRuntime } from '../fakes/manual-runtime.ts';
 import type { Json } from './model-servers/model-server.ts';
 import { streamOf } from './model-servers/streams.ts';

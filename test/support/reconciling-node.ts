@@ -1,6 +1,6 @@
 import { DAY_MS } from '../../protocols/time.ts';
 import { RECONCILE_INTERVAL_MS, Reconciler } from '../../roles/aggregator/reconcile/reconciler.ts';
-import type { Feed } from '../../roles/ports/feed.ts';
+import type { Feed } from '../../roles/ports/forge/feed.ts';
 import { cardOf } from '../fakes/cards.ts';
 import { MemoryJournal } from '../fakes/journal.ts';
 import { manualRuntime } from '../fakes/manual-runtime.ts';

@@ -3,13 +3,13 @@ import { ModelGateway, type ModelGatewayOptions } from '../../daemon/http/gatewa
 import { ProviderWire, type WireProvider } from '../../daemon/model/provider-wire.ts';
 import type { Core } from '../../daemon/node/core.ts';
 import { composeGitTokens } from '../../daemon/node/runs/git-tokens.ts';
-import { RunTaskSchema } from '../../protocols/run.ts';
+import { RunTaskSchema } from '../../protocols/work/run.ts';
 import { openAccounts } from '../../roles/models/accounts.ts';
 import type { Budgets } from '../../roles/models/budget.ts';
 import type { ModelChoice } from '../../roles/models/model-plan.ts';
 import { GovernedRunModels } from '../../roles/models/run-models.ts';
 import { buildRunToken, hashRunToken } from '../../roles/policy/run-token.ts';
-import { tableKey } from '../../roles/ports/tables.ts';
+import { tableKey } from '../../roles/ports/store/tables.ts';
 import { rangeRows } from '../../roles/replica/tables/rows.ts';
 import { NO_BUDGETS } from '../fakes/governed.ts';
 import { ADDRESSES } from '../fakes/platform.ts';

@@ -1,6 +1,6 @@
 import type { ExplainView } from '../../protocols/api/operator.ts';
+import { parseEffectKey } from '../../protocols/effects/marker.ts';
 import { buildEventId } from '../../protocols/ids.ts';
-import { parseEffectKey } from '../../protocols/marker.ts';
 import type { OutsideComment } from './outside.ts';
 
 /** Violations of the promises. */

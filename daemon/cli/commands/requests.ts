@@ -1,7 +1,7 @@
 import type { EventsQuery } from '../../../protocols/api/operator.ts';
 import type { ListQuery } from '../../../protocols/api/operator-api.ts';
 import type { DeadLetterSelection } from '../../../protocols/api/work.ts';
-import { KINDS, SEVERITIES } from '../../../protocols/event-constants.ts';
+import { KINDS, SEVERITIES } from '../../../protocols/events/event-constants.ts';
 import { resolveGeneralName } from '../../../protocols/generals.ts';
 import { type Args, getString, isOn, usageError } from '../args.ts';
 import type { Terminal } from '../terminal.ts';

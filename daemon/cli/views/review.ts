@@ -1,6 +1,6 @@
 import type { GeneralReview, ReviewFinding, ReviewUsage, ReviewView } from '../../../protocols/api/review.ts';
-import { isAtLeast } from '../../../protocols/event-constants.ts';
-import { formatUnreadFiles } from '../../../protocols/incomplete.ts';
+import { isAtLeast } from '../../../protocols/events/event-constants.ts';
+import { formatUnreadFiles } from '../../../protocols/work/incomplete.ts';
 import { formatElapsed, plural } from '../output/humanize.ts';
 import type { Paint } from '../output/paint.ts';
 import type { Display, Rendering } from '../output/rendering.ts';

@@ -1,7 +1,7 @@
 import type { EffectView, TaskView } from '../../../protocols/api/operator.ts';
 import type { RunLine } from '../../../protocols/api/run.ts';
-import { formatCause, formatUnreadFiles, toDisplayState } from '../../../protocols/incomplete.ts';
-import type { Answer, Finding, LentBy, Result } from '../../../protocols/result.ts';
+import { formatCause, formatUnreadFiles, toDisplayState } from '../../../protocols/work/incomplete.ts';
+import type { Answer, Finding, LentBy, Result } from '../../../protocols/work/result.ts';
 import { formatElapsed, formatShortDuration, formatTimestamp, plural, shortPeer } from '../output/humanize.ts';
 import { indent, narrowDisplay } from '../output/indent.ts';
 import type { Paint } from '../output/paint.ts';

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { DEFAULT_CLUSTER_LABEL } from '../../../protocols/event-constants.ts';
-import { isOwnerAndName, readRepositoryPattern } from '../../../protocols/repository-pattern.ts';
+import { DEFAULT_CLUSTER_LABEL } from '../../../protocols/events/event-constants.ts';
+import { isOwnerAndName, readRepositoryPattern } from '../../../protocols/repositories/repository-pattern.ts';
 import { listOf } from '../../../protocols/settings/type-hints.ts';
 import type { Section } from '../section.ts';
 import { repositoryPattern } from '../values.ts';

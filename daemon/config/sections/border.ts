@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { BORDER_PORT } from '../../../protocols/border.ts';
+import { BORDER_PORT } from '../../../protocols/orgs/border.ts';
 import { listOf } from '../../../protocols/settings/type-hints.ts';
 import type { Section } from '../section.ts';
 import { asNumber, asText, cidr, host, hostAndPort, port } from '../values.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { KindSchema } from '../../../protocols/event.ts';
+import { KindSchema } from '../../../protocols/events/event.ts';
 import { listOf } from '../../../protocols/settings/type-hints.ts';
 import { SecretRefSchema, secretFile, secretFromEnv } from '../secret.ts';
 import type { Section } from '../section.ts';

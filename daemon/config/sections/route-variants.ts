@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { RouteStrategySchema } from '../../../protocols/dispatch.ts';
 import { listOf } from '../../../protocols/settings/type-hints.ts';
+import { RouteStrategySchema } from '../../../protocols/work/dispatch.ts';
 
 /** Each further variant makes every comparison need more subjects. */
 const MAX_VARIANTS = 8;

@@ -1,17 +1,17 @@
 import * as z from 'zod';
+import { KindSchema, SeveritySchema, TrustSchema } from '../../../protocols/events/event.ts';
+import { READERS } from '../../../protocols/events/event-constants.ts';
+import { resolveGeneralName, UNROUTED_GENERAL } from '../../../protocols/generals.ts';
+import { normalizePattern } from '../../../protocols/settings/pattern.ts';
+import { listOf } from '../../../protocols/settings/type-hints.ts';
+import { DAY_MS } from '../../../protocols/time.ts';
 import {
   DevelopmentStepSchema,
   PrioritySchema,
   ReviewStepSchema,
   RouteStrategySchema,
-} from '../../../protocols/dispatch.ts';
-import { KindSchema, SeveritySchema, TrustSchema } from '../../../protocols/event.ts';
-import { READERS } from '../../../protocols/event-constants.ts';
-import { resolveGeneralName, UNROUTED_GENERAL } from '../../../protocols/generals.ts';
-import { MAX_QUESTION_CHARS } from '../../../protocols/question.ts';
-import { normalizePattern } from '../../../protocols/settings/pattern.ts';
-import { listOf } from '../../../protocols/settings/type-hints.ts';
-import { DAY_MS } from '../../../protocols/time.ts';
+} from '../../../protocols/work/dispatch.ts';
+import { MAX_QUESTION_CHARS } from '../../../protocols/work/question.ts';
 import { findCronProblem, isTimeZone } from '../cron.ts';
 import type { Section } from '../section.ts';
 import { asText, duration, eventRepositoryPattern } from '../values.ts';

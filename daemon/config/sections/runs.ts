@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { RUN_SOURCES } from '../../../protocols/run.ts';
 import { listOf } from '../../../protocols/settings/type-hints.ts';
+import { RUN_SOURCES } from '../../../protocols/work/run.ts';
 import type { Section } from '../section.ts';
 import { repositoryPattern } from '../values.ts';
 

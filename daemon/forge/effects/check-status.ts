@@ -1,7 +1,7 @@
-import { CheckBodySchema, CommitTargetSchema } from '../../../protocols/effect-bodies.ts';
-import type { EffectKey, EffectRef, EffectTarget } from '../../../protocols/effects.ts';
-import type { Marker } from '../../../protocols/marker.ts';
-import { withoutHost } from '../../../protocols/repository-name.ts';
+import { CheckBodySchema, CommitTargetSchema } from '../../../protocols/effects/effect-bodies.ts';
+import type { EffectKey, EffectRef, EffectTarget } from '../../../protocols/effects/effects.ts';
+import type { Marker } from '../../../protocols/effects/marker.ts';
+import { withoutHost } from '../../../protocols/repositories/repository-name.ts';
 import type { ConvergingAdapter } from '../../../roles/ports/effects.ts';
 import type { OwnAccount } from '../own-account.ts';
 import { isSameLogin } from '../own-account.ts';

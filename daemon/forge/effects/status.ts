@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { CommitTargetSchema, StatusBodySchema } from '../../../protocols/effect-bodies.ts';
-import type { EffectTarget } from '../../../protocols/effects.ts';
-import type { Marker } from '../../../protocols/marker.ts';
+import { CommitTargetSchema, StatusBodySchema } from '../../../protocols/effects/effect-bodies.ts';
+import type { EffectTarget } from '../../../protocols/effects/effects.ts';
+import type { Marker } from '../../../protocols/effects/marker.ts';
 import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects.ts';
 import type { OwnAccount } from '../own-account.ts';
 import { isSameLogin } from '../own-account.ts';

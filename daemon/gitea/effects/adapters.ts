@@ -1,6 +1,6 @@
-import type { Clones } from '../../../roles/ports/clones.ts';
 import type { EffectAdapters } from '../../../roles/ports/effects.ts';
-import type { Forge } from '../../../roles/ports/forge.ts';
+import type { Clones } from '../../../roles/ports/forge/clones.ts';
+import type { Forge } from '../../../roles/ports/forge/forge.ts';
 import type { Config } from '../../config/config.ts';
 import { selectAllowed } from '../../forge/effects/allowed.ts';
 import { CheckStatusEffect } from '../../forge/effects/check-status.ts';

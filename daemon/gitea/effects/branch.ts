@@ -1,9 +1,9 @@
-import { BranchBodySchema, BranchTargetSchema } from '../../../protocols/effect-bodies.ts';
-import type { EffectTarget } from '../../../protocols/effects.ts';
-import type { Marker } from '../../../protocols/marker.ts';
-import { withoutHost } from '../../../protocols/repository-name.ts';
-import type { Clones } from '../../../roles/ports/clones.ts';
+import { BranchBodySchema, BranchTargetSchema } from '../../../protocols/effects/effect-bodies.ts';
+import type { EffectTarget } from '../../../protocols/effects/effects.ts';
+import type { Marker } from '../../../protocols/effects/marker.ts';
+import { withoutHost } from '../../../protocols/repositories/repository-name.ts';
 import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects.ts';
+import type { Clones } from '../../../roles/ports/forge/clones.ts';
 import { setBranch } from '../../forge/branches/set-branch.ts';
 import { decodeInput } from '../../forge/rest.ts';
 import { CloneObjects } from '../clone-objects.ts';

@@ -1,5 +1,5 @@
 import { setTimeout as wait } from 'node:timers/promises';
-import type { IssueRef } from '../../../roles/ports/forge.ts';
+import type { IssueRef } from '../../../roles/ports/forge/forge.ts';
 import { type RestApi, toIssueParameters } from '../../forge/rest.ts';
 import { ifVisible } from '../gitea-error.ts';
 import { REPOSITORY_PATH } from '../pulls.ts';

@@ -1,11 +1,11 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import * as z from 'zod';
-import { MergeBodySchema, ThreadTargetSchema } from '../../../protocols/effect-bodies.ts';
-import type { EffectTarget } from '../../../protocols/effects.ts';
+import { MergeBodySchema, ThreadTargetSchema } from '../../../protocols/effects/effect-bodies.ts';
+import type { EffectTarget } from '../../../protocols/effects/effects.ts';
+import type { Marker } from '../../../protocols/effects/marker.ts';
 import { errorMessage, hasCode, MeshError } from '../../../protocols/errors.ts';
-import type { Marker } from '../../../protocols/marker.ts';
 import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects.ts';
-import type { IssueRef } from '../../../roles/ports/forge.ts';
+import type { IssueRef } from '../../../roles/ports/forge/forge.ts';
 import { findClosedOutcome } from '../../forge/effects/pull-request.ts';
 import { decodeInput, type RestApi, type RestParameters, splitRepository, toPullParameters } from '../../forge/rest.ts';
 import { PULL_PATH, REPOSITORY_PATH, readPull } from '../pulls.ts';

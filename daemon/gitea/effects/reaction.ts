@@ -1,6 +1,6 @@
-import { ReactionBodySchema, ReactionTargetSchema } from '../../../protocols/effect-bodies.ts';
-import type { EffectTarget } from '../../../protocols/effects.ts';
-import type { Marker } from '../../../protocols/marker.ts';
+import { ReactionBodySchema, ReactionTargetSchema } from '../../../protocols/effects/effect-bodies.ts';
+import type { EffectTarget } from '../../../protocols/effects/effects.ts';
+import type { Marker } from '../../../protocols/effects/marker.ts';
 import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects.ts';
 import { decodeInput, type RestApi, splitRepository } from '../../forge/rest.ts';
 import { COMMENT_PATH } from '../reviews.ts';

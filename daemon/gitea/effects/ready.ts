@@ -1,6 +1,6 @@
-import { ThreadTargetSchema } from '../../../protocols/effect-bodies.ts';
-import type { EffectTarget } from '../../../protocols/effects.ts';
-import type { Marker } from '../../../protocols/marker.ts';
+import { ThreadTargetSchema } from '../../../protocols/effects/effect-bodies.ts';
+import type { EffectTarget } from '../../../protocols/effects/effects.ts';
+import type { Marker } from '../../../protocols/effects/marker.ts';
 import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects.ts';
 import { decodeInput, type RestApi, toPullParameters } from '../../forge/rest.ts';
 import { PULL_PATH, readPull } from '../pulls.ts';

@@ -1,6 +1,6 @@
-import { DismissalBodySchema, ThreadTargetSchema } from '../../../protocols/effect-bodies.ts';
-import type { EffectTarget } from '../../../protocols/effects.ts';
-import { type Marker, parseEffectKey } from '../../../protocols/marker.ts';
+import { DismissalBodySchema, ThreadTargetSchema } from '../../../protocols/effects/effect-bodies.ts';
+import type { EffectTarget } from '../../../protocols/effects/effects.ts';
+import { type Marker, parseEffectKey } from '../../../protocols/effects/marker.ts';
 import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects.ts';
 import type { OwnAccount } from '../../forge/own-account.ts';
 import { decodeInput, toPullParameters } from '../../forge/rest.ts';

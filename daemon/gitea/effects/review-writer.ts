@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as wait } from 'node:timers/promises';
-import type { EffectKey, EffectRef } from '../../../protocols/effects.ts';
+import type { EffectKey, EffectRef } from '../../../protocols/effects/effects.ts';
+import { parseEffectKey } from '../../../protocols/effects/marker.ts';
 import { MeshError } from '../../../protocols/errors.ts';
-import { parseEffectKey } from '../../../protocols/marker.ts';
-import type { IssueRef } from '../../../roles/ports/forge.ts';
+import type { IssueRef } from '../../../roles/ports/forge/forge.ts';
 import { RETRACTION_NOTE } from '../../forge/effects/review-text.ts';
 import { isSameLogin, type OwnAccount } from '../../forge/own-account.ts';
 import { ifFound, splitRepository, toEffectRef, toPullParameters } from '../../forge/rest.ts';

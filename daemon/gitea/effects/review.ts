@@ -1,9 +1,9 @@
-import { ReviewBodySchema, ThreadTargetSchema } from '../../../protocols/effect-bodies.ts';
-import type { EffectKey, EffectRef, EffectTarget } from '../../../protocols/effects.ts';
+import { ReviewBodySchema, ThreadTargetSchema } from '../../../protocols/effects/effect-bodies.ts';
+import type { EffectKey, EffectRef, EffectTarget } from '../../../protocols/effects/effects.ts';
+import { type Marker, withMarker, withRemarkMarker } from '../../../protocols/effects/marker.ts';
 import { MeshError } from '../../../protocols/errors.ts';
-import { type Marker, withMarker, withRemarkMarker } from '../../../protocols/marker.ts';
 import type { ConvergingAdapter } from '../../../roles/ports/effects.ts';
-import type { Forge, ForgePullRequest, IssueRef } from '../../../roles/ports/forge.ts';
+import type { Forge, ForgePullRequest, IssueRef } from '../../../roles/ports/forge/forge.ts';
 import { inlineLineComments, type ReviewBody } from '../../forge/effects/review-text.ts';
 import { isSameLogin, type OwnAccount } from '../../forge/own-account.ts';
 import { decodeInput, splitRepository } from '../../forge/rest.ts';

@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import { ReplyTargetSchema } from '../../../protocols/effect-bodies.ts';
-import type { EffectKey, EffectRef, EffectTarget } from '../../../protocols/effects.ts';
+import { ReplyTargetSchema } from '../../../protocols/effects/effect-bodies.ts';
+import type { EffectKey, EffectRef, EffectTarget } from '../../../protocols/effects/effects.ts';
+import { type Marker, withMarker } from '../../../protocols/effects/marker.ts';
 import { MeshError } from '../../../protocols/errors.ts';
-import { type Marker, withMarker } from '../../../protocols/marker.ts';
 import type { ConvergingAdapter } from '../../../roles/ports/effects.ts';
 import { decodeInput, type RestApi } from '../../forge/rest.ts';
 import { truncateBody } from '../../forge/truncate.ts';

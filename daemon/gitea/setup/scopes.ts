@@ -1,5 +1,5 @@
 import { hasCategory } from '../../../protocols/errors.ts';
-import type { TokenCheck } from '../../../roles/ports/forge-setup.ts';
+import type { TokenCheck } from '../../../roles/ports/forge/forge-setup.ts';
 import { probe } from '../../forge/probe.ts';
 import { type RestApi, splitRepository } from '../../forge/rest.ts';
 

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { hasCode, type MeshError } from '../../../protocols/errors.ts';
-import type { ChangedFile, CommitRange, Comparison, IssueRef, Listing } from '../../../roles/ports/forge.ts';
+import type { ChangedFile, CommitRange, Comparison, IssueRef, Listing } from '../../../roles/ports/forge/forge.ts';
 import { CommitSchema } from '../../forge/commit-shape.ts';
 import { splitRepository, toPullParameters } from '../../forge/rest.ts';
 import type { GitHub } from '../client.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { ChangedFile } from '../../../roles/ports/forge.ts';
+import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
 import { hasBinaryName } from '../../forge/changed-files.ts';
 
 /** Git's id of the empty file. */

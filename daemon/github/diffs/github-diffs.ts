@@ -1,8 +1,8 @@
 import { errorMessage, type MeshError } from '../../../protocols/errors.ts';
 import { HOUR_MS } from '../../../protocols/time.ts';
 import { isUnavailable } from '../../../roles/policy/failure.ts';
-import type { Diffs } from '../../../roles/ports/diffs.ts';
-import type { ChangedFile, CommitRange, Comparison, IssueRef, Listing } from '../../../roles/ports/forge.ts';
+import type { Diffs } from '../../../roles/ports/forge/diffs.ts';
+import type { ChangedFile, CommitRange, Comparison, IssueRef, Listing } from '../../../roles/ports/forge/forge.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import { classifyGenerated } from '../../../roles/text/diff/rank.ts';
 import { BoundedCache } from '../../forge/bounded-cache.ts';

@@ -1,6 +1,6 @@
-import { BranchBodySchema, BranchTargetSchema } from '../../../protocols/effect-bodies.ts';
-import type { EffectTarget } from '../../../protocols/effects.ts';
-import type { Marker } from '../../../protocols/marker.ts';
+import { BranchBodySchema, BranchTargetSchema } from '../../../protocols/effects/effect-bodies.ts';
+import type { EffectTarget } from '../../../protocols/effects/effects.ts';
+import type { Marker } from '../../../protocols/effects/marker.ts';
 import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects.ts';
 import { setBranch } from '../../forge/branches/set-branch.ts';
 import { decodeInput, splitRepository } from '../../forge/rest.ts';

@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { CheckBodySchema, CommitTargetSchema } from '../../../protocols/effect-bodies.ts';
-import type { EffectKey, EffectRef, EffectTarget } from '../../../protocols/effects.ts';
-import { type Marker, withMarker } from '../../../protocols/marker.ts';
+import { CheckBodySchema, CommitTargetSchema } from '../../../protocols/effects/effect-bodies.ts';
+import type { EffectKey, EffectRef, EffectTarget } from '../../../protocols/effects/effects.ts';
+import { type Marker, withMarker } from '../../../protocols/effects/marker.ts';
 import type { ConvergingAdapter } from '../../../roles/ports/effects.ts';
 import { byId, decodeInput, IdSchema, ifFound, splitRepository, toEffectRef } from '../../forge/rest.ts';
 import { truncateCheckSummary } from '../../forge/truncate.ts';

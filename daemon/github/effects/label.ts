@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { LabelBodySchema, ThreadTargetSchema } from '../../../protocols/effect-bodies.ts';
-import type { EffectTarget } from '../../../protocols/effects.ts';
-import type { Marker } from '../../../protocols/marker.ts';
+import { LabelBodySchema, ThreadTargetSchema } from '../../../protocols/effects/effect-bodies.ts';
+import type { EffectTarget } from '../../../protocols/effects/effects.ts';
+import type { Marker } from '../../../protocols/effects/marker.ts';
 import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects.ts';
 import { planLabels } from '../../forge/effects/label-plan.ts';
 import { decodeInput, ifFound, toIssueParameters } from '../../forge/rest.ts';

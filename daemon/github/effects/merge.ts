@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import { MERGE_METHODS, MergeBodySchema, ThreadTargetSchema } from '../../../protocols/effect-bodies.ts';
-import type { EffectTarget } from '../../../protocols/effects.ts';
+import { MERGE_METHODS, MergeBodySchema, ThreadTargetSchema } from '../../../protocols/effects/effect-bodies.ts';
+import type { EffectTarget } from '../../../protocols/effects/effects.ts';
+import { type Marker, stripHtmlComments } from '../../../protocols/effects/marker.ts';
 import { hasCode } from '../../../protocols/errors.ts';
-import { type Marker, stripHtmlComments } from '../../../protocols/marker.ts';
 import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects.ts';
 import { findClosedOutcome } from '../../forge/effects/pull-request.ts';
 import { decodeInput, toPullParameters } from '../../forge/rest.ts';

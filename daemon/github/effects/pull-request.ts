@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import { PullRequestBodySchema, PullRequestTargetSchema } from '../../../protocols/effect-bodies.ts';
-import type { EffectTarget } from '../../../protocols/effects.ts';
+import { PullRequestBodySchema, PullRequestTargetSchema } from '../../../protocols/effects/effect-bodies.ts';
+import type { EffectTarget } from '../../../protocols/effects/effects.ts';
+import { type Marker, parseEffectKey, withMarker } from '../../../protocols/effects/marker.ts';
 import { hasCode } from '../../../protocols/errors.ts';
-import { type Marker, parseEffectKey, withMarker } from '../../../protocols/marker.ts';
 import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects.ts';
 import { formatTitle, requestReviews } from '../../forge/effects/pull-request.ts';
 import { isSameLogin } from '../../forge/own-account.ts';

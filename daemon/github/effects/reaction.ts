@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { ReactionBodySchema, ReactionTargetSchema } from '../../../protocols/effect-bodies.ts';
-import type { EffectTarget } from '../../../protocols/effects.ts';
-import type { Marker } from '../../../protocols/marker.ts';
+import { ReactionBodySchema, ReactionTargetSchema } from '../../../protocols/effects/effect-bodies.ts';
+import type { EffectTarget } from '../../../protocols/effects/effects.ts';
+import type { Marker } from '../../../protocols/effects/marker.ts';
 import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects.ts';
 import { decodeInput, IdSchema, splitRepository } from '../../forge/rest.ts';
 import type { GitHub } from '../client.ts';

@@ -1,6 +1,6 @@
-import { ThreadBodySchema, ThreadTargetSchema } from '../../../protocols/effect-bodies.ts';
-import type { EffectTarget } from '../../../protocols/effects.ts';
-import type { Marker } from '../../../protocols/marker.ts';
+import { ThreadBodySchema, ThreadTargetSchema } from '../../../protocols/effects/effect-bodies.ts';
+import type { EffectTarget } from '../../../protocols/effects/effects.ts';
+import type { Marker } from '../../../protocols/effects/marker.ts';
 import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects.ts';
 import { decodeInput, ifFound, splitRepository } from '../../forge/rest.ts';
 import { mutate } from '../graphql.ts';

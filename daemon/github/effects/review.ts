@@ -1,8 +1,8 @@
 import { setTimeout as wait } from 'node:timers/promises';
-import { ReviewBodySchema, ThreadTargetSchema } from '../../../protocols/effect-bodies.ts';
-import type { EffectKey, EffectRef, EffectTarget } from '../../../protocols/effects.ts';
+import { ReviewBodySchema, ThreadTargetSchema } from '../../../protocols/effects/effect-bodies.ts';
+import type { EffectKey, EffectRef, EffectTarget } from '../../../protocols/effects/effects.ts';
+import { type Marker, withMarker, withRemarkMarker } from '../../../protocols/effects/marker.ts';
 import { hasCode, MeshError } from '../../../protocols/errors.ts';
-import { type Marker, withMarker, withRemarkMarker } from '../../../protocols/marker.ts';
 import type { ConvergingAdapter } from '../../../roles/ports/effects.ts';
 import { inlineLineComments, type ReviewBody } from '../../forge/effects/review-text.ts';
 import { decodeInput, ifFound, toEffectRef, toPullParameters } from '../../forge/rest.ts';

@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { ReplyTargetSchema } from '../../../protocols/effect-bodies.ts';
-import type { EffectKey, EffectRef, EffectTarget } from '../../../protocols/effects.ts';
-import { type Marker, parseEffectKey, withMarker } from '../../../protocols/marker.ts';
+import { ReplyTargetSchema } from '../../../protocols/effects/effect-bodies.ts';
+import type { EffectKey, EffectRef, EffectTarget } from '../../../protocols/effects/effects.ts';
+import { type Marker, parseEffectKey, withMarker } from '../../../protocols/effects/marker.ts';
 import type { ConvergingAdapter } from '../../../roles/ports/effects.ts';
 import { CommentSchema } from '../../forge/effects/comment.ts';
 import { isSameLogin } from '../../forge/own-account.ts';

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import type { JsonObject } from '../../../protocols/json.ts';
-import type { DatedListing } from '../../../roles/ports/feed.ts';
+import type { DatedListing } from '../../../roles/ports/forge/feed.ts';
 import { parseForgeTime } from '../../forge/polled-thread.ts';
 import { type PaginationOptions, splitRepository } from '../../forge/rest.ts';
 import type { GitHub, GitHubParameters } from '../client.ts';

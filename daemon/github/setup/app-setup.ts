@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { errorMessage, hasCode, MeshError } from '../../../protocols/errors.ts';
-import type { WebhookTarget } from '../../../roles/ports/forge-setup.ts';
+import type { WebhookTarget } from '../../../roles/ports/forge/forge-setup.ts';
 import { ifFound, splitRepository } from '../../forge/rest.ts';
 import type { GitHub, GitHubParameters } from '../client.ts';
 import { decodeReply } from '../reply.ts';

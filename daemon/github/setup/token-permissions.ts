@@ -1,5 +1,5 @@
 import { hasCategory } from '../../../protocols/errors.ts';
-import type { RepositoryAccess, TokenCheck, TokenGaps } from '../../../roles/ports/forge-setup.ts';
+import type { RepositoryAccess, TokenCheck, TokenGaps } from '../../../roles/ports/forge/forge-setup.ts';
 import { probe } from '../../forge/probe.ts';
 import { splitRepository } from '../../forge/rest.ts';
 import type { GitHub } from '../client.ts';

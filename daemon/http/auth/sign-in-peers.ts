@@ -8,9 +8,9 @@ import {
   type Redemption,
   type SignInFrame,
 } from '../../../protocols/wire/sign-in-frames.ts';
-import type { Mesh } from '../../../roles/ports/links.ts';
-import { requestOnce, respondOnce } from '../../../roles/ports/request-reply.ts';
-import type { Member, Roster } from '../../../roles/ports/roster.ts';
+import type { Mesh } from '../../../roles/ports/mesh/links.ts';
+import { requestOnce, respondOnce } from '../../../roles/ports/mesh/request-reply.ts';
+import type { Member, Roster } from '../../../roles/ports/mesh/roster.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import type { BrowserTokens } from './browser-tokens.ts';
 

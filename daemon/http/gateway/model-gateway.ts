@@ -7,7 +7,7 @@ import {
   type WirePath,
   type WireReply,
   type WireRequest,
-} from '../../../roles/ports/run-models.ts';
+} from '../../../roles/ports/models/run-models.ts';
 import type { Logger } from '../../../roles/ports/runtime.ts';
 import type { ProxyRelay } from '../../network/relay.ts';
 import { closeServer, listen, type TcpAddress } from '../listen.ts';

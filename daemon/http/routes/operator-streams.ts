@@ -10,7 +10,7 @@ import {
   type RunOutputQuery,
   RunOutputQuerySchema,
 } from '../../../protocols/api/run.ts';
-import { belongsToRepository } from '../../../protocols/subject-name.ts';
+import { belongsToRepository } from '../../../protocols/repositories/subject-name.ts';
 import type { Redact } from '../../../roles/text/secrets/redact.ts';
 import type { App } from '../app.ts';
 import { EventStreams, NO_BUFFERING_HEADERS } from './event-stream.ts';

@@ -1,6 +1,6 @@
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
 import { asMeshError, MeshError, restoreError } from '../../../protocols/errors.ts';
-import { isForm, isJson } from '../../../protocols/media-type.ts';
+import { isForm, isJson } from '../../../protocols/events/media-type.ts';
 import type { Source } from '../../../protocols/names.ts';
 import type { Delivery, DeliveryRequest, Ingest, IngestOutcome } from '../../../roles/ports/ingest.ts';
 import type { MetricLabels } from '../../../roles/ports/metrics.ts';

@@ -1,4 +1,4 @@
-import type { ConnectionProblem } from '../../../roles/ports/border.ts';
+import type { ConnectionProblem } from '../../../roles/ports/orgs/border.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 
 /** A partner redials within a minute, so an older obstacle is stale. */

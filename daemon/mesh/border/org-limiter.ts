@@ -1,6 +1,6 @@
-import type { BorderReply, BorderRequest } from '../../../protocols/border.ts';
-import type { Border } from '../../../roles/ports/border.ts';
-import type { CredentialHolder } from '../../../roles/ports/credentials.ts';
+import type { BorderReply, BorderRequest } from '../../../protocols/orgs/border.ts';
+import type { Border } from '../../../roles/ports/orgs/border.ts';
+import type { CredentialHolder } from '../../../roles/ports/orgs/credentials.ts';
 import type { Meter, Runtime } from '../../../roles/ports/runtime.ts';
 import { LIMITS } from './limits.ts';
 import { TimeBudget } from './time-budget.ts';

@@ -2,7 +2,7 @@ import type { ConnectionGater, PrivateKey } from '@libp2p/interface';
 import { noise } from '@libp2p/noise';
 import { tcp } from '@libp2p/tcp';
 import type { Libp2pOptions } from 'libp2p';
-import { BORDER_PROTOCOL } from '../../../protocols/border.ts';
+import { BORDER_PROTOCOL } from '../../../protocols/orgs/border.ts';
 import type { Logger } from '../../../roles/ports/runtime.ts';
 import type { HostPort } from '../addresses.ts';
 import { toListenMultiaddrs } from '../addresses.ts';

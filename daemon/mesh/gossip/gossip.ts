@@ -7,7 +7,7 @@ import { LIMITS, PROTOCOLS, TOPICS, type Topic } from '../../../protocols/names.
 import type { NodeCard } from '../../../protocols/presence.ts';
 import { decodeFrame } from '../../../protocols/wire/frames.ts';
 import { type GossipMessages, type GossipVerdict, validateGossip } from '../../../protocols/wire/gossip-validation.ts';
-import type { Mesh } from '../../../roles/ports/links.ts';
+import type { Mesh } from '../../../roles/ports/mesh/links.ts';
 import type { Meter, Runtime } from '../../../roles/ports/runtime.ts';
 import type { Admission } from '../admission.ts';
 import { DirectReach } from '../direct-reach.ts';

@@ -1,7 +1,7 @@
 import type { PartnerFacts } from '../../../roles/operator/concerns/concern.ts';
 import { diagnosePartner, isConnectedElsewhere } from '../../../roles/operator/concerns/partners.ts';
 import { CheckFailure, type DoctorCheck } from '../../../roles/operator/doctor.ts';
-import type { Member } from '../../../roles/ports/roster.ts';
+import type { Member } from '../../../roles/ports/mesh/roster.ts';
 
 /** Returns one check per partner. */
 export function buildPartnerChecks(facts: PartnerFacts | undefined, members: readonly Member[]): DoctorCheck[] {

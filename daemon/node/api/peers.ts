@@ -6,7 +6,7 @@ import type { Queries } from '../../../roles/operator/queries.ts';
 import type { OperatorApi } from '../../http/routes/operator.ts';
 import { parseHostPort, withoutPeer } from '../../mesh/addresses.ts';
 import type { Core } from '../core.ts';
-import { collectRevocationFacts, describeCredential, listLoggedNodes } from '../org-nodes.ts';
+import { collectRevocationFacts, describeCredential, listLoggedNodes } from '../orgs/org-nodes.ts';
 
 /** Lists the nodes of the mesh and how this one reaches them. */
 export function composePeers(core: Core, queries: Queries): Pick<OperatorApi, 'peers' | 'ping'> {

@@ -1,7 +1,7 @@
 import type { Handlers } from '../../../protocols/api/endpoint.ts';
 import type { RUN_ENDPOINTS } from '../../../protocols/api/run.ts';
 import { MeshError } from '../../../protocols/errors.ts';
-import { deriveRunId } from '../../../protocols/run.ts';
+import { deriveRunId } from '../../../protocols/work/run.ts';
 import { RunService } from '../../../roles/operator/runs/runs.ts';
 import { formatAgentOutput } from '../../../roles/runs/readable-output.ts';
 import type { RunLocation } from '../../../roles/runs/run-logs.ts';

@@ -9,10 +9,10 @@ import { loadOpenRuns } from '../../../roles/replica/queries/open-runs.ts';
 import { findSettingsConcerns } from '../../config/concerns.ts';
 import { listEnabledWrites } from '../../config/sections/effects.ts';
 import type { Core } from '../core.ts';
-import { findPriceConcerns } from '../model-concerns.ts';
-import { collectRevocationFacts, findOwnCredentialGap, findPartnerCredentialGap } from '../org-nodes.ts';
-import { findOwnRevocation } from '../retirement.ts';
-import { pollsGitHub, servesGitHub } from '../swept-hooks.ts';
+import { pollsGitHub, servesGitHub } from '../forges/swept-hooks.ts';
+import { findPriceConcerns } from '../models/model-concerns.ts';
+import { collectRevocationFacts, findOwnCredentialGap, findPartnerCredentialGap } from '../orgs/org-nodes.ts';
+import { findOwnRevocation } from '../orgs/retirement.ts';
 import { listExpiringKeys } from './expiries.ts';
 import type { HealthParts } from './parts.ts';
 

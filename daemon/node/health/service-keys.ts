@@ -1,11 +1,11 @@
 import { HOUR_MS } from '../../../protocols/time.ts';
 import type { RefusedKey } from '../../../roles/operator/concerns/concern.ts';
-import type { Platform } from '../../../roles/ports/platform.ts';
+import type { Platform } from '../../../roles/ports/forge/platform.ts';
 import type { Config } from '../../config/config.ts';
 import type { KeyState, Secret } from '../../config/secret.ts';
 import { fetchModelIds } from '../../model/fetch-models.ts';
 import type { Core } from '../core.ts';
-import { listConfiguredProviders } from '../model-plan.ts';
+import { listConfiguredProviders } from '../models/model-plan.ts';
 
 interface ServiceKey {
   readonly about: RefusedKey['about'];

@@ -1,4 +1,4 @@
-import { DEFAULT_CLUSTER_LABEL } from '../../../protocols/event-constants.ts';
+import { DEFAULT_CLUSTER_LABEL } from '../../../protocols/events/event-constants.ts';
 import { computeDigest } from '../../../protocols/ids.ts';
 import type { Health } from '../../../protocols/presence.ts';
 import type { Config } from '../../config/config.ts';

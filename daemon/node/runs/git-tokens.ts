@@ -1,7 +1,7 @@
-import { parseRequestingOrg } from '../../../protocols/lent-work.ts';
-import type { RunTask } from '../../../protocols/run.ts';
+import { parseRequestingOrg } from '../../../protocols/orgs/lent-work.ts';
+import type { RunTask } from '../../../protocols/work/run.ts';
 import { parseRepositoryUrl } from '../../../roles/policy/run-branch.ts';
-import type { Platforms } from '../../../roles/ports/platform.ts';
+import type { Platforms } from '../../../roles/ports/forge/platform.ts';
 import { findRunByToken } from '../../../roles/replica/queries/open-runs.ts';
 import { loadRunRequest } from '../../../roles/runs/begin-job.ts';
 import { isHostedAt, type RepositoryGrant, resolveGrant } from '../../../roles/runs/repository-grants.ts';

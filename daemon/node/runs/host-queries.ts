@@ -1,6 +1,6 @@
 import type { RunPreview } from '../../../protocols/api/run.ts';
 import { buildEventId, buildSlotId } from '../../../protocols/ids.ts';
-import { deriveRunId, type RunTask } from '../../../protocols/run.ts';
+import { deriveRunId, type RunTask } from '../../../protocols/work/run.ts';
 import type { RunInspector } from '../../../roles/operator/runs/run-lines.ts';
 import { deriveRunBranch } from '../../../roles/policy/run-branch.ts';
 import { RunLogs } from '../../../roles/runs/run-logs.ts';

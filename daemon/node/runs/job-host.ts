@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { delimiter, resolve } from 'node:path';
 import { MeshError } from '../../../protocols/errors.ts';
-import type { Jobs } from '../../../roles/ports/jobs.ts';
+import type { Jobs } from '../../../roles/ports/runs/jobs.ts';
 import { isRequestedHere } from '../../../roles/runs/requested-here.ts';
 import type { Config } from '../../config/config.ts';
 import { parseQuantity } from '../../config/units.ts';

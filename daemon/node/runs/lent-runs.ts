@@ -1,8 +1,8 @@
 import { MeshError } from '../../../protocols/errors.ts';
-import type { MeshEvent } from '../../../protocols/event.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import type { EventId } from '../../../protocols/ids.ts';
 import type { LentRunEnd } from '../../../protocols/records/run-records.ts';
-import { type RunTask, RunTaskSchema } from '../../../protocols/run.ts';
+import { type RunTask, RunTaskSchema } from '../../../protocols/work/run.ts';
 import type { LentCode, LentCodes } from '../../../roles/border/lent-codes.ts';
 import { loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
 import { LentTexts } from '../../../roles/replica/queries/lent-texts.ts';

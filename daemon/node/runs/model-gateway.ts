@@ -6,7 +6,7 @@ import { resolveProxy } from '../../network/process-wide.ts';
 import type { ProxyRelay } from '../../network/relay.ts';
 import { getProcessNetwork } from '../../network/settings.ts';
 import type { Core } from '../core.ts';
-import { listConfiguredProviders } from '../model-plan.ts';
+import { listConfiguredProviders } from '../models/model-plan.ts';
 import { composeGitTokens } from './git-tokens.ts';
 import { usesKubernetes } from './kube.ts';
 import type { LentRuns } from './lent-runs.ts';

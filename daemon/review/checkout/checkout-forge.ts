@@ -10,7 +10,7 @@ import type {
   ForgePullRequest,
   IssueRef,
   Listing,
-} from '../../../roles/ports/forge.ts';
+} from '../../../roles/ports/forge/forge.ts';
 import { decodeFile, toLinkFile, UNREADABLE_FILE } from '../../forge/file-content.ts';
 import { computeChanges } from '../../workspace/diffs/changes.ts';
 import { DEFAULT_DIFF_BOUNDS } from '../../workspace/diffs/git-diffs.ts';

@@ -3,7 +3,7 @@ import { basename } from 'node:path';
 import type { ReviewRequest } from '../../../protocols/api/review.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import { cutText } from '../../../roles/general/briefing/document.ts';
-import type { ForgePullRequest } from '../../../roles/ports/forge.ts';
+import type { ForgePullRequest } from '../../../roles/ports/forge/forge.ts';
 import type { Config } from '../../config/config.ts';
 import type { GitDirectories } from '../../workspace/reader/git-directories.ts';
 import { LocalDirectory } from '../../workspace/reader/local-directory.ts';

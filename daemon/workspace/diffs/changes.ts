@@ -1,5 +1,5 @@
-import type { DiffRequest } from '../../../roles/ports/diffs.ts';
-import type { ChangedFile, Listing } from '../../../roles/ports/forge.ts';
+import type { DiffRequest } from '../../../roles/ports/forge/diffs.ts';
+import type { ChangedFile, Listing } from '../../../roles/ports/forge/forge.ts';
 import { rankFiles } from '../../../roles/text/diff/rank.ts';
 import type { ScratchClone } from './scratch-clone.ts';
 

@@ -1,4 +1,4 @@
-import type { Clones } from '../../../roles/ports/clones.ts';
+import type { Clones } from '../../../roles/ports/forge/clones.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import type { GitCredentialProvider } from '../git-workspaces.ts';
 import { toCloneUrl } from '../refs.ts';

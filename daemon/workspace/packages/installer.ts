@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { join, posix } from 'node:path';
-import type { AddedPackages, SandboxCommand, SandboxResult } from '../../../roles/ports/workspace.ts';
+import type { AddedPackages, SandboxCommand, SandboxResult } from '../../../roles/ports/code/workspace.ts';
 import type { InstallSession } from '../registries/session.ts';
 import type { Sandbox, SandboxContent } from '../sandbox.ts';
 import type { Snapshot } from '../snapshots.ts';

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import { asList, asObject } from '../../../protocols/json.ts';
-import { findScriptManager } from '../../../protocols/package-managers.ts';
+import { findScriptManager } from '../../../protocols/repositories/package-managers.ts';
 import { PUBLIC_NPM, readNpmAccess } from '../registries/registries.ts';
 import type { InstallSession, StepResult } from '../registries/session.ts';
 import { PACKAGES_DIR } from '../sandbox-args.ts';

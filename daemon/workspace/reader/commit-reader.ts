@@ -1,5 +1,4 @@
 import { MeshError } from '../../../protocols/errors.ts';
-import type { Listing } from '../../../roles/ports/forge.ts';
 import type {
   FilesQuery,
   GitReader,
@@ -7,7 +6,8 @@ import type {
   GrepResult,
   LineCommit,
   LineHistoryQuery,
-} from '../../../roles/ports/git-reader.ts';
+} from '../../../roles/ports/code/git-reader.ts';
+import type { Listing } from '../../../roles/ports/forge/forge.ts';
 import { readTextFiles } from './blobs.ts';
 import type { CommitRequest, GitDirectories, LocalCommit } from './git-directories.ts';
 import { grepCommit } from './grep.ts';

@@ -1,5 +1,5 @@
 import { MeshError } from '../../../protocols/errors.ts';
-import type { GrepQuery, GrepResult, LineMatch } from '../../../roles/ports/git-reader.ts';
+import type { GrepQuery, GrepResult, LineMatch } from '../../../roles/ports/code/git-reader.ts';
 import type { LocalCommit } from './git-directories.ts';
 
 /** About 100 000 lines of code with their paths. */

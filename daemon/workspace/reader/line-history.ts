@@ -1,5 +1,5 @@
-import type { Listing } from '../../../roles/ports/forge.ts';
-import type { LineCommit, LineHistoryQuery } from '../../../roles/ports/git-reader.ts';
+import type { LineCommit, LineHistoryQuery } from '../../../roles/ports/code/git-reader.ts';
+import type { Listing } from '../../../roles/ports/forge/forge.ts';
 import type { LocalCommit } from './git-directories.ts';
 
 /** The configuration of a checkout must neither change the output nor start a program. */

@@ -5,7 +5,7 @@ import { createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { errorMessage } from '../../../protocols/errors.ts';
-import type { SandboxResult } from '../../../roles/ports/workspace.ts';
+import type { SandboxResult } from '../../../roles/ports/code/workspace.ts';
 import { buildCaVariables } from '../../network/child-variables.ts';
 import { SANDBOX_HOME } from '../../sandbox/bubblewrap-args.ts';
 import type { Sandbox, SandboxContent } from '../sandbox.ts';

@@ -1,4 +1,4 @@
-# Made from protocols/run.ts by scripts/generate-crds.ts.
+# Made from protocols/work/run.ts by scripts/generate-crds.ts.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:

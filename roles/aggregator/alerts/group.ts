@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto';
-import type { Severity } from '../../../protocols/event.ts';
+import type { Severity } from '../../../protocols/events/event.ts';
 import type { JsonObject } from '../../../protocols/json.ts';
 import type { AlertsState } from '../../../protocols/records/record.ts';
 import { parseSeverity } from '../../policy/severity-aliases.ts';

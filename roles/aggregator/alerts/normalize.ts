@@ -1,6 +1,6 @@
 import { MeshError } from '../../../protocols/errors.ts';
-import type { EventData, Severity } from '../../../protocols/event.ts';
-import { LIST_LIMITS, TEXT_LIMITS } from '../../../protocols/event-constants.ts';
+import type { EventData, Severity } from '../../../protocols/events/event.ts';
+import { LIST_LIMITS, TEXT_LIMITS } from '../../../protocols/events/event-constants.ts';
 import type { JsonObject } from '../../../protocols/json.ts';
 import { LABEL_FACT_PREFIX } from '../../policy/alerts.ts';
 import { EventTruncator } from '../../text/truncate.ts';

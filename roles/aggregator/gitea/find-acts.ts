@@ -1,8 +1,8 @@
-import type { MeshEvent } from '../../../protocols/event.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { isObject, type JsonObject } from '../../../protocols/json.ts';
-import type { Forge, ForgeComment, IssueRef } from '../../ports/forge.ts';
+import type { Forge, ForgeComment, IssueRef } from '../../ports/forge/forge.ts';
+import type { TimelineEntry, WebhookLookups } from '../../ports/forge/webhook-lookups.ts';
 import type { Webhook } from '../../ports/ingest.ts';
-import type { TimelineEntry, WebhookLookups } from '../../ports/webhook-lookups.ts';
 import { getObject, getString } from '../json.ts';
 
 /** How much older than the time in its webhook an entry of the timeline may be. */

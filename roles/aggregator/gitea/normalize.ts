@@ -1,7 +1,7 @@
-import type { EventData } from '../../../protocols/event.ts';
+import type { EventData } from '../../../protocols/events/event.ts';
 import type { EventId } from '../../../protocols/ids.ts';
 import type { JsonObject } from '../../../protocols/json.ts';
-import { toForgeHost } from '../../../protocols/repository-name.ts';
+import { toForgeHost } from '../../../protocols/repositories/repository-name.ts';
 import { shortTypeOf } from '../../policy/forges/forges.ts';
 import { GITEA } from '../../policy/forges/gitea.ts';
 import type { Webhook } from '../../ports/ingest.ts';

@@ -1,4 +1,4 @@
-import type { Kind } from '../../../protocols/event.ts';
+import type { Kind } from '../../../protocols/events/event.ts';
 import { isObject, type JsonObject } from '../../../protocols/json.ts';
 import { getFlag, getObject, getObjects, getString } from '../json.ts';
 import { isPreview, isProduction } from './deployment.ts';

@@ -1,4 +1,4 @@
-import type { EventData } from '../../../protocols/event.ts';
+import type { EventData } from '../../../protocols/events/event.ts';
 import { isObject, type JsonObject } from '../../../protocols/json.ts';
 import type { EventTruncator } from '../../text/truncate.ts';
 import { getCount, getObject, getString } from '../json.ts';

@@ -1,5 +1,5 @@
-import type { Association, MeshEvent } from '../../../protocols/event.ts';
-import { ASSOCIATIONS } from '../../../protocols/event-constants.ts';
+import type { Association, MeshEvent } from '../../../protocols/events/event.ts';
+import { ASSOCIATIONS } from '../../../protocols/events/event-constants.ts';
 import { isObject, type JsonObject } from '../../../protocols/json.ts';
 import { GITHUB } from '../../policy/forges/github.ts';
 import { getObject, getString } from '../json.ts';

@@ -1,4 +1,4 @@
-import type { Kind } from '../../../protocols/event.ts';
+import type { Kind } from '../../../protocols/events/event.ts';
 import type { JsonObject } from '../../../protocols/json.ts';
 import {
   isDefaultBranchBroken,

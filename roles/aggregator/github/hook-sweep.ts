@@ -1,8 +1,8 @@
 import { errorMessage, hasCategory } from '../../../protocols/errors.ts';
 import { buildEventId } from '../../../protocols/ids.ts';
-import type { Deliveries, HookDelivery } from '../../ports/deliveries.ts';
+import type { Deliveries, HookDelivery } from '../../ports/forge/deliveries.ts';
 import type { Meter, Runtime } from '../../ports/runtime.ts';
-import type { Tables } from '../../ports/tables.ts';
+import type { Tables } from '../../ports/store/tables.ts';
 import { getRow } from '../../replica/tables/rows.ts';
 import { computeNextSince, findMissingEvents, isDue, type MissingEvent, newestDeliveryId } from './sweep.ts';
 

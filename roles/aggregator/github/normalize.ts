@@ -1,5 +1,5 @@
 import { MeshError } from '../../../protocols/errors.ts';
-import type { Kind, MeshEvent, Severity } from '../../../protocols/event.ts';
+import type { Kind, MeshEvent, Severity } from '../../../protocols/events/event.ts';
 import type { EventId } from '../../../protocols/ids.ts';
 import { isObject, type JsonObject } from '../../../protocols/json.ts';
 import { GITHUB } from '../../policy/forges/github.ts';

@@ -1,5 +1,5 @@
-import type { PullRequest } from '../../../protocols/event.ts';
-import { LIST_LIMITS } from '../../../protocols/event-constants.ts';
+import type { PullRequest } from '../../../protocols/events/event.ts';
+import { LIST_LIMITS } from '../../../protocols/events/event-constants.ts';
 import type { JsonObject } from '../../../protocols/json.ts';
 import type { EventTruncator } from '../../text/truncate.ts';
 import { getCount, getFlag, getObject, getObjects, getString } from '../json.ts';

@@ -6,7 +6,7 @@ import type { Thread } from './subject.ts';
 /** Actions after which an issue or discussion cannot be read. For comments these actions mean something else. */
 const REMOVAL_ACTIONS: ReadonlySet<string> = new Set(['deleted', 'transferred']);
 
-/** Returns who reads replies to the event's subject; undefined if people do (protocols/event.ts). */
+/** Returns who reads replies to the event's subject; undefined if people do (protocols/events/event.ts). */
 export function classifyReaders(
   event: string,
   payload: JsonObject,

@@ -1,4 +1,4 @@
-import type { Severity } from '../../../protocols/event.ts';
+import type { Severity } from '../../../protocols/events/event.ts';
 import type { JsonObject } from '../../../protocols/json.ts';
 import { getObject, getString } from '../json.ts';
 

@@ -1,4 +1,4 @@
-import type { HookDelivery } from '../../ports/deliveries.ts';
+import type { HookDelivery } from '../../ports/forge/deliveries.ts';
 
 /** An event that was sent to a webhook but is not in the log. */
 export interface MissingEvent {

@@ -1,10 +1,10 @@
 import { asMeshError, errorMessage } from '../../../protocols/errors.ts';
 import { computeDigest, type PeerId } from '../../../protocols/ids.ts';
 import { rendezvousOwner } from '../../policy/rendezvous.ts';
-import type { Deliveries } from '../../ports/deliveries.ts';
-import type { Member, Roster } from '../../ports/roster.ts';
+import type { Deliveries } from '../../ports/forge/deliveries.ts';
+import type { Member, Roster } from '../../ports/mesh/roster.ts';
 import type { Meter, Runtime } from '../../ports/runtime.ts';
-import type { Tables } from '../../ports/tables.ts';
+import type { Tables } from '../../ports/store/tables.ts';
 import { HookSweep, type HookSweepParts } from './hook-sweep.ts';
 
 export interface SweeperOptions {

@@ -1,11 +1,11 @@
-import type { MeshEvent } from '../../../protocols/event.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { compareText, computeDigest, type EventId } from '../../../protocols/ids.ts';
 import { isObject } from '../../../protocols/json.ts';
 import type { Source } from '../../../protocols/names.ts';
 import { isFromForge, isPolled, POLLED_ID_MARK } from '../../policy/forges/forges.ts';
 import type { IngestOutcome, PollOrigin } from '../../ports/ingest.ts';
-import type { Journal } from '../../ports/journal.ts';
-import type { Tables } from '../../ports/tables.ts';
+import type { Journal } from '../../ports/store/journal.ts';
+import type { Tables } from '../../ports/store/tables.ts';
 import { listRepositoryNames } from '../../replica/tables/connections.ts';
 import { getRow } from '../../replica/tables/rows.ts';
 import type { EventDelivery } from '../prepare-delivery.ts';

@@ -1,4 +1,4 @@
-import type { MeshEvent } from '../../../protocols/event.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { computeDigest } from '../../../protocols/ids.ts';
 import { isNewHead } from '../../policy/forges/forges.ts';
 

@@ -1,7 +1,7 @@
 import { computeDigest } from '../../../protocols/ids.ts';
 import type { NodeCard } from '../../../protocols/presence.ts';
-import type { Roster } from '../../ports/roster.ts';
-import type { Tables } from '../../ports/tables.ts';
+import type { Roster } from '../../ports/mesh/roster.ts';
+import type { Tables } from '../../ports/store/tables.ts';
 import { rangeRows } from '../../replica/tables/rows.ts';
 
 /** Announces the repositories that an aggregator polls. */

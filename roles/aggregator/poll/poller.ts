@@ -1,5 +1,5 @@
 import { asMeshError, errorMessage, hasCategory } from '../../../protocols/errors.ts';
-import type { CursorStore, Feed } from '../../ports/feed.ts';
+import type { CursorStore, Feed } from '../../ports/forge/feed.ts';
 import type { Meter } from '../../ports/runtime.ts';
 import type { ReporterParts } from './reporter.ts';
 import { RepositoryPoll, type RepositoryPollOptions } from './repository-poll.ts';

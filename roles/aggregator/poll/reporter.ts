@@ -1,13 +1,13 @@
 import { type ErrorCode, type Facts, MeshError } from '../../../protocols/errors.ts';
-import type { MeshEvent } from '../../../protocols/event.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { computeDigest } from '../../../protocols/ids.ts';
 import type { Source } from '../../../protocols/names.ts';
-import { parseRepositoryName } from '../../../protocols/repository-name.ts';
-import type { Act } from '../../ports/feed.ts';
+import { parseRepositoryName } from '../../../protocols/repositories/repository-name.ts';
+import type { Act } from '../../ports/forge/feed.ts';
 import type { Ingest } from '../../ports/ingest.ts';
-import type { Journal } from '../../ports/journal.ts';
 import type { Runtime } from '../../ports/runtime.ts';
-import type { Tables } from '../../ports/tables.ts';
+import type { Journal } from '../../ports/store/journal.ts';
+import type { Tables } from '../../ports/store/tables.ts';
 import { attachFullBody } from '../delivery.ts';
 import { NORMALIZERS } from '../normalize.ts';
 import { derivePolledId, loadStoredEvent } from './act-matcher.ts';

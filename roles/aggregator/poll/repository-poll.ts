@@ -1,6 +1,6 @@
 import { HOUR_MS } from '../../../protocols/time.ts';
 import { isUnavailable } from '../../policy/failure.ts';
-import type { CursorStore, Feed, ThreadUpdate } from '../../ports/feed.ts';
+import type { CursorStore, Feed, ThreadUpdate } from '../../ports/forge/feed.ts';
 import type { Logger } from '../../ports/runtime.ts';
 import { type Cursor, parseCursor, type ThreadCursor } from './cursor.ts';
 import { createReporter, type Reporter, type ReporterParts, selectNewActs } from './reporter.ts';

@@ -1,4 +1,4 @@
-import type { Feed, FeedThread, ThreadState, ThreadUpdate, Timeline } from '../../ports/feed.ts';
+import type { Feed, FeedThread, ThreadState, ThreadUpdate, Timeline } from '../../ports/forge/feed.ts';
 import type { Webhook } from '../../ports/ingest.ts';
 import type { Logger } from '../../ports/runtime.ts';
 import type { ReportedActs, ThreadCursor } from './cursor.ts';

@@ -1,9 +1,9 @@
 import type { NodeCard } from '../../../protocols/presence.ts';
 import { hasForgeAccess } from '../../policy/forge-access.ts';
 import { rendezvousOwner } from '../../policy/rendezvous.ts';
-import type { CursorStore } from '../../ports/feed.ts';
-import type { Roster } from '../../ports/roster.ts';
-import type { Tables } from '../../ports/tables.ts';
+import type { CursorStore } from '../../ports/forge/feed.ts';
+import type { Roster } from '../../ports/mesh/roster.ts';
+import type { Tables } from '../../ports/store/tables.ts';
 import { getRow, rangeRows } from '../../replica/tables/rows.ts';
 import { parseCursor } from '../poll/cursor.ts';
 

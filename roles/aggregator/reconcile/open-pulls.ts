@@ -1,5 +1,5 @@
 import { HOUR_MS } from '../../../protocols/time.ts';
-import type { DatedListing, Feed, ThreadState, ThreadUpdate } from '../../ports/feed.ts';
+import type { DatedListing, Feed, ThreadState, ThreadUpdate } from '../../ports/forge/feed.ts';
 import { OVERLAP_MS, SETTLE_MS } from '../poll/thread-poll.ts';
 
 /** In case a change has left the time of its pull request as it was. */

@@ -2,7 +2,7 @@ import { asMeshError, hasCategory } from '../../../protocols/errors.ts';
 import type { NodeCard } from '../../../protocols/presence.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { MINUTE_MS } from '../../../protocols/time.ts';
-import type { Feed } from '../../ports/feed.ts';
+import type { Feed } from '../../ports/forge/feed.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import { loadReconciliationStart } from '../../replica/queries/reconciliation-start.ts';
 import type { ReviewStateParts } from '../../replica/queries/review-state.ts';

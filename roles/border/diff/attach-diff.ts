@@ -1,9 +1,9 @@
-import type { SharedEvent } from '../../../protocols/border.ts';
-import type { MeshEvent } from '../../../protocols/event.ts';
-import type { Incomplete } from '../../../protocols/result.ts';
-import { SHARED_DIFF_LIMITS } from '../../../protocols/shared-diff.ts';
-import type { OrgPolicy } from '../../ports/org-policy.ts';
-import type { ChangeLoader } from '../../ports/shareable-change.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
+import type { SharedEvent } from '../../../protocols/orgs/border.ts';
+import { SHARED_DIFF_LIMITS } from '../../../protocols/orgs/shared-diff.ts';
+import type { Incomplete } from '../../../protocols/work/result.ts';
+import type { ChangeLoader } from '../../ports/forge/shareable-change.ts';
+import type { OrgPolicy } from '../../ports/orgs/org-policy.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
 import { measureJson, packDiff } from './pack-diff.ts';
 

@@ -1,6 +1,6 @@
-import type { Incomplete } from '../../../protocols/result.ts';
-import { SHARED_DIFF_LIMITS, type SharedDiff } from '../../../protocols/shared-diff.ts';
-import type { ChangedFile, Listing } from '../../ports/forge.ts';
+import { SHARED_DIFF_LIMITS, type SharedDiff } from '../../../protocols/orgs/shared-diff.ts';
+import type { Incomplete } from '../../../protocols/work/result.ts';
+import type { ChangedFile, Listing } from '../../ports/forge/forge.ts';
 import { classifyGenerated, rankFiles } from '../../text/diff/rank.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
 

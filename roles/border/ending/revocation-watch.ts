@@ -1,7 +1,7 @@
 import { errorMessage } from '../../../protocols/errors.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
-import type { OrgPolicy } from '../../ports/org-policy.ts';
-import type { Member } from '../../ports/roster.ts';
+import type { Member } from '../../ports/mesh/roster.ts';
+import type { OrgPolicy } from '../../ports/orgs/org-policy.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import { cancelRevokedTasks, type RevokedTasksParts } from './revoked-tasks.ts';
 

@@ -1,5 +1,5 @@
 import { computeDigest } from '../../../protocols/ids.ts';
-import type { ChangedFile, Forge } from '../../ports/forge.ts';
+import type { ChangedFile, Forge } from '../../ports/forge/forge.ts';
 import { loadEventLessons } from '../../replica/queries/lessons.ts';
 import { findCallers } from '../code/callers.ts';
 import { widenPatches } from '../code/widen.ts';

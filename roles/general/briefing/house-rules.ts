@@ -1,5 +1,5 @@
 import { compareText } from '../../../protocols/ids.ts';
-import type { Forge, ForgeFile } from '../../ports/forge.ts';
+import type { Forge, ForgeFile } from '../../ports/forge/forge.ts';
 import { cleanPlain } from '../../text/markdown/untrusted.ts';
 import { createReadableFilter } from '../context/reviewed-paths.ts';
 import type { ToolContext } from '../context/tool-context.ts';

@@ -1,4 +1,4 @@
-import type { RepositorySettings } from '../../../protocols/repository-settings.ts';
+import type { RepositorySettings } from '../../../protocols/repositories/repository-settings.ts';
 import { cleanPlain } from '../../text/markdown/untrusted.ts';
 import { isPathSelected } from '../../text/patterns/selection.ts';
 import type { Redact } from '../../text/secrets/redact.ts';

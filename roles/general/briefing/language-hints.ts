@@ -1,5 +1,5 @@
 import { compareText } from '../../../protocols/ids.ts';
-import type { ChangedFile } from '../../ports/forge.ts';
+import type { ChangedFile } from '../../ports/forge/forge.ts';
 import type { Templates } from '../../ports/templates.ts';
 import { detectLanguage } from '../../text/diff/language.ts';
 

@@ -1,5 +1,5 @@
-import { withoutHost } from '../../../protocols/repository-name.ts';
-import type { Forge } from '../../ports/forge.ts';
+import { withoutHost } from '../../../protocols/repositories/repository-name.ts';
+import type { Forge } from '../../ports/forge/forge.ts';
 import { cleanMarkdown, cleanPlain, presentMarkdown } from '../../text/markdown/untrusted.ts';
 import { isTrustedAuthor } from '../context/author-trust.ts';
 import type { ToolContext } from '../context/tool-context.ts';

@@ -1,4 +1,4 @@
-import type { ForgeFile } from '../../ports/forge.ts';
+import type { ForgeFile } from '../../ports/forge/forge.ts';
 import { formatRemovalNote } from '../../text/markdown/removals.ts';
 import { cleanSource, stripCode } from '../../text/markdown/source.ts';
 import { followLinks, resolveRelativePath } from '../settings/follow-links.ts';

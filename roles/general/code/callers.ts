@@ -1,6 +1,6 @@
 import { MeshError } from '../../../protocols/errors.ts';
-import type { ChangedFile } from '../../ports/forge.ts';
-import type { GitReader, LineMatch } from '../../ports/git-reader.ts';
+import type { GitReader, LineMatch } from '../../ports/code/git-reader.ts';
+import type { ChangedFile } from '../../ports/forge/forge.ts';
 import { classifyGenerated } from '../../text/diff/rank.ts';
 import { createReadableFilter } from '../context/reviewed-paths.ts';
 import type { ToolContext } from '../context/tool-context.ts';

@@ -1,4 +1,4 @@
-import type { ChangedFile } from '../../ports/forge.ts';
+import type { ChangedFile } from '../../ports/forge/forge.ts';
 import type { ChangedSource } from './changed-sources.ts';
 import { detectLanguage, findEnclosing, isCode, type Language, parseDefinition } from './definitions.ts';
 import { type Edit, listEdits, listSide } from './hunks.ts';

@@ -1,5 +1,5 @@
-import type { ChangedFile } from '../../ports/forge.ts';
-import type { GitReader } from '../../ports/git-reader.ts';
+import type { GitReader } from '../../ports/code/git-reader.ts';
+import type { ChangedFile } from '../../ports/forge/forge.ts';
 import { classifyGenerated, rankFiles } from '../../text/diff/rank.ts';
 import { createReadableFilter } from '../context/reviewed-paths.ts';
 import type { ToolContext } from '../context/tool-context.ts';

@@ -1,4 +1,4 @@
-import type { LineMatch } from '../../ports/git-reader.ts';
+import type { LineMatch } from '../../ports/code/git-reader.ts';
 import { truncateGraphemes } from '../../text/markdown/clip-markdown.ts';
 import { cleanPlain } from '../../text/markdown/untrusted.ts';
 import type { Redact } from '../../text/secrets/redact.ts';

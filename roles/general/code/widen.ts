@@ -1,5 +1,5 @@
 import { MeshError } from '../../../protocols/errors.ts';
-import type { ChangedFile } from '../../ports/forge.ts';
+import type { ChangedFile } from '../../ports/forge/forge.ts';
 import type { ToolContext } from '../context/tool-context.ts';
 import { findSkipReason } from '../diff/changed-files.ts';
 import { type ChangedSource, loadChangedSources } from './changed-sources.ts';

@@ -1,5 +1,5 @@
 import { canWrite, isTrustedAssociation, mayBePrivateMember } from '../../policy/trust.ts';
-import type { Forge, ForgeIssue } from '../../ports/forge.ts';
+import type { Forge, ForgeIssue } from '../../ports/forge/forge.ts';
 import { unlessRefused } from './unless-refused.ts';
 
 /**

@@ -1,5 +1,5 @@
-import type { SearchHit } from '../../ports/retrieval.ts';
-import type { SourceRef } from '../../ports/sources.ts';
+import type { SearchHit } from '../../ports/code/retrieval.ts';
+import type { SourceRef } from '../../ports/code/sources.ts';
 
 export interface SearchTarget extends SourceRef {
   /** Other files are not indexed, because an index may send them to a model for embeddings. Default: all files. */

@@ -1,5 +1,5 @@
-import { withoutHost } from '../../../protocols/repository-name.ts';
-import type { CodeRunSpec, RunSource } from '../../../protocols/run.ts';
+import { withoutHost } from '../../../protocols/repositories/repository-name.ts';
+import type { CodeRunSpec, RunSource } from '../../../protocols/work/run.ts';
 import { matchesRepository } from '../../text/patterns/glob.ts';
 
 /** How coding agents access a repository, whom their commits are attributed to, and which model they use. */

@@ -1,6 +1,6 @@
-import type { Trust } from '../../../protocols/event.ts';
+import type { Trust } from '../../../protocols/events/event.ts';
 import { isNodeTool, type Manifest, type ToolName } from '../../../protocols/manifest.ts';
-import type { ReviewNote } from '../../../protocols/result.ts';
+import type { ReviewNote } from '../../../protocols/work/result.ts';
 import { allowedTools, mayUseNodeTools, TOOL_ACCESS } from '../../policy/allowed-tools.ts';
 import { getEventAuthor, WRITER_ASSOCIATION } from '../../policy/trust.ts';
 import { isApprovedWork, resolveTrust } from '../../replica/tables/developed-pulls.ts';

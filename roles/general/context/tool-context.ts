@@ -1,7 +1,7 @@
-import type { MeshEvent } from '../../../protocols/event.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { DAY_MS } from '../../../protocols/time.ts';
-import type { CommitRange, Forge, IssueRef } from '../../ports/forge.ts';
-import type { GitReader } from '../../ports/git-reader.ts';
+import type { GitReader } from '../../ports/code/git-reader.ts';
+import type { CommitRange, Forge, IssueRef } from '../../ports/forge/forge.ts';
 import type { NodeTools } from '../../ports/node-tools.ts';
 import type { EventHistoryParts } from '../../replica/queries/event-histories.ts';
 import type { Redact } from '../../text/secrets/redact.ts';

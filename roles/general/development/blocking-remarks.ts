@@ -1,5 +1,5 @@
-import { isAtLeast } from '../../../protocols/event-constants.ts';
-import type { ForgePullRequest } from '../../ports/forge.ts';
+import { isAtLeast } from '../../../protocols/events/event-constants.ts';
+import type { ForgePullRequest } from '../../ports/forge/forge.ts';
 import { isReviewPending } from '../../replica/queries/pending-reviews.ts';
 import { resolveKnownName } from '../../replica/tables/repository-names.ts';
 import type { AgentParts } from '../context/agent-parts.ts';

@@ -1,7 +1,7 @@
+import { parseEffectKey } from '../../../protocols/effects/marker.ts';
 import { compareText } from '../../../protocols/ids.ts';
-import { parseEffectKey } from '../../../protocols/marker.ts';
-import type { Finding } from '../../../protocols/result.ts';
-import type { ForgeCheck } from '../../ports/forge.ts';
+import type { Finding } from '../../../protocols/work/result.ts';
+import type { ForgeCheck } from '../../ports/forge/forge.ts';
 import { maskSecrets, type Redact } from '../../text/secrets/redact.ts';
 import { renderCode } from '../markdown/outgoing.ts';
 import { toSafeUrl } from '../markdown/web-address.ts';

@@ -1,7 +1,7 @@
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import type { CodeGenerationRecord, GenerationState } from '../../../protocols/records/agent-records.ts';
 import { timestamp } from '../../../protocols/time.ts';
-import { tableKey } from '../../ports/tables.ts';
+import { tableKey } from '../../ports/store/tables.ts';
 import type { DevelopedPull } from '../../replica/tables/developed-pulls.ts';
 import { getRow } from '../../replica/tables/rows.ts';
 import type { AgentParts } from '../context/agent-parts.ts';

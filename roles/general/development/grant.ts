@@ -1,6 +1,6 @@
-import type { MeshEvent, Trust } from '../../../protocols/event.ts';
+import type { MeshEvent, Trust } from '../../../protocols/events/event.ts';
 import { canAgentWrite } from '../../policy/allowed-tools.ts';
-import { KEY_SEPARATOR, type Tables, tableKey } from '../../ports/tables.ts';
+import { KEY_SEPARATOR, type Tables, tableKey } from '../../ports/store/tables.ts';
 import { isOwnWork, resolveTrust } from '../../replica/tables/developed-pulls.ts';
 import { getRow, rangeRows } from '../../replica/tables/rows.ts';
 

@@ -1,4 +1,4 @@
-import type { ChangedFile, Forge, Listing } from '../../ports/forge.ts';
+import type { ChangedFile, Forge, Listing } from '../../ports/forge/forge.ts';
 import { classifyGenerated } from '../../text/diff/rank.ts';
 import { filterReviewedFiles } from '../context/reviewed-paths.ts';
 import { type ToolContext, toIssueRef } from '../context/tool-context.ts';

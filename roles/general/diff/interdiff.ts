@@ -1,4 +1,4 @@
-import type { ChangedFile } from '../../ports/forge.ts';
+import type { ChangedFile } from '../../ports/forge/forge.ts';
 import { lacksPatch } from './changed-files.ts';
 import type { PagedFile } from './pages.ts';
 

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { computeDigest } from '../../../protocols/ids.ts';
-import type { ChangedFile } from '../../ports/forge.ts';
+import type { ChangedFile } from '../../ports/forge/forge.ts';
 import { rankFiles } from '../../text/diff/rank.ts';
 import { formatRemovals } from '../../text/markdown/removals.ts';
 import { cleanPlain } from '../../text/markdown/untrusted.ts';

@@ -1,4 +1,4 @@
-import type { ChangedFile, CommitRange, Forge } from '../../ports/forge.ts';
+import type { ChangedFile, CommitRange, Forge } from '../../ports/forge/forge.ts';
 import { filterReviewedFiles } from '../context/reviewed-paths.ts';
 import type { ToolContext } from '../context/tool-context.ts';
 import { unlessRefused } from '../context/unless-refused.ts';

@@ -1,8 +1,8 @@
-import type { MeshEvent } from '../../../protocols/event.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { isNewHead } from '../../policy/forges/forges.ts';
 import { parseReviewCommand } from '../../policy/review.ts';
-import type { ChangedFile, Forge } from '../../ports/forge.ts';
-import type { ShareableChange } from '../../ports/shareable-change.ts';
+import type { ChangedFile, Forge } from '../../ports/forge/forge.ts';
+import type { ShareableChange } from '../../ports/forge/shareable-change.ts';
 import { isPathSelected } from '../../text/patterns/selection.ts';
 import { unlessRefused } from '../context/unless-refused.ts';
 import { loadSettingsWithProblems } from '../settings/repository-settings.ts';

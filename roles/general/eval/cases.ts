@@ -6,7 +6,7 @@ import {
   type MeshEvent,
   MeshEventSchema,
   SeveritySchema,
-} from '../../../protocols/event.ts';
+} from '../../../protocols/events/event.ts';
 import { DEFAULT_FORGE } from '../../policy/forges/forges.ts';
 
 /** Facts of an event as a test case states them; everything left out gets a neutral default. */

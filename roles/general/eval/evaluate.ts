@@ -1,6 +1,6 @@
 import type { EvalCaseView, EvalView } from '../../../protocols/api/eval.ts';
 import { errorMessage } from '../../../protocols/errors.ts';
-import type { MeshEvent } from '../../../protocols/event.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import type { Manifest } from '../../../protocols/manifest.ts';
 import type { Analysis } from '../workflow/analysis.ts';
 import { buildEvalEvent, type EvalEvent, type EvalSet } from './cases.ts';

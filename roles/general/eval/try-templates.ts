@@ -1,4 +1,4 @@
-import type { MeshEvent } from '../../../protocols/event.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import type { Manifest } from '../../../protocols/manifest.ts';
 import type { Customisation, Templates } from '../../ports/templates.ts';
 import { LANGUAGE_NAMES } from '../../text/diff/language.ts';

@@ -1,8 +1,8 @@
+import { MAX_HOPS } from '../../../protocols/effects/marker.ts';
 import { errorMessage, MeshError } from '../../../protocols/errors.ts';
 import { TOOL_NAMES, type ToolName } from '../../../protocols/manifest.ts';
-import { MAX_HOPS } from '../../../protocols/marker.ts';
 import type { EffectService } from '../../ports/effects.ts';
-import type { Message, ToolCall } from '../../ports/model.ts';
+import type { Message, ToolCall } from '../../ports/models/model.ts';
 import type { ToolContext } from '../context/tool-context.ts';
 import { isAskCall } from '../tools/ask-general.ts';
 import type { McpTool } from '../tools/node/mcp-calls.ts';

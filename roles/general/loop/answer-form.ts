@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import { compileDataSchema } from '../../../protocols/answer-data.ts';
 import type { Manifest } from '../../../protocols/manifest.ts';
-import { type Answer, AnswerSchema, FindingSchema } from '../../../protocols/result.ts';
-import type { OutputFormat } from '../../ports/model.ts';
+import { compileDataSchema } from '../../../protocols/work/answer-data.ts';
+import { type Answer, AnswerSchema, FindingSchema } from '../../../protocols/work/result.ts';
+import type { OutputFormat } from '../../ports/models/model.ts';
 
 const { kind, endLine } = FindingSchema.shape;
 /** Servers that do not enforce the schema let the model invent kinds, which is no reason to lose a finding. */

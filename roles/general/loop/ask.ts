@@ -1,8 +1,8 @@
 import { hasCode, MeshError } from '../../../protocols/errors.ts';
 import { buildSlotId } from '../../../protocols/ids.ts';
-import type { IncompleteCause } from '../../../protocols/incomplete.ts';
-import { orgUsageAccount } from '../../../protocols/lent-work.ts';
-import type { Answer } from '../../../protocols/result.ts';
+import { orgUsageAccount } from '../../../protocols/orgs/lent-work.ts';
+import type { IncompleteCause } from '../../../protocols/work/incomplete.ts';
+import type { Answer } from '../../../protocols/work/result.ts';
 import {
   isContextOverflow,
   type Message,
@@ -10,7 +10,7 @@ import {
   type OutputFormat,
   type Spender,
   type TurnReply,
-} from '../../ports/model.ts';
+} from '../../ports/models/model.ts';
 import type { StepContext } from '../context/step-context.ts';
 import { hasOpenRemarks } from '../review/reviewing.ts';
 import { runWithTimeout } from '../workflow/analysis.ts';

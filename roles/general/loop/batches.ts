@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { SEVERITIES } from '../../../protocols/event-constants.ts';
-import type { IncompleteCause } from '../../../protocols/incomplete.ts';
-import { type Answer, AnswerSchema, type Incomplete } from '../../../protocols/result.ts';
+import { SEVERITIES } from '../../../protocols/events/event-constants.ts';
+import type { IncompleteCause } from '../../../protocols/work/incomplete.ts';
+import { type Answer, AnswerSchema, type Incomplete } from '../../../protocols/work/result.ts';
 import { fitAnswer, rankFinding } from '../../policy/fit-answer.ts';
 import { findSkipReason, lacksPatch } from '../diff/changed-files.ts';
 import { locateFinding } from '../diff/locate.ts';

@@ -1,6 +1,6 @@
 import type { Budget } from '../../../protocols/manifest.ts';
-import type { Usage } from '../../../protocols/result.ts';
-import type { Message, SessionTokens } from '../../ports/model.ts';
+import type { Usage } from '../../../protocols/work/result.ts';
+import type { Message, SessionTokens } from '../../ports/models/model.ts';
 import { countUsedTokens, type Transcript } from './transcript.ts';
 
 /**

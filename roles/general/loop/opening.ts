@@ -1,4 +1,4 @@
-import type { Message } from '../../ports/model.ts';
+import type { Message } from '../../ports/models/model.ts';
 import { cleanJson } from '../../text/markdown/untrusted.ts';
 import { isByStranger, type StepContext } from '../context/step-context.ts';
 import { loadMemory } from '../prompts/memory.ts';

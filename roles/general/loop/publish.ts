@@ -1,6 +1,6 @@
+import { MAX_HOPS } from '../../../protocols/effects/marker.ts';
 import { errorMessage, MeshError } from '../../../protocols/errors.ts';
-import type { MeshEvent } from '../../../protocols/event.ts';
-import { MAX_HOPS } from '../../../protocols/marker.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { timestamp } from '../../../protocols/time.ts';
 import { allowedOutput } from '../../policy/allowed-tools.ts';
 import { isOwnWork } from '../../replica/tables/developed-pulls.ts';

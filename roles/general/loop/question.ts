@@ -1,5 +1,5 @@
 import { TOOL_ACCESS } from '../../policy/allowed-tools.ts';
-import type { Message, Model, ToolSpec } from '../../ports/model.ts';
+import type { Message, Model, ToolSpec } from '../../ports/models/model.ts';
 import { listCallableTools, type StepContext } from '../context/step-context.ts';
 import { MAX_FILE_LIST_CHARS } from '../diff/page-text.ts';
 import type { DiffPage } from '../diff/pages.ts';

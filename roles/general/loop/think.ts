@@ -1,7 +1,7 @@
-import type { Answer } from '../../../protocols/result.ts';
+import type { Answer } from '../../../protocols/work/result.ts';
 import { isUnavailable } from '../../policy/failure.ts';
 import { fitAnswer } from '../../policy/fit-answer.ts';
-import type { Model } from '../../ports/model.ts';
+import type { Model } from '../../ports/models/model.ts';
 import { redactJson } from '../../text/secrets/redact.ts';
 import { type StepContext, shouldReadDiff } from '../context/step-context.ts';
 import { listSkippedFiles } from '../diff/changed-files.ts';

@@ -1,6 +1,6 @@
-import { CheckBodySchema } from '../../../protocols/effect-bodies.ts';
-import { formatCause } from '../../../protocols/incomplete.ts';
-import { UNTRUSTED } from '../../../protocols/review-state.ts';
+import { CheckBodySchema } from '../../../protocols/effects/effect-bodies.ts';
+import { formatCause } from '../../../protocols/work/incomplete.ts';
+import { UNTRUSTED } from '../../../protocols/work/review-state.ts';
 import type { AgentOptions, AgentParts } from '../context/agent-parts.ts';
 import {
   createStepContext,

@@ -1,5 +1,5 @@
 import { asMeshError } from '../../../protocols/errors.ts';
-import type { ToolCall } from '../../ports/model.ts';
+import type { ToolCall } from '../../ports/models/model.ts';
 import type { Wait } from '../workflow/waits.ts';
 import type { TaskContext } from '../workflow/workflow.ts';
 

@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import { EffectTargetSchema } from '../../../protocols/effects.ts';
-import { ResultSchema, type Usage, UsageSchema } from '../../../protocols/result.ts';
+import { EffectTargetSchema } from '../../../protocols/effects/effects.ts';
+import { ResultSchema, type Usage, UsageSchema } from '../../../protocols/work/result.ts';
 import { EFFECT_CLASSES, type EffectKind } from '../../ports/effects.ts';
-import type { Message } from '../../ports/model.ts';
+import type { Message } from '../../ports/models/model.ts';
 import type { PlannedEffect } from '../outputs/output.ts';
 import { ReviewSessionSchema } from '../review/reviewing.ts';
 import { type Analysis, NO_USAGE } from '../workflow/analysis.ts';

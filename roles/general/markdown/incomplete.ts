@@ -1,5 +1,5 @@
-import { formatCause, formatUnreadFiles } from '../../../protocols/incomplete.ts';
-import type { Incomplete } from '../../../protocols/result.ts';
+import { formatCause, formatUnreadFiles } from '../../../protocols/work/incomplete.ts';
+import type { Incomplete } from '../../../protocols/work/result.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
 import { renderCode } from './outgoing.ts';
 

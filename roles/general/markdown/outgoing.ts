@@ -144,7 +144,7 @@ function longestBackticks(text: string): number {
   return (text.match(/`+/g) ?? []).reduce((longest, run) => Math.max(longest, run.length), 0);
 }
 
-/** Markers are read from the raw text, where code is no different from prose (protocols/marker.ts). */
+/** Markers are read from the raw text, where code is no different from prose (protocols/effects/marker.ts). */
 function sanitizeCode(text: string): string {
   return escapeControls(text).replaceAll(/<(?=!--\s*mindmesh:)/g, `<${ZERO_WIDTH_SPACE}`);
 }

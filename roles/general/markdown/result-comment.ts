@@ -1,4 +1,4 @@
-import type { Answer, Finding } from '../../../protocols/result.ts';
+import type { Answer, Finding } from '../../../protocols/work/result.ts';
 import { maskSecrets, type Redact } from '../../text/secrets/redact.ts';
 import { titleOf } from '../prompts/prompt.ts';
 import type { Analysis } from '../workflow/analysis.ts';

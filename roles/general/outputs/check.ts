@@ -1,6 +1,6 @@
-import type { CheckBody } from '../../../protocols/effect-bodies.ts';
-import { formatCause } from '../../../protocols/incomplete.ts';
-import { isWish } from '../../../protocols/result.ts';
+import type { CheckBody } from '../../../protocols/effects/effect-bodies.ts';
+import { formatCause } from '../../../protocols/work/incomplete.ts';
+import { isWish } from '../../../protocols/work/result.ts';
 import { rankFinding } from '../../policy/fit-answer.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
 import type { StepContext } from '../context/step-context.ts';

@@ -1,6 +1,6 @@
-import type { Severity } from '../../../protocols/event.ts';
-import { SEVERITIES } from '../../../protocols/event-constants.ts';
-import { isWish } from '../../../protocols/result.ts';
+import type { Severity } from '../../../protocols/events/event.ts';
+import { SEVERITIES } from '../../../protocols/events/event-constants.ts';
+import { isWish } from '../../../protocols/work/result.ts';
 import type { Effect } from '../../ports/effects.ts';
 import type { StepContext } from '../context/step-context.ts';
 import type { Signature } from '../markdown/result-comment.ts';

@@ -1,4 +1,4 @@
-import type { LabelBody } from '../../../protocols/effect-bodies.ts';
+import type { LabelBody } from '../../../protocols/effects/effect-bodies.ts';
 import type { OutputKind } from '../../../protocols/manifest.ts';
 import type { StepContext } from '../context/step-context.ts';
 import { formatComment } from '../markdown/result-comment.ts';

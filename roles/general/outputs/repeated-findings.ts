@@ -1,6 +1,6 @@
-import { effectKey } from '../../../protocols/effects.ts';
-import type { Answer, Finding } from '../../../protocols/result.ts';
-import { tableKey } from '../../ports/tables.ts';
+import { effectKey } from '../../../protocols/effects/effects.ts';
+import type { Answer, Finding } from '../../../protocols/work/result.ts';
+import { tableKey } from '../../ports/store/tables.ts';
 import { getRow } from '../../replica/tables/rows.ts';
 import { type CurrentTask, type MemoryParts, readEarlierAnswers } from '../prompts/memory.ts';
 

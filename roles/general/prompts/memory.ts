@@ -1,8 +1,8 @@
 import { type EventId, generalOfSlot, type SlotId } from '../../../protocols/ids.ts';
-import { parseRequestingOrg } from '../../../protocols/lent-work.ts';
-import type { Answer } from '../../../protocols/result.ts';
-import type { Journal } from '../../ports/journal.ts';
-import type { Tables } from '../../ports/tables.ts';
+import { parseRequestingOrg } from '../../../protocols/orgs/lent-work.ts';
+import type { Answer } from '../../../protocols/work/result.ts';
+import type { Journal } from '../../ports/store/journal.ts';
+import type { Tables } from '../../ports/store/tables.ts';
 import { loadFacts } from '../../replica/queries/event-histories.ts';
 import { getEventRow, loadDecidedEventIds } from '../../replica/queries/subject-events.ts';
 import type { Row } from '../../replica/tables/rows.ts';

@@ -1,9 +1,9 @@
-import type { MeshEvent } from '../../../protocols/event.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { findGeneralKind, UNROUTED_GENERAL } from '../../../protocols/generals.ts';
 import { computeDigest } from '../../../protocols/ids.ts';
 import type { Manifest } from '../../../protocols/manifest.ts';
 import type { NodeCard, OfferedGeneral } from '../../../protocols/presence.ts';
-import { getQuestionText } from '../../../protocols/question.ts';
+import { getQuestionText } from '../../../protocols/work/question.ts';
 import { isFiringAlert } from '../../policy/alerts.ts';
 import type { Customisation, Templates } from '../../ports/templates.ts';
 import { formatRemovals } from '../../text/markdown/removals.ts';

@@ -1,4 +1,4 @@
-import type { MeshEvent } from '../../../protocols/event.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { maskSecrets } from '../../text/secrets/redact.ts';
 
 /** Topics of events that prompts and rules distinguish. */

@@ -1,5 +1,5 @@
-import type { CheckBody } from '../../../protocols/effect-bodies.ts';
-import type { ForgeCheck } from '../../ports/forge.ts';
+import type { CheckBody } from '../../../protocols/effects/effect-bodies.ts';
+import type { ForgeCheck } from '../../ports/forge/forge.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
 import { buildCheckBody } from '../outputs/check.ts';
 import { NO_USAGE } from '../workflow/analysis.ts';

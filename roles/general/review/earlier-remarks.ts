@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { SEVERITIES } from '../../../protocols/event-constants.ts';
-import type { Finding } from '../../../protocols/result.ts';
-import type { ReviewThread } from '../../ports/review-threads.ts';
+import { SEVERITIES } from '../../../protocols/events/event-constants.ts';
+import type { Finding } from '../../../protocols/work/result.ts';
+import type { ReviewThread } from '../../ports/forge/review-threads.ts';
 import { hasId, type Remark } from './remarks.ts';
 
 /**

@@ -1,4 +1,4 @@
-import type { ChangedFile, CommitRange } from '../../ports/forge.ts';
+import type { ChangedFile, CommitRange } from '../../ports/forge/forge.ts';
 import type { ToolContext } from '../context/tool-context.ts';
 import { unlessRefused } from '../context/unless-refused.ts';
 import { fetchChangedFiles } from '../diff/changed-files.ts';

@@ -1,8 +1,8 @@
-import { type EffectKey, type EffectRef, effectKey } from '../../../protocols/effects.ts';
+import { type EffectKey, type EffectRef, effectKey } from '../../../protocols/effects/effects.ts';
 import { buildSlotId, type EventId } from '../../../protocols/ids.ts';
-import type { Incomplete } from '../../../protocols/result.ts';
+import type { Incomplete } from '../../../protocols/work/result.ts';
 import { parseReviewRetry } from '../../policy/review.ts';
-import { type Tables, tableKey } from '../../ports/tables.ts';
+import { type Tables, tableKey } from '../../ports/store/tables.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../replica/queries/event-histories.ts';
 import { getEventRow } from '../../replica/queries/subject-events.ts';
 import { type EventHistory, findLastFailure, type Task } from '../../replica/tables/event-history.ts';

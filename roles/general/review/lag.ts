@@ -1,7 +1,7 @@
-import type { MeshEvent } from '../../../protocols/event.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { hasReviewableChange } from '../../policy/review.ts';
-import type { ForgePullRequest } from '../../ports/forge.ts';
-import type { Tables } from '../../ports/tables.ts';
+import type { ForgePullRequest } from '../../ports/forge/forge.ts';
+import type { Tables } from '../../ports/store/tables.ts';
 import { pickNewestHead } from '../../replica/tables/reviews.ts';
 import { getRow } from '../../replica/tables/rows.ts';
 

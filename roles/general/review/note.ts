@@ -1,7 +1,7 @@
-import type { Severity } from '../../../protocols/event.ts';
+import { MAX_HOPS } from '../../../protocols/effects/marker.ts';
+import type { Severity } from '../../../protocols/events/event.ts';
 import type { OutputKind } from '../../../protocols/manifest.ts';
-import { MAX_HOPS } from '../../../protocols/marker.ts';
-import type { Answer, Finding, ReviewNote } from '../../../protocols/result.ts';
+import type { Answer, Finding, ReviewNote } from '../../../protocols/work/result.ts';
 import { allowedOutput } from '../../policy/allowed-tools.ts';
 import { rankFinding } from '../../policy/fit-answer.ts';
 import { isOwnWork } from '../../replica/tables/developed-pulls.ts';

@@ -1,5 +1,5 @@
-import { isAtLeast } from '../../../protocols/event-constants.ts';
-import { isWish } from '../../../protocols/result.ts';
+import { isAtLeast } from '../../../protocols/events/event-constants.ts';
+import { isWish } from '../../../protocols/work/result.ts';
 import type { ReviewGap } from './gaps.ts';
 import { hasId, isFoundIn, listRemarkIds, type Remark, type Review } from './remarks.ts';
 

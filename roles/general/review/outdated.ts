@@ -2,7 +2,7 @@ import { DAY_MS } from '../../../protocols/time.ts';
 import { isIssueOnly, isPullRequestResumed, isReconciledState, isThreadChange } from '../../policy/forges/forges.ts';
 import { pause } from '../../ports/pause.ts';
 import type { Runtime } from '../../ports/runtime.ts';
-import type { Tables } from '../../ports/tables.ts';
+import type { Tables } from '../../ports/store/tables.ts';
 import type { EventHistoryParts } from '../../replica/queries/event-histories.ts';
 import { iterateNewestEvents } from '../../replica/queries/subject-events.ts';
 import { listRecordPositions } from '../../replica/tables/record-positions.ts';

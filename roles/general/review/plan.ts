@@ -1,5 +1,5 @@
-import { isAtLeast } from '../../../protocols/event-constants.ts';
-import type { RepositorySettings } from '../../../protocols/repository-settings.ts';
+import { isAtLeast } from '../../../protocols/events/event-constants.ts';
+import type { RepositorySettings } from '../../../protocols/repositories/repository-settings.ts';
 import { isOpenRemark, type Remark } from './remarks.ts';
 import type { Suggestion } from './suggestion.ts';
 

@@ -1,9 +1,9 @@
-import { sharedKey } from '../../../protocols/effects.ts';
-import type { MeshEvent } from '../../../protocols/event.ts';
+import { sharedKey } from '../../../protocols/effects/effects.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { parseReviewRetry } from '../../policy/review.ts';
-import type { ChangedFile, Forge, ForgePullRequest } from '../../ports/forge.ts';
-import type { ReviewThread } from '../../ports/review-threads.ts';
-import type { Syntax } from '../../ports/syntax.ts';
+import type { Syntax } from '../../ports/code/syntax.ts';
+import type { ChangedFile, Forge, ForgePullRequest } from '../../ports/forge/forge.ts';
+import type { ReviewThread } from '../../ports/forge/review-threads.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
 import { unlessRefused } from '../context/unless-refused.ts';
 import { findCommentableLines } from '../diff/lines.ts';

@@ -1,6 +1,6 @@
-import type { MeshEvent } from '../../../protocols/event.ts';
-import type { IssueRef } from '../../ports/forge.ts';
-import type { ReviewThread, ReviewThreads } from '../../ports/review-threads.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
+import type { IssueRef } from '../../ports/forge/forge.ts';
+import type { ReviewThread, ReviewThreads } from '../../ports/forge/review-threads.ts';
 import { unlessRefused } from '../context/unless-refused.ts';
 import { summaryKey } from './summary-coverage.ts';
 

@@ -1,6 +1,6 @@
-import type { MeshEvent } from '../../../protocols/event.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import type { EventId } from '../../../protocols/ids.ts';
-import type { Verdict } from '../../../protocols/verdicts.ts';
+import type { Verdict } from '../../../protocols/work/verdicts.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../replica/queries/event-histories.ts';
 import { loadJudgements, type RecordedJudgement } from '../../replica/queries/judgements.ts';
 import { loadDecidedEventIds } from '../../replica/queries/subject-events.ts';

@@ -1,5 +1,5 @@
-import type { Severity } from '../../../protocols/event.ts';
-import { isAtLeast } from '../../../protocols/event-constants.ts';
+import type { Severity } from '../../../protocols/events/event.ts';
+import { isAtLeast } from '../../../protocols/events/event-constants.ts';
 import { computeDigest, type EventId, type SlotId } from '../../../protocols/ids.ts';
 import {
   type Answer,
@@ -8,8 +8,8 @@ import {
   isWish,
   type Result,
   type ReviewNote,
-} from '../../../protocols/result.ts';
-import type { Verdict } from '../../../protocols/verdicts.ts';
+} from '../../../protocols/work/result.ts';
+import type { Verdict } from '../../../protocols/work/verdicts.ts';
 import { isSameProblem, normalizeText } from './same-problem.ts';
 
 /** The recorded result of one general about one head of a pull request. */

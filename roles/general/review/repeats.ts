@@ -1,5 +1,5 @@
 import { computeDigest } from '../../../protocols/ids.ts';
-import type { Answer, Finding } from '../../../protocols/result.ts';
+import type { Answer, Finding } from '../../../protocols/work/result.ts';
 import type { EarlierRemark } from './earlier-remarks.ts';
 import { createLineMapper } from './follow-line.ts';
 import { isSameProblem, normalizeText } from './same-problem.ts';

@@ -1,9 +1,9 @@
-import type { Severity } from '../../../protocols/event.ts';
-import { isAtLeast, SEVERITIES } from '../../../protocols/event-constants.ts';
+import type { Severity } from '../../../protocols/events/event.ts';
+import { isAtLeast, SEVERITIES } from '../../../protocols/events/event-constants.ts';
 import { GENERALS } from '../../../protocols/generals.ts';
 import { computeDigest } from '../../../protocols/ids.ts';
-import type { Verdict } from '../../../protocols/verdicts.ts';
-import type { ReviewThread } from '../../ports/review-threads.ts';
+import type { Verdict } from '../../../protocols/work/verdicts.ts';
+import type { ReviewThread } from '../../ports/forge/review-threads.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
 import { renderInline } from '../markdown/outgoing.ts';
 import type { PublishedState } from './published.ts';

@@ -1,6 +1,6 @@
-import { MAX_REVIEW_RETRIES } from '../../../protocols/incomplete.ts';
-import { MAX_HOPS } from '../../../protocols/marker.ts';
+import { MAX_HOPS } from '../../../protocols/effects/marker.ts';
 import { DAY_MS, MINUTE_MS, timestamp } from '../../../protocols/time.ts';
+import { MAX_REVIEW_RETRIES } from '../../../protocols/work/incomplete.ts';
 import { parseReviewRetry } from '../../policy/review.ts';
 import type { StepContext } from '../context/step-context.ts';
 import type { Analysis } from '../workflow/analysis.ts';

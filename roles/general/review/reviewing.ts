@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import type { MeshEvent } from '../../../protocols/event.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { computeDigest } from '../../../protocols/ids.ts';
 import { getHeadToReview, OUTDATED_REQUEST, parseReviewCommand, parseReviewRetry } from '../../policy/review.ts';
-import type { ForgePullRequest, IssueRef } from '../../ports/forge.ts';
+import type { ForgePullRequest, IssueRef } from '../../ports/forge/forge.ts';
 import { cleanJson } from '../../text/markdown/untrusted.ts';
 import { pinToHead, type StepContext } from '../context/step-context.ts';
 import { toIssueRef } from '../context/tool-context.ts';

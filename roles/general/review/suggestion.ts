@@ -1,6 +1,6 @@
 import { isYaml } from '../../../protocols/settings/is-yaml.ts';
-import type { ChangedFile } from '../../ports/forge.ts';
-import type { Syntax } from '../../ports/syntax.ts';
+import type { Syntax } from '../../ports/code/syntax.ts';
+import type { ChangedFile } from '../../ports/forge/forge.ts';
 import { cleanPlain } from '../../text/markdown/untrusted.ts';
 import { findMasks, type Redact } from '../../text/secrets/redact.ts';
 import { parseDiffLines } from '../diff/lines.ts';

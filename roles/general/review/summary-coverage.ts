@@ -1,4 +1,4 @@
-import { sharedKey } from '../../../protocols/effects.ts';
+import { sharedKey } from '../../../protocols/effects/effects.ts';
 import type { RecordedEffect } from './history.ts';
 import type { PullRecords } from './pull-records.ts';
 

@@ -1,4 +1,4 @@
-import { isAtLeast } from '../../../protocols/event-constants.ts';
+import { isAtLeast } from '../../../protocols/events/event-constants.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
 import {
   renderBlocks,

@@ -2,9 +2,9 @@ import { computeDigest, type EventId, type SlotId } from '../../../protocols/ids
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import { ACTION_PAYLOAD_BYTES } from '../../../protocols/records/agent-records.ts';
 import { timestamp } from '../../../protocols/time.ts';
-import { type Judgement, REMARKS_JUDGED, type Verdict } from '../../../protocols/verdicts.ts';
-import type { Journal } from '../../ports/journal.ts';
+import { type Judgement, REMARKS_JUDGED, type Verdict } from '../../../protocols/work/verdicts.ts';
 import type { Runtime } from '../../ports/runtime.ts';
+import type { Journal } from '../../ports/store/journal.ts';
 import { JUDGEMENT_ID_PREFIX } from '../../replica/queries/judgements.ts';
 import { maskSecrets, type Redact } from '../../text/secrets/redact.ts';
 

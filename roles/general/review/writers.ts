@@ -1,7 +1,7 @@
 import type { PeerId } from '../../../protocols/ids.ts';
 import { writesToForge } from '../../policy/forge-access.ts';
 import { rendezvousOrder } from '../../policy/rendezvous.ts';
-import type { Member } from '../../ports/roster.ts';
+import type { Member } from '../../ports/mesh/roster.ts';
 
 /**
  * Returns the nodes that may write at a pull request for all generals, in the order of their turns. Nodes that may

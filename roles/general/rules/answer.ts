@@ -1,5 +1,5 @@
-import type { MeshEvent, Severity } from '../../../protocols/event.ts';
-import type { Answer, Finding } from '../../../protocols/result.ts';
+import type { MeshEvent, Severity } from '../../../protocols/events/event.ts';
+import type { Answer, Finding } from '../../../protocols/work/result.ts';
 import { maskSecrets } from '../../text/secrets/redact.ts';
 import { describeSubject } from '../prompts/subject.ts';
 import { type EventSignals, readSignals } from './event-signals.ts';

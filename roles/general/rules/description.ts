@@ -1,4 +1,4 @@
-import type { MeshEvent } from '../../../protocols/event.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { formatCount, formatList, type Signal, signal } from './signal.ts';
 import { shortSha } from './texts.ts';
 

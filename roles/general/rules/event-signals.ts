@@ -1,4 +1,4 @@
-import type { MeshEvent } from '../../../protocols/event.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { classifyTopic, type EventTopic } from '../prompts/subject.ts';
 import { detectDescriptionSignals } from './description.ts';
 import { detectHiddenText } from './hidden.ts';

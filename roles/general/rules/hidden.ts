@@ -1,4 +1,4 @@
-import type { MeshEvent } from '../../../protocols/event.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { formatRemovals } from '../../text/markdown/removals.ts';
 import { cleanJson } from '../../text/markdown/untrusted.ts';
 import { type Signal, signal } from './signal.ts';

@@ -1,4 +1,4 @@
-import type { Severity } from '../../../protocols/event.ts';
+import type { Severity } from '../../../protocols/events/event.ts';
 import { detectSecretKinds } from '../../text/secrets/redact.ts';
 import { formatList, type Signal, type SignalId, signal } from './signal.ts';
 import type { TextPart } from './texts.ts';

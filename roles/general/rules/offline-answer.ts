@@ -1,5 +1,5 @@
-import type { IncompleteCause } from '../../../protocols/incomplete.ts';
-import type { Listing } from '../../ports/forge.ts';
+import type { IncompleteCause } from '../../../protocols/work/incomplete.ts';
+import type { Listing } from '../../ports/forge/forge.ts';
 import { maskSecrets } from '../../text/secrets/redact.ts';
 import type { StepContext } from '../context/step-context.ts';
 import { unlessRefused } from '../context/unless-refused.ts';

@@ -1,7 +1,7 @@
 import { hasCode, MeshError } from '../../../protocols/errors.ts';
-import type { IncompleteCause } from '../../../protocols/incomplete.ts';
+import type { IncompleteCause } from '../../../protocols/work/incomplete.ts';
 import { isUnavailable } from '../../policy/failure.ts';
-import { isContextOverflow, isModelFailure } from '../../ports/model.ts';
+import { isContextOverflow, isModelFailure } from '../../ports/models/model.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import { type Analysis, NO_USAGE } from '../workflow/analysis.ts';
 import type { TaskContext } from '../workflow/workflow.ts';

@@ -1,4 +1,4 @@
-import type { MeshEvent, Severity } from '../../../protocols/event.ts';
+import type { MeshEvent, Severity } from '../../../protocols/events/event.ts';
 import { formatCount, formatList, type Signal, type SignalId, signal } from './signal.ts';
 
 type PathChange = 'added' | 'modified' | 'removed';

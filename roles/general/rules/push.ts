@@ -1,4 +1,4 @@
-import type { MeshEvent } from '../../../protocols/event.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { shortRef } from '../prompts/subject.ts';
 import { formatCount, type Signal, signal } from './signal.ts';
 import { shortSha } from './texts.ts';

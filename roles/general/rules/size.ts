@@ -1,4 +1,4 @@
-import type { MeshEvent, Severity } from '../../../protocols/event.ts';
+import type { MeshEvent, Severity } from '../../../protocols/events/event.ts';
 import { countTopFolders, type TouchedPath } from './paths.ts';
 import { formatCount, formatList, isWorse, type Signal, signal } from './signal.ts';
 

@@ -1,4 +1,4 @@
-import type { Association, MeshEvent, Severity } from '../../../protocols/event.ts';
+import type { Association, MeshEvent, Severity } from '../../../protocols/events/event.ts';
 import { formatCount, formatList, type Signal, signal } from './signal.ts';
 
 const NEWCOMERS: ReadonlySet<Association> = new Set<Association>(['FIRST_TIMER', 'FIRST_TIME_CONTRIBUTOR', 'NONE']);

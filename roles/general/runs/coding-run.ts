@@ -1,4 +1,4 @@
-import type { LastPr } from '../../../protocols/run.ts';
+import type { LastPr } from '../../../protocols/work/run.ts';
 import { deriveRunBranch } from '../../policy/run-branch.ts';
 import type { Row } from '../../replica/tables/rows.ts';
 import type { AgentOptions, AgentParts } from '../context/agent-parts.ts';

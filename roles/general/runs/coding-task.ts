@@ -1,4 +1,4 @@
-import type { RunTask } from '../../../protocols/run.ts';
+import type { RunTask } from '../../../protocols/work/run.ts';
 import { canAgentWrite } from '../../policy/allowed-tools.ts';
 import { isRunBranchName } from '../../policy/run-branch.ts';
 import { getTrustLevel } from '../../policy/trust.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { type RunTask, RunTaskSchema } from '../../../protocols/run.ts';
+import { type RunTask, RunTaskSchema } from '../../../protocols/work/run.ts';
 import { canAgentWrite } from '../../policy/allowed-tools.ts';
 import { isRunBranchName } from '../../policy/run-branch.ts';
 import { cleanPlain, presentMarkdown } from '../../text/markdown/untrusted.ts';

@@ -1,8 +1,8 @@
-import type { MeshEvent } from '../../../protocols/event.ts';
-import { MAX_HOPS } from '../../../protocols/marker.ts';
-import { type RunTask, RunTaskSchema } from '../../../protocols/run.ts';
+import { MAX_HOPS } from '../../../protocols/effects/marker.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
+import { type RunTask, RunTaskSchema } from '../../../protocols/work/run.ts';
 import { canAgentWrite } from '../../policy/allowed-tools.ts';
-import type { Tables } from '../../ports/tables.ts';
+import type { Tables } from '../../ports/store/tables.ts';
 import { resolveTrust } from '../../replica/tables/developed-pulls.ts';
 import { cleanPlain, presentMarkdown } from '../../text/markdown/untrusted.ts';
 import type { RunTerms } from '../context/run-terms.ts';

@@ -1,4 +1,4 @@
-import { RunBranchSchema } from '../../../protocols/run.ts';
+import { RunBranchSchema } from '../../../protocols/work/run.ts';
 import type { FixAgents } from '../agents/developer/fix/agents.ts';
 import type { AgentOptions, AgentParts } from '../context/agent-parts.ts';
 import type { DelegatedWork } from './awaited-run.ts';

@@ -1,6 +1,6 @@
-import { BORDER_LIMITS } from '../../../protocols/border.ts';
-import type { MeshEvent } from '../../../protocols/event.ts';
-import { orgUsageAccount } from '../../../protocols/lent-work.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
+import { BORDER_LIMITS } from '../../../protocols/orgs/border.ts';
+import { orgUsageAccount } from '../../../protocols/orgs/lent-work.ts';
 import type { LentRunEnd } from '../../../protocols/records/run-records.ts';
 import { loadLentRunEnd } from '../../replica/queries/lent-run-end.ts';
 import { LentTexts } from '../../replica/queries/lent-texts.ts';

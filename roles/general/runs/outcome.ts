@@ -1,4 +1,4 @@
-import type { LastPr, RunTask } from '../../../protocols/run.ts';
+import type { LastPr, RunTask } from '../../../protocols/work/run.ts';
 import type { TaskContext } from '../workflow/workflow.ts';
 
 export type RunTaskContext = TaskContext & { readonly assignment: NonNullable<TaskContext['assignment']> };

@@ -1,5 +1,5 @@
-import { effectKey } from '../../../protocols/effects.ts';
-import { parseEffectKey } from '../../../protocols/marker.ts';
+import { effectKey } from '../../../protocols/effects/effects.ts';
+import { parseEffectKey } from '../../../protocols/effects/marker.ts';
 import { PULL_REQUEST_EFFECT, type PullCandidate, toPullCandidate } from '../../replica/tables/developed-pulls.ts';
 import { postAnswer } from '../agents/developer/answer.ts';
 import { findPriorWork } from '../agents/developer/prior-work.ts';

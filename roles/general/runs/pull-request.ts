@@ -1,6 +1,6 @@
-import type { PullRequestBody } from '../../../protocols/effect-bodies.ts';
-import type { MeshEvent } from '../../../protocols/event.ts';
-import type { RunTask } from '../../../protocols/run.ts';
+import type { PullRequestBody } from '../../../protocols/effects/effect-bodies.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
+import type { RunTask } from '../../../protocols/work/run.ts';
 import { PULL_REQUEST_EFFECT } from '../../replica/tables/developed-pulls.ts';
 import { listReviewers } from '../agents/developer/house/approver.ts';
 import { applyCommitForm, loadCommitForm } from '../agents/developer/house/commit-form.ts';

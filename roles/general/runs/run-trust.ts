@@ -1,4 +1,4 @@
-import type { MeshEvent, Trust } from '../../../protocols/event.ts';
+import type { MeshEvent, Trust } from '../../../protocols/events/event.ts';
 import { canAgentWrite } from '../../policy/allowed-tools.ts';
 import { isRepairEvent } from '../../policy/repair.ts';
 import { canActorApprove, getNewCommentOrReview } from '../../replica/queries/permissions.ts';

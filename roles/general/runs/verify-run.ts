@@ -1,6 +1,6 @@
 import { errorMessage } from '../../../protocols/errors.ts';
-import type { RepositorySettings } from '../../../protocols/repository-settings.ts';
-import type { BaseFile, Workspace, WorkspaceSpec } from '../../ports/workspace.ts';
+import type { RepositorySettings } from '../../../protocols/repositories/repository-settings.ts';
+import type { BaseFile, Workspace, WorkspaceSpec } from '../../ports/code/workspace.ts';
 import { loadRepositoryFacts } from '../agents/developer/context.ts';
 import { selectFactFiles } from '../agents/developer/testing/facts.ts';
 import {

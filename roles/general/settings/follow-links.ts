@@ -1,4 +1,4 @@
-import type { ForgeFile } from '../../ports/forge.ts';
+import type { ForgeFile } from '../../ports/forge/forge.ts';
 
 const MAX_LINKS = 5;
 

@@ -3,14 +3,14 @@ import {
   type ParsedRepositorySettings,
   readRepositorySettings,
   unreadableSettings,
-} from '../../../protocols/read-repository-settings.ts';
+} from '../../../protocols/repositories/read-repository-settings.ts';
 import {
   DEFAULT_REPOSITORY_SETTINGS,
   REPOSITORY_SETTINGS_FILES,
   type RepositorySettings,
-} from '../../../protocols/repository-settings.ts';
+} from '../../../protocols/repositories/repository-settings.ts';
 import { isUnavailable } from '../../policy/failure.ts';
-import type { Forge } from '../../ports/forge.ts';
+import type { Forge } from '../../ports/forge/forge.ts';
 import { followLinks } from './follow-links.ts';
 
 /** Where the settings file is read; `branch` is the default branch. */

@@ -1,4 +1,4 @@
-import type { RepositorySettings } from '../../../protocols/repository-settings.ts';
+import type { RepositorySettings } from '../../../protocols/repositories/repository-settings.ts';
 import { matchesGlob, matchesName } from '../../text/patterns/glob.ts';
 import { isSelected } from '../../text/patterns/selection.ts';
 

@@ -1,4 +1,4 @@
-import type { ParsedRepositorySettings } from '../../../protocols/read-repository-settings.ts';
+import type { ParsedRepositorySettings } from '../../../protocols/repositories/read-repository-settings.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import { loadSettingsWithProblems, type SettingsSource } from './repository-settings.ts';
 

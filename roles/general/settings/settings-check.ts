@@ -1,6 +1,6 @@
-import type { CheckBody } from '../../../protocols/effect-bodies.ts';
-import type { MeshEvent } from '../../../protocols/event.ts';
-import { REPOSITORY_SETTINGS_FILES } from '../../../protocols/repository-settings.ts';
+import type { CheckBody } from '../../../protocols/effects/effect-bodies.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
+import { REPOSITORY_SETTINGS_FILES } from '../../../protocols/repositories/repository-settings.ts';
 import { isNewHead, isPullRequestProposed } from '../../policy/forges/forges.ts';
 import { getHeadToReview } from '../../policy/review.ts';
 import { isPathReadable } from '../../text/patterns/selection.ts';

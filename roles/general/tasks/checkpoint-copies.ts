@@ -1,10 +1,10 @@
 import { asMeshError, errorMessage } from '../../../protocols/errors.ts';
 import type { PeerId, Position } from '../../../protocols/ids.ts';
 import type { SessionRecord } from '../../../protocols/records/record.ts';
-import type { Blobs } from '../../ports/blobs.ts';
-import type { Journal } from '../../ports/journal.ts';
 import type { Runtime } from '../../ports/runtime.ts';
-import { type Tables, tableKey } from '../../ports/tables.ts';
+import type { Blobs } from '../../ports/store/blobs.ts';
+import type { Journal } from '../../ports/store/journal.ts';
+import { type Tables, tableKey } from '../../ports/store/tables.ts';
 import { loadEventHistory } from '../../replica/queries/event-histories.ts';
 import { getRow } from '../../replica/tables/rows.ts';
 

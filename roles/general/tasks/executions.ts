@@ -1,6 +1,6 @@
 import { asMeshError, MeshError } from '../../../protocols/errors.ts';
 import type { NodeCard, OfferedGeneral } from '../../../protocols/presence.ts';
-import type { Result } from '../../../protocols/result.ts';
+import type { Result } from '../../../protocols/work/result.ts';
 import type { Meter, Runtime } from '../../ports/runtime.ts';
 import type { Analysis } from '../workflow/analysis.ts';
 import { isWait, type Wait } from '../workflow/waits.ts';

@@ -1,8 +1,8 @@
-import type { Note } from '../../../protocols/dispatch.ts';
 import { hasCode, type MeshError } from '../../../protocols/errors.ts';
 import type { EventId, PeerId } from '../../../protocols/ids.ts';
-import type { Result } from '../../../protocols/result.ts';
-import type { Dispatcher } from '../../ports/dispatcher.ts';
+import type { Note } from '../../../protocols/work/dispatch.ts';
+import type { Result } from '../../../protocols/work/result.ts';
+import type { Dispatcher } from '../../ports/mesh/dispatcher.ts';
 import type { Session, Sessions } from '../workflow/session.ts';
 import type { AwaitedChildren, WaitKind } from '../workflow/waits.ts';
 import type { Inbox, InboxTask } from './inbox.ts';

@@ -1,6 +1,6 @@
 import type { MeshError } from '../../../protocols/errors.ts';
-import type { MeshEvent } from '../../../protocols/event.ts';
-import type { Result } from '../../../protocols/result.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
+import type { Result } from '../../../protocols/work/result.ts';
 import type { SessionOrders } from '../../replica/queries/session-orders.ts';
 import type { Session } from '../workflow/session.ts';
 import type { AwaitedChildren, WaitKind } from '../workflow/waits.ts';

@@ -1,4 +1,4 @@
-import type { Priority } from '../../../protocols/dispatch.ts';
+import type { Priority } from '../../../protocols/work/dispatch.ts';
 import { effectiveRank } from '../../policy/priority.ts';
 
 export interface QueueItem {

@@ -1,10 +1,10 @@
 import { isShippedReviewer } from '../../../protocols/generals.ts';
 import { comparePositions, type EventId, EventIdSchema, generalOfSlot, SlotIdSchema } from '../../../protocols/ids.ts';
 import type { OfferedGeneral } from '../../../protocols/presence.ts';
-import type { Result } from '../../../protocols/result.ts';
+import type { Result } from '../../../protocols/work/result.ts';
 import { coversHead, getHeadToReview } from '../../policy/review.ts';
 import { getReviewHeadState, outdates } from '../../policy/supersede.ts';
-import { KEY_SEPARATOR } from '../../ports/tables.ts';
+import { KEY_SEPARATOR } from '../../ports/store/tables.ts';
 import { type EventHistoryParts, loadFacts } from '../../replica/queries/event-histories.ts';
 import { filterByType } from '../../replica/tables/event-history.ts';
 import { listRecordPositions } from '../../replica/tables/record-positions.ts';

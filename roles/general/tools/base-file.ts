@@ -1,4 +1,4 @@
-import type { Forge } from '../../ports/forge.ts';
+import type { Forge } from '../../ports/forge/forge.ts';
 import { revertPatch, splitLines } from '../code/hunks.ts';
 import type { SearchRefusal } from '../context/code-search.ts';
 import type { ToolContext } from '../context/tool-context.ts';

@@ -1,7 +1,7 @@
 import { errorMessage, MeshError } from '../../../protocols/errors.ts';
-import type { Retrieval, SearchHit } from '../../ports/retrieval.ts';
+import type { Retrieval, SearchHit } from '../../ports/code/retrieval.ts';
+import type { SourceRef, Sources } from '../../ports/code/sources.ts';
 import type { Runtime } from '../../ports/runtime.ts';
-import type { SourceRef, Sources } from '../../ports/sources.ts';
 import type { CodeSearch, SearchQuery, SearchRefusal, SearchTarget } from '../context/code-search.ts';
 import { runWithTimeout } from '../workflow/analysis.ts';
 

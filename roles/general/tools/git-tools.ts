@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { MeshError } from '../../../protocols/errors.ts';
-import type { GitReader, GrepQuery } from '../../ports/git-reader.ts';
+import type { GitReader, GrepQuery } from '../../ports/code/git-reader.ts';
 import { maskMatches } from '../code/mask-matches.ts';
 import type { SearchRefusal } from '../context/code-search.ts';
 import { createReadableFilter } from '../context/reviewed-paths.ts';

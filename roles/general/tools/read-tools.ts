@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { compareText } from '../../../protocols/ids.ts';
-import type { Forge, ForgeCheck, Listing } from '../../ports/forge.ts';
+import type { Forge, ForgeCheck, Listing } from '../../ports/forge/forge.ts';
 import type { SearchRefusal } from '../context/code-search.ts';
 import { createReadableFilter } from '../context/reviewed-paths.ts';
 import { type ToolContext, toIssueRef } from '../context/tool-context.ts';

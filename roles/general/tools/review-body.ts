@@ -1,5 +1,5 @@
-import type { ReviewBody } from '../../../protocols/effect-bodies.ts';
-import type { ChangedFile } from '../../ports/forge.ts';
+import type { ReviewBody } from '../../../protocols/effects/effect-bodies.ts';
+import type { ChangedFile } from '../../ports/forge/forge.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
 import { findCommentableLines } from '../diff/lines.ts';
 import { renderBlocks, renderCode, renderInline } from '../markdown/outgoing.ts';

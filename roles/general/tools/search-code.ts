@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { SearchHit, Snippet } from '../../ports/retrieval.ts';
+import type { SearchHit, Snippet } from '../../ports/code/retrieval.ts';
 import { createReadableFilter } from '../context/reviewed-paths.ts';
 import type { ToolContext } from '../context/tool-context.ts';
 import { unlessRefused } from '../context/unless-refused.ts';

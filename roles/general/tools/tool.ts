@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import type { Effect } from '../../ports/effects.ts';
-import type { ToolSpec } from '../../ports/model.ts';
+import type { ToolSpec } from '../../ports/models/model.ts';
 import type { ToolContext } from '../context/tool-context.ts';
 
 /** A visible effect; the code that performs it adds its name. */

@@ -1,5 +1,5 @@
 import type { ToolName } from '../../../protocols/manifest.ts';
-import type { ToolSpec } from '../../ports/model.ts';
+import type { ToolSpec } from '../../ports/models/model.ts';
 import { ASK_GENERAL } from './ask-general.ts';
 import { GREP, LINE_HISTORY } from './git-tools.ts';
 import { KUBE_EVENTS } from './node/kube/events.ts';

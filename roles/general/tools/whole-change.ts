@@ -1,4 +1,4 @@
-import type { ChangedFile, Forge, Listing } from '../../ports/forge.ts';
+import type { ChangedFile, Forge, Listing } from '../../ports/forge/forge.ts';
 import type { ToolContext } from '../context/tool-context.ts';
 import { fetchChangedFiles } from '../diff/changed-files.ts';
 

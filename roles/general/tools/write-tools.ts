@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { CheckBody, LabelBody } from '../../../protocols/effect-bodies.ts';
+import type { CheckBody, LabelBody } from '../../../protocols/effects/effect-bodies.ts';
 import { RESERVED_LABELS } from '../../../protocols/manifest.ts';
 import { type ToolContext, toIssueRef } from '../context/tool-context.ts';
 import { renderBlocks, renderCode, renderInline } from '../markdown/outgoing.ts';

@@ -1,4 +1,4 @@
-import type { Result, Usage } from '../../../protocols/result.ts';
+import type { Result, Usage } from '../../../protocols/work/result.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 
 /** The part of a result that the model or the rules determine. */

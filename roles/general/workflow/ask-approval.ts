@@ -1,10 +1,10 @@
-import { effectKey } from '../../../protocols/effects.ts';
+import { effectKey } from '../../../protocols/effects/effects.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import { timestamp } from '../../../protocols/time.ts';
-import type { Journal } from '../../ports/journal.ts';
 import type { Runtime } from '../../ports/runtime.ts';
-import { type Tables, tableKey } from '../../ports/tables.ts';
+import type { Journal } from '../../ports/store/journal.ts';
+import { type Tables, tableKey } from '../../ports/store/tables.ts';
 import { getRow, type Row } from '../../replica/tables/rows.ts';
 import type { TaskContext } from './workflow.ts';
 

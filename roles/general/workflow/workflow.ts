@@ -1,4 +1,4 @@
-import type { MeshEvent } from '../../../protocols/event.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import type { EventId, SlotId } from '../../../protocols/ids.ts';
 import type { OfferedGeneral } from '../../../protocols/presence.ts';
 import type { Tracer } from '../../ports/tracer.ts';

@@ -1,4 +1,4 @@
-import type { MeshEvent } from '../../../protocols/event.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { compareText } from '../../../protocols/ids.ts';
 import { FLAP_WINDOW_MS } from '../../policy/alerts.ts';
 import { loadEventHistory } from '../../replica/queries/event-histories.ts';

@@ -1,7 +1,7 @@
-import type { MeshEvent } from '../../../protocols/event.ts';
-import { parseRequestingOrg } from '../../../protocols/lent-work.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
+import { parseRequestingOrg } from '../../../protocols/orgs/lent-work.ts';
 import { SAME_ACT_RULE } from '../../policy/same-act.ts';
-import { tableKey } from '../../ports/tables.ts';
+import { tableKey } from '../../ports/store/tables.ts';
 import type { EventHistory, Task } from '../../replica/tables/event-history.ts';
 import { getRow } from '../../replica/tables/rows.ts';
 import { getMessageRow, type Message, type MessageScope } from '../message.ts';

@@ -1,9 +1,9 @@
-import { parseCronRoute } from '../../../protocols/cron.ts';
 import { type EventId, EventIdSchema } from '../../../protocols/ids.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { DAY_MS } from '../../../protocols/time.ts';
+import { parseCronRoute } from '../../../protocols/work/cron.ts';
 import type { NoticeChannel } from '../../ports/notice-channel.ts';
-import { KEY_SEPARATOR, type Tables, tableKey } from '../../ports/tables.ts';
+import { KEY_SEPARATOR, type Tables, tableKey } from '../../ports/store/tables.ts';
 import { getConversation } from '../../replica/queries/conversation.ts';
 import { getEventRow, iterateNewestEvents } from '../../replica/queries/subject-events.ts';
 import { eachRow, getRow, type Row } from '../../replica/tables/rows.ts';

@@ -1,9 +1,9 @@
 import * as z from 'zod';
-import { sharedKey } from '../../../protocols/effects.ts';
-import type { MeshEvent } from '../../../protocols/event.ts';
+import { sharedKey } from '../../../protocols/effects/effects.ts';
+import type { Notice } from '../../../protocols/effects/notice.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { computeDigest } from '../../../protocols/ids.ts';
-import type { Notice } from '../../../protocols/notice.ts';
-import { tableKey } from '../../ports/tables.ts';
+import { tableKey } from '../../ports/store/tables.ts';
 import { describeWantedApproval, findDecision } from '../../replica/queries/approval-decision.ts';
 import { getConversation } from '../../replica/queries/conversation.ts';
 import { getRow, rangeRows } from '../../replica/tables/rows.ts';

@@ -1,5 +1,5 @@
-import type { MeshEvent } from '../../../protocols/event.ts';
-import type { Notice } from '../../../protocols/notice.ts';
+import type { Notice } from '../../../protocols/effects/notice.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { getEventTitle } from '../../policy/title.ts';
 import { linkTo } from './event-notice.ts';
 import { COLOURS, shorten } from './style.ts';

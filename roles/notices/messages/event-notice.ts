@@ -1,7 +1,7 @@
-import { parseCronRoute } from '../../../protocols/cron.ts';
-import type { EventData, Kind, MeshEvent } from '../../../protocols/event.ts';
-import type { Notice } from '../../../protocols/notice.ts';
-import { formatCurrentSubject } from '../../../protocols/subject-name.ts';
+import type { Notice } from '../../../protocols/effects/notice.ts';
+import type { EventData, Kind, MeshEvent } from '../../../protocols/events/event.ts';
+import { formatCurrentSubject } from '../../../protocols/repositories/subject-name.ts';
+import { parseCronRoute } from '../../../protocols/work/cron.ts';
 import { getEventTitle } from '../../policy/title.ts';
 import { COLOURS, shorten } from './style.ts';
 

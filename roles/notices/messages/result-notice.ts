@@ -1,9 +1,9 @@
-import { MAX_COUNTED_MISSES, parseCronRoute } from '../../../protocols/cron.ts';
-import type { MeshEvent } from '../../../protocols/event.ts';
-import { isAtLeast, SEVERITIES } from '../../../protocols/event-constants.ts';
-import { formatCause } from '../../../protocols/incomplete.ts';
-import type { Notice } from '../../../protocols/notice.ts';
-import type { Finding, Result } from '../../../protocols/result.ts';
+import type { Notice } from '../../../protocols/effects/notice.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
+import { isAtLeast, SEVERITIES } from '../../../protocols/events/event-constants.ts';
+import { MAX_COUNTED_MISSES, parseCronRoute } from '../../../protocols/work/cron.ts';
+import { formatCause } from '../../../protocols/work/incomplete.ts';
+import type { Finding, Result } from '../../../protocols/work/result.ts';
 import { formatTopic, linkTo } from './event-notice.ts';
 import { COLOURS, shorten } from './style.ts';
 

@@ -1,6 +1,6 @@
-import type { MeshEvent } from '../../../protocols/event.ts';
-import { parseRequestingOrg } from '../../../protocols/lent-work.ts';
-import type { Notice } from '../../../protocols/notice.ts';
+import type { Notice } from '../../../protocols/effects/notice.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
+import { parseRequestingOrg } from '../../../protocols/orgs/lent-work.ts';
 import { getEventTitle } from '../../policy/title.ts';
 import { formatTopic, linkTo } from './event-notice.ts';
 import { COLOURS, shorten } from './style.ts';

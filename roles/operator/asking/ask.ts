@@ -1,15 +1,15 @@
 import { type AskRequest, type AskResult, DEFAULT_ASKED_GENERAL } from '../../../protocols/api/ask.ts';
 import { MeshError } from '../../../protocols/errors.ts';
-import type { MeshEvent } from '../../../protocols/event.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import { OPERATOR_QUESTION_TYPE } from '../../../protocols/node-tools.ts';
 import type { NodeCard } from '../../../protocols/presence.ts';
-import { buildQuestionId } from '../../../protocols/question.ts';
 import { timestamp } from '../../../protocols/time.ts';
+import { buildQuestionId } from '../../../protocols/work/question.ts';
 import { describeAbsence, resolveAddress } from '../../policy/asking/addressing.ts';
 import { type Addressee, canRouteQuestions, formatAddressee, listAddressees } from '../../policy/asking/directory.ts';
-import type { Journal } from '../../ports/journal.ts';
 import type { Runtime } from '../../ports/runtime.ts';
+import type { Journal } from '../../ports/store/journal.ts';
 import { type DirectoryParts, loadDirectoryFacts } from '../../replica/queries/questions.ts';
 
 export interface AskParts extends DirectoryParts {

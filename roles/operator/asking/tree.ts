@@ -1,8 +1,8 @@
 import type { AskedTree, ChildLine } from '../../../protocols/api/ask.ts';
+import { MAX_HOPS } from '../../../protocols/effects/marker.ts';
 import type { EventId, SlotId } from '../../../protocols/ids.ts';
-import { toDisplayState } from '../../../protocols/incomplete.ts';
-import { MAX_HOPS } from '../../../protocols/marker.ts';
 import type { AskedRecord } from '../../../protocols/records/asked-record.ts';
+import { toDisplayState } from '../../../protocols/work/incomplete.ts';
 import { formatAddressee, parsePartner } from '../../policy/asking/directory.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../replica/queries/event-histories.ts';
 import { loadAskedRecords } from '../../replica/queries/questions.ts';

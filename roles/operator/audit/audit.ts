@@ -11,7 +11,7 @@ import type { Page } from '../../../protocols/api/page.ts';
 import { abbreviatesId, generalOfSlot } from '../../../protocols/ids.ts';
 import { DAY_MS, timestamp } from '../../../protocols/time.ts';
 import type { Runtime } from '../../ports/runtime.ts';
-import { compareKeys, KEY_SEPARATOR, newestFirst, sortable, type Tables, tableKey } from '../../ports/tables.ts';
+import { compareKeys, KEY_SEPARATOR, newestFirst, sortable, type Tables, tableKey } from '../../ports/store/tables.ts';
 import { isInRepository, resolveKnownSubject } from '../../replica/tables/repository-names.ts';
 import { eachRow, getRow, type Row } from '../../replica/tables/rows.ts';
 import { type KeyedItem, paginate, sortAfter } from '../paging.ts';

@@ -1,8 +1,8 @@
 import type { AuditCursor, AuditFeed, AuditFeedQuery, AuditLine } from '../../../protocols/api/audit.ts';
 import { generalOfSlot, type LogId, logKey } from '../../../protocols/ids.ts';
 import type { ActionRecord } from '../../../protocols/records/agent-records.ts';
-import type { Disk } from '../../ports/disk.ts';
-import type { Tables } from '../../ports/tables.ts';
+import type { Disk } from '../../ports/store/disk.ts';
+import type { Tables } from '../../ports/store/tables.ts';
 import type { Replica } from '../../replica/replica.ts';
 import { resolveKnownSubject } from '../../replica/tables/repository-names.ts';
 import { getRow } from '../../replica/tables/rows.ts';

@@ -1,12 +1,12 @@
 import type { Concern } from '../../../protocols/api/operator.ts';
-import type { QuotaState } from '../../../protocols/border.ts';
 import type { EventId, PeerId } from '../../../protocols/ids.ts';
+import type { QuotaState } from '../../../protocols/orgs/border.ts';
 import type { NodeCard } from '../../../protocols/presence.ts';
 import type { PressureStage } from '../../policy/pressure.ts';
-import type { PartnerState } from '../../ports/border.ts';
 import type { FailingHook } from '../../ports/ingest.ts';
-import type { RetiringModel } from '../../ports/model.ts';
-import type { DuplicateNode, Member } from '../../ports/roster.ts';
+import type { DuplicateNode, Member } from '../../ports/mesh/roster.ts';
+import type { RetiringModel } from '../../ports/models/model.ts';
+import type { PartnerState } from '../../ports/orgs/border.ts';
 import type { RetentionHold } from '../../replica/retention/holds.ts';
 import type { PressureFacts } from '../pressure-watch.ts';
 import type { StalledReviews } from '../reviews/review-view.ts';

@@ -1,5 +1,5 @@
 import type { Concern } from '../../../protocols/api/operator.ts';
-import { borrowedName } from '../../../protocols/lent-work.ts';
+import { borrowedName } from '../../../protocols/orgs/lent-work.ts';
 import { isReservedName } from '../../../protocols/reserved-names.ts';
 import { type ConcernFacts, warning } from './concern.ts';
 

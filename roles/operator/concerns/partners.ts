@@ -1,6 +1,6 @@
 import type { Concern } from '../../../protocols/api/operator.ts';
-import type { ConnectionProblem, PartnerState } from '../../ports/border.ts';
-import type { Member } from '../../ports/roster.ts';
+import type { Member } from '../../ports/mesh/roster.ts';
+import type { ConnectionProblem, PartnerState } from '../../ports/orgs/border.ts';
 import { type ConcernFacts, type PartnerFacts, warning } from './concern.ts';
 
 /** Why a partner is not connected, and what to do. */

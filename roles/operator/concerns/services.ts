@@ -1,5 +1,5 @@
 import type { Concern } from '../../../protocols/api/operator.ts';
-import type { RetiringModel } from '../../ports/model.ts';
+import type { RetiringModel } from '../../ports/models/model.ts';
 import { type ConcernFacts, warning } from './concern.ts';
 
 export function checkModel({ self, model }: ConcernFacts): Concern[] {

@@ -1,5 +1,5 @@
 import type { Concern } from '../../../protocols/api/operator.ts';
-import { borrowedName } from '../../../protocols/lent-work.ts';
+import { borrowedName } from '../../../protocols/orgs/lent-work.ts';
 import type { CircuitStatus } from '../../../protocols/presence.ts';
 import { serviceName } from '../../policy/failure.ts';
 import { type ConcernFacts, error, STARTUP_GRACE_MS, warning } from './concern.ts';

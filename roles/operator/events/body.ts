@@ -1,8 +1,8 @@
 import { MeshError } from '../../../protocols/errors.ts';
 import type { EventId } from '../../../protocols/ids.ts';
-import type { Blobs } from '../../ports/blobs.ts';
-import type { Journal } from '../../ports/journal.ts';
-import type { Tables } from '../../ports/tables.ts';
+import type { Blobs } from '../../ports/store/blobs.ts';
+import type { Journal } from '../../ports/store/journal.ts';
+import type { Tables } from '../../ports/store/tables.ts';
 import { loadEventHistory } from '../../replica/queries/event-histories.ts';
 
 export interface EventBodyParts {

@@ -1,10 +1,10 @@
 import type { EffectView, ExplainView, TaskView } from '../../../protocols/api/operator.ts';
 import type { RunLine } from '../../../protocols/api/run.ts';
-import type { MeshEvent } from '../../../protocols/event.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import type { PeerId, SlotId } from '../../../protocols/ids.ts';
 import { logKey, type Position } from '../../../protocols/ids.ts';
 import type { CircuitStatus } from '../../../protocols/presence.ts';
-import type { Judgement } from '../../../protocols/verdicts.ts';
+import type { Judgement } from '../../../protocols/work/verdicts.ts';
 import { parseReviewCommand } from '../../policy/review.ts';
 import { getEventTitle } from '../../policy/title.ts';
 import { type EffectHistory, type EventHistory, getRetryTime, type Task } from '../../replica/tables/event-history.ts';

@@ -1,6 +1,6 @@
 import type { EventState } from '../../../protocols/api/event-state.ts';
 import type { EventLine } from '../../../protocols/api/operator.ts';
-import { combineIncompleteStates } from '../../../protocols/incomplete.ts';
+import { combineIncompleteStates } from '../../../protocols/work/incomplete.ts';
 import { getEventTitle } from '../../policy/title.ts';
 import {
   combineTaskOutcomes,

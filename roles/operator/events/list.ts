@@ -1,6 +1,6 @@
 import type { EventLine, EventsQuery } from '../../../protocols/api/operator.ts';
 import type { Page, PageQuery } from '../../../protocols/api/page.ts';
-import { KEY_SEPARATOR, newestFirst, type Rows, type Tables, tableKey } from '../../ports/tables.ts';
+import { KEY_SEPARATOR, newestFirst, type Rows, type Tables, tableKey } from '../../ports/store/tables.ts';
 import { type EventHistoryParts, loadFacts } from '../../replica/queries/event-histories.ts';
 import { foldEventHistory } from '../../replica/queries/fold-history.ts';
 import { isInRepository, resolveKnownSubject } from '../../replica/tables/repository-names.ts';

@@ -2,9 +2,9 @@ import type { LiveList, LiveMessage } from '../../../protocols/api/live.ts';
 import type { EventLine } from '../../../protocols/api/operator.ts';
 import type { ConversationLine } from '../../../protocols/api/people.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
-import type { CommittedRecord, Journal } from '../../ports/journal.ts';
-import type { Roster } from '../../ports/roster.ts';
+import type { Roster } from '../../ports/mesh/roster.ts';
 import type { Runtime } from '../../ports/runtime.ts';
+import type { CommittedRecord, Journal } from '../../ports/store/journal.ts';
 
 export interface LiveFeedOptions {
   /** Messages that are buffered for readers that reconnect. Default: 2 000, some 600 kB. */

@@ -1,9 +1,9 @@
 import type { EventLine } from '../../../protocols/api/operator.ts';
 import { errorMessage } from '../../../protocols/errors.ts';
 import type { EventId } from '../../../protocols/ids.ts';
-import type { CommittedRecord, Journal } from '../../ports/journal.ts';
 import type { Runtime } from '../../ports/runtime.ts';
-import type { Tables } from '../../ports/tables.ts';
+import type { CommittedRecord, Journal } from '../../ports/store/journal.ts';
+import type { Tables } from '../../ports/store/tables.ts';
 import { loadEventHistory } from '../../replica/queries/event-histories.ts';
 import { getRecordEventId } from '../../replica/tables/event-history.ts';
 import { eventLineFromHistory } from './line.ts';

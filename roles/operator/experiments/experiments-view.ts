@@ -1,7 +1,7 @@
 import type { Experiment, ExperimentsView, VariantLine } from '../../../protocols/api/experiments.ts';
 import type { Presence } from '../../../protocols/presence.ts';
 import type { Variant } from '../../../protocols/records/trial-records.ts';
-import type { Roster } from '../../ports/roster.ts';
+import type { Roster } from '../../ports/mesh/roster.ts';
 import type { EventHistoryParts } from '../../replica/queries/event-histories.ts';
 import { toUtcDay } from '../../replica/tables/usage.ts';
 import { computeDefaultSince } from '../usage-view.ts';

@@ -1,6 +1,6 @@
 import type { Concern, StatusView } from '../../../protocols/api/operator.ts';
 import type { Health, NodeCard } from '../../../protocols/presence.ts';
-import type { Member } from '../../ports/roster.ts';
+import type { Member } from '../../ports/mesh/roster.ts';
 import { sortErrorsFirst, warning } from '../concerns/concern.ts';
 
 export type OrgHealth = Pick<StatusView, 'concerns' | 'unreported'>;

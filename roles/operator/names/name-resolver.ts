@@ -1,7 +1,7 @@
 import type { NamingFields } from '../../../protocols/api/naming-fields.ts';
 import { MeshError } from '../../../protocols/errors.ts';
-import { toForgeHost, withoutHost } from '../../../protocols/repository-name.ts';
-import { KEY_SEPARATOR, type Tables } from '../../ports/tables.ts';
+import { toForgeHost, withoutHost } from '../../../protocols/repositories/repository-name.ts';
+import { KEY_SEPARATOR, type Tables } from '../../ports/store/tables.ts';
 import { resolveKnownName, resolveKnownSubject } from '../../replica/tables/repository-names.ts';
 import { getRow, rangeRows } from '../../replica/tables/rows.ts';
 import { PUBLIC_HOST, parseTypedName, type TypedName } from './typed-name.ts';

@@ -1,4 +1,4 @@
-import { toForgeHost } from '../../../protocols/repository-name.ts';
+import { toForgeHost } from '../../../protocols/repositories/repository-name.ts';
 import { DEFAULT_FORGE } from '../../policy/forges/forges.ts';
 
 /** One way to read what somebody typed or pasted. */

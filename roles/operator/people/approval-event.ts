@@ -1,4 +1,4 @@
-import type { Issue, MeshEvent } from '../../../protocols/event.ts';
+import type { Issue, MeshEvent } from '../../../protocols/events/event.ts';
 import { buildEventId } from '../../../protocols/ids.ts';
 import { APPROVAL_SOURCE, READY_LABEL } from '../../policy/development.ts';
 import { parseSplit } from '../../policy/issue-plan.ts';

@@ -1,7 +1,7 @@
 import type { Page } from '../../../protocols/api/page.ts';
 import type { ConversationLine, ConversationsQuery } from '../../../protocols/api/people.ts';
-import type { CommittedRecord, Journal } from '../../ports/journal.ts';
-import { KEY_SEPARATOR, type Tables, tableKey } from '../../ports/tables.ts';
+import type { CommittedRecord, Journal } from '../../ports/store/journal.ts';
+import { KEY_SEPARATOR, type Tables, tableKey } from '../../ports/store/tables.ts';
 import { getConversation } from '../../replica/queries/conversation.ts';
 import { isInRepository } from '../../replica/tables/repository-names.ts';
 import { rangeRows } from '../../replica/tables/rows.ts';

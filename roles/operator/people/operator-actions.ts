@@ -4,9 +4,9 @@ import { asObject } from '../../../protocols/json.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import { ACTION_PAYLOAD_BYTES, type ActionRecord } from '../../../protocols/records/agent-records.ts';
 import { timestamp } from '../../../protocols/time.ts';
-import type { Journal } from '../../ports/journal.ts';
 import type { Runtime } from '../../ports/runtime.ts';
-import type { Tables } from '../../ports/tables.ts';
+import type { Journal } from '../../ports/store/journal.ts';
+import type { Tables } from '../../ports/store/tables.ts';
 import { loadEventHistory } from '../../replica/queries/event-histories.ts';
 
 /** What a person did through the operator API. */

@@ -1,8 +1,8 @@
 import type { Handlers } from '../../../protocols/api/endpoint.ts';
 import type { ConversationLine, PEOPLE_ENDPOINTS } from '../../../protocols/api/people.ts';
-import type { Journal } from '../../ports/journal.ts';
 import type { Runtime } from '../../ports/runtime.ts';
-import type { Tables } from '../../ports/tables.ts';
+import type { Journal } from '../../ports/store/journal.ts';
+import type { Tables } from '../../ports/store/tables.ts';
 import { mapPage } from '../paging.ts';
 import type { Queries } from '../queries.ts';
 import { Approvals, type ApprovalsParts } from './approvals.ts';

@@ -1,6 +1,6 @@
 import type { SubjectFinding } from '../../../protocols/api/results.ts';
 import { errorMessage } from '../../../protocols/errors.ts';
-import type { Forge } from '../../ports/forge.ts';
+import type { Forge } from '../../ports/forge/forge.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import { quoteLines } from '../../text/diff/quote-lines.ts';
 import type { Redact } from '../../text/secrets/redact.ts';

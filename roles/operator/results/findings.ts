@@ -1,6 +1,6 @@
 import type { SubjectFinding } from '../../../protocols/api/results.ts';
 import type { EventId } from '../../../protocols/ids.ts';
-import { isWish } from '../../../protocols/result.ts';
+import { isWish } from '../../../protocols/work/result.ts';
 import type { EventHistory } from '../../replica/tables/event-history.ts';
 
 /** Returns the remarks of a pull request as its reviewers merge them, by the event whose review found each first. */

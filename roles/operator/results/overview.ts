@@ -1,5 +1,5 @@
 import type { Figures, Overview, WorkCounts } from '../../../protocols/api/results.ts';
-import { countBySeverity, isDismissed } from '../../../protocols/results-text.ts';
+import { countBySeverity, isDismissed } from '../../../protocols/display/results-text.ts';
 import { DAY_MS } from '../../../protocols/time.ts';
 import { toUtcDay } from '../../replica/tables/usage.ts';
 import { loadUsageView } from '../usage-view.ts';

@@ -1,11 +1,11 @@
 import type { EventLine, SearchQuery } from '../../../protocols/api/operator.ts';
 import type { Page } from '../../../protocols/api/page.ts';
 import type { SubjectLine, SubjectsQuery } from '../../../protocols/api/results.ts';
-import type { Severity } from '../../../protocols/event.ts';
-import { isAtLeast } from '../../../protocols/event-constants.ts';
-import { isDismissed, listSeverityCounts } from '../../../protocols/results-text.ts';
-import { parseSubjectSuffix } from '../../../protocols/subject-name.ts';
-import type { Tables } from '../../ports/tables.ts';
+import { isDismissed, listSeverityCounts } from '../../../protocols/display/results-text.ts';
+import type { Severity } from '../../../protocols/events/event.ts';
+import { isAtLeast } from '../../../protocols/events/event-constants.ts';
+import { parseSubjectSuffix } from '../../../protocols/repositories/subject-name.ts';
+import type { Tables } from '../../ports/store/tables.ts';
 import { loadDecidedEventIds } from '../../replica/queries/subject-events.ts';
 import { resolveKnownName, resolveKnownSubject } from '../../replica/tables/repository-names.ts';
 import { findKeyOfEvent } from '../events/list.ts';

@@ -1,11 +1,11 @@
 import type { SubjectFinding, SubjectView, TimelineEntry, TimelineTask } from '../../../protocols/api/results.ts';
+import { isUnfixed } from '../../../protocols/display/results-text.ts';
 import { MeshError } from '../../../protocols/errors.ts';
-import type { MeshEvent } from '../../../protocols/event.ts';
-import { SEVERITIES } from '../../../protocols/event-constants.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
+import { SEVERITIES } from '../../../protocols/events/event-constants.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
-import { formatCause } from '../../../protocols/incomplete.ts';
-import type { Result } from '../../../protocols/result.ts';
-import { isUnfixed } from '../../../protocols/results-text.ts';
+import { formatCause } from '../../../protocols/work/incomplete.ts';
+import type { Result } from '../../../protocols/work/result.ts';
 import { parseReviewRetry } from '../../policy/review.ts';
 import { loadEventHistory } from '../../replica/queries/event-histories.ts';
 import type { ReviewStateParts } from '../../replica/queries/review-state.ts';

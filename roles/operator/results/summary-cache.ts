@@ -2,7 +2,7 @@ import { compareText, type EventId } from '../../../protocols/ids.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { HOUR_MS } from '../../../protocols/time.ts';
 import type { Runtime } from '../../ports/runtime.ts';
-import { newestFirst, tableKey } from '../../ports/tables.ts';
+import { newestFirst, tableKey } from '../../ports/store/tables.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../replica/queries/event-histories.ts';
 import { getEventRow } from '../../replica/queries/subject-events.ts';
 import { getRecordEventId } from '../../replica/tables/event-history.ts';

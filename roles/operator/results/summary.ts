@@ -1,9 +1,9 @@
 import type { EventLine } from '../../../protocols/api/operator.ts';
 import type { SubjectFinding, SubjectType } from '../../../protocols/api/results.ts';
-import type { EventData, Kind, MeshEvent } from '../../../protocols/event.ts';
-import { toDisplayState } from '../../../protocols/incomplete.ts';
+import { countBySeverity, isDismissed } from '../../../protocols/display/results-text.ts';
+import type { EventData, Kind, MeshEvent } from '../../../protocols/events/event.ts';
 import type { DistributionRecord } from '../../../protocols/records/record.ts';
-import { countBySeverity, isDismissed } from '../../../protocols/results-text.ts';
+import { toDisplayState } from '../../../protocols/work/incomplete.ts';
 import { parseReviewRetry } from '../../policy/review.ts';
 import type { EventHistory, Task } from '../../replica/tables/event-history.ts';
 import type { Row } from '../../replica/tables/rows.ts';

@@ -1,6 +1,6 @@
 import type { TaskLine } from '../../../protocols/api/work.ts';
-import { formatReviewReason, type GeneralReview, type ReviewState } from '../../../protocols/review-state.ts';
-import { type Tables, tableKey } from '../../ports/tables.ts';
+import { formatReviewReason, type GeneralReview, type ReviewState } from '../../../protocols/work/review-state.ts';
+import { type Tables, tableKey } from '../../ports/store/tables.ts';
 import { listReviewStates, type ReviewStateParts } from '../../replica/queries/review-state.ts';
 import { getEventRow } from '../../replica/queries/subject-events.ts';
 import { getRow } from '../../replica/tables/rows.ts';

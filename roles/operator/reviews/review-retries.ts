@@ -1,7 +1,7 @@
 import type { DeadLetterChange, ReviewRetryRequest } from '../../../protocols/api/work.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import type { EventId } from '../../../protocols/ids.ts';
-import type { GeneralReview } from '../../../protocols/review-state.ts';
+import type { GeneralReview } from '../../../protocols/work/review-state.ts';
 import { requestReviewNow } from '../../replica/queries/retry-review.ts';
 import { loadReviewState, type ReviewStateParts } from '../../replica/queries/review-state.ts';
 import { getEventRow } from '../../replica/queries/subject-events.ts';

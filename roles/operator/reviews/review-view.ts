@@ -4,7 +4,7 @@ import {
   type GeneralReview,
   type ReviewProgress,
   type ReviewState,
-} from '../../../protocols/review-state.ts';
+} from '../../../protocols/work/review-state.ts';
 import { listReviewStates, loadReviewState, type ReviewStateParts } from '../../replica/queries/review-state.ts';
 
 export interface StalledReviews {

@@ -1,6 +1,6 @@
-import type { MeshEvent } from '../../../protocols/event.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { buildEventId } from '../../../protocols/ids.ts';
-import type { RunTask } from '../../../protocols/run.ts';
+import type { RunTask } from '../../../protocols/work/run.ts';
 import { deriveRunBranch, parseRepositoryUrl } from '../../policy/run-branch.ts';
 
 export interface RunEventOptions {

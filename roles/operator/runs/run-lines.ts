@@ -1,8 +1,8 @@
 import type { RunLine } from '../../../protocols/api/run.ts';
 import type { RunEndedRecord } from '../../../protocols/records/run-records.ts';
-import { deriveRunId, PHASE_BY_OUTCOME, type RunPhase } from '../../../protocols/run.ts';
-import type { Journal } from '../../ports/journal.ts';
-import type { Tables } from '../../ports/tables.ts';
+import { deriveRunId, PHASE_BY_OUTCOME, type RunPhase } from '../../../protocols/work/run.ts';
+import type { Journal } from '../../ports/store/journal.ts';
+import type { Tables } from '../../ports/store/tables.ts';
 import { isSuspended } from '../../replica/queries/session-orders.ts';
 import type { Row } from '../../replica/tables/rows.ts';
 import { getTaskUsage } from '../../replica/tables/usage.ts';

@@ -3,13 +3,13 @@ import type { RunLine, RunOutputQuery, RunRequestResult, RunsQuery } from '../..
 import { MeshError } from '../../../protocols/errors.ts';
 import { abbreviatesId } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
-import { deriveRunId, type RunPhase, type RunTask } from '../../../protocols/run.ts';
 import { timestamp } from '../../../protocols/time.ts';
+import { deriveRunId, type RunPhase, type RunTask } from '../../../protocols/work/run.ts';
 import { deriveRunBranch } from '../../policy/run-branch.ts';
-import type { Blobs } from '../../ports/blobs.ts';
-import type { Journal } from '../../ports/journal.ts';
 import type { Runtime } from '../../ports/runtime.ts';
-import { newestFirst, type Tables, tableKey } from '../../ports/tables.ts';
+import type { Blobs } from '../../ports/store/blobs.ts';
+import type { Journal } from '../../ports/store/journal.ts';
+import { newestFirst, type Tables, tableKey } from '../../ports/store/tables.ts';
 import { type Row, rangeRows } from '../../replica/tables/rows.ts';
 import { paginate, sortAfter } from '../paging.ts';
 import { createRunEvent, type RunEventOptions } from './run-event.ts';

@@ -1,15 +1,15 @@
 import type * as z from 'zod';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
+import { computeDigest, type PeerId } from '../../../protocols/ids.ts';
+import type { JsonObject } from '../../../protocols/json.ts';
 import {
   type BorderResult,
   BorderResultSchema,
   OFFER_TYPE,
   OfferClaimsSchema,
   RESULT_TYPE,
-} from '../../../protocols/border.ts';
-import type { MeshEvent } from '../../../protocols/event.ts';
-import { computeDigest, type PeerId } from '../../../protocols/ids.ts';
-import type { JsonObject } from '../../../protocols/json.ts';
-import type { Proof } from '../../../protocols/proof.ts';
+} from '../../../protocols/orgs/border.ts';
+import type { Proof } from '../../../protocols/orgs/proof.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { cleanJson } from '../../text/markdown/untrusted.ts';
 import { isSameAnswer } from './same-answer.ts';

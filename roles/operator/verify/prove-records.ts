@@ -2,7 +2,7 @@ import { errorMessage } from '../../../protocols/errors.ts';
 import { type LogId, logKey } from '../../../protocols/ids.ts';
 import { LIMITS } from '../../../protocols/names.ts';
 import type { SignedHead } from '../../../protocols/records/log-chain.ts';
-import type { Batch, Disk } from '../../ports/disk.ts';
+import type { Batch, Disk } from '../../ports/store/disk.ts';
 import { emptyTip, extendTip, isSameHash } from '../../replica/log/chain.ts';
 
 export type RecordProof =

@@ -4,8 +4,8 @@ import { type EventId, type LogId, logKey, type PeerId, SlotIdSchema } from '../
 import type { SignedHead } from '../../../protocols/records/log-chain.ts';
 import { decodeRecord } from '../../../protocols/records/record.ts';
 import { DAY_MS } from '../../../protocols/time.ts';
-import type { Disk } from '../../ports/disk.ts';
-import { type Tables, tableKey } from '../../ports/tables.ts';
+import type { Disk } from '../../ports/store/disk.ts';
+import { type Tables, tableKey } from '../../ports/store/tables.ts';
 import { getKeptCopies } from '../../replica/tables/kept.ts';
 import { listRecordRefs, type RecordRef } from '../../replica/tables/record-positions.ts';
 import { getRow, rangeRows } from '../../replica/tables/rows.ts';

@@ -10,9 +10,9 @@ import { abbreviatesId, type EventId, EventIdSchema, generalOfSlot, type SlotId 
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { timestamp } from '../../../protocols/time.ts';
-import type { Journal } from '../../ports/journal.ts';
 import type { Runtime } from '../../ports/runtime.ts';
-import { KEY_SEPARATOR, newestFirst, type Tables, tableKey } from '../../ports/tables.ts';
+import type { Journal } from '../../ports/store/journal.ts';
+import { KEY_SEPARATOR, newestFirst, type Tables, tableKey } from '../../ports/store/tables.ts';
 import { loadEventHistory } from '../../replica/queries/event-histories.ts';
 import { getEventRow } from '../../replica/queries/subject-events.ts';
 import { isPendingDeadLetter } from '../../replica/tables/ends.ts';

@@ -1,7 +1,7 @@
 import type { LockLine } from '../../../protocols/api/work.ts';
 import { compareText } from '../../../protocols/ids.ts';
 import { branchLockKeys, compareLockOrder } from '../../policy/run-order.ts';
-import type { Tables } from '../../ports/tables.ts';
+import type { Tables } from '../../ports/store/tables.ts';
 import { loadOpenRuns, type OpenRunDetails } from '../../replica/queries/open-runs.ts';
 import { isInRepository } from '../../replica/tables/repository-names.ts';
 

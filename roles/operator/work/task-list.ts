@@ -1,8 +1,8 @@
 import type { Page } from '../../../protocols/api/page.ts';
 import type { TaskLine, TasksQuery } from '../../../protocols/api/work.ts';
 import { type EventId, EventIdSchema } from '../../../protocols/ids.ts';
-import type { Journal } from '../../ports/journal.ts';
-import { KEY_SEPARATOR, sortable, type Tables, tableKey } from '../../ports/tables.ts';
+import type { Journal } from '../../ports/store/journal.ts';
+import { KEY_SEPARATOR, sortable, type Tables, tableKey } from '../../ports/store/tables.ts';
 import { loadEventHistory } from '../../replica/queries/event-histories.ts';
 import type { ReviewStateParts } from '../../replica/queries/review-state.ts';
 import type { EventHistory } from '../../replica/tables/event-history.ts';

@@ -1,4 +1,4 @@
-import type { Member } from '../../ports/roster.ts';
+import type { Member } from '../../ports/mesh/roster.ts';
 import { listTasks, type TaskListParts } from './task-list.ts';
 
 /** Numbers of tasks and of open events that are read. With more, the counts are lower bounds. */

@@ -1,9 +1,9 @@
 import type { Handlers } from '../../../protocols/api/endpoint.ts';
 import type { WORK_ENDPOINTS } from '../../../protocols/api/work.ts';
 import { hasCode } from '../../../protocols/errors.ts';
-import type { Journal } from '../../ports/journal.ts';
 import type { Runtime } from '../../ports/runtime.ts';
-import type { Tables } from '../../ports/tables.ts';
+import type { Journal } from '../../ports/store/journal.ts';
+import type { Tables } from '../../ports/store/tables.ts';
 import { mapPage, paginate, sortAfter } from '../paging.ts';
 import type { Queries } from '../queries.ts';
 import { retryEventReviews, retryPullReview } from '../reviews/review-retries.ts';

@@ -1,5 +1,5 @@
-import type { MeshEvent, Trust } from '../../../protocols/event.ts';
-import { TRUST_LEVELS } from '../../../protocols/event-constants.ts';
+import type { MeshEvent, Trust } from '../../../protocols/events/event.ts';
+import { TRUST_LEVELS } from '../../../protocols/events/event-constants.ts';
 import type { AskedRecord } from '../../../protocols/records/asked-record.ts';
 import type { DistributionRecord } from '../../../protocols/records/record.ts';
 import { getChildType } from '../../policy/allowed-tools.ts';

@@ -1,4 +1,4 @@
-import type { EventData, Issue, MeshEvent } from '../../../protocols/event.ts';
+import type { EventData, Issue, MeshEvent } from '../../../protocols/events/event.ts';
 
 /** Returns an event that the mesh itself reports about an issue in the repository of `cause`. */
 export function createIssueEvent(

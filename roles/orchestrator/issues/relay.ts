@@ -1,10 +1,10 @@
-import type { MeshEvent } from '../../../protocols/event.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { buildEventId, computeDigest } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { RELAY_SOURCE, type RelayFacts } from '../../policy/development.ts';
 import { parseSplit } from '../../policy/issue-plan.ts';
-import type { Tables } from '../../ports/tables.ts';
+import type { Tables } from '../../ports/store/tables.ts';
 import { getConversation } from '../../replica/queries/conversation.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../replica/queries/event-histories.ts';
 import { lookupDevelopedPull, toPullCandidate } from '../../replica/tables/developed-pulls.ts';

@@ -1,5 +1,5 @@
-import type { MeshEvent } from '../../../protocols/event.ts';
-import { isAtLeast } from '../../../protocols/event-constants.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
+import { isAtLeast } from '../../../protocols/events/event-constants.ts';
 import { buildEventId, computeDigest } from '../../../protocols/ids.ts';
 import { DAY_MS } from '../../../protocols/time.ts';
 import { isPush, isThreadChange } from '../../policy/forges/forges.ts';

@@ -1,8 +1,8 @@
 import { errorMessage } from '../../../protocols/errors.ts';
 import { timestamp } from '../../../protocols/time.ts';
 import { deriveRetryId } from '../../policy/review-retry.ts';
-import type { CommittedRecord, Journal } from '../../ports/journal.ts';
 import type { Runtime } from '../../ports/runtime.ts';
+import type { CommittedRecord, Journal } from '../../ports/store/journal.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../replica/queries/event-histories.ts';
 import { appendRetry } from '../../replica/queries/retry-review.ts';
 import { getEventRow } from '../../replica/queries/subject-events.ts';

@@ -1,5 +1,5 @@
 import { type EventId, generalOfSlot, type SlotId } from '../../../protocols/ids.ts';
-import { isSlotOfReviewer } from '../../../protocols/lent-work.ts';
+import { isSlotOfReviewer } from '../../../protocols/orgs/lent-work.ts';
 import { coversHead, type ReviewedHead } from '../../policy/review.ts';
 import { type HeadState, outdates } from '../../policy/supersede.ts';
 import { isTaskOf } from '../../replica/queries/review-tasks.ts';

@@ -1,8 +1,8 @@
-import type { ReviewStep } from '../../../protocols/dispatch.ts';
-import type { MeshEvent, PullRequest } from '../../../protocols/event.ts';
+import type { MeshEvent, PullRequest } from '../../../protocols/events/event.ts';
 import type { EventId, SlotId } from '../../../protocols/ids.ts';
-import { isSlotOfReviewer } from '../../../protocols/lent-work.ts';
+import { isSlotOfReviewer } from '../../../protocols/orgs/lent-work.ts';
 import type { DistributionRecord } from '../../../protocols/records/record.ts';
+import type { ReviewStep } from '../../../protocols/work/dispatch.ts';
 import type { ApproverOptions } from '../../policy/approvers.ts';
 import { parseQuestion } from '../../policy/question.ts';
 import {

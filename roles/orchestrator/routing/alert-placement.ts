@@ -1,4 +1,4 @@
-import type { MeshEvent } from '../../../protocols/event.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import type { SlotPlan } from '../../../protocols/records/record.ts';
 import { listAlertClusters } from '../../policy/alerts.ts';
 import { isRanked, type Placement, planPlacement } from './distribution.ts';

@@ -1,8 +1,8 @@
-import { type Strategy, StrategySchema } from '../../../protocols/dispatch.ts';
-import type { MeshEvent } from '../../../protocols/event.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { buildSlotId, type SlotId } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import type { Candidate, DistributionRecord, SlotPlan } from '../../../protocols/records/record.ts';
+import { type Strategy, StrategySchema } from '../../../protocols/work/dispatch.ts';
 import { parsePriority } from '../../policy/priority.ts';
 import { NOBODY_OFFERS } from '../../policy/review.ts';
 import { chooseLender, findAbsentOrgs } from './lender.ts';

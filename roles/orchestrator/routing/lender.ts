@@ -1,4 +1,4 @@
-import { borrowedName } from '../../../protocols/lent-work.ts';
+import { borrowedName } from '../../../protocols/orgs/lent-work.ts';
 import type { MeshView } from './mesh-view.ts';
 import { findUnavailableReason, hasRoom, type Offering } from './offering.ts';
 import { SELF } from './partners.ts';

@@ -1,4 +1,4 @@
-import { borrowedName } from '../../../protocols/lent-work.ts';
+import { borrowedName } from '../../../protocols/orgs/lent-work.ts';
 import type { DistributionRecord } from '../../../protocols/records/record.ts';
 import type { MeshView } from './mesh-view.ts';
 import type { RouteRule } from './rule.ts';

@@ -1,7 +1,7 @@
-import { type Priority, PrioritySchema, type Strategy, StrategySchema } from '../../../protocols/dispatch.ts';
-import type { Kind, MeshEvent, PullRequest, Trust } from '../../../protocols/event.ts';
+import type { Kind, MeshEvent, PullRequest, Trust } from '../../../protocols/events/event.ts';
 import { isShippedReviewer, resolveGeneralName } from '../../../protocols/generals.ts';
 import type { DistributionRecord } from '../../../protocols/records/record.ts';
+import { type Priority, PrioritySchema, type Strategy, StrategySchema } from '../../../protocols/work/dispatch.ts';
 import { openedTypeOf } from '../../policy/forges/forges.ts';
 import { highestPriority } from '../../policy/priority.ts';
 import { getTrustLevel } from '../../policy/trust.ts';

@@ -1,6 +1,6 @@
-import type { RouteSchedule } from '../../../protocols/cron.ts';
-import type { DevelopmentStep, Priority, ReviewStep, RouteStrategy } from '../../../protocols/dispatch.ts';
-import type { MeshEvent, Trust } from '../../../protocols/event.ts';
+import type { MeshEvent, Trust } from '../../../protocols/events/event.ts';
+import type { RouteSchedule } from '../../../protocols/work/cron.ts';
+import type { DevelopmentStep, Priority, ReviewStep, RouteStrategy } from '../../../protocols/work/dispatch.ts';
 import { matchesGlob, matchesName, matchesRepository } from '../../text/patterns/glob.ts';
 
 /** One pattern, or several of which any may match. */
@@ -19,11 +19,11 @@ export interface RouteMatch {
   readonly branch?: Patterns;
   readonly trust?: Patterns;
   readonly severity?: Patterns;
-  /** The event's step in a development by the mesh (protocols/dispatch.ts). */
+  /** The event's step in a development by the mesh (protocols/work/dispatch.ts). */
   readonly development?: Patterns;
-  /** Who reads replies to the event: `people`, `bot` or `nobody` (protocols/event.ts). */
+  /** Who reads replies to the event: `people`, `bot` or `nobody` (protocols/events/event.ts). */
   readonly readers?: Patterns;
-  /** The event's step in the reviews of a pull request (protocols/dispatch.ts). */
+  /** The event's step in the reviews of a pull request (protocols/work/dispatch.ts). */
   readonly review?: Patterns;
 }
 

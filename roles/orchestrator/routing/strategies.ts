@@ -1,4 +1,4 @@
-import type { Strategy } from '../../../protocols/dispatch.ts';
+import type { Strategy } from '../../../protocols/work/dispatch.ts';
 import type { Offering } from './offering.ts';
 import { rankOfferings, type Scorer, type SelectionContext } from './rank.ts';
 import { selectBroadcast } from './select-broadcast.ts';

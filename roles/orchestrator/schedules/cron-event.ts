@@ -1,6 +1,6 @@
-import { buildCronEventId, buildCronSubject, type RouteSchedule } from '../../../protocols/cron.ts';
-import type { MeshEvent } from '../../../protocols/event.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { SCHEDULE_TYPE } from '../../../protocols/node-tools.ts';
+import { buildCronEventId, buildCronSubject, type RouteSchedule } from '../../../protocols/work/cron.ts';
 import type { RouteRule } from '../routing/rule.ts';
 
 export type ScheduledRoute = RouteRule & { readonly schedule: RouteSchedule };

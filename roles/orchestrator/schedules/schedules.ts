@@ -1,8 +1,13 @@
-import { buildCronEventId, buildCronSubject, MAX_COUNTED_MISSES, parseCronRoute } from '../../../protocols/cron.ts';
 import { errorMessage } from '../../../protocols/errors.ts';
 import type { EventId } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import { timestamp } from '../../../protocols/time.ts';
+import {
+  buildCronEventId,
+  buildCronSubject,
+  MAX_COUNTED_MISSES,
+  parseCronRoute,
+} from '../../../protocols/work/cron.ts';
 import type { FindNextTime } from '../../ports/calendar.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../replica/queries/event-histories.ts';

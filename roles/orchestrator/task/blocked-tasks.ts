@@ -1,5 +1,5 @@
-import { PRIORITIES, type Priority } from '../../../protocols/dispatch.ts';
 import type { SlotId } from '../../../protocols/ids.ts';
+import { PRIORITIES, type Priority } from '../../../protocols/work/dispatch.ts';
 import { effectiveRank, priorityRank } from '../../policy/priority.ts';
 import { SortedQueue } from './sorted-queue.ts';
 

@@ -1,5 +1,5 @@
-import type { Priority } from '../../../protocols/dispatch.ts';
 import type { EventId, SlotId } from '../../../protocols/ids.ts';
+import type { Priority } from '../../../protocols/work/dispatch.ts';
 import type { HeadState } from '../../policy/supersede.ts';
 import type { Assignment } from './offer-sender.ts';
 import type { TaskState } from './state.ts';

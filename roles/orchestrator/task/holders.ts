@@ -1,5 +1,5 @@
-import { MAX_ATTEMPTS } from '../../../protocols/dispatch.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
+import { MAX_ATTEMPTS } from '../../../protocols/work/dispatch.ts';
 import { BACKOFF_CAP_MS, backoffMs } from '../../policy/backoff.ts';
 import { grantLease } from '../../policy/lease.ts';
 import { findLastFailure, isEnded, type Task } from '../../replica/tables/event-history.ts';

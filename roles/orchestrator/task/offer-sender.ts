@@ -1,9 +1,9 @@
-import type { Offer, OfferReply, Priority } from '../../../protocols/dispatch.ts';
 import { asMeshError } from '../../../protocols/errors.ts';
-import type { MeshEvent } from '../../../protocols/event.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import type { EventId, PeerId, SlotId } from '../../../protocols/ids.ts';
 import { timestamp } from '../../../protocols/time.ts';
-import type { Dispatcher } from '../../ports/dispatcher.ts';
+import type { Offer, OfferReply, Priority } from '../../../protocols/work/dispatch.ts';
+import type { Dispatcher } from '../../ports/mesh/dispatcher.ts';
 import type { Meter, Runtime } from '../../ports/runtime.ts';
 import { PriorityLimiter } from '../priority-limiter.ts';
 import type { FullMarks } from './full-marks.ts';

@@ -1,5 +1,5 @@
-import type { Note } from '../../../protocols/dispatch.ts';
 import type { EventId, PeerId, SlotId } from '../../../protocols/ids.ts';
+import type { Note } from '../../../protocols/work/dispatch.ts';
 import type { Task } from '../../replica/tables/event-history.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { hasRoom, isKnownFull, type Offering } from '../routing/offering.ts';

@@ -1,5 +1,5 @@
 import { resolveGeneralName } from '../../../protocols/generals.ts';
-import { ALL_CLUSTERS } from '../../../protocols/question.ts';
+import { ALL_CLUSTERS } from '../../../protocols/work/question.ts';
 import { type Addressee, formatAddressee, getOwnName } from './directory.ts';
 
 /** Whom a question is for, as its author wrote it. */

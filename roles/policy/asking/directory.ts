@@ -1,5 +1,5 @@
 import { compareText } from '../../../protocols/ids.ts';
-import { borrowedName, isBorrowedName } from '../../../protocols/lent-work.ts';
+import { borrowedName, isBorrowedName } from '../../../protocols/orgs/lent-work.ts';
 import type { NodeCard, Presence } from '../../../protocols/presence.ts';
 
 /** A general in one cluster or at one partner. */

@@ -1,4 +1,4 @@
-import { OrgNameSchema } from '../../../protocols/credential.ts';
+import { OrgNameSchema } from '../../../protocols/orgs/credential.ts';
 import { collectProblems, parseSettings, type SettingsDocument } from '../../../protocols/settings/document.ts';
 import { formatPath } from '../../../protocols/settings/issues.ts';
 import type { Problem } from '../../../protocols/settings/problem.ts';

@@ -1,12 +1,12 @@
 import * as z from 'zod';
-import { BORDER_PORT } from '../../../protocols/border.ts';
-import { KindSchema, SeveritySchema } from '../../../protocols/event.ts';
+import { KindSchema, SeveritySchema } from '../../../protocols/events/event.ts';
 import { resolveGeneralName } from '../../../protocols/generals.ts';
+import { BORDER_PORT } from '../../../protocols/orgs/border.ts';
 import {
   INVALID_REPOSITORY_MESSAGE,
   isEventRepository,
   readRepositoryPattern,
-} from '../../../protocols/repository-pattern.ts';
+} from '../../../protocols/repositories/repository-pattern.ts';
 import { normalizePattern } from '../../../protocols/settings/pattern.ts';
 import { sizeInBytes } from '../../../protocols/settings/size.ts';
 import { listOf } from '../../../protocols/settings/type-hints.ts';

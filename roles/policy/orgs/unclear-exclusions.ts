@@ -1,4 +1,4 @@
-import { isOwnerAndName } from '../../../protocols/repository-pattern.ts';
+import { isOwnerAndName } from '../../../protocols/repositories/repository-pattern.ts';
 import { hasEmbeddedExclusion } from '../../../protocols/settings/pattern.ts';
 import type { Policy, ShareRule } from './schema.ts';
 

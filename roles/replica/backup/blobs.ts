@@ -5,7 +5,7 @@ import { computeBlobName } from '../../../protocols/blob-name.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
 import { encodeFrame, type Frame } from '../../../protocols/wire/frames.ts';
-import type { BlobMetadata, BlobStore } from '../../ports/blobs.ts';
+import type { BlobMetadata, BlobStore } from '../../ports/store/blobs.ts';
 
 /** A complete blob from a backup. */
 export interface BlobPiece {

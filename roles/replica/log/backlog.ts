@@ -1,7 +1,7 @@
 import { type LogId, logKey } from '../../../protocols/ids.ts';
 import { LIMITS } from '../../../protocols/names.ts';
-import type { Batch, Disk } from '../../ports/disk.ts';
 import type { Runtime } from '../../ports/runtime.ts';
+import type { Batch, Disk } from '../../ports/store/disk.ts';
 import { totalRecordBytes } from './check-batch.ts';
 
 export interface BacklogParts {

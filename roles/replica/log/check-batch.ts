@@ -1,7 +1,7 @@
 import { MeshError } from '../../../protocols/errors.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
 import { LIMITS } from '../../../protocols/names.ts';
-import type { Batch } from '../../ports/disk.ts';
+import type { Batch } from '../../ports/store/disk.ts';
 import { extendTip, isSameHash, type Tip } from './chain.ts';
 
 export function totalRecordBytes(records: readonly Uint8Array[]): number {

@@ -1,6 +1,6 @@
 import { type EventId, type LogId, logKey, type PeerId } from '../../../protocols/ids.ts';
 import type { SignedHead } from '../../../protocols/records/log-chain.ts';
-import type { Disk } from '../../ports/disk.ts';
+import type { Disk } from '../../ports/store/disk.ts';
 import type { Writers } from '../tables/writers.ts';
 import type { Backlog } from './backlog.ts';
 import type { CommitQueue } from './commit-group.ts';

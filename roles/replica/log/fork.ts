@@ -1,6 +1,6 @@
 import type { LogId } from '../../../protocols/ids.ts';
 import { LIMITS } from '../../../protocols/names.ts';
-import type { Batch, Disk } from '../../ports/disk.ts';
+import type { Batch, Disk } from '../../ports/store/disk.ts';
 import { emptyTip, extendTip, isSameHash, type Tip } from './chain.ts';
 
 /** One read is enough: between two neighbouring heads lies one group or one batch. */

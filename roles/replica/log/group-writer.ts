@@ -1,10 +1,10 @@
 import { errorMessage } from '../../../protocols/errors.ts';
 import { LIMITS } from '../../../protocols/names.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
-import type { Disk } from '../../ports/disk.ts';
-import type { CommittedRecord } from '../../ports/journal.ts';
 import type { Identity, Meter, Runtime } from '../../ports/runtime.ts';
-import type { TableOp } from '../../ports/tables.ts';
+import type { Disk } from '../../ports/store/disk.ts';
+import type { CommittedRecord } from '../../ports/store/journal.ts';
+import type { TableOp } from '../../ports/store/tables.ts';
 import type { BufferedRows } from '../tables/buffered-rows.ts';
 import { Draft } from '../tables/draft.ts';
 import type { Projector } from '../tables/projector.ts';

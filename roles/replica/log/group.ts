@@ -1,9 +1,9 @@
 import { type LogId, logKey, type Position } from '../../../protocols/ids.ts';
 import type { SignedHead } from '../../../protocols/records/log-chain.ts';
 import { type DecodedRecord, decodeRecord, type MeshRecord } from '../../../protocols/records/record.ts';
-import type { Batch } from '../../ports/disk.ts';
-import type { CommittedRecord } from '../../ports/journal.ts';
-import type { TableOp } from '../../ports/tables.ts';
+import type { Batch } from '../../ports/store/disk.ts';
+import type { CommittedRecord } from '../../ports/store/journal.ts';
+import type { TableOp } from '../../ports/store/tables.ts';
 import type { RowReader } from '../tables/projection.ts';
 import type { Writers } from '../tables/writers.ts';
 import type { Tip } from './chain.ts';

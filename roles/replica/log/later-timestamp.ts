@@ -1,5 +1,5 @@
 import type { MeshRecord } from '../../../protocols/records/record.ts';
-import { type Tables, tableKey } from '../../ports/tables.ts';
+import { type Tables, tableKey } from '../../ports/store/tables.ts';
 import { getRow } from '../tables/rows.ts';
 
 type RecordOf<T extends MeshRecord['type']> = Extract<MeshRecord, { type: T }>;

@@ -1,7 +1,7 @@
-import type { EventData, MeshEvent } from '../../../protocols/event.ts';
+import type { EventData, MeshEvent } from '../../../protocols/events/event.ts';
 import type { MeshRecord, RecordType } from '../../../protocols/records/record.ts';
-import type { Result } from '../../../protocols/result.ts';
-import type { RunTask } from '../../../protocols/run.ts';
+import type { Result } from '../../../protocols/work/result.ts';
+import type { RunTask } from '../../../protocols/work/run.ts';
 import { type Redact, redactJson, redactTexts } from '../../text/secrets/redact.ts';
 
 type RecordFields<T extends RecordType> = readonly (keyof Extract<MeshRecord, { readonly type: T }>)[];

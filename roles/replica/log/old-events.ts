@@ -2,9 +2,9 @@ import { computeDigest, type EventId, type LogId, logKey, type PeerId } from '..
 import type { SignedHead } from '../../../protocols/records/log-chain.ts';
 import type { RecordType } from '../../../protocols/records/record.ts';
 import { KEPT_DIGEST_LENGTH, MAX_KEPT_DIGESTS } from '../../../protocols/wire/log-sync.ts';
-import type { Journal } from '../../ports/journal.ts';
 import type { Runtime } from '../../ports/runtime.ts';
-import type { BulkTables, TableOp } from '../../ports/tables.ts';
+import type { Journal } from '../../ports/store/journal.ts';
+import type { BulkTables, TableOp } from '../../ports/store/tables.ts';
 import { buildEventDeletions, findOpenBelowFloor, isReceivedAfter } from '../tables/expire-events.ts';
 import { getNewestPosition } from '../tables/kept.ts';
 import { getRow } from '../tables/rows.ts';

@@ -1,7 +1,7 @@
 import { comparePositions, type LogId, logKey, type Position } from '../../../protocols/ids.ts';
 import { LIMITS } from '../../../protocols/names.ts';
-import type { Disk } from '../../ports/disk.ts';
-import { type TableName, type TableOp, type Tables, tableKey } from '../../ports/tables.ts';
+import type { Disk } from '../../ports/store/disk.ts';
+import { type TableName, type TableOp, type Tables, tableKey } from '../../ports/store/tables.ts';
 import { Draft } from '../tables/draft.ts';
 import { type Projection, put, remove, storedVersion } from '../tables/projection.ts';
 import type { Projector } from '../tables/projector.ts';

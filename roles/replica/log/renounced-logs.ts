@@ -1,8 +1,8 @@
 import { errorMessage } from '../../../protocols/errors.ts';
 import { type LogId, logKey, type Position } from '../../../protocols/ids.ts';
-import type { Journal } from '../../ports/journal.ts';
 import type { Runtime } from '../../ports/runtime.ts';
-import type { Tables } from '../../ports/tables.ts';
+import type { Journal } from '../../ports/store/journal.ts';
+import type { Tables } from '../../ports/store/tables.ts';
 import { positionKey } from '../tables/projection.ts';
 import { reissue } from './reissue.ts';
 

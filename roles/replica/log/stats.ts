@@ -1,7 +1,7 @@
 import { type Epoch, type LogId, logKey } from '../../../protocols/ids.ts';
-import type { CommittedRecord } from '../../ports/journal.ts';
 import type { Meter } from '../../ports/runtime.ts';
-import type { Tables } from '../../ports/tables.ts';
+import type { CommittedRecord } from '../../ports/store/journal.ts';
+import type { Tables } from '../../ports/store/tables.ts';
 import { COUNTERS, readCount } from '../tables/events.ts';
 import type { Heads } from './heads.ts';
 

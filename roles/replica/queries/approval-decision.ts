@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { computePlanHash, parseSplit } from '../../policy/issue-plan.ts';
-import { type Tables, tableKey } from '../../ports/tables.ts';
+import { type Tables, tableKey } from '../../ports/store/tables.ts';
 import { getRow, type Row } from '../tables/rows.ts';
 import type { ConversationRow } from './conversation.ts';
 

@@ -1,5 +1,5 @@
 import { compareText } from '../../../protocols/ids.ts';
-import type { Tables } from '../../ports/tables.ts';
+import type { Tables } from '../../ports/store/tables.ts';
 import { rangeRows } from '../tables/rows.ts';
 
 /**

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import type { MeshEvent } from '../../../protocols/event.ts';
-import { type Tables, tableKey } from '../../ports/tables.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
+import { type Tables, tableKey } from '../../ports/store/tables.ts';
 import { getRow, type Row } from '../tables/rows.ts';
 
 /** A row of `conversations` with the fields that this table lacks. */

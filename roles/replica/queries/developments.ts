@@ -1,6 +1,6 @@
 import { DEVELOPER } from '../../policy/development.ts';
 import { withNumber } from '../../policy/issue-plan.ts';
-import type { Tables } from '../../ports/tables.ts';
+import type { Tables } from '../../ports/store/tables.ts';
 import { developmentKey } from '../tables/developments.ts';
 import { isEnded } from '../tables/event-history.ts';
 import { getRow, type Row, rangeRows } from '../tables/rows.ts';

@@ -1,6 +1,6 @@
 import type { EventId, Position } from '../../../protocols/ids.ts';
-import type { Journal } from '../../ports/journal.ts';
-import type { Tables } from '../../ports/tables.ts';
+import type { Journal } from '../../ports/store/journal.ts';
+import type { Tables } from '../../ports/store/tables.ts';
 import type { EventHistory, Fact } from '../tables/event-history.ts';
 import { listRecordPositions, type RecordFilter } from '../tables/record-positions.ts';
 import { foldEventHistory } from './fold-history.ts';

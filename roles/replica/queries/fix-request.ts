@@ -1,8 +1,8 @@
-import type { MeshEvent } from '../../../protocols/event.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import type { ApproverOptions } from '../../policy/approvers.ts';
 import { parseCommands } from '../../policy/commands.ts';
 import { isForDeveloper } from '../../policy/pull-feedback.ts';
-import type { Tables } from '../../ports/tables.ts';
+import type { Tables } from '../../ports/store/tables.ts';
 import { lookupEventPull } from '../tables/developed-pulls.ts';
 import { canActorApprove } from './permissions.ts';
 

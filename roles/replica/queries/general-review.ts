@@ -1,9 +1,9 @@
-import type { GeneralReview } from '../../../protocols/review-state.ts';
 import { HOUR_MS, MINUTE_MS } from '../../../protocols/time.ts';
+import type { GeneralReview } from '../../../protocols/work/review-state.ts';
 import { serviceName } from '../../policy/failure.ts';
 import { NOBODY_OFFERS, OUTDATED_REQUEST, type ReviewedHead } from '../../policy/review.ts';
 import { deriveRetryId, type RetriedTask } from '../../policy/review-retry.ts';
-import { type Tables, tableKey } from '../../ports/tables.ts';
+import { type Tables, tableKey } from '../../ports/store/tables.ts';
 import { type EventHistory, findLastFailure, isEnded, type Task } from '../tables/event-history.ts';
 import { getRow } from '../tables/rows.ts';
 import { isTaskOf, type ReviewEvent, type TaskEnd } from './review-tasks.ts';

@@ -1,6 +1,6 @@
 import type { EventId } from '../../../protocols/ids.ts';
-import { type Judgement, JudgementSchema, REMARKS_JUDGED } from '../../../protocols/verdicts.ts';
-import { KEY_SEPARATOR, sortable, type Tables, tableKey } from '../../ports/tables.ts';
+import { type Judgement, JudgementSchema, REMARKS_JUDGED } from '../../../protocols/work/verdicts.ts';
+import { KEY_SEPARATOR, sortable, type Tables, tableKey } from '../../ports/store/tables.ts';
 import { getRow } from '../tables/rows.ts';
 
 /** Begins the ids of these actions, so that the other actions of a subject need not be read. */

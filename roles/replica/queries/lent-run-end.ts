@@ -1,9 +1,9 @@
-import type { MeshEvent } from '../../../protocols/event.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import type { SlotId } from '../../../protocols/ids.ts';
 import { type LentRunEnd, LentRunEndSchema } from '../../../protocols/records/run-records.ts';
-import type { Blobs } from '../../ports/blobs.ts';
-import type { Journal } from '../../ports/journal.ts';
-import { type Tables, tableKey } from '../../ports/tables.ts';
+import type { Blobs } from '../../ports/store/blobs.ts';
+import type { Journal } from '../../ports/store/journal.ts';
+import { type Tables, tableKey } from '../../ports/store/tables.ts';
 import { getRow } from '../tables/rows.ts';
 import type { LentTexts } from './lent-texts.ts';
 

@@ -1,9 +1,9 @@
-import type { MeshEvent } from '../../../protocols/event.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { compareText } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import type { Lesson, LessonRecord } from '../../../protocols/records/lesson-record.ts';
 import { isFromOtherOrg } from '../../policy/orgs/questions.ts';
-import type { Tables } from '../../ports/tables.ts';
+import type { Tables } from '../../ports/store/tables.ts';
 import { lessonKey } from '../tables/lessons.ts';
 import { getRow, type Row, rangeRows } from '../tables/rows.ts';
 

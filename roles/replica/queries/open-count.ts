@@ -1,7 +1,7 @@
 import { errorMessage } from '../../../protocols/errors.ts';
-import type { Journal } from '../../ports/journal.ts';
 import type { Runtime } from '../../ports/runtime.ts';
-import type { Tables } from '../../ports/tables.ts';
+import type { Journal } from '../../ports/store/journal.ts';
+import type { Tables } from '../../ports/store/tables.ts';
 
 export interface OpenCountParts {
   readonly journal: Pick<Journal, 'onCommit'>;

@@ -1,8 +1,8 @@
 import { MeshError } from '../../../protocols/errors.ts';
-import { deriveRunId } from '../../../protocols/run.ts';
+import { deriveRunId } from '../../../protocols/work/run.ts';
 import type { OpenRun } from '../../policy/run-order.ts';
 import { hashRunToken, parseTokenJob } from '../../policy/run-token.ts';
-import type { Tables } from '../../ports/tables.ts';
+import type { Tables } from '../../ports/store/tables.ts';
 import { getRow, type Row, rangeRows } from '../tables/rows.ts';
 
 /** A requested run that has not ended, with the facts that people need. */

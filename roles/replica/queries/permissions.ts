@@ -1,15 +1,19 @@
-import type { MeshEvent, Trust } from '../../../protocols/event.ts';
+import type { MeshEvent, Trust } from '../../../protocols/events/event.ts';
 import { buildSlotId, computeDigest, type EventId } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
-import { PERMISSION_ASKED, type PermissionLookup, PermissionLookupSchema } from '../../../protocols/permission.ts';
 import type { ActionRecord } from '../../../protocols/records/agent-records.ts';
+import {
+  PERMISSION_ASKED,
+  type PermissionLookup,
+  PermissionLookupSchema,
+} from '../../../protocols/repositories/permission.ts';
 import { type ApproverOptions, canApprove, isWrittenByPerson, scopeApprovers } from '../../policy/approvers.ts';
 import { isAddressed, isOnlyCommands } from '../../policy/commands.ts';
 import { computeEventTextHash } from '../../policy/development.ts';
 import { isFromForge } from '../../policy/forges/forges.ts';
 import { mentionsMesh } from '../../policy/question.ts';
 import { canWrite, findUnconfirmedAuthor } from '../../policy/trust.ts';
-import { type Tables, tableKey } from '../../ports/tables.ts';
+import { type Tables, tableKey } from '../../ports/store/tables.ts';
 import { lookupEventPull, resolveTrust } from '../tables/developed-pulls.ts';
 import { developmentKey } from '../tables/developments.ts';
 import { getRow } from '../tables/rows.ts';

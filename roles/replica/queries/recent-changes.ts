@@ -1,4 +1,4 @@
-import type { MeshEvent } from '../../../protocols/event.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { isMonitoringAlert } from '../../../protocols/node-tools.ts';
 import { isDeploymentStatus } from '../../policy/forges/forges.ts';
 import { isInRepository } from '../tables/repository-names.ts';

@@ -1,5 +1,5 @@
 import { compareText } from '../../../protocols/ids.ts';
-import type { ReviewProgress, ReviewState } from '../../../protocols/review-state.ts';
+import type { ReviewProgress, ReviewState } from '../../../protocols/work/review-state.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import { getRow } from '../tables/rows.ts';
 import type { EventHistoryParts } from './event-histories.ts';

@@ -1,9 +1,9 @@
 import { findGeneralKind, isShippedReviewer } from '../../../protocols/generals.ts';
 import { type EventId, generalOfSlot, type SlotId } from '../../../protocols/ids.ts';
-import { isBorrowedName } from '../../../protocols/lent-work.ts';
+import { isBorrowedName } from '../../../protocols/orgs/lent-work.ts';
 import { parseReviewCommand, parseReviewRetry, type ReviewedHead } from '../../policy/review.ts';
 import { deriveRetryId } from '../../policy/review-retry.ts';
-import type { Tables } from '../../ports/tables.ts';
+import type { Tables } from '../../ports/store/tables.ts';
 import type { EventHistory } from '../tables/event-history.ts';
 import { pullCommitKey } from '../tables/pulls.ts';
 import { countEventRecords } from '../tables/record-positions.ts';

@@ -1,6 +1,6 @@
 import { buildSlotId, type EventId, type SlotId } from '../../../protocols/ids.ts';
 import type { OrderedTask, SessionOrder } from '../../policy/session-order.ts';
-import { type Tables, tableKey } from '../../ports/tables.ts';
+import { type Tables, tableKey } from '../../ports/store/tables.ts';
 import { type EventHistory, isEnded } from '../tables/event-history.ts';
 import { getRow } from '../tables/rows.ts';
 

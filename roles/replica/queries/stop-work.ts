@@ -1,4 +1,4 @@
-import type { MeshEvent } from '../../../protocols/event.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { generalOfSlot } from '../../../protocols/ids.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { DEVELOPER } from '../../policy/development.ts';

@@ -1,5 +1,5 @@
 import type * as z from 'zod';
-import { KEY_SEPARATOR, type Tables, tableKey } from '../../ports/tables.ts';
+import { KEY_SEPARATOR, type Tables, tableKey } from '../../ports/store/tables.ts';
 import { getRow } from '../tables/rows.ts';
 
 /** Returns the payloads of a subject's actions of one type, oldest first. Those that do not fit are left out. */

@@ -1,5 +1,5 @@
 import { type EventId, EventIdSchema } from '../../../protocols/ids.ts';
-import { KEY_SEPARATOR, newestFirst, type Tables, tableKey } from '../../ports/tables.ts';
+import { KEY_SEPARATOR, newestFirst, type Tables, tableKey } from '../../ports/store/tables.ts';
 import { getRow, type Row, rangeRows } from '../tables/rows.ts';
 import { type EventHistoryParts, loadEventHistory } from './event-histories.ts';
 

@@ -1,5 +1,5 @@
 import type { Trial } from '../../../protocols/records/trial-records.ts';
-import { type Tables, tableKey } from '../../ports/tables.ts';
+import { type Tables, tableKey } from '../../ports/store/tables.ts';
 import { eachRow, type Row } from '../tables/rows.ts';
 
 export interface SubjectTrials {

@@ -4,7 +4,7 @@ import { WIRE_VERSION } from '../../../protocols/names.ts';
 import { isKeepable, type KeptRecord, type MeshRecord } from '../../../protocols/records/record.ts';
 import { timestamp } from '../../../protocols/time.ts';
 import type { Runtime } from '../../ports/runtime.ts';
-import type { Tables } from '../../ports/tables.ts';
+import type { Tables } from '../../ports/store/tables.ts';
 import { type CheckedRecord, checkRecord } from '../log/checked-record.ts';
 import type { Replica } from '../replica.ts';
 import { getRow } from '../tables/rows.ts';

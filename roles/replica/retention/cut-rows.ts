@@ -1,7 +1,7 @@
 import { comparePositions, type EventId, type Position } from '../../../protocols/ids.ts';
 import type { UsageRecord } from '../../../protocols/records/agent-records.ts';
 import type { DecodedRecord, EventRecord, KeptRecord, MeshRecord } from '../../../protocols/records/record.ts';
-import { type TableOp, tableKey } from '../../ports/tables.ts';
+import { type TableOp, tableKey } from '../../ports/store/tables.ts';
 import { getRecordEventId } from '../tables/event-history.ts';
 import { COUNTERS } from '../tables/events.ts';
 import { toOwedReview } from '../tables/owed-reviews.ts';

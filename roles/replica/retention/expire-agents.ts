@@ -1,5 +1,5 @@
 import type { Position } from '../../../protocols/ids.ts';
-import { KEY_SEPARATOR, sortable, type TableOp, type Tables, tableKey } from '../../ports/tables.ts';
+import { KEY_SEPARATOR, sortable, type TableOp, type Tables, tableKey } from '../../ports/store/tables.ts';
 import { buildSubjectKeys } from '../tables/agents.ts';
 import type { ExpireParts } from '../tables/expire-events.ts';
 import { remove } from '../tables/projection.ts';

@@ -1,6 +1,6 @@
 import type { EventId } from '../../../protocols/ids.ts';
 import { DAY_MS } from '../../../protocols/time.ts';
-import type { TableName, TableOp } from '../../ports/tables.ts';
+import type { TableName, TableOp } from '../../ports/store/tables.ts';
 import { isEventKnown } from '../tables/closed.ts';
 import type { ExpireParts } from '../tables/expire-events.ts';
 import { put, remove } from '../tables/projection.ts';

@@ -1,6 +1,6 @@
 import { logKey, type PeerId, type Position } from '../../../protocols/ids.ts';
-import type { Roster } from '../../ports/roster.ts';
-import { type Tables, tableKey } from '../../ports/tables.ts';
+import type { Roster } from '../../ports/mesh/roster.ts';
+import { type Tables, tableKey } from '../../ports/store/tables.ts';
 import { getConversation } from '../queries/conversation.ts';
 import type { LogSync } from '../sync/log-sync.ts';
 import { isPendingDeadLetter } from '../tables/ends.ts';

@@ -1,6 +1,6 @@
 import { comparePositions, type Position } from '../../../protocols/ids.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
-import { type Tables, tableKey } from '../../ports/tables.ts';
+import { type Tables, tableKey } from '../../ports/store/tables.ts';
 import { getConversation } from '../queries/conversation.ts';
 import { lessonKey } from '../tables/lessons.ts';
 import { getRow } from '../tables/rows.ts';

@@ -1,6 +1,6 @@
 import { MAX_REMARKS_PER_RECORD, type RemarkOutcomes } from '../../../protocols/records/outcome-records.ts';
 import { timestamp } from '../../../protocols/time.ts';
-import type { TableOp } from '../../ports/tables.ts';
+import type { TableOp } from '../../ports/store/tables.ts';
 import { appendOutcomes } from '../tables/append-outcomes.ts';
 import type { ExpireParts } from '../tables/expire-events.ts';
 import { remove } from '../tables/projection.ts';

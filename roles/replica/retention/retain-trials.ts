@@ -2,7 +2,7 @@ import { hasCode } from '../../../protocols/errors.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import { MAX_TRIALS_PER_RECORD, type Trial } from '../../../protocols/records/trial-records.ts';
 import { timestamp } from '../../../protocols/time.ts';
-import type { Journal } from '../../ports/journal.ts';
+import type { Journal } from '../../ports/store/journal.ts';
 import { loadTrialEnd, TRIAL_AFTERMATH_MS } from '../queries/trial-ends.ts';
 import { iterateSubjectTrials } from '../queries/trials.ts';
 import type { ExpireParts } from '../tables/expire-events.ts';

@@ -3,10 +3,10 @@ import { type LogId, logKey, type PeerId, type Position } from '../../../protoco
 import { LIMITS } from '../../../protocols/names.ts';
 import type { SignedHead } from '../../../protocols/records/log-chain.ts';
 import type { DecodedRecord } from '../../../protocols/records/record.ts';
-import type { BlobStore } from '../../ports/blobs.ts';
-import type { Batch, Disk } from '../../ports/disk.ts';
 import type { Meter, Runtime } from '../../ports/runtime.ts';
-import { type BulkTables, type TableOp, tableKey } from '../../ports/tables.ts';
+import type { BlobStore } from '../../ports/store/blobs.ts';
+import type { Batch, Disk } from '../../ports/store/disk.ts';
+import { type BulkTables, type TableOp, tableKey } from '../../ports/store/tables.ts';
 import { findExpiredKeys } from '../queries/lent-texts.ts';
 import type { Replica } from '../replica.ts';
 import { type ClosedParts, isBelowFloor, isEventKnown, loadActiveEventIds } from '../tables/closed.ts';

@@ -2,7 +2,7 @@ import { BLOB_PART_BYTES, type BlobName } from '../../../protocols/blob.ts';
 import { computeBlobName } from '../../../protocols/blob-name.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
-import type { LinkHandler } from '../../ports/links.ts';
+import type { LinkHandler } from '../../ports/mesh/links.ts';
 import { decodeBlobFrame } from './blob-frames.ts';
 
 /** Collects the parts of one blob from one peer. A misbehaving peer can at worst make this node ask another one. */

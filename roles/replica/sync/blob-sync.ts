@@ -4,9 +4,9 @@ import { asMeshError, errorMessage, MeshError } from '../../../protocols/errors.
 import type { EventId, PeerId } from '../../../protocols/ids.ts';
 import { PROTOCOLS } from '../../../protocols/names.ts';
 import { timestamp } from '../../../protocols/time.ts';
-import type { BlobMetadata, BlobStore, Blobs } from '../../ports/blobs.ts';
-import type { Link, LinkHandler, Mesh } from '../../ports/links.ts';
+import type { Link, LinkHandler, Mesh } from '../../ports/mesh/links.ts';
 import type { Runtime } from '../../ports/runtime.ts';
+import type { BlobMetadata, BlobStore, Blobs } from '../../ports/store/blobs.ts';
 import { decodeBlobFrame, encodeNone, encodePart, encodeWant } from './blob-frames.ts';
 import { BlobReader } from './blob-reader.ts';
 

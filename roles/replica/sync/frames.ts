@@ -10,7 +10,7 @@ import {
   LogFrameSchema,
   type StoredLengths,
 } from '../../../protocols/wire/log-sync.ts';
-import type { Batch } from '../../ports/disk.ts';
+import type { Batch } from '../../ports/store/disk.ts';
 
 /** Messages on `/mindmesh/log/1`. */
 export type LogMessage =

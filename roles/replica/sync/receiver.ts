@@ -2,10 +2,10 @@ import { asMeshError, errorMessage, hasCode, MeshError } from '../../../protocol
 import { type LogId, logKey, type PeerId } from '../../../protocols/ids.ts';
 import type { SignedHead } from '../../../protocols/records/log-chain.ts';
 import { CATCH_UP_WINDOW, type Have, LEGACY_MAX_WINDOW, type StoredLengths } from '../../../protocols/wire/log-sync.ts';
-import type { Batch } from '../../ports/disk.ts';
-import type { Link, LinkHandler } from '../../ports/links.ts';
+import type { Link, LinkHandler } from '../../ports/mesh/links.ts';
+import { SendBacklog } from '../../ports/mesh/send-backlog.ts';
 import type { Logger, Meter } from '../../ports/runtime.ts';
-import { SendBacklog } from '../../ports/send-backlog.ts';
+import type { Batch } from '../../ports/store/disk.ts';
 import type { Floors } from '../log/floors.ts';
 import type { Replica } from '../replica.ts';
 import type { FloorWait } from './floor-wait.ts';

@@ -9,9 +9,9 @@ import {
   QUARANTINED_LENGTH,
   type StoredLengths,
 } from '../../../protocols/wire/log-sync.ts';
-import type { Link, LinkHandler } from '../../ports/links.ts';
+import type { Link, LinkHandler } from '../../ports/mesh/links.ts';
+import { SendBacklog } from '../../ports/mesh/send-backlog.ts';
 import type { Meter } from '../../ports/runtime.ts';
-import { SendBacklog } from '../../ports/send-backlog.ts';
 import type { Floors } from '../log/floors.ts';
 import { computePartition, digestPartitions, type HeadsDigest, type LogEnd } from '../log/heads.ts';
 import type { Replica } from '../replica.ts';

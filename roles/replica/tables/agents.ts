@@ -1,5 +1,5 @@
 import { compareText } from '../../../protocols/ids.ts';
-import { sortable, type TableName, type TableOp, tableKey } from '../../ports/tables.ts';
+import { sortable, type TableName, type TableOp, tableKey } from '../../ports/store/tables.ts';
 import { isNewerRecord, isRowCut } from './nodes.ts';
 import { byType, type EntryOf, type Projection, put, type RowReader, remove } from './projection.ts';
 import { decodeRow, type Row } from './rows.ts';

@@ -1,4 +1,4 @@
-import type { BulkTables, KeyRange, Rows, TableName, TableOp } from '../../ports/tables.ts';
+import type { BulkTables, KeyRange, Rows, TableName, TableOp } from '../../ports/store/tables.ts';
 import { mergeRows } from './merge-rows.ts';
 
 /** Every event reads one of a few rows that hardly ever change, so these are also cached on read. */

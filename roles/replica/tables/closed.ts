@@ -1,6 +1,6 @@
 import type { EventId, LogId, Position } from '../../../protocols/ids.ts';
 import { DAY_MS } from '../../../protocols/time.ts';
-import { KEY_SEPARATOR, type TableName, type Tables } from '../../ports/tables.ts';
+import { KEY_SEPARATOR, type TableName, type Tables } from '../../ports/store/tables.ts';
 import { getKeptCopies } from './kept.ts';
 import { listRecordPositions } from './record-positions.ts';
 import { getRow } from './rows.ts';

@@ -1,7 +1,7 @@
-import type { MeshEvent } from '../../../protocols/event.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { compareText } from '../../../protocols/ids.ts';
 import { isFromForge, isPolled } from '../../policy/forges/forges.ts';
-import type { Tables } from '../../ports/tables.ts';
+import type { Tables } from '../../ports/store/tables.ts';
 import { byType, type Projection, put } from './projection.ts';
 import { repositoryIdKey } from './repository-names.ts';
 import { getRow } from './rows.ts';

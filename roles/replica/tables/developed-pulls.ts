@@ -1,7 +1,7 @@
-import type { MeshEvent, PullRequest, Trust } from '../../../protocols/event.ts';
-import { parseEffectKey } from '../../../protocols/marker.ts';
+import { parseEffectKey } from '../../../protocols/effects/marker.ts';
+import type { MeshEvent, PullRequest, Trust } from '../../../protocols/events/event.ts';
 import { getTrustLevel } from '../../policy/trust.ts';
-import { type Tables, tableKey } from '../../ports/tables.ts';
+import { type Tables, tableKey } from '../../ports/store/tables.ts';
 import { resolveKnownName } from './repository-names.ts';
 import { getRow, type Row } from './rows.ts';
 

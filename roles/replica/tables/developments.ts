@@ -1,6 +1,6 @@
-import { effectKey } from '../../../protocols/effects.ts';
+import { effectKey } from '../../../protocols/effects/effects.ts';
 import { compareText } from '../../../protocols/ids.ts';
-import { type TableOp, tableKey } from '../../ports/tables.ts';
+import { type TableOp, tableKey } from '../../ports/store/tables.ts';
 import { PULL_REQUEST_EFFECT } from './developed-pulls.ts';
 import { isNewerRecord } from './nodes.ts';
 import { byType, type EntryOf, type Projection, put, type RowReader } from './projection.ts';

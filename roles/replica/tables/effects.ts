@@ -1,5 +1,5 @@
 import { compareText } from '../../../protocols/ids.ts';
-import { tableKey } from '../../ports/tables.ts';
+import { tableKey } from '../../ports/store/tables.ts';
 import { isNewerRecord } from './nodes.ts';
 import { byType, type EntryOf, type Projection, positionKey, put, type RowReader } from './projection.ts';
 import type { Row } from './rows.ts';

@@ -1,5 +1,5 @@
 import type { EventId, Position, SlotId } from '../../../protocols/ids.ts';
-import { type TableOp, tableKey } from '../../ports/tables.ts';
+import { type TableOp, tableKey } from '../../ports/store/tables.ts';
 import { isLowerPosition } from './events.ts';
 import { byType, type EntryOf, type Projection, put, type RowReader, remove } from './projection.ts';
 import type { Row } from './rows.ts';

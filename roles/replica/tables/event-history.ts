@@ -1,4 +1,4 @@
-import type { MeshEvent } from '../../../protocols/event.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import type { EventId, PeerId, Position, SlotId } from '../../../protocols/ids.ts';
 import type {
   DistributionRecord,
@@ -8,7 +8,7 @@ import type {
   RecordType,
   SlotPlan,
 } from '../../../protocols/records/record.ts';
-import type { Result } from '../../../protocols/result.ts';
+import type { Result } from '../../../protocols/work/result.ts';
 
 /**
  * A record about an event. Records come from many logs in any order, and some of them twice. So a history is a set of

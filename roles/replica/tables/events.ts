@@ -1,7 +1,7 @@
 import { comparePositions, type Position } from '../../../protocols/ids.ts';
 import type { RecordType } from '../../../protocols/records/record.ts';
-import type { Tables } from '../../ports/tables.ts';
-import { newestFirst, type TableOp, tableKey } from '../../ports/tables.ts';
+import type { Tables } from '../../ports/store/tables.ts';
+import { newestFirst, type TableOp, tableKey } from '../../ports/store/tables.ts';
 import {
   type EntryOf,
   type Projection,

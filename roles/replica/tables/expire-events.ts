@@ -8,7 +8,7 @@ import {
   type TableOp,
   type Tables,
   tableKey,
-} from '../../ports/tables.ts';
+} from '../../ports/store/tables.ts';
 import { isEventClosed, isEventKnown, isWithoutRecords, loadActiveEventIds } from './closed.ts';
 import { macId } from './events.ts';
 import { getKeptCopies, getNewestPosition } from './kept.ts';

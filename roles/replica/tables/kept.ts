@@ -1,5 +1,5 @@
 import { comparePositions, type Position } from '../../../protocols/ids.ts';
-import type { Tables } from '../../ports/tables.ts';
+import type { Tables } from '../../ports/store/tables.ts';
 import { byType, type Projection, positionKey, put } from './projection.ts';
 import { getRow, type Row } from './rows.ts';
 

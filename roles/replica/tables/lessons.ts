@@ -1,5 +1,5 @@
 import type { Lesson } from '../../../protocols/records/lesson-record.ts';
-import { tableKey } from '../../ports/tables.ts';
+import { tableKey } from '../../ports/store/tables.ts';
 import { isNewerRecord, isRowCut, isValidTime } from './nodes.ts';
 import { byType, type Projection, put } from './projection.ts';
 import { decodeRow } from './rows.ts';

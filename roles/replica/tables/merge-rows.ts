@@ -1,4 +1,4 @@
-import { compareKeys, type KeyRange, type Rows } from '../../ports/tables.ts';
+import { compareKeys, type KeyRange, type Rows } from '../../ports/store/tables.ts';
 
 /**
  * Returns a range of stored rows with changes applied.

@@ -1,5 +1,5 @@
 import { comparePositions, type Position } from '../../../protocols/ids.ts';
-import { type TableOp, tableKey } from '../../ports/tables.ts';
+import { type TableOp, tableKey } from '../../ports/store/tables.ts';
 import { byType, type EntryOf, type Projection, put, type RowReader } from './projection.ts';
 import { decodeRow } from './rows.ts';
 import { applyCard } from './writers.ts';

@@ -6,7 +6,7 @@ import {
   REMARK_OUTCOMES,
   type RemarkOutcomes,
 } from '../../../protocols/records/outcome-records.ts';
-import { type TableOp, type Tables, tableKey } from '../../ports/tables.ts';
+import { type TableOp, type Tables, tableKey } from '../../ports/store/tables.ts';
 import { byType, type Projection, put, type RowReader, remove } from './projection.ts';
 import { type Row, rangeRows } from './rows.ts';
 import { toUtcDay } from './usage.ts';

@@ -1,5 +1,5 @@
 import { comparePositions } from '../../../protocols/ids.ts';
-import { tableKey } from '../../ports/tables.ts';
+import { tableKey } from '../../ports/store/tables.ts';
 import { byType, type EntryOf, type Projection, put } from './projection.ts';
 import type { Row } from './rows.ts';
 

@@ -1,9 +1,9 @@
-import type { MeshEvent } from '../../../protocols/event.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { compareText } from '../../../protocols/ids.ts';
-import { isBorrowedName } from '../../../protocols/lent-work.ts';
+import { isBorrowedName } from '../../../protocols/orgs/lent-work.ts';
 import { isPullRequestChange } from '../../policy/forges/forges.ts';
 import { getHeadToReview, hasReviewableChange, type ReviewedHead } from '../../policy/review.ts';
-import { type TableOp, tableKey } from '../../ports/tables.ts';
+import { type TableOp, tableKey } from '../../ports/store/tables.ts';
 import { byType, type EntryOf, type Projection, put, type RowReader, remove } from './projection.ts';
 import type { Row } from './rows.ts';
 

@@ -1,8 +1,8 @@
-import type { MeshEvent } from '../../../protocols/event.ts';
-import { parseRepositoryName, withHostOf, withoutHost } from '../../../protocols/repository-name.ts';
-import { parseSubjectSuffix } from '../../../protocols/subject-name.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
+import { parseRepositoryName, withHostOf, withoutHost } from '../../../protocols/repositories/repository-name.ts';
+import { parseSubjectSuffix } from '../../../protocols/repositories/subject-name.ts';
 import { isRepositoryRenamed } from '../../policy/forges/forges.ts';
-import type { Tables } from '../../ports/tables.ts';
+import type { Tables } from '../../ports/store/tables.ts';
 import { getRow } from './rows.ts';
 
 type TableReader = Pick<Tables, 'get'>;

@@ -1,8 +1,8 @@
-import { isAtLeast } from '../../../protocols/event-constants.ts';
+import { isAtLeast } from '../../../protocols/events/event-constants.ts';
 import { compareText, type EventId, type SlotId } from '../../../protocols/ids.ts';
-import { isWish, type Result } from '../../../protocols/result.ts';
+import { isWish, type Result } from '../../../protocols/work/result.ts';
 import { NOBODY_OFFERS } from '../../policy/review.ts';
-import type { TableOp } from '../../ports/tables.ts';
+import type { TableOp } from '../../ports/store/tables.ts';
 import { byType, type EntryOf, type Projection, put, type RowReader } from './projection.ts';
 import type { Row } from './rows.ts';
 

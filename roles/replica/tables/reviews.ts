@@ -1,6 +1,6 @@
 import { compareText } from '../../../protocols/ids.ts';
 import { isPullRequestChange } from '../../policy/forges/forges.ts';
-import type { TableOp } from '../../ports/tables.ts';
+import type { TableOp } from '../../ports/store/tables.ts';
 import { byType, type EntryOf, type Projection, put, type RowReader } from './projection.ts';
 import type { Row } from './rows.ts';
 

@@ -1,8 +1,8 @@
 import * as z from 'zod';
 import { BlobNameSchema } from '../../../protocols/blob.ts';
 import { createParser } from '../../../protocols/compiled-parser.ts';
-import { EffectKeySchema, EffectRefSchema, EffectTargetSchema } from '../../../protocols/effects.ts';
-import { KindSchema } from '../../../protocols/event.ts';
+import { EffectKeySchema, EffectRefSchema, EffectTargetSchema } from '../../../protocols/effects/effects.ts';
+import { KindSchema } from '../../../protocols/events/event.ts';
 import { EpochSchema, EventIdSchema, PeerIdSchema, SlotIdSchema } from '../../../protocols/ids.ts';
 import { NodeCardSchema } from '../../../protocols/presence.ts';
 import { CONVERSATION_STATES, GENERATION_STATES, SESSION_ORDERS } from '../../../protocols/records/agent-records.ts';
@@ -10,8 +10,8 @@ import { LessonRecordSchema, LessonSchema } from '../../../protocols/records/les
 import { OutcomeCountsSchema, RemarkOutcomesSchema } from '../../../protocols/records/outcome-records.ts';
 import { AlertsStateSchema, LogLengthsSchema, RevokedLogsSchema } from '../../../protocols/records/record.ts';
 import { TrialSchema } from '../../../protocols/records/trial-records.ts';
-import { RUN_KINDS, RUN_OUTCOMES } from '../../../protocols/run.ts';
-import type { KeyRange, TableName, Tables } from '../../ports/tables.ts';
+import { RUN_KINDS, RUN_OUTCOMES } from '../../../protocols/work/run.ts';
+import type { KeyRange, TableName, Tables } from '../../ports/store/tables.ts';
 
 const count = z.int().nonnegative();
 /** Wall-clock milliseconds. */

@@ -1,6 +1,6 @@
 import { comparePositions, type Position } from '../../../protocols/ids.ts';
-import { parseRequestingOrg } from '../../../protocols/lent-work.ts';
-import { type TableOp, tableKey } from '../../ports/tables.ts';
+import { parseRequestingOrg } from '../../../protocols/orgs/lent-work.ts';
+import { type TableOp, tableKey } from '../../ports/store/tables.ts';
 import { byType, type EntryOf, type Projection, put, type RowReader, remove } from './projection.ts';
 import type { Row } from './rows.ts';
 

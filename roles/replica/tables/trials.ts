@@ -1,6 +1,6 @@
 import { compareText, type EventId } from '../../../protocols/ids.ts';
 import type { Trial, TrialEnd } from '../../../protocols/records/trial-records.ts';
-import { type TableOp, type Tables, tableKey } from '../../ports/tables.ts';
+import { type TableOp, type Tables, tableKey } from '../../ports/store/tables.ts';
 import { byType, type Projection, put, type RowReader } from './projection.ts';
 import { getRow, type Row } from './rows.ts';
 

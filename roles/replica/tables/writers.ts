@@ -7,8 +7,8 @@ import {
   type RevokedLogs,
 } from '../../../protocols/records/record.ts';
 import { findCopyProblem, findRecordProblem } from '../../policy/record-rights.ts';
-import type { TableOp, Tables } from '../../ports/tables.ts';
-import type { LoggedCredential, LoggedRights, WriterCredentials } from '../../ports/writer-credentials.ts';
+import type { LoggedCredential, LoggedRights, WriterCredentials } from '../../ports/orgs/writer-credentials.ts';
+import type { TableOp, Tables } from '../../ports/store/tables.ts';
 import { put } from './projection.ts';
 import { getRow, type Row, rangeRows } from './rows.ts';
 

@@ -1,6 +1,6 @@
 // Runs in the network of a cluster: a node that drives agents there, while its parent disturbs one of the two. Reports
 // each step when it has been reached.
-import { RunTaskSchema } from '../../../protocols/run.ts';
+import { RunTaskSchema } from '../../../protocols/work/run.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { kubectl } from '../kubectl.ts';
 import { BASH_IMAGE } from '../own-images.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { CommitBody } from '../../../protocols/effect-bodies.ts';
-import { parseEffectKey } from '../../../protocols/marker.ts';
+import type { CommitBody } from '../../../protocols/effects/effect-bodies.ts';
+import { parseEffectKey } from '../../../protocols/effects/marker.ts';
 import { type ForgeLab, nameBranch, openChange } from '../../support/forge-lab.ts';
 import { exactSuite, MARKER, refOf } from '../exact.suite.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { withMarker } from '../../../protocols/marker.ts';
+import { withMarker } from '../../../protocols/effects/marker.ts';
 import { type ForgeLab, nameBranch } from '../../support/forge-lab.ts';
 import { convergingSuite, idsOf, keyNumber } from '../converging.suite.ts';
 import { exactSuite, MARKER } from '../exact.suite.ts';

@@ -3,7 +3,7 @@ import { it } from 'node:test';
 import { HOUR_MS } from '../../../protocols/time.ts';
 import { shortTypeOf } from '../../../roles/policy/forges/forges.ts';
 import { getTrustLevel } from '../../../roles/policy/trust.ts';
-import type { Feed } from '../../../roles/ports/feed.ts';
+import type { Feed } from '../../../roles/ports/forge/feed.ts';
 import { type ForgeLab, openChange } from '../../support/forge-lab.ts';
 import { startReconcilingNode } from '../../support/reconciling-node.ts';
 import { waitFor } from '../../support/wait-for.ts';

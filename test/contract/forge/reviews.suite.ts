@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { parseEffectKey, withMarker, withRemarkMarker } from '../../../protocols/effects/marker.ts';
 import { hasCategory } from '../../../protocols/errors.ts';
-import { parseEffectKey, withMarker, withRemarkMarker } from '../../../protocols/marker.ts';
 import { type ForgeLab, openChange } from '../../support/forge-lab.ts';
 import { idsOf, keyNumber } from '../converging.suite.ts';
 import { MARKER } from '../exact.suite.ts';

@@ -3,7 +3,7 @@ import { after, test } from 'node:test';
 import { Secret } from '../../../daemon/config/secret.ts';
 import { effectsSection } from '../../../daemon/config/sections/effects.ts';
 import { createGiteaPlatform } from '../../../daemon/gitea/platform.ts';
-import { withMarker } from '../../../protocols/marker.ts';
+import { withMarker } from '../../../protocols/effects/marker.ts';
 import { idsOf, keyNumber } from '../../contract/converging.suite.ts';
 import { MARKER } from '../../contract/exact.suite.ts';
 import { manualRuntime } from '../../fakes/manual-runtime.ts';

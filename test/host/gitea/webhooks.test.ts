@@ -13,7 +13,7 @@ import { Secret } from '../../../daemon/config/secret.ts';
 import { effectsSection } from '../../../daemon/config/sections/effects.ts';
 import { createGiteaPlatform } from '../../../daemon/gitea/platform.ts';
 import { WebhookFront } from '../../../daemon/http/webhooks/front.ts';
-import { type MeshEvent, MeshEventSchema } from '../../../protocols/event.ts';
+import { type MeshEvent, MeshEventSchema } from '../../../protocols/events/event.ts';
 import { Aggregator } from '../../../roles/aggregator/aggregator.ts';
 import { GiteaCompleter } from '../../../roles/aggregator/gitea/completer.ts';
 import { prepareDelivery } from '../../../roles/aggregator/prepare-delivery.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { resolve } from 'node:path';
 import { test } from 'node:test';
 import type { StatusView } from '../../../protocols/api/operator.ts';
-import { parseRemarkId } from '../../../protocols/marker.ts';
+import { parseRemarkId } from '../../../protocols/effects/marker.ts';
 import { ANSWER } from '../../e2e/issue-story.ts';
 import { QUESTION } from '../../e2e/scripted-generals.ts';
 import type { Running } from '../../journeys/terminal.ts';

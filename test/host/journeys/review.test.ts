@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import type { ExplainView, StatusView } from '../../../protocols/api/operator.ts';
 import type { SubjectView } from '../../../protocols/api/results.ts';
-import { parseRemarkId } from '../../../protocols/marker.ts';
+import { parseRemarkId } from '../../../protocols/effects/marker.ts';
 import type { Running } from '../../journeys/terminal.ts';
 import { openBrowser } from '../../support/browser.ts';
 import { DashboardPage } from '../dashboard-page.ts';

@@ -7,8 +7,8 @@ import { createLibp2p } from 'libp2p';
 import { type HostPort, toMultiaddr } from '../../../daemon/mesh/addresses.ts';
 import { BORDER_PROLOGUE } from '../../../daemon/mesh/border/settings.ts';
 import { joinFrames } from '../../../daemon/mesh/frame-splitter.ts';
-import { BORDER_PROTOCOL } from '../../../protocols/border.ts';
 import { type PeerId, parsePeerId } from '../../../protocols/ids.ts';
+import { BORDER_PROTOCOL } from '../../../protocols/orgs/border.ts';
 import { newKey, stopAtEnd } from '../mesh-of.ts';
 import { placeOf, type TestBorder } from './border-of.ts';
 

@@ -1,6 +1,6 @@
+import { MAX_HOPS } from '../../../protocols/effects/marker.ts';
 import type { EventId, PeerId } from '../../../protocols/ids.ts';
-import { MAX_HOPS } from '../../../protocols/marker.ts';
-import { isQuestionSubject } from '../../../protocols/question.ts';
+import { isQuestionSubject } from '../../../protocols/work/question.ts';
 import { MAX_CHILDREN } from '../../../roles/general/loop/asking/plan-round.ts';
 import type { AskingWorld } from './asking-world.ts';
 import { type CuriousModel, parseTurn } from './curious-model.ts';

@@ -1,9 +1,9 @@
-import type { MeshEvent } from '../../../protocols/event.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { buildEventId, type EventId, type Position } from '../../../protocols/ids.ts';
 import { type Budget, ManifestSchema } from '../../../protocols/manifest.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { mergeRoutes } from '../../../roles/orchestrator/routing/routes.ts';
-import type { Model } from '../../../roles/ports/model.ts';
+import type { Model } from '../../../roles/ports/models/model.ts';
 import { type Fact, type FactOf, filterByType } from '../../../roles/replica/tables/event-history.ts';
 import { positionKey } from '../../../roles/replica/tables/projection.ts';
 import { peerNamed } from '../../fakes/cards.ts';

@@ -1,7 +1,7 @@
 import { MeshError } from '../../../protocols/errors.ts';
 import type { EventId } from '../../../protocols/ids.ts';
 import { estimateTokens } from '../../../roles/general/loop/budget.ts';
-import type { Model, TurnReply, TurnRequest } from '../../../roles/ports/model.ts';
+import type { Model, TurnReply, TurnRequest } from '../../../roles/ports/models/model.ts';
 import { ANSWER, replyWith, type Said } from '../../fakes/scripted-model.ts';
 import type { Chance } from '../whole/chance.ts';
 import type { SimClock } from '../whole/clock.ts';

@@ -7,13 +7,13 @@ import {
   type ReviewBody,
   ReviewBodySchema,
   ThreadBodySchema,
-} from '../../../protocols/effect-bodies.ts';
-import type { EffectKey, EffectTarget } from '../../../protocols/effects.ts';
-import { type Marker, parseEffectKey, withMarker } from '../../../protocols/marker.ts';
+} from '../../../protocols/effects/effect-bodies.ts';
+import type { EffectKey, EffectTarget } from '../../../protocols/effects/effects.ts';
+import { type Marker, parseEffectKey, withMarker } from '../../../protocols/effects/marker.ts';
 import type { ConvergingAdapter, EffectAdapters, ExactAdapter } from '../../../roles/ports/effects.ts';
-import type { Feed } from '../../../roles/ports/feed.ts';
-import type { Forge, ForgeComment, ForgeIssue, ForgePullRequest, Listing } from '../../../roles/ports/forge.ts';
-import type { ReviewThreads } from '../../../roles/ports/review-threads.ts';
+import type { Feed } from '../../../roles/ports/forge/feed.ts';
+import type { Forge, ForgeComment, ForgeIssue, ForgePullRequest, Listing } from '../../../roles/ports/forge/forge.ts';
+import type { ReviewThreads } from '../../../roles/ports/forge/review-threads.ts';
 import { changesBetween, type Snapshot } from './patch.ts';
 import { BOT, issueJson, type Json, payloadOf, pullJson, REPOSITORY, userOf, WHERE } from './payloads.ts';
 

@@ -1,4 +1,4 @@
-import type { Model, TurnRequest } from '../../../roles/ports/model.ts';
+import type { Model, TurnRequest } from '../../../roles/ports/models/model.ts';
 import { replyWith, type Said } from '../../fakes/scripted-model.ts';
 
 /** How a reviewer sees a change: a heading per file, then its numbered lines. */

@@ -1,4 +1,4 @@
-import type { ChangedFile } from '../../../roles/ports/forge.ts';
+import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
 
 /** Path → text. */
 export type Snapshot = Readonly<Record<string, string>>;

@@ -1,4 +1,4 @@
-import { parseHops } from '../../../protocols/marker.ts';
+import { parseHops } from '../../../protocols/effects/marker.ts';
 import type { OfficeMesh } from './office.ts';
 import { BOT } from './payloads.ts';
 

@@ -1,6 +1,6 @@
 import { issueCredential, signRevocations } from '../../../daemon/credentials/issue.ts';
-import type { Credential, NodeClaims, SignedRevocations } from '../../../protocols/credential.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
+import type { Credential, NodeClaims, SignedRevocations } from '../../../protocols/orgs/credential.ts';
 import { type TestOrg, testOrg } from '../../fakes/orgs.ts';
 
 export const NETWORK = 'mindmesh';

@@ -1,7 +1,12 @@
 import { FrameSplitter, joinFrames } from '../../../daemon/mesh/frame-splitter.ts';
-import { BORDER_LIMITS, type BorderReply, type BorderRequest, type SharedEvent } from '../../../protocols/border.ts';
-import type { Credential } from '../../../protocols/credential.ts';
 import { computeDigest, type PeerId } from '../../../protocols/ids.ts';
+import {
+  BORDER_LIMITS,
+  type BorderReply,
+  type BorderRequest,
+  type SharedEvent,
+} from '../../../protocols/orgs/border.ts';
+import type { Credential } from '../../../protocols/orgs/credential.ts';
 import {
   type BorderFrame,
   decodeBorderFrame,

@@ -1,5 +1,5 @@
 import type { EventId } from '../../../protocols/ids.ts';
-import { lentEventId, parseRequestingOrg } from '../../../protocols/lent-work.ts';
+import { lentEventId, parseRequestingOrg } from '../../../protocols/orgs/lent-work.ts';
 import { loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
 import type { EventHistory, Task } from '../../../roles/replica/tables/event-history.ts';
 import { hasSameLogs } from '../whole/checks.ts';

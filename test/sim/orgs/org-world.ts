@@ -1,7 +1,7 @@
 import { readUnverifiedClaims } from '../../../daemon/credentials/signatures.ts';
-import type { BorderReply, BorderRequest } from '../../../protocols/border.ts';
-import type { Credential } from '../../../protocols/credential.ts';
 import { asMeshError, hasCode, MeshError } from '../../../protocols/errors.ts';
+import type { BorderReply, BorderRequest } from '../../../protocols/orgs/border.ts';
+import type { Credential } from '../../../protocols/orgs/credential.ts';
 import { Approvals } from '../../../roles/operator/people/approvals.ts';
 import type { Identity, Runtime } from '../../../roles/ports/runtime.ts';
 import { getRow } from '../../../roles/replica/tables/rows.ts';

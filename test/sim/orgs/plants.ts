@@ -1,8 +1,8 @@
 import { CredentialRecord } from '../../../daemon/credentials/record.ts';
 import { readUnverifiedClaims } from '../../../daemon/credentials/signatures.ts';
 import { hasCode } from '../../../protocols/errors.ts';
-import type { Credentials } from '../../../roles/ports/credentials.ts';
-import type { OrgPolicy, ShareDecision } from '../../../roles/ports/org-policy.ts';
+import type { Credentials } from '../../../roles/ports/orgs/credentials.ts';
+import type { OrgPolicy, ShareDecision } from '../../../roles/ports/orgs/org-policy.ts';
 
 /** Deliberate bugs between orgs, each of which the simulator must detect. */
 export const ORG_PLANTS = [

@@ -1,4 +1,4 @@
-import type { Kind } from '../../../protocols/event.ts';
+import type { Kind } from '../../../protocols/events/event.ts';
 import type { SharedPart } from '../../../roles/policy/orgs/shared-parts.ts';
 
 export const ORGS = ['acme', 'globex'] as const;

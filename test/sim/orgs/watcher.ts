@@ -1,7 +1,7 @@
-import type { BorderReply, BorderRequest } from '../../../protocols/border.ts';
-import type { MeshEvent } from '../../../protocols/event.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import type { EventId } from '../../../protocols/ids.ts';
-import { parseRequestingOrg } from '../../../protocols/lent-work.ts';
+import type { BorderReply, BorderRequest } from '../../../protocols/orgs/border.ts';
+import { parseRequestingOrg } from '../../../protocols/orgs/lent-work.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { toUtcDay } from '../../../roles/replica/tables/usage.ts';
 import type { SimClock } from '../whole/clock.ts';

@@ -1,5 +1,5 @@
-import { BORDER_PROTOCOL } from '../../../protocols/border.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
+import { BORDER_PROTOCOL } from '../../../protocols/orgs/border.ts';
 import type { Chance } from '../whole/chance.ts';
 import type { SimClock } from '../whole/clock.ts';
 import type { Caller } from './border-net.ts';

@@ -1,6 +1,6 @@
 import { MeshError } from '../../../protocols/errors.ts';
-import { REVIEW_CHECK } from '../../../protocols/review-state.ts';
-import type { Model } from '../../../roles/ports/model.ts';
+import { REVIEW_CHECK } from '../../../protocols/work/review-state.ts';
+import type { Model } from '../../../roles/ports/models/model.ts';
 import { loadReviewState } from '../../../roles/replica/queries/review-state.ts';
 import { flawReview } from '../../fakes/flaw-finder.ts';
 import { replyWith } from '../../fakes/scripted-model.ts';

@@ -1,6 +1,6 @@
 import { GENERALS } from '../../../protocols/generals.ts';
-import { REVIEW_CHECK } from '../../../protocols/review-state.ts';
 import { HOUR_MS, MINUTE_MS } from '../../../protocols/time.ts';
+import { REVIEW_CHECK } from '../../../protocols/work/review-state.ts';
 import { filler, flaw } from '../../fakes/flaw-finder.ts';
 import { NODES, type OfficeOptions } from '../month/office.ts';
 import { type Chance, chanceOf } from '../whole/chance.ts';

@@ -1,7 +1,7 @@
 import { type LogId, logKey } from '../../../protocols/ids.ts';
 import type { SignedHead } from '../../../protocols/records/log-chain.ts';
-import type { Batch, CommitGroup, Disk } from '../../../roles/ports/disk.ts';
-import type { BulkTables } from '../../../roles/ports/tables.ts';
+import type { Batch, CommitGroup, Disk } from '../../../roles/ports/store/disk.ts';
+import type { BulkTables } from '../../../roles/ports/store/tables.ts';
 import type { SimClock } from '../whole/clock.ts';
 
 interface ArchivedLog {

@@ -2,7 +2,7 @@ import { MeshError } from '../../../protocols/errors.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
 import { type ProtocolId, TOPICS, type Topic } from '../../../protocols/names.ts';
 import type { GossipMessages } from '../../../protocols/wire/gossip-validation.ts';
-import type { Link, LinkHandler, Mesh } from '../../../roles/ports/links.ts';
+import type { Link, LinkHandler, Mesh } from '../../../roles/ports/mesh/links.ts';
 import type { SimClock } from '../whole/clock.ts';
 import { gossipGraph, spread } from './gossip-graph.ts';
 import type { GossipModel } from './gossip-model.ts';

@@ -1,7 +1,7 @@
 import type { NodeCard } from '../../../protocols/presence.ts';
 import { Announcer } from '../../../roles/membership/announcer.ts';
 import { MeshRoster } from '../../../roles/membership/roster.ts';
-import type { Mesh } from '../../../roles/ports/links.ts';
+import type { Mesh } from '../../../roles/ports/mesh/links.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import { Replica } from '../../../roles/replica/replica.ts';
 import { LogSync } from '../../../roles/replica/sync/log-sync.ts';

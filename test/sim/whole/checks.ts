@@ -1,6 +1,6 @@
 import { buildEventId, type EventId, type LogId } from '../../../protocols/ids.ts';
 import { findMissingEvents, isDue } from '../../../roles/aggregator/github/sweep.ts';
-import { PROJECTION_TABLES, type TableName } from '../../../roles/ports/tables.ts';
+import { PROJECTION_TABLES, type TableName } from '../../../roles/ports/store/tables.ts';
 import type { Replica } from '../../../roles/replica/replica.ts';
 import { isEnded } from '../../../roles/replica/tables/event-history.ts';
 import type { Observer } from './observer.ts';

@@ -1,8 +1,8 @@
-import type { EffectRef } from '../../../protocols/effects.ts';
+import type { EffectRef } from '../../../protocols/effects/effects.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
-import type { Deliveries, DeliveryPage, HookDelivery } from '../../../roles/ports/deliveries.ts';
 import type { ConvergingAdapter } from '../../../roles/ports/effects.ts';
+import type { Deliveries, DeliveryPage, HookDelivery } from '../../../roles/ports/forge/deliveries.ts';
 import type { Chance } from './chance.ts';
 import type { SimClock } from './clock.ts';
 import type { Asker, Outages } from './outages.ts';

@@ -3,7 +3,7 @@ import { PROTOCOLS, TOPICS, WIRE_VERSION } from '../../../protocols/names.ts';
 import type { NodeCard, Presence } from '../../../protocols/presence.ts';
 import type { SignedHead } from '../../../protocols/records/log-chain.ts';
 import type { Have, HeadsMessage } from '../../../protocols/wire/log-sync.ts';
-import type { Link, LinkHandler, Mesh } from '../../../roles/ports/links.ts';
+import type { Link, LinkHandler, Mesh } from '../../../roles/ports/mesh/links.ts';
 import {
   decodeLogFrame,
   encodeCaughtUp,

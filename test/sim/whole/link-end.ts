@@ -1,6 +1,6 @@
 import { errorMessage, MeshError } from '../../../protocols/errors.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
-import type { Link, LinkHandler } from '../../../roles/ports/links.ts';
+import type { Link, LinkHandler } from '../../../roles/ports/mesh/links.ts';
 import type { SimClock } from './clock.ts';
 
 export interface LinkEndParts {

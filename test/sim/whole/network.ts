@@ -2,7 +2,7 @@ import { MeshError } from '../../../protocols/errors.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
 import type { ProtocolId, Topic } from '../../../protocols/names.ts';
 import type { GossipMessages } from '../../../protocols/wire/gossip-validation.ts';
-import type { Link, LinkHandler, Mesh } from '../../../roles/ports/links.ts';
+import type { Link, LinkHandler, Mesh } from '../../../roles/ports/mesh/links.ts';
 import type { Chance } from './chance.ts';
 import type { SimClock } from './clock.ts';
 import { LinkEnd } from './link-end.ts';

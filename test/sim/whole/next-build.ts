@@ -1,7 +1,7 @@
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import type { NodeCard } from '../../../protocols/presence.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
-import type { Journal } from '../../../roles/ports/journal.ts';
+import type { Journal } from '../../../roles/ports/store/journal.ts';
 
 export const NEXT_VERSION = '0.2.0';
 

@@ -1,7 +1,7 @@
-import type { Offer, OfferReply } from '../../../protocols/dispatch.ts';
-import { effectKey } from '../../../protocols/effects.ts';
+import { effectKey } from '../../../protocols/effects/effects.ts';
 import { type EventId, type LogId, logKey, type PeerId, type Position, type SlotId } from '../../../protocols/ids.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
+import type { Offer, OfferReply } from '../../../protocols/work/dispatch.ts';
 import { foldEventHistory } from '../../../roles/replica/queries/fold-history.ts';
 import {
   type EventHistory,

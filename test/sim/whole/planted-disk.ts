@@ -1,4 +1,4 @@
-import type { Disk } from '../../../roles/ports/disk.ts';
+import type { Disk } from '../../../roles/ports/store/disk.ts';
 import type { SimDisk } from './disk.ts';
 import type { Plant } from './plants.ts';
 

@@ -1,4 +1,4 @@
-import type { Journal } from '../../../roles/ports/journal.ts';
+import type { Journal } from '../../../roles/ports/store/journal.ts';
 import type { Plant } from './plants.ts';
 
 /** Returns the log for the roles of a node; with some plants it omits records. */

@@ -1,6 +1,6 @@
-import type { Offer, OfferReply } from '../../../protocols/dispatch.ts';
 import type { PeerId, Position } from '../../../protocols/ids.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
+import type { Offer, OfferReply } from '../../../protocols/work/dispatch.ts';
 
 /** Reports what a running node does, for the checks and the trace. */
 export interface Probe {

@@ -1,4 +1,4 @@
-import type { EffectKey } from '../../../protocols/effects.ts';
+import type { EffectKey } from '../../../protocols/effects/effects.ts';
 import type { ExactAdapter } from '../../../roles/ports/effects.ts';
 
 export interface Commit {

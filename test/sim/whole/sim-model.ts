@@ -1,6 +1,6 @@
 import { MeshError } from '../../../protocols/errors.ts';
-import type { Answer } from '../../../protocols/result.ts';
-import type { Model } from '../../../roles/ports/model.ts';
+import type { Answer } from '../../../protocols/work/result.ts';
+import type { Model } from '../../../roles/ports/models/model.ts';
 import type { Templates } from '../../../roles/ports/templates.ts';
 import { ANSWER, replyWith } from '../../fakes/scripted-model.ts';
 import type { Chance } from './chance.ts';

@@ -1,11 +1,11 @@
 import type { EventId, PeerId, SlotId } from '../../../protocols/ids.ts';
 import { generalOfSlot } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
-import type { RunOutcome } from '../../../protocols/run.ts';
+import type { RunOutcome } from '../../../protocols/work/run.ts';
 import type { EffectService } from '../../../roles/ports/effects.ts';
-import type { Journal } from '../../../roles/ports/journal.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
-import { type Tables, tableKey } from '../../../roles/ports/tables.ts';
+import type { Journal } from '../../../roles/ports/store/journal.ts';
+import { type Tables, tableKey } from '../../../roles/ports/store/tables.ts';
 import { getRow, rangeRows } from '../../../roles/replica/tables/rows.ts';
 import { ONE_OF_THEM } from './routes.ts';
 import type { SimBranches } from './sim-branches.ts';

@@ -1,5 +1,5 @@
 import { compareText } from '../../../protocols/ids.ts';
-import type { KeyRange } from '../../../roles/ports/tables.ts';
+import type { KeyRange } from '../../../roles/ports/store/tables.ts';
 
 /** A table in key order. Values are stored without copying, because readers decode them into a copy. */
 export class SortedRows {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { MeshEvent } from '../../../protocols/event.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { buildEventId } from '../../../protocols/ids.ts';
 import { normalizeAlertmanager } from '../../../roles/aggregator/alerts/normalize.ts';
 import { notification } from '../alerts.ts';

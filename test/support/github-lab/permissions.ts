@@ -1,4 +1,4 @@
-import { PERMISSIONS, type Permission } from '../../../protocols/permission.ts';
+import { PERMISSIONS, type Permission } from '../../../protocols/repositories/permission.ts';
 import { ACCOUNTS } from './accounts.ts';
 import { type Ask, accountOf, LabProblem, ok, type Routes } from './router.ts';
 

@@ -1,9 +1,9 @@
 import { BackupBlobSchema, BackupFileSchema, BackupHeaderSchema, BackupKeySchema } from '../../../protocols/backup.ts';
 import { BlobFrameSchema } from '../../../protocols/blob.ts';
-import { DispatchRequestSchema, OfferReplySchema } from '../../../protocols/dispatch.ts';
 import { OLDEST_WIRE_VERSION, PROTOCOLS, TOPICS } from '../../../protocols/names.ts';
 import { PresenceSchema } from '../../../protocols/presence.ts';
 import { HeadsSchema, LogFrameSchema } from '../../../protocols/wire/log-sync.ts';
+import { DispatchRequestSchema, OfferReplySchema } from '../../../protocols/work/dispatch.ts';
 import type { Area } from '../area.ts';
 import { shapeOfSchema } from '../shape.ts';
 

@@ -1,8 +1,8 @@
-import { effectKey, standingKey } from '../../../protocols/effects.ts';
+import { effectKey, standingKey } from '../../../protocols/effects/effects.ts';
+import { parseEffectKey, parseHops, withMarker } from '../../../protocols/effects/marker.ts';
 import { buildEventId, buildSlotId } from '../../../protocols/ids.ts';
 import { RESERVED_LABELS } from '../../../protocols/manifest.ts';
-import { parseEffectKey, parseHops, withMarker } from '../../../protocols/marker.ts';
-import { deriveRunId, type RunTask } from '../../../protocols/run.ts';
+import { deriveRunId, type RunTask } from '../../../protocols/work/run.ts';
 import { buildBranchName } from '../../../roles/general/agents/developer/names.ts';
 import { RESULT_EFFECT } from '../../../roles/general/outputs/repeated-findings.ts';
 import { parseCommands } from '../../../roles/policy/commands.ts';

@@ -1,5 +1,5 @@
 import { loadTemplates } from '../../../daemon/templates/templates.ts';
-import { type RunTask, RunTaskSchema } from '../../../protocols/run.ts';
+import { type RunTask, RunTaskSchema } from '../../../protocols/work/run.ts';
 import { type RunSettings, renderRun } from '../../../roles/runs/render.ts';
 import { runNamed } from '../../fakes/runs.ts';
 import type { Area } from '../area.ts';

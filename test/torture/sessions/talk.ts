@@ -1,4 +1,4 @@
-import type { EffectRef } from '../../../protocols/effects.ts';
+import type { EffectRef } from '../../../protocols/effects/effects.ts';
 import type { Workflow } from '../../../roles/general/workflow/workflow.ts';
 import type { ConvergingAdapter, EffectService } from '../../../roles/ports/effects.ts';
 

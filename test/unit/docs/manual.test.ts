@@ -6,7 +6,7 @@ import { REAL_FILE_SYSTEM } from '../../../daemon/config/files.ts';
 import { loadSettings } from '../../../daemon/config/load.ts';
 import { asMeshError } from '../../../protocols/errors.ts';
 import { ManifestSchema } from '../../../protocols/manifest.ts';
-import { readRepositorySettings } from '../../../protocols/read-repository-settings.ts';
+import { readRepositorySettings } from '../../../protocols/repositories/read-repository-settings.ts';
 import { formatProblem } from '../../../protocols/settings/problem.ts';
 import { EvalCaseSchema } from '../../../roles/general/eval/cases.ts';
 import { readPolicy } from '../../../roles/policy/orgs/read-policy.ts';

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as z from 'zod';
-import { BorderReplySchema, BorderRequestSchema } from '../../../protocols/border.ts';
 import { createParser } from '../../../protocols/compiled-parser.ts';
-import { OfferSchema } from '../../../protocols/dispatch.ts';
+import { BorderReplySchema, BorderRequestSchema } from '../../../protocols/orgs/border.ts';
 import { PresenceSchema } from '../../../protocols/presence.ts';
 import { type MeshRecord, parseRecord, RecordSchema, type RecordType } from '../../../protocols/records/record.ts';
 import { HeadsSchema, LogFrameSchema } from '../../../protocols/wire/log-sync.ts';
+import { OfferSchema } from '../../../protocols/work/dispatch.ts';
 import { ROWS } from '../../../roles/replica/tables/rows.ts';
 import * as agent from '../../fakes/agent-records.ts';
 import { cardOf, epochNumber, peerNamed, presenceOf } from '../../fakes/cards.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as z from 'zod';
-import { digestSharedEvent, SharedEventSchema } from '../../../protocols/border.ts';
 import { computeDigest } from '../../../protocols/ids.ts';
+import { digestSharedEvent, SharedEventSchema } from '../../../protocols/orgs/border.ts';
 
 function namesIn(schema: unknown): string[] {
   if (typeof schema !== 'object' || schema === null) return [];

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ExplainView } from '../../../protocols/api/operator.ts';
-import { effectKey } from '../../../protocols/effects.ts';
+import { effectKey } from '../../../protocols/effects/effects.ts';
+import { withMarker } from '../../../protocols/effects/marker.ts';
 import { buildEventId, buildSlotId } from '../../../protocols/ids.ts';
-import { withMarker } from '../../../protocols/marker.ts';
 import { isBroken, judge } from '../../torture/judge.ts';
 import type { OutsideComment } from '../../torture/outside.ts';
 

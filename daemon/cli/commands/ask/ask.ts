@@ -7,8 +7,8 @@ import type { CommandHandler } from '../../command.ts';
 import { EXIT, REVIEW_EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';
 import { createStepProgress } from '../../progress.ts';
-import { answersRendering } from '../../views/answers.ts';
 import { pickArgs, resolveActor } from '../requests.ts';
+import { answersRendering } from './answers-view.ts';
 
 const POLL_MS = 2_000;
 

@@ -8,7 +8,7 @@ import type { CommandHandler } from '../../command.ts';
 import { loadCliSettings } from '../../config-flags.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';
-import { buildKeyView, keyRendering } from '../../views/config.ts';
+import { buildKeyView, keyRendering } from './config-view.ts';
 
 /** Explains one key: its meaning, where its value came from, and what may set it. */
 export const run: CommandHandler = async (args, terminal) => {

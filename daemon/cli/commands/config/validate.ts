@@ -5,7 +5,7 @@ import { loadCliConfig } from '../../config-flags.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';
 import { warnAboutNetworkSettings } from '../../network.ts';
-import { configValidationRendering } from '../../views/config-validation.ts';
+import { configValidationRendering } from './validate-view.ts';
 
 /** Reads everything a daemon would read, including secrets, custom generals and the policy for other orgs, and starts nothing. */
 export const run: CommandHandler = async (args, terminal) => {
@@ -22,7 +22,7 @@ export const run: CommandHandler = async (args, terminal) => {
     await loadGenerals({ own: generalsDir });
   }
   warnAboutNetworkSettings(terminal);
-  const { findPriceConcerns } = await import('../../../node/model-concerns.ts');
+  const { findPriceConcerns } = await import('../../../node/models/model-concerns.ts');
   const concerns = [...findPriceConcerns(config), ...findSettingsConcerns(settings), ...(policy?.concerns ?? [])];
   const view = { valid: true, ...(file && { file }), name, org, cluster, roles };
   await print({ ...view, ...(concerns.length > 0 && { concerns }) }, configValidationRendering, args, terminal);

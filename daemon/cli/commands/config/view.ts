@@ -6,7 +6,7 @@ import type { CommandHandler } from '../../command.ts';
 import { loadCliSettings } from '../../config-flags.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';
-import { configRendering } from '../../views/config.ts';
+import { configRendering } from './config-view.ts';
 
 /** Shows the configuration of a daemon that would start here or of the service, or with `--running` of the running one. */
 export const run: CommandHandler = async (args, terminal) => {

@@ -6,10 +6,10 @@ import { loadCliSettings } from '../../config-flags.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';
 import type { Terminal } from '../../terminal.ts';
-import { verifiedRendering } from '../../views/verified.ts';
 import { readDecryptionKeys } from '../backup-keys.ts';
 import { resolveNodePaths } from '../data-dir.ts';
 import { parseSince, pickArgs } from '../requests.ts';
+import { verifiedRendering } from './audit-verify-view.ts';
 
 /**
  * Verifies signatures on a running node, in the data directory of a stopped one, or in a backup. Exits with 0 if all

@@ -19,7 +19,7 @@ import { createListLoader, createViewLoader } from '../view-command.ts';
 const loadAudit = createListLoader(
   'audit',
   async (args) => ({ ...pickArgs(args, 'subject'), ...parseGeneralFilter(args), ...(await parseSince(args)) }),
-  async () => (await import('../../views/audit.ts')).auditRendering,
+  async () => (await import('./audit-view.ts')).auditRendering,
 );
 
 /** What agents did and cost, and the generals themselves. */
@@ -31,7 +31,7 @@ export const AGENTS_COMMANDS: CommandTable = [
     options: WATCHABLE_QUERY_OPTIONS,
     load: createViewLoader(
       (client) => client.generals(),
-      async () => (await import('../../views/generals.ts')).generalsRendering,
+      async () => (await import('./generals-view.ts')).generalsRendering,
     ),
   },
   {
@@ -199,7 +199,7 @@ export const AGENTS_COMMANDS: CommandTable = [
         ...parseGeneralFilter(args),
         ...(await parseSince(args)),
       }),
-      async () => (await import('../../views/effects.ts')).effectsRendering,
+      async () => (await import('./effects-view.ts')).effectsRendering,
     ),
   },
 ];

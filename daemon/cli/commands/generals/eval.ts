@@ -5,7 +5,7 @@ import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';
 import { useNetwork } from '../../network.ts';
 import { createProgress } from '../../progress.ts';
-import { evaluationRendering } from '../../views/evaluation.ts';
+import { evaluationRendering } from './eval-view.ts';
 
 /** Evaluates generals on the cases in their folders. Exits with 1 if one misses its pass mark. */
 export const run: CommandHandler = async (args, terminal) => {

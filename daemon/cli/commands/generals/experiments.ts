@@ -1,6 +1,6 @@
 import { getString } from '../../args.ts';
-import { experimentsRendering } from '../../views/experiments.ts';
 import { createViewHandler } from '../view-handler.ts';
+import { experimentsRendering } from './experiments-view.ts';
 import { parseDay } from './usage.ts';
 
 export const run = createViewHandler(async (client, args) => {

@@ -9,7 +9,7 @@ import type { CommandHandler } from '../../command.ts';
 import { loadCliSettings } from '../../config-flags.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';
-import { newGeneralRendering } from '../../views/new-general.ts';
+import { newGeneralRendering } from './new-view.ts';
 import { deriveSpecialisation, scaffoldGeneral } from './scaffold.ts';
 
 /** Writes the folder of a new general, which works without changes. Existing files are never replaced. */

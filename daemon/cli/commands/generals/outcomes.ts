@@ -1,7 +1,7 @@
 import { OUTCOME_GROUPS } from '../../../../protocols/api/outcomes.ts';
 import { type Args, getString } from '../../args.ts';
-import { outcomesRendering } from '../../views/outcomes.ts';
 import { createViewHandler } from '../view-handler.ts';
+import { outcomesRendering } from './outcomes-view.ts';
 import { parseDay } from './usage.ts';
 
 export const run = createViewHandler(

@@ -1,5 +1,5 @@
 import type { ExplainView, TaskView } from '../../../../protocols/api/operator.ts';
-import { formatCause } from '../../../../protocols/incomplete.ts';
+import { formatCause } from '../../../../protocols/work/incomplete.ts';
 import type { Settings } from '../../../config/config.ts';
 import type { StepState } from './checklist.ts';
 

@@ -1,6 +1,6 @@
 import { MeshError } from '../../../../protocols/errors.ts';
-import { parseRepositoryName, toForgeHost, withoutHost } from '../../../../protocols/repository-name.ts';
-import { repositoryKey } from '../../../../protocols/repository-pattern.ts';
+import { parseRepositoryName, toForgeHost, withoutHost } from '../../../../protocols/repositories/repository-name.ts';
+import { repositoryKey } from '../../../../protocols/repositories/repository-pattern.ts';
 import type { Settings } from '../../../config/config.ts';
 import type { LoadedSettings } from '../../../config/load.ts';
 import { listEnabledWrites } from '../../../config/sections/effects.ts';

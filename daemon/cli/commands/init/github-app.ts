@@ -1,5 +1,5 @@
 import { errorMessage, hasCode, MeshError } from '../../../../protocols/errors.ts';
-import { parseRepositoryName } from '../../../../protocols/repository-name.ts';
+import { parseRepositoryName } from '../../../../protocols/repositories/repository-name.ts';
 import type { App, AppSetup, NewApp } from '../../../github/setup/app-setup.ts';
 import { type AppOwner, toAppsUrl } from '../../../github/setup/manifest.ts';
 import { serveManifest } from '../../../github/setup/manifest-server.ts';

@@ -1,5 +1,5 @@
 import { hasCode, MeshError } from '../../../../protocols/errors.ts';
-import { isKeyRefused } from '../../../../roles/ports/model-provider.ts';
+import { isKeyRefused } from '../../../../roles/ports/models/model-provider.ts';
 import type { Config } from '../../../config/config.ts';
 import { readEnvironment } from '../../../config/environment.ts';
 import { REAL_FILE_SYSTEM } from '../../../config/files.ts';

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { errorMessage, hasCategory } from '../../../../protocols/errors.ts';
-import type { ForgeSetup } from '../../../../roles/ports/forge-setup.ts';
+import type { ForgeSetup } from '../../../../roles/ports/forge/forge-setup.ts';
 import type { Secret } from '../../../config/secret.ts';
 import type { InitContext } from './context.ts';
 import type { ForgeKind, ForgePlan } from './forge-plan.ts';

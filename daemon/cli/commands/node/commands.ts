@@ -86,7 +86,7 @@ export const NODE_COMMANDS: CommandTable = [
     options: WATCHABLE_QUERY_OPTIONS,
     load: createViewLoader(
       (client) => client.peers(),
-      async () => (await import('../../views/peers.ts')).peersRendering,
+      async () => (await import('./peers-view.ts')).peersRendering,
     ),
   },
   {

@@ -2,7 +2,7 @@ import { createClient } from '../../client/socket.ts';
 import type { CommandHandler } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';
-import { doctorRendering } from '../../views/doctor.ts';
+import { doctorRendering } from './doctor-view.ts';
 
 /** Exits with 1 if a check fails, for scripts. */
 export const run: CommandHandler = async (args, terminal) => {

@@ -1,7 +1,7 @@
 import type { PingView } from '../../../../protocols/api/operator.ts';
 import { getString, usageError } from '../../args.ts';
-import { pingRendering } from '../../views/ping.ts';
 import { createViewHandler } from '../view-handler.ts';
+import { pingRendering } from './ping-view.ts';
 
 const MAX_COUNT = 1_000;
 

@@ -1,4 +1,4 @@
-import { CREDENTIAL_ROLES } from '../../../../protocols/credential.ts';
+import { CREDENTIAL_ROLES } from '../../../../protocols/orgs/credential.ts';
 import type { CommandTable, Option } from '../../command.ts';
 import { CONFIG_FILE, OUTPUT_OPTIONS, QUERY_OPTIONS, WATCHABLE_QUERY_OPTIONS } from '../options.ts';
 import { POLICY_COMMANDS } from '../policy/commands.ts';
@@ -128,7 +128,7 @@ export const ORG_COMMANDS: CommandTable = [
     options: QUERY_OPTIONS,
     load: createViewLoader(
       (client) => client.peers({ all: true }),
-      async () => (await import('../../views/org-nodes.ts')).orgNodesRendering,
+      async () => (await import('./nodes-view.ts')).orgNodesRendering,
     ),
   },
   {

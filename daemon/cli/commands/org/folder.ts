@@ -1,8 +1,8 @@
 import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as z from 'zod';
-import { OrgNameSchema } from '../../../../protocols/credential.ts';
 import { errorMessage, MeshError } from '../../../../protocols/errors.ts';
+import { OrgNameSchema } from '../../../../protocols/orgs/credential.ts';
 import { normalizeNewlines } from '../../../../protocols/settings/text.ts';
 import { writeFileAtomic } from '../../../config/write-file.ts';
 import { DEFAULT_LAYOUT, type Layout, LayoutSchema, SHIPPED_LAYOUT, setComponents } from './layout.ts';

@@ -1,6 +1,6 @@
 import { join, sep } from 'node:path';
-import { OrgNameSchema } from '../../../../protocols/credential.ts';
 import { MeshError } from '../../../../protocols/errors.ts';
+import { OrgNameSchema } from '../../../../protocols/orgs/credential.ts';
 import type { Settings } from '../../../config/config.ts';
 import { resolveArgPath } from '../../../config/paths.ts';
 import { readRoot } from '../../../credentials/org-files.ts';
@@ -10,9 +10,9 @@ import { getString, isOn, usageError } from '../../args.ts';
 import type { CommandHandler } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';
-import { orgKeysRendering } from '../../views/org.ts';
 import { createFolder, isOrgFolder } from './folder.ts';
 import { loadOrgContext } from './location.ts';
+import { orgKeysRendering } from './org-view.ts';
 
 /** Creates the keys of an org. Existing keys are never replaced; another call with the same folder shows them again. */
 export const run: CommandHandler = async (args, terminal) => {

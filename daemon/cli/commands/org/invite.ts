@@ -1,6 +1,6 @@
 import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os';
-import { computeKeyId } from '../../../../protocols/credential.ts';
-import { ENROLMENT_PATH } from '../../../../protocols/enrolment.ts';
+import { computeKeyId } from '../../../../protocols/orgs/credential.ts';
+import { ENROLMENT_PATH } from '../../../../protocols/orgs/enrolment.ts';
 import type { Settings } from '../../../config/config.ts';
 import { parseDuration } from '../../../config/units.ts';
 import { createInvite, formatInvite } from '../../../credentials/invites.ts';
@@ -9,8 +9,8 @@ import { getString, usageError } from '../../args.ts';
 import type { CommandHandler } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';
-import { inviteRendering } from '../../views/org.ts';
 import { loadOrgContext, parseRights } from './location.ts';
+import { inviteRendering } from './org-view.ts';
 
 /** Writes an invite where the running issuer finds it. */
 export const run: CommandHandler = async (args, terminal) => {

@@ -7,8 +7,8 @@ import { getString, usageError } from '../../args.ts';
 import type { CommandHandler } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';
-import { issuedRendering } from '../../views/org.ts';
 import { loadOrgContext, parseRights } from './location.ts';
+import { issuedRendering } from './org-view.ts';
 
 export const run: CommandHandler = async (args, terminal) => {
   const peer = PeerIdSchema.safeParse(getString(args, 'peer'));

@@ -13,7 +13,7 @@ import { loadCliSettings } from '../../config-flags.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';
 import { useNetwork } from '../../network.ts';
-import { joinedRendering } from '../../views/org.ts';
+import { joinedRendering } from './org-view.ts';
 
 /** Makes this node a member of an org: afterwards `mindmesh run` needs no configuration. */
 export const run: CommandHandler = async (args, terminal) => {

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { CREDENTIAL_ROLES, type CredentialRole } from '../../../../protocols/credential.ts';
+import { CREDENTIAL_ROLES, type CredentialRole } from '../../../../protocols/orgs/credential.ts';
 import type { Settings } from '../../../config/config.ts';
 import { resolveArgPath } from '../../../config/paths.ts';
 import { ORG_FILES } from '../../../credentials/org-files.ts';

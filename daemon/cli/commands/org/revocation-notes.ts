@@ -1,5 +1,5 @@
 import type { PeerView } from '../../../../protocols/api/operator.ts';
-import { describeUnenforcedRevocations } from '../../../../protocols/revocation.ts';
+import { describeUnenforcedRevocations } from '../../../../protocols/orgs/revocation.ts';
 import type { RevocationTarget } from './revocation-targets.ts';
 
 export interface RevocationOutcome {

@@ -9,8 +9,8 @@ import { OperatorClient } from '../../client/client.ts';
 import type { CommandHandler } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';
-import { revokedRendering } from '../../views/org.ts';
 import { loadOrgContext } from './location.ts';
+import { revokedRendering } from './org-view.ts';
 import { buildRevocationNotes } from './revocation-notes.ts';
 import { resolveTarget } from './revocation-targets.ts';
 

@@ -3,8 +3,8 @@ import { getString } from '../../args.ts';
 import type { CommandHandler } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';
-import { upgradedFolderRendering } from '../../views/org-folder.ts';
 import { upgradeFolder } from './folder.ts';
+import { upgradedFolderRendering } from './upgrade-view.ts';
 
 /** Exits with 1 if conflicts remain. */
 export const run: CommandHandler = async (args, terminal) => {

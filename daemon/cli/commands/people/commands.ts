@@ -99,7 +99,7 @@ export const PEOPLE_COMMANDS: CommandTable = [
     load: createListLoader(
       'approvals',
       (args) => pickArgs(args, 'all'),
-      async () => (await import('../../views/approvals.ts')).approvalsRendering,
+      async () => (await import('./approvals-view.ts')).approvalsRendering,
     ),
   },
   {
@@ -129,7 +129,7 @@ export const PEOPLE_COMMANDS: CommandTable = [
     load: createListLoader(
       'lessons',
       (args) => pickArgs(args, 'repository'),
-      async () => (await import('../../views/lessons.ts')).lessonsRendering,
+      async () => (await import('./lessons-view.ts')).lessonsRendering,
     ),
   },
   {
@@ -142,7 +142,7 @@ export const PEOPLE_COMMANDS: CommandTable = [
     load: createViewLoader(
       (client, args, terminal) =>
         client.forgetLesson({ id: getString(args, 'id') ?? '', ...resolveActor(args, terminal) }),
-      async () => (await import('../../views/lessons.ts')).forgottenRendering,
+      async () => (await import('./lessons-view.ts')).forgottenRendering,
     ),
   },
   { name: 'token', summary: 'Manage API tokens' },
@@ -165,7 +165,7 @@ export const PEOPLE_COMMANDS: CommandTable = [
         const role = ACCESS_ROLES.find((each) => each === getString(args, 'role')) ?? 'viewer';
         return client.createToken({ name: getString(args, 'name') ?? '', role, ...(await expiryOf(args)) });
       },
-      async () => (await import('../../views/tokens.ts')).newTokenRendering,
+      async () => (await import('./tokens-view.ts')).newTokenRendering,
     ),
   },
   {
@@ -174,7 +174,7 @@ export const PEOPLE_COMMANDS: CommandTable = [
     options: QUERY_OPTIONS,
     load: createViewLoader(
       (client) => client.tokens(),
-      async () => (await import('../../views/tokens.ts')).tokensRendering,
+      async () => (await import('./tokens-view.ts')).tokensRendering,
     ),
   },
   {
@@ -185,7 +185,7 @@ export const PEOPLE_COMMANDS: CommandTable = [
     listedBy: 'token list',
     load: createViewLoader(
       (client, args) => client.revokeToken(getString(args, 'name') ?? ''),
-      async () => (await import('../../views/tokens.ts')).revokedRendering,
+      async () => (await import('./tokens-view.ts')).revokedRendering,
     ),
   },
 ];
@@ -204,7 +204,7 @@ function createVerdictLoader(verdict: 'approved' | 'denied'): Command['load'] {
       const subject = getString(args, 'subject') ?? '';
       return client.approve({ subject, verdict, ...pickArgs(args, 'hash', 'reason'), ...resolveActor(args, terminal) });
     },
-    async () => (await import('../../views/approvals.ts')).approvalRendering,
+    async () => (await import('./approvals-view.ts')).approvalRendering,
   );
 }
 

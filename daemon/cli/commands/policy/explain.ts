@@ -1,12 +1,12 @@
-import { KindSchema, SeveritySchema } from '../../../../protocols/event.ts';
+import { KindSchema, SeveritySchema } from '../../../../protocols/events/event.ts';
 import { explainPolicy } from '../../../orgs/explain-policy.ts';
 import { loadPolicy } from '../../../orgs/load-policy.ts';
 import { type Args, getList, getString, isOn, usageError } from '../../args.ts';
 import type { CommandHandler } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';
-import { policyDecisionRendering } from '../../views/policy.ts';
 import { resolvePolicySource } from './location.ts';
+import { policyDecisionRendering } from './policy-view.ts';
 
 /** Shows what the policy decides about a hypothetical event. */
 export const run: CommandHandler = async (args, terminal) => {

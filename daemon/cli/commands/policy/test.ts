@@ -4,8 +4,8 @@ import { getString } from '../../args.ts';
 import type { CommandHandler } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';
-import { policyTestRendering } from '../../views/policy.ts';
 import { resolvePolicySource } from './location.ts';
+import { policyTestRendering } from './policy-view.ts';
 
 /** Validates the policy file as a node does at startup. */
 export const run: CommandHandler = async (args, terminal) => {

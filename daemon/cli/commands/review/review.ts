@@ -1,6 +1,6 @@
 import packageJson from '../../../../package.json' with { type: 'json' };
 import type { ReviewView } from '../../../../protocols/api/review.ts';
-import { isAtLeast, SEVERITIES } from '../../../../protocols/event-constants.ts';
+import { isAtLeast, SEVERITIES } from '../../../../protocols/events/event-constants.ts';
 import { getList, getString, isOn } from '../../args.ts';
 import type { CommandHandler } from '../../command.ts';
 import { EXIT, REVIEW_EXIT } from '../../exit-codes.ts';
@@ -8,8 +8,8 @@ import { createDisplay, print } from '../../format.ts';
 import { PLAIN } from '../../output/paint.ts';
 import { createStepProgress } from '../../progress.ts';
 import { formatOutcome, reviewRendering } from '../../views/review.ts';
-import { toSarif } from '../../views/review-sarif.ts';
 import { runReview } from './run-review.ts';
+import { toSarif } from './sarif.ts';
 
 export const run: CommandHandler = async (args, terminal) => {
   const request = {

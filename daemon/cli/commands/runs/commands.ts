@@ -153,7 +153,7 @@ export const RUNS_COMMANDS: CommandTable = [
     load: createListLoader(
       'runs',
       (args) => pickArgs(args, 'all'),
-      async () => (await import('../../views/runs.ts')).runsRendering,
+      async () => (await import('./runs-view.ts')).runsRendering,
     ),
   },
   {
@@ -235,7 +235,7 @@ export const RUNS_COMMANDS: CommandTable = [
     options: [REPOSITORY, ...WATCHABLE_QUERY_OPTIONS],
     load: createViewLoader(
       (client, args) => client.locks(pickArgs(args, 'repository')),
-      async () => (await import('../../views/locks.ts')).locksRendering,
+      async () => (await import('./locks-view.ts')).locksRendering,
     ),
   },
 ];

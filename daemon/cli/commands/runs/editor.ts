@@ -4,7 +4,7 @@ import { createClient } from '../../client/socket.ts';
 import type { CommandHandler } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';
-import { editorRendering } from '../../views/editor.ts';
+import { editorRendering } from './editor-view.ts';
 import { LocalForward } from './local-forward.ts';
 
 /** Forwards a local port to the editor of a run. Exits with 0 on ctrl-C, and when the run ends. */

@@ -1,10 +1,10 @@
-import type { RunTask } from '../../../../protocols/run.ts';
+import type { RunTask } from '../../../../protocols/work/run.ts';
 import { isOn } from '../../args.ts';
 import type { CommandHandler } from '../../command.ts';
-import { runRenderedRendering } from '../../views/run-rendered.ts';
-import { runWantedRendering } from '../../views/runs.ts';
 import { resolveActor } from '../requests.ts';
 import { createViewHandler } from '../view-handler.ts';
+import { runRenderedRendering } from './rendered-view.ts';
+import { runWantedRendering } from './runs-view.ts';
 
 /** Requests a run and says how to follow it; with `--dry-run` only shows what the run would be given. */
 export function createRunHandler(task: RunTask): CommandHandler {

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import * as z from 'zod';
-import { type RunTask, RunTaskSchema } from '../../../../protocols/run.ts';
+import { type RunTask, RunTaskSchema } from '../../../../protocols/work/run.ts';
 import { type Args, getList, getString, isOn, usageError } from '../../args.ts';
 import type { GitCheckout } from './git-checkout.ts';
 

@@ -10,8 +10,8 @@ import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';
 import { createProgress, type Progress } from '../../progress.ts';
 import type { Terminal } from '../../terminal.ts';
-import { backupRendering } from '../../views/backup.ts';
 import { readEncryptionKeys } from '../backup-keys.ts';
+import { backupRendering } from './backup-view.ts';
 
 const STDOUT = '-';
 

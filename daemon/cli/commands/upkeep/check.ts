@@ -4,8 +4,8 @@ import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';
 import { createProgress } from '../../progress.ts';
 import type { Terminal } from '../../terminal.ts';
-import { checkRendering, type StoreCheckView } from '../../views/check.ts';
 import { resolveNodePaths } from '../data-dir.ts';
+import { checkRendering, type StoreCheckView } from './check-view.ts';
 
 /**
  * Checks the whole store of a stopped node: every chain, every signature. With `--rebuild` it rebuilds every table if

@@ -7,7 +7,7 @@ import type { CommandHandler } from '../../command.ts';
 import { loadCliSettings } from '../../config-flags.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';
-import { keygenRendering } from '../../views/keygen.ts';
+import { keygenRendering } from './keygen-view.ts';
 
 /**
  * Creates the node's key if there is none, and prints the peer id that other nodes must list. An existing key is never

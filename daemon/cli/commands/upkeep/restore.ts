@@ -4,9 +4,9 @@ import type { CommandHandler } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';
 import { createProgress } from '../../progress.ts';
-import { restoreRendering } from '../../views/backup.ts';
 import { readDecryptionKeys } from '../backup-keys.ts';
 import { resolveNodePaths } from '../data-dir.ts';
+import { restoreRendering } from './backup-view.ts';
 
 /** Restores a backup into a data directory, without a daemon. */
 export const run: CommandHandler = async (args, terminal) => {

@@ -1,5 +1,5 @@
 import { EVENT_STATES } from '../../../../protocols/api/event-state.ts';
-import { KINDS, SEVERITIES, TRUST_LEVELS } from '../../../../protocols/event-constants.ts';
+import { KINDS, SEVERITIES, TRUST_LEVELS } from '../../../../protocols/events/event-constants.ts';
 import { getString, isOn } from '../../args.ts';
 import type { CommandTable } from '../../command.ts';
 import {
@@ -86,7 +86,7 @@ export const WORK_COMMANDS: CommandTable = [
     ],
     listedBy: 'events',
     load: async () => {
-      const { createExplainer } = await import('../../views/explain-text.ts');
+      const { createExplainer } = await import('./explain/explain-text.ts');
       const { explainEventOrSubject } = await import('../../../../protocols/api/explain-any.ts');
       const explain = createExplainer();
       return createViewLoader(
@@ -96,7 +96,7 @@ export const WORK_COMMANDS: CommandTable = [
             (id) => explain(client, id),
             (subject) => client.subject({ subject }),
           ),
-        async () => (await import('../../views/subject.ts')).eventOrSubjectRendering,
+        async () => (await import('./explain/subject-view.ts')).eventOrSubjectRendering,
       )();
     },
   },
@@ -117,11 +117,7 @@ export const WORK_COMMANDS: CommandTable = [
     examples: [
       ['mindmesh events --search "sql injection" --severity high --since 3d', 'Search events and their answers'],
     ],
-    load: createListLoader(
-      'events',
-      parseSearchQuery,
-      async () => (await import('../../views/events.ts')).eventsRendering,
-    ),
+    load: createListLoader('events', parseSearchQuery, async () => (await import('./events-view.ts')).eventsRendering),
   },
   {
     name: 'events tail',
@@ -176,7 +172,7 @@ export const WORK_COMMANDS: CommandTable = [
     options: WATCHABLE_QUERY_OPTIONS,
     load: createViewLoader(
       (client) => client.routes(),
-      async () => (await import('../../views/routes.ts')).routesRendering,
+      async () => (await import('./routes-view.ts')).routesRendering,
     ),
   },
   {
@@ -222,7 +218,7 @@ export const WORK_COMMANDS: CommandTable = [
     load: createListLoader(
       'tasks',
       (args) => ({ ...pickArgs(args, 'state'), ...parseGeneralFilter(args) }),
-      async () => (await import('../../views/tasks.ts')).tasksRendering,
+      async () => (await import('./tasks-view.ts')).tasksRendering,
     ),
   },
   { name: 'dlq', summary: 'List, retry and drop dead letters' },
@@ -233,7 +229,7 @@ export const WORK_COMMANDS: CommandTable = [
     load: createListLoader(
       'deadLetters',
       parseDeadLetterSelection,
-      async () => (await import('../../views/dead-letters.ts')).deadLettersRendering,
+      async () => (await import('./dlq-view.ts')).deadLettersRendering,
     ),
   },
   {
@@ -289,7 +285,7 @@ export const WORK_COMMANDS: CommandTable = [
           ...(dryRun && { dryRun }),
         });
       },
-      async () => (await import('../../views/replayed.ts')).replayedRendering,
+      async () => (await import('./replay-view.ts')).replayedRendering,
     ),
   },
 ];

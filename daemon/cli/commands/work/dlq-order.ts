@@ -2,9 +2,9 @@ import { explainEventOrSubject } from '../../../../protocols/api/explain-any.ts'
 import { resolveGeneralName } from '../../../../protocols/generals.ts';
 import { getString, isOn, usageError } from '../../args.ts';
 import type { CommandHandler } from '../../command.ts';
-import { changeRendering, changesRendering } from '../../views/dead-letters.ts';
 import { parseDeadLetterSelection, parseSlotRef } from '../requests.ts';
 import { createViewHandler } from '../view-handler.ts';
+import { changeRendering, changesRendering } from './dlq-view.ts';
 
 const PAST_TENSE = { retry: 'retried', drop: 'dropped' } as const;
 

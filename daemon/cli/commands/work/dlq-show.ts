@@ -1,7 +1,7 @@
 import { MeshError } from '../../../../protocols/errors.ts';
 import { getString } from '../../args.ts';
-import { deadLetterRendering } from '../../views/dead-letters.ts';
 import { createViewHandler } from '../view-handler.ts';
+import { deadLetterRendering } from './dlq-view.ts';
 
 export const run = createViewHandler(async (client, args) => {
   const [id = '', slot] = [getString(args, 'event'), getString(args, 'slot')];

@@ -10,8 +10,8 @@ import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';
 import { useNetwork } from '../../network.ts';
 import type { Terminal } from '../../terminal.ts';
-import { type EmittedView, emittedRendering } from '../../views/emitted.ts';
 import { resolveWebhookTarget } from './emit-target.ts';
+import { type EmittedView, emittedRendering } from './emit-view.ts';
 
 /** GitHub's own delivery timeout. */
 const DELIVERY_TIMEOUT_MS = 10_000;

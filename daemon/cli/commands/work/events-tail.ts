@@ -5,8 +5,8 @@ import { EXIT } from '../../exit-codes.ts';
 import { createDisplay, parseFormat } from '../../format.ts';
 import { toYaml } from '../../output/render.ts';
 import type { Display, Format } from '../../output/rendering.ts';
-import { renderTailLine } from '../../views/events.ts';
 import { parseEventsQuery } from '../requests.ts';
+import { renderTailLine } from './events-view.ts';
 
 /** Prints events as they arrive, one line or document each. Exits with 0 on ctrl-C. */
 export const run: CommandHandler = async (args, terminal) => {

@@ -6,8 +6,8 @@ import { errorMessage, type MeshError } from '../../../../protocols/errors.ts';
 import { type Args, getString, usageError } from '../../args.ts';
 import type { CommandHandler } from '../../command.ts';
 import type { Terminal } from '../../terminal.ts';
-import { routeTestRendering } from '../../views/route-test.ts';
 import { createViewHandler } from '../view-handler.ts';
+import { routeTestRendering } from './routes-test-view.ts';
 import { buildSyntheticEvent } from './synthetic-event.ts';
 
 const EVENT_OPTIONS = ['kind', 'repository', 'label', 'branch', 'trust', 'severity'];

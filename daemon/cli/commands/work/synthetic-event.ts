@@ -9,7 +9,7 @@ import {
   SeveritySchema,
   type Trust,
   TrustSchema,
-} from '../../../../protocols/event.ts';
+} from '../../../../protocols/events/event.ts';
 import { buildEventId } from '../../../../protocols/ids.ts';
 import { type Args, getList, getString, usageError } from '../../args.ts';
 

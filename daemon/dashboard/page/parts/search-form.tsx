@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
-import { SEVERITIES } from '../../../../protocols/event-constants.ts';
+import { SEVERITIES } from '../../../../protocols/events/event-constants.ts';
 import { HOUR_MS } from '../../../../protocols/time.ts';
 import { route } from '../router.ts';
 import { Choice, Search, Switch } from './filters.tsx';

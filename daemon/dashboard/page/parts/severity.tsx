@@ -1,6 +1,6 @@
 import type { SeverityCounts } from '../../../../protocols/api/operator.ts';
-import type { Severity } from '../../../../protocols/event.ts';
-import { listSeverityCounts } from '../../../../protocols/results-text.ts';
+import { listSeverityCounts } from '../../../../protocols/display/results-text.ts';
+import type { Severity } from '../../../../protocols/events/event.ts';
 
 export function SeverityTag({ is, count }: { readonly is: Severity; readonly count?: number }) {
   return <span class={`severity ${is}`}>{count === undefined ? is : `${count} ${is}`}</span>;

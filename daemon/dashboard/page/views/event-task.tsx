@@ -1,6 +1,6 @@
 import type { TaskView } from '../../../../protocols/api/operator.ts';
-import { formatCause, formatUnreadFiles, toDisplayState } from '../../../../protocols/incomplete.ts';
-import type { Finding, Result } from '../../../../protocols/result.ts';
+import { formatCause, formatUnreadFiles, toDisplayState } from '../../../../protocols/work/incomplete.ts';
+import type { Finding, Result } from '../../../../protocols/work/result.ts';
 import { runAction } from '../actions.ts';
 import { ActionButton } from '../parts/action-button.tsx';
 import { AskedQuestions } from '../parts/asked-questions.tsx';

@@ -1,8 +1,8 @@
 import type { ComponentChildren } from 'preact';
 import type { ExplainView } from '../../../../protocols/api/operator.ts';
-import { explainNoGeneral, formatTrust } from '../../../../protocols/explain-text.ts';
-import { combineIncompleteStates, toDisplayState } from '../../../../protocols/incomplete.ts';
-import { describeLearning } from '../../../../protocols/learning-text.ts';
+import { explainNoGeneral, formatTrust } from '../../../../protocols/display/explain-text.ts';
+import { describeLearning } from '../../../../protocols/display/learning-text.ts';
+import { combineIncompleteStates, toDisplayState } from '../../../../protocols/work/incomplete.ts';
 import { runAction } from '../actions.ts';
 import { ActionButton } from '../parts/action-button.tsx';
 import { Effects } from '../parts/effects.tsx';

@@ -1,6 +1,6 @@
 import type { EventLine } from '../../../../protocols/api/operator.ts';
-import { KINDS } from '../../../../protocols/event-constants.ts';
-import { toDisplayState } from '../../../../protocols/incomplete.ts';
+import { KINDS } from '../../../../protocols/events/event-constants.ts';
+import { toDisplayState } from '../../../../protocols/work/incomplete.ts';
 import type { ApiRequest } from '../api.ts';
 import { Choice } from '../parts/filters.tsx';
 import { count, formatKind } from '../parts/format.ts';

@@ -1,4 +1,4 @@
-import type { MeshEvent } from '../../../../protocols/event.ts';
+import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import { areChecksFinished } from '../../../policy/forges/forges.ts';
 import { type DevelopedPull, lookupDevelopedPull, toPullCandidate } from '../../../replica/tables/developed-pulls.ts';
 import type { AgentOptions, AgentParts } from '../../context/agent-parts.ts';

@@ -1,4 +1,4 @@
-import type { ForgeCheck, ForgePullRequest, ForgeReview, Listing } from '../../../ports/forge.ts';
+import type { ForgeCheck, ForgePullRequest, ForgeReview, Listing } from '../../../ports/forge/forge.ts';
 import { combineChecks, isMeshCheck } from '../../development/check-report.ts';
 
 export interface MergeCandidate {

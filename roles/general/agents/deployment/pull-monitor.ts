@@ -1,7 +1,7 @@
-import { MAX_HOPS } from '../../../../protocols/marker.ts';
+import { MAX_HOPS } from '../../../../protocols/effects/marker.ts';
 import { canCommentApprove, scopeApprovers } from '../../../policy/approvers.ts';
 import { CHECKS_ENDED, type ChecksEnd, isMendable } from '../../../policy/repair.ts';
-import type { ForgeCheck, ForgePullRequest, ForgeReview, Listing } from '../../../ports/forge.ts';
+import type { ForgeCheck, ForgePullRequest, ForgeReview, Listing } from '../../../ports/forge/forge.ts';
 import { type DevelopedPull, lookupDevelopedPull } from '../../../replica/tables/developed-pulls.ts';
 import { resolveKnownName } from '../../../replica/tables/repository-names.ts';
 import type { AgentOptions, AgentParts } from '../../context/agent-parts.ts';

@@ -1,5 +1,5 @@
-import type { BranchBody } from '../../../../protocols/effect-bodies.ts';
-import type { EffectKey } from '../../../../protocols/effects.ts';
+import type { BranchBody } from '../../../../protocols/effects/effect-bodies.ts';
+import type { EffectKey } from '../../../../protocols/effects/effects.ts';
 import { hasCategory } from '../../../../protocols/errors.ts';
 import { getRow } from '../../../replica/tables/rows.ts';
 import type { AgentOptions } from '../../context/agent-parts.ts';

@@ -1,4 +1,4 @@
-import type { Message, Model } from '../../../ports/model.ts';
+import type { Message, Model } from '../../../ports/models/model.ts';
 import { cleanPlain, presentMarkdown } from '../../../text/markdown/untrusted.ts';
 import { maskSecrets } from '../../../text/secrets/redact.ts';
 import type { AgentOptions, AgentParts } from '../../context/agent-parts.ts';

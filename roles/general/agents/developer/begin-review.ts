@@ -1,9 +1,9 @@
-import { sharedKey } from '../../../../protocols/effects.ts';
-import { MAX_HOPS } from '../../../../protocols/marker.ts';
+import { sharedKey } from '../../../../protocols/effects/effects.ts';
+import { MAX_HOPS } from '../../../../protocols/effects/marker.ts';
 import { isRepairEvent } from '../../../policy/repair.ts';
 import { issueTextHash } from '../../../policy/text-hash.ts';
-import type { Forge, ForgePullRequest } from '../../../ports/forge.ts';
-import { tableKey } from '../../../ports/tables.ts';
+import type { Forge, ForgePullRequest } from '../../../ports/forge/forge.ts';
+import { tableKey } from '../../../ports/store/tables.ts';
 import { canActorApprove, getNewCommentOrReview } from '../../../replica/queries/permissions.ts';
 import { type DevelopedPull, lookupDevelopedPull } from '../../../replica/tables/developed-pulls.ts';
 import { getRow } from '../../../replica/tables/rows.ts';

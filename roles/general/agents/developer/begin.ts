@@ -1,4 +1,4 @@
-import { MAX_HOPS } from '../../../../protocols/marker.ts';
+import { MAX_HOPS } from '../../../../protocols/effects/marker.ts';
 import { isRepairEvent } from '../../../policy/repair.ts';
 import { issueTextHash } from '../../../policy/text-hash.ts';
 import type { AgentOptions } from '../../context/agent-parts.ts';

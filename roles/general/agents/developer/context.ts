@@ -1,7 +1,7 @@
 import { hasCode } from '../../../../protocols/errors.ts';
-import type { RepositorySettings } from '../../../../protocols/repository-settings.ts';
-import type { FileKind, IndexUpdate, Retrieval, SearchHit } from '../../../ports/retrieval.ts';
-import type { BaseFile, Workspace } from '../../../ports/workspace.ts';
+import type { RepositorySettings } from '../../../../protocols/repositories/repository-settings.ts';
+import type { FileKind, IndexUpdate, Retrieval, SearchHit } from '../../../ports/code/retrieval.ts';
+import type { BaseFile, Workspace } from '../../../ports/code/workspace.ts';
 import { type Conventions, inferConventions } from './conventions.ts';
 import { type RepositoryFacts, selectFactFiles } from './testing/facts.ts';
 import type { TestSuite } from './testing/suite.ts';

@@ -1,10 +1,10 @@
 import { hasCode, MeshError } from '../../../../protocols/errors.ts';
+import type { Retrieval } from '../../../ports/code/retrieval.ts';
+import type { Syntax } from '../../../ports/code/syntax.ts';
+import type { Workspace, Workspaces } from '../../../ports/code/workspace.ts';
 import type { EffectService } from '../../../ports/effects.ts';
-import type { Forge } from '../../../ports/forge.ts';
-import type { Model } from '../../../ports/model.ts';
-import type { Retrieval } from '../../../ports/retrieval.ts';
-import type { Syntax } from '../../../ports/syntax.ts';
-import type { Workspace, Workspaces } from '../../../ports/workspace.ts';
+import type { Forge } from '../../../ports/forge/forge.ts';
+import type { Model } from '../../../ports/models/model.ts';
 import { maskSecrets } from '../../../text/secrets/redact.ts';
 import type { AgentOptions, AgentParts } from '../../context/agent-parts.ts';
 import { createStepContext } from '../../context/step-context.ts';

@@ -1,5 +1,5 @@
 import { hasCode } from '../../../../protocols/errors.ts';
-import type { DeveloperCause, IncompleteCause } from '../../../../protocols/incomplete.ts';
+import type { DeveloperCause, IncompleteCause } from '../../../../protocols/work/incomplete.ts';
 import type { AgentOptions } from '../../context/agent-parts.ts';
 import { recordGeneration } from '../../development/generations.ts';
 import { resolveManifest } from '../../prompts/manifests.ts';

@@ -1,10 +1,10 @@
-import { parseHops } from '../../../../protocols/marker.ts';
-import type { Permission } from '../../../../protocols/permission.ts';
+import { parseHops } from '../../../../protocols/effects/marker.ts';
+import type { Permission } from '../../../../protocols/repositories/permission.ts';
 import { type ApproverOptions, canCommentApprove, scopeApprovers } from '../../../policy/approvers.ts';
 import { isOnlyCommands } from '../../../policy/commands.ts';
-import type { Forge, ForgeComment } from '../../../ports/forge.ts';
-import type { Journal } from '../../../ports/journal.ts';
-import { type Tables, tableKey } from '../../../ports/tables.ts';
+import type { Forge, ForgeComment } from '../../../ports/forge/forge.ts';
+import type { Journal } from '../../../ports/store/journal.ts';
+import { type Tables, tableKey } from '../../../ports/store/tables.ts';
 import { getConversation } from '../../../replica/queries/conversation.ts';
 import { loadEventHistory } from '../../../replica/queries/event-histories.ts';
 import { developmentKey } from '../../../replica/tables/developments.ts';

@@ -1,6 +1,6 @@
-import { effectKey } from '../../../../protocols/effects.ts';
-import type { Forge, ForgePullRequest } from '../../../ports/forge.ts';
-import type { Tables } from '../../../ports/tables.ts';
+import { effectKey } from '../../../../protocols/effects/effects.ts';
+import type { Forge, ForgePullRequest } from '../../../ports/forge/forge.ts';
+import type { Tables } from '../../../ports/store/tables.ts';
 import { lookupDevelopedPull, PULL_REQUEST_EFFECT } from '../../../replica/tables/developed-pulls.ts';
 import { getRow, type Row, rangeRows } from '../../../replica/tables/rows.ts';
 import type { AssignedTask } from './publish.ts';

@@ -1,9 +1,9 @@
-import type { BranchBody, CommitBody, PullRequestBody } from '../../../../protocols/effect-bodies.ts';
-import { effectKey } from '../../../../protocols/effects.ts';
+import type { BranchBody, CommitBody, PullRequestBody } from '../../../../protocols/effects/effect-bodies.ts';
+import { effectKey } from '../../../../protocols/effects/effects.ts';
 import type { GenerationState } from '../../../../protocols/records/agent-records.ts';
+import type { BaseFile } from '../../../ports/code/workspace.ts';
 import type { EffectService } from '../../../ports/effects.ts';
-import type { Forge } from '../../../ports/forge.ts';
-import type { BaseFile } from '../../../ports/workspace.ts';
+import type { Forge } from '../../../ports/forge/forge.ts';
 import { PULL_REQUEST_EFFECT } from '../../../replica/tables/developed-pulls.ts';
 import { getRow } from '../../../replica/tables/rows.ts';
 import { maskSecrets, type Redact } from '../../../text/secrets/redact.ts';

@@ -1,5 +1,5 @@
 import { errorMessage, hasCode } from '../../../../protocols/errors.ts';
-import type { Syntax } from '../../../ports/syntax.ts';
+import type { Syntax } from '../../../ports/code/syntax.ts';
 import { detectBlockedSecrets, findMasks, maskSecrets, type Redact } from '../../../text/secrets/redact.ts';
 import { applyEdit } from './apply-edits.ts';
 import type { Change, FileEdit } from './form.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { UsageSchema } from '../../../../protocols/result.ts';
+import { UsageSchema } from '../../../../protocols/work/result.ts';
 import { NO_USAGE } from '../../workflow/analysis.ts';
 import { DeclineSchema, PlanSchema, StoredChangeSchema } from './form.ts';
 import { type ReviewFeedback, ReviewSchema } from './pull/feedback.ts';
@@ -57,7 +57,7 @@ export const DeveloperStateSchema = z.object({
   feedback: z.string(),
   /** Why a review led to no change, for operators; `feedback` tells people what they can do. */
   gaveUp: z.string().optional(),
-  /** The same as a key of the table in protocols/incomplete.ts. */
+  /** The same as a key of the table in protocols/work/incomplete.ts. */
   gaveUpCause: z.string().optional(),
   trials: z.int().nonnegative(),
   /** Results of the suites that have run so far. */

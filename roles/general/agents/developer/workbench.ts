@@ -1,5 +1,5 @@
-import type { Syntax } from '../../../ports/syntax.ts';
-import type { BaseFile, SandboxResult, Workspace } from '../../../ports/workspace.ts';
+import type { Syntax } from '../../../ports/code/syntax.ts';
+import type { BaseFile, SandboxResult, Workspace } from '../../../ports/code/workspace.ts';
 import type { Redact } from '../../../text/secrets/redact.ts';
 import { extractFailures, findNewFailures } from './failures.ts';
 import type { Change } from './form.ts';

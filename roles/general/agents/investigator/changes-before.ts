@@ -1,8 +1,8 @@
 import { errorMessage } from '../../../../protocols/errors.ts';
-import type { MeshEvent } from '../../../../protocols/event.ts';
+import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../../protocols/time.ts';
 import { readAlertLabels, readAlertRepository } from '../../../policy/alerts.ts';
-import type { ForgePullRequest } from '../../../ports/forge.ts';
+import type { ForgePullRequest } from '../../../ports/forge/forge.ts';
 import { listRecentChanges } from '../../../replica/queries/recent-changes.ts';
 import type { AgentParts } from '../../context/agent-parts.ts';
 import { quote } from '../../prompts/subject.ts';

@@ -1,4 +1,4 @@
-import type { MeshEvent } from '../../../../protocols/event.ts';
+import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import { isMonitoringAlert } from '../../../../protocols/node-tools.ts';
 import { MINUTE_MS } from '../../../../protocols/time.ts';
 import { FLAP_WINDOW_MS, readAlertLabels } from '../../../policy/alerts.ts';

@@ -1,9 +1,9 @@
-import type { AlertCause } from '../../../../protocols/incomplete.ts';
 import type { NodeCard } from '../../../../protocols/presence.ts';
-import type { Answer, Incomplete } from '../../../../protocols/result.ts';
+import type { AlertCause } from '../../../../protocols/work/incomplete.ts';
+import type { Answer, Incomplete } from '../../../../protocols/work/result.ts';
 import { listAlertClusters } from '../../../policy/alerts.ts';
 import { fitAnswer } from '../../../policy/fit-answer.ts';
-import type { ToolCall } from '../../../ports/model.ts';
+import type { ToolCall } from '../../../ports/models/model.ts';
 import { clipMarkdown } from '../../../text/markdown/clip-markdown.ts';
 import type { AgentOptions, AgentParts } from '../../context/agent-parts.ts';
 import { createStepContext } from '../../context/step-context.ts';

@@ -1,4 +1,4 @@
-import { formatCause } from '../../../../protocols/incomplete.ts';
+import { formatCause } from '../../../../protocols/work/incomplete.ts';
 import { readAlertLabels } from '../../../policy/alerts.ts';
 import { truncateText } from '../../../text/truncate.ts';
 import type { StepContext } from '../../context/step-context.ts';

@@ -1,13 +1,13 @@
-import { sharedKey } from '../../../../protocols/effects.ts';
+import { sharedKey } from '../../../../protocols/effects/effects.ts';
 import { errorMessage, hasCategory, MeshError } from '../../../../protocols/errors.ts';
-import type { MeshEvent } from '../../../../protocols/event.ts';
+import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import { DAY_MS } from '../../../../protocols/time.ts';
 import { readAlertRepository } from '../../../policy/alerts.ts';
 import { isPrivateRepository } from '../../../policy/allowed-tools.ts';
 import { READY_LABEL } from '../../../policy/development.ts';
 import { issueTextHash } from '../../../policy/text-hash.ts';
 import type { EffectService } from '../../../ports/effects.ts';
-import type { Forge, ForgeIssue } from '../../../ports/forge.ts';
+import type { Forge, ForgeIssue } from '../../../ports/forge/forge.ts';
 import { matchesRepository } from '../../../text/patterns/glob.ts';
 import type { AlertSettings } from '../../context/agent-parts.ts';
 import type { StepContext } from '../../context/step-context.ts';

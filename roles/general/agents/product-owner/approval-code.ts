@@ -1,4 +1,4 @@
-import type { IssuePlan } from '../../../../protocols/issue-plan.ts';
+import type { IssuePlan } from '../../../../protocols/work/issue-plan.ts';
 import { deriveApprovalCode } from '../../../policy/approval-code.ts';
 import { computePlanHash } from '../../../policy/issue-plan.ts';
 import type { AgentParts } from '../../context/agent-parts.ts';

@@ -1,8 +1,8 @@
 import { MeshError } from '../../../../protocols/errors.ts';
-import type { IncompleteCause } from '../../../../protocols/incomplete.ts';
 import type { ToolName } from '../../../../protocols/manifest.ts';
+import type { IncompleteCause } from '../../../../protocols/work/incomplete.ts';
 import { tooSlowError } from '../../../policy/failure.ts';
-import type { Message, Model, OutputFormat } from '../../../ports/model.ts';
+import type { Message, Model, OutputFormat } from '../../../ports/models/model.ts';
 import { formatRemovalNote } from '../../../text/markdown/removals.ts';
 import { cleanJson } from '../../../text/markdown/untrusted.ts';
 import { maskSecrets, redactJson } from '../../../text/secrets/redact.ts';

@@ -1,12 +1,12 @@
 import * as z from 'zod';
-import { type IssuePlan, IssuePlanSchema } from '../../../../protocols/issue-plan.ts';
 import { WIRE_VERSION } from '../../../../protocols/names.ts';
 import {
   CONVERSATION_BYTES,
   type ConversationRecord,
   type ConversationState,
 } from '../../../../protocols/records/agent-records.ts';
-import { type Tables, tableKey } from '../../../ports/tables.ts';
+import { type IssuePlan, IssuePlanSchema } from '../../../../protocols/work/issue-plan.ts';
+import { type Tables, tableKey } from '../../../ports/store/tables.ts';
 import { getRow } from '../../../replica/tables/rows.ts';
 import type { AgentParts } from '../../context/agent-parts.ts';
 import { type IssueAnalysis, IssueAnalysisSchema } from './form.ts';

@@ -1,6 +1,6 @@
-import type { LabelBody } from '../../../../protocols/effect-bodies.ts';
-import type { IssuePlan } from '../../../../protocols/issue-plan.ts';
-import { MAX_HOPS } from '../../../../protocols/marker.ts';
+import type { LabelBody } from '../../../../protocols/effects/effect-bodies.ts';
+import { MAX_HOPS } from '../../../../protocols/effects/marker.ts';
+import type { IssuePlan } from '../../../../protocols/work/issue-plan.ts';
 import { parseRelayFacts } from '../../../policy/development.ts';
 import type { Effect } from '../../../ports/effects.ts';
 import { formatUnreadNote } from '../../../text/markdown/removals.ts';

@@ -1,4 +1,4 @@
-import type { MeshEvent } from '../../../../protocols/event.ts';
+import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import type { AgentOptions, AgentParts } from '../../context/agent-parts.ts';
 import { createToolLoop } from '../../loop/tool-loop.ts';
 import { type AgentHandler, toAgentHandler } from '../../workflow/runner.ts';

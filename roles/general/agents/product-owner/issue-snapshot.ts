@@ -1,10 +1,10 @@
-import { TEXT_LIMITS } from '../../../../protocols/event-constants.ts';
-import { parseHops } from '../../../../protocols/marker.ts';
+import { parseHops } from '../../../../protocols/effects/marker.ts';
+import { TEXT_LIMITS } from '../../../../protocols/events/event-constants.ts';
 import { type ApproverOptions, canApprove, canCommentApprove } from '../../../policy/approvers.ts';
 import { isOnlyCommands } from '../../../policy/commands.ts';
 import { computeEventTextHash } from '../../../policy/development.ts';
 import { issueTextHash } from '../../../policy/text-hash.ts';
-import type { Forge, ForgeComment } from '../../../ports/forge.ts';
+import type { Forge, ForgeComment } from '../../../ports/forge/forge.ts';
 import type { RemovalCounts } from '../../../text/markdown/removals.ts';
 import { cleanJson } from '../../../text/markdown/untrusted.ts';
 import type { TaskContext } from '../../workflow/workflow.ts';

@@ -1,5 +1,5 @@
-import type { IssuePlan } from '../../../../protocols/issue-plan.ts';
 import type { ConversationState } from '../../../../protocols/records/agent-records.ts';
+import type { IssuePlan } from '../../../../protocols/work/issue-plan.ts';
 import { READY_LABEL, UNCLEAR_LABEL } from '../../../policy/development.ts';
 import type { DevelopmentState } from '../../../replica/queries/developments.ts';
 import type { TaskContext } from '../../workflow/workflow.ts';

@@ -1,12 +1,12 @@
 import * as z from 'zod';
-import { IssuePlanSchema } from '../../../../protocols/issue-plan.ts';
-import { parseHops } from '../../../../protocols/marker.ts';
+import { parseHops } from '../../../../protocols/effects/marker.ts';
 import { CONVERSATION_STATES, type ConversationState } from '../../../../protocols/records/agent-records.ts';
-import { ResultSchema } from '../../../../protocols/result.ts';
+import { IssuePlanSchema } from '../../../../protocols/work/issue-plan.ts';
+import { ResultSchema } from '../../../../protocols/work/result.ts';
 import { scopeApprovers } from '../../../policy/approvers.ts';
 import { parseRelayFacts } from '../../../policy/development.ts';
 import { getTrustLevel } from '../../../policy/trust.ts';
-import { tableKey } from '../../../ports/tables.ts';
+import { tableKey } from '../../../ports/store/tables.ts';
 import {
   countDevelopments,
   type DevelopmentState,

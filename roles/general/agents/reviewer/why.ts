@@ -1,7 +1,7 @@
 import { findGeneralKind } from '../../../../protocols/generals.ts';
 import type { EventId } from '../../../../protocols/ids.ts';
-import { REPOSITORY_SETTINGS_FILE } from '../../../../protocols/repository-settings.ts';
-import { formatReviewReason, UNTRUSTED } from '../../../../protocols/review-state.ts';
+import { REPOSITORY_SETTINGS_FILE } from '../../../../protocols/repositories/repository-settings.ts';
+import { formatReviewReason, UNTRUSTED } from '../../../../protocols/work/review-state.ts';
 import { canRequestReview, getHeadToReview, OUTDATED_REQUEST, parseReviewCommand } from '../../../policy/review.ts';
 import { loadEventHistory } from '../../../replica/queries/event-histories.ts';
 import { getPermissionLookup } from '../../../replica/queries/permissions.ts';

@@ -1,4 +1,4 @@
-import { REPOSITORY_SETTINGS_FILE } from '../../../../protocols/repository-settings.ts';
+import { REPOSITORY_SETTINGS_FILE } from '../../../../protocols/repositories/repository-settings.ts';
 import { isNewHead } from '../../../policy/forges/forges.ts';
 import { parseReviewCommand } from '../../../policy/review.ts';
 import type { AgentOptions, AgentParts } from '../../context/agent-parts.ts';

@@ -1,6 +1,6 @@
-import { SEVERITIES } from '../../../../protocols/event-constants.ts';
-import { formatCause } from '../../../../protocols/incomplete.ts';
-import type { Answer, Result } from '../../../../protocols/result.ts';
+import { SEVERITIES } from '../../../../protocols/events/event-constants.ts';
+import { formatCause } from '../../../../protocols/work/incomplete.ts';
+import type { Answer, Result } from '../../../../protocols/work/result.ts';
 import { formatAddressee } from '../../../policy/asking/directory.ts';
 import { findLastFailure, type Task } from '../../../replica/tables/event-history.ts';
 import type { Redact } from '../../../text/secrets/redact.ts';

@@ -1,6 +1,6 @@
 import { WIRE_VERSION } from '../../../../protocols/names.ts';
 import { timestamp } from '../../../../protocols/time.ts';
-import type { ToolCall } from '../../../ports/model.ts';
+import type { ToolCall } from '../../../ports/models/model.ts';
 import { loadEventHistory } from '../../../replica/queries/event-histories.ts';
 import { loadAskedRecords } from '../../../replica/queries/questions.ts';
 import { isEnded } from '../../../replica/tables/event-history.ts';

@@ -1,5 +1,5 @@
 import { computeDigest, type EventId, type SlotId } from '../../../../protocols/ids.ts';
-import { buildQuestionId } from '../../../../protocols/question.ts';
+import { buildQuestionId } from '../../../../protocols/work/question.ts';
 import { mayUseNodeTools } from '../../../policy/allowed-tools.ts';
 import { describeAbsence, resolveAddress } from '../../../policy/asking/addressing.ts';
 import {
@@ -8,7 +8,7 @@ import {
   formatAddressee,
   listAddressees,
 } from '../../../policy/asking/directory.ts';
-import type { Roster } from '../../../ports/roster.ts';
+import type { Roster } from '../../../ports/mesh/roster.ts';
 import { loadAskedRecords, loadDirectoryFacts } from '../../../replica/queries/questions.ts';
 import type { StepContext } from '../../context/step-context.ts';
 import type { AskArguments } from '../../tools/ask-general.ts';

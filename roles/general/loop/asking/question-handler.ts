@@ -1,6 +1,6 @@
-import { formatCause } from '../../../../protocols/incomplete.ts';
-import { getQuestionText } from '../../../../protocols/question.ts';
-import type { Incomplete } from '../../../../protocols/result.ts';
+import { formatCause } from '../../../../protocols/work/incomplete.ts';
+import { getQuestionText } from '../../../../protocols/work/question.ts';
+import type { Incomplete } from '../../../../protocols/work/result.ts';
 import { NO_MODEL } from '../../rules/offline-rules.ts';
 import type { Analysis } from '../../workflow/analysis.ts';
 import type { AgentHandler } from '../../workflow/runner.ts';

@@ -1,5 +1,5 @@
-import { MAX_HOPS } from '../../../../protocols/marker.ts';
-import { getQuestionText } from '../../../../protocols/question.ts';
+import { MAX_HOPS } from '../../../../protocols/effects/marker.ts';
+import { getQuestionText } from '../../../../protocols/work/question.ts';
 import { canAgentWrite, mayUseNodeTools } from '../../../policy/allowed-tools.ts';
 import { isFromOtherOrg } from '../../../policy/orgs/questions.ts';
 import type { StepContext } from '../../context/step-context.ts';

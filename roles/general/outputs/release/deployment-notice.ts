@@ -1,4 +1,4 @@
-import type { MeshEvent } from '../../../../protocols/event.ts';
+import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import type { Redact } from '../../../text/secrets/redact.ts';
 import { renderCode, renderInline } from '../../markdown/outgoing.ts';
 import { toSafeUrl } from '../../markdown/web-address.ts';

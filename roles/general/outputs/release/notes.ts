@@ -1,4 +1,4 @@
-import type { ForgeCommit, ForgePullRequest } from '../../../ports/forge.ts';
+import type { ForgeCommit, ForgePullRequest } from '../../../ports/forge/forge.ts';
 import type { Redact } from '../../../text/secrets/redact.ts';
 import { renderCode, renderInline } from '../../markdown/outgoing.ts';
 

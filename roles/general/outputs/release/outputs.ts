@@ -1,5 +1,5 @@
-import { isAtLeast } from '../../../../protocols/event-constants.ts';
-import type { ForgePullRequest } from '../../../ports/forge.ts';
+import { isAtLeast } from '../../../../protocols/events/event-constants.ts';
+import type { ForgePullRequest } from '../../../ports/forge/forge.ts';
 import type { StepContext } from '../../context/step-context.ts';
 import { toIssueRef } from '../../context/tool-context.ts';
 import { renderInline } from '../../markdown/outgoing.ts';

@@ -1,7 +1,7 @@
-import type { MeshEvent } from '../../../../protocols/event.ts';
+import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import { isDeploymentStatus } from '../../../policy/forges/forges.ts';
-import type { Journal } from '../../../ports/journal.ts';
-import type { Tables } from '../../../ports/tables.ts';
+import type { Journal } from '../../../ports/store/journal.ts';
+import type { Tables } from '../../../ports/store/tables.ts';
 import { iterateNewestEvents } from '../../../replica/queries/subject-events.ts';
 import { isInRepository } from '../../../replica/tables/repository-names.ts';
 import { getRow } from '../../../replica/tables/rows.ts';

@@ -1,6 +1,6 @@
-import type { BranchBody, PullRequestBody } from '../../../../protocols/effect-bodies.ts';
+import type { BranchBody, PullRequestBody } from '../../../../protocols/effects/effect-bodies.ts';
 import type { Effect } from '../../../ports/effects.ts';
-import type { ForgePullRequest } from '../../../ports/forge.ts';
+import type { ForgePullRequest } from '../../../ports/forge/forge.ts';
 import { renderInline, truncateMarkdown } from '../../markdown/outgoing.ts';
 import { classifyDeployment, type Deployment } from './deployment-notice.ts';
 

@@ -1,9 +1,9 @@
 import * as z from 'zod';
 import { errorMessage, MeshError } from '../../../../protocols/errors.ts';
 import { MINUTE_MS } from '../../../../protocols/time.ts';
-import type { Judgement, Verdict } from '../../../../protocols/verdicts.ts';
-import type { ChangedFile, CommitRange, Forge, IssueRef } from '../../../ports/forge.ts';
-import type { Model, OutputFormat, Spender } from '../../../ports/model.ts';
+import type { Judgement, Verdict } from '../../../../protocols/work/verdicts.ts';
+import type { ChangedFile, CommitRange, Forge, IssueRef } from '../../../ports/forge/forge.ts';
+import type { Model, OutputFormat, Spender } from '../../../ports/models/model.ts';
 import type { Runtime } from '../../../ports/runtime.ts';
 import type { Templates } from '../../../ports/templates.ts';
 import { isPathSelected } from '../../../text/patterns/selection.ts';

@@ -1,4 +1,4 @@
-import type { ChangedFile } from '../../../ports/forge.ts';
+import type { ChangedFile } from '../../../ports/forge/forge.ts';
 import { cleanJson, cleanPlain } from '../../../text/markdown/untrusted.ts';
 import { type Redact, redactTexts } from '../../../text/secrets/redact.ts';
 import { parseDiffLines } from '../../diff/lines.ts';

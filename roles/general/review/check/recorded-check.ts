@@ -1,7 +1,7 @@
-import type { MeshEvent } from '../../../../protocols/event.ts';
+import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import { generalOfSlot } from '../../../../protocols/ids.ts';
-import type { Judgement } from '../../../../protocols/verdicts.ts';
-import type { Model } from '../../../ports/model.ts';
+import type { Judgement } from '../../../../protocols/work/verdicts.ts';
+import type { Model } from '../../../ports/models/model.ts';
 import type { Templates } from '../../../ports/templates.ts';
 import { SUMMARY_SLOT } from '../history.ts';
 import type { RemarkAtForge } from '../plan.ts';

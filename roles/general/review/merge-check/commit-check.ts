@@ -1,10 +1,10 @@
-import { type EffectKey, sharedKey } from '../../../../protocols/effects.ts';
-import type { MeshEvent } from '../../../../protocols/event.ts';
+import { type EffectKey, sharedKey } from '../../../../protocols/effects/effects.ts';
+import { MAX_HOPS } from '../../../../protocols/effects/marker.ts';
+import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import { buildSlotId, computeDigest, type EventId } from '../../../../protocols/ids.ts';
-import { MAX_HOPS } from '../../../../protocols/marker.ts';
 import type { EffectRecord, MeshRecord } from '../../../../protocols/records/record.ts';
 import { isThreadChange } from '../../../policy/forges/forges.ts';
-import { KEY_SEPARATOR, tableKey } from '../../../ports/tables.ts';
+import { KEY_SEPARATOR, tableKey } from '../../../ports/store/tables.ts';
 import { loadEventHistory } from '../../../replica/queries/event-histories.ts';
 import type { CurrentPull } from '../../../replica/queries/general-review.ts';
 import { loadJudgements } from '../../../replica/queries/judgements.ts';

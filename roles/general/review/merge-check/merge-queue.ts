@@ -1,4 +1,4 @@
-import type { MeshEvent } from '../../../../protocols/event.ts';
+import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import { shortTypeOf } from '../../../policy/forges/forges.ts';
 
 /** A commit that GitHub made to test a pull request in a merge queue. Required checks must pass there too. */

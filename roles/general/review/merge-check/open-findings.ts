@@ -1,4 +1,4 @@
-import type { MeshEvent } from '../../../../protocols/event.ts';
+import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import { MINUTE_MS } from '../../../../protocols/time.ts';
 import type { HeadReview } from '../../../replica/queries/review-state.ts';
 import { getSubjectNumber } from '../../../replica/tables/pulls.ts';

@@ -1,7 +1,7 @@
-import type { CheckBody } from '../../../../protocols/effect-bodies.ts';
-import { isAtLeast } from '../../../../protocols/event-constants.ts';
+import type { CheckBody } from '../../../../protocols/effects/effect-bodies.ts';
+import { isAtLeast } from '../../../../protocols/events/event-constants.ts';
 import { findGeneralKind } from '../../../../protocols/generals.ts';
-import { formatReviewReason, REVIEW_CHECK, type ReviewState } from '../../../../protocols/review-state.ts';
+import { formatReviewReason, REVIEW_CHECK, type ReviewState } from '../../../../protocols/work/review-state.ts';
 import type { Remark } from '../remarks.ts';
 
 /** What is open at a pull request. */

@@ -1,11 +1,11 @@
 import type { PeerId } from '../../../../protocols/ids.ts';
 import { DAY_MS, timestamp } from '../../../../protocols/time.ts';
 import { TurnTaking } from '../../../policy/turn-taking.ts';
-import type { CommittedRecord } from '../../../ports/journal.ts';
+import type { ReviewThreads } from '../../../ports/forge/review-threads.ts';
+import type { Roster } from '../../../ports/mesh/roster.ts';
 import { pause } from '../../../ports/pause.ts';
-import type { ReviewThreads } from '../../../ports/review-threads.ts';
-import type { Roster } from '../../../ports/roster.ts';
 import type { Runtime } from '../../../ports/runtime.ts';
+import type { CommittedRecord } from '../../../ports/store/journal.ts';
 import type { EventHistoryParts } from '../../../replica/queries/event-histories.ts';
 import { iterateNewestEvents } from '../../../replica/queries/subject-events.ts';
 import { appendOutcomes } from '../../../replica/tables/append-outcomes.ts';

@@ -1,6 +1,6 @@
 import type { RemarkOutcome, RemarkOutcomes } from '../../../../protocols/records/outcome-records.ts';
 import { timestamp } from '../../../../protocols/time.ts';
-import type { ReviewThread } from '../../../ports/review-threads.ts';
+import type { ReviewThread } from '../../../ports/forge/review-threads.ts';
 import type { Runtime } from '../../../ports/runtime.ts';
 import type { EventHistoryParts } from '../../../replica/queries/event-histories.ts';
 import { appendOutcomes } from '../../../replica/tables/append-outcomes.ts';

@@ -1,5 +1,5 @@
-import type { Finding } from '../../../../protocols/result.ts';
-import type { ChangedFile } from '../../../ports/forge.ts';
+import type { Finding } from '../../../../protocols/work/result.ts';
+import type { ChangedFile } from '../../../ports/forge/forge.ts';
 import { parseDiffLines } from '../../diff/lines.ts';
 
 /**

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { ChangedFile } from '../../../ports/forge.ts';
+import type { ChangedFile } from '../../../ports/forge/forge.ts';
 import { parseDiffLines } from '../../diff/lines.ts';
 import type { ChangeUnderReview, FactRule, LineFinding, NewLine } from './change.ts';
 

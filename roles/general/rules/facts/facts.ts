@@ -1,4 +1,4 @@
-import type { ChangedFile } from '../../../ports/forge.ts';
+import type { ChangedFile } from '../../../ports/forge/forge.ts';
 import { isWorse } from '../signal.ts';
 import { type ChangeUnderReview, type FactRule, type LineFinding, NewLines } from './change.ts';
 import { findCodeFacts } from './code.ts';

@@ -1,4 +1,4 @@
-import type { MeshEvent } from '../../../../protocols/event.ts';
+import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import { shortTypeOf } from '../../../policy/forges/forges.ts';
 import { maskSecrets } from '../../../text/secrets/redact.ts';
 import type { Judgement, RuleProfile } from '../answer.ts';

@@ -1,7 +1,7 @@
 import { errorMessage } from '../../../../protocols/errors.ts';
 import { computeDigest } from '../../../../protocols/ids.ts';
 import type { JsonObject } from '../../../../protocols/json.ts';
-import type { ToolSpec } from '../../../ports/model.ts';
+import type { ToolSpec } from '../../../ports/models/model.ts';
 import type { McpConnection } from '../../../ports/node-tools.ts';
 import { truncateGraphemes } from '../../../text/markdown/clip-markdown.ts';
 import { cleanJson } from '../../../text/markdown/untrusted.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { MeshEvent } from '../../../../protocols/event.ts';
+import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import { HOUR_MS } from '../../../../protocols/time.ts';
 import { listRecentChanges, type RecentChange } from '../../../replica/queries/recent-changes.ts';
 import type { ToolContext } from '../../context/tool-context.ts';

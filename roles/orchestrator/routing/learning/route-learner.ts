@@ -1,4 +1,4 @@
-import type { MeshEvent } from '../../../../protocols/event.ts';
+import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import { EventIdSchema } from '../../../../protocols/ids.ts';
 import type { Variant, Weighing } from '../../../../protocols/records/trial-records.ts';
 import { parseReviewRetry } from '../../../policy/review.ts';

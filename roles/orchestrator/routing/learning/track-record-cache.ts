@@ -1,8 +1,8 @@
 import { errorMessage } from '../../../../protocols/errors.ts';
 import { DAY_MS } from '../../../../protocols/time.ts';
-import type { CommittedRecord, Journal } from '../../../ports/journal.ts';
 import type { Runtime } from '../../../ports/runtime.ts';
-import type { Tables } from '../../../ports/tables.ts';
+import type { CommittedRecord, Journal } from '../../../ports/store/journal.ts';
+import type { Tables } from '../../../ports/store/tables.ts';
 import { eachRow } from '../../../replica/tables/rows.ts';
 import { TrackRecords } from './track-records.ts';
 

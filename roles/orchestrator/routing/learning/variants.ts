@@ -1,6 +1,6 @@
-import type { RouteStrategy } from '../../../../protocols/dispatch.ts';
 import { computeDigest } from '../../../../protocols/ids.ts';
 import type { Variant } from '../../../../protocols/records/trial-records.ts';
+import type { RouteStrategy } from '../../../../protocols/work/dispatch.ts';
 import type { RouteRule } from '../rule.ts';
 import { orderByWeight } from './weighted-order.ts';
 

@@ -1,4 +1,4 @@
-import type { MeshEvent } from '../../../../protocols/event.ts';
+import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import type { Weighing } from '../../../../protocols/records/trial-records.ts';
 import type { RouteRule } from '../rule.ts';
 import type { TrackRecords } from './track-records.ts';

@@ -9,7 +9,7 @@ import type {
   StatusView,
 } from '../../../../protocols/api/operator.ts';
 import { buildEventId, buildSlotId, type EventId, type PeerId, parsePeerId } from '../../../../protocols/ids.ts';
-import type { Result } from '../../../../protocols/result.ts';
+import type { Result } from '../../../../protocols/work/result.ts';
 
 /** 2026-03-04 05:06:07 UTC: when every fixture is looked at. */
 export const NOW = Date.UTC(2026, 2, 4, 5, 6, 7);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { explainRendering } from '../../../../daemon/cli/commands/work/explain/event-view.ts';
 import { PLAIN } from '../../../../daemon/cli/output/paint.ts';
-import { explainRendering } from '../../../../daemon/cli/views/explain.ts';
 import { statusRendering } from '../../../../daemon/cli/views/status.ts';
 import { renderTask } from '../../../../daemon/cli/views/task.ts';
 import { peerNamed } from '../../../fakes/cards.ts';

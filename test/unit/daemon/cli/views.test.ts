@@ -1,45 +1,49 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parse, parseAllDocuments } from 'yaml';
+import { configRendering, keyRendering } from '../../../../daemon/cli/commands/config/config-view.ts';
+import { configValidationRendering } from '../../../../daemon/cli/commands/config/validate-view.ts';
+import { verifiedRendering } from '../../../../daemon/cli/commands/generals/audit-verify-view.ts';
+import { auditRendering } from '../../../../daemon/cli/commands/generals/audit-view.ts';
+import { effectsRendering } from '../../../../daemon/cli/commands/generals/effects-view.ts';
+import { evaluationRendering } from '../../../../daemon/cli/commands/generals/eval-view.ts';
+import { generalsRendering } from '../../../../daemon/cli/commands/generals/generals-view.ts';
+import { newGeneralRendering } from '../../../../daemon/cli/commands/generals/new-view.ts';
+import { peersRendering } from '../../../../daemon/cli/commands/node/peers-view.ts';
+import { pingRendering } from '../../../../daemon/cli/commands/node/ping-view.ts';
+import { orgNodesRendering } from '../../../../daemon/cli/commands/org/nodes-view.ts';
+import { approvalRendering, approvalsRendering } from '../../../../daemon/cli/commands/people/approvals-view.ts';
+import {
+  newTokenRendering,
+  revokedRendering,
+  tokensRendering,
+} from '../../../../daemon/cli/commands/people/tokens-view.ts';
+import { locksRendering } from '../../../../daemon/cli/commands/runs/locks-view.ts';
+import { runRenderedRendering } from '../../../../daemon/cli/commands/runs/rendered-view.ts';
+import { runsRendering, runWantedRendering } from '../../../../daemon/cli/commands/runs/runs-view.ts';
+import { backupRendering, restoreRendering } from '../../../../daemon/cli/commands/upkeep/backup-view.ts';
+import { checkRendering } from '../../../../daemon/cli/commands/upkeep/check-view.ts';
+import { keygenRendering } from '../../../../daemon/cli/commands/upkeep/keygen-view.ts';
 import { versionRendering } from '../../../../daemon/cli/commands/upkeep/version.ts';
-import { formatEvent } from '../../../../daemon/cli/commands/work/events-tail.ts';
-import { COLOURS, PLAIN } from '../../../../daemon/cli/output/paint.ts';
-import { render, toYaml } from '../../../../daemon/cli/output/render.ts';
-import type { Display, Format, Rendering } from '../../../../daemon/cli/output/rendering.ts';
-import { approvalRendering, approvalsRendering } from '../../../../daemon/cli/views/approvals.ts';
-import { auditRendering } from '../../../../daemon/cli/views/audit.ts';
-import { backupRendering, restoreRendering } from '../../../../daemon/cli/views/backup.ts';
-import { checkRendering } from '../../../../daemon/cli/views/check.ts';
-import { configRendering, keyRendering } from '../../../../daemon/cli/views/config.ts';
-import { configValidationRendering } from '../../../../daemon/cli/views/config-validation.ts';
 import {
   changeRendering,
   deadLetterRendering,
   deadLettersRendering,
-} from '../../../../daemon/cli/views/dead-letters.ts';
-import { effectsRendering } from '../../../../daemon/cli/views/effects.ts';
-import { emittedRendering } from '../../../../daemon/cli/views/emitted.ts';
-import { evaluationRendering } from '../../../../daemon/cli/views/evaluation.ts';
-import { eventsRendering } from '../../../../daemon/cli/views/events.ts';
-import { explainRendering } from '../../../../daemon/cli/views/explain.ts';
-import { generalsRendering } from '../../../../daemon/cli/views/generals.ts';
-import { keygenRendering } from '../../../../daemon/cli/views/keygen.ts';
-import { locksRendering } from '../../../../daemon/cli/views/locks.ts';
-import { newGeneralRendering } from '../../../../daemon/cli/views/new-general.ts';
-import { orgNodesRendering } from '../../../../daemon/cli/views/org-nodes.ts';
-import { peersRendering } from '../../../../daemon/cli/views/peers.ts';
-import { pingRendering } from '../../../../daemon/cli/views/ping.ts';
-import { replayedRendering } from '../../../../daemon/cli/views/replayed.ts';
-import { routeTestRendering } from '../../../../daemon/cli/views/route-test.ts';
-import { routesRendering } from '../../../../daemon/cli/views/routes.ts';
-import { runRenderedRendering } from '../../../../daemon/cli/views/run-rendered.ts';
-import { runsRendering, runWantedRendering } from '../../../../daemon/cli/views/runs.ts';
+} from '../../../../daemon/cli/commands/work/dlq-view.ts';
+import { emittedRendering } from '../../../../daemon/cli/commands/work/emit-view.ts';
+import { formatEvent } from '../../../../daemon/cli/commands/work/events-tail.ts';
+import { eventsRendering } from '../../../../daemon/cli/commands/work/events-view.ts';
+import { explainRendering } from '../../../../daemon/cli/commands/work/explain/event-view.ts';
+import { replayedRendering } from '../../../../daemon/cli/commands/work/replay-view.ts';
+import { routeTestRendering } from '../../../../daemon/cli/commands/work/routes-test-view.ts';
+import { routesRendering } from '../../../../daemon/cli/commands/work/routes-view.ts';
+import { tasksRendering } from '../../../../daemon/cli/commands/work/tasks-view.ts';
+import { COLOURS, PLAIN } from '../../../../daemon/cli/output/paint.ts';
+import { render, toYaml } from '../../../../daemon/cli/output/render.ts';
+import type { Display, Format, Rendering } from '../../../../daemon/cli/output/rendering.ts';
 import { orderedRendering, sessionRendering, sessionsRendering } from '../../../../daemon/cli/views/sessions.ts';
 import { statusRendering } from '../../../../daemon/cli/views/status.ts';
-import { tasksRendering } from '../../../../daemon/cli/views/tasks.ts';
-import { newTokenRendering, revokedRendering, tokensRendering } from '../../../../daemon/cli/views/tokens.ts';
 import { usageRendering } from '../../../../daemon/cli/views/usage.ts';
-import { verifiedRendering } from '../../../../daemon/cli/views/verified.ts';
 import type { EvalCaseView } from '../../../../protocols/api/eval.ts';
 import type { PeerView } from '../../../../protocols/api/operator.ts';
 import { buildEventId, buildSlotId } from '../../../../protocols/ids.ts';

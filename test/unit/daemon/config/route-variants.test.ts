@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { routesRendering } from '../../../../daemon/cli/commands/work/routes-view.ts';
 import { PLAIN } from '../../../../daemon/cli/output/paint.ts';
-import { routesRendering } from '../../../../daemon/cli/views/routes.ts';
 import { listLocallyRouted } from '../../../../roles/operator/concerns/work.ts';
 import { buildRouteViews } from '../../../../roles/operator/views.ts';
 import { listVariants } from '../../../../roles/orchestrator/routing/learning/variants.ts';

@@ -8,9 +8,9 @@ import { certifyIssuer, signRevocations } from '../../../../daemon/credentials/i
 import { readJws, signJws } from '../../../../daemon/credentials/jws.ts';
 import { createOrgKey } from '../../../../daemon/credentials/org-key.ts';
 import { CredentialRecord } from '../../../../daemon/credentials/record.ts';
-import { CREDENTIAL_TYPES, type Credential, type RevocationClaims } from '../../../../protocols/credential.ts';
 import { hasCode, MeshError } from '../../../../protocols/errors.ts';
 import { parsePeerId } from '../../../../protocols/ids.ts';
+import { CREDENTIAL_TYPES, type Credential, type RevocationClaims } from '../../../../protocols/orgs/credential.ts';
 import { fakeIdentity } from '../../../fakes/fake-identity.ts';
 import { seeded } from '../../../fakes/manual-runtime.ts';
 import { testOrg } from '../../../fakes/orgs.ts';

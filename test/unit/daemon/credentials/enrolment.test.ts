@@ -13,9 +13,9 @@ import { createOrg, issueMemberFile, replaceIssuer, revoke } from '../../../../d
 import { claimPod, openPod } from '../../../../daemon/credentials/pods.ts';
 import { CredentialRecord } from '../../../../daemon/credentials/record.ts';
 import { enrolmentRoutes } from '../../../../daemon/http/routes/enrolment.ts';
-import { computeKeyId } from '../../../../protocols/credential.ts';
 import { MeshError } from '../../../../protocols/errors.ts';
 import { type PeerId, parsePeerId } from '../../../../protocols/ids.ts';
+import { computeKeyId } from '../../../../protocols/orgs/credential.ts';
 import { fakeIdentity } from '../../../fakes/fake-identity.ts';
 import { ManualClock, manualRuntime } from '../../../fakes/manual-runtime.ts';
 import { serveRoutes } from '../../../support/http-servers.ts';

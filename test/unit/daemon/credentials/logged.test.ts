@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { LoggedCredentials } from '../../../../daemon/credentials/logged.ts';
-import type { Credential } from '../../../../protocols/credential.ts';
+import type { Credential } from '../../../../protocols/orgs/credential.ts';
 import { peerNamed } from '../../../fakes/cards.ts';
 import { testOrg } from '../../../fakes/orgs.ts';
 

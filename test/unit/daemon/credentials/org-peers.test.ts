@@ -13,8 +13,8 @@ import { createOrg, revoke } from '../../../../daemon/credentials/org-folder.ts'
 import { OrgPeers } from '../../../../daemon/credentials/org-peers.ts';
 import { CredentialRecord } from '../../../../daemon/credentials/record.ts';
 import { enrolmentRoutes } from '../../../../daemon/http/routes/enrolment.ts';
-import { computeKeyId } from '../../../../protocols/credential.ts';
 import { parsePeerId } from '../../../../protocols/ids.ts';
+import { computeKeyId } from '../../../../protocols/orgs/credential.ts';
 import { fakeIdentity } from '../../../fakes/fake-identity.ts';
 import { FakeNetwork } from '../../../fakes/fake-mesh.ts';
 import { manualRuntime, settled } from '../../../fakes/manual-runtime.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { formatKind } from '../../../../daemon/dashboard/page/parts/format.ts';
-import { toDisplayState } from '../../../../protocols/incomplete.ts';
+import { toDisplayState } from '../../../../protocols/work/incomplete.ts';
 
 test('dashboard / labels / kinds of event have the names that people know from GitHub', () => {
   assert.deepEqual(['commit_graph', 'pr_created', 'issue_opened'].map(formatKind), [

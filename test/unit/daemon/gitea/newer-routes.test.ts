@@ -4,7 +4,7 @@ import { GiteaClient } from '../../../../daemon/gitea/client.ts';
 import { ReviewThreadEffect } from '../../../../daemon/gitea/effects/review-thread.ts';
 import { ReviewWriter } from '../../../../daemon/gitea/effects/review-writer.ts';
 import { withField } from '../../../../daemon/gitea/marker-fields.ts';
-import { withMarker } from '../../../../protocols/marker.ts';
+import { withMarker } from '../../../../protocols/effects/marker.ts';
 import { MARKER } from '../../../contract/exact.suite.ts';
 import { scriptedHttp } from '../../../support/scripted-http.ts';
 

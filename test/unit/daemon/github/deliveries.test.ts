@@ -7,7 +7,7 @@ import { GitHubClient } from '../../../../daemon/github/client.ts';
 import { createDeliveries } from '../../../../daemon/github/deliveries.ts';
 import type { GitHubOptions } from '../../../../daemon/github/github-options.ts';
 import { hasCode } from '../../../../protocols/errors.ts';
-import type { HookDelivery } from '../../../../roles/ports/deliveries.ts';
+import type { HookDelivery } from '../../../../roles/ports/forge/deliveries.ts';
 import { manualRuntime } from '../../../fakes/manual-runtime.ts';
 import { DeliveryServer } from '../../../support/github-deliveries.ts';
 import { scriptedHttp } from '../../../support/scripted-http.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type JobObjects, observeJob, trackWaitReason } from '../../../../daemon/kube/job-state.ts';
 import { KubeJobSchema, type KubePod, KubePodSchema } from '../../../../daemon/kube/object-schemas.ts';
-import type { ObservedJob } from '../../../../roles/ports/jobs.ts';
+import type { ObservedJob } from '../../../../roles/ports/runs/jobs.ts';
 import { EDITED } from './kube-orders.ts';
 
 const NAME = 'mm-0123456789abcdef0123-2';

@@ -1,6 +1,6 @@
 import type { JobSettings } from '../../../../daemon/kube/job-manifest.ts';
-import { RunIdSchema } from '../../../../protocols/run.ts';
-import type { JobSpec } from '../../../../roles/ports/jobs.ts';
+import { RunIdSchema } from '../../../../protocols/work/run.ts';
+import type { JobSpec } from '../../../../roles/ports/runs/jobs.ts';
 
 const run = RunIdSchema.parse('mm-0123456789abcdef0123');
 

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { buildRunManifest, buildStatusPatch, RunObjectSchema } from '../../../../daemon/kube/run-object.ts';
 import { buildEventId } from '../../../../protocols/ids.ts';
-import { RunTaskSchema } from '../../../../protocols/run.ts';
-import type { RunResourceStatus } from '../../../../roles/ports/run-resources.ts';
+import { RunTaskSchema } from '../../../../protocols/work/run.ts';
+import type { RunResourceStatus } from '../../../../roles/ports/runs/run-resources.ts';
 import { runNamed } from '../../../fakes/runs.ts';
 
 const repositories = {

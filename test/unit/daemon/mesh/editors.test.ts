@@ -2,7 +2,7 @@ import { PassThrough } from 'node:stream';
 import { test } from 'node:test';
 import { serveEditors } from '../../../../daemon/mesh/editors.ts';
 import { encodeEditorFrame } from '../../../../protocols/wire/editor.ts';
-import type { Link, LinkHandler } from '../../../../roles/ports/links.ts';
+import type { Link, LinkHandler } from '../../../../roles/ports/mesh/links.ts';
 import { peerNamed } from '../../../fakes/cards.ts';
 import { manualRuntime } from '../../../fakes/manual-runtime.ts';
 import { runNamed } from '../../../fakes/runs.ts';

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import * as z from 'zod';
 import { readForm } from '../../../../daemon/model/read-form.ts';
 import { toAnthropicSchema, toStrictSchema } from '../../../../daemon/model/strict-schema.ts';
-import { FindingSchema } from '../../../../protocols/result.ts';
+import { FindingSchema } from '../../../../protocols/work/result.ts';
 
 const SCHEMA = z.object({ findings: z.array(FindingSchema) });
 const FINDING = { severity: 'high', title: 'Off by one', detail: 'It skips a row.' };

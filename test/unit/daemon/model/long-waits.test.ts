@@ -4,7 +4,7 @@ import http, { type ServerResponse } from 'node:http';
 import { type AddressInfo, connect, createServer as createRelay } from 'node:net';
 import { mock, type TestContext, test } from 'node:test';
 import { modelSection } from '../../../../daemon/config/sections/model.ts';
-import { getSpentTokens, isIdleTimeout } from '../../../../roles/ports/model-provider.ts';
+import { getSpentTokens, isIdleTimeout } from '../../../../roles/ports/models/model-provider.ts';
 import { choiceOf } from '../../../fakes/governed.ts';
 import {
   ANSWERS,

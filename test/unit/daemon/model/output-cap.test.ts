@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { capOutputTokens } from '../../../../daemon/model/output-cap.ts';
-import type { WirePath } from '../../../../roles/ports/run-models.ts';
+import type { WirePath } from '../../../../roles/ports/models/run-models.ts';
 
 interface Case {
   readonly id: string;

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { test } from 'node:test';
 import { readEventsOrBody } from '../../../../daemon/model/server-events.ts';
 import { MAX_RESPONSE_BYTES } from '../../../../daemon/model/watched-request.ts';
-import { getSpentTokens, isIdleTimeout } from '../../../../roles/ports/model-provider.ts';
+import { getSpentTokens, isIdleTimeout } from '../../../../roles/ports/models/model-provider.ts';
 import { DONE, dataEvent, typedEvent } from '../../../support/model-servers/streams.ts';
 import {
   ANSWERS,

@@ -5,7 +5,7 @@ import { buildContentManifests, buildJobManifest } from '../../../../daemon/kube
 import { ProxyRouter } from '../../../../daemon/network/proxy-router.ts';
 import { type Environment, readNetwork } from '../../../../daemon/network/settings.ts';
 import { withNetwork } from '../../../../daemon/node/runs/job-network.ts';
-import type { JobSpec } from '../../../../roles/ports/jobs.ts';
+import type { JobSpec } from '../../../../roles/ports/runs/jobs.ts';
 import { assertGolden } from '../../../support/golden.ts';
 import { JOB_SETTINGS, jobOrder } from '../kube/kube-orders.ts';
 

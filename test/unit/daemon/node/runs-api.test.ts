@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import { composeRunsApi } from '../../../../daemon/node/api/runs.ts';
 import type { Core } from '../../../../daemon/node/core.ts';
 import { composeRunHostQueries } from '../../../../daemon/node/runs/host-queries.ts';
-import { deriveRunId, RunTaskSchema } from '../../../../protocols/run.ts';
-import type { ObservedJob } from '../../../../roles/ports/jobs.ts';
+import { deriveRunId, RunTaskSchema } from '../../../../protocols/work/run.ts';
+import type { ObservedJob } from '../../../../roles/ports/runs/jobs.ts';
 import { eventId, runRequestedRecord, SLOT } from '../../../fakes/records.ts';
 import { runNode } from '../../../fakes/run-node.ts';
 

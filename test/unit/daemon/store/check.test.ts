@@ -11,7 +11,7 @@ import { type Database, openSublevels, type Sublevels, segmentRowKey } from '../
 import { hasCode } from '../../../../protocols/errors.ts';
 import { type LogId, logKey } from '../../../../protocols/ids.ts';
 import { headBytes, type SignedHead } from '../../../../protocols/records/log-chain.ts';
-import type { Batch } from '../../../../roles/ports/disk.ts';
+import type { Batch } from '../../../../roles/ports/store/disk.ts';
 import { signHead } from '../../../../roles/replica/log/chain.ts';
 import { Replica } from '../../../../roles/replica/replica.ts';
 import { PROJECTIONS } from '../../../../roles/replica/tables/projections.ts';

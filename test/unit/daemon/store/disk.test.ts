@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { openStore } from '../../../../daemon/store/level.ts';
 import { hasCode } from '../../../../protocols/errors.ts';
-import type { TableOp } from '../../../../roles/ports/tables.ts';
+import type { TableOp } from '../../../../roles/ports/store/tables.ts';
 import { silentLogger } from '../../../fakes/runtime-lite.ts';
 
 describe('store / disk', () => {

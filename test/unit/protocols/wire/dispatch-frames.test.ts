@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Note, OfferReply } from '../../../../protocols/dispatch.ts';
 import { hasCode } from '../../../../protocols/errors.ts';
 import { buildEventId, buildSlotId } from '../../../../protocols/ids.ts';
 import {
@@ -11,6 +10,7 @@ import {
   encodeOffer,
 } from '../../../../protocols/wire/dispatch-frames.ts';
 import { encodeFrame } from '../../../../protocols/wire/frames.ts';
+import type { Note, OfferReply } from '../../../../protocols/work/dispatch.ts';
 import { offerOf } from '../../../mesh/offers.ts';
 
 const work = { eventId: buildEventId('github', '1'), slot: buildSlotId('code-review-general', 'prod-us') };

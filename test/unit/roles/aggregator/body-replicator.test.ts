@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { computeBlobName } from '../../../../protocols/blob-name.ts';
 import { MeshError } from '../../../../protocols/errors.ts';
 import { BodyReplicator } from '../../../../roles/aggregator/body-replicator.ts';
-import type { Journal } from '../../../../roles/ports/journal.ts';
+import type { Journal } from '../../../../roles/ports/store/journal.ts';
 import { eventRecord } from '../../../fakes/records.ts';
 import { startedNode } from '../../../fakes/replica-node.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { MeshEventSchema } from '../../../../protocols/event.ts';
+import { MeshEventSchema } from '../../../../protocols/events/event.ts';
 import { buildEventId } from '../../../../protocols/ids.ts';
 import { isObject } from '../../../../protocols/json.ts';
 import { LIMITS, WIRE_VERSION } from '../../../../protocols/names.ts';

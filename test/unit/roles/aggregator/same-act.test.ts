@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MeshEvent } from '../../../../protocols/event.ts';
+import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import { Aggregator } from '../../../../roles/aggregator/aggregator.ts';
 import { readDelivery } from '../../../../roles/aggregator/delivery.ts';
 import { encodeDelivery } from '../../../../roles/aggregator/prepare-delivery.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { BorderResultSchema, digestSharedEvent, OFFER_TYPE } from '../../../../protocols/border.ts';
 import { MeshError } from '../../../../protocols/errors.ts';
 import type { PeerId } from '../../../../protocols/ids.ts';
+import { BorderResultSchema, digestSharedEvent, OFFER_TYPE } from '../../../../protocols/orgs/border.ts';
 import { peerNamed } from '../../../fakes/cards.ts';
 import { fakeCredentials } from '../../../fakes/fake-border.ts';
 import { OWNER, recordsOn, SECURITY, until } from '../../../fakes/general-node.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { BorderReply } from '../../../../protocols/border.ts';
+import type { BorderReply } from '../../../../protocols/orgs/border.ts';
 import { type LendableGeneral, LendableGenerals } from '../../../../roles/border/lendable-generals.ts';
 import { summarizeOwnGenerals } from '../../../../roles/border/own-generals.ts';
 import { cardOf, peerNamed, presenceOf } from '../../../fakes/cards.ts';

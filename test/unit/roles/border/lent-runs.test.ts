@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { type BorderReply, digestSharedEvent } from '../../../../protocols/border.ts';
 import { hasCode, MeshError } from '../../../../protocols/errors.ts';
 import { buildSlotId } from '../../../../protocols/ids.ts';
-import { deriveLentTaskId } from '../../../../protocols/lent-work.ts';
+import { type BorderReply, digestSharedEvent } from '../../../../protocols/orgs/border.ts';
+import { deriveLentTaskId } from '../../../../protocols/orgs/lent-work.ts';
 import { APPROVAL_GENERAL } from '../../../../protocols/reserved-names.ts';
-import { deriveRunId } from '../../../../protocols/run.ts';
+import { deriveRunId } from '../../../../protocols/work/run.ts';
 import { LentCodes } from '../../../../roles/border/lent-codes.ts';
 import { grantSharedCode } from '../../../../roles/border/shared-code.ts';
 import { cardOf, peerNamed } from '../../../fakes/cards.ts';

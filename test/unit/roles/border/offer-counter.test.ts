@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { BorderOffer, BorderReply } from '../../../../protocols/border.ts';
+import type { BorderOffer, BorderReply } from '../../../../protocols/orgs/border.ts';
 import { APPROVAL_GENERAL } from '../../../../protocols/reserved-names.ts';
 import { OfferCounter } from '../../../../roles/border/offer-counter.ts';
 import { peerNamed } from '../../../fakes/cards.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { lentEventId, orgUsageAccount } from '../../../../protocols/lent-work.ts';
+import { lentEventId, orgUsageAccount } from '../../../../protocols/orgs/lent-work.ts';
 import { Quotas } from '../../../../roles/border/quotas.ts';
-import type { OrgQuota } from '../../../../roles/ports/org-policy.ts';
+import type { OrgQuota } from '../../../../roles/ports/orgs/org-policy.ts';
 import { meshEvent } from '../../../fakes/events.ts';
 import { SLOT } from '../../../fakes/records.ts';
 import { startedNode } from '../../../fakes/replica-node.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { RevocationWatch } from '../../../../roles/border/ending/revocation-watch.ts';
-import type { Member } from '../../../../roles/ports/roster.ts';
+import type { Member } from '../../../../roles/ports/mesh/roster.ts';
 import { cardOf, peerNamed, presenceOf } from '../../../fakes/cards.ts';
 import { OWNER, recordsOn, until } from '../../../fakes/general-node.ts';
 import { borrowingOffer, recordsOf, twoOrgs } from './two-orgs.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { EffectRef } from '../../../../protocols/effects.ts';
+import type { EffectRef } from '../../../../protocols/effects/effects.ts';
 import type { EffectLedger } from '../../../../roles/effects/ledger.ts';
 import { type Death, EffectNodes, KEY, type StepsOptions } from '../../../fakes/effect-nodes.ts';
 import { seeded } from '../../../fakes/manual-runtime.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import MarkdownIt from 'markdown-it';
-import { effectKey } from '../../../../protocols/effects.ts';
+import { effectKey } from '../../../../protocols/effects/effects.ts';
 import { withMasking } from '../../../../roles/effects/masking-adapters.ts';
 import { renderInline } from '../../../../roles/general/markdown/outgoing.ts';
 import type { EffectAdapters } from '../../../../roles/ports/effects.ts';

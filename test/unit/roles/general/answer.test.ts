@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { hasCode, MeshError } from '../../../../protocols/errors.ts';
 import { resolveManifest } from '../../../../roles/general/prompts/manifests.ts';
 import { fitAnswer } from '../../../../roles/policy/fit-answer.ts';
-import type { Model } from '../../../../roles/ports/model.ts';
+import type { Model } from '../../../../roles/ports/models/model.ts';
 import type { Templates } from '../../../../roles/ports/templates.ts';
 import { pullRequestEvent } from '../../../fakes/events.ts';
 import { manualRuntime, settled } from '../../../fakes/manual-runtime.ts';

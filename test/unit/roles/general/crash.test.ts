@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { MAX_ATTEMPTS } from '../../../../protocols/dispatch.ts';
+import { MAX_ATTEMPTS } from '../../../../protocols/work/dispatch.ts';
 import {
   bootGeneral,
   type Death,

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { loadTemplates } from '../../../../daemon/templates/templates.ts';
-import type { MeshEvent } from '../../../../protocols/event.ts';
+import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import { GENERALS } from '../../../../protocols/generals.ts';
 import { buildEventId } from '../../../../protocols/ids.ts';
-import { AnswerSchema } from '../../../../protocols/result.ts';
+import { AnswerSchema } from '../../../../protocols/work/result.ts';
 import { NORMALIZERS } from '../../../../roles/aggregator/normalize.ts';
 import { renderPrompts } from '../../../../roles/general/prompts/prompt.ts';
 import { analyseOffline, NO_MODEL } from '../../../../roles/general/rules/offline-rules.ts';

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { RUNNING_INTERVAL_MS } from '../../../../protocols/dispatch.ts';
 import { hasCode, MeshError } from '../../../../protocols/errors.ts';
 import { buildEventId, buildSlotId, type PeerId } from '../../../../protocols/ids.ts';
 import { LIMITS } from '../../../../protocols/names.ts';
 import { encodeRecord } from '../../../../protocols/records/encode-record.ts';
 import type { MeshRecord } from '../../../../protocols/records/record.ts';
-import { ResultSchema } from '../../../../protocols/result.ts';
+import { RUNNING_INTERVAL_MS } from '../../../../protocols/work/dispatch.ts';
+import { ResultSchema } from '../../../../protocols/work/result.ts';
 import { emptyTip, extendTip, signHead } from '../../../../roles/replica/log/chain.ts';
 import { ORIGIN } from '../../../fakes/batches.ts';
 import { cardOf, epochNumber, peerNamed } from '../../../fakes/cards.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { loadTemplates } from '../../../../daemon/templates/templates.ts';
-import type { EffectTarget } from '../../../../protocols/effects.ts';
-import type { MeshEvent } from '../../../../protocols/event.ts';
+import type { EffectTarget } from '../../../../protocols/effects/effects.ts';
+import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import { buildSlotId } from '../../../../protocols/ids.ts';
 import { TOOL_NAMES } from '../../../../protocols/manifest.ts';
 import { READY_LABEL, UNCLEAR_LABEL } from '../../../../roles/policy/development.ts';

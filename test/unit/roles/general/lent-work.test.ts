@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MeshEvent } from '../../../../protocols/event.ts';
-import { lentEventId } from '../../../../protocols/lent-work.ts';
+import type { MeshEvent } from '../../../../protocols/events/event.ts';
+import { lentEventId } from '../../../../protocols/orgs/lent-work.ts';
 import { decideDevelopment } from '../../../../roles/policy/development.ts';
 import { cardOf } from '../../../fakes/cards.ts';
 import { OutsideWorld } from '../../../fakes/effect-world.ts';

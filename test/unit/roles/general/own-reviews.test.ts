@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MeshEvent } from '../../../../protocols/event.ts';
+import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import { buildEventId } from '../../../../protocols/ids.ts';
-import type { Result } from '../../../../protocols/result.ts';
+import type { Result } from '../../../../protocols/work/result.ts';
 import { OwnReviews } from '../../../../roles/general/tasks/redundant-review.ts';
 import { pullRequestEvent } from '../../../fakes/events.ts';
 import { ANSWER } from '../../../fakes/scripted-model.ts';

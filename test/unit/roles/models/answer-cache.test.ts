@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as z from 'zod';
-import { orgUsageAccount } from '../../../../protocols/lent-work.ts';
+import { orgUsageAccount } from '../../../../protocols/orgs/lent-work.ts';
 import { computeCacheKey } from '../../../../roles/models/answer-cache.ts';
 import type { ModelChoice } from '../../../../roles/models/model-plan.ts';
-import type { OutputFormat, TurnRequest } from '../../../../roles/ports/model.ts';
-import type { ModelCache } from '../../../../roles/ports/model-cache.ts';
-import type { Completion } from '../../../../roles/ports/model-provider.ts';
+import type { OutputFormat, TurnRequest } from '../../../../roles/ports/models/model.ts';
+import type { ModelCache } from '../../../../roles/ports/models/model-cache.ts';
+import type { Completion } from '../../../../roles/ports/models/model-provider.ts';
 import { choiceOf, FakeProvider, governed, saying, spenderOf } from '../../../fakes/governed.ts';
 import { settled } from '../../../fakes/manual-runtime.ts';
 

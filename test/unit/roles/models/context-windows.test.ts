@@ -4,8 +4,8 @@ import { hasCode, MeshError } from '../../../../protocols/errors.ts';
 import { DEFAULT_CONTEXT_TOKENS } from '../../../../roles/models/context-windows.ts';
 import { MaskingModel } from '../../../../roles/models/masking-model.ts';
 import type { ModelChoice } from '../../../../roles/models/model-plan.ts';
-import { isContextOverflow, type Model } from '../../../../roles/ports/model.ts';
-import { contextOverflowError } from '../../../../roles/ports/model-provider.ts';
+import { isContextOverflow, type Model } from '../../../../roles/ports/models/model.ts';
+import { contextOverflowError } from '../../../../roles/ports/models/model-provider.ts';
 import { choiceOf, FakeProvider, governed, saying } from '../../../fakes/governed.ts';
 
 const signal = new AbortController().signal;

@@ -7,7 +7,7 @@ import {
   estimateTokenCounts,
   maxPromptTokens,
 } from '../../../../roles/models/cost.ts';
-import type { Message, ToolSpec } from '../../../../roles/ports/model.ts';
+import type { Message, ToolSpec } from '../../../../roles/ports/models/model.ts';
 import { seeded } from '../../../fakes/manual-runtime.ts';
 
 const counts = (promptTokens: number, completionTokens: number, cachedTokens = 0) => {

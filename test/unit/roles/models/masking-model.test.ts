@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MaskingModel } from '../../../../roles/models/masking-model.ts';
-import type { Message, Model } from '../../../../roles/ports/model.ts';
+import type { Message, Model } from '../../../../roles/ports/models/model.ts';
 import { createRedactor } from '../../../../roles/text/secrets/redact.ts';
 
 const OWN = 'the-value-of-a-key';

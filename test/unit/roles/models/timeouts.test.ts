@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MeshError } from '../../../../protocols/errors.ts';
 import { detectOutage, isTooSlow } from '../../../../roles/policy/failure.ts';
-import type { TurnRequest } from '../../../../roles/ports/model.ts';
+import type { TurnRequest } from '../../../../roles/ports/models/model.ts';
 import { choiceOf, governed, saying, spenderOf } from '../../../fakes/governed.ts';
 import { manualRuntime } from '../../../fakes/manual-runtime.ts';
 import { type Behaviour, timedProvider } from '../../../fakes/timed-provider.ts';

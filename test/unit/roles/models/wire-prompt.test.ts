@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { estimatePromptTokens } from '../../../../roles/models/wire-prompt.ts';
-import type { WirePath } from '../../../../roles/ports/run-models.ts';
+import type { WirePath } from '../../../../roles/ports/models/run-models.ts';
 
 const PICTURE = 'A'.repeat(600_000);
 const URL = `data:image/png;base64,${PICTURE}`;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MeshEvent } from '../../../../protocols/event.ts';
+import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import { buildNotice } from '../../../../roles/notices/messages/event-notice.ts';
 import { pullRequestEvent } from '../../../fakes/events.ts';
 

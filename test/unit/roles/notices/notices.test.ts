@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { effectKey } from '../../../../protocols/effects.ts';
+import { effectKey } from '../../../../protocols/effects/effects.ts';
 import { MeshError } from '../../../../protocols/errors.ts';
-import type { Kind } from '../../../../protocols/event.ts';
-import { lentEventId } from '../../../../protocols/lent-work.ts';
+import type { Kind } from '../../../../protocols/events/event.ts';
+import { lentEventId } from '../../../../protocols/orgs/lent-work.ts';
 import { Notices } from '../../../../roles/notices/notices.ts';
 import type { Effect, EffectKind, EffectResult, EffectService } from '../../../../roles/ports/effects.ts';
 import { settled } from '../../../fakes/manual-runtime.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Finding, Result } from '../../../../protocols/result.ts';
+import type { Finding, Result } from '../../../../protocols/work/result.ts';
 import { buildResultNotice } from '../../../../roles/notices/messages/result-notice.ts';
 import { meshEvent } from '../../../fakes/events.ts';
 import { resultOf } from '../../../fakes/records.ts';

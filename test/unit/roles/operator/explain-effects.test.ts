@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { explainRendering } from '../../../../daemon/cli/views/explain.ts';
+import { explainRendering } from '../../../../daemon/cli/commands/work/explain/event-view.ts';
 import type { ExplainView } from '../../../../protocols/api/operator.ts';
 import { ExplainViewSchema } from '../../../../protocols/api/operator.ts';
-import { effectKey } from '../../../../protocols/effects.ts';
+import { effectKey } from '../../../../protocols/effects/effects.ts';
 import { buildExplainView } from '../../../../roles/operator/events/explain-view.ts';
 import { foldEventHistory } from '../../../../roles/replica/queries/fold-history.ts';
 import type { Fact } from '../../../../roles/replica/tables/event-history.ts';

@@ -3,7 +3,7 @@ import test from 'node:test';
 import { type GeneralView, GeneralViewSchema } from '../../../../protocols/api/operator.ts';
 import type { Presence } from '../../../../protocols/presence.ts';
 import { buildGeneralViews } from '../../../../roles/operator/general-views.ts';
-import type { Member } from '../../../../roles/ports/roster.ts';
+import type { Member } from '../../../../roles/ports/mesh/roster.ts';
 import { memberOf } from '../../../fakes/members.ts';
 
 const NAME = 'security-general';

@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import type { ConcernFacts } from '../../../../roles/operator/concerns/concern.ts';
 import { checkNameCollisions } from '../../../../roles/operator/concerns/names.ts';
 import { checkAbsentPartners } from '../../../../roles/operator/concerns/partners.ts';
-import type { PartnerState } from '../../../../roles/ports/border.ts';
-import type { Member } from '../../../../roles/ports/roster.ts';
+import type { Member } from '../../../../roles/ports/mesh/roster.ts';
+import type { PartnerState } from '../../../../roles/ports/orgs/border.ts';
 import { memberOf } from '../../../fakes/members.ts';
 
 const SILENT: PartnerState = { name: 'globex', connections: 0, absentMs: 60_000, hasAddresses: false, obstacles: [] };

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { EventLine } from '../../../../protocols/api/operator.ts';
-import { effectKey } from '../../../../protocols/effects.ts';
+import { effectKey } from '../../../../protocols/effects/effects.ts';
 import { hasCode } from '../../../../protocols/errors.ts';
 import type { PeerId } from '../../../../protocols/ids.ts';
 import type { MeshRecord } from '../../../../protocols/records/record.ts';

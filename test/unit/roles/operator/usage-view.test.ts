@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { effectKey } from '../../../../protocols/effects.ts';
+import { effectKey } from '../../../../protocols/effects/effects.ts';
 import { buildSlotId } from '../../../../protocols/ids.ts';
 import type { UsageRecord } from '../../../../protocols/records/agent-records.ts';
 import { loadUsageView } from '../../../../roles/operator/usage-view.ts';

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { buildEventId } from '../../../../protocols/ids.ts';
 import type { NodeCard } from '../../../../protocols/presence.ts';
 import { ClusterView } from '../../../../roles/orchestrator/cluster-view.ts';
-import type { Member } from '../../../../roles/ports/roster.ts';
+import type { Member } from '../../../../roles/ports/mesh/roster.ts';
 import { cardOf, epochNumber, idleLoad, presenceOf } from '../../../fakes/cards.ts';
 import { manualRuntime } from '../../../fakes/manual-runtime.ts';
 

@@ -4,7 +4,7 @@ import type { MeshRecord } from '../../../../protocols/records/record.ts';
 import { CommitPiggyback } from '../../../../roles/orchestrator/commit-piggyback.ts';
 import type { EventWorker } from '../../../../roles/orchestrator/event-worker.ts';
 import { OpenEvents } from '../../../../roles/orchestrator/open-events.ts';
-import type { CommittedRecord } from '../../../../roles/ports/journal.ts';
+import type { CommittedRecord } from '../../../../roles/ports/store/journal.ts';
 import { approvalRecord, codeGenerationRecord } from '../../../fakes/agent-records.ts';
 import { epochNumber, peerNamed } from '../../../fakes/cards.ts';
 import {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MeshEvent } from '../../../../protocols/event.ts';
+import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import { buildEventId } from '../../../../protocols/ids.ts';
 import { PeopleCommands } from '../../../../roles/orchestrator/people.ts';
-import type { Journal } from '../../../../roles/ports/journal.ts';
+import type { Journal } from '../../../../roles/ports/store/journal.ts';
 import { issueEvent } from '../../../fakes/events.ts';
 import { AT, distributionRecord } from '../../../fakes/records.ts';
 import { type ReplicaNode, startedNode } from '../../../fakes/replica-node.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MeshEvent } from '../../../../protocols/event.ts';
+import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import { PeopleCommands } from '../../../../roles/orchestrator/people.ts';
 import { computeEventTextHash } from '../../../../roles/policy/development.ts';
 import { approvalRecord } from '../../../fakes/agent-records.ts';

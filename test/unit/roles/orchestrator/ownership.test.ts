@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { findOwner, listOrchestrators, NO_OWNERS } from '../../../../roles/orchestrator/ownership.ts';
-import type { Member } from '../../../../roles/ports/roster.ts';
+import type { Member } from '../../../../roles/ports/mesh/roster.ts';
 import { cardOf, peerNamed, presenceOf } from '../../../fakes/cards.ts';
 
 function member(

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MeshEvent } from '../../../../protocols/event.ts';
+import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import type { MeshRecord } from '../../../../protocols/records/record.ts';
 import { derivePolledId } from '../../../../roles/aggregator/poll/act-matcher.ts';
 import { PeopleCommands, type PeopleOptions } from '../../../../roles/orchestrator/people.ts';

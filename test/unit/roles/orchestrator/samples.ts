@@ -1,4 +1,4 @@
-import { type MeshEvent, MeshEventSchema } from '../../../../protocols/event.ts';
+import { type MeshEvent, MeshEventSchema } from '../../../../protocols/events/event.ts';
 import type { Offering } from '../../../../roles/orchestrator/routing/offering.ts';
 import type { SelectionContext } from '../../../../roles/orchestrator/routing/rank.ts';
 import { peerNamed } from '../../../fakes/cards.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { findNextTime } from '../../../../daemon/config/cron.ts';
-import { buildCronEventId, buildCronSubject, type RouteSchedule } from '../../../../protocols/cron.ts';
+import { buildCronEventId, buildCronSubject, type RouteSchedule } from '../../../../protocols/work/cron.ts';
 import { mergeRoutes, routeEvent } from '../../../../roles/orchestrator/routing/routes.ts';
 import { Schedules } from '../../../../roles/orchestrator/schedules/schedules.ts';
 import { mayUseNodeTools } from '../../../../roles/policy/allowed-tools.ts';

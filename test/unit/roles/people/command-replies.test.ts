@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { effectKey } from '../../../../protocols/effects.ts';
+import { effectKey } from '../../../../protocols/effects/effects.ts';
 import { MeshError } from '../../../../protocols/errors.ts';
-import type { MeshEvent } from '../../../../protocols/event.ts';
+import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import { CommandReplies } from '../../../../roles/people/command-replies.ts';
 import { isAddressed } from '../../../../roles/policy/commands.ts';
 import { EffectRecorder } from '../../../fakes/effect-recorder.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Trust } from '../../../../protocols/event.ts';
-import { TRUST_LEVELS } from '../../../../protocols/event-constants.ts';
+import type { Trust } from '../../../../protocols/events/event.ts';
+import { TRUST_LEVELS } from '../../../../protocols/events/event-constants.ts';
 import { OUTPUT_KINDS, type OutputKind, TOOL_NAMES } from '../../../../protocols/manifest.ts';
 import { OPERATOR_QUESTION_TYPE, SCHEDULE_TYPE } from '../../../../protocols/node-tools.ts';
 import {

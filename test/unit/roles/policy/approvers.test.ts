@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Association, Trust } from '../../../../protocols/event.ts';
-import { PERMISSIONS, type Permission } from '../../../../protocols/permission.ts';
+import type { Association, Trust } from '../../../../protocols/events/event.ts';
+import { PERMISSIONS, type Permission } from '../../../../protocols/repositories/permission.ts';
 import { type ApproverOptions, canApprove, canCommentApprove } from '../../../../roles/policy/approvers.ts';
 import { issueEvent } from '../../../fakes/events.ts';
 import { seeded } from '../../../fakes/manual-runtime.ts';

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { parsePeerId } from '../../../../protocols/ids.ts';
 import {
   computeKeyId,
   type IssuerClaims,
   type NodeClaims,
   type RevocationClaims,
-} from '../../../../protocols/credential.ts';
-import { parsePeerId } from '../../../../protocols/ids.ts';
+} from '../../../../protocols/orgs/credential.ts';
 import {
   type CredentialExpectations,
   findCredentialProblem,

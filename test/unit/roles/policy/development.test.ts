@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Issue, MeshEvent } from '../../../../protocols/event.ts';
+import type { Issue, MeshEvent } from '../../../../protocols/events/event.ts';
 import {
   computeEventTextHash,
   type DevelopmentDecision,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Answer, Finding } from '../../../../protocols/result.ts';
+import type { Answer, Finding } from '../../../../protocols/work/result.ts';
 import { fitAnswer } from '../../../../roles/policy/fit-answer.ts';
 
 function answerOf(findings: Finding[]): Answer {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { PRIORITIES, type Priority } from '../../../../protocols/dispatch.ts';
+import { PRIORITIES, type Priority } from '../../../../protocols/work/dispatch.ts';
 import {
   AGEING_MS,
   comparePriority,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MeshEvent } from '../../../../protocols/event.ts';
+import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import { parseCommands } from '../../../../roles/policy/commands.ts';
 import { parseQuestion } from '../../../../roles/policy/question.ts';
 import { needsPermissionLookup } from '../../../../roles/replica/queries/permissions.ts';

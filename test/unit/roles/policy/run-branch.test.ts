@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { RunTaskSchema } from '../../../../protocols/run.ts';
+import { RunTaskSchema } from '../../../../protocols/work/run.ts';
 import { deriveRunBranch, parseRepositoryUrl } from '../../../../roles/policy/run-branch.ts';
 
 suite('policy / run branch', () => {

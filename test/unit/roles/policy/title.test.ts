@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { EventData } from '../../../../protocols/event.ts';
+import type { EventData } from '../../../../protocols/events/event.ts';
 import { getEventTitle } from '../../../../roles/policy/title.ts';
 import { eventFact } from '../../../fakes/facts.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Association, MeshEvent, Trust } from '../../../../protocols/event.ts';
+import type { Association, MeshEvent, Trust } from '../../../../protocols/events/event.ts';
 import { getTrustLevel } from '../../../../roles/policy/trust.ts';
 
 const OF_A_USER: Readonly<Record<Association, Trust>> = {

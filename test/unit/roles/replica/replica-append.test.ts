@@ -3,7 +3,7 @@ import { describe, test } from 'node:test';
 import { hasCode } from '../../../../protocols/errors.ts';
 import { LIMITS } from '../../../../protocols/names.ts';
 import type { MeshRecord } from '../../../../protocols/records/record.ts';
-import type { CommittedRecord } from '../../../../roles/ports/journal.ts';
+import type { CommittedRecord } from '../../../../roles/ports/store/journal.ts';
 import { isSignedByOrigin } from '../../../../roles/replica/log/chain.ts';
 import type { Replica } from '../../../../roles/replica/replica.ts';
 import { countingMeter, settled } from '../../../fakes/manual-runtime.ts';

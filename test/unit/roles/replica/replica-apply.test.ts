@@ -5,7 +5,7 @@ import { LIMITS } from '../../../../protocols/names.ts';
 import { encodeRecord } from '../../../../protocols/records/encode-record.ts';
 import { decodeRecord } from '../../../../protocols/records/record.ts';
 import { QUARANTINED_LENGTH } from '../../../../protocols/wire/log-sync.ts';
-import type { Batch } from '../../../../roles/ports/disk.ts';
+import type { Batch } from '../../../../roles/ports/store/disk.ts';
 import { emptyTip, extendTip, signHead } from '../../../../roles/replica/log/chain.ts';
 import { batchOf, LOG, ORIGIN, recordTexts } from '../../../fakes/batches.ts';
 import { epochNumber, peerNamed } from '../../../fakes/cards.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { RunId } from '../../../../protocols/run.ts';
+import type { RunId } from '../../../../protocols/work/run.ts';
 import type { OpenRun } from '../../../../roles/policy/run-order.ts';
 import { admit } from '../../../../roles/runs/admit.ts';
 import { seeded, shuffled } from '../../../fakes/manual-runtime.ts';

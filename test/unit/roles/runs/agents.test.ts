@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite, test } from 'node:test';
 import { loadTemplates } from '../../../../daemon/templates/templates.ts';
-import { RunTaskSchema } from '../../../../protocols/run.ts';
+import { RunTaskSchema } from '../../../../protocols/work/run.ts';
 import { renderRun } from '../../../../roles/runs/render.ts';
 import { runNamed } from '../../../fakes/runs.ts';
 

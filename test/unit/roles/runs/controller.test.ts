@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { Member } from '../../../../roles/ports/roster.ts';
-import { tableKey } from '../../../../roles/ports/tables.ts';
+import type { Member } from '../../../../roles/ports/mesh/roster.ts';
+import { tableKey } from '../../../../roles/ports/store/tables.ts';
 import { getRow, rangeRows } from '../../../../roles/replica/tables/rows.ts';
 import { RunController } from '../../../../roles/runs/controller.ts';
 import { chooseController, RosterLeadership } from '../../../../roles/runs/roster-leadership.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { deriveRunId, type RunTask, RunTaskSchema } from '../../../../protocols/run.ts';
+import { deriveRunId, type RunTask, RunTaskSchema } from '../../../../protocols/work/run.ts';
 import { hashRunToken } from '../../../../roles/policy/run-token.ts';
-import { tableKey } from '../../../../roles/ports/tables.ts';
+import { tableKey } from '../../../../roles/ports/store/tables.ts';
 import { getRow, type Row } from '../../../../roles/replica/tables/rows.ts';
 import type { RunDriverParts } from '../../../../roles/runs/driver.ts';
 import { FakeJobs } from '../../../fakes/fake-jobs.ts';

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MeshError } from '../../../../protocols/errors.ts';
-import { lentEventId } from '../../../../protocols/lent-work.ts';
+import { lentEventId } from '../../../../protocols/orgs/lent-work.ts';
 import type { RunEndedRecord } from '../../../../protocols/records/run-records.ts';
-import { deriveRunId, type RunTask, RunTaskSchema } from '../../../../protocols/run.ts';
+import { deriveRunId, type RunTask, RunTaskSchema } from '../../../../protocols/work/run.ts';
 import { hashRunToken, parseTokenJob } from '../../../../roles/policy/run-token.ts';
-import type { JobName } from '../../../../roles/ports/jobs.ts';
-import { tableKey } from '../../../../roles/ports/tables.ts';
+import type { JobName } from '../../../../roles/ports/runs/jobs.ts';
+import { tableKey } from '../../../../roles/ports/store/tables.ts';
 import { getRow } from '../../../../roles/replica/tables/rows.ts';
 import type { RunDriverParts } from '../../../../roles/runs/driver.ts';
 import { sessionOrderRecord } from '../../../fakes/agent-records.ts';

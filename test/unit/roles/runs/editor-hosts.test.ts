@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { RunLine } from '../../../../protocols/api/run.ts';
 import { buildEventId, buildSlotId } from '../../../../protocols/ids.ts';
-import { RUN_PHASES } from '../../../../protocols/run.ts';
+import { RUN_PHASES } from '../../../../protocols/work/run.ts';
 import { findEditorHosts } from '../../../../roles/runs/editor-hosts.ts';
 import { cardOf, peerNamed } from '../../../fakes/cards.ts';
 import { memberOf } from '../../../fakes/members.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import type { RunPhase } from '../../../../protocols/run.ts';
-import type { JobName, ObservedJob } from '../../../../roles/ports/jobs.ts';
+import type { RunPhase } from '../../../../protocols/work/run.ts';
+import type { JobName, ObservedJob } from '../../../../roles/ports/runs/jobs.ts';
 import { isSurplus, type RunAction, type RunCircumstances, reconcile } from '../../../../roles/runs/reconcile.ts';
 import type { RunStages } from '../../../../roles/runs/status.ts';
 import { epochNumber, peerNamed } from '../../../fakes/cards.ts';

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { suite, test } from 'node:test';
 import { loadTemplates } from '../../../../daemon/templates/templates.ts';
 import { hasCode } from '../../../../protocols/errors.ts';
-import { type RunTask, RunTaskSchema } from '../../../../protocols/run.ts';
+import { type RunTask, RunTaskSchema } from '../../../../protocols/work/run.ts';
 import { type RunSettings, renderRun } from '../../../../roles/runs/render.ts';
 import { runNamed } from '../../../fakes/runs.ts';
 import { assertGolden } from '../../../support/golden.ts';

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { BlobName } from '../../../../protocols/blob.ts';
 import { computeBlobName } from '../../../../protocols/blob-name.ts';
 import { MeshError } from '../../../../protocols/errors.ts';
-import type { CommittedRecord } from '../../../../roles/ports/journal.ts';
+import type { CommittedRecord } from '../../../../roles/ports/store/journal.ts';
 import { replicateArtifacts } from '../../../../roles/runs/replicate-artifacts.ts';
 import { peerNamed } from '../../../fakes/cards.ts';
 import { ulidOf } from '../../../fakes/manual-runtime.ts';

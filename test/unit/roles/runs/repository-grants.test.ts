@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { RunTaskSchema } from '../../../../protocols/run.ts';
+import { RunTaskSchema } from '../../../../protocols/work/run.ts';
 import { isHostedAt, listGrants, resolveGrant } from '../../../../roles/runs/repository-grants.ts';
 
 const API = 'https://github.com/acme/api.git';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { buildEventId, type EventId } from '../../../../protocols/ids.ts';
-import { deriveRunId } from '../../../../protocols/run.ts';
+import { deriveRunId } from '../../../../protocols/work/run.ts';
 import { isRequestedHere } from '../../../../roles/runs/requested-here.ts';
 import { peerNamed } from '../../../fakes/cards.ts';
 import { eventRecord, runRequestedRecord, SLOT } from '../../../fakes/records.ts';

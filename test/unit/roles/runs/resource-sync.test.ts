@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { effectKey } from '../../../../protocols/effects.ts';
+import { effectKey } from '../../../../protocols/effects/effects.ts';
 import { buildEventId, type EventId } from '../../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../../protocols/names.ts';
-import { deriveRunId, type RunTask, RunTaskSchema } from '../../../../protocols/run.ts';
+import { deriveRunId, type RunTask, RunTaskSchema } from '../../../../protocols/work/run.ts';
 import { RunResourceSync } from '../../../../roles/runs/resource-sync.ts';
 import { meshEvent } from '../../../fakes/events.ts';
 import { MemoryBoard } from '../../../fakes/memory-board.ts';

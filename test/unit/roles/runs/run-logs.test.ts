@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { deriveRunId, RunTaskSchema } from '../../../../protocols/run.ts';
-import type { JobName } from '../../../../roles/ports/jobs.ts';
+import { deriveRunId, RunTaskSchema } from '../../../../protocols/work/run.ts';
+import type { JobName } from '../../../../roles/ports/runs/jobs.ts';
 import { formatAgentOutput } from '../../../../roles/runs/readable-output.ts';
 import { RunLogs } from '../../../../roles/runs/run-logs.ts';
 import type { Redact } from '../../../../roles/text/secrets/redact.ts';

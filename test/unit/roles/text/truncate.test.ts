@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { TEXT_LIMITS } from '../../../../protocols/event-constants.ts';
+import { TEXT_LIMITS } from '../../../../protocols/events/event-constants.ts';
 import { EventTruncator, TEXT_BUDGET_BYTES, TRUNCATION_MARK, truncateText } from '../../../../roles/text/truncate.ts';
 
 test('aggregator / clip / a text within its limit is unchanged and not listed', () => {

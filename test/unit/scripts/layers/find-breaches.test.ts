@@ -21,9 +21,9 @@ function source({ file, imports = [], ambient = [], literals = [] }: Case): Sour
 }
 
 const allowed: readonly Case[] = [
-  { file: 'protocols/event.ts', imports: ['zod', 'zod/v4', 'node:crypto', 'node:buffer', './ids.ts'] },
-  { file: 'roles/role.ts', imports: ['../protocols/event.ts', './ports/runtime.ts'] },
-  { file: 'roles/ports/disk.ts', imports: ['../../protocols/record.ts', './runtime.ts'] },
+  { file: 'protocols/events/event.ts', imports: ['zod', 'zod/v4', 'node:crypto', 'node:buffer', './ids.ts'] },
+  { file: 'roles/role.ts', imports: ['../protocols/events/event.ts', './ports/runtime.ts'] },
+  { file: 'roles/ports/store/disk.ts', imports: ['../../protocols/record.ts', './runtime.ts'] },
   { file: 'roles/policy/backoff.ts', imports: ['../../protocols/ids.ts'] },
   { file: 'roles/replica/log.ts', imports: ['./chain.ts', '../ports/disk.ts', '../policy/backoff.ts', 'zod'] },
   {
@@ -82,9 +82,9 @@ for (const item of allowed) {
 }
 
 const refused: readonly (Case & { readonly kind: keyof typeof BreachKind })[] = [
-  { kind: 'direction', file: 'protocols/event.ts', imports: ['../roles/ports/disk.ts'] },
-  { kind: 'direction', file: 'protocols/event.ts', imports: ['../daemon/log.ts'] },
-  { kind: 'direction', file: 'roles/ports/disk.ts', imports: ['../policy/backoff.ts'] },
+  { kind: 'direction', file: 'protocols/events/event.ts', imports: ['../roles/ports/store/disk.ts'] },
+  { kind: 'direction', file: 'protocols/events/event.ts', imports: ['../daemon/log.ts'] },
+  { kind: 'direction', file: 'roles/ports/store/disk.ts', imports: ['../policy/backoff.ts'] },
   { kind: 'direction', file: 'roles/policy/lease.ts', imports: ['../ports/runtime.ts'] },
   { kind: 'direction', file: 'roles/replica/log.ts', imports: ['../general/general.ts'] },
   { kind: 'direction', file: 'roles/general/general.ts', imports: ['../orchestrator/task.ts'] },
@@ -115,13 +115,13 @@ const refused: readonly (Case & { readonly kind: keyof typeof BreachKind })[] = 
   { kind: 'homeless', file: 'daemon/http/server.ts', imports: ['axios'] },
   { kind: 'builtin', file: 'roles/general/general.ts', imports: ['node:fs'] },
   { kind: 'builtin', file: 'roles/general/general.ts', imports: ['node:timers/promises'] },
-  { kind: 'builtin', file: 'protocols/event.ts', imports: ['http'] },
-  { kind: 'builtin', file: 'roles/ports/disk.ts', imports: ['node:net'] },
+  { kind: 'builtin', file: 'protocols/events/event.ts', imports: ['http'] },
+  { kind: 'builtin', file: 'roles/ports/store/disk.ts', imports: ['node:net'] },
   { kind: 'index', file: 'roles/general/index.ts' },
   { kind: 'index', file: 'daemon/index.ts' },
   { kind: 'computed', file: 'daemon/cli/commands.ts', imports: [undefined] },
   { kind: 'ambient', file: 'roles/general/general.ts', ambient: ['Date.now'] },
-  { kind: 'ambient', file: 'protocols/event.ts', ambient: ['Math.random'] },
+  { kind: 'ambient', file: 'protocols/events/event.ts', ambient: ['Math.random'] },
   { kind: 'forge', file: 'roles/policy/trust.ts', literals: ['com.github.push'] },
   { kind: 'roomless', file: 'utils/strings.ts' },
   { kind: 'roomless', file: 'roles/helpers.ts' },

@@ -4,7 +4,7 @@ import type {
   ExperimentsView,
   VariantLine,
 } from '../../../../../protocols/api/experiments.ts';
-import { formatComparison } from '../../../../../protocols/experiment-text.ts';
+import { formatComparison } from '../../../../../protocols/display/experiment-text.ts';
 import { Facts } from '../../parts/facts.tsx';
 import { Fix } from '../../parts/fix.tsx';
 import { count, formatElapsed } from '../../parts/format.ts';

@@ -1,5 +1,5 @@
 import type { Overview, WorkCounts } from '../../../../../protocols/api/results.ts';
-import { SEVERITIES } from '../../../../../protocols/event-constants.ts';
+import { SEVERITIES } from '../../../../../protocols/events/event-constants.ts';
 import { readFields } from '../../parts/fields.ts';
 import { formatDollars, formatElapsed } from '../../parts/format.ts';
 import { buildHref } from '../../router.ts';

@@ -1,5 +1,5 @@
 import type { SubjectFinding } from '../../../../../protocols/api/results.ts';
-import { isUnfixed } from '../../../../../protocols/results-text.ts';
+import { isUnfixed } from '../../../../../protocols/display/results-text.ts';
 import { sanitizeText } from '../../parts/format.ts';
 import { Markdown } from '../../parts/markdown.tsx';
 import { SeverityTag } from '../../parts/severity.tsx';

@@ -1,5 +1,5 @@
 import type { SubjectView } from '../../../../../protocols/api/results.ts';
-import { isUnfixed } from '../../../../../protocols/results-text.ts';
+import { isUnfixed } from '../../../../../protocols/display/results-text.ts';
 import { count, formatDollars } from '../../parts/format.ts';
 import { Heading } from '../../parts/heading.tsx';
 import { Link } from '../../parts/link.tsx';

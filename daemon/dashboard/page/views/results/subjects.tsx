@@ -1,5 +1,5 @@
 import type { SubjectLine, SubjectType } from '../../../../../protocols/api/results.ts';
-import { SUBJECT_STATUSES } from '../../../../../protocols/results-text.ts';
+import { SUBJECT_STATUSES } from '../../../../../protocols/display/results-text.ts';
 import type { ApiRequest } from '../../api.ts';
 import { Choice, Switch } from '../../parts/filters.tsx';
 import { Empty, QueryResult } from '../../parts/query-result.tsx';

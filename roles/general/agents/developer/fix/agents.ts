@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import type { MeshEvent } from '../../../../../protocols/event.ts';
-import { type RunTask, RunTaskSchema } from '../../../../../protocols/run.ts';
-import type { ForgePullRequest } from '../../../../ports/forge.ts';
+import type { MeshEvent } from '../../../../../protocols/events/event.ts';
+import { type RunTask, RunTaskSchema } from '../../../../../protocols/work/run.ts';
+import type { ForgePullRequest } from '../../../../ports/forge/forge.ts';
 import type { Workflow } from '../../../workflow/workflow.ts';
 import type { DeveloperState, ReviewFeedback } from '../state.ts';
 

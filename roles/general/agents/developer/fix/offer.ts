@@ -1,5 +1,5 @@
-import type { ReviewBody } from '../../../../../protocols/effect-bodies.ts';
-import type { Forge } from '../../../../ports/forge.ts';
+import type { ReviewBody } from '../../../../../protocols/effects/effect-bodies.ts';
+import type { Forge } from '../../../../ports/forge/forge.ts';
 import type { StepContext } from '../../../context/step-context.ts';
 import { unlessRefused } from '../../../context/unless-refused.ts';
 import { fetchChangedFiles } from '../../../diff/changed-files.ts';

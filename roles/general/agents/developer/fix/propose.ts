@@ -1,4 +1,4 @@
-import type { Message, Model } from '../../../../ports/model.ts';
+import type { Message, Model } from '../../../../ports/models/model.ts';
 import type { StepContext } from '../../../context/step-context.ts';
 import { formatDiffPage } from '../../../diff/page-text.ts';
 import { listUnreadFiles, nextPage } from '../../../diff/pages.ts';

@@ -1,6 +1,6 @@
 import { scopeApprovers } from '../../../../policy/approvers.ts';
 import { canWrite, isTrustedAssociation } from '../../../../policy/trust.ts';
-import type { ForgePullRequest } from '../../../../ports/forge.ts';
+import type { ForgePullRequest } from '../../../../ports/forge/forge.ts';
 import { unlessRefused } from '../../../context/unless-refused.ts';
 import type { AssignedTask, ReviewParts } from '../publish.ts';
 

@@ -1,6 +1,6 @@
-import { isAtLeast } from '../../../../../protocols/event-constants.ts';
+import { isAtLeast } from '../../../../../protocols/events/event-constants.ts';
 import { parseCommands } from '../../../../policy/commands.ts';
-import type { ForgePullRequest } from '../../../../ports/forge.ts';
+import type { ForgePullRequest } from '../../../../ports/forge/forge.ts';
 import { unlessRefused } from '../../../context/unless-refused.ts';
 import { loadPullRecords } from '../../../review/pull-records.ts';
 import { collectRemarks, hasId, isOpenRemark } from '../../../review/remarks.ts';

@@ -1,9 +1,9 @@
 import * as z from 'zod';
+import { MAX_HOPS } from '../../../../../protocols/effects/marker.ts';
 import { hasCategory } from '../../../../../protocols/errors.ts';
-import { formatCause } from '../../../../../protocols/incomplete.ts';
-import { MAX_HOPS } from '../../../../../protocols/marker.ts';
+import { formatCause } from '../../../../../protocols/work/incomplete.ts';
 import { issueTextHash } from '../../../../policy/text-hash.ts';
-import type { ForgePullRequest } from '../../../../ports/forge.ts';
+import type { ForgePullRequest } from '../../../../ports/forge/forge.ts';
 import type { AgentOptions } from '../../../context/agent-parts.ts';
 import { createStepContext, pinToHead } from '../../../context/step-context.ts';
 import { recordAction } from '../../../development/record-action.ts';

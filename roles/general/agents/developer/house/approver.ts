@@ -1,4 +1,4 @@
-import { type Tables, tableKey } from '../../../../ports/tables.ts';
+import { type Tables, tableKey } from '../../../../ports/store/tables.ts';
 import { getRow } from '../../../../replica/tables/rows.ts';
 
 /**

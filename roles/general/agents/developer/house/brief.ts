@@ -1,7 +1,7 @@
 import { hasCode } from '../../../../../protocols/errors.ts';
-import type { MeshEvent } from '../../../../../protocols/event.ts';
-import type { Forge } from '../../../../ports/forge.ts';
-import type { Message } from '../../../../ports/model.ts';
+import type { MeshEvent } from '../../../../../protocols/events/event.ts';
+import type { Forge } from '../../../../ports/forge/forge.ts';
+import type { Message } from '../../../../ports/models/model.ts';
 import { cleanPlain } from '../../../../text/markdown/untrusted.ts';
 import { type BriefingDocument, cutText, formatDocuments } from '../../../briefing/document.ts';
 import { loadHouseRules } from '../../../briefing/house-rules.ts';

@@ -1,4 +1,4 @@
-import type { Forge } from '../../../../ports/forge.ts';
+import type { Forge } from '../../../../ports/forge/forge.ts';
 import { unlessRefused } from '../../../context/unless-refused.ts';
 import { loadRepositorySettings } from '../../../settings/repository-settings.ts';
 

@@ -1,4 +1,4 @@
-import type { Forge, ForgePullRequest } from '../../../../ports/forge.ts';
+import type { Forge, ForgePullRequest } from '../../../../ports/forge/forge.ts';
 import { pause } from '../../../../ports/pause.ts';
 import type { Runtime } from '../../../../ports/runtime.ts';
 import { unlessRefused } from '../../../context/unless-refused.ts';

@@ -1,4 +1,4 @@
-import type { Workspace } from '../../../../ports/workspace.ts';
+import type { Workspace } from '../../../../ports/code/workspace.ts';
 import type { AgentOptions } from '../../../context/agent-parts.ts';
 import { hasConflictMarker } from '../../../diff/merge-texts.ts';
 import { renderCode } from '../../../markdown/outgoing.ts';

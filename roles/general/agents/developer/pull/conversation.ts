@@ -1,10 +1,10 @@
-import type { MeshEvent } from '../../../../../protocols/event.ts';
-import { parseEffectKey, parseHops } from '../../../../../protocols/marker.ts';
+import { parseEffectKey, parseHops } from '../../../../../protocols/effects/marker.ts';
+import type { MeshEvent } from '../../../../../protocols/events/event.ts';
 import { canCommentApprove, scopeApprovers } from '../../../../policy/approvers.ts';
 import { isAddressed, isOnlyCommands } from '../../../../policy/commands.ts';
 import { isForDeveloper } from '../../../../policy/pull-feedback.ts';
 import { isReply } from '../../../../policy/review.ts';
-import type { Forge, ForgeComment, ForgePullRequest, ForgeReview } from '../../../../ports/forge.ts';
+import type { Forge, ForgeComment, ForgePullRequest, ForgeReview } from '../../../../ports/forge/forge.ts';
 import type { AgentParts } from '../../../context/agent-parts.ts';
 import { fetchPermissions } from '../../../development/permissions.ts';
 import { fitComments } from '../../../prompts/fit-comments.ts';

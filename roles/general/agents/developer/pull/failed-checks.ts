@@ -1,5 +1,5 @@
 import { isMendable } from '../../../../policy/repair.ts';
-import type { Forge, ForgeCheck, ForgePullRequest } from '../../../../ports/forge.ts';
+import type { Forge, ForgeCheck, ForgePullRequest } from '../../../../ports/forge/forge.ts';
 import { cleanPlain } from '../../../../text/markdown/untrusted.ts';
 import { isPathSelected } from '../../../../text/patterns/selection.ts';
 import { maskSecrets } from '../../../../text/secrets/redact.ts';

@@ -1,4 +1,4 @@
-import type { BaseFile } from '../../../../ports/workspace.ts';
+import type { BaseFile } from '../../../../ports/code/workspace.ts';
 import { mergeTexts } from '../../../diff/merge-texts.ts';
 import { findProtectionReason } from '../protected-paths.ts';
 

@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import { sharedKey } from '../../../../../protocols/effects.ts';
+import { sharedKey } from '../../../../../protocols/effects/effects.ts';
 import { computeDigest } from '../../../../../protocols/ids.ts';
 import { MAX_REPAIRS } from '../../../../policy/repair.ts';
-import type { ForgeCheck, ForgePullRequest } from '../../../../ports/forge.ts';
+import type { ForgeCheck, ForgePullRequest } from '../../../../ports/forge/forge.ts';
 import { loadSubjectActions } from '../../../../replica/queries/subject-actions.ts';
 import type { DevelopedPull } from '../../../../replica/tables/developed-pulls.ts';
 import { maskSecrets } from '../../../../text/secrets/redact.ts';

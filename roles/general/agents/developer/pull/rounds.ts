@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import type { MeshEvent } from '../../../../../protocols/event.ts';
-import type { Tables } from '../../../../ports/tables.ts';
+import type { MeshEvent } from '../../../../../protocols/events/event.ts';
+import type { Tables } from '../../../../ports/store/tables.ts';
 import { loadSubjectActions } from '../../../../replica/queries/subject-actions.ts';
 import type { AuditedAction } from '../../../workflow/workflow.ts';
 import type { AskedPlaces } from './places.ts';

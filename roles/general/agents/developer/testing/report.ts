@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { SandboxResult } from '../../../../ports/workspace.ts';
+import type { SandboxResult } from '../../../../ports/code/workspace.ts';
 import { maskSecrets, type Redact } from '../../../../text/secrets/redact.ts';
 import { stripTerminalCodes } from '../../../../text/terminal-codes.ts';
 import { parseGoOutput } from './go-events.ts';

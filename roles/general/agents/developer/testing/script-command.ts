@@ -1,5 +1,5 @@
 import { asObject } from '../../../../../protocols/json.ts';
-import { findScriptManager } from '../../../../../protocols/package-managers.ts';
+import { findScriptManager } from '../../../../../protocols/repositories/package-managers.ts';
 import { listRequiredPackages } from './dependants.ts';
 import {
   findFoldersWith,

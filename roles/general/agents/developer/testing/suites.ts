@@ -1,4 +1,4 @@
-import type { RepositorySettings } from '../../../../../protocols/repository-settings.ts';
+import type { RepositorySettings } from '../../../../../protocols/repositories/repository-settings.ts';
 import { addDependencies } from './dependants.ts';
 import {
   findFoldersWith,

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { MeshError } from '../../../../../protocols/errors.ts';
-import type { SandboxResult } from '../../../../ports/workspace.ts';
+import type { SandboxResult } from '../../../../ports/code/workspace.ts';
 import { stripTerminalCodes } from '../../../../text/terminal-codes.ts';
 import { defineTool } from '../../../tools/tool.ts';
 import { formatTextResult } from '../../../tools/tool-result.ts';

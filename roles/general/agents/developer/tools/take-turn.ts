@@ -1,5 +1,5 @@
 import { MeshError } from '../../../../../protocols/errors.ts';
-import type { Message, Model, OutputFormat } from '../../../../ports/model.ts';
+import type { Message, Model, OutputFormat } from '../../../../ports/models/model.ts';
 import type { StepContext } from '../../../context/step-context.ts';
 import { runFormTurn } from '../../../loop/ask.ts';
 import { estimateTokens, toSessionTokens } from '../../../loop/budget.ts';

@@ -1,5 +1,5 @@
 import type { Manifest } from '../../../../../protocols/manifest.ts';
-import type { ToolSpec } from '../../../../ports/model.ts';
+import type { ToolSpec } from '../../../../ports/models/model.ts';
 import type { Tool } from '../../../tools/tool.ts';
 import { EDIT_FILE, GREP, LIST_PATHS, READ_FILE, REMOVE_FILE, WRITE_FILE } from './file-tools.ts';
 import { RUN_COMMAND } from './run-command.ts';

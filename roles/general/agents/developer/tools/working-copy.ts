@@ -1,5 +1,5 @@
 import { hasCode } from '../../../../../protocols/errors.ts';
-import type { BaseFile, Workspace } from '../../../../ports/workspace.ts';
+import type { BaseFile, Workspace } from '../../../../ports/code/workspace.ts';
 import type { Change, FileEdit } from '../form.ts';
 import { applyChanges } from '../rework.ts';
 import { applyToWorkspaceBase, type WorkbenchParts, writeFiles } from '../workbench.ts';

@@ -1,11 +1,11 @@
 import { hasCategory, MeshError } from '../../../../../protocols/errors.ts';
-import type { IssuePlan } from '../../../../../protocols/issue-plan.ts';
 import { DAY_MS } from '../../../../../protocols/time.ts';
+import type { IssuePlan } from '../../../../../protocols/work/issue-plan.ts';
 import { parseRelayFacts } from '../../../../policy/development.ts';
 import { isPlanApproved, listPartIssues, withNumber } from '../../../../policy/issue-plan.ts';
 import type { Effect, EffectService } from '../../../../ports/effects.ts';
-import type { ForgeIssue } from '../../../../ports/forge.ts';
-import { tableKey } from '../../../../ports/tables.ts';
+import type { ForgeIssue } from '../../../../ports/forge/forge.ts';
+import { tableKey } from '../../../../ports/store/tables.ts';
 import { getRow } from '../../../../replica/tables/rows.ts';
 import type { AgentOptions, AgentParts } from '../../../context/agent-parts.ts';
 import { createNoteAnalysis } from '../../../workflow/analysis.ts';

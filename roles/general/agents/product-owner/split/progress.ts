@@ -1,6 +1,6 @@
 import { CODE_DIGITS } from '../../../../policy/approval-code.ts';
 import { issueTextHash } from '../../../../policy/text-hash.ts';
-import type { ForgeIssue } from '../../../../ports/forge.ts';
+import type { ForgeIssue } from '../../../../ports/forge/forge.ts';
 import { joinBlocks } from '../../../markdown/result-comment.ts';
 
 /**

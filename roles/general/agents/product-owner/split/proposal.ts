@@ -1,5 +1,5 @@
-import type { IssuePlan, PlanPart } from '../../../../../protocols/issue-plan.ts';
-import { tableKey } from '../../../../ports/tables.ts';
+import type { IssuePlan, PlanPart } from '../../../../../protocols/work/issue-plan.ts';
+import { tableKey } from '../../../../ports/store/tables.ts';
 import { countDevelopments } from '../../../../replica/queries/developments.ts';
 import { getRow } from '../../../../replica/tables/rows.ts';
 import { cleanSource } from '../../../../text/markdown/source.ts';

@@ -1,4 +1,4 @@
-import { type EffectKey, sharedKey } from '../../../../../protocols/effects.ts';
+import { type EffectKey, sharedKey } from '../../../../../protocols/effects/effects.ts';
 import { canAnswerQuestions, parseQuestion } from '../../../../policy/question.ts';
 import type { AgentOptions, AgentParts } from '../../../context/agent-parts.ts';
 import { createStepContext, pinToHead, type StepContext } from '../../../context/step-context.ts';

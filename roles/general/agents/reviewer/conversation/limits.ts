@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { KEY_SEPARATOR, type Tables, tableKey } from '../../../../ports/tables.ts';
+import { KEY_SEPARATOR, type Tables, tableKey } from '../../../../ports/store/tables.ts';
 import { getRow } from '../../../../replica/tables/rows.ts';
 import type { AuditedAction } from '../../../workflow/workflow.ts';
 import type { OpenedConversation } from './open.ts';

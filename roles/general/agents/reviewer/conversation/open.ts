@@ -1,10 +1,10 @@
-import { type EffectKey, sharedKey } from '../../../../../protocols/effects.ts';
-import { parseEffectKey, parseRemarkId } from '../../../../../protocols/marker.ts';
+import { type EffectKey, sharedKey } from '../../../../../protocols/effects/effects.ts';
+import { parseEffectKey, parseRemarkId } from '../../../../../protocols/effects/marker.ts';
 import { canApprove } from '../../../../policy/approvers.ts';
 import { toMentionedLogin } from '../../../../policy/mentions.ts';
 import type { Question } from '../../../../policy/question.ts';
 import { canRequestReview } from '../../../../policy/review.ts';
-import type { Forge, ForgeComment, IssueRef } from '../../../../ports/forge.ts';
+import type { Forge, ForgeComment, IssueRef } from '../../../../ports/forge/forge.ts';
 import { getPermissionLookup } from '../../../../replica/queries/permissions.ts';
 import { truncateGraphemes } from '../../../../text/markdown/clip-markdown.ts';
 import { cleanPlain, presentMarkdown } from '../../../../text/markdown/untrusted.ts';

@@ -1,6 +1,6 @@
 import type { ToolName } from '../../../../../protocols/manifest.ts';
 import { TOOL_ACCESS } from '../../../../policy/allowed-tools.ts';
-import type { Message, Model } from '../../../../ports/model.ts';
+import type { Message, Model } from '../../../../ports/models/model.ts';
 import { cleanPlain } from '../../../../text/markdown/untrusted.ts';
 import { formatBriefing, loadBriefing } from '../../../briefing/briefing.ts';
 import type { StepContext } from '../../../context/step-context.ts';

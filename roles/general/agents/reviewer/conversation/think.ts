@@ -1,5 +1,5 @@
 import { hasCode } from '../../../../../protocols/errors.ts';
-import { isModelFailure } from '../../../../ports/model.ts';
+import { isModelFailure } from '../../../../ports/models/model.ts';
 import type { StepContext } from '../../../context/step-context.ts';
 import { executeToolCalls } from '../../../loop/act.ts';
 import { runFormTurn, type StopReason } from '../../../loop/ask.ts';

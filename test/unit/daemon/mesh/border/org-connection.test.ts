@@ -3,11 +3,11 @@ import { test } from 'node:test';
 import { LIMITS } from '../../../../../daemon/mesh/border/limits.ts';
 import { OrgConnection } from '../../../../../daemon/mesh/border/org-connection.ts';
 import { type BorderRequestHandler, OrgLimiter } from '../../../../../daemon/mesh/border/org-limiter.ts';
-import { BORDER_LIMITS, type BorderReply } from '../../../../../protocols/border.ts';
-import type { SignedRevocations } from '../../../../../protocols/credential.ts';
 import { hasCode } from '../../../../../protocols/errors.ts';
+import { BORDER_LIMITS, type BorderReply } from '../../../../../protocols/orgs/border.ts';
+import type { SignedRevocations } from '../../../../../protocols/orgs/credential.ts';
 import { type BorderFrame, decodeBorderFrame, encodeBorderFrame } from '../../../../../protocols/wire/border-frames.ts';
-import type { CredentialHolder } from '../../../../../roles/ports/credentials.ts';
+import type { CredentialHolder } from '../../../../../roles/ports/orgs/credentials.ts';
 import { peerNamed } from '../../../../fakes/cards.ts';
 import { countingMeter, type ManualRuntime, manualRuntime, settled } from '../../../../fakes/manual-runtime.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type MeshEvent, MeshEventSchema } from '../../../../../protocols/event.ts';
-import { LIST_LIMITS, TEXT_LIMITS } from '../../../../../protocols/event-constants.ts';
+import { type MeshEvent, MeshEventSchema } from '../../../../../protocols/events/event.ts';
+import { LIST_LIMITS, TEXT_LIMITS } from '../../../../../protocols/events/event-constants.ts';
 import { readWebhook, titleOf } from '../../../../support/deliveries.ts';
 import { exampleWebhooks, type Webhook } from '../../../../support/github.ts';
 import { assertGolden } from '../../../../support/golden.ts';

@@ -6,7 +6,7 @@ import {
   isDue,
   newestDeliveryId,
 } from '../../../../../roles/aggregator/github/sweep.ts';
-import type { HookDelivery } from '../../../../../roles/ports/deliveries.ts';
+import type { HookDelivery } from '../../../../../roles/ports/forge/deliveries.ts';
 
 const MINUTE = 60_000;
 const HOUR = 60 * MINUTE;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { widenPatches } from '../../../../../roles/general/code/widen.ts';
-import type { ChangedFile } from '../../../../../roles/ports/forge.ts';
+import type { ChangedFile } from '../../../../../roles/ports/forge/forge.ts';
 import { Checkout } from '../../../../support/checkout.ts';
 
 /** A function whose statements at `changed` are longer by one line. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MeshError } from '../../../../../protocols/errors.ts';
-import type { Permission } from '../../../../../protocols/permission.ts';
+import type { Permission } from '../../../../../protocols/repositories/permission.ts';
 import { isTrustedAuthor } from '../../../../../roles/general/context/author-trust.ts';
 
 const FACTS = { request: 'GET', problem: 'no' };

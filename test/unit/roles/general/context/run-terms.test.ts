@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { RunSource } from '../../../../../protocols/run.ts';
+import type { RunSource } from '../../../../../protocols/work/run.ts';
 import { type RunRule, type RunTerms, resolveRunTerms } from '../../../../../roles/general/context/run-terms.ts';
 
 const rules: readonly RunRule[] = [

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { EventData, Kind } from '../../../../../protocols/event.ts';
+import type { EventData, Kind } from '../../../../../protocols/events/event.ts';
 import { locateEvent } from '../../../../../roles/general/context/tool-context.ts';
 import { eventFact } from '../../../../fakes/facts.ts';
 

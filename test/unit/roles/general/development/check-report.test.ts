@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { combineChecks, toCheckFindings } from '../../../../../roles/general/development/check-report.ts';
-import type { ForgeCheck } from '../../../../../roles/ports/forge.ts';
+import type { ForgeCheck } from '../../../../../roles/ports/forge/forge.ts';
 
 const check = (name: string, conclusion: string | undefined, more: Partial<ForgeCheck> = {}): ForgeCheck => ({
   name,

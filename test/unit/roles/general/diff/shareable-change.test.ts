@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MeshEvent } from '../../../../../protocols/event.ts';
+import type { MeshEvent } from '../../../../../protocols/events/event.ts';
 import { loadShareableChange } from '../../../../../roles/general/diff/shareable-change.ts';
-import type { ChangedFile } from '../../../../../roles/ports/forge.ts';
+import type { ChangedFile } from '../../../../../roles/ports/forge/forge.ts';
 import { issueEvent } from '../../../../fakes/events.ts';
 import { MemoryForge } from '../../../../fakes/memory-forge.ts';
 

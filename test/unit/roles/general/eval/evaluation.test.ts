@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import * as z from 'zod';
 import { loadTemplates } from '../../../../../daemon/templates/templates.ts';
 import { GENERALS } from '../../../../../protocols/generals.ts';
-import type { Answer } from '../../../../../protocols/result.ts';
+import type { Answer } from '../../../../../protocols/work/result.ts';
 import { buildEvalEvent, EvalEventSchema, EvalSetSchema } from '../../../../../roles/general/eval/cases.ts';
 import { evaluate } from '../../../../../roles/general/eval/evaluate.ts';
 import { judgeAnswer } from '../../../../../roles/general/eval/judge.ts';

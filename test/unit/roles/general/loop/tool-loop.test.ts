@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MeshError } from '../../../../../protocols/errors.ts';
-import type { MeshEvent } from '../../../../../protocols/event.ts';
+import type { MeshEvent } from '../../../../../protocols/events/event.ts';
 import { ManifestSchema, TOOL_NAMES } from '../../../../../protocols/manifest.ts';
 import { decodeTranscript, EMPTY_TRANSCRIPT } from '../../../../../roles/general/loop/transcript.ts';
 import { TOOL_ACCESS } from '../../../../../roles/policy/allowed-tools.ts';
-import type { Message } from '../../../../../roles/ports/model.ts';
+import type { Message } from '../../../../../roles/ports/models/model.ts';
 import { approvalRecord } from '../../../../fakes/agent-records.ts';
 import { OutsideWorld } from '../../../../fakes/effect-world.ts';
 import { issueEvent, pullRequestEvent } from '../../../../fakes/events.ts';

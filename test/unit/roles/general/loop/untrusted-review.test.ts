@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ManifestSchema } from '../../../../../protocols/manifest.ts';
-import { UNTRUSTED } from '../../../../../protocols/review-state.ts';
+import { UNTRUSTED } from '../../../../../protocols/work/review-state.ts';
 import { pullRequestEvent } from '../../../../fakes/events.ts';
 import { bootGeneral, OWNER, offerOf, recordsOn, SECURITY, storyOn, until } from '../../../../fakes/general-node.ts';
 

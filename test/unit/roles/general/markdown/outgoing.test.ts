@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { randomInt } from 'node:crypto';
 import { test } from 'node:test';
 import MarkdownIt, { type Token } from 'markdown-it';
-import { EffectKeySchema } from '../../../../../protocols/effects.ts';
-import { parseEffectKey, parseHops, withMarker } from '../../../../../protocols/marker.ts';
+import { EffectKeySchema } from '../../../../../protocols/effects/effects.ts';
+import { parseEffectKey, parseHops, withMarker } from '../../../../../protocols/effects/marker.ts';
 import {
   renderBlocks,
   renderCode,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { buildEventId, buildSlotId } from '../../../../../protocols/ids.ts';
-import type { Finding } from '../../../../../protocols/result.ts';
+import type { Finding } from '../../../../../protocols/work/result.ts';
 import { withoutRepeats } from '../../../../../roles/general/outputs/repeated-findings.ts';
 import { OutsideWorld } from '../../../../fakes/effect-world.ts';
 import { issueEvent } from '../../../../fakes/events.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MeshEvent } from '../../../../../protocols/event.ts';
+import type { MeshEvent } from '../../../../../protocols/events/event.ts';
 import { buildEventId, buildSlotId } from '../../../../../protocols/ids.ts';
-import { lentEventId } from '../../../../../protocols/lent-work.ts';
+import { lentEventId } from '../../../../../protocols/orgs/lent-work.ts';
 import { loadMemory } from '../../../../../roles/general/prompts/memory.ts';
 import { pullRequestEvent } from '../../../../fakes/events.ts';
 import { distributionRecord } from '../../../../fakes/records.ts';

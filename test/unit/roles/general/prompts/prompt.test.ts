@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { LIST_LIMITS } from '../../../../../protocols/event-constants.ts';
+import { LIST_LIMITS } from '../../../../../protocols/events/event-constants.ts';
 import { renderPrompts } from '../../../../../roles/general/prompts/prompt.ts';
 import type { Templates } from '../../../../../roles/ports/templates.ts';
 import { cardOf } from '../../../../fakes/cards.ts';

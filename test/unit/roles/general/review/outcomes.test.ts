@@ -6,7 +6,7 @@ import { countObjection } from '../../../../../roles/general/review/outcomes/cou
 import { listRemarkIds } from '../../../../../roles/general/review/remarks.ts';
 import { recordJudgement, withdrawRemark } from '../../../../../roles/general/review/verdicts.ts';
 import { loadOutcomesView } from '../../../../../roles/operator/outcomes-view.ts';
-import type { ReviewThread } from '../../../../../roles/ports/review-threads.ts';
+import type { ReviewThread } from '../../../../../roles/ports/forge/review-threads.ts';
 import { COUNTERS } from '../../../../../roles/replica/tables/events.ts';
 import { pullRequestEvent } from '../../../../fakes/events.ts';
 import { ManualClock } from '../../../../fakes/manual-runtime.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SEVERITIES } from '../../../../../protocols/event-constants.ts';
+import { SEVERITIES } from '../../../../../protocols/events/event-constants.ts';
 import { planReview, type ReviewPlanInput } from '../../../../../roles/general/review/plan.ts';
 import { seeded } from '../../../../fakes/manual-runtime.ts';
 import { knownRemark } from '../../../../fakes/reviews.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Finding } from '../../../../../protocols/result.ts';
+import type { Finding } from '../../../../../protocols/work/result.ts';
 import { collectRemarks, deriveRemarkId, type Review } from '../../../../../roles/general/review/remarks.ts';
 import { seeded, shuffled } from '../../../../fakes/manual-runtime.ts';
 import { FAULT, HEADS, reviewOf } from '../../../../fakes/reviews.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Finding } from '../../../../../protocols/result.ts';
+import type { Finding } from '../../../../../protocols/work/result.ts';
 import type { EarlierRemark } from '../../../../../roles/general/review/earlier-remarks.ts';
 import { findRepeats } from '../../../../../roles/general/review/repeats.ts';
 import { FAULT, HEADS } from '../../../../fakes/reviews.ts';

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MeshError } from '../../../../../protocols/errors.ts';
-import type { MeshEvent } from '../../../../../protocols/event.ts';
+import type { MeshEvent } from '../../../../../protocols/events/event.ts';
 import { ManifestSchema } from '../../../../../protocols/manifest.ts';
 import { createStepContext, pinToHead } from '../../../../../roles/general/context/step-context.ts';
 import { loadReviewScope } from '../../../../../roles/general/diff/scope.ts';
 import { buildReviewResult } from '../../../../../roles/general/review/note.ts';
 import { startReview } from '../../../../../roles/general/review/reviewing.ts';
 import type { Analysis } from '../../../../../roles/general/workflow/analysis.ts';
-import type { ChangedFile, CommitRange, Comparison, Forge } from '../../../../../roles/ports/forge.ts';
+import type { ChangedFile, CommitRange, Comparison, Forge } from '../../../../../roles/ports/forge/forge.ts';
 import { meshEvent, pullRequestEvent } from '../../../../fakes/events.ts';
 import { ManualClock } from '../../../../fakes/manual-runtime.ts';
 import { eventId } from '../../../../fakes/records.ts';

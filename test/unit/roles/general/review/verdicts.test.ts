@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { effectKey } from '../../../../../protocols/effects.ts';
+import { effectKey } from '../../../../../protocols/effects/effects.ts';
 import { buildSlotId } from '../../../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../../../protocols/names.ts';
-import type { Finding } from '../../../../../protocols/result.ts';
-import type { Verdict } from '../../../../../protocols/verdicts.ts';
+import type { Finding } from '../../../../../protocols/work/result.ts';
+import type { Verdict } from '../../../../../protocols/work/verdicts.ts';
 import { toEarlierRemarks } from '../../../../../roles/general/review/earlier-remarks.ts';
 import { collectRemarks, listRemarkIds } from '../../../../../roles/general/review/remarks.ts';
 import { selectVerdicts, withdrawRemark } from '../../../../../roles/general/review/verdicts.ts';

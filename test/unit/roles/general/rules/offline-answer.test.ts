@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MeshEvent } from '../../../../../protocols/event.ts';
+import type { MeshEvent } from '../../../../../protocols/events/event.ts';
 import type { OfflineMode } from '../../../../../roles/general/context/agent-parts.ts';
-import type { ChangedFile } from '../../../../../roles/ports/forge.ts';
+import type { ChangedFile } from '../../../../../roles/ports/forge/forge.ts';
 import { issueEvent, pullRequestEvent } from '../../../../fakes/events.ts';
 import { bootGeneral, OWNER, offerOf, recordsOn, storyOn, until } from '../../../../fakes/general-node.ts';
 import { MemoryForge } from '../../../../fakes/memory-forge.ts';

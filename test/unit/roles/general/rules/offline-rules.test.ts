@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import type { MeshEvent } from '../../../../../protocols/event.ts';
+import type { MeshEvent } from '../../../../../protocols/events/event.ts';
 import { GENERALS } from '../../../../../protocols/generals.ts';
 import { buildEventId } from '../../../../../protocols/ids.ts';
-import { AnswerSchema } from '../../../../../protocols/result.ts';
+import { AnswerSchema } from '../../../../../protocols/work/result.ts';
 import { NORMALIZERS } from '../../../../../roles/aggregator/normalize.ts';
 import { analyseOffline, NO_MODEL } from '../../../../../roles/general/rules/offline-rules.ts';
 import {

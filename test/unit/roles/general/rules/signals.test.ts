@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MeshEvent, Severity } from '../../../../../protocols/event.ts';
+import type { MeshEvent, Severity } from '../../../../../protocols/events/event.ts';
 import { readSignals } from '../../../../../roles/general/rules/event-signals.ts';
 import { SIGNALS, type SignalId } from '../../../../../roles/general/rules/signal.ts';
 import { issueEvent, meshEvent, pullRequestEvent, pushEvent } from '../../../../fakes/events.ts';

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { CheckBody } from '../../../../../protocols/effect-bodies.ts';
-import type { MeshEvent } from '../../../../../protocols/event.ts';
+import type { CheckBody } from '../../../../../protocols/effects/effect-bodies.ts';
+import type { MeshEvent } from '../../../../../protocols/events/event.ts';
 import { assembleEffects } from '../../../../../roles/effects/assemble.ts';
 import { SettingsChecks } from '../../../../../roles/general/settings/settings-checks.ts';
 import { rendezvousOrder } from '../../../../../roles/policy/rendezvous.ts';
-import type { ChangedFile } from '../../../../../roles/ports/forge.ts';
+import type { ChangedFile } from '../../../../../roles/ports/forge/forge.ts';
 import { OutsideWorld } from '../../../../fakes/effect-world.ts';
 import { meshEvent, pullRequestEvent } from '../../../../fakes/events.ts';
 import { countingMeter } from '../../../../fakes/manual-runtime.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { OfferReply } from '../../../../../protocols/dispatch.ts';
 import { buildSlotId } from '../../../../../protocols/ids.ts';
+import type { OfferReply } from '../../../../../protocols/work/dispatch.ts';
 import { type AdmissionState, admit } from '../../../../../roles/general/tasks/admission.ts';
 
 const NOW = 1_000_000;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { PRIORITIES, type Priority } from '../../../../../protocols/dispatch.ts';
+import { PRIORITIES, type Priority } from '../../../../../protocols/work/dispatch.ts';
 import { type QueueItem, TaskQueue } from '../../../../../roles/general/tasks/queue.ts';
 import { AGEING_MS } from '../../../../../roles/policy/priority.ts';
 import { seeded } from '../../../../fakes/manual-runtime.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MeshError } from '../../../../../protocols/errors.ts';
 import { IndexedCodeSearch } from '../../../../../roles/general/tools/code-search.ts';
-import type { IndexedFile, Retrieval } from '../../../../../roles/ports/retrieval.ts';
+import type { IndexedFile, Retrieval } from '../../../../../roles/ports/code/retrieval.ts';
 import { manualRuntime, settled } from '../../../../fakes/manual-runtime.ts';
 
 const REPOSITORY = { repository: 'acme/app', branch: 'main', isReadable: (path: string) => !path.startsWith('keys/') };

@@ -5,7 +5,7 @@ import type { SearchTarget } from '../../../../../roles/general/context/code-sea
 import { locateEvent, type ToolContext } from '../../../../../roles/general/context/tool-context.ts';
 import { findCommentableLines, parseDiffLines } from '../../../../../roles/general/diff/lines.ts';
 import { type BuiltInToolName, TOOLS, toToolSpecs } from '../../../../../roles/general/tools/tools.ts';
-import type { ChangedFile, ForgeComment } from '../../../../../roles/ports/forge.ts';
+import type { ChangedFile, ForgeComment } from '../../../../../roles/ports/forge/forge.ts';
 import { maskSecrets } from '../../../../../roles/text/secrets/redact.ts';
 import { pushEvent } from '../../../../fakes/events.ts';
 import { createLinkedForge } from '../../../../fakes/linked-forge.ts';

@@ -5,7 +5,7 @@ import type { Analysis } from '../../../../../roles/general/workflow/analysis.ts
 import { requireApproval } from '../../../../../roles/general/workflow/ask-approval.ts';
 import { toAgentHandler } from '../../../../../roles/general/workflow/runner.ts';
 import type { TaskContext, Workflow } from '../../../../../roles/general/workflow/workflow.ts';
-import { tableKey } from '../../../../../roles/ports/tables.ts';
+import { tableKey } from '../../../../../roles/ports/store/tables.ts';
 import { approvalRecord, sessionOrderRecord } from '../../../../fakes/agent-records.ts';
 import { pullRequestEvent } from '../../../../fakes/events.ts';
 import {

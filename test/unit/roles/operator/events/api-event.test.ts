@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { DistributeRequestSchema, SourceEventSchema } from '../../../../../protocols/api/mindos.ts';
-import { MeshEventSchema } from '../../../../../protocols/event.ts';
+import { MeshEventSchema } from '../../../../../protocols/events/event.ts';
 import { eventFromDistributeRequest, eventFromSource } from '../../../../../roles/operator/events/api-event.ts';
 import { EVENT_ID, eventFact } from '../../../../fakes/facts.ts';
 import { ADDRESSES } from '../../../../fakes/platform.ts';

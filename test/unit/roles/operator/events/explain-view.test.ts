@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { ExplainViewSchema } from '../../../../../protocols/api/operator.ts';
-import { explainNoGeneral, formatTrust } from '../../../../../protocols/explain-text.ts';
+import { explainNoGeneral, formatTrust } from '../../../../../protocols/display/explain-text.ts';
 import { buildExplainView } from '../../../../../roles/operator/events/explain-view.ts';
 import { foldEventHistory } from '../../../../../roles/replica/queries/fold-history.ts';
 import { epochNumber, peerNamed } from '../../../../fakes/cards.ts';

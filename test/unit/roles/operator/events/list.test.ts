@@ -4,7 +4,7 @@ import { EVENT_STATES } from '../../../../../protocols/api/event-state.ts';
 import type { MeshRecord } from '../../../../../protocols/records/record.ts';
 import { listAuditLines } from '../../../../../roles/operator/audit/audit.ts';
 import { type EventsFilter, listEvents } from '../../../../../roles/operator/events/list.ts';
-import type { Tables } from '../../../../../roles/ports/tables.ts';
+import type { Tables } from '../../../../../roles/ports/store/tables.ts';
 import { actionRecord } from '../../../../fakes/agent-records.ts';
 import {
   AT,

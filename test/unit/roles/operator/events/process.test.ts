@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { AgentCardSchema, ProcessReplySchema, ProcessRequestSchema } from '../../../../../protocols/api/mindos.ts';
 import { hasCode } from '../../../../../protocols/errors.ts';
-import { MeshEventSchema } from '../../../../../protocols/event.ts';
+import { MeshEventSchema } from '../../../../../protocols/events/event.ts';
 import { buildAgentCard } from '../../../../../roles/operator/agent-card.ts';
 import {
   buildProcessReply,

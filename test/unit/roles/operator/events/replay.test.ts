@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { MeshEventSchema } from '../../../../../protocols/event.ts';
+import { MeshEventSchema } from '../../../../../protocols/events/event.ts';
 import { createReplayEvent } from '../../../../../roles/operator/events/replay.ts';
 import { pullRequestEvent } from '../../../../fakes/events.ts';
 

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { experimentsRendering } from '../../../../../daemon/cli/commands/generals/experiments-view.ts';
 import { PLAIN } from '../../../../../daemon/cli/output/paint.ts';
-import { experimentsRendering } from '../../../../../daemon/cli/views/experiments.ts';
 import type { ExperimentsView } from '../../../../../protocols/api/experiments.ts';
 import type { MeshRecord } from '../../../../../protocols/records/record.ts';
 import type { TrialEnd, Variant } from '../../../../../protocols/records/trial-records.ts';
 import { DAY_MS } from '../../../../../protocols/time.ts';
 import { loadExperimentsView } from '../../../../../roles/operator/experiments/experiments-view.ts';
-import type { Member } from '../../../../../roles/ports/roster.ts';
+import type { Member } from '../../../../../roles/ports/mesh/roster.ts';
 import { outcomesRecord } from '../../../../fakes/agent-records.ts';
 import { memberOf } from '../../../../fakes/members.ts';
 import { AT, eventId } from '../../../../fakes/records.ts';

@@ -5,8 +5,8 @@ import type { MeshRecord } from '../../../../../protocols/records/record.ts';
 import { Approvals } from '../../../../../roles/operator/people/approvals.ts';
 import { Conversations } from '../../../../../roles/operator/people/conversations.ts';
 import { SessionService } from '../../../../../roles/operator/people/sessions.ts';
-import type { Journal } from '../../../../../roles/ports/journal.ts';
-import type { Tables } from '../../../../../roles/ports/tables.ts';
+import type { Journal } from '../../../../../roles/ports/store/journal.ts';
+import type { Tables } from '../../../../../roles/ports/store/tables.ts';
 import { approvalAskedRecord, approvalRecord, conversationRecord } from '../../../../fakes/agent-records.ts';
 import { ADDRESSES } from '../../../../fakes/platform.ts';
 import {

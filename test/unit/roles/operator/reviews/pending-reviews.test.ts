@@ -4,7 +4,7 @@ import type { ExplainView } from '../../../../../protocols/api/operator.ts';
 import type { SubjectView } from '../../../../../protocols/api/results.ts';
 import type { DeadLetter, TaskLine } from '../../../../../protocols/api/work.ts';
 import type { MeshRecord } from '../../../../../protocols/records/record.ts';
-import type { Incomplete } from '../../../../../protocols/result.ts';
+import type { Incomplete } from '../../../../../protocols/work/result.ts';
 import type { ConcernFacts } from '../../../../../roles/operator/concerns/concern.ts';
 import { checkReconciliation, checkStalledReviews } from '../../../../../roles/operator/concerns/reviews.ts';
 import { listStalledReviews } from '../../../../../roles/operator/reviews/review-view.ts';

@@ -3,7 +3,7 @@ import { suite, test } from 'node:test';
 import type { BlobName } from '../../../../../protocols/blob.ts';
 import { hasCode } from '../../../../../protocols/errors.ts';
 import { buildSlotId } from '../../../../../protocols/ids.ts';
-import { deriveRunId, RunTaskSchema } from '../../../../../protocols/run.ts';
+import { deriveRunId, RunTaskSchema } from '../../../../../protocols/work/run.ts';
 import { RunService } from '../../../../../roles/operator/runs/runs.ts';
 import { usageRecord } from '../../../../fakes/agent-records.ts';
 import { bootGeneral, recordsOn } from '../../../../fakes/general-node.ts';

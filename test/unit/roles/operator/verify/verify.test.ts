@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import type { VerifiedPart } from '../../../../../protocols/api/audit.ts';
-import type { BorderResult } from '../../../../../protocols/border.ts';
+import type { BorderResult } from '../../../../../protocols/orgs/border.ts';
 import { headBytes } from '../../../../../protocols/records/log-chain.ts';
 import type { ProofOpener } from '../../../../../roles/operator/verify/lent-proofs.ts';
 import { isSameAnswer } from '../../../../../roles/operator/verify/same-answer.ts';
 import { type VerifyParts, verifyStored } from '../../../../../roles/operator/verify/verify.ts';
-import type { Disk } from '../../../../../roles/ports/disk.ts';
+import type { Disk } from '../../../../../roles/ports/store/disk.ts';
 import { epochNumber } from '../../../../fakes/cards.ts';
 import { fakeCredentials } from '../../../../fakes/fake-border.ts';
 import { fakeIdentity } from '../../../../fakes/fake-identity.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { hasCode } from '../../../../../protocols/errors.ts';
-import type { MeshEvent } from '../../../../../protocols/event.ts';
+import type { MeshEvent } from '../../../../../protocols/events/event.ts';
 import { RoutingService } from '../../../../../roles/operator/work/routing.ts';
 import { pullRequestEvent } from '../../../../fakes/events.ts';
 import { eventId, eventRecord } from '../../../../fakes/records.ts';

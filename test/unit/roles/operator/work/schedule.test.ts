@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { MeshEventSchema } from '../../../../../protocols/event.ts';
+import { MeshEventSchema } from '../../../../../protocols/events/event.ts';
 import { createScheduledEvent, schedule } from '../../../../../roles/operator/work/schedule.ts';
 import { bootGeneral, recordsOn } from '../../../../fakes/general-node.ts';
 import { distributionRecord } from '../../../../fakes/records.ts';

@@ -1,7 +1,7 @@
-import { effectKey } from '../../../../../protocols/effects.ts';
-import type { Issue, MeshEvent } from '../../../../../protocols/event.ts';
+import { effectKey } from '../../../../../protocols/effects/effects.ts';
+import { withMarker } from '../../../../../protocols/effects/marker.ts';
+import type { Issue, MeshEvent } from '../../../../../protocols/events/event.ts';
 import { buildSlotId } from '../../../../../protocols/ids.ts';
-import { withMarker } from '../../../../../protocols/marker.ts';
 import type { ConversationRecord } from '../../../../../protocols/records/agent-records.ts';
 import type { MeshRecord } from '../../../../../protocols/records/record.ts';
 import { PeopleCommands, type PeopleOptions } from '../../../../../roles/orchestrator/people.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { IssuePlan } from '../../../../../protocols/issue-plan.ts';
+import type { IssuePlan } from '../../../../../protocols/work/issue-plan.ts';
 import { PartStarter } from '../../../../../roles/orchestrator/issues/part-starter.ts';
 import { computePlanHash, listPartIssues } from '../../../../../roles/policy/issue-plan.ts';
 import { recordsOn } from '../../../../fakes/general-node.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MeshEvent } from '../../../../../protocols/event.ts';
+import type { MeshEvent } from '../../../../../protocols/events/event.ts';
 import { buildSlotId } from '../../../../../protocols/ids.ts';
 import type { ConversationRecord } from '../../../../../protocols/records/agent-records.ts';
 import { PeopleCommands } from '../../../../../roles/orchestrator/people.ts';

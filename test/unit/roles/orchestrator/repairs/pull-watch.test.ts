@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { effectKey } from '../../../../../protocols/effects.ts';
+import { effectKey } from '../../../../../protocols/effects/effects.ts';
+import { withMarker } from '../../../../../protocols/effects/marker.ts';
 import { buildSlotId } from '../../../../../protocols/ids.ts';
-import { withMarker } from '../../../../../protocols/marker.ts';
 import { DAY_MS, MINUTE_MS } from '../../../../../protocols/time.ts';
 import { PullWatch } from '../../../../../roles/orchestrator/repairs/pull-watch.ts';
 import { DEFAULT_ROUTES } from '../../../../../roles/orchestrator/routing/default-routes.ts';

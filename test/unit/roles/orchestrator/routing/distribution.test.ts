@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Strategy } from '../../../../../protocols/dispatch.ts';
 import { buildSlotId } from '../../../../../protocols/ids.ts';
 import { type DistributionRecord, RecordSchema } from '../../../../../protocols/records/record.ts';
+import type { Strategy } from '../../../../../protocols/work/dispatch.ts';
 import {
   buildFirstDistribution,
   endWaiting,

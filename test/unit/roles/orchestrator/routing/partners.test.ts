@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { isSlotOfReviewer } from '../../../../../protocols/lent-work.ts';
+import { isSlotOfReviewer } from '../../../../../protocols/orgs/lent-work.ts';
 import { filterReviewTasks } from '../../../../../roles/general/review/history.ts';
 import {
   buildFirstDistribution,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Kind, MeshEvent } from '../../../../../protocols/event.ts';
-import { KINDS } from '../../../../../protocols/event-constants.ts';
+import type { Kind, MeshEvent } from '../../../../../protocols/events/event.ts';
+import { KINDS } from '../../../../../protocols/events/event-constants.ts';
 import { GENERALS, UNROUTED_GENERAL } from '../../../../../protocols/generals.ts';
 import { GITHUB_EVENTS } from '../../../../../roles/aggregator/github/events.ts';
 import { Reviews } from '../../../../../roles/orchestrator/reviews/reviews.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { STRATEGIES, type Strategy } from '../../../../../protocols/dispatch.ts';
 import type { Candidate } from '../../../../../protocols/records/record.ts';
+import { STRATEGIES, type Strategy } from '../../../../../protocols/work/dispatch.ts';
 import type { Offering } from '../../../../../roles/orchestrator/routing/offering.ts';
 import type { SelectionContext } from '../../../../../roles/orchestrator/routing/rank.ts';
 import { SELECTORS } from '../../../../../roles/orchestrator/routing/strategies.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Priority } from '../../../../../protocols/dispatch.ts';
 import { buildSlotId } from '../../../../../protocols/ids.ts';
+import type { Priority } from '../../../../../protocols/work/dispatch.ts';
 import { BlockedTasks } from '../../../../../roles/orchestrator/task/blocked-tasks.ts';
 import { AGEING_MS } from '../../../../../roles/policy/priority.ts';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { OfferReply } from '../../../../../protocols/dispatch.ts';
 import { MeshError } from '../../../../../protocols/errors.ts';
 import { presenceIntervalMs } from '../../../../../protocols/presence.ts';
+import type { OfferReply } from '../../../../../protocols/work/dispatch.ts';
 import type { SimMesh } from '../../../../fakes/sim-mesh.ts';
 import { eventAbout, meshOf } from '../../../../fakes/sim-orchestration.ts';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { LEASE_MS, type Offer, type OfferReply } from '../../../../../protocols/dispatch.ts';
-import type { MeshEvent } from '../../../../../protocols/event.ts';
+import type { MeshEvent } from '../../../../../protocols/events/event.ts';
 import { buildEventId, buildSlotId, type EventId, type PeerId } from '../../../../../protocols/ids.ts';
+import { LEASE_MS, type Offer, type OfferReply } from '../../../../../protocols/work/dispatch.ts';
 import { ClusterView } from '../../../../../roles/orchestrator/cluster-view.ts';
 import { TaskScheduler } from '../../../../../roles/orchestrator/task/scheduler.ts';
 import type { Task } from '../../../../../roles/replica/tables/event-history.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { LEASE_MS, MAX_ATTEMPTS, type OfferReply } from '../../../../../protocols/dispatch.ts';
 import { buildEventId, buildSlotId } from '../../../../../protocols/ids.ts';
 import type { Failure } from '../../../../../protocols/records/record.ts';
+import { LEASE_MS, MAX_ATTEMPTS, type OfferReply } from '../../../../../protocols/work/dispatch.ts';
 import {
   countPriorAttempts,
   createTaskState,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { findQuotaProblem } from '../../../../../roles/policy/orgs/quota.ts';
-import type { OrgQuota } from '../../../../../roles/ports/org-policy.ts';
+import type { OrgQuota } from '../../../../../roles/ports/orgs/org-policy.ts';
 
 const NOW = Date.parse('2026-03-01T22:30:00Z');
 const MIDNIGHT = Date.parse('2026-03-02T00:00:00Z');

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SharedEventSchema } from '../../../../../protocols/border.ts';
-import { KINDS } from '../../../../../protocols/event-constants.ts';
+import { KINDS } from '../../../../../protocols/events/event-constants.ts';
+import { SharedEventSchema } from '../../../../../protocols/orgs/border.ts';
 import { createSampleEvent } from '../../../../../roles/policy/orgs/sample-event.ts';
 import { toSharedEvent } from '../../../../../roles/policy/orgs/shared-event.ts';
 import { SHARED_PARTS, type SharedPart } from '../../../../../roles/policy/orgs/shared-parts.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MeshEvent } from '../../../../../protocols/event.ts';
+import type { MeshEvent } from '../../../../../protocols/events/event.ts';
 import { GENERAL_QUESTION_TYPE, INTERNAL_QUESTION_TYPE } from '../../../../../protocols/node-tools.ts';
-import { buildQuestionId, getQuestionText } from '../../../../../protocols/question.ts';
+import { buildQuestionId, getQuestionText } from '../../../../../protocols/work/question.ts';
 import { shareEvent } from '../../../../../roles/policy/orgs/decide.ts';
 import type { OrgRules, ShareRule } from '../../../../../roles/policy/orgs/schema.ts';
 import { maskSecrets } from '../../../../../roles/text/secrets/redact.ts';

@@ -5,7 +5,7 @@ import { BLOB_PART_BYTES } from '../../../../../protocols/blob.ts';
 import { computeBlobName } from '../../../../../protocols/blob-name.ts';
 import { hasCode } from '../../../../../protocols/errors.ts';
 import { headBytes, type SignedHead } from '../../../../../protocols/records/log-chain.ts';
-import type { Disk } from '../../../../../roles/ports/disk.ts';
+import type { Disk } from '../../../../../roles/ports/store/disk.ts';
 import { streamBackup } from '../../../../../roles/replica/backup/backup.ts';
 import { BlobAssembler } from '../../../../../roles/replica/backup/blobs.ts';
 import { type LogPiece, restoreAll } from '../../../../../roles/replica/backup/restore.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { LogId } from '../../../../../protocols/ids.ts';
-import type { Batch } from '../../../../../roles/ports/disk.ts';
+import type { Batch } from '../../../../../roles/ports/store/disk.ts';
 import { Backlog } from '../../../../../roles/replica/log/backlog.ts';
 import { batchOf, LOG } from '../../../../fakes/batches.ts';
 import { epochNumber, peerNamed } from '../../../../fakes/cards.ts';

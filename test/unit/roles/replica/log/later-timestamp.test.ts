@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { tableKey } from '../../../../../roles/ports/tables.ts';
+import { tableKey } from '../../../../../roles/ports/store/tables.ts';
 import { getRow } from '../../../../../roles/replica/tables/rows.ts';
 import { approvalRecord } from '../../../../fakes/agent-records.ts';
 import { AT, eventId, statusRecord } from '../../../../fakes/records.ts';

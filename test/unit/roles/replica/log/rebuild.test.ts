@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { tableKey } from '../../../../../roles/ports/tables.ts';
+import { tableKey } from '../../../../../roles/ports/store/tables.ts';
 import { rebuildProjections } from '../../../../../roles/replica/log/rebuild.ts';
 import { EVENTS } from '../../../../../roles/replica/tables/events.ts';
 import type { Projection } from '../../../../../roles/replica/tables/projection.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MeshEvent } from '../../../../../protocols/event.ts';
+import type { MeshEvent } from '../../../../../protocols/events/event.ts';
 import { buildEventId } from '../../../../../protocols/ids.ts';
 import { forgetLesson, listLessons } from '../../../../../roles/operator/people/lessons.ts';
 import { loadEventLessons } from '../../../../../roles/replica/queries/lessons.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { MeshRecord } from '../../../../../protocols/records/record.ts';
-import { tableKey } from '../../../../../roles/ports/tables.ts';
+import { tableKey } from '../../../../../roles/ports/store/tables.ts';
 import { rebuildProjections } from '../../../../../roles/replica/log/rebuild.ts';
 import { Retention } from '../../../../../roles/replica/retention/retention.ts';
 import { PROJECTIONS } from '../../../../../roles/replica/tables/projections.ts';

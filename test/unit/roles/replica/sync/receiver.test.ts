@@ -3,8 +3,8 @@ import { describe, test } from 'node:test';
 import { MeshError } from '../../../../../protocols/errors.ts';
 import { encodeFrame } from '../../../../../protocols/wire/frames.ts';
 import { CATCH_UP_WINDOW, type Have } from '../../../../../protocols/wire/log-sync.ts';
-import type { Batch } from '../../../../../roles/ports/disk.ts';
-import type { Link } from '../../../../../roles/ports/links.ts';
+import type { Link } from '../../../../../roles/ports/mesh/links.ts';
+import type { Batch } from '../../../../../roles/ports/store/disk.ts';
 import type { ApplyResult } from '../../../../../roles/replica/log/intake.ts';
 import {
   decodeLogFrame,

@@ -8,7 +8,7 @@ import {
   QUARANTINED_LENGTH,
   type StoredLengths,
 } from '../../../../../protocols/wire/log-sync.ts';
-import type { Link } from '../../../../../roles/ports/links.ts';
+import type { Link } from '../../../../../roles/ports/mesh/links.ts';
 import { decodeLogFrame, encodeCaughtUp, encodeHave, encodeMore } from '../../../../../roles/replica/sync/frames.ts';
 import { LogSender, type LogSenderParts } from '../../../../../roles/replica/sync/sender.ts';
 import { epochNumber, peerNamed } from '../../../../fakes/cards.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { MeshRecord } from '../../../../../protocols/records/record.ts';
-import { sortable, tableKey } from '../../../../../roles/ports/tables.ts';
+import { sortable, tableKey } from '../../../../../roles/ports/store/tables.ts';
 import { AGENTS } from '../../../../../roles/replica/tables/agents.ts';
 import type { ProjectFn } from '../../../../../roles/replica/tables/projection.ts';
 import { getRow } from '../../../../../roles/replica/tables/rows.ts';

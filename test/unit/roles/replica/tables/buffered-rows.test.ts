@@ -3,7 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import type { Rows, TableOp } from '../../../../../roles/ports/tables.ts';
+import type { Rows, TableOp } from '../../../../../roles/ports/store/tables.ts';
 import { BufferedRows } from '../../../../../roles/replica/tables/buffered-rows.ts';
 import { manualRuntime } from '../../../../fakes/manual-runtime.ts';
 import { MemoryDisk } from '../../../../fakes/memory-disk.ts';

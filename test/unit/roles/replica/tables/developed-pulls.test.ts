@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { effectKey } from '../../../../../protocols/effects.ts';
-import type { MeshEvent, PullRequest, Trust } from '../../../../../protocols/event.ts';
+import { effectKey } from '../../../../../protocols/effects/effects.ts';
+import { withMarker } from '../../../../../protocols/effects/marker.ts';
+import type { MeshEvent, PullRequest, Trust } from '../../../../../protocols/events/event.ts';
 import { buildEventId } from '../../../../../protocols/ids.ts';
-import { withMarker } from '../../../../../protocols/marker.ts';
 import type { MeshRecord } from '../../../../../protocols/records/record.ts';
 import {
   isOwnWork,

@@ -4,7 +4,7 @@ import type { Epoch } from '../../../../../protocols/ids.ts';
 import { buildEventId, buildSlotId, logKey } from '../../../../../protocols/ids.ts';
 import { encodeRecord } from '../../../../../protocols/records/encode-record.ts';
 import { decodeRecord, isKeepable, type MeshRecord } from '../../../../../protocols/records/record.ts';
-import { newestFirst, PROJECTION_TABLES, type TableName, tableKey } from '../../../../../roles/ports/tables.ts';
+import { newestFirst, PROJECTION_TABLES, type TableName, tableKey } from '../../../../../roles/ports/store/tables.ts';
 import { loadDecidedEvents } from '../../../../../roles/replica/queries/subject-events.ts';
 import { isPendingDeadLetter } from '../../../../../roles/replica/tables/ends.ts';
 import { COUNTERS, macId } from '../../../../../roles/replica/tables/events.ts';

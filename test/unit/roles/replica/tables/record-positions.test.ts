@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { MeshRecord } from '../../../../../protocols/records/record.ts';
-import type { Tables } from '../../../../../roles/ports/tables.ts';
+import type { Tables } from '../../../../../roles/ports/store/tables.ts';
 import {
   addPosition,
   listRecordPositions,

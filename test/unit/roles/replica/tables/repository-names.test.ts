@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { belongsToRepository, formatCurrentSubject } from '../../../../../protocols/subject-name.ts';
+import { belongsToRepository, formatCurrentSubject } from '../../../../../protocols/repositories/subject-name.ts';
 import {
   isInRepository,
   resolveKnownName,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { PROJECTION_TABLES, TABLES } from '../../../../../roles/ports/tables.ts';
+import { PROJECTION_TABLES, TABLES } from '../../../../../roles/ports/store/tables.ts';
 import { put } from '../../../../../roles/replica/tables/projection.ts';
 import type { MemoryDisk } from '../../../../fakes/memory-disk.ts';
 import { distributionRecord, eventId, eventRecord, settledRecord } from '../../../../fakes/records.ts';

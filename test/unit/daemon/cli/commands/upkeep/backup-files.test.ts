@@ -10,7 +10,7 @@ import { defaultNodePaths } from '../../../../../../daemon/config/node-paths.ts'
 import { readNodeFiles } from '../../../../../../daemon/node/node-files.ts';
 import type { BackupFile } from '../../../../../../protocols/backup.ts';
 import { loadUsageView } from '../../../../../../roles/operator/usage-view.ts';
-import { tableKey } from '../../../../../../roles/ports/tables.ts';
+import { tableKey } from '../../../../../../roles/ports/store/tables.ts';
 import { streamBackup } from '../../../../../../roles/replica/backup/backup.ts';
 import { put } from '../../../../../../roles/replica/tables/projection.ts';
 import { createSpendReader, toUtcDay, USAGE_CUT } from '../../../../../../roles/replica/tables/usage.ts';

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { CodeRetrieval } from '../../../../../../daemon/retrieval/code-retrieval.ts';
 import { Grammars } from '../../../../../../daemon/retrieval/grammars.ts';
 import { loadRepositoryContext } from '../../../../../../roles/general/agents/developer/context.ts';
-import type { BaseFile } from '../../../../../../roles/ports/workspace.ts';
+import type { BaseFile } from '../../../../../../roles/ports/code/workspace.ts';
 
 const file = (path: string, text: string): BaseFile => ({
   path,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { withMarker } from '../../../../../../protocols/marker.ts';
+import { withMarker } from '../../../../../../protocols/effects/marker.ts';
 import {
   hasLaterOutsiderComment,
   selectApprovedComments,
@@ -9,7 +9,7 @@ import {
   formatQuestionsComment,
   formatReadyComment,
 } from '../../../../../../roles/general/agents/product-owner/comments.ts';
-import type { ForgeComment } from '../../../../../../roles/ports/forge.ts';
+import type { ForgeComment } from '../../../../../../roles/ports/forge/forge.ts';
 
 const TEXT = 'ab'.repeat(32);
 const second = (at: number) => `2026-01-02T03:04:${String(at).padStart(2, '0')}Z`;

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MeshEvent } from '../../../../../../protocols/event.ts';
+import type { MeshEvent } from '../../../../../../protocols/events/event.ts';
 import { buildSlotId } from '../../../../../../protocols/ids.ts';
-import type { Retrieval } from '../../../../../../roles/ports/retrieval.ts';
+import type { Retrieval } from '../../../../../../roles/ports/code/retrieval.ts';
 import { cardOf } from '../../../../../fakes/cards.ts';
 import { OutsideWorld } from '../../../../../fakes/effect-world.ts';
 import { type BootOptions, bootGeneral, OWNER, offerOf, recordsOn, until } from '../../../../../fakes/general-node.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { Change } from '../../../../../../roles/general/agents/developer/form.ts';
 import { applyChanges } from '../../../../../../roles/general/agents/developer/rework.ts';
-import type { Syntax } from '../../../../../../roles/ports/syntax.ts';
+import type { Syntax } from '../../../../../../roles/ports/code/syntax.ts';
 import { createRedactor } from '../../../../../../roles/text/secrets/redact.ts';
 
 const BASE: Readonly<Record<string, string>> = { 'a.ts': 'one\ntwo\n', 'old.ts': 'BROKEN\n', 'gone.ts': 'x\n' };

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { IssueBodySchema } from '../../../../../../protocols/effect-bodies.ts';
+import { IssueBodySchema } from '../../../../../../protocols/effects/effect-bodies.ts';
+import { parseEffectKey, withMarker } from '../../../../../../protocols/effects/marker.ts';
 import { MeshError } from '../../../../../../protocols/errors.ts';
-import type { MeshEvent } from '../../../../../../protocols/event.ts';
-import { parseEffectKey, withMarker } from '../../../../../../protocols/marker.ts';
-import type { Result } from '../../../../../../protocols/result.ts';
+import type { MeshEvent } from '../../../../../../protocols/events/event.ts';
+import type { Result } from '../../../../../../protocols/work/result.ts';
 import type { EffectAdapters } from '../../../../../../roles/ports/effects.ts';
-import type { Forge, ForgeIssue } from '../../../../../../roles/ports/forge.ts';
+import type { Forge, ForgeIssue } from '../../../../../../roles/ports/forge/forge.ts';
 import { loadEventHistory } from '../../../../../../roles/replica/queries/event-histories.ts';
 import { cardOf } from '../../../../../fakes/cards.ts';
 import { OutsideWorld } from '../../../../../fakes/effect-world.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { loadGenerals } from '../../../../../../daemon/templates/generals.ts';
 import { MeshError } from '../../../../../../protocols/errors.ts';
-import type { MeshEvent } from '../../../../../../protocols/event.ts';
+import type { MeshEvent } from '../../../../../../protocols/events/event.ts';
 import { buildEventId } from '../../../../../../protocols/ids.ts';
 import { HOUR_MS, MINUTE_MS } from '../../../../../../protocols/time.ts';
 import { createReplayEvent } from '../../../../../../roles/operator/events/replay.ts';

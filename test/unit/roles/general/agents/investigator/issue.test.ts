@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { TEXT_LIMITS } from '../../../../../../protocols/event-constants.ts';
-import type { Answer } from '../../../../../../protocols/result.ts';
+import { TEXT_LIMITS } from '../../../../../../protocols/events/event-constants.ts';
 import { HOUR_MS } from '../../../../../../protocols/time.ts';
+import type { Answer } from '../../../../../../protocols/work/result.ts';
 import { issueTextHash } from '../../../../../../roles/policy/text-hash.ts';
 import { type BootOptions, recordsOn, until } from '../../../../../fakes/general-node.ts';
 import { ANSWER, ScriptedModel } from '../../../../../fakes/scripted-model.ts';

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { loadTemplates } from '../../../../../../daemon/templates/templates.ts';
+import { parseEffectKey } from '../../../../../../protocols/effects/marker.ts';
 import { MeshError } from '../../../../../../protocols/errors.ts';
-import type { MeshEvent } from '../../../../../../protocols/event.ts';
+import type { MeshEvent } from '../../../../../../protocols/events/event.ts';
 import { buildSlotId } from '../../../../../../protocols/ids.ts';
 import { ManifestSchema } from '../../../../../../protocols/manifest.ts';
-import { parseEffectKey } from '../../../../../../protocols/marker.ts';
 import { computeEventTextHash } from '../../../../../../roles/policy/development.ts';
-import { tableKey } from '../../../../../../roles/ports/tables.ts';
+import { tableKey } from '../../../../../../roles/ports/store/tables.ts';
 import { getRow } from '../../../../../../roles/replica/tables/rows.ts';
 import { approvalRecord } from '../../../../../fakes/agent-records.ts';
 import { cardOf } from '../../../../../fakes/cards.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MeshEvent } from '../../../../../../protocols/event.ts';
+import type { MeshEvent } from '../../../../../../protocols/events/event.ts';
 import type { MeshRecord } from '../../../../../../protocols/records/record.ts';
-import type { ForgePullRequest } from '../../../../../../roles/ports/forge.ts';
+import type { ForgePullRequest } from '../../../../../../roles/ports/forge/forge.ts';
 import { sessionOrderRecord } from '../../../../../fakes/agent-records.ts';
 import { OutsideWorld } from '../../../../../fakes/effect-world.ts';
 import { meshEvent, pullRequestEvent } from '../../../../../fakes/events.ts';

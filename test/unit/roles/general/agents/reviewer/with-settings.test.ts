@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MeshError } from '../../../../../../protocols/errors.ts';
-import type { MeshEvent } from '../../../../../../protocols/event.ts';
+import type { MeshEvent } from '../../../../../../protocols/events/event.ts';
 import { loadSettingsWithProblems } from '../../../../../../roles/general/settings/repository-settings.ts';
-import type { ChangedFile } from '../../../../../../roles/ports/forge.ts';
+import type { ChangedFile } from '../../../../../../roles/ports/forge/forge.ts';
 import { OutsideWorld } from '../../../../../fakes/effect-world.ts';
 import { meshEvent, pullRequestEvent } from '../../../../../fakes/events.ts';
 import { bootGeneral, OWNER, offerOf, recordsOn, storyOn, until } from '../../../../../fakes/general-node.ts';

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { EffectKeySchema } from '../../../../../../protocols/effects.ts';
-import type { MeshEvent } from '../../../../../../protocols/event.ts';
+import { EffectKeySchema } from '../../../../../../protocols/effects/effects.ts';
+import { withMarker } from '../../../../../../protocols/effects/marker.ts';
+import type { MeshEvent } from '../../../../../../protocols/events/event.ts';
 import { type Manifest, ManifestSchema } from '../../../../../../protocols/manifest.ts';
-import { withMarker } from '../../../../../../protocols/marker.ts';
 import type { MeshRecord } from '../../../../../../protocols/records/record.ts';
 import { EFFECT_CLASSES, type EffectKind } from '../../../../../../roles/ports/effects.ts';
-import type { ForgeCheck, ForgePullRequest, ForgeReview } from '../../../../../../roles/ports/forge.ts';
+import type { ForgeCheck, ForgePullRequest, ForgeReview } from '../../../../../../roles/ports/forge/forge.ts';
 import { getRow } from '../../../../../../roles/replica/tables/rows.ts';
 import { approvalRecord, codeGenerationRecord } from '../../../../../fakes/agent-records.ts';
 import { OutsideWorld } from '../../../../../fakes/effect-world.ts';

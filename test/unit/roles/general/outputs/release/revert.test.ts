@@ -5,13 +5,13 @@ import {
   BranchTargetSchema,
   PullRequestBodySchema,
   PullRequestTargetSchema,
-} from '../../../../../../protocols/effect-bodies.ts';
+} from '../../../../../../protocols/effects/effect-bodies.ts';
 import {
   decideRevert,
   planRevertEffects,
   type RevertInput,
 } from '../../../../../../roles/general/outputs/release/revert.ts';
-import type { ForgePullRequest } from '../../../../../../roles/ports/forge.ts';
+import type { ForgePullRequest } from '../../../../../../roles/ports/forge/forge.ts';
 
 const SHA = 'a'.repeat(40);
 const PULL: ForgePullRequest = {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ChangeUnderReview } from '../../../../../../roles/general/rules/facts/change.ts';
 import { findFacts, selectFullTextFiles } from '../../../../../../roles/general/rules/facts/facts.ts';
-import type { ChangedFile } from '../../../../../../roles/ports/forge.ts';
+import type { ChangedFile } from '../../../../../../roles/ports/forge/forge.ts';
 
 type Status = ChangedFile['status'];
 

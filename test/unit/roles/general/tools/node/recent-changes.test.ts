@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MeshEvent } from '../../../../../../protocols/event.ts';
+import type { MeshEvent } from '../../../../../../protocols/events/event.ts';
 import { WIRE_VERSION } from '../../../../../../protocols/names.ts';
-import type { Forge } from '../../../../../../roles/ports/forge.ts';
+import type { Forge } from '../../../../../../roles/ports/forge/forge.ts';
 import { meshEvent, pullRequestEvent } from '../../../../../fakes/events.ts';
 import { bootGeneral } from '../../../../../fakes/general-node.ts';
 import { callTool } from '../../../../../support/node-tools/call-tool.ts';

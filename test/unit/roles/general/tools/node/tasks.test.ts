@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MeshError } from '../../../../../../protocols/errors.ts';
-import type { MeshEvent } from '../../../../../../protocols/event.ts';
+import type { MeshEvent } from '../../../../../../protocols/events/event.ts';
 import { isNodeTool, ManifestSchema, TOOL_NAMES } from '../../../../../../protocols/manifest.ts';
 import { toModelName } from '../../../../../../roles/general/tools/node/mcp-specs.ts';
 import type { McpConnection, NodeTools } from '../../../../../../roles/ports/node-tools.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { describeLearning } from '../../../../../../protocols/learning-text.ts';
+import { describeLearning } from '../../../../../../protocols/display/learning-text.ts';
 import type { RemarkOutcomes } from '../../../../../../protocols/records/outcome-records.ts';
 import { TrackRecords } from '../../../../../../roles/orchestrator/routing/learning/track-records.ts';
 import {

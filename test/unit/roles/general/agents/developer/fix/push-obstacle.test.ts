@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { loadTemplates } from '../../../../../../../daemon/templates/templates.ts';
-import type { Permission } from '../../../../../../../protocols/permission.ts';
+import type { Permission } from '../../../../../../../protocols/repositories/permission.ts';
 import { findPushObstacle } from '../../../../../../../roles/general/agents/developer/fix/push-obstacle.ts';
-import type { ForgePullRequest } from '../../../../../../../roles/ports/forge.ts';
+import type { ForgePullRequest } from '../../../../../../../roles/ports/forge/forge.ts';
 import { issueEvent } from '../../../../../../fakes/events.ts';
 import { MemoryJournal } from '../../../../../../fakes/journal.ts';
 import { countingMeter, manualRuntime } from '../../../../../../fakes/manual-runtime.ts';

@@ -3,8 +3,8 @@ import { suite, test } from 'node:test';
 import { describeFailedChecks } from '../../../../../../../roles/general/agents/developer/pull/failed-checks.ts';
 import { mergeFiles } from '../../../../../../../roles/general/agents/developer/pull/merge-files.ts';
 import type { TaskContext } from '../../../../../../../roles/general/workflow/workflow.ts';
-import type { Forge } from '../../../../../../../roles/ports/forge.ts';
-import type { BaseFile } from '../../../../../../../roles/ports/workspace.ts';
+import type { BaseFile } from '../../../../../../../roles/ports/code/workspace.ts';
+import type { Forge } from '../../../../../../../roles/ports/forge/forge.ts';
 import { pullRequestEvent } from '../../../../../../fakes/events.ts';
 import { MemoryForge } from '../../../../../../fakes/memory-forge.ts';
 

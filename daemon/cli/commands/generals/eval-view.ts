@@ -1,0 +1,39 @@
+import type { EvalView } from '../../../../protocols/api/eval.ts';
+import type { Rendering } from '../../output/rendering.ts';
+import { sanitize } from '../../output/sanitize.ts';
+import { type Column, renderTable } from '../../output/table.ts';
+
+const COLUMNS: readonly Column<EvalView>[] = [
+  { head: 'GENERAL', cell: ({ general }) => general },
+  {
+    head: 'PASSED',
+    right: true,
+    cell: ({ passed, cases }) => `${passed} of ${cases.length}`,
+    paint: ({ ok }, paint) => (ok ? paint.green : paint.red),
+  },
+  { head: 'MARK', right: true, cell: ({ passMark }) => `${Math.round(passMark * 100)} %` },
+  { head: 'BY', cell: ({ cases }) => [...new Set(cases.map(({ engine }) => engine))].join(', ') },
+  { head: 'TOKENS', wide: true, right: true, cell: ({ cases }) => String(sumTokens(cases)) },
+  { head: 'COST', wide: true, right: true, cell: ({ cases }) => `$${sumCost(cases).toFixed(4)}` },
+];
+
+/** `-o name` prints the generals that missed their pass mark. */
+export const evaluationRendering: Rendering<readonly EvalView[]> = {
+  names: (views) => views.filter(({ ok }) => !ok).map(({ general }) => general),
+  table: (views, display) => `${renderTable(views, COLUMNS, display)}${renderFailures(views)}`,
+};
+
+function renderFailures(views: readonly EvalView[]): string {
+  const lines = views.flatMap(({ general, cases }) =>
+    cases.filter(({ passed }) => !passed).map(({ id, problems }) => `  ${general} ${id}: ${problems.join('; ')}`),
+  );
+  return lines.length === 0 ? '' : `\nNot as expected:\n${lines.map((line) => sanitize(line)).join('\n')}\n`;
+}
+
+function sumTokens(cases: EvalView['cases']): number {
+  return cases.reduce((sum, { promptTokens, completionTokens }) => sum + promptTokens + completionTokens, 0);
+}
+
+function sumCost(cases: EvalView['cases']): number {
+  return cases.reduce((sum, { costUsd }) => sum + costUsd, 0);
+}

@@ -1,0 +1,70 @@
+import type { PeerView } from '../../../../protocols/api/operator.ts';
+import { formatBuild } from '../../../../protocols/build.ts';
+import { formatShortDuration } from '../../output/humanize.ts';
+import type { Paint } from '../../output/paint.ts';
+import type { Rendering } from '../../output/rendering.ts';
+import { type Column, renderTable } from '../../output/table.ts';
+
+/** Clock drift beyond this is highlighted (docs/rules.md, time). */
+const MAX_DRIFT_MS = 30_000;
+
+const COLUMNS: readonly Column<PeerView>[] = [
+  { head: 'NODE', cell: ({ name }) => name },
+  { head: 'STATE', cell: formatState, paint: paintState },
+  { head: 'ORG', wide: true, cell: ({ org }) => org },
+  { head: 'CLUSTER', cell: ({ cluster }) => cluster },
+  { head: 'REGION', cell: ({ region }) => region },
+  { head: 'ROLES', cell: ({ roles }) => roles.join(',') },
+  {
+    head: 'LOAD',
+    right: true,
+    cell: ({ running, queued, capacity }) => (capacity === 0 ? '' : `${running + queued}/${capacity}`),
+  },
+  { head: 'WAY', cell: formatConnection },
+  {
+    head: 'RTT',
+    right: true,
+    cell: ({ rttMs }) => (rttMs === undefined ? '' : rttMs < 1 ? '<1ms' : `${Math.round(rttMs)}ms`),
+  },
+  {
+    head: 'HEARD',
+    right: true,
+    cell: ({ self, heardAgoMs }) => (self ? '' : `${formatShortDuration(heardAgoMs)} ago`),
+  },
+  {
+    head: 'CLOCK',
+    right: true,
+    wide: true,
+    cell: ({ driftMs }) => `${driftMs < 0 ? '-' : '+'}${formatShortDuration(Math.abs(driftMs))}`,
+    paint: ({ driftMs }, paint) => (Math.abs(driftMs) > MAX_DRIFT_MS ? paint.yellow : (text) => text),
+  },
+  { head: 'VERSION', cell: formatBuild },
+  {
+    head: 'ADDRESS',
+    wide: true,
+    cell: ({ address, problem }) => address?.replace(/\/p2p\/.*$/, '') ?? problem ?? '',
+  },
+  { head: 'PEER', wide: true, cell: ({ peer }) => peer },
+  { head: 'GENERALS', wide: true, flexible: true, cell: ({ generals }) => generals.join(',') },
+];
+
+export const peersRendering: Rendering<readonly PeerView[]> = {
+  names: (peers) => peers.map(({ name }) => name),
+  table: (peers, display) => renderTable(peers, COLUMNS, display),
+};
+
+function formatState({ self, live, refused, org, state = live ? 'online' : 'offline' }: PeerView): string {
+  if (refused) return `refused, of ${org}`;
+  return self && state === 'online' ? 'this node' : state;
+}
+
+function paintState({ live, refused, state }: PeerView, paint: Paint): (text: string) => string {
+  if (refused || state === 'banned' || !live) return paint.red;
+  return state === undefined || state === 'online' ? paint.green : paint.yellow;
+}
+
+function formatConnection({ self, live, connected, way, relay }: PeerView): string {
+  // Its messages arrive through other nodes.
+  if (!connected) return live && !self ? 'no connection' : '';
+  return [way, relay].filter((part) => part !== undefined).join(' ');
+}

@@ -1,0 +1,179 @@
+import { BORDER_PORT } from '../../../../protocols/orgs/border.ts';
+import { renderFacts } from '../../output/facts.ts';
+import type { Rendering } from '../../output/rendering.ts';
+import { sanitize } from '../../output/sanitize.ts';
+
+export interface OrgKeysView {
+  readonly org: string;
+  readonly network: string;
+  /** Public root key. */
+  readonly key: string;
+  readonly rootFile: string;
+  readonly issuerFile: string;
+  /** Id of the issuing key. */
+  readonly issuer: string;
+  /** Wall-clock milliseconds. */
+  readonly issuerEnds: number;
+  /** The root key is in the data directory of a node. */
+  readonly isOnNode?: boolean;
+}
+
+export const orgKeysRendering: Rendering<OrgKeysView> = {
+  names: ({ key }) => [key],
+  table: ({ org, network, key, rootFile, issuerFile, issuer, issuerEnds, isOnNode }, display) =>
+    [
+      renderFacts(
+        [
+          ['org', org],
+          ['root key', `${rootFile}: stays here; keep a copy offline`],
+          ['issuing key', `${issuerFile}: copy to DATA_DIR/org/ of each node that issues credentials`],
+          ['id', issuer],
+          ['valid until', new Date(issuerEnds).toISOString()],
+        ],
+        display,
+        '',
+      ),
+      isOnNode
+        ? '\nwarning: the root key is in the data directory of a node, and would be lost or stolen with it. Move it to another machine, and pass its folder there with --dir.\n'
+        : '',
+      '\nPartners add to their orgs.yaml:\n',
+      `  orgs:\n    ${sanitize(org)}:\n      keys: [${sanitize(key)}]\n      network: ${sanitize(network)}\n      addresses: [HOST:${BORDER_PORT}]\n`,
+    ].join(''),
+};
+
+export interface IssuedView {
+  readonly org: string;
+  readonly peer: string;
+  readonly roles: readonly string[];
+  readonly cluster: string;
+  readonly generals: readonly string[];
+  readonly file: string;
+}
+
+export const issuedRendering: Rendering<IssuedView> = {
+  names: ({ file }) => [file],
+  table: ({ org, peer, roles, cluster, generals, file }, display) =>
+    [
+      renderFacts(
+        [
+          ['org', org],
+          ['peer', peer],
+          ['roles', roles.join(', ')],
+          ['cluster', cluster],
+          ['generals', generals.includes('*') ? 'all' : generals.join(', ')],
+          ['credential', file],
+        ],
+        display,
+        '',
+      ),
+      '\nCopy it to the node as DATA_DIR/org/credential.json. It is valid for 24 hours.\n',
+    ].join(''),
+};
+
+export interface RevokedView {
+  readonly org: string;
+  /** Sequence number of the revocation list. */
+  readonly seq: number;
+  readonly file: string;
+  readonly peers: readonly string[];
+  readonly credentials: readonly string[];
+  readonly issuers: readonly string[];
+  /** False if all of it was revoked before. */
+  readonly changed: boolean;
+  /** The running node has the list. */
+  readonly applied: boolean;
+  /** Names of the live nodes that do not enforce the list. */
+  readonly missing: readonly string[];
+  /** What happened, and what else must be done. */
+  readonly notes: readonly string[];
+}
+
+export const revokedRendering: Rendering<RevokedView> = {
+  names: ({ peers, credentials, issuers }) => [...peers, ...credentials, ...issuers],
+  table: ({ org, seq, file, peers, credentials, issuers, notes }, display) =>
+    [
+      renderFacts(
+        [
+          ['org', org],
+          ['list', `${seq}, in ${file}`],
+          ...peers.map((peer) => ['revoked nodes', peer] as const),
+          ...credentials.map((id) => ['revoked credentials', id] as const),
+          ...issuers.map((id) => ['revoked issuing keys', id] as const),
+        ],
+        display,
+        '',
+      ),
+      ...notes.map((note) => `\n${sanitize(note)}\n`),
+    ].join(''),
+};
+
+export interface InviteView {
+  readonly org: string;
+  readonly invite: string;
+  readonly roles: readonly string[];
+  readonly cluster: string;
+  readonly generals: readonly string[];
+  /** Wall-clock milliseconds. */
+  readonly endsAt: number;
+}
+
+export const inviteRendering: Rendering<InviteView> = {
+  names: ({ invite }) => [invite],
+  table: ({ org, invite, roles, cluster, endsAt }, display) =>
+    [
+      renderFacts(
+        [
+          ['org', org],
+          ['roles', roles.join(', ')],
+          ['cluster', cluster],
+          ['valid until', new Date(endsAt).toISOString()],
+        ],
+        display,
+        '',
+      ),
+      `\nRun this on the new node. It works once; keep it secret until then:\n  mindmesh join ${sanitize(invite)}\n`,
+    ].join(''),
+};
+
+export interface JoinedView {
+  readonly org: string;
+  readonly peer: string;
+  readonly roles: readonly string[];
+  readonly cluster: string;
+  /** Folder with the credential. */
+  readonly dir: string;
+  /** Wall-clock milliseconds. */
+  readonly endsAt: number;
+  /** False if other nodes must list this one first. */
+  readonly isAdmitted: boolean;
+}
+
+const ORCHESTRATOR_NOTE = `
+This node will route events, but an invite does not include the routing rules. Before you start it, copy from another orchestrator:
+  - routes, routing and approvals in mindmesh.yaml
+  - orgs.yaml, if you have partners; on a tailnet, set overlay to find them
+\`mindmesh status\` warns while the rules of orchestrators differ.
+`;
+
+export const joinedRendering: Rendering<JoinedView> = {
+  names: ({ peer }) => [peer],
+  table: ({ org, peer, roles, cluster, dir, isAdmitted }, display) =>
+    [
+      renderFacts(
+        [
+          ['org', org],
+          ['peer', peer],
+          ['roles', roles.join(', ')],
+          ['cluster', cluster],
+          ['credential', `in ${dir}, renewed automatically`],
+        ],
+        display,
+        '',
+      ),
+      isAdmitted
+        ? ''
+        : `\nThe mesh has no secret, so add this node to mesh.peers of the others:\n  - ${sanitize(peer)}\n`,
+      roles.includes('orchestrator') ? ORCHESTRATOR_NOTE : '',
+      '\nStart the node with `mindmesh run`.\n',
+    ].join(''),
+};

@@ -1,0 +1,39 @@
+import type { PartnerLine, PartnersView } from '../../../../protocols/api/partners.ts';
+import { formatRemainder } from '../../../../protocols/display/quota-text.ts';
+import { renderFacts } from '../../output/facts.ts';
+import { formatTimestamp, plural } from '../../output/humanize.ts';
+import type { Display, Rendering } from '../../output/rendering.ts';
+import { sanitize } from '../../output/sanitize.ts';
+
+type Row = readonly [label: string, value: string];
+
+export const partnersRendering: Rendering<PartnersView> = {
+  names: ({ partners }) => partners.map(({ name }) => name),
+  table: ({ since, partners, countedFrom }, display) => {
+    if (partners.length === 0) return 'The orgs.yaml of this node names no partner. See docs/organisations.md.\n';
+    const start = countedFrom === undefined ? since : `${formatTimestamp(countedFrom)} (too many events before that)`;
+    const footer = `Tasks since ${start}, with what they cost the org that did them. Quotas reset at midnight UTC.\n`;
+    return [...partners.map((line) => renderPartner(line, display)), footer].join('\n');
+  },
+};
+
+function renderPartner({ name, connected, problem, fix, lent, borrowed }: PartnerLine, display: Display): string {
+  const { paint } = display;
+  const rows: Row[] = [
+    ...(problem === undefined ? [] : [['why', problem] as const]),
+    ...(fix === undefined ? [] : [['fix', fix] as const]),
+    ...listDirection('lent', lent),
+    ...listDirection('borrowed', borrowed),
+  ];
+  const state = connected ? paint.green('connected') : paint.red('not connected');
+  return `${paint.bold(sanitize(name))}: ${state}\n${renderFacts(rows, display)}`;
+}
+
+function listDirection(label: string, { tasks, open, tokens, usd, quota, quotaProblem }: PartnerLine['lent']): Row[] {
+  const count = `${plural(tasks, 'task')}${open === 0 ? '' : ` (${open} open)`}`;
+  return [
+    [label, tasks + open === 0 ? 'nothing' : `${count}, ${tokens} tokens, $${usd.toFixed(4)}`],
+    ...(quota === undefined ? [] : [[label, `left today: ${formatRemainder(quota)}`] as const]),
+    ...(quotaProblem === undefined ? [] : [[label, `held back: ${quotaProblem}`] as const]),
+  ];
+}

@@ -1,0 +1,129 @@
+import { BACKUP_FILES, type BackupFileRef, type OmittedFile } from '../../../../protocols/backup.ts';
+import { renderFacts } from '../../output/facts.ts';
+import { plural } from '../../output/humanize.ts';
+import type { Display, Rendering } from '../../output/rendering.ts';
+
+/** The description that `backup` and `restore` share. */
+interface BackupSummary {
+  readonly node: string;
+  readonly peer: string;
+  readonly org: string;
+  readonly version: string;
+  readonly madeAt: number;
+  readonly logs: number;
+  readonly records: number;
+  readonly key: boolean;
+  /** Absent if an older build made the backup. */
+  readonly files?: readonly BackupFileRef[] | undefined;
+  readonly leftOut?: readonly OmittedFile[] | undefined;
+}
+
+export interface BackupView extends BackupSummary {
+  readonly file: string;
+  readonly bytes: number;
+  readonly sha256: string;
+  readonly encrypted: boolean;
+}
+
+type Row = readonly [string, string];
+
+export const backupRendering: Rendering<BackupView> = {
+  names: ({ file }) => [file],
+  table: (view, display) =>
+    renderFacts(
+      [
+        ['backup', `${view.file} (${view.bytes} bytes, mode 0600${view.encrypted ? ', encrypted with age' : ''})`],
+        ['sha256', view.sha256],
+        ...summaryRows(view),
+        ...fileRows('files', view.files),
+        ['key', describeKey(view)],
+        ...leftOutRows(view),
+      ],
+      display,
+      '',
+    ),
+};
+
+export interface RestoreView extends BackupSummary {
+  readonly dataDir: string;
+  readonly keyFile?: string;
+  readonly files?: readonly (BackupFileRef & { readonly path?: string; readonly isKept?: true })[] | undefined;
+}
+
+export const restoreRendering: Rendering<RestoreView> = {
+  names: ({ dataDir }) => [dataDir],
+  table: (view, display) => {
+    const { dataDir, keyFile = 'not in the backup: the node that starts here is a new peer', files = [] } = view;
+    const rows: readonly Row[] = [
+      ['restored', dataDir],
+      ...summaryRows(view),
+      ...fileRows('files', files.filter(isRestored)),
+      ['key', keyFile],
+      ...files
+        .filter((file) => !isRestored(file))
+        .map(({ name, path }): Row => {
+          return [
+            'not restored',
+            path === undefined ? `${name}: it needs a newer build` : `${path}: a different file already exists`,
+          ];
+        }),
+      ...leftOutRows(view),
+    ];
+    return renderFacts(rows, display, '') + renderNextSteps(view, display);
+  },
+};
+
+function isRestored({ path, isKept }: NonNullable<RestoreView['files']>[number]): boolean {
+  return path !== undefined && !isKept;
+}
+
+function summaryRows({ node, peer, org, version, madeAt, logs, records }: BackupSummary): Row[] {
+  return [
+    ['node', `${node} (${org}), ${peer}`],
+    ['created', `${new Date(madeAt).toISOString()} by ${version}`],
+    ['contains', `${plural(records, 'record')} of ${plural(logs, 'log')}`],
+  ];
+}
+
+function describeKey({ key, encrypted }: BackupView): string {
+  if (!key) return 'not included (--with-keys)';
+  return encrypted ? 'included' : 'included, not encrypted (--encrypt-to): protect this file like the keys';
+}
+
+function leftOutRows({ files, leftOut = [] }: BackupSummary): Row[] {
+  const always: Row = ['left out', 'the configuration with its secrets, orgs.yaml, open invites'];
+  if (files === undefined) {
+    return [['left out', 'root key, issuing key, credential, revocations, tokens: created by an older build'], always];
+  }
+  const has = (...kinds: string[]) => [...files, ...leftOut].some(({ kind }) => kinds.includes(kind));
+  const isRootElsewhere = has('issuing-key', 'credential') && !has('root-key');
+  return [
+    ...leftOut.flatMap(({ problem, ...file }) => (problem ? fileRows('left out', [file], `: ${problem}`) : [])),
+    ...fileRows(
+      'left out',
+      leftOut.filter(({ problem }) => !problem),
+      ': only in a backup --with-keys',
+    ),
+    ...(isRootElsewhere ? [['left out', 'root key: it is not on this node, so back it up separately'] as const] : []),
+    always,
+  ];
+}
+
+function fileRows(head: string, files: readonly BackupFileRef[] = [], why = ''): Row[] {
+  const known: Readonly<Record<string, { readonly what: string }>> = BACKUP_FILES;
+  const labels = new Set(files.map(({ kind, name }) => known[kind]?.what ?? name));
+  return labels.size === 0 ? [] : [[head, [...labels].join(', ') + why]];
+}
+
+function renderNextSteps({ keyFile, files = [], leftOut = [] }: RestoreView, { paint }: Display): string {
+  const steps = [
+    keyFile === undefined
+      ? 'start the node, and add its peer id (`mindmesh keygen`) to the other nodes.'
+      : 'start the node. Never run the original node again alongside it.',
+    'It begins a new epoch, rebuilds its tables, and fetches newer records from its peers.',
+    leftOut.some(({ kind }) => kind === 'credential') && 'It needs a new credential: an invite, or the issuing key.',
+    files.some(({ kind }) => kind === 'tokens') &&
+      'Tokens that were revoked after the backup work again: see `mindmesh token list`.',
+  ];
+  return `${paint.bold('next:')} ${steps.filter(Boolean).join(' ')}\n`;
+}

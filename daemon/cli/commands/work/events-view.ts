@@ -1,0 +1,57 @@
+import type { EventLine } from '../../../../protocols/api/operator.ts';
+import { formatSeverityCounts } from '../../../../protocols/display/results-text.ts';
+import { toDisplayState } from '../../../../protocols/work/incomplete.ts';
+import { formatAge, formatTimestamp } from '../../output/humanize.ts';
+import type { Paint } from '../../output/paint.ts';
+import type { Display, Rendering } from '../../output/rendering.ts';
+import { sanitize } from '../../output/sanitize.ts';
+import { type Column, renderTable } from '../../output/table.ts';
+
+const COLUMNS: readonly Column<EventLine>[] = [
+  { head: 'AGE', right: true, cell: ({ at }, { now }) => formatAge(at, now) },
+  { head: 'RECEIVED', wide: true, cell: ({ at }) => formatTimestamp(at) },
+  { head: 'KIND', cell: ({ kind }) => kind },
+  { head: 'TYPE', wide: true, cell: ({ type }) => type },
+  { head: 'SUBJECT', flexible: true, cell: ({ subject }) => subject },
+  { head: 'ACTOR', flexible: true, cell: ({ actor }) => actor },
+  { head: 'STATE', cell: formatState, paint: (line, paint) => paintState(formatState(line), paint) },
+  { head: 'EVENT', id: true, cell: ({ eventId }) => eventId },
+];
+
+/** Only a search has them. */
+const FINDINGS: Column<EventLine> = { head: 'FINDINGS', cell: ({ findings }) => formatSeverityCounts(findings) };
+
+export const eventsRendering: Rendering<readonly EventLine[]> = {
+  names: (events) => events.map(({ eventId }) => eventId),
+  table: (events, display) =>
+    renderTable(
+      events,
+      events.some(({ findings }) => findings) ? COLUMNS.toSpliced(-1, 0, FINDINGS) : COLUMNS,
+      display,
+    ),
+};
+
+/** Renders a new or changed event, with a time instead of an age because the line stays on the screen. */
+export function renderTailLine(line: EventLine, { paint, wide }: Display): string {
+  const { at, kind, subject, actor, eventId } = line;
+  const state = formatState(line);
+  const time = new Date(at).toISOString();
+  const parts = [
+    paint.dim(wide ? time : time.slice(11, 19)),
+    paintState(state, paint)(sanitize(state).padEnd('received'.length)),
+    kind.padEnd('review_submitted'.length),
+    sanitize(subject),
+    sanitize(actor) || '-',
+    eventId,
+  ];
+  return `${parts.join('  ')}\n`;
+}
+
+function formatState({ state, incomplete }: EventLine): string {
+  return toDisplayState(state, incomplete);
+}
+
+function paintState(state: string, paint: Paint): (text: string) => string {
+  if (state === 'done') return paint.green;
+  return state === 'dead' || state === 'partly failed' || state === 'not done' ? paint.red : paint.yellow;
+}

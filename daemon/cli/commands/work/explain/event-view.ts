@@ -1,0 +1,148 @@
+import type { ExplainView, TaskView } from '../../../../../protocols/api/operator.ts';
+import { explainNoGeneral, formatTrust } from '../../../../../protocols/display/explain-text.ts';
+import { describeLearning } from '../../../../../protocols/display/learning-text.ts';
+import { generalOfSlot } from '../../../../../protocols/ids.ts';
+import { combineIncompleteStates, toDisplayState } from '../../../../../protocols/work/incomplete.ts';
+import { renderFacts } from '../../../output/facts.ts';
+import { formatElapsed, formatShortDuration, formatTimestamp, plural, shortPeer } from '../../../output/humanize.ts';
+import { indent } from '../../../output/indent.ts';
+import type { Display, Rendering } from '../../../output/rendering.ts';
+import { sanitize } from '../../../output/sanitize.ts';
+import { nodeName } from '../../../views/candidates.ts';
+import { listReviewFacts } from '../../../views/review-state.ts';
+import { effectLine, renderTask } from '../../../views/task.ts';
+import { renderWaiting } from '../../../views/waiting.ts';
+import type { ExplainViewWithText } from './explain-text.ts';
+import { renderJudgement } from './judgement.ts';
+import { renderPartnerText } from './partner-text.ts';
+
+/** Renders the history of an event, from its arrival to its outcome. */
+export const explainRendering: Rendering<ExplainViewWithText> = {
+  names: ({ eventId }) => [eventId],
+  table: (view, display) =>
+    [
+      renderEvent(view, display),
+      view.sent === undefined ? '' : renderPartnerText(view.askedBy?.org ?? '', view.sent, display),
+      renderDecision(view, display),
+      ...view.tasks.map((task) => renderTask(view.askedBy ? withoutRule(task) : task, view.names ?? {}, display)),
+      ...(view.judgements ?? []).map((judgement) => renderJudgement(judgement, display)),
+      renderSharedEffects(view, display),
+      renderWaiting(view.waiting, display),
+      renderOutcome(view, display),
+      renderUnfinishedReview(view, display),
+    ]
+      .filter((part) => part !== '')
+      .join('\n'),
+};
+
+/** Another org chose the general, and the event part shows the rule that accepted it. */
+function withoutRule({ rule: _rule, ...task }: TaskView): TaskView {
+  return task;
+}
+
+function renderEvent(view: ExplainViewWithText, display: Display): string {
+  const title = view.title === '' ? '' : `: ${sanitize(view.title)}`;
+  const who = view.actor === '' ? '' : ` by ${view.actor}`;
+  const rows: [string, string][] = [
+    ['event', view.eventId],
+    ['what', `${view.kind} (${view.type})${who}${view.trust === undefined ? '' : `, ${formatTrust(view)}`}`],
+    ...optionalRow('asked by', formatRequester(view)),
+    ...optionalRow('asked by', formatParent(view)),
+    ...optionalRow('question', view.question?.text === view.title ? undefined : view.question?.text),
+    ...optionalRow('text', view.withheld),
+    ...(view.repository === '' ? [] : [['repository', view.repository] as [string, string]]),
+    [
+      'received',
+      `${formatTimestamp(view.receivedAt)} by ${nodeName(view.receivedBy, view.names ?? {})}, ${formatShortDuration(Math.max(0, display.now - view.receivedAt))} ago`,
+    ],
+    ...optionalRow('truncated', formatTruncation(view)),
+    ...(display.wide ? [['record', view.position] as [string, string]] : []),
+  ];
+  return `${display.paint.bold(sanitize(view.subject))}${title}\n${renderFacts(rows, display)}`;
+}
+
+function renderDecision(view: ExplainView, display: Display): string {
+  if (view.distributedAt === undefined) {
+    return `Not distributed yet${view.owner === undefined ? ': no orchestrator has claimed it' : `: waiting for ${nodeName(view.owner, view.names ?? {})}`}.\n`;
+  }
+  const names = view.names ?? {};
+  const after = formatElapsed(Math.max(0, view.distributedAt - view.receivedAt));
+  const by = view.distributedBy === undefined ? '' : ` by ${nodeName(view.distributedBy, names)}`;
+  const rows: [string, string][] = [
+    ['decided', `${after} after arrival${by}${(view.revision ?? 0) > 0 ? `, revision ${view.revision}` : ''}`],
+    ...optionalRow('rule', view.askedBy ? undefined : view.rule),
+    ...(hasNoRecipients(view) ? [['goes to', `nobody: ${explainNoGeneral(view)}`] as [string, string]] : []),
+    ...(view.reviewedFor ?? []).map(({ general, eventId }): [string, string] => [
+      'reviewed',
+      `${general} for ${eventId}`,
+    ]),
+    ...(view.keptHome ?? []).map(({ general, org, rule }): [string, string] => [
+      'kept here',
+      `orgs.yaml does not share it with ${general} of ${org} (rule ${rule})`,
+    ]),
+    ...describeLearning(view),
+    ...optionalRow('strategy', view.strategy === '' ? undefined : view.strategy),
+    ...optionalRow('priority', view.priority),
+    ...optionalRow('owner', view.owner === undefined ? undefined : nodeName(view.owner, names)),
+  ];
+  return renderFacts(rows, display);
+}
+
+/** Effects that several generals share, like the summary of a pull request. */
+function renderSharedEffects({ effects = [], names = {} }: ExplainView, { paint }: Display): string {
+  if (effects.length === 0) return '';
+  const lines = effects.map((effect) => `${effectLine(effect, names)}\n`);
+  return `${paint.bold('For all tasks')}\n${indent(lines.join(''))}`;
+}
+
+function renderUnfinishedReview({ review }: ExplainView, display: Display): string {
+  if (review === undefined) return '';
+  return `${display.paint.bold('The pull request now')}\n${renderFacts(listReviewFacts(review, display), display)}`;
+}
+
+function hasNoRecipients({ tasks, waiting }: ExplainView): boolean {
+  return tasks.length === 0 && waiting.length === 0;
+}
+
+function formatRequester({ askedBy: requester }: ExplainView): string | undefined {
+  if (requester === undefined) return undefined;
+  const { org, peer, general, rule } = requester;
+  const signer = peer === undefined ? '' : ` (signed by its node ${shortPeer(peer)})`;
+  return sanitize(`the org ${org}${signer}, for ${general}; accepted by the rule ${rule}`);
+}
+
+function formatParent({ question }: ExplainView): string | undefined {
+  const parent = question?.parent;
+  return parent && `${generalOfSlot(parent.slot)} in ${parent.cluster}, for ${parent.eventId}`;
+}
+
+function formatTruncation({ truncated, eventId }: ExplainView): string | undefined {
+  // Only the bodies of webhooks are kept.
+  const fullBodyHint = eventId.startsWith('api:') ? '' : `; full body: mindmesh events body ${eventId}`;
+  return truncated && `${truncated.join(', ')}${fullBodyHint}`;
+}
+
+function optionalRow(label: string, value: string | undefined): [string, string][] {
+  return value === undefined ? [] : [[label, value]];
+}
+
+function renderOutcome({ settled, tasks, waiting, receivedAt, names = {} }: ExplainView, { paint }: Display): string {
+  const done = tasks.filter(({ state, result }) => state === 'done' && result?.incomplete === undefined).length;
+  const count = `${done} of ${plural(tasks.length, 'task')} done`;
+  if (settled === undefined) {
+    const waitingNote = waiting.length === 0 ? '' : `, waiting for ${plural(waiting.length, 'general')}`;
+    return `${paint.yellow('open')}: ${count}${waitingNote}${formatOpenTasks(tasks)}.\n`;
+  }
+  const what = tasks.length === 0 ? 'nothing to do' : count;
+  const state = toDisplayState(settled.outcome, combineIncompleteStates(tasks.flatMap(({ result }) => result ?? [])));
+  const stateLabel = state === 'done' ? paint.green(state) : paint.red(sanitize(state));
+  const by = settled.by === undefined ? '' : ` by ${nodeName(settled.by, names)}`;
+  return `${stateLabel}: ${what}, settled ${formatElapsed(Math.max(0, settled.at - receivedAt))} after arrival${by}.\n`;
+}
+
+function formatOpenTasks(tasks: readonly TaskView[]): string {
+  const open = tasks
+    .filter(({ state }) => state !== 'done' && state !== 'superseded' && state !== 'dead')
+    .map(({ slot, state }) => `${slot} ${state}`);
+  return open.length === 0 ? '' : `; ${sanitize(open.join(', '))}`;
+}

@@ -1,0 +1,82 @@
+import type { SubjectFinding, SubjectView, TimelineEntry, TimelineTask } from '../../../../../protocols/api/results.ts';
+import { countBySeverity, formatSeverityCounts, isUnfixed } from '../../../../../protocols/display/results-text.ts';
+import { renderFacts } from '../../../output/facts.ts';
+import { formatElapsed, formatTimestamp, plural } from '../../../output/humanize.ts';
+import type { Display, Rendering } from '../../../output/rendering.ts';
+import { sanitize } from '../../../output/sanitize.ts';
+import { wrap } from '../../../output/wrap.ts';
+import { listTreeLines } from '../../../views/asked-tree.ts';
+import { formatCode, formatDetail, formatLocation } from '../../../views/review.ts';
+import { listReviewFacts } from '../../../views/review-state.ts';
+import { effectLine, paintState } from '../../../views/task.ts';
+import { explainRendering } from './event-view.ts';
+import type { ExplainViewWithText } from './explain-text.ts';
+
+const DEFAULT_WIDTH = 100;
+
+/** Renders what `explain` has found: an event, or a subject. */
+export const eventOrSubjectRendering: Rendering<ExplainViewWithText | SubjectView> = {
+  names: (view) => ('timeline' in view ? view.timeline.map(({ eventId }) => eventId) : explainRendering.names(view)),
+  table: (view, display) => ('timeline' in view ? renderSubject(view, display) : explainRendering.table(view, display)),
+};
+
+function renderSubject(view: SubjectView, display: Display): string {
+  const { subject, title, type, status, author, state = 'none', findings, links, tokens, costUsd } = view;
+  const facts: [string, string][] = [
+    ['what', [type.replace('-', ' '), view.severity, status, author && `by ${author}`].filter(Boolean).join(', ')],
+    ['work', state],
+    ...listReviewFacts(view.review, display),
+    ['findings', formatSeverityCounts(countBySeverity(findings.filter(isUnfixed))) || 'none open'],
+    ['cost', `$${costUsd.toFixed(4)}, ${plural(tokens, 'token')}`],
+    ...links.map(({ name, url }): [string, string] => [name, url]),
+  ];
+  const blocks = [
+    ...findings.map((finding) => formatFinding(finding, display)),
+    ...view.timeline.map((entry) => formatEntry(entry, display)),
+    formatOmissions(view),
+  ];
+  const head = `${display.paint.bold(sanitize(subject))}${title && `: ${sanitize(title)}`}\n${renderFacts(facts, display)}`;
+  return [head, ...blocks.filter((lines) => lines.length > 0).map((lines) => `${lines.join('\n')}\n`)].join('\n');
+}
+
+function formatFinding(finding: SubjectFinding, { paint, width = DEFAULT_WIDTH }: Display): string[] {
+  const { severity, state, title, detail, generals, codeProblem } = finding;
+  const head = `${severity}  ${sanitize(title)} (${state})`;
+  if (!isUnfixed(finding)) return [paint.dim(head)];
+  const origin = sanitize([formatLocation(finding), generals.join(', ')].filter(Boolean).join(' · '));
+  const code = codeProblem ? [paint.dim(`no code: ${sanitize(codeProblem)}`)] : formatCode(finding, paint);
+  return [paint.bold(head), ...indentLines([origin, ...code, ...formatDetail(detail, Math.max(40, width - 2))])];
+}
+
+function formatEntry(
+  { at, kind, label = kind, actor, eventId, tasks, effects }: TimelineEntry,
+  display: Display,
+): string[] {
+  const { bold, dim } = display.paint;
+  const head = `${formatTimestamp(at)}  ${bold(sanitize(label))}${actor && ` by ${sanitize(actor)}`}  ${dim(eventId)}`;
+  const written = effects.map((effect) => effectLine({ ...effect, intended: [], doneBy: undefined }, {}));
+  return [head, ...indentLines([...tasks.flatMap((task) => formatTask(task, display)), ...written])];
+}
+
+function formatTask(task: TimelineTask, display: Display): string[] {
+  const { general, state, node, startedAt, endedAt, problem, summary, tree } = task;
+  const width = Math.max(40, (display.width ?? DEFAULT_WIDTH) - 4);
+  const took =
+    startedAt === undefined || endedAt === undefined ? '' : ` in ${formatElapsed(Math.max(0, endedAt - startedAt))}`;
+  const head = `${sanitize(general)} ${paintState(state, display.paint)(sanitize(state))}${node ? ` on ${sanitize(node)}` : ''}${took}`;
+  const texts = [problem, summary].flatMap((text) => (text ? wrap(sanitize(text), width) : []));
+  return [head, ...indentLines([...texts, ...(tree ? listTreeLines(tree, display, width) : [])])];
+}
+
+function formatOmissions({ subject, hidden, omitted }: SubjectView): string[] {
+  const parts = [
+    ...(hidden > 0 ? [`${plural(hidden, 'event')} of echoes and housekeeping`] : []),
+    ...(omitted > 0 ? [`${plural(omitted, 'older event')} with their findings and cost`] : []),
+  ];
+  if (parts.length === 0) return [];
+  return [`Not shown: ${parts.join(', and ')}. List all: mindmesh events --subject ${sanitize(subject)}`];
+}
+
+function indentLines(lines: readonly string[]): string[] {
+  return lines.map((line) => `  ${line}`.trimEnd());
+}

@@ -1,0 +1,98 @@
+import { errorMessage } from '../../../protocols/errors.ts';
+import type { PeopleOptions } from '../../../roles/orchestrator/people.ts';
+import { Permissions } from '../../../roles/people/permissions.ts';
+import type { ApproverOptions } from '../../../roles/policy/approvers.ts';
+import { toMentionedLogin } from '../../../roles/policy/mentions.ts';
+import type { Platform } from '../../../roles/ports/forge/platform.ts';
+import { loadCodeKey } from '../../../roles/replica/queries/code-key.ts';
+import { matchesRepository, restrictsRepository } from '../../../roles/text/patterns/glob.ts';
+import type { Config } from '../../config/config.ts';
+import type { Core } from '../core.ts';
+import type { LifecycleStep } from '../lifecycle.ts';
+
+/** Reads from the configuration who may approve in comments, and where an approval is required. */
+export function buildApprovalPolicy({ approvals }: Config, core: Core): PeopleOptions {
+  const own = new Set<string>();
+  /** By the prefix of their forge's accounts. */
+  const mentionable = new Map<string, string>();
+  const never = new Set(approvals.never.map((login) => login.toLowerCase()));
+  const always = new Set(approvals.always.map((login) => login.toLowerCase()));
+  const { github, others } = core.platform;
+  const learn = async (platform: Platform, prefix: string) => {
+    const login = await loadOwnLogin(platform, core);
+    if (login === undefined) return;
+    own.add(`${prefix}${login}`.toLowerCase());
+    mentionable.set(prefix, prefix + toMentionedLogin(login));
+  };
+  void learn(github, '');
+  for (const [host, platform] of others) void learn(platform, `${host}/`);
+  // A restriction without a host holds at every forge.
+  const isOwn = (account: string) => own.has(account) || never.has(account) || never.has(account.replace(/^.*\//, ''));
+  const isAskable = (account: string) => {
+    if (!canAllAnswerMentions(core)) return false;
+    const known = mentionable.get(account.replace(/[^/]*$/, ''));
+    return known === undefined ? undefined : known === account;
+  };
+  return {
+    isWanted: createApprovalPredicate({ approvals }),
+    isMergeWanted: (repository) => approvals.autoMerge.some((pattern) => matchesRepository(pattern, repository)),
+    by: approvals.by,
+    isOwn: (account) => isOwn(account.toLowerCase()),
+    isAskable: (account) => isAskable(account.toLowerCase()),
+    isAlways: (account) => always.has(account.toLowerCase()),
+  };
+}
+
+/** Any node that answers questions may get the task. */
+function canAllAnswerMentions({ card: { org }, roster }: Core): boolean {
+  const cards = roster.members().flatMap(({ live, presence: { card } }) => (live && card.org === org ? card : []));
+  return cards.every(({ answersQuestions, answersMentions }) => answersMentions === true || answersQuestions !== true);
+}
+
+/**
+ * Returns the org's key for approval codes; undefined while the org has a live orchestrator that knows only text
+ * hashes.
+ */
+export function createCodeKeyLoader({ card, roster, store }: Core): () => Promise<string | undefined> {
+  return async () => {
+    const orchestrators = roster
+      .members()
+      .filter(({ live, presence }) => live && presence.card.org === card.org)
+      .filter(({ presence }) => presence.card.roles.includes('orchestrator'));
+    const allKnowCodes = orchestrators.every(({ presence }) => presence.card.knowsCodes === true);
+    return allKnowCodes ? loadCodeKey(store.tables) : undefined;
+  };
+}
+
+/** Asks the forge who may approve; undefined if this node has no access to it. */
+export function composePermissions(approvers: ApproverOptions, core: Core): LifecycleStep | undefined {
+  const { card, replica: journal, store, roster, runtime, platform } = core;
+  const forge = platform.client?.forge;
+  if (forge === undefined) return undefined;
+  const permissions = new Permissions(
+    { self: card.peer, org: card.org, approvers },
+    { forge, journal, tables: store.tables, roster, runtime },
+  );
+  return { name: 'permissions', start: () => permissions.start(), stop: () => permissions.stop() };
+}
+
+/** Whether development in a repository requires an approval. */
+export function createApprovalPredicate({ approvals }: Pick<Config, 'approvals'>): (repository: string) => boolean {
+  return (repository) => approvals.wanted.some((pattern) => restrictsRepository(pattern, repository));
+}
+
+/**
+ * The mesh's own account is no approver. Comments that the mesh writes carry a marker and never count; this
+ * covers those that people write with the same account.
+ */
+async function loadOwnLogin(platform: Platform, { runtime }: Core): Promise<string | undefined> {
+  try {
+    return await platform.client?.ownLogin();
+  } catch (error) {
+    runtime.log.warn(
+      { problem: errorMessage(error) },
+      `cannot read own login at ${platform.name}: add it to approvals.never`,
+    );
+    return undefined;
+  }
+}

@@ -1,0 +1,63 @@
+import { type AssembledEffects, assembleEffects } from '../../../roles/effects/assemble.ts';
+import { withMasking } from '../../../roles/effects/masking-adapters.ts';
+import { DevelopmentFailureNotifier } from '../../../roles/general/agents/developer/failure-notifier.ts';
+import { MergeChecks } from '../../../roles/general/review/merge-check/merge-checks.ts';
+import { ReviewPublisher, type ReviewPublisherParts } from '../../../roles/general/review/publisher.ts';
+import { SettingsChecks } from '../../../roles/general/settings/settings-checks.ts';
+import { CommandReplies } from '../../../roles/people/command-replies.ts';
+import type { ApproverOptions } from '../../../roles/policy/approvers.ts';
+import type { Config } from '../../config/config.ts';
+import type { Core } from '../core.ts';
+
+export interface ComposedEffects extends AssembledEffects {
+  /** Why findings do not reach people at the forge; undefined if they do. */
+  problem(): { readonly text: string; readonly fix: string } | undefined;
+}
+
+/** Builds what this node writes outside the mesh; undefined if the configuration allows nothing. */
+export async function composeEffects(
+  config: Config,
+  core: Core,
+  approvers: ApproverOptions,
+  reviewing: Pick<ReviewPublisherParts, 'model' | 'templates' | 'syntax'>,
+): Promise<ComposedEffects | undefined> {
+  const { card, replica, store, runtime, metrics, platform, roster, redact } = core;
+  const { client } = platform;
+  if (client === undefined) return undefined;
+  const { forge } = client;
+  const adapters = await client.loadEffects();
+  if (Object.keys(adapters).length === 0) return undefined;
+  const parts = { journal: replica, tables: store.tables, runtime, meter: metrics };
+  const masked = withMasking(adapters, redact);
+  const { service, start, stop } = assembleEffects({ self: card.peer }, { adapters: masked, ...parts });
+  const unbuilt = new DevelopmentFailureNotifier(
+    { self: card.peer, cluster: card.cluster },
+    { ...parts, roster, service, redact },
+  );
+  const replies = new CommandReplies({ self: card.peer, approvers }, { ...parts, roster, service });
+  const settings = new SettingsChecks({ self: card.peer }, { ...parts, roster, service, forge });
+  const publishing = { ...parts, ...reviewing, roster, service, redact, forge, threads: await client.loadThreads() };
+  const publisher = new ReviewPublisher(
+    { self: card.peer, verdicts: config.effects.reviews === 'verdicts' },
+    publishing,
+  );
+  const checks = service.serves('check-run')
+    ? new MergeChecks({ self: card }, { ...publishing, isReady: () => core.isReady() })
+    : undefined;
+  return {
+    service: service,
+    problem: () => publisher.problem ?? checks?.problem,
+    start: async () => {
+      await start();
+      await unbuilt.start();
+      await replies.start();
+      await settings.start();
+      publisher.start();
+      await checks?.start();
+    },
+    stop: async () => {
+      await Promise.all([unbuilt.stop(), replies.stop(), settings.stop(), publisher.stop(), checks?.stop()]);
+      await stop();
+    },
+  };
+}

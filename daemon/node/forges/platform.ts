@@ -1,0 +1,43 @@
+import { join } from 'node:path';
+import { toForgeHost } from '../../../protocols/repositories/repository-name.ts';
+import type { GitAuth, Platforms } from '../../../roles/ports/forge/platform.ts';
+import type { Runtime } from '../../../roles/ports/runtime.ts';
+import type { Config } from '../../config/config.ts';
+import { createGitHubPlatform } from '../../github/platform.ts';
+import { GitClones } from '../../workspace/diffs/git-clones.ts';
+import { GitDiffs } from '../../workspace/diffs/git-diffs.ts';
+import { joinPlatforms } from './join-platforms.ts';
+import { listSweptHooks } from './swept-hooks.ts';
+
+interface PlatformParts {
+  readonly runtime: Runtime;
+  readonly version: string;
+  readonly learnSecret: (secret: string) => string;
+}
+
+/** Builds this node's forges. No other file of the composition imports a forge's folder. */
+export async function composePlatform(config: Config, parts: PlatformParts): Promise<Platforms> {
+  const { github, gitea, effects, node } = config;
+  const diffsIn = (folder: string) => (baseUrl: string, git: GitAuth) =>
+    new GitDiffs(
+      { dir: join(node.dataDir, folder), baseUrl },
+      { credentials: (repository) => git.credentials(repository, 'read'), clock: parts.runtime },
+    );
+  const first = await createGitHubPlatform(
+    { github, effects, sweptHooks: listSweptHooks(config) },
+    { ...parts, createDiffs: diffsIn('diffs') },
+  );
+  const { url } = gitea;
+  if (url === undefined) return joinPlatforms(first);
+  const { createGiteaPlatform } = await import('../../gitea/platform.ts');
+  const createClones = (baseUrl: string, git: GitAuth) =>
+    new GitClones(
+      { dir: join(node.dataDir, 'gitea-branches'), baseUrl },
+      { credentials: (repository) => git.credentials(repository, 'write'), clock: parts.runtime },
+    );
+  const second = await createGiteaPlatform(
+    { gitea: { ...gitea, url }, effects },
+    { ...parts, createDiffs: diffsIn('gitea-diffs'), createClones },
+  );
+  return joinPlatforms(first, new Map([[toForgeHost(url), second]]));
+}

@@ -1,0 +1,62 @@
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { errorMessage, MeshError } from '../../../protocols/errors.ts';
+import { WIRE_VERSION } from '../../../protocols/names.ts';
+import { timestamp } from '../../../protocols/time.ts';
+import { ActMatcher } from '../../../roles/aggregator/poll/act-matcher.ts';
+import { watchPolledRepositories, withPolls } from '../../../roles/aggregator/poll/polled-repositories.ts';
+import { Poller } from '../../../roles/aggregator/poll/poller.ts';
+import type { CursorStore } from '../../../roles/ports/forge/feed.ts';
+import type { Ingest } from '../../../roles/ports/ingest.ts';
+import type { Config } from '../../config/config.ts';
+import { writeFileAtomic } from '../../config/write-file.ts';
+import type { Core } from '../core.ts';
+
+/** Builds the poller, also for an empty list, which may grow while the node runs. */
+export function composePoller(config: Config, core: Core, ingest: Ingest): Poller {
+  const { repositories, interval } = config.ingest.poll;
+  const { card, replica, store, runtime, metrics, platform, isReady } = core;
+  const openFeed = (repository: string) =>
+    platform.of(repository).client?.openFeed?.(repository) ??
+    Promise.reject(new MeshError('forge-unconfigured', { repository }));
+  const cursors = openCursorStore(config);
+  return new Poller(
+    { org: card.org, repositories, intervalMs: interval, horizonMs: config.node.retention },
+    { openFeed, cursors, ingest, journal: replica, tables: store.tables, runtime, meter: metrics, isReady },
+  );
+}
+
+/** Announces the list first, so that all aggregators pair their webhooks with the polled acts (I5). */
+export async function changePolledRepositories(
+  { card, replica, announcer, runtime }: Core,
+  poller: Poller,
+  repositories: readonly string[],
+): Promise<void> {
+  // In place, because the log repeats this card with each new credential.
+  card.polls = withPolls(card, repositories).polls;
+  announcer.setCard(withPolls(card, repositories));
+  await replica.append({ v: WIRE_VERSION, type: 'card', at: timestamp(runtime), card });
+  poller.setRepositories(repositories);
+}
+
+/** Every aggregator needs one, because another may poll what it receives webhooks for. */
+export async function composeActMatcher({ card, roster, replica, store: { tables } }: Core): Promise<ActMatcher> {
+  return new ActMatcher({
+    journal: replica,
+    tables,
+    isPolled: await watchPolledRepositories(card, { roster, tables }),
+  });
+}
+
+export function openCursorStore(config: Config): CursorStore {
+  const dir = join(config.node.dataDir, 'poll');
+  const toFile = (repository: string) => join(dir, `${encodeURIComponent(repository.toLowerCase())}.json`);
+  return {
+    load: (repository) =>
+      readFile(toFile(repository), 'utf8').catch((error: NodeJS.ErrnoException) => {
+        if (error.code === 'ENOENT') return undefined;
+        throw new MeshError('file-unusable', { file: toFile(repository), problem: errorMessage(error) });
+      }),
+    save: (repository, cursor) => writeFileAtomic(toFile(repository), cursor),
+  };
+}

@@ -1,0 +1,108 @@
+import { join } from 'node:path';
+import { errorMessage } from '../../../protocols/errors.ts';
+import type { AgentParts } from '../../../roles/general/context/agent-parts.ts';
+import { IndexedCodeSearch } from '../../../roles/general/tools/code-search.ts';
+import type { Platforms } from '../../../roles/ports/forge/platform.ts';
+import type { Logger, Runtime } from '../../../roles/ports/runtime.ts';
+import type { Redact } from '../../../roles/text/secrets/redact.ts';
+import type { Config } from '../../config/config.ts';
+import type { Embedder } from '../../retrieval/embeddings.ts';
+import type { GitDirectories } from '../../workspace/reader/git-directories.ts';
+import type { Sandbox } from '../../workspace/sandbox.ts';
+
+/** Maps the values of `sandbox.packages`. */
+const PACKAGE_ACCESS = { on: 'all', npm: 'npm', off: 'none' } as const;
+
+export type RepositoryAccess = Pick<AgentParts, 'search' | 'git' | 'retrieval' | 'workspaces' | 'syntax'>;
+
+interface RepositoryAccessParts {
+  readonly platform: Platforms;
+  readonly runtime: Runtime;
+  readonly redact: Redact;
+}
+
+/**
+ * Gives generals access to a repository's code, and developers a workspace to build in. Empty without credentials.
+ * Modules are loaded only where they are used.
+ */
+export async function composeRepositoryAccess(
+  config: Config,
+  { platform: { of, client }, runtime, redact }: RepositoryAccessParts,
+): Promise<RepositoryAccess> {
+  if (client === undefined) return {};
+  const { CloneCache } = await import('../../workspace/reader/clone-cache.ts');
+  const siteUrlOf = (repository: string) => of(repository).addresses.siteUrl;
+  const clones = new CloneCache(
+    { dir: join(config.node.dataDir, 'sources'), siteUrlOf },
+    { credentials: (repository) => client.git.credentials(repository, 'read'), clock: runtime },
+  );
+  const { search, git, retrieval, syntax } = await composeCodeReaders(config, clones, { runtime, redact });
+  const sandbox = await composeSandbox(config, runtime.log);
+  if (sandbox === undefined) return { search, git, syntax };
+  const { GitWorkspaces } = await import('../../workspace/git-workspaces.ts');
+  const workspaces = new GitWorkspaces(
+    { dir: join(config.node.dataDir, 'workspaces'), siteUrlOf, packages: PACKAGE_ACCESS[config.sandbox.packages] },
+    { sandbox, credentials: (repository) => client.git.credentials(repository, 'write') },
+  );
+  return { search, git, retrieval, syntax, workspaces };
+}
+
+/** Composes what reads and parses code. Nothing is fetched or indexed before it is asked for. */
+export async function composeCodeReaders(
+  config: Config,
+  directories: GitDirectories,
+  { runtime, redact }: Pick<RepositoryAccessParts, 'runtime' | 'redact'>,
+): Promise<Omit<RepositoryAccess, 'workspaces'>> {
+  const { CodeRetrieval } = await import('../../retrieval/code-retrieval.ts');
+  const { Grammars } = await import('../../retrieval/grammars.ts');
+  const { GrammarSyntax } = await import('../../retrieval/syntax.ts');
+  const { GitSources } = await import('../../workspace/git-sources.ts');
+  const { CommitReader } = await import('../../workspace/reader/commit-reader.ts');
+  const grammars = new Grammars();
+  const embedder = await composeEmbedder(config);
+  const onDegraded = (problem: string) =>
+    runtime.log.warn({ problem }, 'embeddings not available: searching code without them');
+  const retrieval = new CodeRetrieval(
+    {},
+    { grammars, ...(embedder && { embeddings: { embedder, redact }, onDegraded }) },
+  );
+  const search = new IndexedCodeSearch({ sources: new GitSources(directories), retrieval, runtime });
+  return { search, git: new CommitReader(directories), retrieval, syntax: new GrammarSyntax({ grammars }) };
+}
+
+/**
+ * Undefined if nothing would run in a sandbox because this node opens no pull requests, if it is switched off, or if
+ * the machine does not support it.
+ */
+export async function composeSandbox(
+  { effects, sandbox: { enabled, time, memory, disk, processes }, node }: Config,
+  log: Logger,
+): Promise<Sandbox | undefined> {
+  if (effects.pullRequests !== 'on' || enabled === 'off') return undefined;
+  const { Sandbox: Bubblewrap } = await import('../../workspace/sandbox.ts');
+  const limits = { timeMs: time, memoryBytes: memory, diskBytes: disk, processes };
+  const sandbox = new Bubblewrap({ limits, hidden: [node.dataDir] });
+  try {
+    await sandbox.check();
+    return sandbox;
+  } catch (error) {
+    log.warn({ problem: errorMessage(error) }, 'no sandbox: the developer cannot build');
+    return undefined;
+  }
+}
+
+/** OpenAI's address, the default of `model`. */
+const DEFAULT_BASE_URL = 'https://api.openai.com/v1';
+
+/** Undefined unless embeddings are switched on. Without an address or a key of their own they use those of `model`. */
+export async function composeEmbedder({
+  embeddings,
+  model,
+}: Pick<Config, 'embeddings' | 'model'>): Promise<Embedder | undefined> {
+  if (embeddings.enabled === 'off') return undefined;
+  const { OpenAiEmbedder } = await import('../../retrieval/embeddings.ts');
+  const hasOwn = embeddings.baseUrl !== undefined || embeddings.apiKey !== undefined;
+  const { baseUrl = DEFAULT_BASE_URL, apiKey } = hasOwn ? embeddings : model;
+  const { name, timeout: timeoutMs } = embeddings;
+  return new OpenAiEmbedder({ baseUrl, model: name, timeoutMs, ...(apiKey && { apiKey }) });
+}

@@ -1,0 +1,21 @@
+import type { Concern } from '../../../protocols/api/operator.ts';
+import { listLimits } from '../../../roles/models/budget.ts';
+import { modelIdOf } from '../../../roles/models/model-plan.ts';
+import type { Config } from '../../config/config.ts';
+import { listConfiguredProviders } from './model-plan.ts';
+
+/** Returns a warning for each model without a price if a budget is in dollars: its calls would count as free. */
+export function findPriceConcerns({ model, node }: Pick<Config, 'model' | 'node'>): Concern[] {
+  // Orchestrators call models for coding agents.
+  const callsModels = node.roles.includes('general') || node.roles.includes('orchestrator');
+  if (!callsModels || listLimits(model.budgets).every(({ usd }) => usd === undefined)) return [];
+  const models = listConfiguredProviders(model).flatMap(({ models }) => models);
+  return models
+    .filter(({ isUnpriced }) => isUnpriced)
+    .map((choice) => ({
+      level: 'warning',
+      about: 'model',
+      problem: `the price of ${modelIdOf(choice)} is unknown, so the budgets in dollars do not limit it`,
+      fix: `Add { name: ${JSON.stringify(choice.model)}, prices: { input: N, output: N } } to model.catalog, in US dollars per million tokens; 0 if it is free.`,
+    }));
+}

@@ -1,0 +1,86 @@
+import { resolveGeneralName } from '../../../protocols/generals.ts';
+import { type Budgets, listLimits } from '../../../roles/models/budget.ts';
+import { type ModelChoice, type ModelPlan, modelIdOf } from '../../../roles/models/model-plan.ts';
+import type { Config } from '../../config/config.ts';
+import type { ProviderOptions } from '../../model/openai.ts';
+import { resolveModelChoice } from './model-choice.ts';
+
+// Reads the configuration of models. The client that calls them is loaded only where it is used.
+
+type ModelConfig = Config['model'];
+
+/** A configured provider with its models. */
+export interface ConfiguredProvider extends ProviderOptions {
+  readonly requestsPerMinute?: number;
+  readonly models: readonly ModelChoice[];
+}
+
+/** Returns budgets by full name of each general: the configuration may say just `security`. */
+export function resolveBudgets({ budgets }: Pick<ModelConfig, 'budgets'>): Budgets {
+  const generals = Object.entries(budgets.generals).map(([name, limit]) => [resolveGeneralName(name), limit]);
+  return { ...budgets, generals: Object.fromEntries(generals) };
+}
+
+/**
+ * Formats the names of the models in the order in which they are called. For a configuration with one model, its name
+ * is enough.
+ */
+export function formatModelNames(config: ModelConfig): string {
+  const [first, ...others] = buildModelPlan(config, listConfiguredProviders(config)).classes.small;
+  if (first === undefined || (others.length === 0 && config.providers.length === 0)) return config.name;
+  return [first, ...others].map(modelIdOf).join(', ');
+}
+
+/** Returns the section's own provider, if it has a key or an address, and those of the list. */
+export function listConfiguredProviders(config: ModelConfig): readonly ConfiguredProvider[] {
+  const { enabled, name, provider, apiKey, baseUrl, protocol, timeout, requestsPerMinute, providers, catalog } = config;
+  if (enabled === 'off') return [];
+  const isConfigured = apiKey !== undefined || baseUrl !== undefined;
+  const address = {
+    ...(apiKey && { apiKey }),
+    ...(baseUrl !== undefined && { baseUrl }),
+    ...(protocol && { protocol }),
+  };
+  const rate = requestsPerMinute === undefined ? {} : { requestsPerMinute };
+  const limits = listLimits(config.budgets);
+  const models = listOwnModelNames(config).map((each) => {
+    // Prices belong to the model that they are configured beside.
+    const { prices, ...rest } = config;
+    return resolveModelChoice(
+      { name: provider, timeout },
+      { ...rest, name: each, prices: each === name ? prices : {} },
+      catalog,
+      limits,
+    );
+  });
+  const own: ConfiguredProvider = { name: provider, provider, timeout, ...address, ...rate, models };
+  const others = providers.map(({ models: listed, ...each }) => {
+    return { ...each, models: listed.map((model) => resolveModelChoice(each, model, catalog, limits)) };
+  });
+  return [...(isConfigured ? [own] : []), ...others];
+}
+
+/** Returns every model that a node can ask, as `PROVIDER/MODEL`. */
+export function listModelIds(config: ModelConfig): string[] {
+  return listConfiguredProviders(config).flatMap(({ models }) => models.map(modelIdOf));
+}
+
+/** Returns the section's model and the models of its provider that `classes` names. */
+function listOwnModelNames({ provider, name, classes }: ModelConfig): readonly string[] {
+  const named = [...(classes.small ?? []), ...(classes.large ?? [])].filter((each) => each.startsWith(`${provider}/`));
+  return [...new Set([name, ...named.map((each) => each.slice(provider.length + 1))])];
+}
+
+/** Returns which models serve which class. Names without a configured key or address are left out. */
+export function buildModelPlan(
+  { classes }: Pick<ModelConfig, 'classes'>,
+  offered: readonly ConfiguredProvider[],
+): ModelPlan {
+  const all = offered.flatMap(({ models }) => models);
+  const first = offered.flatMap(({ models }) => models.slice(0, 1));
+  const resolveNames = (names: readonly string[] | undefined) => {
+    return names?.flatMap((name) => all.filter(({ provider, model }) => `${provider}/${model}` === name));
+  };
+  const small = resolveNames(classes.small) ?? first;
+  return { classes: { small, large: resolveNames(classes.large) ?? small }, escalateBelow: classes.escalateBelow, all };
+}

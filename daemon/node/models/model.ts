@@ -1,0 +1,63 @@
+import type { Accounts } from '../../../roles/models/accounts.ts';
+import { GovernedModel, type GovernedModelParts } from '../../../roles/models/governed-model.ts';
+import { canOffer } from '../../../roles/policy/pressure.ts';
+import type { Model } from '../../../roles/ports/models/model.ts';
+import type { ModelCache } from '../../../roles/ports/models/model-cache.ts';
+import { containsSecret } from '../../../roles/text/secrets/redact.ts';
+import type { Config } from '../../config/config.ts';
+import { OpenAiProvider, type ProviderParts } from '../../model/openai.ts';
+import type { Core } from '../core.ts';
+import { buildModelPlan, type ConfiguredProvider, listConfiguredProviders, resolveBudgets } from './model-plan.ts';
+
+type ModelConfig = Config['model'];
+
+/**
+ * Short, because five generals that hit a one-second outage open a provider's circuit. The generals' own backoff grows
+ * if it lasts.
+ */
+const CIRCUIT_HALF_OPEN_MS = 5_000;
+
+/** Puts all configured models behind one interface. There must be one. */
+export function composeModel(config: ModelConfig, core: Core, accounts: Accounts): Model {
+  const offered = listConfiguredProviders(config);
+  const { replica, store, runtime, metrics } = core;
+  const parts = {
+    journal: replica,
+    tables: store.tables,
+    runtime,
+    meter: metrics,
+    cache: createModelCache(config, core),
+    accounts,
+  };
+  return new GovernedModel(
+    { plan: buildModelPlan(config, offered), budgets: resolveBudgets(config) },
+    { ...parts, providers: openProviders(offered, { runtime }) },
+  );
+}
+
+/** Caches answers, unless the disk is nearly full or the answer holds a secret: both can be requested again. */
+function createModelCache({ cache }: ModelConfig, { store, runtime, pressure, redact }: Core): ModelCache | undefined {
+  if (!cache.enabled) return undefined;
+  const options = { maxAgeMs: cache.maxAge, maxBytes: cache.maxBytes };
+  const stored = store.modelCache(options, () => runtime.wall());
+  return {
+    get: (key) => stored.get(key),
+    put: async (key, answer) =>
+      canOffer(pressure.now) && !containsSecret(answer, redact) ? stored.put(key, answer) : undefined,
+  };
+}
+
+export function openProviders(
+  offered: readonly ConfiguredProvider[],
+  parts: ProviderParts,
+): GovernedModelParts['providers'] {
+  return new Map(
+    offered.map(({ requestsPerMinute, models: _, ...options }) => {
+      const rate = requestsPerMinute === undefined ? {} : { requestsPerMinute };
+      return [
+        options.name,
+        { provider: new OpenAiProvider({ halfOpenAfterMs: CIRCUIT_HALF_OPEN_MS, ...options }, parts), ...rate },
+      ];
+    }),
+  );
+}

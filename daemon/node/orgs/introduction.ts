@@ -1,0 +1,64 @@
+import { createHash } from 'node:crypto';
+import { errorMessage } from '../../../protocols/errors.ts';
+import { WIRE_VERSION } from '../../../protocols/names.ts';
+import type { NodeCard } from '../../../protocols/presence.ts';
+import { timestamp } from '../../../protocols/time.ts';
+import type { Identity, Runtime } from '../../../roles/ports/runtime.ts';
+import type { Replica } from '../../../roles/replica/replica.ts';
+import type { Membership } from '../../credentials/membership.ts';
+import type { LifecycleStep } from '../lifecycle.ts';
+
+interface IntroductionParts {
+  readonly replica: Replica;
+  readonly card: NodeCard;
+  readonly runtime: Runtime;
+  readonly identity: Identity;
+  readonly membership: Membership;
+}
+
+const CODE_KEY_CONTEXT = Buffer.from('mindmesh/approval-codes/1\n');
+
+/** Interval of the check that the log has the newest credential. A new one is recorded at once. */
+const CHECK_INTERVAL_MS = 10_000;
+
+/**
+ * Records every boot, even one with nothing else to write. Its epoch, which presences carry, then sorts after earlier
+ * ones whatever the clock does, and a node that shuts down is remembered (W6). Also records each new credential,
+ * because the node's records are authorised by the last one in its log (T2).
+ */
+export function createIntroductionStep({
+  replica,
+  card,
+  runtime,
+  identity,
+  membership,
+}: IntroductionParts): LifecycleStep {
+  // No other node can produce this signature, and this one produces the same at each start.
+  const codeKey = createHash('sha256').update(identity.sign(CODE_KEY_CONTEXT)).digest('hex');
+  const introduce = () => replica.append({ v: WIRE_VERSION, type: 'card', at: timestamp(runtime), card, codeKey });
+  let cancel = () => {};
+  let isRunning = false;
+  const check = () => {
+    if (!isRunning) return;
+    cancel();
+    replica.refreshWriters();
+    const recording = replica.lacksCredential ? introduce() : Promise.resolve();
+    recording.catch((error: unknown) =>
+      runtime.log.warn({ problem: errorMessage(error) }, 'cannot record the credential'),
+    );
+    cancel = runtime.after(CHECK_INTERVAL_MS, check, 'poll');
+  };
+  return {
+    name: 'card',
+    start: async () => {
+      await introduce();
+      isRunning = true;
+      membership.credentials.onChange(check);
+      cancel = runtime.after(CHECK_INTERVAL_MS, check, 'poll');
+    },
+    stop: () => {
+      isRunning = false;
+      cancel();
+    },
+  };
+}

@@ -1,0 +1,253 @@
+import { randomBytes } from 'node:crypto';
+import { hasCode } from '../../../protocols/errors.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
+import type { OfferedGeneral } from '../../../protocols/presence.ts';
+import { APPROVAL_GENERAL } from '../../../protocols/reserved-names.ts';
+import { createApprovalHandler } from '../../../roles/border/approval-handler.ts';
+import { BorderHandler } from '../../../roles/border/border-handler.ts';
+import { createBorrowingWorkflow } from '../../../roles/border/borrowing.ts';
+import { type LendableGeneral, LendableGenerals } from '../../../roles/border/lendable-generals.ts';
+import type { LentCodes } from '../../../roles/border/lent-codes.ts';
+import type { OfferCounter } from '../../../roles/border/offer-counter.ts';
+import { summarizeOwnGenerals } from '../../../roles/border/own-generals.ts';
+import { PartnerApprovals } from '../../../roles/border/partner-approvals.ts';
+import { QuotaPauses } from '../../../roles/border/quota-pauses.ts';
+import { Quotas } from '../../../roles/border/quotas.ts';
+import { grantSharedCode, type SharedCodeParts } from '../../../roles/border/shared-code.ts';
+import { withdrawCancelled } from '../../../roles/border/withdrawing.ts';
+import { type BorrowedGenerals, General } from '../../../roles/general/general.ts';
+import { requireApproval } from '../../../roles/general/workflow/ask-approval.ts';
+import { type AgentHandler, toAgentHandler } from '../../../roles/general/workflow/runner.ts';
+import type { PartnerQuotas } from '../../../roles/operator/concerns/concern.ts';
+import type { Orchestrator } from '../../../roles/orchestrator/orchestrator.ts';
+import { canAccept } from '../../../roles/policy/pressure.ts';
+import type { ChangeLoader } from '../../../roles/ports/forge/shareable-change.ts';
+import type { Border } from '../../../roles/ports/orgs/border.ts';
+import type { Credentials } from '../../../roles/ports/orgs/credentials.ts';
+import type { OrgPolicy } from '../../../roles/ports/orgs/org-policy.ts';
+import type { Meter } from '../../../roles/ports/runtime.ts';
+import type { Blobs } from '../../../roles/ports/store/blobs.ts';
+import { loadLentRunEnd } from '../../../roles/replica/queries/lent-run-end.ts';
+import { LentTexts } from '../../../roles/replica/queries/lent-texts.ts';
+import type { Core } from '../core.ts';
+
+export interface OrgWorkParts {
+  readonly policy: OrgPolicy;
+  readonly credentials: Credentials;
+  readonly border: Border & { start(): Promise<void>; stop(): Promise<void> };
+  readonly counter: OfferCounter;
+  readonly codes: LentCodes;
+  /** Returns the URL of a repository and a read-only token for it. */
+  readonly repository: SharedCodeParts['access'];
+  /** Absent: no diff is shared. */
+  readonly loadChange?: ChangeLoader;
+  readonly orchestrator: Pick<Orchestrator, 'distribute'>;
+  /** This node's generals. Absent if the node only forwards work. */
+  readonly general?: General | undefined;
+}
+
+export interface OrgWork extends BorrowedGenerals {
+  /** Returns the partner org whose approval this task awaits, if any. */
+  awaitedPartner(task: Parameters<PartnerApprovals['awaitedOrg']>[0]): string | undefined;
+  quotasOf(org: string): PartnerQuotas;
+  start(): Promise<void>;
+  stop(): Promise<void>;
+}
+
+/** Time for the other org to get a token from GitHub. */
+const CODE_REQUEST_TIMEOUT_MS = 10_000;
+
+const APPROVAL_OFFER: OfferedGeneral = {
+  name: APPROVAL_GENERAL,
+  specialisations: ['approvals'],
+  concurrency: 10,
+  capacity: 1_000,
+};
+
+/** The parts of a node that work with other orgs needs. */
+export interface OrgWorkCore
+  extends Pick<Core, 'card' | 'replica' | 'runtime' | 'dispatcher' | 'announcer' | 'late' | 'redact'> {
+  readonly store: Pick<Core['store'], 'tables'>;
+  readonly pressure: Pick<Core['pressure'], 'now'>;
+  readonly roster: Pick<Core['roster'], 'members'>;
+  readonly metrics: Meter;
+  readonly isReady?: () => boolean;
+  /** Stores the keys that encrypt texts of other orgs. If absent, those texts are ordinary records. */
+  readonly blobs?: Blobs;
+}
+
+/** Composes the work across the border: what this org borrows from others, and what it does for them. */
+export function composeOrgWork(core: OrgWorkCore, parts: OrgWorkParts): OrgWork {
+  const { card, replica: journal, store, runtime } = core;
+  const { policy, border } = parts;
+  const logs = { journal, tables: store.tables, runtime };
+  const undecided = new PartnerApprovals({ border });
+  const handlers = new Map<string, AgentHandler>();
+  const orgs = new Map<string, string>();
+  const pauses: QuotaPauses = new QuotaPauses({
+    runtime,
+    changed: (org) => {
+      lendable.refresh(org);
+      general.offersChanged();
+    },
+  });
+  const borrowed: BorrowedGenerals = {
+    handlerOf: (name) => handlers.get(name),
+    isDecided: (task) => undecided.isDecided(task),
+    pauseOf: (name) => pauses.pauseOf(orgs.get(name) ?? ''),
+  };
+  const general = parts.general ?? createForwardingGeneral(core, borrowed);
+  const shutdown = new AbortController();
+  withdrawCancelled({ ...logs, border, orgOf: (name) => orgs.get(name), signal: shutdown.signal });
+  const storeEvent = createEventStorer(parts.orchestrator);
+  const quotas = servePartners(core, parts, storeEvent);
+
+  const approve: AgentHandler = createApprovalHandler({
+    store: storeEvent,
+    isAccepted: (event) => {
+      const { lentTo } = event.data;
+      return lentTo !== undefined && policy.accept(lentTo.org, { general: lentTo.general, event }).allowed;
+    },
+    ask: (question, context: Parameters<typeof requireApproval>[1]) => requireApproval(question, context, logs),
+  });
+  const readsDiffs = (org: string, name: string): boolean => lendable.readsDiffs(org, name);
+  const own = [...card.generals];
+  let others: readonly LendableGeneral[] = [];
+  const refreshOffers = () => {
+    handlers.clear();
+    orgs.clear();
+    handlers.set(APPROVAL_GENERAL, approve);
+    for (const { org, general: name, offered } of others) {
+      const workflow = createBorrowingWorkflow(
+        { self: card.org, org, general: name },
+        {
+          ...logs,
+          ...parts,
+          undecided,
+          pauses,
+          readsDiffs,
+          redact: core.redact,
+          ...(core.blobs && { blobs: core.blobs }),
+        },
+      );
+      handlers.set(offered.name, toAgentHandler(workflow));
+      orgs.set(offered.name, org);
+    }
+    // The presence and the general role share this list with the card.
+    const approvals = policy.orgs().every(({ acceptsNothing }) => acceptsNothing) ? [] : [APPROVAL_OFFER];
+    card.generals.splice(0, card.generals.length, ...own, ...approvals, ...others.map(({ offered }) => offered));
+    general.offersChanged();
+  };
+  const changed = (lent: readonly LendableGeneral[]) => {
+    // Tasks of a custom general must not go to a partner whose general gets the same name here.
+    others = lent.filter(({ offered }) => own.every(({ name }) => name !== offered.name));
+    refreshOffers();
+  };
+  const lendable: LendableGenerals = new LendableGenerals({ border, policy, runtime, pauses, changed });
+  policy.onChange(refreshOffers);
+
+  return {
+    ...borrowed,
+    awaitedPartner: (task) => undecided.awaitedOrg(task),
+    quotasOf: (org) => {
+      const isLending = policy.orgs().some(({ name, acceptsNothing }) => name === org && !acceptsNothing);
+      return {
+        lent: isLending ? { quota: quotas.stateOf(org), quotaProblem: quotas.reasonOf(org) } : {},
+        borrowed: { quota: pauses.quotaAt(org), quotaProblem: pauses.pauseOf(org)?.reason },
+      };
+    },
+    start: async () => {
+      await quotas.start();
+      refreshOffers();
+      if (parts.general === undefined) await general.start();
+      await border.start();
+      lendable.start();
+    },
+    stop: async () => {
+      shutdown.abort();
+      lendable.stop();
+      pauses.stop();
+      undecided.stop();
+      if (parts.general === undefined) await general.stop();
+      await border.stop();
+    },
+  };
+}
+
+/** Starts serving the requests of partner orgs. */
+function servePartners(core: OrgWorkCore, parts: OrgWorkParts, store: (event: MeshEvent) => Promise<void>): Quotas {
+  const { card, replica: journal, runtime, roster } = core;
+  const { policy, credentials, border, counter } = parts;
+  const logs = { journal, tables: core.store.tables, runtime };
+  const quotas = new Quotas({ ...logs, policy });
+  const generals = () => summarizeOwnGenerals(roster.members(), { org: card.org, others: policy.orgs() });
+  const { blobs } = core;
+  const texts = blobs && new LentTexts({ ...logs, blobs });
+  const codeFor = async (org: string, task: string) => {
+    const reply = await grantSharedCode(org, task, { ...logs, policy, access: parts.repository });
+    // The other org learns the same reason, but the fix is here.
+    if (reply.type === 'refused') runtime.log.warn({ org, task, reason: reply.reason }, 'another org got no code');
+    return reply;
+  };
+  const answering = new BorderHandler(
+    { org: card.org, peer: card.peer },
+    {
+      ...logs,
+      policy,
+      quotas,
+      credentials,
+      generals,
+      store,
+      ...(texts && { texts }),
+      ...(texts && {
+        loadPatch: async (event, slot) => (await loadLentRunEnd(event, slot, { ...logs, blobs, texts }))?.patch,
+      }),
+      shareCode: codeFor,
+      pass: (from, offer) => counter.pass(from, offer),
+      newKey: () => randomBytes(32),
+      mayAccept: () => canAccept(core.pressure.now),
+    },
+  );
+  counter.serve((from, offer) => answering.decide(from, offer));
+  parts.codes.serve(({ org, task }) =>
+    border.ask(org, { type: 'code', task }, AbortSignal.timeout(CODE_REQUEST_TIMEOUT_MS)),
+  );
+  border.serve((from, request, signal) => answering.answer(from, request, signal));
+  return quotas;
+}
+
+/** The event is stored even if its owner does not decide in time. */
+function createEventStorer(orchestrator: Pick<Orchestrator, 'distribute'>) {
+  return async (event: MeshEvent): Promise<void> => {
+    try {
+      await orchestrator.distribute(event);
+    } catch (error) {
+      if (!hasCode(error, 'request-timeout')) throw error;
+    }
+  };
+}
+
+/** Returns the general role of a node without generals of its own. It never renders a prompt. */
+function createForwardingGeneral(core: OrgWorkCore, borrowed: BorrowedGenerals): General {
+  const { card, replica: journal, store, dispatcher, runtime, metrics: meter, announcer, late, redact } = core;
+  const isReady = () => core.isReady?.() ?? true;
+  const general = new General(
+    // Another node asks the other org for the same task.
+    { self: card, generals: card.generals, drainMs: 0 },
+    {
+      journal,
+      tables: store.tables,
+      dispatcher,
+      runtime,
+      meter,
+      redact,
+      isReady,
+      borrowed,
+      templates: { render: () => '' },
+    },
+  );
+  late.offer = (from, offer) => general.offer(from, offer);
+  late.load = () => general.load();
+  general.onChange(() => announcer.changed());
+  return general;
+}

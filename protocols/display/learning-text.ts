@@ -1,0 +1,48 @@
+import type { Variant, Weighing } from '../records/trial-records.ts';
+
+interface LearningFacts {
+  readonly variants?: readonly Variant[] | undefined;
+  readonly weighings?: readonly Weighing[] | undefined;
+}
+
+/** Returns labelled lines on the variants of a subject, and on the weights by which its generals were chosen. */
+export function describeLearning(
+  { variants = [], weighings = [] }: LearningFacts,
+  [variantLabel, weightsLabel]: readonly [string, string] = ['variant', 'weights'],
+): [label: string, text: string][] {
+  return [
+    ...variants.map((variant): [string, string] => [variantLabel, formatVariant(variant)]),
+    ...weighings.flatMap(listWeighingLines).map((line): [string, string] => [weightsLabel, line]),
+  ];
+}
+
+export function formatVariantSetup({ generals, strategy, model }: Variant): string {
+  return [generals.join(', ') || 'nobody', strategy, ...(model === undefined ? [] : [`model ${model}`])].join(', ');
+}
+
+function formatVariant(variant: Variant): string {
+  const overridden = variant.isOverridden ? '; not counted, because an earlier route names the same general' : '';
+  return `${variant.name} of ${variant.route}: ${formatVariantSetup(variant)}${overridden}`;
+}
+
+function listWeighingLines(weighing: Weighing): string[] {
+  const { route, language, generals } = weighing;
+  const lines = generals.map(({ general, pulls, score, weight }) => {
+    const helped = score === undefined ? 'remarks' : `${formatPercent(score)} of its remarks helped`;
+    const share = weight === undefined ? '' : ` ${formatPercent(weight)}`;
+    return `${general}${share}: ${helped} at ${pulls} pull ${pulls === 1 ? 'request' : 'requests'}`;
+  });
+  const head = `${route}${language === undefined ? '' : `, ${language}`}: ${formatChoice(weighing)}`;
+  return language === undefined ? [head] : [head, ...lines];
+}
+
+function formatChoice({ language, needed, generals, chosen, isKept }: Weighing): string {
+  if (isKept) return `stays with its reviewers, ${chosen.join(', ')}`;
+  if (language === undefined) return 'load_balanced, because the repository has no remarks on code yet';
+  if (generals.every(({ weight }) => weight !== undefined)) return `chose ${chosen.join(', ')}`;
+  return `load_balanced, because the numbers are too few: each general needs ${needed} pull requests`;
+}
+
+function formatPercent(share: number): string {
+  return `${Math.round(100 * share)}%`;
+}

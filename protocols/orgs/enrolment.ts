@@ -1,0 +1,56 @@
+import * as z from 'zod';
+import { PeerIdSchema } from '../ids.ts';
+import { CredentialSchema, KeyIdSchema, OrgNameSchema, SignedRevocationsSchema } from './credential.ts';
+
+/** Path at which an issuer issues credentials to nodes of its org. */
+export const ENROLMENT_PATH = '/enrol';
+export const ENROLMENT_TYPE = 'mesh-enrol+jwt';
+
+export const EnrolmentRequestSchema = z.object({
+  peer: PeerIdSchema,
+  /** A JWS of `ENROLMENT_TYPE` with the claims below, signed by the node. Replaying it benefits only that node. */
+  signed: z.string().max(64 * 1_024),
+});
+export type EnrolmentRequest = z.infer<typeof EnrolmentRequestSchema>;
+
+/** The invite of a new node, the token of a Pod, or the credential of a node that belongs to the org. */
+export const EnrolmentClaimsSchema = z.object({
+  invite: z
+    .object({
+      /** Identifies the invite. */
+      id: z.string().regex(/^[0-9a-f]{32}$/),
+      /** HMAC of the peer id. It proves that the node has the token, which is never transmitted. */
+      proof: KeyIdSchema,
+    })
+    .exactOptional(),
+  /** A JWE (RFC 7516) with the token of the Pod's service account, for issuers that know `mesh.secret`. */
+  pod: z.string().exactOptional(),
+  credential: CredentialSchema.exactOptional(),
+});
+export type EnrolmentClaims = z.infer<typeof EnrolmentClaimsSchema>;
+
+export const MembershipSchema = z.object({
+  org: OrgNameSchema,
+  /** Public root keys of the org. */
+  keys: z.array(KeyIdSchema).min(1),
+  credential: CredentialSchema,
+});
+
+export const EnrolmentReplySchema = z.object({
+  /** Absent until the presented credential is past half of its lifetime. */
+  membership: MembershipSchema.exactOptional(),
+  revocations: z.array(SignedRevocationsSchema),
+  /** Only for an invite: `WelcomeSchema` as a JWE (RFC 7516) that only the invite's token can decrypt. */
+  welcome: z.string().exactOptional(),
+});
+export type EnrolmentReply = z.infer<typeof EnrolmentReplySchema>;
+
+/** What a new node must know about the mesh of its org. */
+export const WelcomeSchema = z.object({
+  network: z.string(),
+  /** Addresses of the issuer, with its peer id. */
+  peers: z.array(z.string()),
+  /** `mesh.secret`, if the mesh has one. */
+  secret: z.string().exactOptional(),
+});
+export type Welcome = z.infer<typeof WelcomeSchema>;

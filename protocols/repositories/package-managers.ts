@@ -1,0 +1,30 @@
+import { asObject, parseJson } from '../json.ts';
+
+export type ScriptManager = 'npm' | 'pnpm' | 'yarn';
+
+const MANAGER_BY_FILE: Readonly<Record<string, ScriptManager>> = {
+  'pnpm-lock.yaml': 'pnpm',
+  'pnpm-workspace.yaml': 'pnpm',
+  'package-lock.json': 'npm',
+  'npm-shrinkwrap.json': 'npm',
+  'yarn.lock': 'yarn',
+};
+
+/**
+ * Returns the package manager of a JavaScript project: the one that its folder, or the nearest above it, names or has a
+ * lock file of. Installation and tests must agree on it.
+ * @param folder the root is the empty string
+ */
+export function findScriptManager(
+  folder: string,
+  files: { has(path: string): boolean; text(path: string): string | undefined },
+): { readonly name: ScriptManager; readonly version?: string } {
+  const prefix = folder === '' ? '' : `${folder}/`;
+  const { packageManager } = asObject(parseJson(files.text(`${prefix}package.json`) ?? ''));
+  const [, named, version] = /^(npm|pnpm|yarn)@(\d+\.\d+\.\d+(?:-[\w.]+)?)/.exec(String(packageManager)) ?? [];
+  const declared = Object.values(MANAGER_BY_FILE).find((each) => each === named);
+  if (declared !== undefined && version !== undefined) return { name: declared, version };
+  const name = Object.entries(MANAGER_BY_FILE).find(([file]) => files.has(`${prefix}${file}`))?.[1];
+  if (name !== undefined || folder === '') return { name: name ?? 'npm' };
+  return findScriptManager(folder.slice(0, Math.max(0, folder.lastIndexOf('/'))), files);
+}

@@ -1,0 +1,85 @@
+import { isObject } from '../json.ts';
+import { collectProblems, parseSettings, type SettingsDocument } from '../settings/document.ts';
+import { findNearest } from '../settings/nearest.ts';
+import { parseLeniently } from '../settings/parse-leniently.ts';
+import { formatProblem, type Problem } from '../settings/problem.ts';
+import { findChildLines, quotePatterns } from '../settings/quote-patterns.ts';
+import { listSchemaKeys } from '../settings/shapes.ts';
+import { normalizeNewlines } from '../settings/text.ts';
+import {
+  DEFAULT_REPOSITORY_SETTINGS,
+  REPOSITORY_SETTINGS_FILE,
+  type RepositorySettings,
+  RepositorySettingsSchema,
+} from './repository-settings.ts';
+
+export interface ParsedRepositorySettings {
+  /** Invalid values are replaced by defaults. */
+  readonly settings: RepositorySettings;
+  /** Each with its line and what is valid there, but without values from the file. */
+  readonly problems: readonly string[];
+  /** Set if the unreadable part may exclude files. Then no file may be sent to a model. */
+  readonly lacksExclusions?: true;
+}
+
+/** Far above any real file. The text may come from a stranger's pull request. */
+const MAX_CHARS = 16_000;
+
+/** @param file name to use in problems */
+export function readRepositorySettings(text: string, file = REPOSITORY_SETTINGS_FILE): ParsedRepositorySettings {
+  if (text.length > MAX_CHARS) return unreadableSettings(`is longer than ${MAX_CHARS} characters`, file);
+  const document = parseSettings(quotePatterns(text, PATTERN_LIST_KEYS), file, RepositorySettingsSchema);
+  const problems = [...collectProblems(document, RepositorySettingsSchema), ...findJoinedCommands(text, document)];
+  const mayLackExclusions =
+    problems.some(({ key }) => key === undefined || PATH_RELATED_KEY.test(key)) || hasStrayExclusion(document);
+  return {
+    settings: parseLeniently(RepositorySettingsSchema, document.value),
+    problems: problems.map(formatProblem),
+    ...(mayLackExclusions && EXCLUSION_HINT.test(text) && { lacksExclusions: true }),
+  };
+}
+
+/** Returns the defaults for a file that is entirely unusable. @param problem text that follows the file's name */
+export function unreadableSettings(problem: string, file = REPOSITORY_SETTINGS_FILE): ParsedRepositorySettings {
+  return { settings: DEFAULT_REPOSITORY_SETTINGS, problems: [`${file} ${problem}`], lacksExclusions: true };
+}
+
+const JOINED_MESSAGE = 'has several lines, which YAML joins into one command: begin each command with a dash';
+/** Between two lines of one command. */
+const CONTINUATION = /(?:&&|[|;\\])\n|\n(?:&&|[|;-])/;
+
+/** Finds lists of commands that lack their dashes. The value stays, because it may be one command after all. */
+function findJoinedCommands(text: string, { file, value, lineOf }: SettingsDocument): Problem[] {
+  const lines = normalizeNewlines(text).split('\n');
+  return ['setup', 'tests'].flatMap((key) => {
+    const line = lineOf([key]);
+    if (typeof value[key] !== 'string' || !/:\s*(?:#.*)?$/.test(lines[line - 1] ?? '')) return [];
+    const below = findChildLines(lines, line - 1, 0).map((index) => lines[index] ?? '');
+    const isAligned = new Set(below.map((each) => each.search(/\S/))).size === 1;
+    const joined = below.map((each) => each.trim()).join('\n');
+    const isList = below.length > 1 && isAligned && !/^["'|>]/.test(joined) && !CONTINUATION.test(joined);
+    return isList ? [{ source: { from: 'file', file, line }, key, text: JOINED_MESSAGE } as const] : [];
+  });
+}
+
+/** A file without any of these excludes nothing, however broken it is. */
+const EXCLUSION_HINT = /[!！]|ignore|exclu/i;
+
+const PATTERN_LIST_KEYS = ['branches', 'paths', 'labels', 'authors'];
+
+/**
+ * Keys where a mistake may drop an exclusion: `reviews` itself, a merge into it, `paths`, and other tools' names for
+ * it. The paths of an instruction exclude nothing.
+ */
+const PATH_RELATED_KEY =
+  /^(?:reviews|(?:reviews\.)?<<.*)$|^(?!tests|reviews\.instructions\b).*(?:\bpaths?\b|ignore|exclu)/i;
+
+/** Whether an unknown key has an exclusion below it, unless the key is a misspelling of one that is not about files. */
+function hasStrayExclusion({ value }: SettingsDocument): boolean {
+  const { reviews, tests: _, ...others } = value;
+  const known = listSchemaKeys('', RepositorySettingsSchema).map(({ key }) => key.replace('reviews.', ''));
+  return [...Object.entries(others), ...Object.entries(isObject(reviews) ? reviews : {})].some(([name, child]) => {
+    const isOtherKey = (findNearest(name, known) ?? 'paths') !== 'paths';
+    return name !== 'paths' && !isOtherKey && /"!|"[\w-]*(?:ignore|exclu)[\w-]*":/i.test(JSON.stringify(child));
+  });
+}

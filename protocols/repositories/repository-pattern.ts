@@ -1,0 +1,38 @@
+import { mapPattern, normalizePattern } from '../settings/pattern.ts';
+import { withoutHost } from './repository-name.ts';
+
+/** The part before `owner/name` in a web or clone URL. */
+const HOST_PREFIX = /^(?:(?:https?|ssh):\/\/[^/]+\/|git@[^:/]+:|(?:www\.)?github\.com\/)/;
+
+/** Normalises a repository name for comparison: GitHub ignores case and a trailing `.git`. */
+export function repositoryKey(name: string): string {
+  return name.toLowerCase().replace(/\.git$/, '');
+}
+
+/**
+ * Parses a repository as people write it in any file: `Acme/Shop`, `acme/shop.git`, its URL, or a pattern. `*` alone is
+ * every repository. A leading `!` is kept.
+ */
+export function readRepositoryPattern(text: string): string {
+  return mapPattern(normalizePattern(text).toLowerCase(), (body) => {
+    const path = HOST_PREFIX.test(body) ? body.replace(HOST_PREFIX, '').replace(/\/$/, '') : body;
+    return path === '*' ? '**' : repositoryKey(path);
+  });
+}
+
+/** The only characters that GitHub allows in the names of owners and repositories. */
+const OWNER_AND_NAME = /^[\w.*?-]+\/[\w.*?-]+$/;
+const ANY_DEPTH = /^(?!\/)[\w.*?-]*\*\*[\w.*?-]*\/?[\w.*?-]*(?<!\/)$/;
+
+/** Whether a parsed pattern can match a repository of a forge. */
+export function isOwnerAndName(pattern: string): boolean {
+  return OWNER_AND_NAME.test(withoutHost(pattern)) || ANY_DEPTH.test(pattern);
+}
+
+/** Whether it can match the repository of any event: scripts may name repositories that are not on GitHub. */
+export function isEventRepository(pattern: string): boolean {
+  return /^(?![/!])[^\s,:{}[\]]+(?<!\/)$/.test(pattern);
+}
+
+export const INVALID_REPOSITORY_MESSAGE =
+  'is not a repository like owner/name, owner/* for all of an owner, or * for all';

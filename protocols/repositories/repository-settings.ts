@@ -1,0 +1,179 @@
+import * as z from 'zod';
+import { SEVERITIES } from '../events/event-constants.ts';
+import { isObject } from '../json.ts';
+import { findNearest } from '../settings/nearest.ts';
+import { hasEmbeddedExclusion, mapPattern, normalizePattern } from '../settings/pattern.ts';
+import { listOf } from '../settings/type-hints.ts';
+
+/** Read from the default branch of the repository. */
+export const REPOSITORY_SETTINGS_FILE = '.mindmesh.yaml';
+/** The first that exists counts; `.yml` is common too. */
+export const REPOSITORY_SETTINGS_FILES: readonly string[] = [REPOSITORY_SETTINGS_FILE, '.mindmesh.yml'];
+
+/** Limits the paths that one pattern with braces can expand to, so that no file can overload the mesh. */
+const MAX_ALTERNATIVES = 50;
+
+const SEVERAL_PATTERNS_MESSAGE = 'has several patterns: write each on its own line, after a dash';
+
+/** Patterns of names. One that begins with `!` excludes what it matches; an empty list includes everything. */
+function patternListSchema(
+  syntax: RegExp,
+  problem: string,
+  normalize: (text: string) => string = (text) => text,
+  findProblem: (text: string) => string | undefined = () => undefined,
+) {
+  const pattern = z
+    .string()
+    .max(200, { error: 'is longer than 200 characters', abort: true })
+    .transform((text, ctx) => {
+      const normalized = normalizePattern(text);
+      const isValid = normalized !== '!' && syntax.test(normalized);
+      const message = isValid
+        ? hasEmbeddedExclusion(normalized)
+          ? SEVERAL_PATTERNS_MESSAGE
+          : findProblem(normalized)
+        : problem;
+      if (message !== undefined) ctx.addIssue({ code: 'custom', message });
+      return mapPattern(normalized, normalize);
+    });
+  return listOf(pattern).prefault([]);
+}
+
+const branches = patternListSchema(
+  /^!?\s*[^\s,!~^:\\]+$/,
+  'is not a branch like main, or release/* for several',
+  (text) =>
+    // Other tools take regular expressions, so `.*` is read as a wildcard: no segment of a branch name starts with a dot.
+    text
+      .replace(/^refs\/heads\//, '')
+      .replace(/^\*$/, '**')
+      .replaceAll(/(^|\/)\.\*/g, '$1**'),
+);
+const paths = patternListSchema(
+  /^!?(?:[^,{}]|\{[^{}]*\})+$/,
+  'is not a path like src/** or *.md; write each on its own line',
+  normalizeSlashes,
+  findPathProblem,
+);
+const labels = patternListSchema(/^!?\s*[^,\s][^,]*$/, 'is not a label; write each on its own line');
+const authors = patternListSchema(/^!?\s*@?[\w*.-]+(?:\[bot\])?$/, 'is not a login', (text) => text.replace(/^@/, ''));
+
+/** Ways to write that reviews never pause, or that there are none. */
+const NEVER = /^(?:off|no|never|false)$/i;
+const isNever = (value: unknown) => value === false || (typeof value === 'string' && NEVER.test(value));
+
+const boundedPaths = paths.refine((all) => all.every((each) => countAlternatives(each) <= MAX_ALTERNATIVES), {
+  error: `has braces that expand to more than ${MAX_ALTERNATIVES} paths`,
+});
+
+/** A text alone is for all files. */
+const InstructionSchema = z.preprocess(
+  (value) => (typeof value === 'string' ? { text: value } : value),
+  z.strictObject({
+    paths: boundedPaths,
+    text: z.string().trim().min(1, 'must not be empty').max(4_000, 'is longer than 4000 characters'),
+  }),
+);
+
+const ReviewsSchema = z.strictObject({
+  enabled: z.boolean().default(true),
+  /** Base branches of pull requests. */
+  branches,
+  paths: boundedPaths,
+  labels,
+  /** Logins. */
+  authors,
+  drafts: z.boolean().default(true),
+  /** Findings below this severity are hidden. */
+  severity: z.enum(SEVERITIES).default('low'),
+  show: z.enum(['summary', 'lines', 'both']).default('both'),
+  /** 0: never. */
+  pauseAfterCommits: z.preprocess((value) => (isNever(value) ? 0 : value), z.int().nonnegative().default(0)),
+  instructions: listOf(InstructionSchema).prefault([]),
+  /** Of remarks. It stands in the prompt without a fence, so it has no room for a sentence. */
+  language: z
+    .string()
+    .trim()
+    .regex(/^\p{L}[\p{L}\p{M}\d ()_-]{1,29}$/u, 'is not a language like German or pt-BR')
+    .optional(),
+});
+
+const INVALID_FOLDER_MESSAGE = 'is not a folder of the repository, like web or services/api';
+
+const SWITCH_VALUE = /^(?:on|off|yes|no|none|never|auto)$/i;
+const NOT_A_COMMAND_MESSAGE =
+  'is not a command: tests cannot be switched on or off; without this key they are detected';
+
+const MAX_SETUP_COMMANDS = 10;
+const CommandSchema = z.string().trim().min(1, 'must not be empty').max(2_000, 'is longer than 2000 characters');
+
+/** A command without a folder is for the whole repository. */
+const TestSchema = z.preprocess(
+  (value) => {
+    if (typeof value === 'boolean') return { command: value ? 'on' : 'off' };
+    return typeof value === 'string' ? { command: value } : value;
+  },
+  z.strictObject({
+    /** Relative to the root of the repository, which is `.`. */
+    folder: z
+      .string()
+      .max(200, INVALID_FOLDER_MESSAGE)
+      .refine((text) => !text.split('/').includes('..') && !/^~|\\|\0/.test(text), INVALID_FOLDER_MESSAGE)
+      .transform(
+        (text) =>
+          text
+            .split('/')
+            .filter((part) => part !== '' && part !== '.')
+            .join('/') || '.',
+      )
+      .default('.'),
+    command: CommandSchema.refine((text) => !SWITCH_VALUE.test(text), NOT_A_COMMAND_MESSAGE),
+  }),
+);
+
+/** Also accepts a mapping like `web: npm test`. A misspelled `comand` is not mistaken for a folder. */
+function asTests(value: unknown): unknown {
+  if (!isObject(value)) return value;
+  const entries = Object.entries(value);
+  const isByFolder = entries.every(([name, each]) => {
+    return typeof each === 'string' && findNearest(name, ['folder', 'command']) === undefined;
+  });
+  return isByFolder ? entries.map(([folder, command]) => ({ folder, command })) : value;
+}
+
+/** Settings that a repository's maintainers choose for the mesh. */
+export const RepositorySettingsSchema = z.strictObject({
+  reviews: z.preprocess((value) => (isNever(value) ? { enabled: false } : value), ReviewsSchema.prefault({})),
+  /** Shell commands that run before the tests. */
+  setup: listOf(CommandSchema)
+    .refine((all) => all.length <= MAX_SETUP_COMMANDS, `has more than ${MAX_SETUP_COMMANDS} commands`)
+    .prefault([]),
+  tests: z.preprocess(asTests, listOf(TestSchema).prefault([])),
+  /** Commits of agents get the trailer `Signed-off-by`. templates/run/branch.sh.hbs reads this key too. */
+  signOff: z.boolean().optional(),
+});
+export type RepositorySettings = z.infer<typeof RepositorySettingsSchema>;
+
+export const DEFAULT_REPOSITORY_SETTINGS: RepositorySettings = RepositorySettingsSchema.parse({});
+
+/** Windows separates folders with a backslash. In `.gitignore` it escapes, as in `\#1`, `a\ b` and `app/\[id\]`. */
+function normalizeSlashes(pattern: string): string {
+  const hasEscapes = /\/|\\[\])]/.test(pattern);
+  return pattern.replaceAll(hasEscapes ? /\\+(?![\\[\]()!#? ])/g : /\\+(?![\\!#? ])/g, '/');
+}
+
+/** Finds patterns that are valid but would not match what their author intended. */
+function findPathProblem(pattern: string): string | undefined {
+  if (/\p{Cc}/u.test(pattern)) return 'has a line break, or a \\ in double quotes: separate folders with /';
+  // Names may contain spaces, but not after what ends a pattern.
+  if (/(?:\/|\*\*|\*\.\w+)[\s;|]/.test(pattern.replaceAll(/\{[^{}]*\}/g, 'x'))) return SEVERAL_PATTERNS_MESSAGE;
+  if (/^!?\^|\w\$$|(?:\.\+|(?<!\*)\*)\\\./.test(pattern))
+    return 'is a regular expression: write a pattern like src/**/*.ts';
+  if (/^!?[A-Za-z]:[\\/]/.test(pattern)) return 'begins with a drive: write the path from the root of the repository';
+  return /(?<!\\)\[[^\]]*$/.test(pattern) ? 'has a [ without its ]: close it, or write \\[' : undefined;
+}
+
+function countAlternatives(pattern: string): number {
+  const groups = pattern.match(/\{[^{}]*\}/g) ?? [];
+  return groups.reduce((product, group) => product * group.split(',').length, 1);
+}

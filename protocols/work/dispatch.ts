@@ -1,0 +1,90 @@
+import * as z from 'zod';
+import { MeshEventSchema } from '../events/event.ts';
+import { EventIdSchema, SlotIdSchema } from '../ids.ts';
+
+/** Headers of frames on `/mindmesh/dispatch/1` (W3). `id` pairs a reply with its request on the long-lived stream. */
+const taskFields = { eventId: EventIdSchema, slot: SlotIdSchema };
+
+export const PRIORITIES = ['blocker', 'critical', 'high', 'normal', 'low', 'background'] as const;
+export const PrioritySchema = z.enum(PRIORITIES);
+export type Priority = z.infer<typeof PrioritySchema>;
+
+/** How instances of a routed general are chosen: `broadcast` uses one in every cluster, the others use a single one. */
+export const STRATEGIES = ['broadcast', 'round_robin', 'load_balanced', 'capability'] as const;
+export const StrategySchema = z.enum(STRATEGIES);
+export type Strategy = z.infer<typeof StrategySchema>;
+
+/** `learned` chooses among the generals of a route by their outcomes. Records show it as `load_balanced`. */
+export const RouteStrategySchema = z.enum([...STRATEGIES, 'learned']);
+export type RouteStrategy = z.infer<typeof RouteStrategySchema>;
+
+/**
+ * What an event means for code that the mesh develops. begins: the text of an issue now has both label and approval,
+ * which only one event of each text completes · reviewed: someone who may approve has commented on the pull request ·
+ * approved: they have approved it, and that may merge it · fix: they have commented `/mindmesh fix` on any other one ·
+ * repair: the records suggest that a developer's pull request needs a repair
+ */
+export const DevelopmentStepSchema = z.enum(['begins', 'reviewed', 'approved', 'fix', 'repair']);
+export type DevelopmentStep = z.infer<typeof DevelopmentStepSchema>;
+
+/**
+ * What an event means for the reviews of a pull request. changed: there may be something new to review · asked: an
+ * authorised person has requested a review by a comment · why: they ask why there is none · over: a review was
+ * requested, but the pull request is closed · reply: a review has neither verdict nor text · question: a person
+ * replies in a thread, or comments `/mindmesh ask`
+ */
+export const ReviewStepSchema = z.enum(['changed', 'asked', 'why', 'over', 'reply', 'question']);
+export type ReviewStep = z.infer<typeof ReviewStepSchema>;
+
+export const OfferSchema = z.object({
+  ...taskFields,
+  type: z.literal('offer'),
+  general: z.string(),
+  subject: z.string(),
+  number: z.int().nonnegative(),
+  priority: PrioritySchema,
+  /** Number of executions of this slot so far, on all nodes. A repeat with the same number is the same offer. */
+  attempts: z.int().nonnegative(),
+  /** Wall-clock time after which the task is no longer tried. */
+  deadline: z.int().nonnegative(),
+  /** `PROVIDER/MODEL` of a variant: the only model to ask. */
+  model: z.string().optional(),
+  event: MeshEventSchema,
+});
+export type Offer = z.infer<typeof OfferSchema>;
+
+export const OfferReplySchema = z.discriminatedUnion('type', [
+  z.object({ type: z.literal('accept') }),
+  z.object({
+    type: z.literal('busy'),
+    retryAfterMs: z.int().nonnegative(),
+    /** Unavailable service that the general waits for. */
+    away: z.string().optional(),
+  }),
+  z.object({ type: z.literal('refuse'), reason: z.string(), final: z.boolean() }),
+]);
+export type OfferReply = z.infer<typeof OfferReplySchema>;
+
+/** Renews the 90 s lease (W3). */
+export const RunningNoteSchema = z.object({
+  ...taskFields,
+  type: z.literal('running'),
+  attempt: z.int().positive(),
+  /** The task waits for a person or for a run. Other tasks may use its capacity in the meantime. */
+  isParked: z.literal(true).optional(),
+});
+/** Hints that the sender's log has a `done` or `failed` record. Only that record decides. */
+export const ResultHintSchema = z.object({ ...taskFields, type: z.literal('result'), ok: z.boolean() });
+
+const NoteSchema = z.discriminatedUnion('type', [RunningNoteSchema, ResultHintSchema]);
+export type Note = z.infer<typeof NoteSchema>;
+
+export const DispatchRequestSchema = z.discriminatedUnion('type', [OfferSchema, RunningNoteSchema, ResultHintSchema]);
+
+export const RUNNING_INTERVAL_MS = 30_000;
+/** After three missed `running` notes, the executor is considered gone. */
+export const LEASE_MS = 90_000;
+/** Timeout for the reply to an offer. Accepting takes one synced write, which a slow disk may delay. */
+export const OFFER_DEADLINE_MS = 10_000;
+/** Maximum number of executions of one slot, on all nodes together (W4). */
+export const MAX_ATTEMPTS = 8;

@@ -1,0 +1,163 @@
+import * as z from 'zod';
+import { BlobNameSchema } from '../blob.ts';
+import { SEVERITIES } from '../events/event-constants.ts';
+import { PeerIdSchema } from '../ids.ts';
+import { ProofSchema } from '../orgs/proof.ts';
+import { RunIdSchema } from './run.ts';
+
+/** One finding of a general. */
+export const FindingSchema = z.object({
+  severity: z.enum(['info', 'low', 'medium', 'high', 'critical']),
+  title: z.string(),
+  detail: z.string(),
+  /** Path, label or field that the finding is about. */
+  where: z.string().optional(),
+  /** Line in the new version of the file that `where` names. Only lines that the diff shows. */
+  line: z.int().positive().optional(),
+  /** Last line of the range that begins at `line`. */
+  endLine: z.int().positive().optional(),
+  /** Code to put in place of the whole range. Empty: the range is deleted. */
+  replacement: z.string().optional(),
+  /** defect, the default: something is wrong · test: a wish for a test. */
+  kind: z.enum(['defect', 'test']).optional(),
+});
+export type Finding = z.infer<typeof FindingSchema>;
+
+/** A wish for a test blocks nothing, whatever its severity. */
+export function isWish({ kind }: Pick<Finding, 'kind'>): boolean {
+  return kind === 'test';
+}
+
+/** The part of a result that the model writes. Its JSON schema is sent to the model. */
+export const AnswerSchema = z.object({
+  summary: z.string().min(1),
+  findings: z.array(FindingSchema),
+  recommendations: z.array(z.string()),
+  /** Confidence in the summary, 0–1. */
+  confidence: z.number().min(0).max(1),
+  /** Labels that the general would set, from those in its manifest. */
+  labels: z.array(z.string()).optional(),
+  /** Data for programs, in the form that the manifest describes. */
+  data: z.unknown().optional(),
+  /** Ids of earlier remarks on a pull request that its new commits have resolved. */
+  settled: z.array(z.string()).optional(),
+  /** Number of less severe findings that did not fit into the record. Set by the node, never by a model. */
+  omitted: z.int().positive().optional(),
+});
+export type Answer = z.infer<typeof AnswerSchema>;
+
+export const UsageSchema = z.object({
+  promptTokens: z.int().nonnegative(),
+  completionTokens: z.int().nonnegative(),
+  /** US dollars at the configured prices; 0 if none are configured. */
+  costUsd: z.number().nonnegative(),
+});
+export type Usage = z.infer<typeof UsageSchema>;
+
+/** What a result lacks, and why. */
+export const IncompleteSchema = z.object({
+  /** partial: a model read a part of the change · not-done: rules answered in its place, or it saw no line. */
+  state: z.enum(['partial', 'not-done']),
+  /** A key of the table in `incomplete.ts`. */
+  cause: z.string(),
+  /** The error behind it. For operators of the mesh, not for the public. */
+  problem: z.string().optional(),
+  /** Number of files that were not read in full, the total, and the most relevant of them. */
+  unread: z.object({ files: z.int().nonnegative(), of: z.int().nonnegative(), paths: z.array(z.string()) }).optional(),
+  /** Wall-clock milliseconds by which the review is retried (W10). Absent: no further retry. */
+  retryAt: z.int().nonnegative().optional(),
+});
+export type Incomplete = z.infer<typeof IncompleteSchema>;
+
+/** What the node that publishes on a pull request for all generals needs to know about a review, besides its answer. */
+const ReviewNoteSchema = z.object({
+  /** Display name of the general. */
+  title: z.string(),
+  /** Sha of the reviewed commit. */
+  head: z.string(),
+  /** The branch that it was compared with, and the commit of that branch. */
+  base: z.object({ ref: z.string(), sha: z.string() }).optional(),
+  /** Digest of `reviews.paths`, if the repository sets it. */
+  paths: z.string().optional(),
+  /** Minimum severity of the findings that are published. */
+  least: z.enum(SEVERITIES),
+  /** Whether findings may be attached to lines. They may not if a stranger wrote what was read. */
+  onLines: z.boolean(),
+  /**
+   * Index in the answer → id of the finding's remark, earlier or new. Without an entry, the id is derived from the
+   * finding's location.
+   */
+  repeats: z.record(z.string(), z.string()).optional(),
+  /** One sentence on what was not read: all that older nodes know of `incomplete`. */
+  unread: z.string().optional(),
+  /** The review is about the results of other checks on that commit. Checks that it no longer names have passed. */
+  ofChecks: z.literal(true).optional(),
+  /** The pull request, as `owner/name#7`, if the event is about its branch or commit. */
+  subject: z.string().optional(),
+});
+export type ReviewNote = z.infer<typeof ReviewNoteSchema>;
+
+/** Another org's general that answered (W7). Its signature and credential were checked when the answer arrived. */
+const LentBySchema = z.object({
+  org: z.string(),
+  cluster: z.string(),
+  /** Node that signed the answer. */
+  peer: PeerIdSchema,
+  /** Id of the task between the two orgs. */
+  task: z.string(),
+  /** Rule of the policy that shared the event. */
+  rule: z.string(),
+  /** What the answer cost the other org. */
+  usage: UsageSchema,
+  /** Id under which the patch of its coding agent is stored here, like that of a run. */
+  run: RunIdSchema.optional(),
+  /** The signed answer and the credential of its signer. Absent if they do not fit into the record. */
+  proof: ProofSchema.optional(),
+});
+export type LentBy = z.infer<typeof LentBySchema>;
+
+export const ResultSchema = z.object({
+  general: z.string(),
+  cluster: z.string(),
+  specialisations: z.array(z.string()),
+  answer: AnswerSchema,
+  /** `offline-rules` if no model was used. An answer by rules is never passed off as one of a model (W9). */
+  engine: z.enum(['model', 'offline-rules']),
+  /** Name of the model, if one was used. */
+  model: z.string().optional(),
+  /** Name of the coding agent that did the work in a run. */
+  agent: z.string().optional(),
+  /** Why the rules answered instead of a model. */
+  degraded: z.string().optional(),
+  /** Absent: the result is complete. */
+  incomplete: IncompleteSchema.optional(),
+  /** Changed files that a review left out as generated, vendored or binary. */
+  skipped: z.array(z.string()).optional(),
+  /**
+   * Setting of the repository that excludes the change, such as `reviews.drafts`, or `closed` if the pull request was
+   * closed. Nothing was reviewed, so a new request is processed again.
+   */
+  leftOut: z.string().optional(),
+  /** Why no model was asked: the change is outside the field of the general. The result is complete. */
+  passed: z.string().optional(),
+  /** Problems in the repository's settings. For operators of the mesh, not for the public. */
+  notes: z.array(z.string()).optional(),
+  /** What the model did not get of the description, linked issues and house rules. For the author of the change. */
+  caveats: z.array(z.string()).optional(),
+  usage: UsageSchema,
+  /** Tokens of its budget that went to the generals that it asked. They are not part of `usage`. */
+  childTokens: z.int().nonnegative().optional(),
+  /** Duration of the execution in milliseconds. */
+  durationMs: z.number().nonnegative(),
+  /**
+   * Set for a review that is not yet published on its pull request. Older nodes write their own comments and omit it.
+   */
+  review: ReviewNoteSchema.optional(),
+  /** The answer to another org, encrypted with the key of its event. `answer` is then a placeholder. */
+  sealed: z.string().optional(),
+  /** Name of the key for `sealed`. Two nodes may have accepted the task at once, each with a key of its own. */
+  sealedWith: BlobNameSchema.optional(),
+  /** Set if another org answered. `usage` is then zero, because this org paid nothing. */
+  lentBy: LentBySchema.optional(),
+});
+export type Result = z.infer<typeof ResultSchema>;

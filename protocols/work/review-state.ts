@@ -1,0 +1,104 @@
+import * as z from 'zod';
+import { EventIdSchema, SlotIdSchema } from '../ids.ts';
+import { REPOSITORY_SETTINGS_FILE } from '../repositories/repository-settings.ts';
+import { formatCause } from './incomplete.ts';
+
+/** Name of the check that stands for the whole review of a commit. */
+export const REVIEW_CHECK = 'mindmesh';
+
+/** `leftOut` of a general whose manifest leaves out the trust level of the pull request. */
+export const UNTRUSTED = 'trust';
+
+const REASONS = [
+  /** Pending: the event is not routed yet, or its task waits for its turn. */
+  'queued',
+  /** Pending. */
+  'running',
+  /** Pending: an attempt failed, and another follows. */
+  'failed',
+  /** Pending: the task waits for the service in `cause`. */
+  'unavailable',
+  /** Pending: the review was incomplete because of `cause`, and is retried. */
+  'retry',
+  /** Pending: no live node offers the general. */
+  'no-node',
+  /** Pending, and given up after an hour: the tasks that should have reviewed this head ended without doing so. */
+  'lost',
+  /** Given up: the review stayed incomplete because of `cause`. */
+  'incomplete',
+  /** Given up: the task is a dead letter. */
+  'dead',
+  /** Skipped: `cause` is the setting of the repository that excludes the pull request, `closed` or `trust`. */
+  'excluded',
+  /** Skipped: no route sends the pull request to a reviewer. */
+  'no-route',
+  /** Skipped: no event has asked for a review of this head, as for one from before the repository was connected. */
+  'not-requested',
+] as const;
+
+const ProgressSchema = z.object({
+  state: z.enum(['reviewed', 'skipped', 'pending', 'given-up']),
+  /** Absent if it is reviewed. */
+  reason: z.enum(REASONS).optional(),
+  cause: z.string().optional(),
+  /** Wall-clock milliseconds at which it entered this state. */
+  since: z.int(),
+  /** Wall-clock milliseconds by which the next attempt begins. Absent: as soon as possible, or never. */
+  nextAttemptAt: z.int().optional(),
+  /** Whether an operator can have it retried now. */
+  canRetry: z.boolean(),
+});
+export type ReviewProgress = z.infer<typeof ProgressSchema>;
+
+const GeneralReviewSchema = ProgressSchema.extend({
+  general: z.string(),
+  /** Its latest task, or the event that waits for it. */
+  eventId: EventIdSchema.optional(),
+  slot: SlotIdSchema.optional(),
+  /** Reviews of this head that have ended, and executions of the task in progress. */
+  attempts: z.int().nonnegative(),
+});
+export type GeneralReview = z.infer<typeof GeneralReviewSchema>;
+
+/** How far the review of a pull request's head is (W12). The reason is that of the general that is furthest behind. */
+export const ReviewStateSchema = ProgressSchema.extend({
+  subject: z.string(),
+  base: z.string(),
+  head: z.string(),
+  generals: z.array(GeneralReviewSchema),
+});
+export type ReviewState = z.infer<typeof ReviewStateSchema>;
+
+/** Returns why a review is in its state, in lower case. It has no model text and no error of a service. */
+export function formatReviewReason({ reason, cause = '' }: Pick<ReviewProgress, 'reason' | 'cause'>): string {
+  switch (reason) {
+    case undefined:
+      return 'the review is complete';
+    case 'queued':
+      return 'the review is queued';
+    case 'running':
+      return 'the review is in progress';
+    case 'failed':
+      return 'an attempt failed';
+    case 'unavailable':
+      return `${cause} is not available`;
+    case 'retry':
+    case 'incomplete':
+      return formatCause({ cause });
+    case 'no-node':
+      return 'no node that runs the reviewer is available';
+    case 'lost':
+      return 'no task has reviewed this commit';
+    case 'dead':
+      return 'the task failed too often';
+    case 'excluded':
+      if (cause === UNTRUSTED) return 'the manifest of the reviewer leaves out the trust level of the author';
+      return cause === 'closed'
+        ? 'the pull request was closed'
+        : `${cause} in ${REPOSITORY_SETTINGS_FILE} excludes this pull request`;
+    case 'no-route':
+      return 'no route sends this pull request to a reviewer';
+    case 'not-requested':
+      return 'no review of this commit was requested';
+  }
+}

@@ -1,0 +1,66 @@
+import type { Listing } from '../forge/forge.ts';
+
+/**
+ * Reads commits with git. All texts are untrusted and unmasked. Methods throw `MeshError` `git-failed`, also at a time
+ * limit, or `workspace-full`.
+ */
+export interface GitReader {
+  /** Returns the matching lines of text files, in the order of `git grep`. */
+  grep(query: GrepQuery, signal: AbortSignal): Promise<GrepResult>;
+  /** Returns texts by path, without files that are missing, binary or too large. Earlier paths are read first. */
+  readFiles(query: FilesQuery, signal: AbortSignal): Promise<ReadonlyMap<string, string>>;
+  /** Returns the commits that changed a range of lines, newest first, across renames. `cut`: older ones may exist. */
+  lineHistory(query: LineHistoryQuery, signal: AbortSignal): Promise<Listing<LineCommit>>;
+}
+
+export interface Revision {
+  /** `owner/name`. */
+  readonly repository: string;
+  /** A sha, a branch, or `HEAD`. */
+  readonly ref: string;
+}
+
+export interface GrepQuery extends Revision {
+  /** One line. */
+  readonly pattern: string;
+  /** `regex`: Perl's syntax, or the extended one of POSIX if git was built without PCRE. */
+  readonly syntax: 'fixed' | 'regex';
+  readonly ignoresCase?: boolean;
+  /** Matches whole words only. */
+  readonly isWord?: boolean;
+  /** Files, folders, or globs in which `*` also matches `/`. Default: all files. */
+  readonly paths?: readonly string[];
+}
+
+/** `cut`: there are more matches than the adapter reads, or files that it could not read. */
+export interface GrepResult extends Listing<LineMatch> {
+  /** The commit that `ref` stood for. */
+  readonly sha: string;
+}
+
+export interface LineMatch {
+  readonly path: string;
+  /** From 1. */
+  readonly line: number;
+  /** Without its line end. */
+  readonly text: string;
+}
+
+export interface FilesQuery extends Revision {
+  readonly paths: readonly string[];
+}
+
+export interface LineHistoryQuery extends Revision {
+  readonly path: string;
+  /** First and last line, from 1. */
+  readonly from: number;
+  readonly to: number;
+  readonly limit: number;
+}
+
+export interface LineCommit {
+  readonly sha: string;
+  /** The author's date, as `2026-03-01`. */
+  readonly date: string;
+  readonly message: string;
+}

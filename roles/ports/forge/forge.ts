@@ -1,0 +1,213 @@
+import type { Permission } from '../../../protocols/repositories/permission.ts';
+
+/**
+ * Read access to the place where code, issues and pull requests live. Everything written there is an effect
+ * (roles/ports/effects.ts). All texts are untrusted. Methods throw a `MeshError` with a category.
+ */
+export interface Forge {
+  pullRequest(ref: IssueRef, signal: AbortSignal): Promise<ForgePullRequest>;
+  /**
+   * Returns the files that a pull request changes. With `commits` that is the diff `base...head` of exactly those shas,
+   * whatever the pull request shows by now; it throws rather than return another.
+   */
+  changedFiles(ref: IssueRef & { readonly commits?: CommitRange }, signal: AbortSignal): Promise<Listing<ChangedFile>>;
+  /** Commits of a pull request, oldest first. */
+  commits(ref: IssueRef, signal: AbortSignal): Promise<Listing<ForgeCommit>>;
+  /** Returns the newest commits of a branch, by default of the default one, newest first. Absent: there is no history. */
+  history?(
+    query: { repository: string; branch?: string; limit: number },
+    signal: AbortSignal,
+  ): Promise<readonly ForgeCommit[]>;
+  /** Returns what `head` has and `base` lacks: commits, oldest first, and changed files. */
+  compare(query: { repository: string; base: string; head: string }, signal: AbortSignal): Promise<Comparison>;
+  /** Returns the pull requests associated with a commit. */
+  pullRequestsOf(query: { repository: string; sha: string }, signal: AbortSignal): Promise<Listing<ForgePullRequest>>;
+  /** Returns the open pull request from one branch of the repository to another. There is at most one. */
+  openPullRequest(
+    query: { repository: string; head: string; base: string },
+    signal: AbortSignal,
+  ): Promise<ForgePullRequest | undefined>;
+  /** Returns undefined if the path does not exist at that ref. */
+  file(query: { repository: string; path: string; ref: string }, signal: AbortSignal): Promise<ForgeFile | undefined>;
+  /** Returns the paths of all files at a ref. */
+  paths(query: { repository: string; ref: string }, signal: AbortSignal): Promise<Listing<string>>;
+  issue(ref: IssueRef, signal: AbortSignal): Promise<ForgeIssue>;
+  /** Returns the comments on an issue or pull request, oldest first. */
+  comments(ref: IssueRef, signal: AbortSignal): Promise<Listing<ForgeComment>>;
+  /** Returns the comments on lines of a pull request, oldest first. */
+  reviewComments(ref: IssueRef, signal: AbortSignal): Promise<Listing<ForgeComment>>;
+  /** Returns the submitted reviews, oldest first. */
+  reviews(ref: IssueRef, signal: AbortSignal): Promise<Listing<ForgeReview>>;
+  /**
+   * Returns the check runs and commit statuses of a commit in one list, the latest of each name. `cut` is also set if
+   * the credential may read only the statuses.
+   */
+  checks(query: { repository: string; sha: string }, signal: AbortSignal): Promise<Listing<ForgeCheck>>;
+  /** Returns what a failed check says besides its summary. Absent: the forge has nothing more. */
+  checkOutput?(query: { repository: string; sha: string; name: string }, signal: AbortSignal): Promise<CheckOutput>;
+  /**
+   * Returns how a pull request lags behind its base, if that keeps it from being merged. `unknown`: the forge is still
+   * working it out.
+   */
+  baseLag?(ref: IssueRef, signal: AbortSignal): Promise<BaseLag | 'unknown' | undefined>;
+  /**
+   * Returns an account's permission in a repository, which an association such as `MEMBER` does not imply. Returns
+   * undefined if the forge does not know the account or hides the repository from us.
+   */
+  permission(query: { repository: string; login: string }, signal: AbortSignal): Promise<Permission | undefined>;
+  /** Whether the public cannot read a repository; false if it is unknown or hidden from us. Absent: none is private. */
+  isPrivate?(query: { repository: string }, signal: AbortSignal): Promise<boolean>;
+  /** Returns the sha at the tip of a branch; undefined if the branch does not exist. */
+  tip(query: { repository: string; branch: string }, signal: AbortSignal): Promise<string | undefined>;
+}
+
+/** Items of a paginated list. `cut`: there are more than the forge lists or the adapter reads. */
+export interface Listing<T> {
+  readonly items: readonly T[];
+  readonly cut: boolean;
+}
+
+/** Two shas, compared from their merge base. */
+export interface CommitRange {
+  readonly base: string;
+  readonly head: string;
+}
+
+export interface Comparison {
+  readonly commits: Listing<ForgeCommit>;
+  readonly files: Listing<ChangedFile>;
+  /** True if `head` does not contain all of `base`. `files` then lists what `head` changed since the two diverged. */
+  readonly hasDiverged?: boolean;
+}
+
+/** An issue or a pull request. */
+export interface IssueRef {
+  /** `owner/name` at GitHub, else `host/owner/name`. */
+  readonly repository: string;
+  readonly number: number;
+}
+
+export interface ForgePullRequest extends IssueRef {
+  readonly title: string;
+  readonly body: string;
+  readonly state: 'open' | 'closed';
+  /** True if nobody can comment because it is locked or its repository archived. Absent if the forge does not say. */
+  readonly locked?: boolean;
+  readonly draft: boolean;
+  readonly merged: boolean;
+  readonly author: string;
+  /** `OWNER`, `MEMBER`, …: the author's association. */
+  readonly association: string;
+  readonly labels: readonly string[];
+  readonly base: { readonly ref: string; readonly sha: string };
+  /** `repository`: where the branch is; absent if that was deleted. */
+  readonly head: { readonly ref: string; readonly sha: string; readonly repository?: string };
+  /** Sha of the merge on the base branch; absent until merged. */
+  readonly mergeSha?: string;
+  readonly url: string;
+}
+
+export interface ForgeCommit {
+  readonly sha: string;
+  readonly message: string;
+  readonly author: string;
+}
+
+/** `cut`: the file is larger than a megabyte or is not text; `text` is then empty. */
+export interface ForgeFile {
+  readonly text: string;
+  readonly cut: boolean;
+  /** The target of a symbolic link, as it is written. A link is `cut`, because its target may be excluded. */
+  readonly linksTo?: string;
+}
+
+/** A file without `patch`, `isBinary` and `isOmitted` has no changed line: it is empty, renamed, or has a new mode. */
+export interface ChangedFile {
+  readonly path: string;
+  readonly status: 'added' | 'removed' | 'modified' | 'renamed' | 'other';
+  readonly additions: number;
+  readonly deletions: number;
+  /** Unified diff without file headers. */
+  readonly patch?: string;
+  readonly previousPath?: string;
+  readonly isBinary?: true;
+  /** It has or may have changed lines, but no complete patch was available. `patch` is absent. */
+  readonly isOmitted?: true;
+  /** The forge did not show this patch, so it may refuse a comment on one of its lines. */
+  readonly isFromGit?: true;
+}
+
+export interface ForgeIssue extends IssueRef {
+  readonly title: string;
+  readonly body: string;
+  readonly state: 'open' | 'closed';
+  /** True if nobody can comment. Absent if the forge does not say. */
+  readonly locked?: boolean;
+  readonly author: string;
+  /** `OWNER`, `MEMBER`, …: the author's association. */
+  readonly association: string;
+  readonly labels: readonly string[];
+  readonly url: string;
+  /** True for a pull request, because forges also list these as issues. */
+  readonly isPullRequest: boolean;
+  /** True if it was closed as not planned, or as a duplicate. */
+  readonly isDiscarded?: true;
+}
+
+export interface ForgeComment {
+  readonly id: string;
+  readonly author: string;
+  /** `OWNER`, `MEMBER`, …: the author's association. */
+  readonly association: string;
+  readonly isBot: boolean;
+  readonly body: string;
+  /** RFC 3339. */
+  readonly createdAt: string;
+  /** Absent if the comment was never edited. */
+  readonly editedAt?: string;
+  /** The review that a review comment belongs to. */
+  readonly reviewId?: string;
+  /** Id of the first comment of its review thread, if it is a reply. */
+  readonly inReplyTo?: string;
+  /** Where the comment is. `line` is absent if that code has changed since. */
+  readonly path?: string;
+  readonly line?: number;
+  /** First line of a range that ends at `line`. */
+  readonly startLine?: number;
+}
+
+export interface ForgeReview {
+  readonly id: string;
+  readonly author: string;
+  readonly association: string;
+  readonly isBot: boolean;
+  readonly state: 'approved' | 'changes-requested' | 'commented' | 'dismissed';
+  readonly body: string;
+  /** The reviewed commit. */
+  readonly sha: string;
+}
+
+export interface BaseLag {
+  /** False: it could be merged, but the base accepts only branches that are up to date. */
+  readonly isConflict: boolean;
+  /** Newest commit of the base, and its last one that the pull request has. */
+  readonly tip: string;
+  readonly mergeBase: string;
+}
+
+export interface CheckOutput {
+  readonly text: string;
+  /** Failures first. */
+  readonly annotations: readonly { readonly path: string; readonly line: number; readonly message: string }[];
+  /** End of the log of its job; absent if it has none, or that cannot be read. */
+  readonly log?: string;
+}
+
+export interface ForgeCheck {
+  readonly name: string;
+  readonly status: 'queued' | 'in_progress' | 'completed';
+  /** `success`, `failure`, …; absent until the check has completed. */
+  readonly conclusion?: string;
+  readonly summary?: string;
+  readonly url?: string;
+}

@@ -1,0 +1,74 @@
+import type { EffectAdapters } from '../effects.ts';
+import type { Deliveries } from './deliveries.ts';
+import type { Feed } from './feed.ts';
+import type { Forge, IssueRef } from './forge.ts';
+import type { ReviewThreads } from './review-threads.ts';
+import type { WebhookLookups } from './webhook-lookups.ts';
+
+/** Everything that a node uses of one forge. Each forge implements it in its own folder of daemon/. */
+export interface Platform {
+  /** For messages. */
+  readonly name: string;
+  readonly addresses: ForgeAddresses;
+  /** Absent if this node has no credentials. */
+  readonly client?: PlatformClient;
+}
+
+/** All forges of a node. `addresses` and `client` choose one by the name of the repository. */
+export interface Platforms {
+  readonly github: Platform;
+  /** By the host that begins the names of their repositories. */
+  readonly others: ReadonlyMap<string, Platform>;
+  of(repository: string): Platform;
+  readonly addresses: RepositoryAddresses;
+  /** Absent if this node has credentials for none. */
+  readonly client?: Pick<PlatformClient, 'forge' | 'git' | 'webhooks' | 'loadThreads' | 'loadEffects'>;
+}
+
+export type RepositoryAddresses = Pick<ForgeAddresses, 'repositoryUrl' | 'pullRequestUrl'>;
+
+export interface ForgeAddresses {
+  readonly apiUrl: string;
+  /** Base of web pages and git remotes, without a final slash. */
+  readonly siteUrl: string;
+  repositoryUrl(repository: string): string;
+  pullRequestUrl(at: IssueRef): string;
+  /** Returns an author address by which the forge attributes a commit to the account. */
+  commitEmail(login: string): string;
+}
+
+/** Methods throw a `MeshError` with a category. */
+export interface PlatformClient {
+  readonly forge: Forge;
+  readonly git: GitAuth;
+  /** The webhooks that this node sweeps. */
+  readonly webhooks: readonly Deliveries[];
+  /** Absent if the forge's webhooks leave nothing out. */
+  readonly lookups?: WebhookLookups;
+  /** Returns the account that this node writes as; undefined if the forge does not reveal it. */
+  ownLogin(): Promise<string | undefined>;
+  /** Tests the credentials with a request that costs nothing. */
+  probe(): Promise<void>;
+  /** Loaded on demand: only aggregators that poll need it. */
+  readonly openFeed?: (repository: string) => Promise<Feed>;
+  /** Loaded on demand, like the effects: only nodes with generals need them. */
+  loadThreads(): Promise<ReviewThreads>;
+  /** Returns adapters for the effects that the configuration allows. */
+  loadEffects(): Promise<EffectAdapters>;
+}
+
+/**
+ * write includes read · workflows includes write and the files of CI workflows, for which a forge may have a separate
+ * permission.
+ */
+export type GitAccess = 'read' | 'write' | 'workflows';
+
+export interface GitAuth {
+  /** Returns credentials for this node's own use. They may open more than was asked for. */
+  credentials(repository: string, access: GitAccess): Promise<{ readonly username: string; readonly password: string }>;
+  /**
+   * Returns a short-lived token for this repository alone, which may be given to a job (T7); undefined if this node's
+   * credentials cannot issue one.
+   */
+  issueToken(repository: string, access: GitAccess): Promise<string | undefined>;
+}

@@ -1,0 +1,137 @@
+import { hasCode, MeshError } from '../../../protocols/errors.ts';
+import type { ToolCall, TurnRequest } from './model.ts';
+
+const EFFORTS = ['low', 'medium', 'high'] as const;
+export type Effort = (typeof EFFORTS)[number];
+
+/** One request to one model of a provider. */
+export interface ModelCall<T = unknown>
+  extends Pick<TurnRequest<T>, 'messages' | 'tools' | 'toolChoice' | 'form' | 'signal'> {
+  readonly model: string;
+  /** Maximum tokens of the answer. */
+  readonly maxTokens: number;
+  readonly temperature?: number;
+  /** How much the model reasons. Default: the provider's. */
+  readonly effort?: Effort;
+  /** Idle timeout. Only `signal` limits the total duration. Default: the provider's. */
+  readonly timeoutMs?: number;
+}
+
+/** A usable answer. */
+export interface UsableReply<T> {
+  readonly ok: true;
+  readonly text: string;
+  readonly calls: readonly ToolCall[];
+  /** Reasoning items that must be sent back together with the results of these calls. */
+  readonly reasoning?: readonly unknown[];
+  /** Present if an output format was requested and no tool is called. */
+  readonly value?: T;
+}
+
+/** An unusable answer: the problem in words that the model can act on, and its text if there was any. */
+export interface UnusableReply {
+  readonly ok: false;
+  readonly problem: string;
+  readonly text?: string;
+  /** True if the answer was cut off at its token limit. */
+  readonly isCut?: true;
+}
+
+export type ParsedReply<T> = UsableReply<T> | UnusableReply;
+
+/** The provider's own usage figures for one request. */
+export interface TokenCounts {
+  readonly promptTokens: number;
+  readonly completionTokens: number;
+  /** Prompt tokens that the provider had in its cache. */
+  readonly cachedTokens: number;
+  /** Prompt tokens that the provider wrote to its cache, if that costs more. */
+  readonly cacheWriteTokens?: number;
+}
+
+export interface Completion<T> {
+  readonly reading: ParsedReply<T>;
+  /** Name that the server reports. */
+  readonly model?: string;
+  /** Absent if the server reports none. */
+  readonly tokens?: TokenCounts;
+}
+
+/** A model server. Keeps no conversation, tracks no cost and does not retry. */
+export interface ModelProvider {
+  /**
+   * @throws MeshError `model-unavailable` if no answer came because of the server, the network, an idle timeout
+   * (`isIdleTimeout`) or the signal; `model-refused` if none will come until somebody changes the key, the account or
+   * the request (`getContextOverflow`). Either may have cost tokens (`getSpentTokens`).
+   */
+  complete<T>(call: ModelCall<T>): Promise<Completion<T>>;
+  /**
+   * Returns the shutdown date of each model, `YYYY-MM-DD`; nothing if the provider does not publish any or cannot be
+   * reached.
+   */
+  shutdownDates?(): Promise<ReadonlyMap<string, string>>;
+}
+
+/** A call that failed. */
+export interface CallFailure {
+  readonly model: string;
+  readonly problem: string;
+  /** Reported or estimated usage, if the server had begun to work. */
+  readonly tokens?: TokenCounts | undefined;
+}
+
+export interface ContextOverflow {
+  /** Size of the context, for prompt and answer together; absent if the server does not name it. */
+  readonly contextTokens?: number | undefined;
+}
+
+/** The prompt does not fit the model's context: the server refused it, or dropped a part of it. */
+export function contextOverflowError(failure: CallFailure & ContextOverflow, cause?: unknown): MeshError {
+  const { model, problem, tokens, contextTokens } = failure;
+  const facts = { model, problem, reason: 'context', ...tokens, ...(contextTokens && { contextTokens }) };
+  const fix =
+    'Set the context of the model in model.catalog, give the server a larger one (Ollama: OLLAMA_CONTEXT_LENGTH), or use a larger model.';
+  return new MeshError('model-refused', facts, { cause, fix });
+}
+
+export function getContextOverflow(error: unknown): ContextOverflow | undefined {
+  if (!hasCode(error, 'model-refused') || error.facts.reason !== 'context') return undefined;
+  const { contextTokens } = error.facts;
+  return typeof contextTokens === 'number' ? { contextTokens } : {};
+}
+
+/** The server accepted the request and then sent nothing for `timeoutMs`. It may well answer other requests. */
+export function idleTimeoutError({ model, tokens }: Omit<CallFailure, 'problem'>, timeoutMs: number): MeshError {
+  const facts = { model, problem: `it sent nothing for ${timeoutMs} ms`, reason: 'silence', ...tokens };
+  const fix =
+    'If the model needs longer, raise model.timeout (for a further provider, its timeout in model.providers). Otherwise check the server.';
+  return new MeshError('model-unavailable', facts, { fix });
+}
+
+export function isIdleTimeout(error: unknown): boolean {
+  return hasCode(error, 'model-unavailable') && error.facts.reason === 'silence';
+}
+
+/** Returns the usage of a failed call: one that timed out, broke off, was aborted, or lost a part of its prompt. */
+export function getSpentTokens(error: unknown): TokenCounts | undefined {
+  if (!(error instanceof MeshError) || error.facts.promptTokens === undefined) return undefined;
+  const { promptTokens, completionTokens = 0, cachedTokens = 0, cacheWriteTokens } = error.facts;
+  return {
+    promptTokens: Number(promptTokens),
+    completionTokens: Number(completionTokens),
+    cachedTokens: Number(cachedTokens),
+    ...(cacheWriteTokens !== undefined && { cacheWriteTokens: Number(cacheWriteTokens) }),
+  };
+}
+
+export function keyRefusedError(
+  facts: { readonly model: string; readonly problem: string },
+  cause: unknown,
+): MeshError {
+  const keyFacts = { ...facts, reason: 'key' };
+  return new MeshError('model-refused', keyFacts, { cause });
+}
+
+export function isKeyRefused(error: unknown): error is MeshError {
+  return hasCode(error, 'model-refused') && error.facts.reason === 'key';
+}

@@ -1,0 +1,41 @@
+import type { BorderReply, BorderRequest } from '../../../protocols/orgs/border.ts';
+import type { CredentialHolder } from './credentials.ts';
+
+/** The connection with other orgs, as roles see it. */
+export interface Border {
+  /**
+   * Sends a request to a node of the org, dialling it if no connection is open.
+   * @throws MeshError `org-unreachable`, `org-unknown`
+   */
+  ask(org: string, request: BorderRequest, signal: AbortSignal): Promise<BorderReply>;
+  /**
+   * Sets the handler for incoming requests. The caller's org comes from its credential. Must be called before the
+   * start.
+   */
+  serve(answer: (from: CredentialHolder, request: BorderRequest, signal: AbortSignal) => Promise<BorderReply>): void;
+}
+
+/** What keeps another org and this node from connecting. */
+export interface ConnectionProblem {
+  /**
+   * - no-credential, closed: the border of this node is not open
+   * - credential: this node refuses the other's
+   * - refused: the other ends the connection once it has this node's credential; it never says why (T1)
+   * - outside: somebody called from outside `border.networks`
+   * - unanswered: the address takes the call, but no handshake follows
+   * - unreachable: the address does not take the call
+   */
+  readonly cause: 'no-credential' | 'closed' | 'credential' | 'refused' | 'outside' | 'unanswered' | 'unreachable';
+  readonly detail: string;
+}
+
+/** State of this node's connection with an org that the policy names. */
+export interface PartnerState {
+  readonly name: string;
+  readonly connections: number;
+  /** Time since the last connection ended, or since the policy names the org. */
+  readonly absentMs: number;
+  /** This node dials it. Otherwise that org has to dial. */
+  readonly hasAddresses: boolean;
+  readonly obstacles: readonly ConnectionProblem[];
+}

@@ -1,0 +1,239 @@
+import { compareText } from '../../../protocols/ids.ts';
+
+/**
+ * Projections: tables that are written with the records they come from, or later, and can be rebuilt from the logs
+ * (L9). Keys are text, ordered by their UTF-8 bytes, with parts joined by U+0000. Values are JSON;
+ * roles/replica/tables/rows.ts has the schemas of all rows.
+ */
+export const PROJECTION_TABLES = {
+  /**
+   * Event id, and `mac:` + verified signature → lowest position of the event's record among all copies. A repeat is
+   * recognised by either key (I2).
+   */
+  ids: 'ids',
+  /**
+   * Hash of what happened → events that report it. Two hooks may report one act, and two aggregators may receive it.
+   */
+  acts: 'acts',
+  /** Subject of a group of alerts → its state in the newest event. */
+  alertGroups: 'alert_groups',
+  /** (host, id) of a repository → its first known name, which its subjects keep (W1). */
+  repositories: 'repositories',
+  /** Name of a repository in lower case → repositories that have had it, oldest first. */
+  repositoryNames: 'repository_names',
+  /** (host, id) of a repository → its current name, and the time of its last webhook. */
+  connections: 'connections',
+  /** Event id → positions of all records about it. */
+  facts: 'facts',
+  /** (origin, epoch, seq) of a record → its copies in `kept` records (L10). */
+  kept: 'kept',
+  /** Event id → nothing, while its own record has such a copy. */
+  keptEvents: 'kept_events',
+  /** Event id → its position, until it is settled. */
+  open: 'open',
+  /** Event id → outcome and time, from the lowest `settled` record that knows of every retry. */
+  settled: 'settled',
+  /** Event id → rounds of its slots that an operator retried. */
+  reopened: 'reopened',
+  /** (event id, slot) → its dead letter, and what operators did about it. */
+  dead: 'dead',
+  /** (inverted time, event id) → summary of the event, newest first. */
+  events: 'events',
+  /** (inverted time, event id, origin, epoch, seq) → summary of one revision of a decision, newest first. */
+  distributions: 'distributions',
+  /** (subject, inverted time of a decision, event id) → nothing: the events of a subject, newest first. */
+  subjectEvents: 'subject_events',
+  /** (cluster, general) → latest status that a person set. */
+  generals: 'generals',
+  /** Subject → highest number that a distribution gave to one of its events (W2). */
+  subjects: 'subjects',
+  /** Kind → count, and totals. */
+  counters: 'counters',
+  /** (event id, slot) → `accepted` record of this node that has not ended: the inbox. */
+  inbox: 'inbox',
+  /**
+   * (event id, slot) → position of this node's latest record that ended it. Keeps the inbox correct if own logs arrive
+   * out of order.
+   */
+  ended: 'ended',
+  /** (event id, slot, key) → which nodes intended an effect outside the mesh, how often, and what exists (E2). */
+  effects: 'effects',
+  /**
+   * (event id, slot) → its run: what was requested, when it was admitted and how it ended, for the highest attempt
+   * (E3).
+   */
+  runs: 'runs',
+  /** (event id, slot) → nothing, while its run is requested and has not ended. */
+  openRuns: 'openRuns',
+  /** (event id, slot) → position of the newest checkpoint of its open session. */
+  sessions: 'sessions',
+  /**
+   * (event id, slot) → highest execution whose session has ended. Keeps `sessions` correct if logs arrive out of order.
+   */
+  sessionEnds: 'sessionEnds',
+  /** `<repository>#<number>` → state of the conversation on that issue. */
+  conversations: 'conversations',
+  /** (value, id) → nothing: indexes, each named after its table and field. */
+  conversationsByIssueId: 'conversations_issue_id',
+  conversationsByStatus: 'conversations_status',
+  conversationsByCreatedAt: 'conversations_created_at',
+  /** Id → one action or decision of an agent. */
+  agentActions: 'agent_actions',
+  agentActionsByCreatedAt: 'agent_actions_created_at',
+  /** (subject, time, id) → nothing. */
+  agentActionsBySubject: 'agent_actions_subject',
+  /** Id → code that a developer generated for an issue. */
+  codeGenerations: 'code_generations',
+  codeGenerationsByStatus: 'code_generations_status',
+  codeGenerationsByCreatedAt: 'code_generations_created_at',
+  /**
+   * (table, id) → position of the record behind a conversation or a code generation, and facts that those tables lack.
+   */
+  agentRows: 'agent_rows',
+  /** (subject, hash of a text) → latest verdict of a person on it. */
+  approvals: 'approvals',
+  /** (event id, slot, key) → a request for a person's approval, pending or answered. */
+  approvalsAsked: 'approvals_asked',
+  /** (subject, hash of a text) → event that began its development. */
+  developments: 'developments',
+  /** Key of a pull request's effect → issue and text that it was made for. */
+  developedPulls: 'developed_pulls',
+  /** Subject of a pull request → which generals each event asked to review which head. */
+  reviews: 'reviews',
+  /** Subject of a pull request → its head according to the newest events. */
+  pullHeads: 'pull_heads',
+  /** Subject of a pull request → its description in the newest event about it (W12). */
+  pulls: 'pulls',
+  /** Subject of a pull request → nothing, while that description says that it is open. */
+  openPulls: 'open_pulls',
+  /** (repository, head, number, base) → events that asked for its review, and the generals that must review it. */
+  pullCommits: 'pull_commits',
+  /** Event id → how the tasks of its review ended. */
+  reviewEnds: 'review_ends',
+  /** (event id, slot) → its review, if that was incomplete and is to be retried (W10). */
+  owedReviews: 'owed_reviews',
+  /** (event id, slot) → people's orders to the session. */
+  sessionOrders: 'session_orders',
+  /**
+   * (held or cut, day in UTC, general, repository, provider, model, class), (task, event id, slot) and (change, day,
+   * pull request) → number and cost of model calls.
+   */
+  usage: 'usage',
+  /** Key of a row of `usage` below a floor (cut or change) → the largest sum that any node has recorded for it. */
+  usageTotals: 'usage_totals',
+  /** (held, cut or recorded, day in UTC, budget scope, name) → amount spent. */
+  spent: 'spent',
+  /** (day in UTC, general, model, language, repository) → how many remarks of that day had each outcome. */
+  outcomes: 'outcomes',
+  /** (subject of a pull request, id of a remark) → its outcomes that are counted. */
+  remarks: 'remarks',
+  /** (route, subject, event id) → the variant that got the event, and what became of its tasks. */
+  trials: 'trials',
+  /** (repository in lower case, id) → what somebody taught its reviewers, or that it is forgotten. */
+  lessons: 'lessons',
+  /** (origin, epoch, seq) → why a record could not be read (L3). */
+  unreadable: 'unreadable',
+  /** Peer → its newest card. */
+  cards: 'cards',
+  /** (origin, epoch) → credentials that the log's writer presented, for logs with any. */
+  credentials: 'credentials',
+} as const;
+
+/** Bookkeeping of the replica, written in the same batches as the projections. */
+const META_TABLES = {
+  /** (origin, epoch) → number of the log's records that each projection has processed, by name. */
+  positions: 'positions',
+  /** Name of a projection → version with which its tables were written. */
+  versions: 'versions',
+  /** (origin, epoch) → why this log is no longer followed (L2). */
+  quarantine: 'quarantine',
+} as const;
+
+export const TABLES = { ...PROJECTION_TABLES, ...META_TABLES } as const;
+export type TableName = (typeof TABLES)[keyof typeof TABLES];
+
+/** Tables whose keys are event ids. */
+export const EVENT_TABLES: readonly TableName[] = ['facts', 'open', 'settled', 'reopened', 'kept_events'];
+
+/** Tables whose keys begin with an event id. */
+export const TASK_TABLES: readonly TableName[] = [
+  'dead',
+  'inbox',
+  'ended',
+  'effects',
+  'runs',
+  'openRuns',
+  'sessions',
+  'sessionEnds',
+  'approvals_asked',
+  'session_orders',
+  'owed_reviews',
+];
+
+export const KEY_SEPARATOR = '\u0000';
+
+export function tableKey(...parts: readonly (string | number)[]): string {
+  return parts.join(KEY_SEPARATOR);
+}
+
+/** Formats a number as text that sorts like the number. */
+export function sortable(value: number): string {
+  return String(value).padStart(16, '0');
+}
+
+/** Formats a time as text that sorts newest first. */
+export function newestFirst(at: number): string {
+  return sortable(9_999_999_999_999 - at);
+}
+
+/** `value: undefined` deletes the row. */
+export interface TableOp {
+  readonly table: TableName;
+  readonly key: string;
+  readonly value: unknown;
+}
+
+export interface KeyRange {
+  /** Only keys with this prefix. */
+  readonly prefix?: string;
+  /** Only keys after this one. */
+  readonly after?: string;
+  readonly limit?: number;
+}
+
+export interface Tables {
+  /**
+   * Returns one row, decoded from JSON; undefined if there is none. Synchronous, because rows are small and mostly
+   * cached.
+   */
+  get(table: TableName, key: string): unknown;
+  /**
+   * Returns a row if it is still in memory as this process wrote it, so that it needs no validation. It must not be
+   * mutated.
+   */
+  held?(table: TableName, key: string): unknown;
+  /** Returns rows in key order. */
+  range(table: TableName, range?: KeyRange): Promise<Rows>;
+}
+
+/** For callers that read many rows at once. */
+export interface BulkTables extends Tables {
+  /**
+   * Returns the rows whose keys begin with any of these prefixes, in no particular order. For hundreds of prefixes this
+   * takes a fraction of the time of separate ranges.
+   */
+  beginningWith(table: TableName, prefixes: readonly string[]): Promise<Rows>;
+  /** Returns the tables as they are now, whatever is written later. Must be closed. */
+  snapshot?(): BulkTables & { close(): Promise<void> };
+}
+
+export type Rows = readonly (readonly [key: string, value: unknown])[];
+
+/** From here on, the order of UTF-16 differs from that of UTF-8. */
+const SURROGATE_OR_ABOVE = /[\ud800-\uffff]/;
+
+/** Compares by the bytes of UTF-8, as the store does. */
+export function compareKeys(a: string, b: string): number {
+  if (SURROGATE_OR_ABOVE.test(a) && SURROGATE_OR_ABOVE.test(b)) return Buffer.compare(Buffer.from(a), Buffer.from(b));
+  return compareText(a, b);
+}

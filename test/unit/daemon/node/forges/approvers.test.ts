@@ -1,0 +1,39 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import type { Core } from '../../../../../daemon/node/core.ts';
+import { buildApprovalPolicy } from '../../../../../daemon/node/forges/approvers.ts';
+import type { Member } from '../../../../../roles/ports/mesh/roster.ts';
+import { memberOf } from '../../../../fakes/members.ts';
+import { configOf } from '../../config/loading.ts';
+
+const NEW = memberOf('new', { answersQuestions: true, answersMentions: true });
+
+/** The node is an App at GitHub, has a token for one Gitea and none for another. */
+async function listAskable(members: readonly Member[], accounts: readonly string[]) {
+  const { config } = await configOf({ yaml: 'approvals: {never: [renovate]}\n' });
+  const as = (login: string) => ({ client: { ownLogin: async () => login } });
+  const others = new Map<string, object>([
+    ['git.example.com', as('Mesh.Bot')],
+    ['tea.local', {}],
+  ]);
+  const core = {
+    card: NEW.presence.card,
+    roster: { members: () => members },
+    platform: { github: as('mesh[bot]'), others },
+  };
+  const { isAskable } = buildApprovalPolicy(config, core as unknown as Core);
+  await nextTurn();
+  return accounts.map((account) => isAskable?.(account));
+}
+
+test('node / approvers / only the mesh’s account at that forge can be asked by a mention', async () => {
+  const accounts = ['mesh', 'git.example.com/mesh.bot', 'git.example.com/mesh', 'renovate', 'tea.local/anybody'];
+  assert.deepEqual(await listAskable([NEW], accounts), [true, true, false, false, undefined]);
+});
+
+test('node / approvers / no mention is a question while an older node would take it for a review', async () => {
+  const older = memberOf('old', { answersQuestions: true });
+  assert.deepEqual(await listAskable([NEW, older], ['mesh', 'tea.local/anybody']), [false, false]);
+  assert.deepEqual(await listAskable([NEW, { ...older, live: false }], ['mesh']), [true]);
+});
