@@ -1,5 +1,5 @@
 import { styleText } from 'node:util';
-import { asObject } from '../protocols/json.ts';
+import { asObject } from '../lib/json.ts';
 
 /** Fields that are the same for the whole log, or have a fixed position in the line. */
 const STANDARD_FIELDS = new Set(['level', 'time', 'pid', 'node', 'msg']);

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Page } from 'playwright-core';
 import { DevMesh } from '../../daemon/dev/mesh.ts';
 import type { DevNode } from '../../daemon/dev/plan.ts';
-import { asObject } from '../../protocols/json.ts';
+import { asObject } from '../../lib/json.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';
 import { openBrowser } from '../../test/support/browser.ts';
 import { exampleWebhooks, postWebhook } from '../../test/support/github.ts';

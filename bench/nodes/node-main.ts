@@ -1,5 +1,5 @@
 // Runs a real node, composed like `mindmesh run`, that answers messages of the bench: node-main.ts run CONFIG
-import { VERSION } from '../../daemon/cli/commands/upkeep/version.ts';
+import { VERSION } from '../../daemon/cli/commands/maintenance/version.ts';
 import { loadConfig } from '../../daemon/config/load.ts';
 import { exitOnUncaught } from '../../daemon/node/lifecycle.ts';
 import { composeNode, type Daemon } from '../../daemon/node/node.ts';

@@ -2,12 +2,12 @@ import type { Command, HelpTopic } from './command.ts';
 import { ASK_COMMANDS } from './commands/ask/commands.ts';
 import { AGENTS_COMMANDS } from './commands/generals/commands.ts';
 import { INIT_COMMANDS } from './commands/init/commands.ts';
+import { UPKEEP_COMMANDS } from './commands/maintenance/commands.ts';
 import { NODE_COMMANDS } from './commands/node/commands.ts';
 import { ORG_COMMANDS } from './commands/org/commands.ts';
 import { PEOPLE_COMMANDS } from './commands/people/commands.ts';
 import { REVIEW_COMMANDS } from './commands/review/commands.ts';
 import { RUNS_COMMANDS } from './commands/runs/commands.ts';
-import { UPKEEP_COMMANDS } from './commands/upkeep/commands.ts';
 import { WORK_COMMANDS } from './commands/work/commands.ts';
 
 /** `mindmesh --help` lists these above the topics. */

@@ -1,6 +1,6 @@
 import type * as z from 'zod';
+import { isObject } from '../../lib/json.ts';
 import { JITLESS } from '../../protocols/compiled-parser.ts';
-import { isObject } from '../../protocols/json.ts';
 import { coerceToSchema } from '../../protocols/settings/coerce.ts';
 import { collectProblems, type SettingsDocument } from '../../protocols/settings/document.ts';
 import { describeIssue } from '../../protocols/settings/issues.ts';

@@ -1,5 +1,5 @@
+import { isObject } from '../../lib/json.ts';
 import type { ConfigRow } from '../../protocols/api/operator.ts';
-import { isObject } from '../../protocols/json.ts';
 import { formatSource, type SettingSource } from '../../protocols/settings/problem.ts';
 import { formatSize } from '../../protocols/settings/size.ts';
 import { getAtPath } from '../../protocols/settings/tree.ts';

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
+import { isObject } from '../../lib/json.ts';
 import { asMeshError } from '../../protocols/errors.ts';
-import { isObject } from '../../protocols/json.ts';
 import { decodeText } from '../../protocols/settings/text.ts';
 import { getAtPath, setAtPath } from '../../protocols/settings/tree.ts';
 import { type Config, SECTIONS } from '../config/config.ts';

@@ -1,6 +1,6 @@
 import { DiscordAPIError } from '@discordjs/rest';
 import * as z from 'zod';
-import { escapeControls } from '../../protocols/controls.ts';
+import { escapeControls } from '../../lib/control-characters.ts';
 import type { EffectKey, EffectRef, EffectTarget } from '../../protocols/effects/effects.ts';
 import type { Marker } from '../../protocols/effects/marker.ts';
 import { clipNoticeText, type Notice, NoticeSchema, NoticeTargetSchema } from '../../protocols/effects/notice.ts';

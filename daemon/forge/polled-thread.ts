@@ -1,6 +1,6 @@
 import * as z from 'zod';
+import type { JsonObject } from '../../lib/json.ts';
 import { computeDigest } from '../../protocols/ids.ts';
-import type { JsonObject } from '../../protocols/json.ts';
 import type { Act, FeedThread, ThreadState, ThreadUpdate, Timeline } from '../../roles/ports/forge/feed.ts';
 import type { Webhook } from '../../roles/ports/ingest.ts';
 import { IdSchema } from './rest.ts';

@@ -1,11 +1,11 @@
 import * as z from 'zod';
+import { SingleFlight } from '../../lib/single-flight.ts';
 import { withoutHost } from '../../protocols/repositories/repository-name.ts';
 import type { Diffs } from '../../roles/ports/forge/diffs.ts';
 import type { ChangedFile, CommitRange, Comparison } from '../../roles/ports/forge/forge.ts';
 import { BoundedCache } from '../forge/bounded-cache.ts';
 import { estimateSize, hasBinaryName } from '../forge/changed-files.ts';
 import { type RestApi, splitRepository } from '../forge/rest.ts';
-import { SingleFlight } from '../forge/single-flight.ts';
 import { BARE_COMMITS, REPOSITORY_PATH } from './pulls.ts';
 
 type RepositoryRange = CommitRange & { readonly repository: string };

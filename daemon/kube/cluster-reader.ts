@@ -1,6 +1,6 @@
 import * as z from 'zod';
+import type { JsonObject } from '../../lib/json.ts';
 import { errorMessage, hasCode, MeshError } from '../../protocols/errors.ts';
-import type { JsonObject } from '../../protocols/json.ts';
 import type { Listing } from '../../roles/ports/forge/forge.ts';
 import {
   type ClusterReader,

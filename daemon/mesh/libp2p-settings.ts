@@ -6,7 +6,7 @@ import { noise } from '@libp2p/noise';
 import { type Ping, ping } from '@libp2p/ping';
 import { tcp } from '@libp2p/tcp';
 import type { Libp2pOptions } from 'libp2p';
-import { asObject } from '../../protocols/json.ts';
+import { asObject } from '../../lib/json.ts';
 import { TOPICS } from '../../protocols/names.ts';
 import type { Logger } from '../../roles/ports/runtime.ts';
 import { coalesceEncrypterWrites } from './coalesce-writes.ts';

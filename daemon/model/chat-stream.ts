@@ -1,4 +1,4 @@
-import { asList, asObject, isObject, type JsonObject } from '../../protocols/json.ts';
+import { asList, asObject, isObject, type JsonObject } from '../../lib/json.ts';
 import type { Assembler } from './protocol.ts';
 
 /** Fields that identify something instead of continuing it. Servers repeat them in every delta. */

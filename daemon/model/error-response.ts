@@ -1,4 +1,4 @@
-import { asList, isObject, parseJson } from '../../protocols/json.ts';
+import { asList, isObject, parseJson } from '../../lib/json.ts';
 import { isPaymentRequired } from './server-errors.ts';
 
 /**

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { asObject, parseJson } from '../../protocols/json.ts';
+import { asObject, parseJson } from '../../lib/json.ts';
 import type { Message, OutputFormat, ToolSpec } from '../../roles/ports/models/model.ts';
 import type { Completion, ModelCall, TokenCounts } from '../../roles/ports/models/model-provider.ts';
 import { isChatReasoning } from './chat-message.ts';

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { isObject, parseJson } from '../../protocols/json.ts';
+import { isObject, parseJson } from '../../lib/json.ts';
 import type { OutputFormat, ToolCall } from '../../roles/ports/models/model.ts';
 import type { ParsedReply } from '../../roles/ports/models/model-provider.ts';
 import { readForm } from './read-form.ts';

@@ -1,4 +1,4 @@
-import { asObject } from '../../protocols/json.ts';
+import { asObject } from '../../lib/json.ts';
 import type { WirePath } from '../../roles/ports/models/run-models.ts';
 
 type RequestBody = Readonly<Record<string, unknown>>;

@@ -1,4 +1,4 @@
-import type { JsonObject } from '../../protocols/json.ts';
+import type { JsonObject } from '../../lib/json.ts';
 import type { OutputFormat } from '../../roles/ports/models/model.ts';
 import type { Completion, ModelCall } from '../../roles/ports/models/model-provider.ts';
 import type { Config } from '../config/config.ts';

@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 import type { ReadableStream } from 'node:stream/web';
+import type { JsonObject } from '../../lib/json.ts';
 import { errorMessage, MeshError } from '../../protocols/errors.ts';
-import type { JsonObject } from '../../protocols/json.ts';
 import { idleTimeoutError } from '../../roles/ports/models/model-provider.ts';
 import {
   type ModelWire,

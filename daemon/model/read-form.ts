@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { asList, asObject, parseJson } from '../../protocols/json.ts';
+import { asList, asObject, parseJson } from '../../lib/json.ts';
 
 export type FormReading<T> =
   | { readonly value: T; readonly problem?: undefined }

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { JsonObject } from '../../protocols/json.ts';
+import type { JsonObject } from '../../lib/json.ts';
 import type { ModelCall } from '../../roles/ports/models/model-provider.ts';
 import type { Config } from '../config/config.ts';
 import { isOfficialEndpoint } from '../config/sections/model-defaults.ts';

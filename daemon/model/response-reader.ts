@@ -1,4 +1,4 @@
-import { asList, asObject, isObject, parseJson } from '../../protocols/json.ts';
+import { asList, asObject, isObject, parseJson } from '../../lib/json.ts';
 import type { Completion, ModelCall, TokenCounts } from '../../roles/ports/models/model-provider.ts';
 import type { Assembler, Protocol } from './protocol.ts';
 import { extractServerError } from './server-errors.ts';

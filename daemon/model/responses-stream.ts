@@ -1,4 +1,4 @@
-import { asList, asObject, type JsonObject } from '../../protocols/json.ts';
+import { asList, asObject, type JsonObject } from '../../lib/json.ts';
 import type { Assembler } from './protocol.ts';
 
 const FINAL_EVENTS: ReadonlySet<unknown> = new Set(['response.completed', 'response.incomplete', 'response.failed']);

@@ -1,4 +1,4 @@
-import { asObject } from '../../protocols/json.ts';
+import { asObject } from '../../lib/json.ts';
 import type { ContextOverflow } from '../../roles/ports/models/model-provider.ts';
 import type { OptionalPart, ProtocolName } from './protocol.ts';
 import { getErrorText, type ServerError } from './server-errors.ts';

@@ -1,6 +1,6 @@
 import * as z from 'zod';
+import { parseJson } from '../../lib/json.ts';
 import { errorMessage, MeshError } from '../../protocols/errors.ts';
-import { parseJson } from '../../protocols/json.ts';
 import type { PrometheusReader } from '../../roles/ports/node-tools.ts';
 import type { Secret } from '../config/secret.ts';
 

@@ -1,3 +1,4 @@
+import { pause } from '../../lib/sleep.ts';
 import { errorMessage, hasCode, MeshError } from '../../protocols/errors.ts';
 import type { ModelClass } from '../../protocols/records/agent-records.ts';
 import { GovernedModel, type GovernedModelParts } from '../../roles/models/governed-model.ts';
@@ -10,7 +11,6 @@ import {
   type TurnReply,
   type TurnRequest,
 } from '../../roles/ports/models/model.ts';
-import { pause } from '../../roles/ports/pause.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { Redact } from '../../roles/text/secrets/redact.ts';
 import type { Config } from '../config/config.ts';

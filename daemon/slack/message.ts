@@ -1,4 +1,4 @@
-import { escapeControls } from '../../protocols/controls.ts';
+import { escapeControls } from '../../lib/control-characters.ts';
 import type { EffectKey } from '../../protocols/effects/effects.ts';
 import { clipNoticeText, type Notice } from '../../protocols/effects/notice.ts';
 

@@ -1,8 +1,8 @@
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join, posix } from 'node:path';
 import * as z from 'zod';
+import { parseJson } from '../../lib/json.ts';
 import { errorMessage, hasCode } from '../../protocols/errors.ts';
-import { parseJson } from '../../protocols/json.ts';
 import { Git } from './git.ts';
 import { splitSafePath } from './safe-path.ts';
 import { checkOut } from './shallow-clone.ts';

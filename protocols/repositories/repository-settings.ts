@@ -1,6 +1,6 @@
 import * as z from 'zod';
+import { isObject } from '../../lib/json.ts';
 import { SEVERITIES } from '../events/event-constants.ts';
-import { isObject } from '../json.ts';
 import { findNearest } from '../settings/nearest.ts';
 import { hasEmbeddedExclusion, mapPattern, normalizePattern } from '../settings/pattern.ts';
 import { listOf } from '../settings/type-hints.ts';

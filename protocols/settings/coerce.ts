@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { isObject } from '../json.ts';
+import { isObject } from '../../lib/json.ts';
 import { getChildSchema, getItemSchema, unwrapSchema } from './shapes.ts';
 
 /** Returns the source text of a value: `1.10` is a number to YAML, but may be the name of a branch. */

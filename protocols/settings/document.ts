@@ -1,8 +1,8 @@
 import { type Document, isAlias, isMap, isNode, isScalar, isSeq, LineCounter, parseDocument } from 'yaml';
 import type * as z from 'zod';
+import { isObject } from '../../lib/json.ts';
 import { JITLESS } from '../compiled-parser.ts';
 import { errorMessage } from '../errors.ts';
-import { isObject } from '../json.ts';
 import { coerceToSchema } from './coerce.ts';
 import { describeIssue, formatPath, isSecretPath } from './issues.ts';
 import type { Problem, SettingSource } from './problem.ts';

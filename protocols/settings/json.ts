@@ -1,6 +1,6 @@
 import type * as z from 'zod';
+import { isObject } from '../../lib/json.ts';
 import { errorMessage } from '../errors.ts';
-import { isObject } from '../json.ts';
 import { collectProblems, parseSettings } from './document.ts';
 import { normalizeNewlines } from './text.ts';
 

@@ -1,6 +1,6 @@
+import type { JsonObject } from '../../lib/json.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import type { EventId } from '../../protocols/ids.ts';
-import type { JsonObject } from '../../protocols/json.ts';
 import type { AlertsState } from '../../protocols/records/record.ts';
 import type { Webhook } from '../ports/ingest.ts';
 

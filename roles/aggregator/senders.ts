@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
+import type { JsonObject } from '../../lib/json.ts';
 import type { EventId } from '../../protocols/ids.ts';
-import type { JsonObject } from '../../protocols/json.ts';
 import type { Source } from '../../protocols/names.ts';
 import type { DeliveryRequest } from '../ports/ingest.ts';
 import { hashContent } from './alerts/group.ts';

@@ -1,8 +1,9 @@
+import { asObject } from '../../lib/json.ts';
+import { pause } from '../../lib/sleep.ts';
 import { computeBlobName } from '../../protocols/blob-name.ts';
 import { hasCode } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import type { PeerId, SlotId } from '../../protocols/ids.ts';
-import { asObject } from '../../protocols/json.ts';
 import {
   BORDER_LIMITS,
   type BorderOffer,
@@ -21,7 +22,6 @@ import type { Incomplete } from '../../protocols/work/result.ts';
 import { buildOrderRecords } from '../policy/session-order.ts';
 import type { CredentialHolder, Credentials } from '../ports/orgs/credentials.ts';
 import type { OrgPolicy } from '../ports/orgs/org-policy.ts';
-import { pause } from '../ports/pause.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { Journal } from '../ports/store/journal.ts';
 import type { Tables } from '../ports/store/tables.ts';

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { pause } from '../../lib/sleep.ts';
 import { computeBlobName } from '../../protocols/blob-name.ts';
 import { createParser } from '../../protocols/compiled-parser.ts';
 import { MAX_HOPS } from '../../protocols/effects/marker.ts';
@@ -33,7 +34,6 @@ import { fitAnswer } from '../policy/fit-answer.ts';
 import { parsePriority } from '../policy/priority.ts';
 import type { Border } from '../ports/orgs/border.ts';
 import type { Credentials } from '../ports/orgs/credentials.ts';
-import { pause } from '../ports/pause.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { Blobs } from '../ports/store/blobs.ts';
 import type { Journal } from '../ports/store/journal.ts';

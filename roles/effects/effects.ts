@@ -1,3 +1,4 @@
+import { pause } from '../../lib/sleep.ts';
 import { type EffectRef, effectKey, standingKey } from '../../protocols/effects/effects.ts';
 import type { Marker } from '../../protocols/effects/marker.ts';
 import { asMeshError, hasCode, MeshError } from '../../protocols/errors.ts';
@@ -13,7 +14,6 @@ import type {
   EffectService,
   ExactAdapter,
 } from '../ports/effects.ts';
-import { pause } from '../ports/pause.ts';
 import type { Meter, Runtime } from '../ports/runtime.ts';
 import { keepLowest } from './keep-lowest.ts';
 import type { EffectDescriptor, EffectLedger } from './ledger.ts';

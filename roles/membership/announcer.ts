@@ -1,3 +1,4 @@
+import { createThrottler, type Throttler } from '../../lib/throttle.ts';
 import { TOPICS, WIRE_VERSION } from '../../protocols/names.ts';
 import {
   type GeneralLoad,
@@ -7,7 +8,6 @@ import {
   presenceIntervalMs,
 } from '../../protocols/presence.ts';
 import { timestamp } from '../../protocols/time.ts';
-import { createThrottler, type Throttler } from '../policy/throttle.ts';
 import type { Mesh } from '../ports/mesh/links.ts';
 import type { Roster } from '../ports/mesh/roster.ts';
 import type { Runtime } from '../ports/runtime.ts';

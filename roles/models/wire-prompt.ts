@@ -1,4 +1,4 @@
-import { asObject } from '../../protocols/json.ts';
+import { asObject } from '../../lib/json.ts';
 import type { WirePath, WireRequest } from '../ports/models/run-models.ts';
 
 /** Size of a prompt sent by an agent. */

@@ -1,3 +1,4 @@
+import { pause } from '../../lib/sleep.ts';
 import { asMeshError } from '../../protocols/errors.ts';
 import type { EventId, PeerId } from '../../protocols/ids.ts';
 import { backoffMs } from '../policy/backoff.ts';
@@ -5,7 +6,6 @@ import { rendezvousOwner } from '../policy/rendezvous.ts';
 import type { ConvergingAdapter, EffectService } from '../ports/effects.ts';
 import type { Roster } from '../ports/mesh/roster.ts';
 import type { NoticeChannel, NoticeProblem } from '../ports/notice-channel.ts';
-import { pause } from '../ports/pause.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { CommittedRecord, Journal } from '../ports/store/journal.ts';
 import type { Tables } from '../ports/store/tables.ts';

@@ -30,7 +30,7 @@ import { areSameOwners, findOwner } from './ownership.ts';
 import { PeopleCommands, type PeopleOptions } from './people.ts';
 import { Planner, type SharingPredicate } from './planner.ts';
 import { PullWatch } from './repairs/pull-watch.ts';
-import { OwedReviews } from './reviews/owed-reviews.ts';
+import { OwedReviews } from './reviews/pending-reviews.ts';
 import { Reviews } from './reviews/reviews.ts';
 import { RouteLearner } from './routing/learning/route-learner.ts';
 import { mergeRoutes, type Route } from './routing/routes.ts';

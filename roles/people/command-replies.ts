@@ -6,7 +6,7 @@ import { CODE_DIGITS } from '../policy/approval-code.ts';
 import { type ApproverOptions, isWrittenByPerson, scopeApprovers } from '../policy/approvers.ts';
 import { asksForHelp, findMisspeltCommand, isAddressed, parseCommands } from '../policy/commands.ts';
 import { mentionsMesh } from '../policy/question.ts';
-import { TurnTaking } from '../policy/turn-taking.ts';
+import { TurnTaking } from '../policy/standby-runner.ts';
 import { rankWriters } from '../policy/writing-order.ts';
 import type { Effect, EffectService } from '../ports/effects.ts';
 import type { Roster } from '../ports/mesh/roster.ts';

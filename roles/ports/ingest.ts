@@ -1,7 +1,7 @@
+import type { JsonObject } from '../../lib/json.ts';
 import type { ErrorCode } from '../../protocols/errors.ts';
 import type { Kind, MeshEvent } from '../../protocols/events/event.ts';
 import type { EventId } from '../../protocols/ids.ts';
-import type { JsonObject } from '../../protocols/json.ts';
 import type { Source } from '../../protocols/names.ts';
 import type { AlertsState } from '../../protocols/records/record.ts';
 

@@ -2,6 +2,7 @@
 export const SOURCES: readonly string[] = [
   'daemon',
   'deploy',
+  'lib',
   'protocols',
   'roles',
   'scripts',

@@ -79,7 +79,7 @@ function judgeComputed(file: string, rules: LayerRules): Breach['kind'] | undefi
 function judgeImport(file: string, specifier: string, room: Room, rules: LayerRules): Breach['kind'] | undefined {
   if (specifier.startsWith('.')) {
     const target = posix.join(posix.dirname(file), specifier);
-    return mayImport(file, target, room) ? undefined : 'direction';
+    return isUnder(target, rules.common) || mayImport(file, target, room) ? undefined : 'direction';
   }
   if (isBuiltin(specifier)) return !room.pure || rules.pureBuiltins.includes(specifier) ? undefined : 'builtin';
   if (isUnder(file, rules.anyPackage)) return undefined;

@@ -14,6 +14,8 @@ export interface Room {
 
 export interface LayerRules {
   readonly rooms: readonly Room[];
+  /** Prefixes of the paths that every room may import. */
+  readonly common: readonly string[];
   readonly pureBuiltins: readonly string[];
   /** Package (or `@scope/*`) → the paths that may import it. */
   readonly homes: Readonly<Record<string, readonly string[]>>;
@@ -62,6 +64,7 @@ const GITHUB_CODES = Object.keys(ERRORS).filter((code) => code.startsWith('githu
 
 export const LAYER_RULES: LayerRules = {
   rooms: [
+    { path: 'lib/', imports: [OWN], pure: true },
     { path: 'protocols/', imports: [OWN], pure: true },
     { path: 'roles/role.ts', imports: ['protocols/', 'roles/ports/'], pure: true },
     { path: 'roles/ports/', imports: [OWN, 'protocols/'], pure: true },
@@ -86,16 +89,20 @@ export const LAYER_RULES: LayerRules = {
     { path: 'daemon/dev/', imports: DEV, pure: false },
     { path: 'daemon/cli/commands/node/run.ts', imports: STARTER, pure: false },
     { path: 'daemon/cli/commands/node/dev.ts', imports: STARTER, pure: false },
-    { path: 'daemon/cli/commands/upkeep/backup.ts', imports: [...COMMAND, 'daemon/backup/'], pure: false },
+    { path: 'daemon/cli/commands/maintenance/backup.ts', imports: [...COMMAND, 'daemon/backup/'], pure: false },
     // These commands work on the files of a stopped node.
-    { path: 'daemon/cli/commands/upkeep/keygen.ts', imports: [...COMMAND, 'daemon/mesh/identity.ts'], pure: false },
+    {
+      path: 'daemon/cli/commands/maintenance/keygen.ts',
+      imports: [...COMMAND, 'daemon/mesh/identity.ts'],
+      pure: false,
+    },
     {
       path: 'daemon/cli/commands/org/',
       imports: [...COMMAND, 'daemon/credentials/', 'daemon/mesh/identity.ts'],
       pure: false,
     },
     {
-      path: 'daemon/cli/commands/upkeep/check.ts',
+      path: 'daemon/cli/commands/maintenance/check.ts',
       imports: [...COMMAND, 'daemon/offline/check.ts', 'daemon/offline/repair.ts'],
       pure: false,
     },
@@ -104,7 +111,11 @@ export const LAYER_RULES: LayerRules = {
       imports: [...COMMAND, 'daemon/offline/audit.ts'],
       pure: false,
     },
-    { path: 'daemon/cli/commands/upkeep/restore.ts', imports: [...COMMAND, 'daemon/offline/restore.ts'], pure: false },
+    {
+      path: 'daemon/cli/commands/maintenance/restore.ts',
+      imports: [...COMMAND, 'daemon/offline/restore.ts'],
+      pure: false,
+    },
     // These commands work on folders of generals, without a node.
     { path: 'daemon/cli/commands/generals/new.ts', imports: [...COMMAND, 'daemon/templates/generals.ts'], pure: false },
     {
@@ -159,6 +170,7 @@ export const LAYER_RULES: LayerRules = {
     { path: 'bench/', imports: [OWN, 'protocols/', 'roles/', 'daemon/', 'scripts/', 'test/'], pure: false },
     { path: 'scripts/', imports: [OWN, 'protocols/', 'roles/', 'daemon/', 'package.json'], pure: false },
   ],
+  common: ['lib/'],
   pureBuiltins: ['node:buffer', 'node:crypto'],
   homes: {
     '@discordjs/rest': ['daemon/discord/'],

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, describe, test } from 'node:test';
-import { SCRIPTS } from '../../daemon/cli/commands/upkeep/completion.ts';
+import { SCRIPTS } from '../../daemon/cli/commands/maintenance/completion.ts';
 import { needTool } from './need.ts';
 
 type Shell = 'bash' | 'zsh' | 'fish';

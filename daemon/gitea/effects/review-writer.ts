@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as wait } from 'node:timers/promises';
+import { Turns } from '../../../lib/keyed-mutex.ts';
 import type { EffectKey, EffectRef } from '../../../protocols/effects/effects.ts';
 import { parseEffectKey } from '../../../protocols/effects/marker.ts';
 import { MeshError } from '../../../protocols/errors.ts';
@@ -7,7 +8,6 @@ import type { IssueRef } from '../../../roles/ports/forge/forge.ts';
 import { RETRACTION_NOTE } from '../../forge/effects/review-text.ts';
 import { isSameLogin, type OwnAccount } from '../../forge/own-account.ts';
 import { ifFound, splitRepository, toEffectRef, toPullParameters } from '../../forge/rest.ts';
-import { Turns } from '../../forge/turns.ts';
 import { ifSupported } from '../gitea-error.ts';
 import { parseField, splitMarker, withField } from '../marker-fields.ts';
 import { PULL_PATH } from '../pulls.ts';

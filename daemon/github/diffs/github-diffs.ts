@@ -1,3 +1,4 @@
+import { SingleFlight } from '../../../lib/single-flight.ts';
 import { errorMessage, type MeshError } from '../../../protocols/errors.ts';
 import { HOUR_MS } from '../../../protocols/time.ts';
 import { isUnavailable } from '../../../roles/policy/failure.ts';
@@ -7,7 +8,6 @@ import type { Runtime } from '../../../roles/ports/runtime.ts';
 import { classifyGenerated } from '../../../roles/text/diff/rank.ts';
 import { BoundedCache } from '../../forge/bounded-cache.ts';
 import { estimateSize, hasBinaryName } from '../../forge/changed-files.ts';
-import { SingleFlight } from '../../forge/single-flight.ts';
 import type { GitHub } from '../client.ts';
 import {
   type ApiComparison,

@@ -1,4 +1,5 @@
 import { setTimeout as wait } from 'node:timers/promises';
+import { Turns } from '../../../lib/keyed-mutex.ts';
 import { ReviewBodySchema, ThreadTargetSchema } from '../../../protocols/effects/effect-bodies.ts';
 import type { EffectKey, EffectRef, EffectTarget } from '../../../protocols/effects/effects.ts';
 import { type Marker, withMarker, withRemarkMarker } from '../../../protocols/effects/marker.ts';
@@ -7,7 +8,6 @@ import type { ConvergingAdapter } from '../../../roles/ports/effects.ts';
 import { inlineLineComments, type ReviewBody } from '../../forge/effects/review-text.ts';
 import { decodeInput, ifFound, toEffectRef, toPullParameters } from '../../forge/rest.ts';
 import { truncateBody } from '../../forge/truncate.ts';
-import { Turns } from '../../forge/turns.ts';
 import type { OwnParts } from '../own-login.ts';
 import { type GitHubReview, getReviewEffectKey, isPending, listOwnReviews, ReviewSchema } from '../own-reviews.ts';
 import { decodeReply } from '../reply.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { JsonObject } from '../../../protocols/json.ts';
+import type { JsonObject } from '../../../lib/json.ts';
 import type { DatedListing } from '../../../roles/ports/forge/feed.ts';
 import { parseForgeTime } from '../../forge/polled-thread.ts';
 import { type PaginationOptions, splitRepository } from '../../forge/rest.ts';

@@ -1,6 +1,6 @@
 import type { CallToolResult, Client } from '@modelcontextprotocol/client';
+import type { JsonObject } from '../../../lib/json.ts';
 import { errorMessage, MeshError } from '../../../protocols/errors.ts';
-import type { JsonObject } from '../../../protocols/json.ts';
 import type { McpConnection, McpResult, McpToolInfo } from '../../../roles/ports/node-tools.ts';
 import type { McpEndpoint } from './session.ts';
 

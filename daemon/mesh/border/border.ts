@@ -1,5 +1,6 @@
 import { isIPv6 } from 'node:net';
 import type { Connection, PrivateKey, Stream } from '@libp2p/interface';
+import { ThrottledLog } from '../../../lib/throttled-log.ts';
 import { asMeshError, errorMessage, hasCode, MeshError } from '../../../protocols/errors.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
 import type { BorderReply, BorderRequest } from '../../../protocols/orgs/border.ts';
@@ -19,7 +20,6 @@ import { LIMITS, MEMBER_LIMITS, STRANGER_LIMITS } from './limits.ts';
 import { Obstacles } from './obstacles.ts';
 import { OrgConnection } from './org-connection.ts';
 import { type BorderRequestHandler, OrgLimiter } from './org-limiter.ts';
-import { ThrottledLog } from './throttled-log.ts';
 
 export interface BorderOptions {
   /** Address on which this node accepts other orgs. Port 0 picks a free one. */

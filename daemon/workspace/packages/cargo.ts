@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { asObject } from '../../../protocols/json.ts';
+import { asObject } from '../../../lib/json.ts';
 import { readCargoAccess } from '../registries/registries.ts';
 import { PACKAGES_DIR } from '../sandbox-args.ts';
 import {

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import { parse } from 'smol-toml';
-import type { JsonObject } from '../../../protocols/json.ts';
+import type { JsonObject } from '../../../lib/json.ts';
 import type { Environment } from '../../network/settings.ts';
 import type { RegistryAccess } from '../registries/registries.ts';
 import type { InstallSession, StepResult } from '../registries/session.ts';

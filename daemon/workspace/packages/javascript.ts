@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { asList, asObject } from '../../../protocols/json.ts';
+import { asList, asObject } from '../../../lib/json.ts';
 import { findScriptManager } from '../../../protocols/repositories/package-managers.ts';
 import { PUBLIC_NPM, readNpmAccess } from '../registries/registries.ts';
 import type { InstallSession, StepResult } from '../registries/session.ts';

@@ -1,7 +1,7 @@
 import { link, mkdir, readdir, readFile, rename, rm, stat, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as z from 'zod';
-import { parseJson } from '../../../protocols/json.ts';
+import { parseJson } from '../../../lib/json.ts';
 
 /** Describes the archive of one installation. */
 const InstallationSchema = z.object({

@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { asObject } from '../../../protocols/json.ts';
+import { asObject } from '../../../lib/json.ts';
 import { readPythonAccess } from '../registries/registries.ts';
 import type { InstallSession } from '../registries/session.ts';
 import { PACKAGES_DIR, WORK_DIR } from '../sandbox-args.ts';

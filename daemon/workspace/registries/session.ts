@@ -2,7 +2,7 @@ import type { Socket } from 'node:net';
 import { posix } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import * as z from 'zod';
-import { parseJson } from '../../../protocols/json.ts';
+import { parseJson } from '../../../lib/json.ts';
 import { WORK_DIR } from '../sandbox-args.ts';
 import { MAX_REPLY_CHARS } from './bridge.ts';
 import type { RegistryGate } from './gate.ts';

@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
+import type { JsonObject } from '../../../lib/json.ts';
 import type { Severity } from '../../../protocols/events/event.ts';
-import type { JsonObject } from '../../../protocols/json.ts';
 import type { AlertsState } from '../../../protocols/records/record.ts';
 import { parseSeverity } from '../../policy/severity-aliases.ts';
 import { getCount, getObject, getObjects, getString } from '../json.ts';

@@ -1,7 +1,7 @@
+import type { JsonObject } from '../../../lib/json.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import type { EventData, Severity } from '../../../protocols/events/event.ts';
 import { LIST_LIMITS, TEXT_LIMITS } from '../../../protocols/events/event-constants.ts';
-import type { JsonObject } from '../../../protocols/json.ts';
 import { LABEL_FACT_PREFIX } from '../../policy/alerts.ts';
 import { EventTruncator } from '../../text/truncate.ts';
 import { getObject, getString } from '../json.ts';

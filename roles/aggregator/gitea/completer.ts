@@ -1,8 +1,8 @@
+import { pause } from '../../../lib/sleep.ts';
 import { asMeshError, errorMessage, MeshError } from '../../../protocols/errors.ts';
 import { buildEventId, computeDigest } from '../../../protocols/ids.ts';
 import { backoffMs } from '../../policy/backoff.ts';
 import type { Webhook } from '../../ports/ingest.ts';
-import { pause } from '../../ports/pause.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { Completer } from '../aggregator.ts';
 import { AUTHORED_PARTS } from '../github/envelope.ts';

@@ -1,6 +1,6 @@
+import type { JsonObject } from '../../../lib/json.ts';
 import type { EventData } from '../../../protocols/events/event.ts';
 import type { EventId } from '../../../protocols/ids.ts';
-import type { JsonObject } from '../../../protocols/json.ts';
 import { toForgeHost } from '../../../protocols/repositories/repository-name.ts';
 import { shortTypeOf } from '../../policy/forges/forges.ts';
 import { GITEA } from '../../policy/forges/gitea.ts';

@@ -1,5 +1,5 @@
+import { isObject, type JsonObject } from '../../../lib/json.ts';
 import type { EventData } from '../../../protocols/events/event.ts';
-import { isObject, type JsonObject } from '../../../protocols/json.ts';
 import type { EventTruncator } from '../../text/truncate.ts';
 
 /** The envelope has the association of the comment's author. The thread itself may be by a stranger. */

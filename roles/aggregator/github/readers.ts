@@ -1,4 +1,4 @@
-import { isObject, type JsonObject } from '../../../protocols/json.ts';
+import { isObject, type JsonObject } from '../../../lib/json.ts';
 import { getFlag, getObject, getString } from '../json.ts';
 import { isBot } from './envelope.ts';
 import type { Thread } from './subject.ts';

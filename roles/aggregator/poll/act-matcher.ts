@@ -1,6 +1,6 @@
+import { isObject } from '../../../lib/json.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { compareText, computeDigest, type EventId } from '../../../protocols/ids.ts';
-import { isObject } from '../../../protocols/json.ts';
 import type { Source } from '../../../protocols/names.ts';
 import { isFromForge, isPolled, POLLED_ID_MARK } from '../../policy/forges/forges.ts';
 import type { IngestOutcome, PollOrigin } from '../../ports/ingest.ts';

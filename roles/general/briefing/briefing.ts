@@ -9,7 +9,7 @@ import type { PagedFile } from '../diff/pages.ts';
 import type { ReviewScope } from '../diff/scope.ts';
 import { describeCallers } from './callers.ts';
 import { type BriefingDocument, describeLostText, fitWhole, formatDocuments } from './document.ts';
-import { loadHouseRules } from './house-rules.ts';
+import { loadHouseRules } from './guidelines.ts';
 import { selectInstructions } from './instructions.ts';
 import { renderLanguageHints } from './language-hints.ts';
 import { selectLessons } from './lessons.ts';

@@ -8,7 +8,7 @@
  * put whitespace between two results, and truncate them only with `truncateMarkdown`.
  */
 
-import { escapeControls } from '../../../protocols/controls.ts';
+import { escapeControls } from '../../../lib/control-characters.ts';
 import { clipMarkdown } from '../../text/markdown/clip-markdown.ts';
 import {
   type CodeBlock,

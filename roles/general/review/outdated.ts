@@ -1,6 +1,6 @@
+import { pause } from '../../../lib/sleep.ts';
 import { DAY_MS } from '../../../protocols/time.ts';
 import { isIssueOnly, isPullRequestResumed, isReconciledState, isThreadChange } from '../../policy/forges/forges.ts';
-import { pause } from '../../ports/pause.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { Tables } from '../../ports/store/tables.ts';
 import type { EventHistoryParts } from '../../replica/queries/event-histories.ts';

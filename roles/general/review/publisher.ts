@@ -3,7 +3,7 @@ import type { EventId, PeerId } from '../../../protocols/ids.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { HOUR_MS } from '../../../protocols/time.ts';
 import { JudgementSchema, REMARKS_JUDGED } from '../../../protocols/work/verdicts.ts';
-import { type Turn, TurnTaking } from '../../policy/turn-taking.ts';
+import { type Turn, TurnTaking } from '../../policy/standby-runner.ts';
 import type { Roster } from '../../ports/mesh/roster.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { CommittedRecord } from '../../ports/store/journal.ts';

@@ -4,7 +4,7 @@ import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { buildSlotId, type PeerId } from '../../../protocols/ids.ts';
 import { HOUR_MS } from '../../../protocols/time.ts';
 import { isPullRequestChange, isPush } from '../../policy/forges/forges.ts';
-import { TurnTaking } from '../../policy/turn-taking.ts';
+import { TurnTaking } from '../../policy/standby-runner.ts';
 import { rankWriters } from '../../policy/writing-order.ts';
 import type { EffectService } from '../../ports/effects.ts';
 import type { Forge } from '../../ports/forge/forge.ts';

@@ -1,6 +1,6 @@
 import * as z from 'zod';
+import { asObject } from '../../../lib/json.ts';
 import { buildSlotId, computeDigest, EventIdSchema } from '../../../protocols/ids.ts';
-import { asObject } from '../../../protocols/json.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import { ACTION_PAYLOAD_BYTES, type ActionRecord } from '../../../protocols/records/agent-records.ts';
 import { timestamp } from '../../../protocols/time.ts';

@@ -1,7 +1,7 @@
 import type * as z from 'zod';
+import type { JsonObject } from '../../../lib/json.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { computeDigest, type PeerId } from '../../../protocols/ids.ts';
-import type { JsonObject } from '../../../protocols/json.ts';
 import {
   type BorderResult,
   BorderResultSchema,

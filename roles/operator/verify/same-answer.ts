@@ -1,4 +1,4 @@
-import { asObject } from '../../../protocols/json.ts';
+import { asObject } from '../../../lib/json.ts';
 
 /** Masks of secrets, like `[a GitHub token]`, and the ellipsis of a truncated text. */
 const ALTERATION = /\[[^[\]\n]{3,80}\]|…$/;

@@ -1,7 +1,7 @@
 import * as z from 'zod';
+import { isObject } from '../../../lib/json.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { computeDigest } from '../../../protocols/ids.ts';
-import { isObject } from '../../../protocols/json.ts';
 import { type SharedEvent, SharedEventSchema } from '../../../protocols/orgs/border.ts';
 import { getItemSchema, getShape, unwrapSchema } from '../../../protocols/settings/shapes.ts';
 import { SHARED_QUESTION_TYPE } from '../../../protocols/work/question.ts';

@@ -4,7 +4,7 @@ import type { DecodedRecord, EventRecord, KeptRecord, MeshRecord } from '../../.
 import { type TableOp, tableKey } from '../../ports/store/tables.ts';
 import { getRecordEventId } from '../tables/event-history.ts';
 import { COUNTERS } from '../tables/events.ts';
-import { toOwedReview } from '../tables/owed-reviews.ts';
+import { toOwedReview } from '../tables/pending-reviews.ts';
 import { positionKey, put, type RowReader, remove } from '../tables/projection.ts';
 import type { Row } from '../tables/rows.ts';
 import { cutUsage } from '../tables/usage.ts';

@@ -1,7 +1,7 @@
+import { createThrottler, type Throttler } from '../../../lib/throttle.ts';
 import { type LogId, logKey, type PeerId } from '../../../protocols/ids.ts';
 import { TOPICS, WIRE_VERSION } from '../../../protocols/names.ts';
 import type { HeadsMessage } from '../../../protocols/wire/log-sync.ts';
-import { createThrottler, type Throttler } from '../../policy/throttle.ts';
 import type { Mesh } from '../../ports/mesh/links.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { Replica } from '../replica.ts';

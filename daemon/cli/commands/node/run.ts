@@ -1,7 +1,7 @@
 import type { CommandHandler } from '../../command.ts';
 import { loadCliConfig } from '../../config-flags.ts';
 import { EXIT } from '../../exit-codes.ts';
-import { readCommit, VERSION } from '../upkeep/version.ts';
+import { readCommit, VERSION } from '../maintenance/version.ts';
 
 /** Runs one node in this process until it is stopped. */
 export const run: CommandHandler = async (args, terminal) => {

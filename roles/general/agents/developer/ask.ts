@@ -8,7 +8,7 @@ import { fenceUntrusted } from '../../prompts/fence.ts';
 import { resolveManifest } from '../../prompts/manifests.ts';
 import type { TaskContext } from '../../workflow/workflow.ts';
 import type { RepositoryContext } from './context.ts';
-import { withHouseBrief } from './house/brief.ts';
+import { withHouseBrief } from './conventions/brief.ts';
 import { formatPullFeedback, formatRemark } from './pull/prompt.ts';
 import { type TurnQuestion, type TurnResult, takeTurn } from './tools/take-turn.ts';
 

@@ -5,7 +5,7 @@ import { type EventId, generalOfSlot, type PeerId, type SlotId } from '../../../
 import { HOUR_MS } from '../../../../protocols/time.ts';
 import { rendezvousOrder } from '../../../policy/rendezvous.ts';
 import { isRepairEvent } from '../../../policy/repair.ts';
-import { TurnTaking } from '../../../policy/turn-taking.ts';
+import { TurnTaking } from '../../../policy/standby-runner.ts';
 import type { EffectService } from '../../../ports/effects.ts';
 import type { Roster } from '../../../ports/mesh/roster.ts';
 import type { Runtime } from '../../../ports/runtime.ts';

@@ -13,9 +13,9 @@ import { type Generation, recordGeneration } from '../../development/generations
 import { renderBlocks, renderCode } from '../../markdown/outgoing.ts';
 import { joinBlocks } from '../../markdown/result-comment.ts';
 import type { TaskContext } from '../../workflow/workflow.ts';
+import { listReviewers } from './conventions/approver.ts';
+import { applyCommitForm, loadCommitForm } from './conventions/commit-form.ts';
 import type { Change } from './form.ts';
-import { listReviewers } from './house/approver.ts';
-import { applyCommitForm, loadCommitForm } from './house/commit-form.ts';
 import { buildBranchName, describeChanges, formatCommitMessage, sanitizeDescription } from './names.ts';
 import type { DeveloperState } from './state.ts';
 import { formatTestResults } from './testing/summary.ts';

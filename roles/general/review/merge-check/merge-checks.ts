@@ -7,7 +7,7 @@ import { REVIEW_CHECK } from '../../../../protocols/work/review-state.ts';
 import { REMARKS_JUDGED } from '../../../../protocols/work/verdicts.ts';
 import { isPullRequestChange, isThreadChange } from '../../../policy/forges/forges.ts';
 import { parseReviewCommand } from '../../../policy/review.ts';
-import { TurnTaking } from '../../../policy/turn-taking.ts';
+import { TurnTaking } from '../../../policy/standby-runner.ts';
 import { rankWriters } from '../../../policy/writing-order.ts';
 import type { Roster } from '../../../ports/mesh/roster.ts';
 import type { Runtime } from '../../../ports/runtime.ts';

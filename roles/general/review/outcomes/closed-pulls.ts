@@ -1,9 +1,9 @@
+import { pause } from '../../../../lib/sleep.ts';
 import type { PeerId } from '../../../../protocols/ids.ts';
 import { DAY_MS, timestamp } from '../../../../protocols/time.ts';
-import { TurnTaking } from '../../../policy/turn-taking.ts';
+import { TurnTaking } from '../../../policy/standby-runner.ts';
 import type { ReviewThreads } from '../../../ports/forge/review-threads.ts';
 import type { Roster } from '../../../ports/mesh/roster.ts';
-import { pause } from '../../../ports/pause.ts';
 import type { Runtime } from '../../../ports/runtime.ts';
 import type { CommittedRecord } from '../../../ports/store/journal.ts';
 import type { EventHistoryParts } from '../../../replica/queries/event-histories.ts';

@@ -1,4 +1,4 @@
-import { isObject, type JsonObject } from '../../../../protocols/json.ts';
+import { isObject, type JsonObject } from '../../../../lib/json.ts';
 
 /** Reads JSON of other services by dotted paths. What is missing, or has another type, is empty. */
 

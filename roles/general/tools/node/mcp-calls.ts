@@ -1,6 +1,6 @@
+import type { JsonObject } from '../../../../lib/json.ts';
 import { hasCode } from '../../../../protocols/errors.ts';
 import { computeDigest } from '../../../../protocols/ids.ts';
-import type { JsonObject } from '../../../../protocols/json.ts';
 import type { McpConnection } from '../../../ports/node-tools.ts';
 import { getRow } from '../../../replica/tables/rows.ts';
 import { truncateGraphemes } from '../../../text/markdown/clip-markdown.ts';

@@ -9,6 +9,10 @@ import { effectsRendering } from '../../../../daemon/cli/commands/generals/effec
 import { evaluationRendering } from '../../../../daemon/cli/commands/generals/eval-view.ts';
 import { generalsRendering } from '../../../../daemon/cli/commands/generals/generals-view.ts';
 import { newGeneralRendering } from '../../../../daemon/cli/commands/generals/new-view.ts';
+import { backupRendering, restoreRendering } from '../../../../daemon/cli/commands/maintenance/backup-view.ts';
+import { checkRendering } from '../../../../daemon/cli/commands/maintenance/check-view.ts';
+import { keygenRendering } from '../../../../daemon/cli/commands/maintenance/keygen-view.ts';
+import { versionRendering } from '../../../../daemon/cli/commands/maintenance/version.ts';
 import { peersRendering } from '../../../../daemon/cli/commands/node/peers-view.ts';
 import { pingRendering } from '../../../../daemon/cli/commands/node/ping-view.ts';
 import { orgNodesRendering } from '../../../../daemon/cli/commands/org/nodes-view.ts';
@@ -21,10 +25,6 @@ import {
 import { locksRendering } from '../../../../daemon/cli/commands/runs/locks-view.ts';
 import { runRenderedRendering } from '../../../../daemon/cli/commands/runs/rendered-view.ts';
 import { runsRendering, runWantedRendering } from '../../../../daemon/cli/commands/runs/runs-view.ts';
-import { backupRendering, restoreRendering } from '../../../../daemon/cli/commands/upkeep/backup-view.ts';
-import { checkRendering } from '../../../../daemon/cli/commands/upkeep/check-view.ts';
-import { keygenRendering } from '../../../../daemon/cli/commands/upkeep/keygen-view.ts';
-import { versionRendering } from '../../../../daemon/cli/commands/upkeep/version.ts';
 import {
   changeRendering,
   deadLetterRendering,

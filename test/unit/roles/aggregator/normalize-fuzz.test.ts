@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { isObject } from '../../../../lib/json.ts';
 import { MeshEventSchema } from '../../../../protocols/events/event.ts';
 import { buildEventId } from '../../../../protocols/ids.ts';
-import { isObject } from '../../../../protocols/json.ts';
 import { LIMITS, WIRE_VERSION } from '../../../../protocols/names.ts';
 import { encodeRecord } from '../../../../protocols/records/encode-record.ts';
 import { decodeRecord } from '../../../../protocols/records/record.ts';

@@ -8,7 +8,7 @@ import { BYTES_PER_TOKEN, countBytes } from '../../../loop/budget.ts';
 import { selectModelClass } from '../../../loop/model-class.ts';
 import { EMPTY_TRANSCRIPT, type Transcript } from '../../../loop/transcript.ts';
 import { NO_MODEL } from '../../../rules/offline-rules.ts';
-import { loadHouseBrief } from '../house/brief.ts';
+import { loadHouseBrief } from '../conventions/brief.ts';
 import type { ReviewFeedback } from '../pull/feedback.ts';
 import { formatPullFeedback } from '../pull/prompt.ts';
 import { MAX_SUGGESTIONS, ProposalSchema, type SuggestionState } from './proposal.ts';

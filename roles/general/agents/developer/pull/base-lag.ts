@@ -1,5 +1,5 @@
+import { pause } from '../../../../../lib/sleep.ts';
 import type { Forge, ForgePullRequest } from '../../../../ports/forge/forge.ts';
-import { pause } from '../../../../ports/pause.ts';
 import type { Runtime } from '../../../../ports/runtime.ts';
 import { unlessRefused } from '../../../context/unless-refused.ts';
 import type { ReviewFeedback } from './feedback.ts';

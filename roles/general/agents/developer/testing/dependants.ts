@@ -1,4 +1,4 @@
-import { asObject } from '../../../../../protocols/json.ts';
+import { asObject } from '../../../../../lib/json.ts';
 import { findFoldersWith, isWithin, joinPath, listAncestors, type RepositoryFacts } from './facts.ts';
 import { parseManifestFields } from './manifest-fields.ts';
 import type { TestSuite } from './suite.ts';

@@ -1,4 +1,4 @@
-import { asObject } from '../../../../../protocols/json.ts';
+import { asObject } from '../../../../../lib/json.ts';
 import { findScriptManager } from '../../../../../protocols/repositories/package-managers.ts';
 import { listRequiredPackages } from './dependants.ts';
 import {

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { JsonObject } from '../../../../../protocols/json.ts';
+import type { JsonObject } from '../../../../../lib/json.ts';
 import type { Redact } from '../../../../text/secrets/redact.ts';
 import { stripTerminalCodes } from '../../../../text/terminal-codes.ts';
 import { readNumber, readObjects, readText } from '../fields.ts';

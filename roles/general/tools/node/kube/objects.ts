@@ -1,7 +1,7 @@
 import * as z from 'zod';
+import type { JsonObject } from '../../../../../lib/json.ts';
 import { hasCode } from '../../../../../protocols/errors.ts';
 import { compareText } from '../../../../../protocols/ids.ts';
-import type { JsonObject } from '../../../../../protocols/json.ts';
 import { type ClusterReader, IS_NAMESPACED } from '../../../../ports/node-tools.ts';
 import { readText } from '../fields.ts';
 import { defineNodeTool, formatTime, joinParts, NOT_SERVED } from '../node-tool.ts';

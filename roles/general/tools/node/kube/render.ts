@@ -1,4 +1,4 @@
-import { isObject } from '../../../../../protocols/json.ts';
+import { isObject } from '../../../../../lib/json.ts';
 
 /** Fields that explain no incident, and would take half of the room. */
 const NOISE: ReadonlySet<string> = new Set([

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { isObject, type JsonObject } from '../../../../../protocols/json.ts';
+import { isObject, type JsonObject } from '../../../../../lib/json.ts';
 import { readNumber, readObject, readObjects, readPairs, readText } from '../fields.ts';
 import { defineNodeTool, formatTime, joinParts, NOT_SERVED } from '../node-tool.ts';
 import { defineKindSchema, NameSchema, NamespaceSchema } from './arguments.ts';

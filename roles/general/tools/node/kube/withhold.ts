@@ -1,4 +1,4 @@
-import { isObject, type JsonObject } from '../../../../../protocols/json.ts';
+import { isObject, type JsonObject } from '../../../../../lib/json.ts';
 
 /**
  * People put secrets into manifests, and no pattern recognises an arbitrary password. So the values of all free-form

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { createHmac } from 'node:crypto';
 import { test } from 'node:test';
+import { pause } from '../../../../../lib/sleep.ts';
 import { MeshError } from '../../../../../protocols/errors.ts';
 import { Aggregator } from '../../../../../roles/aggregator/aggregator.ts';
 import { GiteaCompleter } from '../../../../../roles/aggregator/gitea/completer.ts';
 import { prepareDelivery } from '../../../../../roles/aggregator/prepare-delivery.ts';
 import { getTrustLevel } from '../../../../../roles/policy/trust.ts';
 import type { WebhookLookups } from '../../../../../roles/ports/forge/webhook-lookups.ts';
-import { pause } from '../../../../../roles/ports/pause.ts';
 import { MemoryJournal } from '../../../../fakes/journal.ts';
 import { manualRuntime } from '../../../../fakes/manual-runtime.ts';
 import { keeperOf, MemoryBlobs } from '../../../../fakes/memory-blobs.ts';

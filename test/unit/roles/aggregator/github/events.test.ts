@@ -3,9 +3,9 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
+import type { JsonObject } from '../../../../../lib/json.ts';
 import type { Kind } from '../../../../../protocols/events/event.ts';
 import { KINDS } from '../../../../../protocols/events/event-constants.ts';
-import type { JsonObject } from '../../../../../protocols/json.ts';
 import { classifyEvent, findEventRule, GITHUB_EVENTS } from '../../../../../roles/aggregator/github/events.ts';
 import { exampleWebhooks } from '../../../../support/github.ts';
 

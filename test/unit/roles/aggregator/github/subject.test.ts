@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { JsonObject } from '../../../../../protocols/json.ts';
+import type { JsonObject } from '../../../../../lib/json.ts';
 import { deriveSubject } from '../../../../../roles/aggregator/github/subject.ts';
 
 const SOURCE = 'https://github.com/acme/shop';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fitWhole, formatDocuments } from '../../../../../roles/general/briefing/document.ts';
-import { loadHouseRules } from '../../../../../roles/general/briefing/house-rules.ts';
+import { loadHouseRules } from '../../../../../roles/general/briefing/guidelines.ts';
 import { findLinkedIssues, loadLinkedIssues } from '../../../../../roles/general/briefing/linked-issues.ts';
 import { maskSecrets } from '../../../../../roles/text/secrets/redact.ts';
 import { createLinkedForge } from '../../../../fakes/linked-forge.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { JsonObject } from '../../../../../../lib/json.ts';
 import { MeshError } from '../../../../../../protocols/errors.ts';
-import type { JsonObject } from '../../../../../../protocols/json.ts';
 import type { BuiltInToolName } from '../../../../../../roles/general/tools/tools.ts';
 import type { ClusterReader, ClusterResource, LogQuery } from '../../../../../../roles/ports/node-tools.ts';
 import { callTool } from '../../../../../support/node-tools/call-tool.ts';

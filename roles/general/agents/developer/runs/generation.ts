@@ -1,11 +1,11 @@
-import type { GenerationState } from '../../../protocols/records/agent-records.ts';
-import { lookupDevelopedPull, type PullCandidate } from '../../replica/tables/developed-pulls.ts';
-import { buildGeneration } from '../agents/developer/publish.ts';
-import { createDeveloperState } from '../agents/developer/state.ts';
-import type { AgentParts } from '../context/agent-parts.ts';
-import { type Generation, recordGeneration, withGenerationStatus } from '../development/generations.ts';
-import { findGrant } from '../development/grant.ts';
-import { classifyPath } from '../rules/paths.ts';
+import type { GenerationState } from '../../../../../protocols/records/agent-records.ts';
+import { lookupDevelopedPull, type PullCandidate } from '../../../../replica/tables/developed-pulls.ts';
+import type { AgentParts } from '../../../context/agent-parts.ts';
+import { type Generation, recordGeneration, withGenerationStatus } from '../../../development/generations.ts';
+import { findGrant } from '../../../development/grant.ts';
+import { classifyPath } from '../../../rules/paths.ts';
+import { buildGeneration } from '../publish.ts';
+import { createDeveloperState } from '../state.ts';
 import type { PushedRun, RunTaskContext } from './outcome.ts';
 
 /**

@@ -1,13 +1,13 @@
-import type { PullRequestBody } from '../../../protocols/effects/effect-bodies.ts';
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import type { RunTask } from '../../../protocols/work/run.ts';
-import { PULL_REQUEST_EFFECT } from '../../replica/tables/developed-pulls.ts';
-import { listReviewers } from '../agents/developer/house/approver.ts';
-import { applyCommitForm, loadCommitForm } from '../agents/developer/house/commit-form.ts';
-import { stripDirectives } from '../agents/developer/names.ts';
-import type { AgentParts } from '../context/agent-parts.ts';
-import { locateEvent } from '../context/tool-context.ts';
-import { findGrant } from '../development/grant.ts';
+import type { PullRequestBody } from '../../../../../protocols/effects/effect-bodies.ts';
+import type { MeshEvent } from '../../../../../protocols/events/event.ts';
+import type { RunTask } from '../../../../../protocols/work/run.ts';
+import { PULL_REQUEST_EFFECT } from '../../../../replica/tables/developed-pulls.ts';
+import type { AgentParts } from '../../../context/agent-parts.ts';
+import { locateEvent } from '../../../context/tool-context.ts';
+import { findGrant } from '../../../development/grant.ts';
+import { listReviewers } from '../conventions/approver.ts';
+import { applyCommitForm, loadCommitForm } from '../conventions/commit-form.ts';
+import { stripDirectives } from '../names.ts';
 import type { PushedRun, RunTaskContext } from './outcome.ts';
 import { verifyRun } from './verify-run.ts';
 

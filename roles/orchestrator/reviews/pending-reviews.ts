@@ -6,7 +6,7 @@ import type { CommittedRecord, Journal } from '../../ports/store/journal.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../replica/queries/event-histories.ts';
 import { appendRetry } from '../../replica/queries/retry-review.ts';
 import { getEventRow } from '../../replica/queries/subject-events.ts';
-import { toOwedReview } from '../../replica/tables/owed-reviews.ts';
+import { toOwedReview } from '../../replica/tables/pending-reviews.ts';
 import { getRow, type Row, rangeRows } from '../../replica/tables/rows.ts';
 import { DelayQueue } from '../delay-queue.ts';
 import { findReturnedHead } from './returned-head.ts';

@@ -1,5 +1,5 @@
-import type { AgentOptions, AgentParts } from '../context/agent-parts.ts';
-import { type AgentHandler, toAgentHandler } from '../workflow/runner.ts';
+import type { AgentOptions, AgentParts } from '../../../context/agent-parts.ts';
+import { type AgentHandler, toAgentHandler } from '../../../workflow/runner.ts';
 import { createCodingRun } from './coding-run.ts';
 import { selectTaskFinder } from './coding-task.ts';
 

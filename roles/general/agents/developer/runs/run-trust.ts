@@ -1,10 +1,10 @@
-import type { MeshEvent, Trust } from '../../../protocols/events/event.ts';
-import { canAgentWrite } from '../../policy/allowed-tools.ts';
-import { isRepairEvent } from '../../policy/repair.ts';
-import { canActorApprove, getNewCommentOrReview } from '../../replica/queries/permissions.ts';
-import { lookupEventPull } from '../../replica/tables/developed-pulls.ts';
-import type { AgentParts } from '../context/agent-parts.ts';
-import { resolveEffectiveTrust } from '../development/grant.ts';
+import type { MeshEvent, Trust } from '../../../../../protocols/events/event.ts';
+import { canAgentWrite } from '../../../../policy/allowed-tools.ts';
+import { isRepairEvent } from '../../../../policy/repair.ts';
+import { canActorApprove, getNewCommentOrReview } from '../../../../replica/queries/permissions.ts';
+import { lookupEventPull } from '../../../../replica/tables/developed-pulls.ts';
+import type { AgentParts } from '../../../context/agent-parts.ts';
+import { resolveEffectiveTrust } from '../../../development/grant.ts';
 
 /** At a developer's pull request, whoever may approve counts as a member: events do not show a private membership. */
 export async function resolveRunTrust(event: MeshEvent, parts: AgentParts): Promise<Trust> {

@@ -1,10 +1,10 @@
-import type { LastPr } from '../../../protocols/work/run.ts';
-import { deriveRunBranch } from '../../policy/run-branch.ts';
-import type { Row } from '../../replica/tables/rows.ts';
-import type { AgentOptions, AgentParts } from '../context/agent-parts.ts';
-import { createNoteAnalysis } from '../workflow/analysis.ts';
-import { isWait, type Wait } from '../workflow/waits.ts';
-import type { Workflow } from '../workflow/workflow.ts';
+import type { LastPr } from '../../../../../protocols/work/run.ts';
+import { deriveRunBranch } from '../../../../policy/run-branch.ts';
+import type { Row } from '../../../../replica/tables/rows.ts';
+import type { AgentOptions, AgentParts } from '../../../context/agent-parts.ts';
+import { createNoteAnalysis } from '../../../workflow/analysis.ts';
+import { isWait, type Wait } from '../../../workflow/waits.ts';
+import type { Workflow } from '../../../workflow/workflow.ts';
 import {
   createRunWorkflow,
   type DelegatedWork,

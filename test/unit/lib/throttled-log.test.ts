@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ThrottledLog } from '../../../../../daemon/mesh/border/throttled-log.ts';
-import { manualRuntime } from '../../../../fakes/manual-runtime.ts';
+import { ThrottledLog } from '../../../lib/throttled-log.ts';
+import { manualRuntime } from '../../fakes/manual-runtime.ts';
 
 test('border / log / one line a minute for each peer', async () => {
   const runtime = manualRuntime();

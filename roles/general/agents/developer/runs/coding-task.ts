@@ -1,12 +1,12 @@
-import type { RunTask } from '../../../protocols/work/run.ts';
-import { canAgentWrite } from '../../policy/allowed-tools.ts';
-import { isRunBranchName } from '../../policy/run-branch.ts';
-import { getTrustLevel } from '../../policy/trust.ts';
-import { isDevelopment } from '../agents/developer/handler.ts';
-import type { ReviewParts } from '../agents/developer/publish.ts';
-import type { AgentOptions, AgentParts } from '../context/agent-parts.ts';
-import type { Wait } from '../workflow/waits.ts';
-import type { TaskContext } from '../workflow/workflow.ts';
+import type { RunTask } from '../../../../../protocols/work/run.ts';
+import { canAgentWrite } from '../../../../policy/allowed-tools.ts';
+import { isRunBranchName } from '../../../../policy/run-branch.ts';
+import { getTrustLevel } from '../../../../policy/trust.ts';
+import type { AgentOptions, AgentParts } from '../../../context/agent-parts.ts';
+import type { Wait } from '../../../workflow/waits.ts';
+import type { TaskContext } from '../../../workflow/workflow.ts';
+import { isDevelopment } from '../handler.ts';
+import type { ReviewParts } from '../publish.ts';
 import { buildDevelopmentTask } from './development-task.ts';
 import { buildDocumentationTask } from './documentation-task.ts';
 

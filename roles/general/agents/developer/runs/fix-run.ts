@@ -1,6 +1,6 @@
-import { RunBranchSchema } from '../../../protocols/work/run.ts';
-import type { FixAgents } from '../agents/developer/fix/agents.ts';
-import type { AgentOptions, AgentParts } from '../context/agent-parts.ts';
+import { RunBranchSchema } from '../../../../../protocols/work/run.ts';
+import type { AgentOptions, AgentParts } from '../../../context/agent-parts.ts';
+import type { FixAgents } from '../fix/agents.ts';
 import type { DelegatedWork } from './awaited-run.ts';
 import { createPublishedRun } from './coding-run.ts';
 import { parseIssueTask } from './development-task.ts';

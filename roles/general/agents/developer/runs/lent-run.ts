@@ -1,12 +1,12 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { BORDER_LIMITS } from '../../../protocols/orgs/border.ts';
-import { orgUsageAccount } from '../../../protocols/orgs/lent-work.ts';
-import type { LentRunEnd } from '../../../protocols/records/run-records.ts';
-import { loadLentRunEnd } from '../../replica/queries/lent-run-end.ts';
-import { LentTexts } from '../../replica/queries/lent-texts.ts';
-import { getTaskUsage } from '../../replica/tables/usage.ts';
-import type { AgentOptions, AgentParts } from '../context/agent-parts.ts';
-import type { Workflow } from '../workflow/workflow.ts';
+import type { MeshEvent } from '../../../../../protocols/events/event.ts';
+import { BORDER_LIMITS } from '../../../../../protocols/orgs/border.ts';
+import { orgUsageAccount } from '../../../../../protocols/orgs/lent-work.ts';
+import type { LentRunEnd } from '../../../../../protocols/records/run-records.ts';
+import { loadLentRunEnd } from '../../../../replica/queries/lent-run-end.ts';
+import { LentTexts } from '../../../../replica/queries/lent-texts.ts';
+import { getTaskUsage } from '../../../../replica/tables/usage.ts';
+import type { AgentOptions, AgentParts } from '../../../context/agent-parts.ts';
+import type { Workflow } from '../../../workflow/workflow.ts';
 import { createRunWorkflow } from './awaited-run.ts';
 
 const NO_CHANGE = 'The coding agent changed nothing.';

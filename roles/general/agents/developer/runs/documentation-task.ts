@@ -1,11 +1,11 @@
-import { MAX_HOPS } from '../../../protocols/effects/marker.ts';
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { type RunTask, RunTaskSchema } from '../../../protocols/work/run.ts';
-import { canAgentWrite } from '../../policy/allowed-tools.ts';
-import type { Tables } from '../../ports/store/tables.ts';
-import { resolveTrust } from '../../replica/tables/developed-pulls.ts';
-import { cleanPlain, presentMarkdown } from '../../text/markdown/untrusted.ts';
-import type { RunTerms } from '../context/run-terms.ts';
+import { MAX_HOPS } from '../../../../../protocols/effects/marker.ts';
+import type { MeshEvent } from '../../../../../protocols/events/event.ts';
+import { type RunTask, RunTaskSchema } from '../../../../../protocols/work/run.ts';
+import { canAgentWrite } from '../../../../policy/allowed-tools.ts';
+import type { Tables } from '../../../../ports/store/tables.ts';
+import { resolveTrust } from '../../../../replica/tables/developed-pulls.ts';
+import { cleanPlain, presentMarkdown } from '../../../../text/markdown/untrusted.ts';
+import type { RunTerms } from '../../../context/run-terms.ts';
 
 /**
  * Builds the task of a run that documents a merged pull request. A person with write access merged it, whoever wrote

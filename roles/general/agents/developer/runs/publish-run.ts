@@ -1,14 +1,18 @@
-import { effectKey } from '../../../protocols/effects/effects.ts';
-import { parseEffectKey } from '../../../protocols/effects/marker.ts';
-import { PULL_REQUEST_EFFECT, type PullCandidate, toPullCandidate } from '../../replica/tables/developed-pulls.ts';
-import { postAnswer } from '../agents/developer/answer.ts';
-import { findPriorWork } from '../agents/developer/prior-work.ts';
-import { loadRepairReason } from '../agents/developer/pull/repair.ts';
-import { loadAskedPlaces } from '../agents/developer/pull/rounds.ts';
-import type { AgentOptions, AgentParts } from '../context/agent-parts.ts';
-import { renderCode } from '../markdown/outgoing.ts';
-import { joinBlocks } from '../markdown/result-comment.ts';
-import type { Wait } from '../workflow/waits.ts';
+import { effectKey } from '../../../../../protocols/effects/effects.ts';
+import { parseEffectKey } from '../../../../../protocols/effects/marker.ts';
+import {
+  PULL_REQUEST_EFFECT,
+  type PullCandidate,
+  toPullCandidate,
+} from '../../../../replica/tables/developed-pulls.ts';
+import type { AgentOptions, AgentParts } from '../../../context/agent-parts.ts';
+import { renderCode } from '../../../markdown/outgoing.ts';
+import { joinBlocks } from '../../../markdown/result-comment.ts';
+import type { Wait } from '../../../workflow/waits.ts';
+import { postAnswer } from '../answer.ts';
+import { findPriorWork } from '../prior-work.ts';
+import { loadRepairReason } from '../pull/repair.ts';
+import { loadAskedPlaces } from '../pull/rounds.ts';
 import { recordBuild, recordUpdate } from './generation.ts';
 import type { PushedRun, RunTaskContext } from './outcome.ts';
 import { openPullRequest, toPullTarget } from './pull-request.ts';

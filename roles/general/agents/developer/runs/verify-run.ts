@@ -1,15 +1,13 @@
-import { errorMessage } from '../../../protocols/errors.ts';
-import type { RepositorySettings } from '../../../protocols/repositories/repository-settings.ts';
-import type { BaseFile, Workspace, WorkspaceSpec } from '../../ports/code/workspace.ts';
-import { loadRepositoryFacts } from '../agents/developer/context.ts';
-import { selectFactFiles } from '../agents/developer/testing/facts.ts';
-import {
-  detectTestSuites,
-  findEditedDefinition,
-  MAX_SUITES,
-  selectAffectedSuites,
-} from '../agents/developer/testing/suites.ts';
-import { formatTestResults } from '../agents/developer/testing/summary.ts';
+import { errorMessage } from '../../../../../protocols/errors.ts';
+import type { RepositorySettings } from '../../../../../protocols/repositories/repository-settings.ts';
+import type { BaseFile, Workspace, WorkspaceSpec } from '../../../../ports/code/workspace.ts';
+import type { AgentParts } from '../../../context/agent-parts.ts';
+import { locateEvent } from '../../../context/tool-context.ts';
+import { loadRepositorySettings } from '../../../settings/repository-settings.ts';
+import { loadRepositoryFacts } from '../context.ts';
+import { selectFactFiles } from '../testing/facts.ts';
+import { detectTestSuites, findEditedDefinition, MAX_SUITES, selectAffectedSuites } from '../testing/suites.ts';
+import { formatTestResults } from '../testing/summary.ts';
 import {
   compareWithBaseline,
   leaveOut,
@@ -17,10 +15,7 @@ import {
   runBaseline,
   runSuitesOnBase,
   type SuiteRun,
-} from '../agents/developer/workbench.ts';
-import type { AgentParts } from '../context/agent-parts.ts';
-import { locateEvent } from '../context/tool-context.ts';
-import { loadRepositorySettings } from '../settings/repository-settings.ts';
+} from '../workbench.ts';
 import type { PushedRun, RunTaskContext } from './outcome.ts';
 
 const MENTIONS_TESTS = /\b(?:tests?|tested|specs?|suites?|pytest|jest|vitest|unittest)\b/i;

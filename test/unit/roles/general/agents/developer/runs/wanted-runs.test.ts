@@ -1,19 +1,19 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { effectKey } from '../../../../../protocols/effects/effects.ts';
-import { withMarker } from '../../../../../protocols/effects/marker.ts';
-import type { MeshEvent } from '../../../../../protocols/events/event.ts';
-import { buildEventId, buildSlotId } from '../../../../../protocols/ids.ts';
-import type { RunRequestedRecord } from '../../../../../protocols/records/run-records.ts';
-import type { RunSource } from '../../../../../protocols/work/run.ts';
-import { computeEventTextHash } from '../../../../../roles/policy/development.ts';
-import { REPAIR_TYPE } from '../../../../../roles/policy/repair.ts';
-import type { Forge, ForgePullRequest } from '../../../../../roles/ports/forge/forge.ts';
-import { PULL_REQUEST_EFFECT } from '../../../../../roles/replica/tables/developed-pulls.ts';
-import { approvalRecord, codeGenerationRecord } from '../../../../fakes/agent-records.ts';
-import { cardOf } from '../../../../fakes/cards.ts';
-import { OutsideWorld } from '../../../../fakes/effect-world.ts';
-import { pullRequestEvent } from '../../../../fakes/events.ts';
+import { effectKey } from '../../../../../../../protocols/effects/effects.ts';
+import { withMarker } from '../../../../../../../protocols/effects/marker.ts';
+import type { MeshEvent } from '../../../../../../../protocols/events/event.ts';
+import { buildEventId, buildSlotId } from '../../../../../../../protocols/ids.ts';
+import type { RunRequestedRecord } from '../../../../../../../protocols/records/run-records.ts';
+import type { RunSource } from '../../../../../../../protocols/work/run.ts';
+import { computeEventTextHash } from '../../../../../../../roles/policy/development.ts';
+import { REPAIR_TYPE } from '../../../../../../../roles/policy/repair.ts';
+import type { Forge, ForgePullRequest } from '../../../../../../../roles/ports/forge/forge.ts';
+import { PULL_REQUEST_EFFECT } from '../../../../../../../roles/replica/tables/developed-pulls.ts';
+import { approvalRecord, codeGenerationRecord } from '../../../../../../fakes/agent-records.ts';
+import { cardOf } from '../../../../../../fakes/cards.ts';
+import { OutsideWorld } from '../../../../../../fakes/effect-world.ts';
+import { pullRequestEvent } from '../../../../../../fakes/events.ts';
 import {
   type BootOptions,
   bootGeneral,
@@ -22,9 +22,9 @@ import {
   offerOf,
   recordsOn,
   until,
-} from '../../../../fakes/general-node.ts';
-import { IssueWorld } from '../../../../fakes/issue-world.ts';
-import { distributionRecord } from '../../../../fakes/records.ts';
+} from '../../../../../../fakes/general-node.ts';
+import { IssueWorld } from '../../../../../../fakes/issue-world.ts';
+import { distributionRecord } from '../../../../../../fakes/records.ts';
 
 const TERMS = { repositoryUrl: 'https://github.com/acme/app.git', githubUser: 'ada' };
 const SHA = { base: 'a'.repeat(40), head: 'b'.repeat(40) };

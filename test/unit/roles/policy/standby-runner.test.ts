@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MeshError } from '../../../../protocols/errors.ts';
-import { type SharedWork, TurnTaking } from '../../../../roles/policy/turn-taking.ts';
+import { type SharedWork, TurnTaking } from '../../../../roles/policy/standby-runner.ts';
 import { peerNamed } from '../../../fakes/cards.ts';
 import { ManualClock, manualRuntime } from '../../../fakes/manual-runtime.ts';
 

@@ -4,7 +4,7 @@ import type { Forge } from '../../../../ports/forge/forge.ts';
 import type { Message } from '../../../../ports/models/model.ts';
 import { cleanPlain } from '../../../../text/markdown/untrusted.ts';
 import { type BriefingDocument, cutText, formatDocuments } from '../../../briefing/document.ts';
-import { loadHouseRules } from '../../../briefing/house-rules.ts';
+import { loadHouseRules } from '../../../briefing/guidelines.ts';
 import { createReadableFilter } from '../../../context/reviewed-paths.ts';
 import type { StepContext } from '../../../context/step-context.ts';
 import type { ToolContext } from '../../../context/tool-context.ts';

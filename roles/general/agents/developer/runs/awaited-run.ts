@@ -1,15 +1,15 @@
-import { MeshError } from '../../../protocols/errors.ts';
-import { WIRE_VERSION } from '../../../protocols/names.ts';
-import type { MeshRecord } from '../../../protocols/records/record.ts';
-import type { RunEndedRecord, RunRequestedRecord } from '../../../protocols/records/run-records.ts';
-import { timestamp } from '../../../protocols/time.ts';
-import { deriveRunId } from '../../../protocols/work/run.ts';
-import { tableKey } from '../../ports/store/tables.ts';
-import { getRow, type Row } from '../../replica/tables/rows.ts';
-import type { AgentParts } from '../context/agent-parts.ts';
-import { type Analysis, createNoteAnalysis } from '../workflow/analysis.ts';
-import { isWait, type Wait } from '../workflow/waits.ts';
-import type { StepResult, TaskContext, Workflow } from '../workflow/workflow.ts';
+import { MeshError } from '../../../../../protocols/errors.ts';
+import { WIRE_VERSION } from '../../../../../protocols/names.ts';
+import type { MeshRecord } from '../../../../../protocols/records/record.ts';
+import type { RunEndedRecord, RunRequestedRecord } from '../../../../../protocols/records/run-records.ts';
+import { timestamp } from '../../../../../protocols/time.ts';
+import { deriveRunId } from '../../../../../protocols/work/run.ts';
+import { tableKey } from '../../../../ports/store/tables.ts';
+import { getRow, type Row } from '../../../../replica/tables/rows.ts';
+import type { AgentParts } from '../../../context/agent-parts.ts';
+import { type Analysis, createNoteAnalysis } from '../../../workflow/analysis.ts';
+import { isWait, type Wait } from '../../../workflow/waits.ts';
+import type { StepResult, TaskContext, Workflow } from '../../../workflow/workflow.ts';
 
 /** Number of the execution that requested the run; 0 before that. The records hold everything else. */
 type State = number;

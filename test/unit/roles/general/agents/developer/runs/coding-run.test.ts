@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { PullRequestBodySchema } from '../../../../../protocols/effects/effect-bodies.ts';
-import { effectKey } from '../../../../../protocols/effects/effects.ts';
-import { withMarker } from '../../../../../protocols/effects/marker.ts';
-import type { MeshEvent } from '../../../../../protocols/events/event.ts';
-import { buildSlotId } from '../../../../../protocols/ids.ts';
-import { ManifestSchema } from '../../../../../protocols/manifest.ts';
-import type { RunEndedRecord } from '../../../../../protocols/records/run-records.ts';
-import { type LastPr, RunTaskSchema } from '../../../../../protocols/work/run.ts';
-import { createRunEvent } from '../../../../../roles/operator/runs/run-event.ts';
-import type { ForgePullRequest } from '../../../../../roles/ports/forge/forge.ts';
-import { approvalRecord, sessionOrderRecord } from '../../../../fakes/agent-records.ts';
-import { cardOf } from '../../../../fakes/cards.ts';
-import { OutsideWorld } from '../../../../fakes/effect-world.ts';
+import { PullRequestBodySchema } from '../../../../../../../protocols/effects/effect-bodies.ts';
+import { effectKey } from '../../../../../../../protocols/effects/effects.ts';
+import { withMarker } from '../../../../../../../protocols/effects/marker.ts';
+import type { MeshEvent } from '../../../../../../../protocols/events/event.ts';
+import { buildSlotId } from '../../../../../../../protocols/ids.ts';
+import { ManifestSchema } from '../../../../../../../protocols/manifest.ts';
+import type { RunEndedRecord } from '../../../../../../../protocols/records/run-records.ts';
+import { type LastPr, RunTaskSchema } from '../../../../../../../protocols/work/run.ts';
+import { createRunEvent } from '../../../../../../../roles/operator/runs/run-event.ts';
+import type { ForgePullRequest } from '../../../../../../../roles/ports/forge/forge.ts';
+import { approvalRecord, sessionOrderRecord } from '../../../../../../fakes/agent-records.ts';
+import { cardOf } from '../../../../../../fakes/cards.ts';
+import { OutsideWorld } from '../../../../../../fakes/effect-world.ts';
 import {
   type BootOptions,
   bootGeneral,
@@ -21,8 +21,8 @@ import {
   offerOf,
   recordsOn,
   until,
-} from '../../../../fakes/general-node.ts';
-import { MemoryForge } from '../../../../fakes/memory-forge.ts';
+} from '../../../../../../fakes/general-node.ts';
+import { MemoryForge } from '../../../../../../fakes/memory-forge.ts';
 
 const DEVELOPER = 'developer-general';
 const SLOT = buildSlotId(DEVELOPER);

@@ -1,17 +1,17 @@
 import * as z from 'zod';
-import { type RunTask, RunTaskSchema } from '../../../protocols/work/run.ts';
-import { canAgentWrite } from '../../policy/allowed-tools.ts';
-import { isRunBranchName } from '../../policy/run-branch.ts';
-import { cleanPlain, presentMarkdown } from '../../text/markdown/untrusted.ts';
-import { maskSecrets } from '../../text/secrets/redact.ts';
-import { beginDevelopment } from '../agents/developer/begin.ts';
-import type { ReviewParts } from '../agents/developer/publish.ts';
-import { formatPullFeedback, formatRemark } from '../agents/developer/pull/prompt.ts';
-import { type DeveloperState, isIssueRevision, type ReviewFeedback } from '../agents/developer/state.ts';
-import type { AgentOptions, AgentParts } from '../context/agent-parts.ts';
-import type { RunTerms } from '../context/run-terms.ts';
-import type { Wait } from '../workflow/waits.ts';
-import type { TaskContext } from '../workflow/workflow.ts';
+import { type RunTask, RunTaskSchema } from '../../../../../protocols/work/run.ts';
+import { canAgentWrite } from '../../../../policy/allowed-tools.ts';
+import { isRunBranchName } from '../../../../policy/run-branch.ts';
+import { cleanPlain, presentMarkdown } from '../../../../text/markdown/untrusted.ts';
+import { maskSecrets } from '../../../../text/secrets/redact.ts';
+import type { AgentOptions, AgentParts } from '../../../context/agent-parts.ts';
+import type { RunTerms } from '../../../context/run-terms.ts';
+import type { Wait } from '../../../workflow/waits.ts';
+import type { TaskContext } from '../../../workflow/workflow.ts';
+import { beginDevelopment } from '../begin.ts';
+import type { ReviewParts } from '../publish.ts';
+import { formatPullFeedback, formatRemark } from '../pull/prompt.ts';
+import { type DeveloperState, isIssueRevision, type ReviewFeedback } from '../state.ts';
 import { resolveRunTrust } from './run-trust.ts';
 
 const REVIEW_INSTRUCTIONS =

@@ -1,4 +1,8 @@
-import type { Runtime } from '../../../roles/ports/runtime.ts';
+import type { Clock } from './clock.ts';
+
+interface ThrottledLogParts extends Pick<Clock, 'monotonic'> {
+  readonly log: { warn(fields: object, message: string): void };
+}
 
 const LOG_THROTTLE_MS = 60_000;
 /** Peer ids are free to generate, so the number of lines per minute is limited too. */
@@ -6,10 +10,10 @@ const MAX_ENTRIES = 100;
 
 /** Logs one warning a minute for each peer or address, so that repeated attempts do not fill the disk. */
 export class ThrottledLog {
-  readonly #runtime: Pick<Runtime, 'monotonic' | 'log'>;
+  readonly #runtime: ThrottledLogParts;
   readonly #loggedAt = new Map<string, number>();
 
-  constructor(runtime: Pick<Runtime, 'monotonic' | 'log'>) {
+  constructor(runtime: ThrottledLogParts) {
     this.#runtime = runtime;
   }
 

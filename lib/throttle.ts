@@ -1,8 +1,4 @@
-/** The part of a runtime needed for waiting. */
-interface Clock {
-  monotonic(): number;
-  after(ms: number, run: () => void): () => void;
-}
+import type { Clock } from './clock.ts';
 
 export interface Throttler {
   /** Runs immediately if the gap since the last run has passed, otherwise once when it has. */

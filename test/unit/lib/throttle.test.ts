@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createThrottler } from '../../../../roles/policy/throttle.ts';
-import { manualRuntime } from '../../../fakes/manual-runtime.ts';
+import { createThrottler } from '../../../lib/throttle.ts';
+import { manualRuntime } from '../../fakes/manual-runtime.ts';
 
 function paced() {
   const runtime = manualRuntime();

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { applyCommitForm } from '../../../../../../../roles/general/agents/developer/house/commit-form.ts';
+import { applyCommitForm } from '../../../../../../../roles/general/agents/developer/conventions/commit-form.ts';
 import { describeChanges } from '../../../../../../../roles/general/agents/developer/names.ts';
 
 const TYPED = ['fix: a', 'feat(api)!: b', 'chore: c', 'docs: d', 'Update README.md'];

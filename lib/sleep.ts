@@ -1,7 +1,7 @@
-import type { Runtime } from './runtime.ts';
+import type { Timers } from './clock.ts';
 
-/** Resolves after `ms` milliseconds of the runtime's clock, or at once if the signal aborts. Never rejects. */
-export function pause({ after }: Pick<Runtime, 'after'>, ms: number, signal: AbortSignal): Promise<void> {
+/** Resolves after `ms` milliseconds or at once if the signal aborts. Never rejects. */
+export function pause({ after }: Timers, ms: number, signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     if (signal.aborted) {
       resolve();
