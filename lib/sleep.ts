@@ -1,7 +1,7 @@
 import type { Timers } from './clock.ts';
 
 /** Resolves after `ms` milliseconds or at once if the signal aborts. Never rejects. */
-export function pause({ after }: Timers, ms: number, signal: AbortSignal): Promise<void> {
+export function sleep({ after }: Timers, ms: number, signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     if (signal.aborted) {
       resolve();

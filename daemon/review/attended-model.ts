@@ -1,4 +1,4 @@
-import { pause } from '../../lib/sleep.ts';
+import { sleep } from '../../lib/sleep.ts';
 import { errorMessage, hasCode, MeshError } from '../../protocols/errors.ts';
 import type { ModelClass } from '../../protocols/records/agent-records.ts';
 import { GovernedModel, type GovernedModelParts } from '../../roles/models/governed-model.ts';
@@ -90,7 +90,7 @@ class AttendedModel implements Model {
         const waitMs = Math.max(delayMs, (outage?.until ?? 0) - runtime.wall());
         if (outage === undefined || waitMs > MAX_WAIT_MS || request.signal.aborted) throw error;
         onStep(general, `the model is unavailable; trying again in ${Math.round(waitMs / 1_000)}s`);
-        await pause(runtime, waitMs, request.signal);
+        await sleep(runtime, waitMs, request.signal);
         request.signal.throwIfAborted();
       }
     }

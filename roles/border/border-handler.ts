@@ -1,5 +1,5 @@
 import { asObject } from '../../lib/json.ts';
-import { pause } from '../../lib/sleep.ts';
+import { sleep } from '../../lib/sleep.ts';
 import { computeBlobName } from '../../protocols/blob-name.ts';
 import { hasCode } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
@@ -132,7 +132,7 @@ export class BorderHandler {
     const { runtime } = this.#parts;
     const deadline = runtime.monotonic() + REPLICATION_TIMEOUT_MS;
     while (!this.#hasTask(from, offer) && runtime.monotonic() < deadline && !signal.aborted) {
-      await pause(runtime, REPLICATION_POLL_MS, signal);
+      await sleep(runtime, REPLICATION_POLL_MS, signal);
     }
   }
 
@@ -222,7 +222,7 @@ export class BorderHandler {
     let lastCount = this.#countRecords(from, task);
     let reply = await this.#loadState(from, task);
     while (reply.type === 'open' && runtime.monotonic() < deadline && !signal.aborted) {
-      await pause(runtime, RESULT_POLL_MS, signal);
+      await sleep(runtime, RESULT_POLL_MS, signal);
       const now = this.#countRecords(from, task);
       if (now !== lastCount) reply = await this.#loadState(from, task);
       lastCount = now;

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { pause } from '../../lib/sleep.ts';
+import { sleep } from '../../lib/sleep.ts';
 import { computeBlobName } from '../../protocols/blob-name.ts';
 import { createParser } from '../../protocols/compiled-parser.ts';
 import { MAX_HOPS } from '../../protocols/effects/marker.ts';
@@ -210,12 +210,12 @@ async function fetchResult(
     return { wait: 'partner' };
   }
   if (reply.type === 'open' || reply.type === 'accepted') {
-    await pause(runtime, MIN_POLL_MS - (runtime.monotonic() - requestedAt), signal);
+    await sleep(runtime, MIN_POLL_MS - (runtime.monotonic() - requestedAt), signal);
     return { to: 'fetch', state: offered, isCheap: true };
   }
   // The other org has lost the task, for instance with its disk. Offers it again with exponential backoff.
   if (reply.type === 'refused' && !reply.final) {
-    await pause(runtime, Math.min(MAX_POLL_MS, MIN_POLL_MS * 2 ** offered.lost), signal);
+    await sleep(runtime, Math.min(MAX_POLL_MS, MIN_POLL_MS * 2 ** offered.lost), signal);
     return { to: 'offer', state: { ...offered, lost: offered.lost + 1 }, isCheap: true };
   }
   return handleFinalReply(reply, offered, context, options, parts);

@@ -1,4 +1,4 @@
-import { pause } from '../../lib/sleep.ts';
+import { sleep } from '../../lib/sleep.ts';
 import { type EffectRef, effectKey, standingKey } from '../../protocols/effects/effects.ts';
 import type { Marker } from '../../protocols/effects/marker.ts';
 import { asMeshError, hasCode, MeshError } from '../../protocols/errors.ts';
@@ -160,7 +160,7 @@ export class Effects implements EffectService {
         if (isFutile || signal.aborted || tries >= (this.#options.tries ?? DEFAULT_TRIES)) throw error;
         const { code, message } = asMeshError(error);
         this.#parts.runtime.log.warn({ ...act, code, problem: message }, 'effect may not have arrived');
-        await pause(this.#parts.runtime, backoffMs(tries, this.#parts.runtime.random()), signal);
+        await sleep(this.#parts.runtime, backoffMs(tries, this.#parts.runtime.random()), signal);
       }
     }
   }

@@ -1,4 +1,4 @@
-import { pause } from '../../lib/sleep.ts';
+import { sleep } from '../../lib/sleep.ts';
 import { asMeshError } from '../../protocols/errors.ts';
 import type { EventId, PeerId } from '../../protocols/ids.ts';
 import { backoffMs } from '../policy/backoff.ts';
@@ -152,7 +152,7 @@ export class Notices {
     for (let attempt = 1; !signal.aborted && this.#isPoster(eventId); attempt++) {
       const waitMs = await this.#postDue(eventId, isRepeat, attempt);
       if (waitMs === undefined) break;
-      await pause(runtime, waitMs, signal);
+      await sleep(runtime, waitMs, signal);
     }
     this.#received.delete(eventId);
   }

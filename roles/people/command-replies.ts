@@ -6,7 +6,7 @@ import { CODE_DIGITS } from '../policy/approval-code.ts';
 import { type ApproverOptions, isWrittenByPerson, scopeApprovers } from '../policy/approvers.ts';
 import { asksForHelp, findMisspeltCommand, isAddressed, parseCommands } from '../policy/commands.ts';
 import { mentionsMesh } from '../policy/question.ts';
-import { TurnTaking } from '../policy/standby-runner.ts';
+import { StandbyRunner } from '../policy/standby-runner.ts';
 import { rankWriters } from '../policy/writing-order.ts';
 import type { Effect, EffectService } from '../ports/effects.ts';
 import type { Roster } from '../ports/mesh/roster.ts';
@@ -54,13 +54,13 @@ const COMMENT_KINDS: readonly string[] = ['issue_commented', 'pr_commented', 're
 export class CommandReplies {
   readonly #options: CommandRepliesOptions;
   readonly #parts: CommandRepliesParts;
-  readonly #turns: TurnTaking;
+  readonly #turns: StandbyRunner;
   readonly #undecided = new Set<EventId>();
 
   constructor(options: CommandRepliesOptions, parts: CommandRepliesParts) {
     this.#options = options;
     this.#parts = parts;
-    this.#turns = new TurnTaking({ self: options.self, turnMs: TURN_MS, failure: 'cannot reply to a command' }, parts);
+    this.#turns = new StandbyRunner({ self: options.self, turnMs: TURN_MS, failure: 'cannot reply to a command' }, parts);
     parts.journal.onCommit((entries) => {
       for (const { decoded } of entries) {
         if (!decoded.ok) continue;

@@ -6,7 +6,7 @@ import { HOUR_MS, timestamp } from '../../protocols/time.ts';
 import type { ApproverOptions } from '../policy/approvers.ts';
 import { hasForgeAccess } from '../policy/forge-access.ts';
 import { rendezvousOrder } from '../policy/rendezvous.ts';
-import { TurnTaking } from '../policy/standby-runner.ts';
+import { StandbyRunner } from '../policy/standby-runner.ts';
 import { findUnconfirmedAuthor, UNKNOWN_ACCOUNT } from '../policy/trust.ts';
 import type { Forge } from '../ports/forge/forge.ts';
 import type { Roster } from '../ports/mesh/roster.ts';
@@ -61,14 +61,14 @@ const MAX_CACHE_ENTRIES = 1_000;
 export class Permissions {
   readonly #options: PermissionsOptions;
   readonly #parts: PermissionsParts;
-  readonly #turns: Readonly<Record<LookupPurpose, TurnTaking>>;
+  readonly #turns: Readonly<Record<LookupPurpose, StandbyRunner>>;
   readonly #cache = new Map<string, { readonly answer: PermissionLookup; readonly until: number }>();
 
   constructor(options: PermissionsOptions, parts: PermissionsParts) {
     this.#options = options;
     this.#parts = parts;
     const createTurns = (turnMs: number) =>
-      new TurnTaking({ self: options.self, turnMs, failure: 'cannot ask GitHub for a permission' }, parts);
+      new StandbyRunner({ self: options.self, turnMs, failure: 'cannot ask GitHub for a permission' }, parts);
     this.#turns = { approval: createTurns(TURN_MS.approval), trust: createTurns(TURN_MS.trust) };
     parts.journal.onCommit((entries) => {
       for (const { decoded } of entries) {

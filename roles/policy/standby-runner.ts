@@ -50,7 +50,7 @@ interface Attempt {
  * node one turn later than the one before. `run` must be idempotent. After a transient error the node retries with
  * backoff, and not before the service is available again.
  */
-export class TurnTaking {
+export class StandbyRunner {
   readonly #options: TurnTakingOptions;
   readonly #runtime: TurnRuntime;
   readonly #stopping = new AbortController();

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as wait } from 'node:timers/promises';
-import { Turns } from '../../../lib/keyed-mutex.ts';
+import { KeyedMutex } from '../../../lib/keyed-mutex.ts';
 import type { EffectKey, EffectRef } from '../../../protocols/effects/effects.ts';
 import { parseEffectKey } from '../../../protocols/effects/marker.ts';
 import { MeshError } from '../../../protocols/errors.ts';
@@ -52,7 +52,7 @@ const POLL_MS = 500;
 export class ReviewWriter {
   readonly #abandonAfterMs: number;
   readonly #account: OwnAccount;
-  readonly #turns = new Turns();
+  readonly #turns = new KeyedMutex();
 
   constructor({ abandonAfterMs = 20_000 }: ReviewWriterOptions, account: OwnAccount) {
     this.#abandonAfterMs = abandonAfterMs;

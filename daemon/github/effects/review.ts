@@ -1,5 +1,5 @@
 import { setTimeout as wait } from 'node:timers/promises';
-import { Turns } from '../../../lib/keyed-mutex.ts';
+import { KeyedMutex } from '../../../lib/keyed-mutex.ts';
 import { ReviewBodySchema, ThreadTargetSchema } from '../../../protocols/effects/effect-bodies.ts';
 import type { EffectKey, EffectRef, EffectTarget } from '../../../protocols/effects/effects.ts';
 import { type Marker, withMarker, withRemarkMarker } from '../../../protocols/effects/marker.ts';
@@ -51,7 +51,7 @@ export class ReviewEffect implements ConvergingAdapter {
   readonly #options: ReviewEffectOptions;
   readonly #parts: OwnParts;
   /** Writes of one node take turns at a pull request, so that only different nodes contend at GitHub. */
-  readonly #turns = new Turns();
+  readonly #turns = new KeyedMutex();
 
   constructor(options: ReviewEffectOptions, parts: OwnParts) {
     this.#options = options;

@@ -1,4 +1,4 @@
-import { pause } from '../../../lib/sleep.ts';
+import { sleep } from '../../../lib/sleep.ts';
 import { asMeshError, errorMessage, MeshError } from '../../../protocols/errors.ts';
 import { buildEventId, computeDigest } from '../../../protocols/ids.ts';
 import { backoffMs } from '../../policy/backoff.ts';
@@ -70,7 +70,7 @@ export class GiteaCompleter implements Completer {
         return await attempt();
       } catch (error) {
         if (!asMeshError(error).retryable) throw error;
-        await pause(runtime, backoffMs(tries, runtime.random()), signal);
+        await sleep(runtime, backoffMs(tries, runtime.random()), signal);
         if (signal.aborted) throw error;
       }
     }

@@ -1,4 +1,4 @@
-import { pause } from '../../../lib/sleep.ts';
+import { sleep } from '../../../lib/sleep.ts';
 import { DAY_MS } from '../../../protocols/time.ts';
 import { isIssueOnly, isPullRequestResumed, isReconciledState, isThreadChange } from '../../policy/forges/forges.ts';
 import type { Runtime } from '../../ports/runtime.ts';
@@ -29,7 +29,7 @@ export async function* findOutdatedSubjects(parts: OutdatedParts, signal: AbortS
   const seen = new Set<string>();
   let count = 0;
   for await (const line of iterateNewestEvents(parts.tables)) {
-    if (++count % SLICE.events === 0) await pause(parts.runtime, SLICE.pauseMs, signal);
+    if (++count % SLICE.events === 0) await sleep(parts.runtime, SLICE.pauseMs, signal);
     if (line.at < since || signal.aborted) return;
     if (seen.has(line.subject) || isIssueOnly(line)) continue;
     const subject = findAffectedPull(line, parts.tables) ?? (await findPullOfChecks(line, parts));

@@ -3,7 +3,7 @@ import type { EventId, PeerId } from '../../../protocols/ids.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { HOUR_MS } from '../../../protocols/time.ts';
 import { JudgementSchema, REMARKS_JUDGED } from '../../../protocols/work/verdicts.ts';
-import { type Turn, TurnTaking } from '../../policy/standby-runner.ts';
+import { type Turn, StandbyRunner } from '../../policy/standby-runner.ts';
 import type { Roster } from '../../ports/mesh/roster.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { CommittedRecord } from '../../ports/store/journal.ts';
@@ -61,7 +61,7 @@ const MAX_LAG_MS = 600_000;
 export class ReviewPublisher {
   readonly #parts: ReviewPublisherParts;
   readonly #options: ReviewPublisherOptions;
-  readonly #turns: TurnTaking;
+  readonly #turns: StandbyRunner;
   readonly #closedPulls: ClosedPullReader;
   /** Cancel functions of the pending debounce timers. */
   readonly #debounceTimers = new Set<() => void>();
@@ -72,7 +72,7 @@ export class ReviewPublisher {
   constructor(options: ReviewPublisherOptions, parts: ReviewPublisherParts) {
     this.#options = options;
     this.#parts = parts;
-    this.#turns = new TurnTaking(
+    this.#turns = new StandbyRunner(
       { self: options.self, turnMs: TURN_MS, failure: 'cannot write at a pull request' },
       parts,
     );

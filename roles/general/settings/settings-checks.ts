@@ -4,7 +4,7 @@ import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { buildSlotId, type PeerId } from '../../../protocols/ids.ts';
 import { HOUR_MS } from '../../../protocols/time.ts';
 import { isPullRequestChange, isPush } from '../../policy/forges/forges.ts';
-import { TurnTaking } from '../../policy/standby-runner.ts';
+import { StandbyRunner } from '../../policy/standby-runner.ts';
 import { rankWriters } from '../../policy/writing-order.ts';
 import type { EffectService } from '../../ports/effects.ts';
 import type { Forge } from '../../ports/forge/forge.ts';
@@ -41,12 +41,12 @@ const CATCH_UP_EVENTS = 500;
 export class SettingsChecks {
   readonly #self: PeerId;
   readonly #parts: SettingsChecksParts;
-  readonly #turns: TurnTaking;
+  readonly #turns: StandbyRunner;
 
   constructor({ self }: { readonly self: PeerId }, parts: SettingsChecksParts) {
     this.#self = self;
     this.#parts = parts;
-    this.#turns = new TurnTaking(
+    this.#turns = new StandbyRunner(
       { self, turnMs: TURN_MS, failure: 'cannot check the settings of a repository' },
       parts,
     );

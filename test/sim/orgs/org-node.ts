@@ -2,7 +2,7 @@ import { OrgBorder } from '../../../daemon/mesh/border/border.ts';
 import { createDispatcher } from '../../../daemon/mesh/dispatch/dispatcher.ts';
 import { composeOrgWork, type OrgWork, type OrgWorkCore } from '../../../daemon/node/orgs/org-work.ts';
 import { FilePolicy } from '../../../daemon/orgs/file-policy.ts';
-import { pause } from '../../../lib/sleep.ts';
+import { sleep } from '../../../lib/sleep.ts';
 import { errorMessage, MeshError } from '../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import type { EventId, PeerId } from '../../../protocols/ids.ts';
@@ -285,7 +285,7 @@ function workOf({ runtime, chance, worked }: OrgNodeParts, journal: Replica, blo
   return async (_runner, { event: given, general, assignment, signal }) => {
     const from = parseRequestingOrg(given.id);
     const work = async (event: MeshEvent): Promise<Analysis> => {
-      await pause(runtime, chance.whole(WORKS_MS.from, WORKS_MS.to), signal);
+      await sleep(runtime, chance.whole(WORKS_MS.from, WORKS_MS.to), signal);
       if (chance.percent(FAILS))
         throw new MeshError('template-failed', { template: 'a', problem: 'a name is missing' });
       if (from !== undefined && assignment !== undefined) {

@@ -5,7 +5,7 @@ import { type EventId, generalOfSlot, type PeerId, type SlotId } from '../../../
 import { HOUR_MS } from '../../../../protocols/time.ts';
 import { rendezvousOrder } from '../../../policy/rendezvous.ts';
 import { isRepairEvent } from '../../../policy/repair.ts';
-import { TurnTaking } from '../../../policy/standby-runner.ts';
+import { StandbyRunner } from '../../../policy/standby-runner.ts';
 import type { EffectService } from '../../../ports/effects.ts';
 import type { Roster } from '../../../ports/mesh/roster.ts';
 import type { Runtime } from '../../../ports/runtime.ts';
@@ -47,12 +47,12 @@ const MAX_REPORT_AGE_MS = HOUR_MS;
 export class DevelopmentFailureNotifier {
   readonly #options: FailureNotifierOptions;
   readonly #parts: FailureNotifierParts;
-  readonly #turns: TurnTaking;
+  readonly #turns: StandbyRunner;
 
   constructor(options: FailureNotifierOptions, parts: FailureNotifierParts) {
     this.#options = options;
     this.#parts = parts;
-    this.#turns = new TurnTaking(
+    this.#turns = new StandbyRunner(
       { self: options.self, turnMs: TURN_MS, failure: 'cannot report that an issue was not built' },
       parts,
     );

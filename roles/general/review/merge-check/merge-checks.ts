@@ -7,7 +7,7 @@ import { REVIEW_CHECK } from '../../../../protocols/work/review-state.ts';
 import { REMARKS_JUDGED } from '../../../../protocols/work/verdicts.ts';
 import { isPullRequestChange, isThreadChange } from '../../../policy/forges/forges.ts';
 import { parseReviewCommand } from '../../../policy/review.ts';
-import { TurnTaking } from '../../../policy/standby-runner.ts';
+import { StandbyRunner } from '../../../policy/standby-runner.ts';
 import { rankWriters } from '../../../policy/writing-order.ts';
 import type { Roster } from '../../../ports/mesh/roster.ts';
 import type { Runtime } from '../../../ports/runtime.ts';
@@ -43,7 +43,7 @@ const MAX_REMEMBERED_PULLS = 1_000;
 export class MergeChecks {
   readonly #self: NodeCard;
   readonly #parts: MergeChecksParts;
-  readonly #turns: TurnTaking;
+  readonly #turns: StandbyRunner;
   /** By the subject of the pull request. */
   readonly #queued = new Map<string, QueuedCommit>();
   readonly #problems = new Map<string, { readonly text: string; readonly fix: string; readonly until: number }>();
@@ -55,7 +55,7 @@ export class MergeChecks {
   constructor({ self }: { readonly self: NodeCard }, parts: MergeChecksParts) {
     this.#self = self;
     this.#parts = parts;
-    this.#turns = new TurnTaking({ self: self.peer, turnMs: TURN_MS, failure: 'cannot write the check' }, parts);
+    this.#turns = new StandbyRunner({ self: self.peer, turnMs: TURN_MS, failure: 'cannot write the check' }, parts);
     parts.journal.onCommit((entries) => {
       const records = entries.flatMap(({ decoded }) =>
         decoded.ok && isRelevant(decoded.record) ? [decoded.record] : [],

@@ -1,7 +1,7 @@
-import { pause } from '../../../../lib/sleep.ts';
+import { sleep } from '../../../../lib/sleep.ts';
 import type { PeerId } from '../../../../protocols/ids.ts';
 import { DAY_MS, timestamp } from '../../../../protocols/time.ts';
-import { TurnTaking } from '../../../policy/standby-runner.ts';
+import { StandbyRunner } from '../../../policy/standby-runner.ts';
 import type { ReviewThreads } from '../../../ports/forge/review-threads.ts';
 import type { Roster } from '../../../ports/mesh/roster.ts';
 import type { Runtime } from '../../../ports/runtime.ts';
@@ -42,12 +42,12 @@ const SLICE = { events: 512, pauseMs: 10 } as const;
  */
 export class ClosedPullReader {
   readonly #parts: ClosedPullParts;
-  readonly #turns: TurnTaking;
+  readonly #turns: StandbyRunner;
   #catchingUp: Promise<void> | undefined;
 
   constructor({ self }: { readonly self: PeerId }, parts: ClosedPullParts) {
     this.#parts = parts;
-    this.#turns = new TurnTaking({ self, turnMs: TURN_MS, failure: 'cannot count the outcomes of remarks' }, parts);
+    this.#turns = new StandbyRunner({ self, turnMs: TURN_MS, failure: 'cannot count the outcomes of remarks' }, parts);
     parts.journal.onCommit((entries) => this.#onCommit(entries));
   }
 
@@ -67,7 +67,7 @@ export class ClosedPullReader {
     const since = runtime.wall() - CATCH_UP_WINDOW_MS;
     let count = 0;
     for await (const line of iterateNewestEvents(tables)) {
-      if (++count % SLICE.events === 0) await pause(runtime, SLICE.pauseMs, this.#turns.signal);
+      if (++count % SLICE.events === 0) await sleep(runtime, SLICE.pauseMs, this.#turns.signal);
       if (line.at < since || this.#turns.isStopped) return;
       this.#schedule(line);
     }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MeshError } from '../../../../protocols/errors.ts';
-import { type SharedWork, TurnTaking } from '../../../../roles/policy/standby-runner.ts';
+import { type SharedWork, StandbyRunner } from '../../../../roles/policy/standby-runner.ts';
 import { peerNamed } from '../../../fakes/cards.ts';
 import { ManualClock, manualRuntime } from '../../../fakes/manual-runtime.ts';
 
@@ -15,7 +15,7 @@ function nodesOf(names: readonly string[]) {
   const done: string[] = [];
   const nodes = names.map((name) => {
     const runtime = manualRuntime({ clock });
-    const turns = new TurnTaking({ self: peerNamed(name), turnMs: TURN_MS, failure: 'not done' }, { runtime });
+    const turns = new StandbyRunner({ self: peerNamed(name), turnMs: TURN_MS, failure: 'not done' }, { runtime });
     const add = (fields: Partial<SharedWork> = {}) =>
       turns.add({
         key: 'work',

@@ -1,4 +1,4 @@
-import { pause } from '../../../../../lib/sleep.ts';
+import { sleep } from '../../../../../lib/sleep.ts';
 import type { Forge, ForgePullRequest } from '../../../../ports/forge/forge.ts';
 import type { Runtime } from '../../../../ports/runtime.ts';
 import { unlessRefused } from '../../../context/unless-refused.ts';
@@ -17,7 +17,7 @@ export async function findNeededMerge(
   let lag = await read();
   for (const ms of POLL_DELAYS_MS) {
     if (lag !== 'unknown') break;
-    await pause(runtime, ms, signal);
+    await sleep(runtime, ms, signal);
     lag = await read();
   }
   return typeof lag === 'object' ? { ...lag, branch: pull.base.ref, head: pull.head.sha } : undefined;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createHmac } from 'node:crypto';
 import { test } from 'node:test';
-import { pause } from '../../../../../lib/sleep.ts';
+import { sleep } from '../../../../../lib/sleep.ts';
 import { MeshError } from '../../../../../protocols/errors.ts';
 import { Aggregator } from '../../../../../roles/aggregator/aggregator.ts';
 import { GiteaCompleter } from '../../../../../roles/aggregator/gitea/completer.ts';
@@ -89,7 +89,7 @@ for (const [name, association] of Object.entries(FAILURES)) {
 test('Gitea completer / events of a subject keep their order, and a shutdown waits for them', async () => {
   const runtime = manualRuntime();
   const { admit, aggregator, events } = build(async ({ login }, signal) => {
-    if (login === 'slow') await pause(runtime, 1_000, signal);
+    if (login === 'slow') await sleep(runtime, 1_000, signal);
     return 'NONE';
   }, runtime);
   const outcomes = [admit('slow'), admit('fast')];
