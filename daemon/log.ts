@@ -2,7 +2,7 @@ import { isatty } from 'node:tty';
 import { type DestinationStream, destination, pino, stdTimeFunctions } from 'pino';
 import { MeshError } from '../protocols/errors.ts';
 import type { Logger } from '../roles/ports/runtime.ts';
-import { isSecretName, maskSecrets, type Redact } from '../roles/text/secrets/redact.ts';
+import { isSecretName, type Redact } from '../roles/text/secrets/redact.ts';
 import type { LOG_FORMATS } from './config/sections/log.ts';
 import { formatPrettyLine } from './log-line.ts';
 
@@ -23,8 +23,7 @@ export interface LogOptions {
 
 export interface LogParts {
   readonly stream?: DestinationStream;
-  /** Default: masks secrets that are recognisable by their form. */
-  readonly redact?: Redact;
+  readonly redact: Redact;
 }
 
 /** Whether the log on standard error is pretty-printed rather than JSON. */
@@ -36,7 +35,7 @@ export function isPrettyFormat(format: LogFormat = 'auto'): boolean {
  * Creates a logger that writes each message as one line, synchronously, so that nothing is lost when the process is
  * killed. Secrets are redacted from the serialised line, so they are found at any depth and in any string.
  */
-export function createLog(options: LogOptions = {}, { stream, redact: mask }: LogParts = {}): Logger {
+export function createLog(options: LogOptions, { stream, redact: mask }: LogParts): Logger {
   const isText = stream === undefined && options.fd !== 1 && isPrettyFormat(options.format);
   const finish = isText
     ? (line: string) => formatPrettyLine(redactLine(line, mask))
@@ -57,7 +56,7 @@ export function createLog(options: LogOptions = {}, { stream, redact: mask }: Lo
 const REDACTED = '[redacted]';
 
 /** Returns a log line without its secrets. The texts are unescaped first, because JSON escaping can hide a secret. */
-function redactLine(line: string, mask: Redact = maskSecrets): string {
+function redactLine(line: string, mask: Redact): string {
   try {
     return `${JSON.stringify(redactValue(JSON.parse(line), mask))}${line.endsWith('\n') ? '\n' : ''}`;
   } catch {

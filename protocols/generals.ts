@@ -7,30 +7,120 @@ export interface GeneralKind {
   readonly specialisations: readonly string[];
   /** Number of nodes in a cluster that serve it, in the shipped manifests. */
   readonly replicas: number;
+  readonly traits: readonly GeneralTrait[];
 }
 
-/** Shipped generals that judge commits. Each head of a pull request needs its own reviews and check runs from them. */
-const REVIEWERS: ReadonlySet<string> = new Set([
-  'code-review-general',
-  'architecture-general',
-  'security-general',
-  'quality-assurance-general',
-]);
+/** Built-in behaviour of a shipped general. Code tests a trait with `hasTrait`, never a general's name. */
+export type GeneralTrait =
+  /** Every head of a pull request needs its review and its check run. */
+  | 'reviews-commits'
+  /** Its summary opens the review comment. */
+  | 'summarizes-change'
+  /** Gets every alert by the built-in route, so it skips those that flap. */
+  | 'answers-alerts'
+  | 'investigates-alerts'
+  /** Asks about an issue until it can be built. Its findings are questions, not defects. */
+  | 'refines-issues'
+  /** Implements issues and maintains the resulting pull requests. */
+  | 'develops'
+  /** Starts a documentation run after a merge. */
+  | 'updates-docs';
+
+/** The general to which development is addressed. */
+export const DEVELOPER = 'developer-general';
 
 export const GENERALS: readonly GeneralKind[] = [
-  defineGeneral('code-review-general', 'Code review', 2, 'code_review', 'quality', 'best_practices'),
-  defineGeneral('architecture-general', 'Architecture', 2, 'design', 'architecture', 'patterns'),
-  defineGeneral('security-general', 'Security', 2, 'security', 'vulnerabilities', 'compliance'),
-  defineGeneral('deployment-general', 'Deployment', 1, 'deployment', 'release', 'cicd'),
-  defineGeneral('quality-assurance-general', 'Quality assurance', 1, 'testing', 'qa', 'validation'),
-  defineGeneral('analytics-general', 'Analytics', 1, 'metrics', 'analysis', 'insights'),
-  defineGeneral('documentation-general', 'Documentation', 1, 'docs', 'readme', 'guides'),
-  defineGeneral('metrics-general', 'Metrics', 1, 'performance', 'monitoring', 'observability'),
-  defineGeneral('triage-general', 'Triage', 1, 'prioritization', 'triage', 'routing'),
-  defineGeneral('priority-general', 'Priority', 1, 'urgency', 'severity', 'escalation'),
-  defineGeneral('general-purpose-general', 'General purpose', 3, 'general', 'multipurpose'),
-  defineGeneral('product-owner-general', 'Product owner', 1, 'requirements', 'clarification', 'acceptance_criteria'),
-  defineGeneral('developer-general', 'Developer', 1, 'code_generation', 'implementation', 'tests'),
+  {
+    name: 'code-review-general',
+    title: 'Code review',
+    replicas: 2,
+    specialisations: ['code_review', 'quality', 'best_practices'],
+    traits: ['reviews-commits', 'summarizes-change'],
+  },
+  {
+    name: 'architecture-general',
+    title: 'Architecture',
+    replicas: 2,
+    specialisations: ['design', 'architecture', 'patterns'],
+    traits: ['reviews-commits'],
+  },
+  {
+    name: 'security-general',
+    title: 'Security',
+    replicas: 2,
+    specialisations: ['security', 'vulnerabilities', 'compliance'],
+    traits: ['reviews-commits'],
+  },
+  {
+    name: 'deployment-general',
+    title: 'Deployment',
+    replicas: 1,
+    specialisations: ['deployment', 'release', 'cicd'],
+    traits: [],
+  },
+  {
+    name: 'quality-assurance-general',
+    title: 'Quality assurance',
+    replicas: 1,
+    specialisations: ['testing', 'qa', 'validation'],
+    traits: ['reviews-commits'],
+  },
+  {
+    name: 'analytics-general',
+    title: 'Analytics',
+    replicas: 1,
+    specialisations: ['metrics', 'analysis', 'insights'],
+    traits: [],
+  },
+  {
+    name: 'documentation-general',
+    title: 'Documentation',
+    replicas: 1,
+    specialisations: ['docs', 'readme', 'guides'],
+    traits: ['updates-docs'],
+  },
+  {
+    name: 'metrics-general',
+    title: 'Metrics',
+    replicas: 1,
+    specialisations: ['performance', 'monitoring', 'observability'],
+    traits: [],
+  },
+  {
+    name: 'triage-general',
+    title: 'Triage',
+    replicas: 1,
+    specialisations: ['prioritization', 'triage', 'routing'],
+    traits: ['answers-alerts', 'investigates-alerts'],
+  },
+  {
+    name: 'priority-general',
+    title: 'Priority',
+    replicas: 1,
+    specialisations: ['urgency', 'severity', 'escalation'],
+    traits: ['answers-alerts'],
+  },
+  {
+    name: 'general-purpose-general',
+    title: 'General purpose',
+    replicas: 3,
+    specialisations: ['general', 'multipurpose'],
+    traits: [],
+  },
+  {
+    name: 'product-owner-general',
+    title: 'Product owner',
+    replicas: 1,
+    specialisations: ['requirements', 'clarification', 'acceptance_criteria'],
+    traits: ['refines-issues'],
+  },
+  {
+    name: DEVELOPER,
+    title: 'Developer',
+    replicas: 1,
+    specialisations: ['code_generation', 'implementation', 'tests'],
+    traits: ['develops'],
+  },
 ];
 
 /** Receives every event that no route matches. */
@@ -56,14 +146,11 @@ export function resolveGeneralName(text: string): string {
   return findGeneralKind(long) === undefined ? name : long;
 }
 
-export function isShippedReviewer(name: string): boolean {
-  return REVIEWERS.has(name);
+/** False for an org's own generals. */
+export function hasTrait(name: string, trait: GeneralTrait): boolean {
+  return findGeneralKind(name)?.traits.includes(trait) === true;
 }
 
 export function findGeneralKind(name: string): GeneralKind | undefined {
   return GENERALS.find((general) => general.name === name);
-}
-
-function defineGeneral(name: string, title: string, replicas: number, ...specialisations: string[]): GeneralKind {
-  return { name, title, specialisations, replicas };
 }

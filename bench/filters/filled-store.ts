@@ -27,7 +27,10 @@ export async function filledStore(dir: string, events: number): Promise<EventHis
   const [runtime, card] = [manualRuntime(), cardOf('bench')];
   const store = await openStore({ dir }, { runtime });
   const parts = { runtime, identity: fakeIdentity(card.peer), projections: PROJECTIONS, meter: countingMeter() };
-  const replica = new Replica({ card, waitingRows: 0 }, { ...parts, disk: store.disk, tables: store.tables });
+  const replica = new Replica(
+    { card, waitingRows: 0 },
+    { redact: (text: string) => text, ...parts, disk: store.disk, tables: store.tables },
+  );
   await replica.start();
   for (let from = 0; from < events; from += AT_ONCE) {
     const numbers = Array.from({ length: Math.min(AT_ONCE, events - from) }, (_, i) => from + i);

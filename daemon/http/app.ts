@@ -6,7 +6,7 @@ import { serializerCompiler, type ZodTypeProvider } from 'fastify-type-provider-
 import type { AccessRole } from '../../protocols/api/access.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import type { Logger, Meter } from '../../roles/ports/runtime.ts';
-import { maskSecrets, type Redact, redactTexts } from '../../roles/text/secrets/redact.ts';
+import { type Redact, redactTexts } from '../../roles/text/secrets/redact.ts';
 import type { Authenticate } from './auth/auth.ts';
 import { assertRole, type Caller } from './auth/caller.ts';
 import { compileValidator } from './compile-validator.ts';
@@ -49,7 +49,7 @@ export interface AppParts {
   readonly authenticate: Authenticate;
   readonly log: Logger;
   readonly meter: Meter;
-  readonly redact?: Redact;
+  readonly redact: Redact;
   readonly createServer: (handler: (req: IncomingMessage, res: ServerResponse) => void) => Server;
 }
 
@@ -78,7 +78,7 @@ export function createApp(options: AppOptions, parts: AppParts): App {
     reply.header('x-request-id', request.id);
     await authorize(request, parts.authenticate);
   });
-  const { redact = maskSecrets } = parts;
+  const { redact } = parts;
   app.addHook('preSerialization', async ({ routeOptions }, _reply, payload) =>
     routeOptions.config.reveals === true ? payload : redactTexts(payload, redact),
   );

@@ -22,7 +22,7 @@ export interface HttpServerParts {
   readonly log: Logger;
   readonly meter: Meter;
   /** Redacts secrets in responses. Default: everything that looks like one. */
-  readonly redact?: Redact;
+  readonly redact: Redact;
   /** Sees every request first. */
   readonly front?: FrontHandler;
 }

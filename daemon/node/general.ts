@@ -2,7 +2,6 @@ import { type BorrowedGenerals, General } from '../../roles/general/general.ts';
 import { copyCheckpoints } from '../../roles/general/tasks/checkpoint-copies.ts';
 import type { Accounts } from '../../roles/models/accounts.ts';
 import { MaskingModel } from '../../roles/models/masking-model.ts';
-import type { PeopleOptions } from '../../roles/orchestrator/people.ts';
 import { canAccept } from '../../roles/policy/pressure.ts';
 import type { Model } from '../../roles/ports/models/model.ts';
 import type { Config } from '../config/config.ts';
@@ -11,7 +10,7 @@ import { SAMPLE_PULL } from '../sample/sample-change.ts';
 import { createSampleForge } from '../sample/sample-forge.ts';
 import { loadGenerals } from '../templates/generals.ts';
 import type { Core } from './core.ts';
-import { createCodeKeyLoader } from './forges/approvers.ts';
+import { type ApprovalPolicy, createCodeKeyLoader } from './forges/approvers.ts';
 import { type ComposedEffects, composeEffects } from './forges/effects.ts';
 import { composeRepositoryAccess } from './forges/repository-access.ts';
 import { formatModelNames, listConfiguredProviders } from './models/model-plan.ts';
@@ -32,7 +31,7 @@ export interface ComposedGeneral {
 
 export interface GeneralDependencies {
   readonly accounts: Accounts;
-  readonly approvals: PeopleOptions;
+  readonly approvals: ApprovalPolicy;
   /** Generals of other orgs that this node offers. */
   readonly borrowed?: BorrowedGenerals | undefined;
 }

@@ -99,7 +99,7 @@ export async function composeServers(
   const http = combineSteps('http', [
     ...servers.values(),
     ...(dashboardPort ? [dashboardPort] : []),
-    createOperatorServer(config, core, [operatorRoutes(api), editors, dashboard.signIn]),
+    createOperatorServer(config, core, [operatorRoutes(api, 'unmasked'), editors, dashboard.signIn]),
     { start: () => secrets.start(), stop: () => secrets.stop() },
   ]);
   // Requests in flight still need the reader.

@@ -10,6 +10,7 @@ import { PROJECTIONS } from '../../roles/replica/tables/projections.ts';
 import { Projector } from '../../roles/replica/tables/projector.ts';
 import { getRow, rangeRows } from '../../roles/replica/tables/rows.ts';
 import { resetAuthorisation } from '../../roles/replica/tables/writers.ts';
+import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 import { createLog } from '../log.ts';
 import { createVerifier } from '../mesh/ed25519.ts';
 import { loadIdentity } from '../mesh/identity.ts';
@@ -78,7 +79,7 @@ async function isBehind({ disk, tables }: Store): Promise<boolean> {
 }
 
 async function catchUp({ disk, tables }: Store, self: PeerId): Promise<void> {
-  const log = createLog({ level: 'warn' });
+  const log = createLog({ level: 'warn' }, { redact: maskSecrets });
   const onFault = (fault: object) => log.error(fault, 'projection failed on a record');
   const projector = new Projector({ self, projections: PROJECTIONS, onFault });
   await catchUpProjections({ disk, tables, projector });

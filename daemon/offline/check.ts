@@ -7,6 +7,7 @@ import { TABLES } from '../../roles/ports/store/tables.ts';
 import { rebuildProjections } from '../../roles/replica/log/rebuild.ts';
 import { PROJECTIONS } from '../../roles/replica/tables/projections.ts';
 import { Projector } from '../../roles/replica/tables/projector.ts';
+import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 import { createLog } from '../log.ts';
 import { createVerifier } from '../mesh/ed25519.ts';
 import { loadIdentity } from '../mesh/identity.ts';
@@ -15,7 +16,7 @@ import { createRuntime } from '../runtime.ts';
 import type { CheckReport } from '../store/check.ts';
 import { openStore, type Store } from '../store/level.ts';
 
-const createQuietRuntime = () => createRuntime(createLog({ level: 'warn' }));
+const createQuietRuntime = () => createRuntime(createLog({ level: 'warn' }, { redact: maskSecrets }));
 
 /**
  * Checks the whole store of a stopped node.

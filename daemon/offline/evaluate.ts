@@ -11,17 +11,19 @@ import { checkJson, parseJsonObject } from '../../protocols/settings/json.ts';
 import { decodeText } from '../../protocols/settings/text.ts';
 import { EvalEventSchema, type EvalSet, EvalSetSchema } from '../../roles/general/eval/cases.ts';
 import { evaluate } from '../../roles/general/eval/evaluate.ts';
-import { createAgentHandlers } from '../../roles/general/handlers.ts';
+import { createAgentHandler, createDefaultParts } from '../../roles/general/handlers.ts';
 import { WorkflowRunner } from '../../roles/general/workflow/runner.ts';
 import { isWait } from '../../roles/general/workflow/waits.ts';
 import { GovernedModel } from '../../roles/models/governed-model.ts';
 import type { Model } from '../../roles/ports/models/model.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { Journal } from '../../roles/ports/store/journal.ts';
+import { createRedactor, maskSecrets, type Redact } from '../../roles/text/secrets/redact.ts';
 import type { Config } from '../config/config.ts';
 import { createLog } from '../log.ts';
 import { openProviders } from '../node/models/model.ts';
 import { buildModelPlan, listConfiguredProviders } from '../node/models/model-plan.ts';
+import { collectSecrets } from '../node/secrets.ts';
 import { createRuntime } from '../runtime.ts';
 import { type LoadedGenerals, loadGenerals } from '../templates/generals.ts';
 
@@ -46,21 +48,22 @@ const NOOP_METER = { count: () => undefined, observe: () => undefined };
 /** @throws MeshError `general-invalid`, `not-found` for a name without cases */
 export async function evaluateGenerals(options: EvaluationOptions): Promise<readonly EvalView[]> {
   const { config, names, isRulesOnly, signal, onProgress } = options;
-  const runtime = createRuntime(createLog({ level: 'silent' }));
+  const runtime = createRuntime(createLog({ level: 'silent' }, { redact: maskSecrets }));
+  const redact = createRedactor(collectSecrets(config));
   const own = config.node.generalsDir;
   const folders = await loadGenerals({ own });
   const model = isRulesOnly ? undefined : createModel(config, runtime);
   const sets = loadEvalSets(names, folders, own);
   const views: EvalView[] = [];
   for (const { manifest, set } of sets) {
-    const answer = createAnswerer(manifest, { ...folders, ...(model && { model }), runtime }, config, signal);
+    const answer = createAnswerer(manifest, { ...folders, ...(model && { model }), runtime, redact }, config, signal);
     views.push(await evaluate({ manifest, set }, { events: readSharedEvents(), answer }));
     onProgress(views.length, sets.length);
   }
   return views;
 }
 
-type AnswerParts = LoadedGenerals & { readonly model?: Model; readonly runtime: Runtime };
+type AnswerParts = LoadedGenerals & { readonly model?: Model; readonly runtime: Runtime; readonly redact: Redact };
 
 /** Answers events like a node without access to anything outside: no tools, nothing recorded, nothing published. */
 function createAnswerer(
@@ -81,13 +84,13 @@ function createAnswerer(
     version: '',
   };
   const own = { ...parts, journal: createNoopJournal(parts.runtime), tables: EMPTY_TABLES, meter: NOOP_METER };
-  const handlerOf = createAgentHandlers({ self }, own);
+  const handler = createAgentHandler({ ...createDefaultParts(self), ...own });
   const general = { name, specialisations, concurrency: 1, capacity: 1 };
   const runner = new WorkflowRunner(parts);
   return async (event: Parameters<Parameters<typeof evaluate>[1]['answer']>[0]) => {
     // Without an assignment, some generals would answer as if a client were waiting on a connection.
     const assignment = { eventId: event.id, slot: buildSlotId(name), attempt: 1, isRepeat: false };
-    const analysis = await handlerOf(name)(runner, { general, event, assignment, signal });
+    const analysis = await handler(runner, { general, event, assignment, signal });
     if (isWait(analysis)) throw new MeshError('approval-wanted', { what: `the work of ${name} on this case` });
     return analysis;
   };

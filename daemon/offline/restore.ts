@@ -12,6 +12,7 @@ import { UsageTotalsRecordSchema } from '../../protocols/records/agent-records.t
 import { BlobAssembler } from '../../roles/replica/backup/blobs.ts';
 import { type BackupPiece, type RestoreStats, restoreAll } from '../../roles/replica/backup/restore.ts';
 import { decodeLogFrame } from '../../roles/replica/sync/frames.ts';
+import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 import type { DecryptionKeys } from '../backup/age.ts';
 import { prepareEmptyFolder } from '../backup/empty-folder.ts';
 import { readBackupFile } from '../backup/read-backup-file.ts';
@@ -123,7 +124,10 @@ async function populateStore(
   pieces: AsyncIterable<BackupPiece>,
   { header, file }: { readonly header: BackupHeader; readonly file: string },
 ): Promise<RestoreStats> {
-  const store = await openStore({ dir }, { runtime: createRuntime(createLog({ level: 'warn' })) });
+  const store = await openStore(
+    { dir },
+    { runtime: createRuntime(createLog({ level: 'warn' }, { redact: maskSecrets })) },
+  );
   try {
     const { disk, tables, blobs } = store;
     return await restoreAll(pieces, header.peer, { disk, tables, blobs, verify: createVerifier() });

@@ -5,6 +5,7 @@ import type { EventId } from '../../protocols/ids.ts';
 import { DEFAULT_ROUTES } from '../../roles/orchestrator/routing/default-routes.ts';
 import { isPolled } from '../../roles/policy/forges/forges.ts';
 import type { ForgeSetup } from '../../roles/ports/forge/forge-setup.ts';
+import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 import type { Config, Settings } from '../config/config.ts';
 import type { Secret } from '../config/secret.ts';
 import { createTokenSetup } from '../forge/token-setup.ts';
@@ -24,7 +25,7 @@ import { createRuntime } from '../runtime.ts';
 
 // The clients with which `mindmesh init` tries what a node will use.
 
-const PARTS = { log: createLog({ level: 'silent' }), version: packageJson.version };
+const PARTS = { log: createLog({ level: 'silent' }, { redact: maskSecrets }), version: packageJson.version };
 /** A local server may first have to load its model. */
 const PROBE_TIMEOUT_MS = 120_000;
 /** The smallest limit that OpenAI accepts. An answer that is cut off proves enough. */

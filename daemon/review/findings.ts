@@ -1,6 +1,6 @@
 import type { ReviewFinding } from '../../protocols/api/review.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
-import type { AgentParts } from '../../roles/general/context/agent-parts.ts';
+import type { HandlerParts } from '../../roles/general/handlers.ts';
 import { needsCheck } from '../../roles/general/review/check/check-findings.ts';
 import { checkNewFindings } from '../../roles/general/review/check/recorded-check.ts';
 import { createFileReader } from '../../roles/general/review/note.ts';
@@ -37,7 +37,7 @@ export interface CollectedFindings {
 /** Merges and checks what the generals have recorded, and validates its fixes, as the publisher does. */
 export async function collectFindings(
   { pull, event, signal, onCheck }: FindingsSource,
-  parts: AgentParts & { readonly forge: Forge; readonly redact: Redact },
+  parts: HandlerParts & { readonly forge: Forge },
 ): Promise<CollectedFindings> {
   const { forge, syntax, redact } = parts;
   const { repository, number, base, head } = pull;

@@ -4,11 +4,9 @@ import { resolveGeneralName } from '../../protocols/generals.ts';
 import { buildSlotId } from '../../protocols/ids.ts';
 import type { Manifest } from '../../protocols/manifest.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
-import type { NodeCard } from '../../protocols/presence.ts';
 import { timestamp } from '../../protocols/time.ts';
 import type { Result } from '../../protocols/work/result.ts';
-import type { AgentParts } from '../../roles/general/context/agent-parts.ts';
-import { createAgentHandlers } from '../../roles/general/handlers.ts';
+import { createAgentHandler, type HandlerParts } from '../../roles/general/handlers.ts';
 import { type Analysis, createNoteAnalysis } from '../../roles/general/workflow/analysis.ts';
 import { WorkflowRunner } from '../../roles/general/workflow/runner.ts';
 import { isWait } from '../../roles/general/workflow/waits.ts';
@@ -59,7 +57,6 @@ export function withoutApprovals(manifests: ReadonlyMap<string, Manifest>): Read
 }
 
 export interface GeneralsRun {
-  readonly self: NodeCard;
   readonly event: MeshEvent;
   readonly manifests: readonly Manifest[];
   readonly signal: AbortSignal;
@@ -67,9 +64,9 @@ export interface GeneralsRun {
 }
 
 /** Runs the generals side by side, and writes the records that an orchestrator and their nodes would write. */
-export async function runGenerals(run: GeneralsRun, parts: AgentParts): Promise<readonly GeneralOutcome[]> {
-  const { self, event, manifests, signal, onDone } = run;
-  const { journal, runtime } = parts;
+export async function runGenerals(run: GeneralsRun, parts: HandlerParts): Promise<readonly GeneralOutcome[]> {
+  const { event, manifests, signal, onDone } = run;
+  const { self, journal, runtime } = parts;
   const header = () => ({ v: WIRE_VERSION, at: timestamp(runtime), eventId: event.id }) as const;
   await journal.append({ v: WIRE_VERSION, at: timestamp(runtime), type: 'event', event });
   const candidates = [{ peer: self.peer, cluster: self.cluster, score: 1, rank: 0, reason: 'the only node' }];
@@ -77,7 +74,7 @@ export async function runGenerals(run: GeneralsRun, parts: AgentParts): Promise<
   const decision = { revision: 0, number: 0, rule: 'asked', strategy: 'round_robin', priority: 'high', deadline: 0 };
   const { subject, kind } = event;
   await journal.append({ ...header(), type: 'distribution', subject, kind, ...decision, slots, waiting: [] });
-  const handlerOf = createAgentHandlers({ self }, parts);
+  const handler = createAgentHandler(parts);
   const runner = new WorkflowRunner(parts);
   const runOne = async (manifest: Manifest): Promise<GeneralOutcome> => {
     const { name, specialisations } = manifest;
@@ -85,7 +82,7 @@ export async function runGenerals(run: GeneralsRun, parts: AgentParts): Promise<
     const general = { name, specialisations, concurrency: 1, capacity: 1 };
     const assignment = { eventId: event.id, slot: buildSlotId(name), attempt: 1, isRepeat: false };
     const answer = async () => {
-      const analysis = await handlerOf(name)(runner, { general, event, assignment, signal });
+      const analysis = await handler(runner, { general, event, assignment, signal });
       if (!isWait(analysis)) return { analysis: withoutRetry(analysis), error: undefined };
       const fix =
         'Only a running mesh can ask for approval. Leave out --post, or choose other generals with --general.';

@@ -2,12 +2,11 @@ import type { MeshEvent } from '../../protocols/events/event.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import { assembleEffects } from '../../roles/effects/assemble.ts';
 import { withMasking } from '../../roles/effects/masking-adapters.ts';
-import type { AgentParts } from '../../roles/general/context/agent-parts.ts';
+import type { HandlerParts } from '../../roles/general/handlers.ts';
 import { deriveReviewKey } from '../../roles/general/review/posted-comments.ts';
 import { publishReview } from '../../roles/general/review/publish-review.ts';
 import type { PullRecords } from '../../roles/general/review/pull-records.ts';
 import type { ForgePullRequest } from '../../roles/ports/forge/forge.ts';
-import type { Redact } from '../../roles/text/secrets/redact.ts';
 import type { ReviewDestination } from './target.ts';
 
 export interface PostOptions {
@@ -26,7 +25,7 @@ export interface PostOptions {
 export async function postReview(
   recorded: PullRecords & { readonly event: MeshEvent },
   { self, pull, destination, verdicts, signal }: PostOptions,
-  parts: AgentParts & { readonly redact: Redact },
+  parts: HandlerParts,
 ): Promise<boolean> {
   const { forge, threads, adapters } = destination;
   const { event } = recorded;

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { ReviewProgress, ReviewRequest, ReviewView } from '../../protocols/api/review.ts';
 import { asMeshError } from '../../protocols/errors.ts';
 import { parsePeerId } from '../../protocols/ids.ts';
+import { createDefaultParts } from '../../roles/general/handlers.ts';
 import type { Logger } from '../../roles/ports/runtime.ts';
 import { OwnSecrets } from '../../roles/text/secrets/own-secrets.ts';
 import { createRedactor, redactJson } from '../../roles/text/secrets/redact.ts';
@@ -103,15 +104,24 @@ async function reviewIn(dir: string, request: ReviewRequest, options: ReviewOpti
   const model = models?.composeAttendedModel(config.model, { ...stores, onStep });
   const { offline } = config.effects;
   const readers = await composeCodeReaders(config, target.directories, stores);
-  const parts = { ...stores, ...folders, ...readers, model, offline, forge, threads: destination?.threads };
   const { org, cluster, region } = config.node;
   const self = { peer: PEER, name: 'review', org, cluster, region, roles: [], generals: [], version: '' };
+  const parts = {
+    ...createDefaultParts(self),
+    ...stores,
+    ...folders,
+    ...readers,
+    model,
+    offline,
+    forge,
+    threads: destination?.threads,
+  };
 
   const files = `${size.files} ${size.files === 1 ? 'file' : 'files'}, +${size.additions} -${size.deletions}`;
   onProgress(`Reviewing ${target.change.name} (${files}): ${manifests.map(({ title }) => title).join(', ')}`);
   const toReview = (outcome: GeneralOutcome) => toGeneralReview(outcome, model?.getFailure(outcome.manifest.name));
   const onDone = (outcome: GeneralOutcome) => onStep(outcome.manifest.name, toReview(outcome).state.replace('-', ' '));
-  const outcomes = await runGenerals({ self, event, manifests, signal, onDone }, parts);
+  const outcomes = await runGenerals({ event, manifests, signal, onDone }, parts);
   const generals = outcomes.map(toReview);
 
   const onCheck = () => onProgress('Checking the findings against the code');

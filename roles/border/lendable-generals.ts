@@ -1,5 +1,5 @@
 import { errorMessage } from '../../protocols/errors.ts';
-import { findGeneralKind, isShippedReviewer } from '../../protocols/generals.ts';
+import { findGeneralKind, hasTrait } from '../../protocols/generals.ts';
 import { GENERAL_NAME } from '../../protocols/manifest.ts';
 import { BORDER_LIMITS, type BorderReply } from '../../protocols/orgs/border.ts';
 import { borrowedName } from '../../protocols/orgs/lent-work.ts';
@@ -132,7 +132,7 @@ export class LendableGenerals {
       const capacity = Math.min(sum, MAX_TASKS);
       const specialisations = [...(findGeneralKind(general)?.specialisations ?? [])];
       const name = borrowedName(general, org);
-      const reviews = isShippedReviewer(general) && { reviews: true as const };
+      const reviews = hasTrait(general, 'reviews-commits') && { reviews: true as const };
       return { org, general, offered: { name, specialisations, concurrency: capacity, capacity, ...reviews } };
     });
   }

@@ -6,8 +6,7 @@ import { MAX_ATTEMPTS, type Offer, type OfferReply, RUNNING_INTERVAL_MS } from '
 import type { Result } from '../../protocols/work/result.ts';
 import type { Dispatcher, DispatchHandler } from '../ports/mesh/dispatcher.ts';
 import type { CommittedRecord } from '../ports/store/journal.ts';
-import type { AgentParts } from './context/agent-parts.ts';
-import { createAgentHandlers } from './handlers.ts';
+import { createAgentHandler, type HandlerParts } from './handlers.ts';
 import { type AdmissionState, DRAINING_RETRY_MS } from './tasks/admission.ts';
 import { CircuitBreaker, MODEL_TRIAL_MS } from './tasks/breaker.ts';
 import { DirectJob } from './tasks/direct-job.ts';
@@ -46,7 +45,7 @@ export interface BorrowedGenerals {
   pauseOf?(general: string): { readonly since: number; readonly retryAt: number } | undefined;
 }
 
-export interface GeneralParts extends AgentParts {
+export interface GeneralParts extends Omit<HandlerParts, 'self'> {
   /** Processes the events of every general. Default: roles/general/handlers.ts chooses by general. */
   readonly handler?: AgentHandler | undefined;
   readonly borrowed?: BorrowedGenerals | undefined;
@@ -122,13 +121,13 @@ export class General implements Pick<DispatchHandler, 'offer'> {
     this.#breaker = new CircuitBreaker(parts.runtime);
     const concurrencyOf = (general: string) => generals.find(({ name }) => name === general)?.concurrency;
     this.#queue = new TaskQueue({ get: concurrencyOf }, () => parts.runtime.monotonic());
-    const handlerOf = createAgentHandlers({ self }, parts);
+    const ownHandler = parts.handler ?? createAgentHandler({ ...parts, self });
     const runner = new WorkflowRunner(parts);
     this.#executions = new Executions(options, {
       ...parts,
       handle: (job, general, signal) => {
         const { task, session } = job.promised ?? {};
-        const handler = borrowed?.handlerOf(general.name) ?? parts.handler ?? handlerOf(general.name);
+        const handler = borrowed?.handlerOf(general.name) ?? ownHandler;
         const orders = () => job.orders();
         this.#parked.began(job);
         return handler(

@@ -1,69 +1,105 @@
 import type { MeshEvent } from '../../protocols/events/event.ts';
+import type { NodeCard } from '../../protocols/presence.ts';
 import { isFromOtherOrg } from '../policy/orgs/questions.ts';
+import type { Forge } from '../ports/forge/forge.ts';
 import { LentTexts } from '../replica/queries/lent-texts.ts';
-import { maskSecrets, type Redact, redactJson } from '../text/secrets/redact.ts';
-import { createDeploymentHandler } from './agents/deployment/handler.ts';
-import { withFixCommand } from './agents/developer/fix/handler.ts';
-import { createDeveloperHandler } from './agents/developer/handler.ts';
+import { type Redact, redactJson } from '../text/secrets/redact.ts';
+import { selectDeployment } from './agents/deployment/handler.ts';
+import type { DeploymentParts } from './agents/deployment/parts.ts';
+import { selectFixCommand } from './agents/developer/fix/handler.ts';
+import { selectDeveloper } from './agents/developer/handler.ts';
+import type { DevelopmentParts } from './agents/developer/parts.ts';
 import { createFixAgents } from './agents/developer/runs/fix-run.ts';
-import { withCodingRun } from './agents/developer/runs/handler.ts';
+import { selectCodingRun } from './agents/developer/runs/handler.ts';
 import { createLentRun, isLentRun } from './agents/developer/runs/lent-run.ts';
-import { withInvestigation } from './agents/investigator/handler.ts';
-import { createProductOwnerHandler } from './agents/product-owner/handler.ts';
-import { withConversations } from './agents/reviewer/conversation/handler.ts';
-import { withWhyCommand } from './agents/reviewer/why.ts';
+import { selectAlerts } from './agents/investigator/handler.ts';
+import type { InvestigatorParts } from './agents/investigator/parts.ts';
+import { selectProductOwner } from './agents/product-owner/handler.ts';
+import type { ProductOwnerParts } from './agents/product-owner/parts.ts';
+import { selectConversation } from './agents/reviewer/conversation/handler.ts';
+import { selectWhyCommand } from './agents/reviewer/why.ts';
 import { withRepositorySettings } from './agents/reviewer/with-settings.ts';
-import type { AgentOptions, AgentParts } from './context/agent-parts.ts';
+import type { AgentParts } from './context/agent-parts.ts';
 import { withoutRuleAnswers } from './loop/asking/question-handler.ts';
 import { createToolLoop } from './loop/tool-loop.ts';
+import { loadSettingsWithProblems } from './settings/repository-settings.ts';
 import { createSettingsCache } from './settings/settings-cache.ts';
 import type { Analysis } from './workflow/analysis.ts';
-import { type AgentHandler, toAgentHandler } from './workflow/runner.ts';
+import { type AgentHandler, firstMatch, type HandlerSelector, toAgentHandler } from './workflow/runner.ts';
 import { isWait, type Wait } from './workflow/waits.ts';
 
-type HandlerFactory = (options: AgentOptions, parts: AgentParts) => AgentHandler;
+/** What the handlers of all agents need together. */
+export interface HandlerParts extends Omit<AllAgentParts, 'settings'> {
+  /** The demo repository, which is read from a forge of its own. */
+  readonly sample?: { readonly repository: string; readonly forge: Forge } | undefined;
+}
 
-/** Generals with their own workflow, by name. All others use the tool loop: think, call tools, answer, publish. */
-const CUSTOM_HANDLERS: Readonly<Record<string, HandlerFactory>> = {
-  'product-owner-general': createProductOwnerHandler,
-  'developer-general': createDeveloperHandler,
-};
+type AllAgentParts = DevelopmentParts & ProductOwnerParts & InvestigatorParts & DeploymentParts;
 
-/** Returns the handler of each general, which turns an event into an answer. */
-export function createAgentHandlers(options: AgentOptions, baseParts: AgentParts): (general: string) => AgentHandler {
-  const parts = { ...baseParts, settings: createSettingsCache(baseParts.runtime) };
-  const reviewing = withRepositorySettings(toAgentHandler(createToolLoop(options, parts)), options, parts);
-  const next = withCodingRun(options, parts, withInvestigation(reviewing, options, parts));
-  const deploying = createDeploymentHandler(next, options, parts);
-  const own = new Map(
-    Object.entries(CUSTOM_HANDLERS).map(([name, make]) => [name, withCodingRun(options, parts, make(options, parts))]),
+/** Returns the parts of a process that runs generals without a node's configuration. */
+export function createDefaultParts(self: NodeCard) {
+  return {
+    self,
+    manifests: new Map(),
+    customisations: new Map(),
+    offline: 'all',
+    approvers: {},
+    alerts: {},
+    isApprovalWanted: () => true,
+    isMergeWanted: () => false,
+    codeKey: async () => undefined,
+    homeOf: () => self.cluster,
+    runTerms: () => undefined,
+  } satisfies Partial<HandlerParts>;
+}
+
+/** Returns the handler that turns any general's event into an answer. */
+export function createAgentHandler(nodeParts: HandlerParts): AgentHandler {
+  const parts = { ...nodeParts, settings: createSettingsCache(nodeParts.runtime) };
+  const review = withRepositorySettings(toAgentHandler(createToolLoop(parts)), parts);
+  // The order matters: the first selector that wants a task gets it.
+  return firstMatch(
+    [
+      selectLentWork(parts),
+      selectQuestion(parts),
+      selectSample(nodeParts),
+      selectFixCommand(createFixAgents(parts), parts),
+      selectWhyCommand(parts),
+      selectConversation(parts),
+      selectCodingRun(parts),
+      selectDeveloper(parts),
+      selectProductOwner(parts),
+      selectDeployment(review, parts),
+      selectAlerts(review, parts),
+    ],
+    review,
   );
-  const isDeploying = (general: string) => parts.manifests?.get(general)?.output === 'release-note';
-  const selectHandler = (general: string) => own.get(general) ?? (isDeploying(general) ? deploying : next);
-  // An answer goes to whoever asked, and nowhere else.
-  const answering = withoutRuleAnswers(toAgentHandler(createToolLoop(options, { ...parts, effects: undefined })));
-  const lent = withoutRuleAnswers(toAgentHandler(createToolLoop(options, withoutAccess(baseParts))));
-  const inRun = toAgentHandler(createLentRun(options, baseParts));
-  const fixAgents = createFixAgents(options, parts);
-  const { sample } = baseParts;
-  const inSample =
-    sample && createAgentHandlers(options, { ...withoutAccess(baseParts), forge: sample.forge, offline: 'findings' });
-  return (general) => {
-    const talking = withWhyCommand(withConversations(selectHandler(general), options, parts), options, parts);
-    const own = general === 'developer-general' ? withFixCommand(talking, fixAgents, options, parts) : talking;
-    return (runner, context, session) => {
-      const { event } = context;
-      if (event.data.question !== undefined && !isFromOtherOrg(event)) return answering(runner, context, session);
-      const isSample = inSample !== undefined && event.repository === sample?.repository;
-      if (!isFromOtherOrg(event)) return (isSample ? inSample(general) : own)(runner, context, session);
-      const work = (opened: MeshEvent) => {
-        const openedContext = { ...context, event: opened };
-        // The session of a run holds no text.
-        return isLentRun(general, opened) ? inRun(runner, openedContext, session) : lent(runner, openedContext);
-      };
-      return processLentEvent(event, work, baseParts);
-    };
+}
+
+function selectLentWork(parts: DevelopmentParts): HandlerSelector {
+  const isolated = { ...withoutAccess(parts), settings: loadSettingsWithProblems };
+  const answer = withoutRuleAnswers(toAgentHandler(createToolLoop(isolated)));
+  const run = toAgentHandler(createLentRun(parts));
+  const handler: AgentHandler = (runner, context, session) => {
+    const work = (event: MeshEvent) =>
+      // The session of a run holds no text.
+      isLentRun(context.general.name, event)
+        ? run(runner, { ...context, event }, session)
+        : answer(runner, { ...context, event });
+    return processLentEvent(context.event, work, parts);
   };
+  return ({ event }) => (isFromOtherOrg(event) ? handler : undefined);
+}
+
+/** An answer goes to whoever asked, and nowhere else. */
+function selectQuestion(parts: AgentParts): HandlerSelector {
+  const answer = withoutRuleAnswers(toAgentHandler(createToolLoop({ ...parts, effects: undefined })));
+  return ({ event }) => (event.data.question === undefined ? undefined : answer);
+}
+
+function selectSample({ sample, ...parts }: HandlerParts): HandlerSelector {
+  const handler = sample && createAgentHandler({ ...withoutAccess(parts), forge: sample.forge, offline: 'findings' });
+  return ({ event }) => (event.repository === sample?.repository ? handler : undefined);
 }
 
 /**
@@ -85,7 +121,7 @@ export async function processLentEvent(
 }
 
 /** Secrets cannot be masked in an encrypted record. Only the answer is encrypted, so names of files are dropped. */
-function redactAnalysis({ skipped: _, ...analysis }: Analysis, redact: Redact = maskSecrets): Analysis {
+function redactAnalysis({ skipped: _, ...analysis }: Analysis, redact: Redact): Analysis {
   const { incomplete } = analysis;
   const answer = redactJson(analysis.answer, redact) as Analysis['answer'];
   if (incomplete?.unread === undefined) return { ...analysis, answer };
@@ -96,8 +132,9 @@ function redactAnalysis({ skipped: _, ...analysis }: Analysis, redact: Redact = 
  * Returns the only parts that a general may use while it works for another org: its prompts and the model. An
  * allowlist, so that parts added later are excluded too.
  */
-function withoutAccess(parts: AgentParts): AgentParts {
-  const { model, offline, templates, manifests, customisations, redact, blobs, journal, tables, runtime, meter } =
-    parts;
-  return { model, offline, templates, manifests, customisations, redact, blobs, journal, tables, runtime, meter };
+function withoutAccess(parts: Omit<AgentParts, 'settings'>): HandlerParts {
+  const { self, model, offline, templates, manifests, customisations, redact } = parts;
+  const { blobs, journal, tables, runtime, meter } = parts;
+  const prompts = { templates, manifests, customisations };
+  return { ...createDefaultParts(self), ...prompts, model, offline, redact, blobs, journal, tables, runtime, meter };
 }

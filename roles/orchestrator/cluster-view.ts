@@ -1,5 +1,5 @@
 import type { MeshEvent } from '../../protocols/events/event.ts';
-import { findGeneralKind, isShippedReviewer } from '../../protocols/generals.ts';
+import { findGeneralKind, hasTrait } from '../../protocols/generals.ts';
 import { type PeerId, SlotIdSchema } from '../../protocols/ids.ts';
 import { borrowedName, parseRequestingOrg } from '../../protocols/orgs/lent-work.ts';
 import type { NodeCard, OfferedGeneral } from '../../protocols/presence.ts';
@@ -139,7 +139,7 @@ export class ClusterView {
    * an empty disk no node may be known yet, so a general that no card mentions counts as a reviewer.
    */
   isReviewer(general: string): boolean {
-    if (findGeneralKind(general) !== undefined) return isShippedReviewer(general);
+    if (findGeneralKind(general) !== undefined) return hasTrait(general, 'reviews-commits');
     const cards = [...this.#members.values()].map(({ presence }) => presence.card);
     const all = [...cards, ...[...this.#cards.values()].map(({ card }) => card)];
     const offers = all.flatMap(({ generals }) => generals.filter(({ name }) => name === general));

@@ -1,4 +1,5 @@
 import type { MeshEvent } from '../../protocols/events/event.ts';
+import { hasTrait } from '../../protocols/generals.ts';
 import type { EventId } from '../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
 import type { DistributionRecord, MeshRecord } from '../../protocols/records/record.ts';
@@ -53,7 +54,6 @@ export interface PeopleCommandsParts {
 }
 
 /** The general that announces what an approval of an issue covers. */
-const PRODUCT_OWNER = 'product-owner-general';
 /** A full git sha, or a full hash of a text: globally unambiguous. */
 const FULL_HASH = /^(?:[0-9a-f]{40}|[0-9a-f]{64})$/;
 
@@ -315,7 +315,7 @@ export class PeopleCommands {
       const { event: other, distribution, tasks } = await loadEventHistory(eventId, this.#parts);
       if (hasCode && other !== undefined && isCoveredByCode(other, conversation)) continue;
       const isRead =
-        distribution !== undefined && tasks.every((task) => task.general !== PRODUCT_OWNER || isEnded(task));
+        distribution !== undefined && tasks.every((task) => !hasTrait(task.general, 'refines-issues') || isEnded(task));
       if (!isRead && other !== undefined && isAddedByNonApprover(other, tables, this.#options)) return true;
     }
     return false;

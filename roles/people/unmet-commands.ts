@@ -1,7 +1,8 @@
 import type { MeshEvent } from '../../protocols/events/event.ts';
+import { hasTrait } from '../../protocols/generals.ts';
 import type { DistributionRecord } from '../../protocols/records/record.ts';
 import type { CommentCommand } from '../policy/commands.ts';
-import { computeEventTextHash, DEVELOPER, READY_LABEL } from '../policy/development.ts';
+import { computeEventTextHash, READY_LABEL } from '../policy/development.ts';
 import { tableKey } from '../ports/store/tables.ts';
 import { countDevelopments, loadDevelopmentState } from '../replica/queries/developments.ts';
 import type { EventHistoryParts } from '../replica/queries/event-histories.ts';
@@ -39,7 +40,11 @@ async function explainUnmet(name: CommentCommand['name'], comment: DecidedCommen
     case 'resume':
     case 'cancel':
     case 'steer':
-      if ((name === 'steer' && generals.includes(DEVELOPER)) || (await hasOrdered(comment, parts))) return undefined;
+      if (
+        (name === 'steer' && generals.some((general) => hasTrait(general, 'develops'))) ||
+        (await hasOrdered(comment, parts))
+      )
+        return undefined;
       return `No agent is working on this now, so there is nothing to ${name}.`;
     case 'fix':
       return explainFix(event, generals, parts);
@@ -59,7 +64,7 @@ function explainFix(event: MeshEvent, generals: readonly string[], { tables }: E
     return '`/mindmesh fix` works on pull requests. An issue is built once it is approved with `/mindmesh ok`.';
   // A comment on a line reaches the developer of that pull request with its review.
   const comesLater = event.kind === 'review_commented' && isFeedbackOnOwnPull(event, tables);
-  if (generals.includes(DEVELOPER) || comesLater) return undefined;
+  if (generals.some((general) => hasTrait(general, 'develops')) || comesLater) return undefined;
   return `No agent is available for \`/mindmesh fix\` here. Its operators see why with \`mindmesh explain ${event.id}\`.`;
 }
 

@@ -8,7 +8,6 @@ export const UNCLEAR_LABEL = 'needs-clarification';
 export const APPROVAL_SOURCE = 'approval';
 /** Source of the events that tell an issue what happened to another subject. */
 export const RELAY_SOURCE = 'relay';
-export const DEVELOPER = 'developer-general';
 
 export interface RelayFacts {
   /** Number of the issue's pull request, which was closed without a merge. */

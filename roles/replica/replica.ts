@@ -10,6 +10,7 @@ import type { Identity, Meter, Runtime } from '../ports/runtime.ts';
 import type { Batch, Disk } from '../ports/store/disk.ts';
 import type { CommittedRecord, Journal } from '../ports/store/journal.ts';
 import type { BulkTables, TableOp } from '../ports/store/tables.ts';
+import type { Redact } from '../text/secrets/redact.ts';
 import { ArrivingEvents } from './log/arriving-events.ts';
 import { Backlog } from './log/backlog.ts';
 import { totalRecordBytes } from './log/check-batch.ts';
@@ -56,7 +57,7 @@ export interface ReplicaParts {
   /** Credentials in logs. Default: every record counts, whatever its writer may do. */
   readonly credentials?: WriterCredentials;
   /** Masks secrets in records before they are written. Default: nothing is masked. */
-  readonly redact?: OwnLogParts['redact'];
+  readonly redact: Redact;
   /** Chooses the epoch of a boot, for tests. */
   readonly epochAfter?: OwnLogParts['epochAfter'];
 }

@@ -5,10 +5,11 @@ import { KubeJobs } from '../../daemon/kube/jobs.ts';
 import { KubeConfig } from '../../daemon/kube/package.js';
 import { createLog } from '../../daemon/log.ts';
 import { createRuntime } from '../../daemon/runtime.ts';
+import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 import { kubectl } from './kubectl.ts';
 import { BASH_IMAGE } from './own-images.ts';
 
-export const runtime = createRuntime(createLog({ level: 'warn' }));
+export const runtime = createRuntime(createLog({ level: 'warn' }, { redact: maskSecrets }));
 
 export const SETTINGS: JobSettings = {
   image: BASH_IMAGE,

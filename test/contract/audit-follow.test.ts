@@ -96,7 +96,7 @@ async function served(t: TestContext) {
   const daemon: { fault?: MeshError | undefined } = {};
   const auditFeed: typeof api.auditFeed = (query) =>
     daemon.fault ? Promise.reject(daemon.fault) : api.auditFeed(query);
-  await serveRoutes(t, { address: { path: socket }, routes: [operatorRoutes({ ...api, auditFeed })] });
+  await serveRoutes(t, { address: { path: socket }, routes: [operatorRoutes({ ...api, auditFeed }, 'unmasked')] });
   const follow = (...more: string[]) => {
     const terminal = fakeTerminal();
     const argv = ['audit', '--follow', '--since', '99999d', '--cursor-file', file, '--socket', socket, ...more];
@@ -167,7 +167,7 @@ test('audit --follow / ends when its token is revoked', { timeout: 30_000 }, asy
     learn: () => undefined,
   });
   const { token } = await tokens.create({ name: 'siem', role: 'admin' });
-  const { url } = await serveRoutes(t, { tokens, routes: [operatorRoutes(listsOf(node))] });
+  const { url } = await serveRoutes(t, { tokens, routes: [operatorRoutes(listsOf(node), 'unmasked')] });
   const terminal = fakeTerminal({ env: { MINDMESH_TOKEN: token } });
   const ended = runCli(['audit', '--follow', '--since', '99999d', '--api-url', url], terminal);
   t.after(terminal.interrupt);

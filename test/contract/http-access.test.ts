@@ -13,6 +13,7 @@ import { operatorRoutes } from '../../daemon/http/routes/operator.ts';
 import { orchestratorRoutes } from '../../daemon/http/routes/orchestrator.ts';
 import { ACCESS_ROLES, type AccessRole, includesRole } from '../../protocols/api/access.ts';
 import { OPERATOR_API } from '../../protocols/api/operator-api.ts';
+import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 import { EVENT_ID, eventFact } from '../fakes/facts.ts';
 import { generalApi, operatorApi, orchestratorApi } from '../fakes/http-apis.ts';
 import { silentLogger, silentMeter } from '../fakes/runtime-lite.ts';
@@ -29,7 +30,7 @@ const ALL: readonly Routes[] = [
   aggregatorRoutes({ stats: async () => STATS, take: async () => ({ eventId: EVENT_ID, isNew: false }) }),
   orchestratorRoutes(orchestratorApi()),
   generalRoutes(generalApi()),
-  operatorRoutes(operatorApi()),
+  operatorRoutes(operatorApi(), 'unmasked'),
 ];
 
 /** Tokens that are called like their roles. */
@@ -124,7 +125,14 @@ test('http / access / a route without a role cannot be served', () => {
   const createServer = () => createNodeServer({ limits: HTTP_LIMITS, handle: () => {}, isStopping: () => false });
   const app = createApp(
     { surface: 'test', version: '0' },
-    { routes: [routes], authenticate: createSocketAuth(), log: silentLogger, meter: silentMeter, createServer },
+    {
+      routes: [routes],
+      authenticate: createSocketAuth(),
+      log: silentLogger,
+      meter: silentMeter,
+      createServer,
+      redact: maskSecrets,
+    },
   );
   return assert.rejects(async () => app.ready(), /GET \/forgotten names no role/);
 });
@@ -152,7 +160,7 @@ test('http / access / an approval names its token, or the user of the socket, an
   };
   const dir = await mkdtemp(join(tmpdir(), 'mindmesh-access-'));
   t.after(() => rm(dir, { recursive: true, force: true }));
-  const routes = [operatorRoutes(api)];
+  const routes = [operatorRoutes(api, 'unmasked')];
   const port = await serveRoutes(t, { routes, tokens });
   const socket = await serveRoutes(t, { routes, address: { path: join(dir, 'mm.sock') } });
   const { path } = OPERATOR_API.approve;

@@ -24,7 +24,7 @@ const line = (eventId: string, kind: EventLine['kind'] = 'pr_created'): EventLin
 
 async function served(t: TestContext) {
   const operator = operatorApi();
-  const { url, server } = await serveRoutes(t, { routes: [operatorRoutes(operator)] });
+  const { url, server } = await serveRoutes(t, { routes: [operatorRoutes(operator, 'unmasked')] });
   return { operator, url, server, socketUrl: `${url.replace('http', 'ws')}/v1/live` };
 }
 

@@ -45,7 +45,7 @@ const routes = () => [
   ),
   orchestratorRoutes(orchestratorApi()),
   generalRoutes(generalApi()),
-  operatorRoutes(operatorApi()),
+  operatorRoutes(operatorApi(), 'unmasked'),
 ];
 
 async function describedRoutes(url: string) {

@@ -24,7 +24,7 @@ async function temporaryDir(t: TestContext): Promise<string> {
 
 async function serveOperator(t: TestContext, operator: FakeOperator = operatorApi()) {
   const path = join(await temporaryDir(t), 'run', 'mindmesh.sock');
-  const served = await serveRoutes(t, { address: { path }, routes: [operatorRoutes(operator)] });
+  const served = await serveRoutes(t, { address: { path }, routes: [operatorRoutes(operator, 'unmasked')] });
   return { ...served, path, operator, client: new OperatorClient(path) };
 }
 
@@ -148,7 +148,7 @@ test('http / operator socket / a reader that does not read is let go', async (t)
 test('http / operator socket / a socket that a killed daemon left is taken over, one that answers is not', async (t) => {
   const path = join(await temporaryDir(t), 'mindmesh.sock');
   await leaveStaleSocket(path);
-  await serveRoutes(t, { address: { path }, routes: [operatorRoutes(operatorApi())] });
+  await serveRoutes(t, { address: { path }, routes: [operatorRoutes(operatorApi(), 'unmasked')] });
   await assert.rejects(serveRoutes(t, { address: { path } }), (error) => {
     assert.ok(hasCode(error, 'socket-unusable'));
     assert.match(error.message, /mindmesh\.sock cannot be used \(test\): another process is listening there/);

@@ -28,7 +28,7 @@ const ALL: () => readonly Routes[] = () => [
   aggregatorRoutes({ stats: async () => STATS, take: async () => ({ eventId: EVENT_ID, isNew: false }) }),
   orchestratorRoutes(orchestratorApi()),
   generalRoutes(generalApi()),
-  operatorRoutes(operatorApi()),
+  operatorRoutes(operatorApi(), 'unmasked'),
 ];
 
 interface RouteCase {

@@ -36,7 +36,7 @@ test('http / secrets / the body of an event is masked on a port, which says so, 
   const body = `{"id":12345678901234567890, "text":"it is ${TOKEN}"}`;
   const api = { ...operatorApi(), eventBody: async () => Buffer.from(body) };
   const ask = async (redact?: Redact) => {
-    const { url } = await serveRoutes(t, { routes: [operatorRoutes(api, redact)] });
+    const { url } = await serveRoutes(t, { routes: [operatorRoutes(api, redact ?? 'unmasked')] });
     return call(`${url}${STREAM_PATHS.eventBody}?id=github:1`, { headers: BEARER });
   };
   const masked = await ask(maskSecrets);

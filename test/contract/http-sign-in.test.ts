@@ -42,7 +42,7 @@ async function served(t: TestContext) {
     resolveToken,
     page: () => 'http://127.0.0.1:3000',
   };
-  const routes = [operatorRoutes(operatorApi()), signInRoutes(signIn)];
+  const routes = [operatorRoutes(operatorApi(), 'unmasked'), signInRoutes(signIn)];
   const { url, server, lines } = await serveRoutes(t, { routes, tokens, cookie: COOKIE });
   const call = async (
     method: string,

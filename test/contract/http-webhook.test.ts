@@ -12,6 +12,7 @@ import { ERRORS, type ErrorCode } from '../../protocols/errors.ts';
 import { LIMITS } from '../../protocols/names.ts';
 import { Aggregator } from '../../roles/aggregator/aggregator.ts';
 import { readDelivery } from '../../roles/aggregator/delivery.ts';
+import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 import { MemoryJournal } from '../fakes/journal.ts';
 import { keeperOf } from '../fakes/memory-blobs.ts';
 import { exampleWebhooks, postWebhook, signatureOf } from '../support/github.ts';
@@ -62,7 +63,7 @@ async function serve(t: TestContext, { limits = {}, held = false, rate, reading,
       version: '0.0.0',
       limits: { graceMs: 200, ...limits },
     },
-    { routes: [], authenticate: createSocketAuth(), log: runtime.log, meter, front: front.handle },
+    { routes: [], authenticate: createSocketAuth(), log: runtime.log, meter, front: front.handle, redact: maskSecrets },
   );
   await server.start();
   t.after(() => server.stop());

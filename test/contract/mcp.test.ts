@@ -83,7 +83,7 @@ test('mcp / stdio / the command line brings the same tools, and review, to the p
   const dir = await mkdtemp(join(tmpdir(), 'mindmesh-mcp-'));
   t.after(() => rm(dir, { recursive: true }));
   const socket = join(dir, 's');
-  await serveRoutes(t, { address: { path: socket }, routes: [operatorRoutes(operatorApi())] });
+  await serveRoutes(t, { address: { path: socket }, routes: [operatorRoutes(operatorApi(), 'unmasked')] });
   const args = [DAEMON, 'mcp', '--socket', socket];
   await useTools(await connected(t, new StdioClientTransport({ command: process.execPath, args, stderr: 'inherit' })), [
     'review',

@@ -5,6 +5,7 @@ import type { Note, Offer } from '../../protocols/work/dispatch.ts';
 import { assembleEffects } from '../../roles/effects/assemble.ts';
 import type { AgentParts } from '../../roles/general/context/agent-parts.ts';
 import { type BorrowedGenerals, General } from '../../roles/general/general.ts';
+import type { HandlerParts } from '../../roles/general/handlers.ts';
 import type { Manifests } from '../../roles/general/prompts/manifests.ts';
 import type { AgentHandler } from '../../roles/general/workflow/runner.ts';
 import type { EffectAdapters } from '../../roles/ports/effects.ts';
@@ -16,6 +17,7 @@ import type { Templates } from '../../roles/ports/templates.ts';
 import { Replica } from '../../roles/replica/replica.ts';
 import { PROJECTIONS } from '../../roles/replica/tables/projections.ts';
 import type { Redact } from '../../roles/text/secrets/redact.ts';
+import { defaultParts } from './agent-parts.ts';
 import { cardOf, peerNamed } from './cards.ts';
 import type { OutsideWorld } from './effect-world.ts';
 import { meshEvent } from './events.ts';
@@ -43,7 +45,7 @@ export interface BootOptions {
   readonly forge?: Forge;
   readonly nodeTools?: AgentParts['nodeTools'];
   /** Tools of a developer. */
-  readonly workshop?: Pick<AgentParts, 'retrieval' | 'workspaces' | 'syntax'>;
+  readonly workshop?: Pick<HandlerParts, 'retrieval' | 'workspaces' | 'syntax'>;
   /** Storage for states that are too large for a record. */
   readonly blobs?: Blobs;
   readonly manifests?: Manifests;
@@ -53,9 +55,9 @@ export interface BootOptions {
   readonly adapters?: EffectAdapters;
   readonly redact?: Redact;
   readonly isMergeWanted?: (repository: string) => boolean;
-  readonly runTerms?: AgentParts['runTerms'];
-  readonly codeKey?: AgentParts['codeKey'];
-  readonly alerts?: AgentParts['alerts'];
+  readonly runTerms?: HandlerParts['runTerms'];
+  readonly codeKey?: HandlerParts['codeKey'];
+  readonly alerts?: HandlerParts['alerts'];
   readonly death?: Death;
   readonly card?: NodeCard;
   readonly clock?: ManualClock;
@@ -77,20 +79,30 @@ export async function bootGeneral(options: BootOptions = {}) {
   const disk = options.disk ?? new MemoryDisk();
   const runtime = manualRuntime({ seed: ++boots, clock: options.clock ?? new ManualClock() });
   const meter = countingMeter();
-  const parts = { disk, tables: disk, identity: fakeIdentity(card.peer), runtime, projections: PROJECTIONS, meter };
+  const parts = {
+    disk,
+    tables: disk,
+    identity: fakeIdentity(card.peer),
+    runtime,
+    projections: PROJECTIONS,
+    meter,
+    redact: (text: string) => text,
+  };
   const replica = new Replica({ card, waitingRows: 0 }, parts);
   await replica.start();
   const notes: { readonly to: string; readonly note: Note }[] = [];
   const journal = mortal(replica, options.death);
   const adapters = options.adapters ?? (options.world && { comment: options.world.adapter() });
   const effects = adapters && assembleEffects({ self: card.peer }, { adapters, journal, tables: disk, runtime, meter });
+  const defaults = defaultParts(card);
   const general = new General(
     { self: card, generals: card.generals, ...(options.drainMs !== undefined && { drainMs: options.drainMs }) },
     {
+      ...defaults,
       journal,
       tables: disk,
       model: options.model,
-      offline: options.offline,
+      offline: options.offline ?? defaults.offline,
       ...(options.isReady && { isReady: options.isReady }),
       handler: options.handler,
       borrowed: options.borrowed?.({ journal, tables: disk, runtime }),
@@ -99,12 +111,12 @@ export async function bootGeneral(options: BootOptions = {}) {
       nodeTools: options.nodeTools,
       ...options.workshop,
       blobs: options.blobs,
-      manifests: options.manifests,
-      redact: options.redact,
-      isMergeWanted: options.isMergeWanted,
-      codeKey: options.codeKey,
-      alerts: options.alerts,
-      runTerms: options.runTerms,
+      manifests: options.manifests ?? defaults.manifests,
+      redact: options.redact ?? defaults.redact,
+      isMergeWanted: options.isMergeWanted ?? defaults.isMergeWanted,
+      codeKey: options.codeKey ?? defaults.codeKey,
+      alerts: options.alerts ?? defaults.alerts,
+      runTerms: options.runTerms ?? defaults.runTerms,
       templates: options.templates ?? { render: (name) => name },
       dispatcher: {
         offer: () => Promise.reject(new Error('a general offers nothing')),

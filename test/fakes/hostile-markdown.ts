@@ -6,6 +6,7 @@ import {
   renderInline,
   truncateMarkdown,
 } from '../../roles/general/markdown/outgoing.ts';
+import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 
 /** Each is harmful in prose. `evil` is in every address that must not become a link or an image. */
 const BAIT = [
@@ -25,15 +26,18 @@ export const OWN_LINK = 'https://forge.example/blob';
 
 type Layout = (text: () => string) => string;
 const LAYOUTS: readonly Layout[] = [
-  (text) => `**${renderInline(text())}**\n\n${renderBlocks(text())}\n\n<sub>low · ${renderInline(text())}</sub>`,
-  (text) => `### ${renderInline(text())}\n\n${renderBlocks(text())}\n\n${renderBlocks(text())}`,
   (text) =>
-    `- **low** ${renderInline(text())} ([${renderCode(text())}](${OWN_LINK}))\n${renderIndented(text())}\n- ${renderInline(text())}`,
-  (text) => `- ${renderInline(text())}\n\n${renderIndented(text())}\n\n${renderBlocks(text())}`,
+    `**${renderInline(text(), maskSecrets)}**\n\n${renderBlocks(text(), maskSecrets)}\n\n<sub>low · ${renderInline(text(), maskSecrets)}</sub>`,
   (text) =>
-    `${renderInline(text())}: ${renderInline(text())}\n${renderInline(text())}\n1. ${renderCode(text())} ${renderInline(text())}`,
+    `### ${renderInline(text(), maskSecrets)}\n\n${renderBlocks(text(), maskSecrets)}\n\n${renderBlocks(text(), maskSecrets)}`,
   (text) =>
-    `| a | b |\n|---|---|\n| ${escapeCell(renderInline(text()))} | ${escapeCell(renderCode(text()))} |\n\n${renderBlocks(text())}`,
+    `- **low** ${renderInline(text(), maskSecrets)} ([${renderCode(text(), maskSecrets)}](${OWN_LINK}))\n${renderIndented(text(), maskSecrets)}\n- ${renderInline(text(), maskSecrets)}`,
+  (text) =>
+    `- ${renderInline(text(), maskSecrets)}\n\n${renderIndented(text(), maskSecrets)}\n\n${renderBlocks(text(), maskSecrets)}`,
+  (text) =>
+    `${renderInline(text(), maskSecrets)}: ${renderInline(text(), maskSecrets)}\n${renderInline(text(), maskSecrets)}\n1. ${renderCode(text(), maskSecrets)} ${renderInline(text(), maskSecrets)}`,
+  (text) =>
+    `| a | b |\n|---|---|\n| ${escapeCell(renderInline(text(), maskSecrets))} | ${escapeCell(renderCode(text(), maskSecrets))} |\n\n${renderBlocks(text(), maskSecrets)}`,
 ];
 
 /** Returns a comment as generals compose them, from hostile texts. Every other one is cut, and more follows the cut. */
@@ -43,5 +47,5 @@ export function hostileComment(random: () => number): string {
   const whole = pick(LAYOUTS)(text);
   return random() < 0.5
     ? whole
-    : `${truncateMarkdown(whole, Math.floor(random() * whole.length))}\n\n${renderBlocks(text())}`;
+    : `${truncateMarkdown(whole, Math.floor(random() * whole.length))}\n\n${renderBlocks(text(), maskSecrets)}`;
 }

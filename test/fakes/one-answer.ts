@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import type { AgentParts } from '../../roles/general/context/agent-parts.ts';
-import { createAgentHandlers } from '../../roles/general/handlers.ts';
+import { createAgentHandler } from '../../roles/general/handlers.ts';
 import type { Analysis } from '../../roles/general/workflow/analysis.ts';
 import { WorkflowRunner } from '../../roles/general/workflow/runner.ts';
 import { isWait } from '../../roles/general/workflow/waits.ts';
 import type { TaskContext } from '../../roles/general/workflow/workflow.ts';
-import { cardOf } from './cards.ts';
+import { defaultParts } from './agent-parts.ts';
 import { MemoryJournal } from './journal.ts';
 import { countingMeter } from './manual-runtime.ts';
 
@@ -16,9 +16,9 @@ type Parts = Pick<AgentParts, 'model' | 'templates' | 'runtime'> & Partial<Agent
  */
 export async function oneAnswer(context: TaskContext, parts: Parts): Promise<Analysis> {
   const journal = new MemoryJournal();
-  const whole = { journal, tables: journal.tables, meter: countingMeter(), ...parts };
-  const handler = createAgentHandlers({ self: cardOf('node') }, whole)(context.general.name);
-  const analysis = await handler(new WorkflowRunner(parts), context);
+  const whole = { ...defaultParts(), journal, tables: journal.tables, meter: countingMeter(), ...parts };
+  const handler = createAgentHandler(whole);
+  const analysis = await handler(new WorkflowRunner(whole), context);
   assert.ok(!isWait(analysis));
   return analysis;
 }

@@ -45,7 +45,16 @@ export function replicaNode(name: string, options: ReplicaNodeOptions = {}): Rep
   const meter = countingMeter();
   const replica = new Replica(
     { card, waitingRows, ...(keepMs !== undefined && { keepMs }) },
-    { disk, tables: disk, identity, runtime, projections, meter, ...(credentials && { credentials }) },
+    {
+      redact: (text: string) => text,
+      disk,
+      tables: disk,
+      identity,
+      runtime,
+      projections,
+      meter,
+      ...(credentials && { credentials }),
+    },
   );
   return { peer: card.peer, card, replica, disk, runtime, identity, meter };
 }

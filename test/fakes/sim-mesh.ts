@@ -178,7 +178,7 @@ export class SimMesh {
     const identity = fakeIdentity(card.peer);
     const replica = new Replica(
       { card, waitingRows: 0 },
-      { disk, tables: disk, identity, runtime, projections: PROJECTIONS, meter },
+      { disk, tables: disk, identity, runtime, projections: PROJECTIONS, meter, redact: (text: string) => text },
     );
     const mesh = this.#bus.mesh(card.peer);
     const roster = new MeshRoster({ self: card.peer }, { mesh, runtime });

@@ -12,6 +12,7 @@ import { detectTestSuites } from '../../roles/general/agents/developer/testing/s
 import { formatTestResults } from '../../roles/general/agents/developer/testing/summary.ts';
 import { tryChanges } from '../../roles/general/agents/developer/workbench.ts';
 import type { Workspace, WorkspaceSpec } from '../../roles/ports/code/workspace.ts';
+import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 import { makeBareRepository, startGitServer } from '../support/git-server.ts';
 import { needTool } from './need.ts';
 
@@ -54,7 +55,7 @@ export async function reportTests(workspace: Workspace, changed: Files): Promise
   const change = { files, tests: [], remove: [], rest: [], commitMessage: 'Change it', notes: '', confidence: 1 };
   const suites = detectTestSuites(await loadRepositoryFacts(await workspace.baseFiles()));
   const plan = { suites, limits: { keepBytes: 65_536 }, signal: never };
-  const parts = { workspace, syntax: new GrammarSyntax({ grammars: new Grammars() }) };
+  const parts = { workspace, syntax: new GrammarSyntax({ grammars: new Grammars() }), redact: maskSecrets };
   const { tests, lacking, worse, problems } = await judgeTrial(
     await tryChanges([change], plan, parts),
     [],
@@ -62,5 +63,5 @@ export async function reportTests(workspace: Workspace, changed: Files): Promise
     parts,
   );
   assert.deepEqual(problems, []);
-  return formatTestResults(tests, lacking, undefined, worse.length > 0);
+  return formatTestResults(tests, lacking, maskSecrets, worse.length > 0);
 }

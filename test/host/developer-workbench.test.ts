@@ -13,6 +13,7 @@ import { loadRepositoryContext } from '../../roles/general/agents/developer/cont
 import type { Change } from '../../roles/general/agents/developer/form.ts';
 import { buildBranchName, formatCommitMessage } from '../../roles/general/agents/developer/names.ts';
 import { tryChanges } from '../../roles/general/agents/developer/workbench.ts';
+import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 import { makeBareRepository, startGitServer } from '../support/git-server.ts';
 import { needTool } from './need.ts';
 
@@ -57,7 +58,7 @@ test('host / developer / the first patch fails the real tests of the repository,
     assert.deepEqual(context.conventions.testPatterns, ['….test.js']);
     const { suites } = context;
     const attempt = async (...changes: Change[]) =>
-      tryChanges(changes, { suites, limits, signal: never }, { workspace: await open(), syntax });
+      tryChanges(changes, { suites, limits, signal: never }, { workspace: await open(), syntax, redact: maskSecrets });
 
     const broken = change([{ path: 'mean.js', code: 'export const mean = (all => 0;\n', edits: [] }]);
     const refused = await attempt(broken);

@@ -22,7 +22,15 @@ async function logNode(sync: () => Promise<void> = () => Promise.resolve()): Pro
   const node = await newNode();
   const { mesh, runtime, identity, peer } = node;
   const disk = new MemoryDisk({ sync });
-  const parts = { disk, tables: disk, identity, runtime, projections: PROJECTIONS, meter: silentMeter };
+  const parts = {
+    disk,
+    tables: disk,
+    identity,
+    runtime,
+    projections: PROJECTIONS,
+    meter: silentMeter,
+    redact: (text: string) => text,
+  };
   const replica = new Replica({ card: cardOf('node', { peer }) }, parts);
   const logSync = new LogSync({ self: peer }, { replica, mesh, runtime, meter: silentMeter });
   await replica.start();

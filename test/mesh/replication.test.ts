@@ -32,7 +32,10 @@ async function fullNode(dir?: string, key?: TestNode['privateKey']): Promise<Ful
   const { disk, tables } = store;
   const card = cardOf('node', { peer });
   const meter = silentMeter;
-  const replica = new Replica({ card }, { disk, tables, identity, runtime, projections: PROJECTIONS, meter });
+  const replica = new Replica(
+    { card },
+    { disk, tables, identity, runtime, projections: PROJECTIONS, meter, redact: (text: string) => text },
+  );
   const sync = new LogSync({ self: peer }, { replica, mesh, runtime, meter });
   await replica.start();
   sync.start();

@@ -24,7 +24,7 @@ async function generalsOf(...names: readonly string[]) {
     const { peer, replica: journal, disk: tables, runtime, meter } = node;
     const store = new MemoryBlobs();
     const blobs = new BlobSync({ store, mesh: sim.network.mesh(peer), runtime });
-    const parts = { journal, tables, runtime, blobs };
+    const parts = { journal, tables, runtime, blobs, redact: (text: string) => text };
     copyCheckpoints(peer, parts);
     const retention = new Retention(
       { keepMs: 60_000 },

@@ -7,6 +7,7 @@ import type { Address } from '../../daemon/http/listen.ts';
 import { opsRoutes, type ReadinessCheck } from '../../daemon/http/routes/ops.ts';
 import { HttpServer } from '../../daemon/http/server.ts';
 import { Metrics } from '../../daemon/metrics.ts';
+import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 import { loggedRuntime } from './http.ts';
 
 export const TOKEN = 'a-token-for-tests';
@@ -43,6 +44,7 @@ export async function serveRoutes(t: TestContext, options: ServeOptions = {}) {
             }),
       log: runtime.log,
       meter,
+      redact: maskSecrets,
     },
   );
   await server.start();

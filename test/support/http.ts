@@ -4,6 +4,7 @@ import { text } from 'node:stream/consumers';
 import { createLog } from '../../daemon/log.ts';
 import { createRuntime } from '../../daemon/runtime.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
+import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 
 export interface HttpAnswer {
   readonly status: number;
@@ -60,6 +61,9 @@ export function exchange(url: string, bytes: string | readonly (string | Uint8Ar
 /** Returns a real runtime that keeps its log lines. */
 export function loggedRuntime(): { runtime: Runtime; lines: () => Record<string, unknown>[] } {
   const written: string[] = [];
-  const log = createLog({ level: 'debug' }, { stream: { write: (line: string) => written.push(line) } });
+  const log = createLog(
+    { level: 'debug' },
+    { stream: { write: (line: string) => written.push(line) }, redact: maskSecrets },
+  );
   return { runtime: createRuntime(log), lines: () => written.map((line) => JSON.parse(line)) };
 }

@@ -17,7 +17,15 @@ const isSigned = (head: SignedHead) => identity.verify(head.origin, headBytes(he
 export const openQuietly = (dir: string): Promise<Store> => openStore({ dir }, { runtime: { log: silentLogger } });
 
 export async function startReplica({ disk, tables }: Store): Promise<Replica> {
-  const parts = { disk, tables, identity, runtime: manualRuntime(), projections: PROJECTIONS, meter: countingMeter() };
+  const parts = {
+    disk,
+    tables,
+    identity,
+    runtime: manualRuntime(),
+    projections: PROJECTIONS,
+    meter: countingMeter(),
+    redact: (text: string) => text,
+  };
   const replica = new Replica({ card: cardOf('child') }, parts);
   await replica.start();
   return replica;

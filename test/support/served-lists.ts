@@ -65,8 +65,10 @@ export function listsOf({ replica: journal, disk: tables, runtime, peer, card }:
 export async function serveLists(t: TestContext, node: ReplicaNode) {
   const api = listsOf(node);
   const socket = join(await temporaryFolder(t), 's');
-  await serveRoutes(t, { address: { path: socket }, routes: [operatorRoutes(api)] });
-  const { url } = await serveRoutes(t, { routes: [operatorRoutes(api), mcpRoutes(composeMcp(api, '1.2.3'))] });
+  await serveRoutes(t, { address: { path: socket }, routes: [operatorRoutes(api, 'unmasked')] });
+  const { url } = await serveRoutes(t, {
+    routes: [operatorRoutes(api, 'unmasked'), mcpRoutes(composeMcp(api, '1.2.3'))],
+  });
   const cli = async (...argv: readonly string[]) => {
     const terminal = fakeTerminal();
     const code = await runCli([...argv, '--socket', socket], terminal);

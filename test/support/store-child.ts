@@ -26,7 +26,15 @@ try {
   if (command === 'append') {
     const identity = fakeIdentity(peerNamed('child'));
     const { disk, tables } = store;
-    const parts = { disk, tables, identity, runtime, projections: PROJECTIONS, meter: countingMeter() };
+    const parts = {
+      disk,
+      tables,
+      identity,
+      runtime,
+      projections: PROJECTIONS,
+      meter: countingMeter(),
+      redact: (text: string) => text,
+    };
     const replica = new Replica({ card: cardOf('child') }, parts);
     await replica.start();
     let next = Number(first);

@@ -40,7 +40,7 @@ export interface OperatorStreams extends StreamFilters {
 
 const VIEWER = { access: 'viewer' } as const;
 
-export function streamRoutes(app: App, api: OperatorStreams, redact?: Redact): void {
+export function streamRoutes(app: App, api: OperatorStreams, redact: Redact | 'unmasked'): void {
   tailRoutes(app, api);
   eventBodyRoute(app, api, redact);
   runLogsRoute(app, api);
@@ -107,7 +107,7 @@ function matchesRepository(line: Pick<EventLine, 'repository' | 'subject'>, name
   return belongsToRepository(lowerCase, name.toLowerCase());
 }
 
-function eventBodyRoute(app: App, api: OperatorStreams, redact?: Redact): void {
+function eventBodyRoute(app: App, api: OperatorStreams, redact: Redact | 'unmasked'): void {
   const schema = {
     summary: 'The whole body of an event that was cut to fit its record',
     querystring: ExplainQuerySchema,
@@ -115,7 +115,7 @@ function eventBodyRoute(app: App, api: OperatorStreams, redact?: Redact): void {
   app.get(STREAM_PATHS.eventBody, { schema, config: VIEWER }, async ({ query }, reply) => {
     const body = await api.eventBody(query.id);
     reply.type('application/json');
-    if (redact !== undefined) {
+    if (redact !== 'unmasked') {
       const { text, masks } = maskBody(body, redact);
       return reply.header(MASKED_HEADER, masks.join(', ')).send(text);
     }

@@ -11,9 +11,9 @@ export type OperatorApi = Handlers<typeof OPERATOR_API> & OperatorStreams & Live
 
 /**
  * The operator API: the same JSON on the operator's socket (no token) and on a role's port (token).
- * @param redact masks secrets in bodies of events. Default: bodies are returned as they were sent
+ * @param redact masks secrets in bodies of events. `unmasked` returns them as they were sent
  */
-export function operatorRoutes(api: OperatorApi, redact?: Redact): Routes {
+export function operatorRoutes(api: OperatorApi, redact: Redact | 'unmasked'): Routes {
   return (app) => {
     serveEndpoints(app, OPERATOR_API, api, api);
     explainByPathRoute(app, api);

@@ -10,8 +10,10 @@ import type { Config } from '../../config/config.ts';
 import type { Core } from '../core.ts';
 import type { LifecycleStep } from '../lifecycle.ts';
 
+export type ApprovalPolicy = PeopleOptions & Required<Pick<PeopleOptions, 'isWanted' | 'isMergeWanted'>>;
+
 /** Reads from the configuration who may approve in comments, and where an approval is required. */
-export function buildApprovalPolicy({ approvals }: Config, core: Core): PeopleOptions {
+export function buildApprovalPolicy({ approvals }: Config, core: Core): ApprovalPolicy {
   const own = new Set<string>();
   /** By the prefix of their forge's accounts. */
   const mentionable = new Map<string, string>();

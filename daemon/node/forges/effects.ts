@@ -35,7 +35,7 @@ export async function composeEffects(
     { ...parts, roster, service, redact },
   );
   const replies = new CommandReplies({ self: card.peer, approvers }, { ...parts, roster, service });
-  const settings = new SettingsChecks({ self: card.peer }, { ...parts, roster, service, forge });
+  const settings = new SettingsChecks({ self: card.peer }, { ...parts, roster, service, forge, redact });
   const publishing = { ...parts, ...reviewing, roster, service, redact, forge, threads: await client.loadThreads() };
   const publisher = new ReviewPublisher(
     { self: card.peer, verdicts: config.effects.reviews === 'verdicts' },

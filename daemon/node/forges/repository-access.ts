@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { errorMessage } from '../../../protocols/errors.ts';
-import type { AgentParts } from '../../../roles/general/context/agent-parts.ts';
+import type { HandlerParts } from '../../../roles/general/handlers.ts';
 import { IndexedCodeSearch } from '../../../roles/general/tools/code-search.ts';
 import type { Platforms } from '../../../roles/ports/forge/platform.ts';
 import type { Logger, Runtime } from '../../../roles/ports/runtime.ts';
@@ -13,7 +13,7 @@ import type { Sandbox } from '../../workspace/sandbox.ts';
 /** Maps the values of `sandbox.packages`. */
 const PACKAGE_ACCESS = { on: 'all', npm: 'npm', off: 'none' } as const;
 
-export type RepositoryAccess = Pick<AgentParts, 'search' | 'git' | 'retrieval' | 'workspaces' | 'syntax'>;
+export type RepositoryAccess = Pick<HandlerParts, 'search' | 'git' | 'retrieval' | 'workspaces' | 'syntax'>;
 
 interface RepositoryAccessParts {
   readonly platform: Platforms;

@@ -16,6 +16,7 @@ import { Quotas } from '../../../roles/border/quotas.ts';
 import { grantSharedCode, type SharedCodeParts } from '../../../roles/border/shared-code.ts';
 import { withdrawCancelled } from '../../../roles/border/withdrawing.ts';
 import { type BorrowedGenerals, General } from '../../../roles/general/general.ts';
+import { createDefaultParts } from '../../../roles/general/handlers.ts';
 import { requireApproval } from '../../../roles/general/workflow/ask-approval.ts';
 import { type AgentHandler, toAgentHandler } from '../../../roles/general/workflow/runner.ts';
 import type { PartnerQuotas } from '../../../roles/operator/concerns/concern.ts';
@@ -235,6 +236,7 @@ function createForwardingGeneral(core: OrgWorkCore, borrowed: BorrowedGenerals):
     // Another node asks the other org for the same task.
     { self: card, generals: card.generals, drainMs: 0 },
     {
+      ...createDefaultParts(card),
       journal,
       tables: store.tables,
       dispatcher,

@@ -1,4 +1,5 @@
 import type { MeshEvent } from '../../../protocols/events/event.ts';
+import { hasTrait } from '../../../protocols/generals.ts';
 import type { SharedEvent } from '../../../protocols/orgs/border.ts';
 import { SHARED_DIFF_LIMITS } from '../../../protocols/orgs/shared-diff.ts';
 import type { Incomplete } from '../../../protocols/work/result.ts';
@@ -37,7 +38,7 @@ export async function loadDiffAttachment(request: DiffRequest, parts: SharedDiff
   const { org, general, event, signal } = request;
   const shared = parts.policy.share(org, general, event);
   // A coding agent reads the repository, and its task is found by the event without a diff.
-  if (!shared.allowed || shared.diff !== true || general === 'developer-general') return {};
+  if (!shared.allowed || shared.diff !== true || hasTrait(general, 'develops')) return {};
   const change = await parts.loadChange?.(event, signal);
   if (change === undefined || 'leftOut' in change) return change ?? {};
   if ('cause' in change) return { gap: { state: 'not-done', ...change } };

@@ -45,7 +45,7 @@ export async function loadBriefing(scope: ReviewScope, step: StepContext): Promi
   const { forge, redact } = toolContext;
   const files = scope.files.filter((file) => findSkipReason(file) === undefined);
   const changed = listPaths(files);
-  const { instructions = [], language } = (await parts.settings?.(toolContext))?.settings.reviews ?? {};
+  const { instructions = [], language } = (await parts.settings(toolContext))?.settings.reviews ?? {};
   const fetched = forge && (await fetchOnce(scope, changed, step, forge));
   const lessons = selectLessons(await loadEventLessons(step.task.event, parts.tables), changed, redact);
   return {

@@ -4,16 +4,15 @@ import type { ReviewNote } from '../../../protocols/work/result.ts';
 import { allowedTools, mayUseNodeTools, TOOL_ACCESS } from '../../policy/allowed-tools.ts';
 import { getEventAuthor, WRITER_ASSOCIATION } from '../../policy/trust.ts';
 import { isApprovedWork, resolveTrust } from '../../replica/tables/developed-pulls.ts';
-import { maskSecrets } from '../../text/secrets/redact.ts';
 import { resolveManifest } from '../prompts/manifests.ts';
 import { requireReviewedPaths } from '../settings/repository-settings.ts';
 import type { TaskContext } from '../workflow/workflow.ts';
-import type { AgentOptions, AgentParts } from './agent-parts.ts';
+import type { AgentParts } from './agent-parts.ts';
 import { isTrustedAuthor } from './author-trust.ts';
 import { locateEvent, type ToolContext, toIssueRef } from './tool-context.ts';
 
 /** What all steps of one workflow share; rebuilt from the event for each step. */
-export interface StepContext {
+export interface StepContext<P extends AgentParts = AgentParts> {
   readonly task: TaskContext;
   readonly manifest: Manifest;
   /** Trust level of the person behind the event. */
@@ -21,18 +20,17 @@ export interface StepContext {
   readonly toolContext: ToolContext;
   /** Tools that the event's trust level, the manifest and the node allow. */
   readonly allowed: readonly ToolName[];
-  readonly options: AgentOptions;
-  readonly parts: AgentParts;
+  readonly parts: P;
 }
 
-export function createStepContext(context: TaskContext, options: AgentOptions, parts: AgentParts): StepContext {
+export function createStepContext<P extends AgentParts>(context: TaskContext, parts: P): StepContext<P> {
   const { general, event, signal, assignment } = context;
-  const { forge, search, git, redact = maskSecrets, settings, tables } = parts;
+  const { forge, search, git, redact, settings, tables } = parts;
   const trust = resolveTrust(event, tables);
   const manifest = resolveManifest(general, parts.manifests);
-  const by = { general: general.name, cluster: options.self.cluster };
+  const by = { general: general.name, cluster: parts.self.cluster };
   const location = { ...locateEvent(event), forge, signal };
-  const reviewedPaths = settings && (async () => requireReviewedPaths(await settings(location), location.repository));
+  const reviewedPaths = async () => requireReviewedPaths(await settings(location), location.repository);
   const node = mayUseNodeTools(event)
     ? { ...parts.nodeTools, history: parts, now: () => parts.runtime.wall() }
     : undefined;
@@ -45,7 +43,6 @@ export function createStepContext(context: TaskContext, options: AgentOptions, p
     trust,
     toolContext,
     allowed: tools.filter((tool) => isInScope(tool, toolContext) && isServed(tool, parts)),
-    options,
     parts,
   };
 }

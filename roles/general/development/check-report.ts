@@ -2,7 +2,7 @@ import { parseEffectKey } from '../../../protocols/effects/marker.ts';
 import { compareText } from '../../../protocols/ids.ts';
 import type { Finding } from '../../../protocols/work/result.ts';
 import type { ForgeCheck } from '../../ports/forge/forge.ts';
-import { maskSecrets, type Redact } from '../../text/secrets/redact.ts';
+import type { Redact } from '../../text/secrets/redact.ts';
 import { renderCode } from '../markdown/outgoing.ts';
 import { toSafeUrl } from '../markdown/web-address.ts';
 
@@ -35,7 +35,7 @@ export function combineChecks(checks: readonly ForgeCheck[]): CheckVerdict {
 }
 
 /** Returns a finding for each check that did not pass. Stopped checks come last. */
-export function toCheckFindings(checks: readonly ForgeCheck[], redact: Redact = maskSecrets): Finding[] {
+export function toCheckFindings(checks: readonly ForgeCheck[], redact: Redact): Finding[] {
   return checks
     .filter(hasFailed)
     .sort((a, b) => Number(isStopped(a)) - Number(isStopped(b)) || compareText(a.name, b.name))

@@ -14,7 +14,7 @@ export interface Grant {
 
 export interface GrantParts {
   readonly tables: Tables;
-  readonly isApprovalWanted?: ((repository: string) => boolean) | undefined;
+  readonly isApprovalWanted: (repository: string) => boolean;
 }
 
 /**
@@ -25,7 +25,7 @@ export interface GrantParts {
  */
 export async function findGrant(
   event: Pick<MeshEvent, 'id' | 'subject' | 'repository' | 'causationid'>,
-  { tables, isApprovalWanted = () => true }: GrantParts,
+  { tables, isApprovalWanted }: GrantParts,
 ): Promise<Grant | undefined> {
   const rows = await rangeRows(tables, 'developments', { prefix: tableKey(event.subject, '') });
   // A replayed event repeats the development that its original started.

@@ -1,4 +1,3 @@
-import { maskSecrets } from '../../text/secrets/redact.ts';
 import type { AgentParts } from '../context/agent-parts.ts';
 import { buildActionRecord } from '../workflow/actions.ts';
 import type { AuditedAction, TaskContext } from '../workflow/workflow.ts';
@@ -7,7 +6,7 @@ import type { AuditedAction, TaskContext } from '../workflow/workflow.ts';
 export async function recordAction(
   action: AuditedAction,
   context: TaskContext,
-  { journal, runtime, redact = maskSecrets }: Pick<AgentParts, 'journal' | 'runtime' | 'redact'>,
+  { journal, runtime, redact }: Pick<AgentParts, 'journal' | 'runtime' | 'redact'>,
 ): Promise<void> {
   const record = buildActionRecord(action, context, { at: runtime.wall(), redact });
   if (record !== undefined) await journal.append(record);

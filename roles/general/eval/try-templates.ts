@@ -2,6 +2,7 @@ import type { MeshEvent } from '../../../protocols/events/event.ts';
 import type { Manifest } from '../../../protocols/manifest.ts';
 import type { Customisation, Templates } from '../../ports/templates.ts';
 import { LANGUAGE_NAMES } from '../../text/diff/language.ts';
+import { maskSecrets } from '../../text/secrets/redact.ts';
 import { renderLanguageHint } from '../briefing/language-hints.ts';
 import { buildPromptFacts } from '../prompts/customised.ts';
 import { buildPromptContext } from '../prompts/prompt.ts';
@@ -87,7 +88,9 @@ function buildSampleContexts(manifest: Manifest): {
   const { name, specialisations, tools } = manifest;
   const general = { name, specialisations, concurrency: 1, capacity: 1 };
   const self = { org: 'acme', cluster: 'local' };
-  const usual = Object.values(EVENTS).map((event) => buildPromptContext(general, event, { self, manifest, tools }));
+  const usual = Object.values(EVENTS).map((event) =>
+    buildPromptContext(general, event, { self, manifest, tools, redact: maskSecrets }),
+  );
   const variables = WORKFLOW_VARIABLES[name];
   if (variables === undefined) return { usual, special: [] };
   const common = { ...buildPromptFacts({ general, event: EVENTS.issue }, manifest, self), manifest };

@@ -106,11 +106,11 @@ interface PromptShape {
 }
 
 function renderPrompts(step: StepContext, { names, maxTokens, hasDiff }: PromptShape): Promise<ReviewPrompts> {
-  const { task, manifest, options, parts } = step;
+  const { task, manifest, parts } = step;
   const { templates, customisations, redact } = parts;
   const eventChars = maxTokens * EVENT_SHARE * BYTES_PER_TOKEN;
   const promptOptions = {
-    self: options.self,
+    self: parts.self,
     templates,
     customisations,
     manifest,

@@ -1,7 +1,7 @@
 import { CheckBodySchema } from '../../../protocols/effects/effect-bodies.ts';
 import { formatCause } from '../../../protocols/work/incomplete.ts';
 import { UNTRUSTED } from '../../../protocols/work/review-state.ts';
-import type { AgentOptions, AgentParts } from '../context/agent-parts.ts';
+import type { AgentParts } from '../context/agent-parts.ts';
 import {
   createStepContext,
   listCallableTools,
@@ -31,8 +31,8 @@ import { decodeTranscript, EMPTY_TRANSCRIPT, resumeTranscript, type Transcript }
  * Default workflow of a general: think, call tools, think again, answer, publish the answer. Each model turn is
  * checkpointed before it is acted on, so a kill at any moment repeats no answered turn and no effect.
  */
-export function createToolLoop(options: AgentOptions, parts: AgentParts): Workflow<Transcript> {
-  const toStep = (context: TaskContext) => withAskTool(adaptToQuestion(createStepContext(context, options, parts)));
+export function createToolLoop(parts: AgentParts): Workflow<Transcript> {
+  const toStep = (context: TaskContext) => withAskTool(adaptToQuestion(createStepContext(context, parts)));
   return {
     begin: () => ({ step: 'think', state: EMPTY_TRANSCRIPT }),
     decode: decodeTranscript,
@@ -72,7 +72,7 @@ async function askModel(before: Transcript, initial: StepContext): Promise<StepR
 async function withholdIfExclusionsUnknown(transcript: Transcript, step: StepContext): Promise<Analysis | undefined> {
   // A node that may not even see the pull request reports that. Batches that were answered are kept by `think`.
   const isOwn = transcript.reviewing?.isUnconfirmed !== true && transcript.batches === undefined;
-  const read = isOwn && shouldReadDiff(step, transcript) ? await step.parts.settings?.(step.toolContext) : undefined;
+  const read = isOwn && shouldReadDiff(step, transcript) ? await step.parts.settings(step.toolContext) : undefined;
   if (read?.lacksExclusions !== true) return undefined;
   const incomplete = { state: 'not-done', cause: 'settings', problem: read.problems.join('; ') } as const;
   return { ...createNoteAnalysis(`Not reviewed, because ${formatCause(incomplete)}.`), incomplete };

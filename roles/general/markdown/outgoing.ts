@@ -18,17 +18,17 @@ import {
   MAX_SPAN_BACKTICKS,
   splitLines,
 } from '../../text/markdown/code.ts';
-import { findMasks, maskSecrets, type Redact } from '../../text/secrets/redact.ts';
+import { findMasks, type Redact } from '../../text/secrets/redact.ts';
 
 /** Renders a text as blocks. The result must start a line, with an empty line before and after it. */
-export function renderBlocks(text: string, redact: Redact = maskSecrets): string {
+export function renderBlocks(text: string, redact: Redact): string {
   return splitCodeBlocks(redact(text))
     .map((part) => (typeof part === 'string' ? sanitizeParagraphs(part) : renderFence(part)))
     .join('\n\n');
 }
 
 /** Renders a text as blocks of a list item that starts with `- `. The result goes on the lines below that item. */
-export function renderIndented(text: string, redact?: Redact): string {
+export function renderIndented(text: string, redact: Redact): string {
   return renderBlocks(text, redact)
     .split('\n')
     .map((line, at) => (line === '' ? '' : `  ${at === 0 ? withoutDelimiterRow(line) : line}`))
@@ -36,7 +36,7 @@ export function renderIndented(text: string, redact?: Redact): string {
 }
 
 /** Renders a text as part of a line. Code blocks become spans. */
-export function renderInline(text: string, redact: Redact = maskSecrets): string {
+export function renderInline(text: string, redact: Redact): string {
   const line = splitCodeBlocks(redact(text))
     .map((part) => (typeof part === 'string' ? sanitizeInline(unwrap(part)) : renderSpan(unwrap(part.code))))
     .join(' ');
@@ -44,12 +44,12 @@ export function renderInline(text: string, redact: Redact = maskSecrets): string
 }
 
 /** Renders a text as a code span. */
-export function renderCode(text: string, redact: Redact = maskSecrets): string {
+export function renderCode(text: string, redact: Redact): string {
   return renderSpan(splitLines(redact(text)).join(' '));
 }
 
 /** Renders lines as a plain code block. */
-export function renderCodeBlock(code: string, redact: Redact = maskSecrets): string {
+export function renderCodeBlock(code: string, redact: Redact): string {
   return fenceCode(sanitizeBlock(`${splitLines(redact(code)).join('\n').replace(/\n$/, '')}\n`), '');
 }
 
@@ -57,7 +57,7 @@ export function renderCodeBlock(code: string, redact: Redact = maskSecrets): str
  * Renders lines as a block that the forge offers to commit; undefined unless they can go out unchanged. No other
  * function here writes such a block.
  */
-export function renderSuggestion(lines: readonly string[], redact: Redact = maskSecrets): string | undefined {
+export function renderSuggestion(lines: readonly string[], redact: Redact): string | undefined {
   const code = lines.map((line) => `${line}\n`).join('');
   const block = fenceCode(code, 'suggestion');
   const isIntact = sanitizeBlock(code) === code && !code.includes('\r') && code.isWellFormed();

@@ -1,5 +1,5 @@
 import type { Answer, Finding } from '../../../protocols/work/result.ts';
-import { maskSecrets, type Redact } from '../../text/secrets/redact.ts';
+import type { Redact } from '../../text/secrets/redact.ts';
 import { titleOf } from '../prompts/prompt.ts';
 import type { Analysis } from '../workflow/analysis.ts';
 import { formatIncompleteReason } from './incomplete.ts';
@@ -10,8 +10,8 @@ export interface Signature {
   readonly cluster: string;
   /** Title for people. Default: that of the shipped general of this name. */
   readonly title?: string | undefined;
-  /** Default: masks what looks like a secret. */
-  readonly redact?: Redact | undefined;
+  /** */
+  readonly redact: Redact;
 }
 
 /** Writes an answer as Markdown. A model's text is data (T7). */
@@ -23,7 +23,7 @@ export function formatHeading({ general, title = titleOf(general), redact }: Sig
   return `### ${renderInline(title, redact)}`;
 }
 
-export function formatAnswerBody(answer: Omit<Answer, 'confidence'>, redact?: Redact): string {
+export function formatAnswerBody(answer: Omit<Answer, 'confidence'>, redact: Redact): string {
   const { summary, findings, recommendations, omitted } = answer;
   return joinBlocks([
     renderBlocks(summary, redact),
@@ -41,7 +41,7 @@ export const RULES_FOOTER = '<sub>By fixed rules, without a model.</sub>';
  */
 export function formatFooter(
   { engine, incomplete }: Pick<Analysis, 'engine' | 'incomplete'>,
-  { redact = maskSecrets }: Pick<Signature, 'redact'>,
+  { redact }: Pick<Signature, 'redact'>,
 ): string {
   if (engine !== 'model') return RULES_FOOTER;
   return incomplete === undefined ? '' : formatIncompleteReason(incomplete, redact);
@@ -51,7 +51,7 @@ export function joinBlocks(parts: readonly string[]): string {
   return parts.filter((part) => part !== '').join('\n\n');
 }
 
-function formatFinding({ severity, title, detail, where, line }: Finding, redact?: Redact): string {
+function formatFinding({ severity, title, detail, where, line }: Finding, redact: Redact): string {
   const location = where === undefined || where === '' ? '' : line === undefined ? where : `${where}:${line}`;
   const suffix = location === '' ? '' : ` (${renderCode(location, redact)})`;
   const head = `- **${severity}** ${renderInline(title, redact)}${suffix}`;

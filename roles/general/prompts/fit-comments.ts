@@ -1,6 +1,6 @@
 import { truncateGraphemes } from '../../text/markdown/clip-markdown.ts';
 import { presentMarkdown } from '../../text/markdown/untrusted.ts';
-import { maskSecrets, type Redact } from '../../text/secrets/redact.ts';
+import type { Redact } from '../../text/secrets/redact.ts';
 
 export interface RankedComment {
   readonly text: string;
@@ -25,7 +25,7 @@ const OVERHEAD_CHARS = 60;
 export function fitComments(
   comments: readonly RankedComment[],
   maxChars: number,
-  redact: Redact = maskSecrets,
+  redact: Redact,
   repository?: string,
 ): (string | undefined)[] {
   const budgets = new Map<RankedComment, number>();

@@ -7,8 +7,8 @@ import { titleOf } from './prompt.ts';
 export type Manifests = ReadonlyMap<string, Manifest>;
 
 /** Returns a general's manifest. Without a folder of its own, a general reads and comments for everyone. */
-export function resolveManifest({ name, specialisations }: OfferedGeneral, manifests: Manifests | undefined): Manifest {
-  const known = manifests?.get(name);
+export function resolveManifest({ name, specialisations }: OfferedGeneral, manifests: Manifests): Manifest {
+  const known = manifests.get(name);
   if (known !== undefined) return known;
   return ManifestSchema.parse({
     name,

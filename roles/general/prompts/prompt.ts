@@ -8,7 +8,7 @@ import { isFiringAlert } from '../../policy/alerts.ts';
 import type { Customisation, Templates } from '../../ports/templates.ts';
 import { formatRemovals } from '../../text/markdown/removals.ts';
 import { cleanJson } from '../../text/markdown/untrusted.ts';
-import { maskSecrets, type Redact, redactJson } from '../../text/secrets/redact.ts';
+import { type Redact, redactJson } from '../../text/secrets/redact.ts';
 import { applyCustomisations } from './customised.ts';
 import { classifyTopic, toTopicFlags } from './subject.ts';
 
@@ -31,8 +31,8 @@ export interface PromptOptions {
   readonly hasDiff?: boolean;
   /** Maximum characters of the event, for a model with a small context. */
   readonly eventChars?: number;
-  /** Default: masks what looks like a secret. Models are outside the mesh too. */
-  readonly redact?: Redact | undefined;
+  /** Models are outside the mesh too. */
+  readonly redact: Redact;
 }
 
 /** About 15 000 tokens: small models can read that much, and nearly every event fits without truncation. */
@@ -110,7 +110,7 @@ export function buildPromptContext(
   event: MeshEvent,
   options: Omit<PromptOptions, 'templates'>,
 ) {
-  const { self, manifest, tools = [], redact = maskSecrets, hasDiff = false, eventChars = MAX_PAYLOAD_CHARS } = options;
+  const { self, manifest, tools = [], redact, hasDiff = false, eventChars = MAX_PAYLOAD_CHARS } = options;
   const { payload, cut, hidden } = buildPayload(event, redact, Math.min(eventChars, MAX_PAYLOAD_CHARS));
   return {
     general: {

@@ -1,4 +1,4 @@
-import { findGeneralKind, isShippedReviewer } from '../../../protocols/generals.ts';
+import { findGeneralKind, hasTrait } from '../../../protocols/generals.ts';
 import { serviceName } from '../../policy/failure.ts';
 import { findLastFailure, isEnded } from '../../replica/tables/event-history.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
@@ -46,7 +46,7 @@ export function findReviewGaps(
     if (incomplete === undefined) return [];
     const { state, cause, retryAt } = incomplete;
     // `/mindmesh review` asks only reviewers, so nobody could close the gap of another general.
-    const isBystander = findGeneralKind(general) !== undefined && !isShippedReviewer(general);
+    const isBystander = findGeneralKind(general) !== undefined && !hasTrait(general, 'reviews-commits');
     if (isBystander && retryAt === undefined && hasComplete) return [];
     const facts = {
       isPartial: state === 'partial',

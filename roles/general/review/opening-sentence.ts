@@ -1,4 +1,5 @@
 import { isAtLeast } from '../../../protocols/events/event-constants.ts';
+import { hasTrait } from '../../../protocols/generals.ts';
 import { isWish } from '../../../protocols/work/result.ts';
 import type { ReviewGap } from './gaps.ts';
 import { hasId, isFoundIn, listRemarkIds, type Remark, type Review } from './remarks.ts';
@@ -10,7 +11,6 @@ export interface OpeningFacts {
   readonly gaps: readonly ReviewGap[];
 }
 
-const CODE_REVIEWER = 'code-review-general';
 /** A model may praise a change in which it has found a defect. */
 const ALL_CLEAR =
   /\b(lgtm|looks? (good|fine|correct)|all is well|(ready|safe|good|ok) to (merge|go|ship)|no (\w+ )?(issue|problem|defect|concern|bug)s?|nothing (\w+ )?(wrong|found))\b/i;
@@ -33,7 +33,7 @@ function findReviewerSentence(
   defects: readonly Remark[],
   serious: readonly Remark[],
 ) {
-  const review = reviews.find(({ general, engine }) => general === CODE_REVIEWER && engine === 'model');
+  const review = reviews.find(({ general, engine }) => hasTrait(general, 'summarizes-change') && engine === 'model');
   if (review === undefined || review.incomplete !== undefined) return undefined;
   const { findings, summary } = review.answer;
   const isShown = (id: string, i: number) =>

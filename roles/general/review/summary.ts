@@ -113,7 +113,7 @@ function renderWithin(facts: SummaryFacts, limits: SummaryLimits): string {
       : `${pluralize(settled.length, 'earlier remark')} ${settled.length === 1 ? 'is' : 'are'} settled.`,
     withdrawn === 0 ? '' : `${pluralize(withdrawn, 'remark')} ${withdrawn === 1 ? 'was' : 'were'} withdrawn.`,
     ...formatCaveats(facts.reviews ?? [], redact),
-    `<sub>Commit ${renderCode(head.slice(0, 7))}. Comment \`/mindmesh review\` for another review.</sub>`,
+    `<sub>Commit ${renderCode(head.slice(0, 7), redact)}. Comment \`/mindmesh review\` for another review.</sub>`,
   ]);
 }
 

@@ -6,13 +6,13 @@ import { type Judgement, REMARKS_JUDGED, type Verdict } from '../../../protocols
 import type { Runtime } from '../../ports/runtime.ts';
 import type { Journal } from '../../ports/store/journal.ts';
 import { JUDGEMENT_ID_PREFIX } from '../../replica/queries/judgements.ts';
-import { maskSecrets, type Redact } from '../../text/secrets/redact.ts';
+import type { Redact } from '../../text/secrets/redact.ts';
 
 export interface VerdictParts {
   readonly journal: Pick<Journal, 'append'>;
   readonly runtime: Pick<Runtime, 'wall'>;
-  /** Default: masks what looks like a secret. */
-  readonly redact?: Redact | undefined;
+  /** */
+  readonly redact: Redact;
 }
 
 /** The task that judges. */
@@ -42,7 +42,7 @@ export async function recordJudgement(
   { subject, eventId, slot, general, actor }: Judge,
   name: string,
   judgement: Judgement,
-  { journal, runtime, redact = maskSecrets }: VerdictParts,
+  { journal, runtime, redact }: VerdictParts,
 ): Promise<void> {
   await journal.append({
     v: WIRE_VERSION,

@@ -1,3 +1,4 @@
+import { hasTrait } from '../../../protocols/generals.ts';
 import { type EventHistory, findLastFailure, isEnded, type Task } from '../../replica/tables/event-history.ts';
 
 export interface WaitDeadlineOptions {
@@ -12,7 +13,6 @@ const REVIEW_WAIT_MS = 900_000;
 /** A node that has just started has discovered few peers. */
 const DISCOVERY_GRACE_MS = 30_000;
 /** The developer answers reviews with code, which may take an hour, and reviews nothing. */
-const DEVELOPER_GENERAL = 'developer-general';
 
 /** Returns the wall-clock time until which to wait for other reviews; 0 if none is in progress. */
 export function computeWaitDeadline(open: readonly EventHistory[], options: WaitDeadlineOptions): number {
@@ -25,7 +25,7 @@ function computeTaskDeadline(
   { receivedAt = 0, distribution }: EventHistory,
   { now, isOffered }: WaitDeadlineOptions,
 ): number {
-  if (isEnded(task) || task.general === DEVELOPER_GENERAL) return 0;
+  if (isEnded(task) || hasTrait(task.general, 'develops')) return 0;
   const { state, accepted, attempts } = task;
   const since = Math.max(receivedAt, distribution?.at ?? 0, accepted?.at ?? 0, attempts.at(-1)?.startedAt ?? 0);
   if (state === 'offered' && !isOffered(task.general)) return since + DISCOVERY_GRACE_MS;

@@ -29,7 +29,7 @@ const TOPICS_BY_GENERAL: Readonly<Record<string, readonly FactTopic[]>> = {
  */
 export async function answerOffline(step: StepContext, failure?: FallbackReason): Promise<Analysis> {
   const { task, parts } = step;
-  const { offline = 'all' } = parts;
+  const { offline } = parts;
   const { reason = NO_MODEL, cause } = failure ?? {};
   const isAnswered = cause === 'answer';
   // An answer that people do not see at a pull request disturbs nobody, and a client that waits on a connection has

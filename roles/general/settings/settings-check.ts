@@ -4,6 +4,7 @@ import { REPOSITORY_SETTINGS_FILES } from '../../../protocols/repositories/repos
 import { isNewHead, isPullRequestProposed } from '../../policy/forges/forges.ts';
 import { getHeadToReview } from '../../policy/review.ts';
 import { isPathReadable } from '../../text/patterns/selection.ts';
+import type { Redact } from '../../text/secrets/redact.ts';
 import { renderInline } from '../markdown/outgoing.ts';
 import { ROOT_AGENT_FILES } from './agent-files.ts';
 import type { SettingsFile } from './repository-settings.ts';
@@ -34,8 +35,13 @@ function touchesSettings({ added, modified }: { readonly added: string[]; readon
 }
 
 /** Builds the check for a commit: the list of checks shows its title, its details show all problems. */
-export function buildSettingsCheck({ path: file, read }: SettingsFile, { source }: MeshEvent, sha: string): CheckBody {
-  const [first, ...others] = read.problems.map((problem) => renderInline(problem));
+export function buildSettingsCheck(
+  { path: file, read }: SettingsFile,
+  { source }: MeshEvent,
+  sha: string,
+  redact: Redact,
+): CheckBody {
+  const [first, ...others] = read.problems.map((problem) => renderInline(problem, redact));
   const page = /^https?:/.test(source) ? { url: `${source}/blob/${sha}/${file}` } : {};
   const common = { name: SETTINGS_CHECK, ...page };
   if (first === undefined) {

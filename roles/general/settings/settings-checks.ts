@@ -14,6 +14,7 @@ import type { Journal } from '../../ports/store/journal.ts';
 import { type Tables, tableKey } from '../../ports/store/tables.ts';
 import { loadEventHistory } from '../../replica/queries/event-histories.ts';
 import { getRow, rangeRows } from '../../replica/tables/rows.ts';
+import type { Redact } from '../../text/secrets/redact.ts';
 import { fetchSettingsFile } from './repository-settings.ts';
 import { buildSettingsCheck, findSettingsCommit, SETTINGS_CHECK, type SettingsCommit } from './settings-check.ts';
 
@@ -23,6 +24,7 @@ export interface SettingsChecksParts {
   readonly roster: Roster;
   readonly service: EffectService;
   readonly forge: Forge;
+  readonly redact: Redact;
   readonly runtime: Pick<Runtime, 'after' | 'random' | 'wall' | 'log'>;
 }
 
@@ -109,7 +111,7 @@ export class SettingsChecks {
       if (!items.some(({ path }) => path === file.path)) return;
     }
     const effect = { eventId, slot: SLOT, name, kind: 'check-run', target, isStanding: true } as const;
-    const body = buildSettingsCheck(file, event, sha);
+    const body = buildSettingsCheck(file, event, sha, this.#parts.redact);
     await service.perform({ ...effect, body, hops: hops + 1, isRepeat: true }, signal);
   }
 }

@@ -1,4 +1,4 @@
-import { isShippedReviewer } from '../../../protocols/generals.ts';
+import { hasTrait } from '../../../protocols/generals.ts';
 import { comparePositions, type EventId, EventIdSchema, generalOfSlot, SlotIdSchema } from '../../../protocols/ids.ts';
 import type { OfferedGeneral } from '../../../protocols/presence.ts';
 import type { Result } from '../../../protocols/work/result.ts';
@@ -21,7 +21,7 @@ export function isReview({ general, event }: ReviewTask, generals: readonly Offe
 }
 
 function isReviewer(general: string, generals: readonly OfferedGeneral[]): boolean {
-  return isShippedReviewer(general) || generals.some(({ name, reviews }) => name === general && reviews);
+  return hasTrait(general, 'reviews-commits') || generals.some(({ name, reviews }) => name === general && reviews);
 }
 
 /**

@@ -2,7 +2,7 @@ import { MeshError } from '../../../protocols/errors.ts';
 import type { ActionRecord } from '../../../protocols/records/agent-records.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import { NO_ORDERS } from '../../replica/queries/session-orders.ts';
-import { maskSecrets, type Redact } from '../../text/secrets/redact.ts';
+import type { Redact } from '../../text/secrets/redact.ts';
 import { buildActionRecord } from './actions.ts';
 import type { Analysis } from './analysis.ts';
 import type { Checkpoint, Session } from './session.ts';
@@ -17,8 +17,8 @@ interface WorkflowPosition<S> {
 
 export interface WorkflowRunnerParts {
   readonly runtime: Pick<Runtime, 'wall' | 'log'>;
-  /** Masks secrets in recorded actions. Default: masks what looks like a secret. */
-  readonly redact?: Redact | undefined;
+  /** Masks secrets in recorded actions. */
+  readonly redact: Redact;
 }
 
 /** A workflow with its state type hidden. */
@@ -27,6 +27,20 @@ export type AgentHandler = (
   context: TaskContext,
   session?: Session,
 ) => Promise<Analysis | Wait>;
+
+/** Returns the handler for a task, or undefined to leave the task to the next selector. */
+export type HandlerSelector = (context: TaskContext) => AgentHandler | undefined | Promise<AgentHandler | undefined>;
+
+/** Returns a handler that gives each task to the first selector that wants it. */
+export function firstMatch(selectors: readonly HandlerSelector[], fallback: AgentHandler): AgentHandler {
+  return async (runner, context, session) => {
+    for (const select of selectors) {
+      const handler = await select(context);
+      if (handler !== undefined) return handler(runner, context, session);
+    }
+    return fallback(runner, context, session);
+  };
+}
 
 export function toAgentHandler<S>(workflow: Workflow<S>): AgentHandler {
   return (runner, context, session) => runner.run(workflow, context, session);
@@ -66,7 +80,7 @@ export class WorkflowRunner {
   }
 
   #toActionRecords(actions: readonly AuditedAction[], context: TaskContext): readonly ActionRecord[] {
-    const { runtime, redact = maskSecrets } = this.#parts;
+    const { runtime, redact } = this.#parts;
     const options = { at: runtime.wall(), redact };
     return actions
       .map((action) => buildActionRecord(action, context, options))

@@ -36,7 +36,7 @@ export interface SessionsParts {
   /** Stores states that are too large for a record. Default: they are not stored, and a crash repeats their steps. */
   readonly blobs?: Blobs | undefined;
   /** Masks secrets in states that are stored as blobs. Default: nothing is masked. */
-  readonly redact?: Redact | undefined;
+  readonly redact: Redact;
 }
 
 /** A session that is resumed this often without finishing a step is in a crash loop, and is not resumed again. */
@@ -155,7 +155,7 @@ export class Session {
     const { blobs, runtime, redact } = this.#parts;
     const { eventId, slot } = this.#options.task;
     if (blobs !== undefined && json.length <= MAX_BLOB_BYTES) {
-      const bytes = redact === undefined ? json : Buffer.from(JSON.stringify(redactJson(state, redact)));
+      const bytes = Buffer.from(JSON.stringify(redactJson(state, redact)));
       return { stateRef: await blobs.keep(bytes, eventId, 'checkpoint') };
     }
     runtime.log.warn({ eventId, slot, step, bytes: json.length }, 'checkpoint too large');

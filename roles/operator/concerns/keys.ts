@@ -1,5 +1,5 @@
 import type { Concern } from '../../../protocols/api/operator.ts';
-import { isShippedReviewer } from '../../../protocols/generals.ts';
+import { hasTrait } from '../../../protocols/generals.ts';
 import type { NodeCard, OfferedGeneral } from '../../../protocols/presence.ts';
 import { DAY_MS } from '../../../protocols/time.ts';
 import { type ConcernFacts, error, warning } from './concern.ts';
@@ -81,5 +81,5 @@ function checkServedGenerals(host: string, cards: readonly NodeCard[]): Concern[
 }
 
 function needsForge({ name, reviews }: OfferedGeneral): boolean {
-  return reviews === true || isShippedReviewer(name) || name === 'product-owner-general';
+  return reviews === true || hasTrait(name, 'reviews-commits') || hasTrait(name, 'refines-issues');
 }

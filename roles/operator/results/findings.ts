@@ -1,4 +1,5 @@
 import type { SubjectFinding } from '../../../protocols/api/results.ts';
+import { hasTrait } from '../../../protocols/generals.ts';
 import type { EventId } from '../../../protocols/ids.ts';
 import { isWish } from '../../../protocols/work/result.ts';
 import type { EventHistory } from '../../replica/tables/event-history.ts';
@@ -17,15 +18,10 @@ export function hasRemarks({ tasks }: EventHistory): boolean {
   return tasks.some(({ done }) => done?.result.review !== undefined && done.result.answer.findings.length > 0);
 }
 
-/** Its findings are questions to people, which would look like defects for ever. */
-export function asksQuestions(general: string): boolean {
-  return general === 'product-owner-general';
-}
-
 function listReported({ event, tasks, distribution }: EventHistory): SubjectFinding[] {
   const head = distribution?.review?.head ?? event?.data.pullRequest?.head.sha;
   return tasks.flatMap(({ general, done }) => {
-    if (done === undefined || done.result.review !== undefined || asksQuestions(general)) return [];
+    if (done === undefined || done.result.review !== undefined || hasTrait(general, 'refines-issues')) return [];
     return done.result.answer.findings
       .filter((finding) => !isWish(finding))
       .map(({ severity, title, detail, where: path, line }): SubjectFinding => {

@@ -3,6 +3,7 @@ import { isUnfixed } from '../../../protocols/display/results-text.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { SEVERITIES } from '../../../protocols/events/event-constants.ts';
+import { hasTrait } from '../../../protocols/generals.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
 import { formatCause } from '../../../protocols/work/incomplete.ts';
 import type { Result } from '../../../protocols/work/result.ts';
@@ -16,7 +17,7 @@ import { loadAskedTrees, readCost } from '../asking/tree.ts';
 import { toEffectView } from '../events/explain-view.ts';
 import { loadReviewView } from '../reviews/review-view.ts';
 import type { CodeQuotes } from './code-quotes.ts';
-import { asksQuestions, mergeRepeats } from './findings.ts';
+import { mergeRepeats } from './findings.ts';
 import type { SearchParts } from './search.ts';
 import { toSubjectLine } from './subject-line.ts';
 import { describeTaskState, type EventSummary, listWaiting } from './summary.ts';
@@ -103,7 +104,7 @@ function describeOrigin(actor: string, event: MeshEvent | undefined): Pick<Timel
 }
 
 function summarize(general: string, { summary, findings }: Result['answer']): string {
-  const questions = asksQuestions(general) ? findings.map(({ detail }) => `- ${detail}`) : [];
+  const questions = hasTrait(general, 'refines-issues') ? findings.map(({ detail }) => `- ${detail}`) : [];
   return [summary, ...questions].join('\n');
 }
 

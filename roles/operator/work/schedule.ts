@@ -3,6 +3,7 @@ import type { ScheduleRequest, ScheduleResult } from '../../../protocols/api/sch
 import { MeshError } from '../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { TEXT_LIMITS } from '../../../protocols/events/event-constants.ts';
+import { DEVELOPER } from '../../../protocols/generals.ts';
 import { buildEventId, computeDigest } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import { borrowedName } from '../../../protocols/orgs/lent-work.ts';
@@ -31,8 +32,6 @@ export interface ScheduleContext {
   /** Why no coding agent of this org can start. */
   readonly obstacle?: string | undefined;
 }
-
-const DEVELOPER = 'developer-general';
 
 /** Marks events of tasks that no issue describes. */
 const SCHEDULED_FACTS = { scheduled: true };

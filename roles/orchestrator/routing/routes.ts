@@ -1,5 +1,5 @@
 import type { Kind, MeshEvent, PullRequest, Trust } from '../../../protocols/events/event.ts';
-import { isShippedReviewer, resolveGeneralName } from '../../../protocols/generals.ts';
+import { hasTrait, resolveGeneralName } from '../../../protocols/generals.ts';
 import type { DistributionRecord } from '../../../protocols/records/record.ts';
 import { type Priority, PrioritySchema, type Strategy, StrategySchema } from '../../../protocols/work/dispatch.ts';
 import { openedTypeOf } from '../../policy/forges/forges.ts';
@@ -80,7 +80,7 @@ export interface ReviewContext {
   readonly isShared?: IsShared | undefined;
 }
 
-const DEFAULT_REVIEW_CONTEXT: ReviewContext = { isReviewer: isShippedReviewer };
+const DEFAULT_REVIEW_CONTEXT: ReviewContext = { isReviewer: (general) => hasTrait(general, 'reviews-commits') };
 
 export interface RoutingResult {
   readonly trust: Trust;

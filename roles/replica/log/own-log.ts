@@ -22,7 +22,7 @@ export interface OwnLogParts {
   readonly writers: Writers;
   readonly credentials?: WriterCredentials | undefined;
   /** Removes secrets from everything this node writes itself. Absent: records are written unchanged. */
-  readonly redact?: Redact | undefined;
+  readonly redact: Redact;
   /**
    * Returns the epoch of a boot, given a new ULID and this node's earlier epochs. Default `nextEpoch`; tests replace it
    * to check that a bad epoch is detected.
@@ -89,7 +89,7 @@ export class OwnLog {
    */
   add(record: MeshRecord, encoded?: Uint8Array): readonly OwnItem[] {
     const { redact } = this.#parts;
-    const masked = () => (redact === undefined ? record : maskRecord(record, redact));
+    const masked = () => maskRecord(record, redact);
     const problem = this.#parts.writers.ownProblem(record, this.log);
     if (problem !== undefined) throw new MeshError('record-refused', { type: record.type, problem });
     if (record.type === 'card') return [this.#appendToChain(checkRecord(this.#withCredential(record)))];

@@ -1,4 +1,4 @@
-import { DEVELOPER } from '../../policy/development.ts';
+import { hasTrait } from '../../../protocols/generals.ts';
 import { withNumber } from '../../policy/issue-plan.ts';
 import type { Tables } from '../../ports/store/tables.ts';
 import { developmentKey } from '../tables/developments.ts';
@@ -38,8 +38,8 @@ export async function loadDevelopmentState(text: IssueText, parts: EventHistoryP
   const latest = getRow(tables, 'developments', developmentKey(text.subject, text.textHash, Math.max(0, count - 1)));
   if (latest === undefined) return { is: 'none' };
   const { distribution, tasks } = await loadEventHistory(latest.eventId, parts);
-  const own = tasks.filter(({ general }) => general === DEVELOPER);
-  const isWaiting = distribution?.waiting.some(({ general }) => general === DEVELOPER) === true;
+  const own = tasks.filter(({ general }) => hasTrait(general, 'develops'));
+  const isWaiting = distribution?.waiting.some(({ general }) => hasTrait(general, 'develops')) === true;
   if (isWaiting || !own.every(isEnded)) return { is: 'building' };
   const pull = await findOpenPull(text, parts);
   if (pull !== undefined) return { is: 'proposed', pull };

@@ -1,4 +1,4 @@
-import { findGeneralKind, isShippedReviewer } from '../../../protocols/generals.ts';
+import { findGeneralKind, hasTrait } from '../../../protocols/generals.ts';
 import { type EventId, generalOfSlot, type SlotId } from '../../../protocols/ids.ts';
 import { isBorrowedName } from '../../../protocols/orgs/lent-work.ts';
 import { parseReviewCommand, parseReviewRetry, type ReviewedHead } from '../../policy/review.ts';
@@ -129,7 +129,7 @@ function listAskedReviewers(history: EventHistory, { isRequest }: Candidate, wan
 
 /** Whether a review by this general counts although no route asked for it as a reviewer. */
 export function mayReview(general: string): boolean {
-  return findGeneralKind(general) === undefined ? !isBorrowedName(general) : isShippedReviewer(general);
+  return findGeneralKind(general) === undefined ? !isBorrowedName(general) : hasTrait(general, 'reviews-commits');
 }
 
 /** A partner's general may stand in for one of this org. */

@@ -1,7 +1,7 @@
 import type { MeshEvent } from '../../../protocols/events/event.ts';
+import { hasTrait } from '../../../protocols/generals.ts';
 import { generalOfSlot } from '../../../protocols/ids.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
-import { DEVELOPER } from '../../policy/development.ts';
 import { parseSplit, withNumber } from '../../policy/issue-plan.ts';
 import { buildOrderRecords } from '../../policy/session-order.ts';
 import { getConversation } from './conversation.ts';
@@ -49,7 +49,9 @@ async function buildCancellations(
     if (development === undefined || (textHash !== undefined && development.textHash !== textHash)) continue;
     // A late delivery must not stop what was begun after the issue was reopened. Forges report whole seconds.
     if (Date.parse(history.event?.time ?? time) >= Date.parse(time) + 1_000) continue;
-    const tasks = selectTasksForOrder(history, 'cancel').filter(({ slot }) => generalOfSlot(slot) === DEVELOPER);
+    const tasks = selectTasksForOrder(history, 'cancel').filter(({ slot }) =>
+      hasTrait(generalOfSlot(slot), 'develops'),
+    );
     records.push(...tasks.flatMap((task) => buildOrderRecords(task, { order: 'cancel', by, at })));
   }
   return records;

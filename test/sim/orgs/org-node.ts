@@ -35,6 +35,7 @@ import { Readiness } from '../../../roles/replica/sync/readiness.ts';
 import { PROJECTIONS } from '../../../roles/replica/tables/projections.ts';
 import { listRecordPositions } from '../../../roles/replica/tables/record-positions.ts';
 import { maskSecrets } from '../../../roles/text/secrets/redact.ts';
+import { defaultParts } from '../../fakes/agent-parts.ts';
 import type { Chance } from '../whole/chance.ts';
 import type { SimDisk } from '../whole/disk.ts';
 import type { SimNetwork } from '../whole/network.ts';
@@ -100,7 +101,7 @@ export async function orgNode(parts: OrgNodeParts): Promise<OrgNode> {
   });
   const meter = SILENT_METER;
   const storage = { disk, tables: disk, projections: PROJECTIONS };
-  const replica = new Replica({ card }, { ...storage, identity, runtime, meter });
+  const replica = new Replica({ card }, { redact: (text: string) => text, ...storage, identity, runtime, meter });
   replica.onFatal((error) => parts.isAlive() && parts.ended(errorMessage(error)));
   replica.onCommit((entries) => {
     for (const { decoded, own } of entries) if (parts.isAlive() && decoded.ok) parts.committed(decoded.record, own);
@@ -142,6 +143,7 @@ export async function orgNode(parts: OrgNodeParts): Promise<OrgNode> {
     ? new General(
         { self: card, generals: card.generals },
         {
+          ...defaultParts(card),
           ...common,
           dispatcher,
           isReady,
@@ -303,6 +305,8 @@ function workOf({ runtime, chance, worked }: OrgNodeParts, journal: Replica, blo
         usage: { promptTokens: TOKENS, completionTokens: 0, costUsd: 0 },
       };
     };
-    return from === undefined ? work(given) : processLentEvent(given, work, { blobs, tables: journal.tables, runtime });
+    return from === undefined
+      ? work(given)
+      : processLentEvent(given, work, { blobs, tables: journal.tables, runtime, redact: maskSecrets });
   };
 }

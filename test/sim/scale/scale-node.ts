@@ -44,7 +44,10 @@ export function scaleNode(card: NodeCard, { clock, random, mesh, disk }: ScaleNo
   };
   const meter = SILENT_METER;
   const storage = { disk, tables: NO_TABLES, projections: [] };
-  const replica = new Replica({ card }, { ...storage, identity: fakeIdentity(card.peer), runtime, meter });
+  const replica = new Replica(
+    { card },
+    { redact: (text: string) => text, ...storage, identity: fakeIdentity(card.peer), runtime, meter },
+  );
   const roster = new MeshRoster({ self: card.peer }, { mesh, runtime });
   const logSync = new LogSync({ self: card.peer }, { replica, mesh, runtime, meter });
   const load = () =>

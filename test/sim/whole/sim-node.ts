@@ -36,6 +36,7 @@ import { RunController } from '../../../roles/runs/controller.ts';
 import { RosterLeadership } from '../../../roles/runs/roster-leadership.ts';
 import { RunLeadership } from '../../../roles/runs/run-leadership.ts';
 import { maskSecrets } from '../../../roles/text/secrets/redact.ts';
+import { defaultParts } from '../../fakes/agent-parts.ts';
 import { peerNamed } from '../../fakes/cards.ts';
 import { keeperOf } from '../../fakes/memory-blobs.ts';
 import type { Chance } from './chance.ts';
@@ -128,7 +129,7 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
   };
   const replica = new Replica(
     { card, ...(keepMs !== undefined && { keepMs }) },
-    { ...storage, identity, runtime, meter },
+    { redact: (text: string) => text, ...storage, identity, runtime, meter },
   );
   replica.onFatal((error) => isAlive && probe.ended(card.name, errorMessage(error)));
   replica.onCommit((entries) => {
@@ -202,7 +203,15 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
   const general = effects
     ? new General(
         { self: card, generals: card.generals },
-        { ...common, dispatcher, ...(card.knowsAsking && { roster }), ...engine, effects: effects.service, isReady },
+        {
+          ...defaultParts(card),
+          ...common,
+          dispatcher,
+          ...(card.knowsAsking && { roster }),
+          ...engine,
+          effects: effects.service,
+          isReady,
+        },
       )
     : undefined;
   const publishing = office &&

@@ -5,6 +5,7 @@ import { ManifestSchema } from '../../../protocols/manifest.ts';
 import { EvalSetSchema } from '../../../roles/general/eval/cases.ts';
 import { renderCustomPrompts } from '../../../roles/general/prompts/prompt.ts';
 import type { PromptFacts } from '../../../roles/ports/templates.ts';
+import { maskSecrets } from '../../../roles/text/secrets/redact.ts';
 import { cardOf } from '../../fakes/cards.ts';
 import { pullRequestEvent } from '../../fakes/events.ts';
 import type { Area } from '../area.ts';
@@ -45,11 +46,12 @@ async function givenToGenerals() {
     getDomainContext: keep('general.mjs getDomainContext(facts)'),
     customizePrompt: (_: string, facts: PromptFacts) => keep('general.mjs customizePrompt(base, facts)')(facts),
   };
-  await renderCustomPrompts(general, pullRequestEvent(), { self, templates });
+  await renderCustomPrompts(general, pullRequestEvent(), { self, templates, redact: maskSecrets });
   await renderCustomPrompts(general, pullRequestEvent(), {
     self,
     templates,
     customisations: new Map([[general.name, own]]),
+    redact: maskSecrets,
   });
   return Object.fromEntries([...given].map(([name, value]) => [name, shapeOfValue(value)]));
 }

@@ -9,6 +9,7 @@ import { operatorRoutes } from '../../../daemon/http/routes/operator.ts';
 import { opsRoutes } from '../../../daemon/http/routes/ops.ts';
 import { orchestratorRoutes } from '../../../daemon/http/routes/orchestrator.ts';
 import { SOURCES } from '../../../protocols/names.ts';
+import { maskSecrets } from '../../../roles/text/secrets/redact.ts';
 import { generalApi, operatorApi, orchestratorApi } from '../../fakes/http-apis.ts';
 import { silentLogger, silentMeter } from '../../fakes/runtime-lite.ts';
 import type { Area } from '../area.ts';
@@ -32,7 +33,7 @@ interface Document {
 export async function routesArea(): Promise<Area> {
   const surfaces: Readonly<Record<string, Routes>> = {
     every: opsRoutes('orchestrator', { version: '0', uptimeMs: () => 0, checks: () => [], metrics: NO_METRICS }),
-    operator: operatorRoutes(operatorApi()),
+    operator: operatorRoutes(operatorApi(), 'unmasked'),
     aggregator: aggregatorRoutes(NO_AGGREGATOR, Object.fromEntries(SOURCES.map((name) => [`/webhook/${name}`, name]))),
     orchestrator: orchestratorRoutes(orchestratorApi()),
     general: generalRoutes(generalApi()),
@@ -58,7 +59,14 @@ const NO_METRICS = { contentType: 'text/plain', text: nobody };
 async function areaOf(surface: string, routes: Routes): Promise<Area> {
   const app = createApp(
     { surface, version: '0' },
-    { routes: [routes], authenticate: createSocketAuth(), log: silentLogger, meter: silentMeter, createServer },
+    {
+      routes: [routes],
+      authenticate: createSocketAuth(),
+      log: silentLogger,
+      meter: silentMeter,
+      createServer,
+      redact: maskSecrets,
+    },
   );
   await app.ready();
   const document = app.swagger() as unknown as Document;

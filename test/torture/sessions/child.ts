@@ -6,6 +6,7 @@ import { General } from '../../../roles/general/general.ts';
 import { toAgentHandler } from '../../../roles/general/workflow/runner.ts';
 import { Replica } from '../../../roles/replica/replica.ts';
 import { PROJECTIONS } from '../../../roles/replica/tables/projections.ts';
+import { defaultParts } from '../../fakes/agent-parts.ts';
 import { cardOf, peerNamed } from '../../fakes/cards.ts';
 import { meshEvent } from '../../fakes/events.ts';
 import { fakeIdentity } from '../../fakes/fake-identity.ts';
@@ -31,7 +32,10 @@ async function main(): Promise<void> {
   const { disk, tables } = await openStore({ dir }, { runtime });
   const identity = fakeIdentity(card.peer);
   const meter = silentMeter;
-  const journal = new Replica({ card }, { disk, tables, identity, runtime, projections: PROJECTIONS, meter });
+  const journal = new Replica(
+    { card },
+    { disk, tables, identity, runtime, projections: PROJECTIONS, meter, redact: (text: string) => text },
+  );
   await journal.start();
   journal.onCommit((entries) => {
     for (const { decoded } of entries)
@@ -44,6 +48,7 @@ async function main(): Promise<void> {
   const general = new General(
     { self: card, generals: card.generals },
     {
+      ...defaultParts(card),
       journal,
       tables,
       runtime,

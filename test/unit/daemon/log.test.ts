@@ -2,12 +2,15 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { createLog } from '../../../daemon/log.ts';
 import { MeshError } from '../../../protocols/errors.ts';
-import { createRedactor } from '../../../roles/text/secrets/redact.ts';
+import { createRedactor, maskSecrets } from '../../../roles/text/secrets/redact.ts';
 import { MADE_UP_SECRETS } from '../../support/made-up-secrets.ts';
 
 function capture(level: 'debug' | 'info' | 'silent' = 'info') {
   const lines: string[] = [];
-  const log = createLog({ level, fields: { node: 'n1' } }, { stream: { write: (line: string) => lines.push(line) } });
+  const log = createLog(
+    { level, fields: { node: 'n1' } },
+    { stream: { write: (line: string) => lines.push(line) }, redact: maskSecrets },
+  );
   return { log, lines, last: () => JSON.parse(lines.at(-1) ?? '{}') };
 }
 

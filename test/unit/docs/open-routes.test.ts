@@ -11,6 +11,7 @@ import { signInRoutes } from '../../../daemon/http/routes/sign-in.ts';
 import { describeWebhook } from '../../../daemon/http/webhooks/description.ts';
 import { Metrics } from '../../../daemon/metrics.ts';
 import { SOURCES } from '../../../protocols/names.ts';
+import { maskSecrets } from '../../../roles/text/secrets/redact.ts';
 import { loggedRuntime } from '../../support/http.ts';
 import { ROOT, read } from './pages.ts';
 
@@ -39,7 +40,14 @@ const GROUPS: Readonly<Record<string, Routes>> = {
 };
 
 async function listOpenRoutes(): Promise<string[]> {
-  const parts = { routes: Object.values(GROUPS), authenticate: fail, log: runtime.log, meter, createServer };
+  const parts = {
+    routes: Object.values(GROUPS),
+    authenticate: fail,
+    log: runtime.log,
+    meter,
+    createServer,
+    redact: maskSecrets,
+  };
   const app = createApp({ surface: 'test', version: '1' }, parts);
   const routes = new Set<string>();
   app.addHook('onRoute', ({ method, url, config }) => {

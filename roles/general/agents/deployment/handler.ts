@@ -1,27 +1,31 @@
 import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import { areChecksFinished } from '../../../policy/forges/forges.ts';
 import { type DevelopedPull, lookupDevelopedPull, toPullCandidate } from '../../../replica/tables/developed-pulls.ts';
-import type { AgentOptions, AgentParts } from '../../context/agent-parts.ts';
 import { recordGeneration, withGenerationStatus } from '../../development/generations.ts';
 import { joinBlocks } from '../../markdown/result-comment.ts';
 import { formatReleaseNotes } from '../../outputs/release/notes.ts';
 import type { Analysis } from '../../workflow/analysis.ts';
+import type { HandlerSelector } from '../../workflow/runner.ts';
 import { type AgentHandler, toAgentHandler } from '../../workflow/runner.ts';
 import { isWait } from '../../workflow/waits.ts';
 import type { TaskContext } from '../../workflow/workflow.ts';
+import type { DeploymentParts } from './parts.ts';
 import { createPullMonitor } from './pull-monitor.ts';
 
 /**
- * Handler for generals whose output is a release note: pull request events go to the rule-based monitor, everything
- * else to `next`.
+ * Selects the tasks of generals whose output is a release note. Pull request events go to the rule-based monitor, and
+ * `answer` handles the others.
  */
-export function createDeploymentHandler(next: AgentHandler, options: AgentOptions, parts: AgentParts): AgentHandler {
-  const monitor = toAgentHandler(createPullMonitor(options, parts));
-  return async (runner, context, session) => {
-    if (isMonitorEvent(context, parts)) return monitor(runner, context, session);
+export function selectDeployment(answer: AgentHandler, parts: DeploymentParts): HandlerSelector {
+  const monitor = toAgentHandler(createPullMonitor(parts));
+  const answerWithNotes: AgentHandler = async (runner, context, session) => {
     await recordPullOutcome(context, parts);
-    const analysis = await next(runner, context, session);
+    const analysis = await answer(runner, context, session);
     return isWait(analysis) ? analysis : withReleaseNotes(analysis, context, parts);
+  };
+  return (context) => {
+    if (parts.manifests.get(context.general.name)?.output !== 'release-note') return undefined;
+    return isMonitorEvent(context, parts) ? monitor : answerWithNotes;
   };
 }
 
@@ -29,7 +33,11 @@ export function createDeploymentHandler(next: AgentHandler, options: AgentOption
  * Adds the release notes of a merge to the answer, for `mindmesh explain`. The pull request itself already shows the
  * changes.
  */
-function withReleaseNotes(analysis: Analysis, { event, assignment }: TaskContext, { redact }: AgentParts): Analysis {
+function withReleaseNotes(
+  analysis: Analysis,
+  { event, assignment }: TaskContext,
+  { redact }: DeploymentParts,
+): Analysis {
   const { pullRequest } = event.data;
   if (assignment === undefined || event.kind !== 'pr_merged' || pullRequest === undefined) return analysis;
   const notes = formatReleaseNotes({ pulls: [pullRequest], commits: [], cut: false }, redact);
@@ -38,7 +46,7 @@ function withReleaseNotes(analysis: Analysis, { event, assignment }: TaskContext
 }
 
 /** Whether the checks of a pull request have finished, or a developer's pull request was approved. */
-function isMonitorEvent({ event, assignment }: TaskContext, parts: AgentParts): boolean {
+function isMonitorEvent({ event, assignment }: TaskContext, parts: DeploymentParts): boolean {
   if (assignment === undefined || event.repository === '') return false;
   // Each finished status triggers the general, but one comment reports them all.
   if (areChecksFinished(event)) return true;
@@ -49,13 +57,13 @@ function isMonitorEvent({ event, assignment }: TaskContext, parts: AgentParts): 
   );
 }
 
-function findDevelopedPull(event: MeshEvent, { tables }: AgentParts): DevelopedPull | undefined {
+function findDevelopedPull(event: MeshEvent, { tables }: DeploymentParts): DevelopedPull | undefined {
   const pull = toPullCandidate(event);
   return pull && lookupDevelopedPull(pull, tables);
 }
 
 /** Records whether a developer's pull request was merged or closed. */
-async function recordPullOutcome({ event, assignment }: TaskContext, parts: AgentParts): Promise<void> {
+async function recordPullOutcome({ event, assignment }: TaskContext, parts: DeploymentParts): Promise<void> {
   if (assignment === undefined || (event.kind !== 'pr_merged' && event.kind !== 'pr_closed')) return;
   const developed = findDevelopedPull(event, parts);
   const updated = developed && withGenerationStatus(developed, event.kind === 'pr_merged' ? 'merged' : 'closed');

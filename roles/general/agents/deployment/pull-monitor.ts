@@ -4,7 +4,6 @@ import { CHECKS_ENDED, type ChecksEnd, isMendable } from '../../../policy/repair
 import type { ForgeCheck, ForgePullRequest, ForgeReview, Listing } from '../../../ports/forge/forge.ts';
 import { type DevelopedPull, lookupDevelopedPull } from '../../../replica/tables/developed-pulls.ts';
 import { resolveKnownName } from '../../../replica/tables/repository-names.ts';
-import type { AgentOptions, AgentParts } from '../../context/agent-parts.ts';
 import { createStepContext, type StepContext } from '../../context/step-context.ts';
 import { toIssueRef } from '../../context/tool-context.ts';
 import { loadBlockingRemarks } from '../../development/blocking-remarks.ts';
@@ -20,22 +19,23 @@ import { type Analysis, createNoteAnalysis } from '../../workflow/analysis.ts';
 import { isWait } from '../../workflow/waits.ts';
 import type { StepResult, Workflow } from '../../workflow/workflow.ts';
 import { decideMerge } from './merge.ts';
+import type { DeploymentParts } from './parts.ts';
 
 /**
  * Handles an open pull request when its checks finish or it is approved, without a model. Failed checks are remarks in
  * its summary until they pass. A developer's draft is marked ready for review once all checks have passed and no
  * finding of the mesh blocks it, and merged if that is configured.
  */
-export function createPullMonitor(options: AgentOptions, parts: AgentParts): Workflow<null> {
+export function createPullMonitor(parts: DeploymentParts): Workflow<null> {
   return {
     begin: () => ({ step: 'look', state: null }),
     decode: (state) => (state === null ? null : undefined),
-    steps: { look: (_state, context) => inspectPull(createStepContext(context, options, parts)) },
+    steps: { look: (_state, context) => inspectPull(createStepContext(context, parts)) },
   };
 }
 
 /** Uses the current state, not that of the event: of several simultaneous events, the last one sees everything. */
-async function inspectPull(step: StepContext): Promise<StepResult<null>> {
+async function inspectPull(step: StepContext<DeploymentParts>): Promise<StepResult<null>> {
   const { forge, repository, signal } = step.toolContext;
   const pull = await findOpenPull(step);
   if (forge === undefined || pull === undefined) return endWith('No open pull request has this head.');
@@ -71,7 +71,7 @@ async function inspectPull(step: StepContext): Promise<StepResult<null>> {
 async function analyzeChecks(
   pull: ForgePullRequest,
   checks: Listing<ForgeCheck>,
-  step: StepContext,
+  step: StepContext<DeploymentParts>,
 ): Promise<Analysis> {
   const { task, toolContext, manifest, parts } = step;
   const verdict = combineChecks(checks.items);
@@ -92,7 +92,7 @@ function isUnknown({ items, cut }: Listing<ForgeCheck>): boolean {
 }
 
 async function isExcludedFromReview(pull: ForgePullRequest, { toolContext, parts }: StepContext): Promise<boolean> {
-  const { settings } = (await parts.settings?.(toolContext)) ?? {};
+  const { settings } = (await parts.settings(toolContext)) ?? {};
   return (
     settings !== undefined && findReviewExclusion(settings.reviews, { ...pull, base: pull.base.ref }) !== undefined
   );
@@ -154,10 +154,10 @@ function toReadyOutput({ repository, number }: ForgePullRequest): Output {
 async function planMerge(
   pull: ForgePullRequest,
   checks: Listing<ForgeCheck>,
-  step: StepContext,
+  step: StepContext<DeploymentParts>,
 ): Promise<readonly Output[]> {
   const { forge, repository, signal } = step.toolContext;
-  const { isMergeWanted = () => false, effects, runtime } = step.parts;
+  const { isMergeWanted, effects, runtime } = step.parts;
   const approvers = scopeApprovers(step.parts.approvers, step.task.event.repository);
   if (forge === undefined || !isMergeWanted(repository)) return [];
   if (effects?.serves('merge') !== true) {

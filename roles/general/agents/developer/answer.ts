@@ -2,7 +2,6 @@ import type { BranchBody } from '../../../../protocols/effects/effect-bodies.ts'
 import type { EffectKey } from '../../../../protocols/effects/effects.ts';
 import { hasCategory } from '../../../../protocols/errors.ts';
 import { getRow } from '../../../replica/tables/rows.ts';
-import type { AgentOptions } from '../../context/agent-parts.ts';
 import { createStepContext } from '../../context/step-context.ts';
 import { locateEvent } from '../../context/tool-context.ts';
 import { recordGeneration } from '../../development/generations.ts';
@@ -32,7 +31,6 @@ export async function publishAnswer(
   changeSet: ChangeSet,
   state: DeveloperState & { readonly review: ReviewFeedback },
   work: AssignedTask,
-  options: AgentOptions,
   parts: PublishParts,
 ): Promise<string | Wait> {
   const { number } = state.review;
@@ -40,13 +38,13 @@ export async function publishAnswer(
   const notes = describeChanges(state.changes).notes;
   const reply = (lead: string, more: Partial<PullAnswer> = {}) => {
     const answer = { lead: joinBlocks([...formatPreamble(state), lead]), ...more, number, by };
-    return postAnswer(answer, toAskedPlaces(state.review), work, options, parts);
+    return postAnswer(answer, toAskedPlaces(state.review), work, parts);
   };
   if (state.changes.length === 0) {
     const wait = await reply(`No changes were made:  ${state.feedback}`);
     return wait ?? `Nothing is changed in #${number}: ${state.gaveUp ?? state.feedback}`;
   }
-  const sha = changeSet.files.size === 0 ? undefined : await pushUpdate(changeSet, state, work, options, parts);
+  const sha = changeSet.files.size === 0 ? undefined : await pushUpdate(changeSet, state, work, parts);
   await recordChanges(state, work, parts);
   if (sha === undefined) {
     const wait = await reply(notes === '' ? 'No changes are needed.' : 'No changes were made.', { notes });
@@ -54,11 +52,11 @@ export async function publishAnswer(
   }
   const details = joinBlocks([
     formatAddedPackages(state.added, parts.redact),
-    formatTestResults(state.tests ?? [], state.lacking, parts.redact),
+    formatTestResults(state.tests ?? [], state.lacking ?? [], parts.redact),
   ]);
   const { merge } = state.review;
   const merged = merge === undefined ? '' : `, which merges ${renderCode(merge.branch, parts.redact)}`;
-  const wait = await reply(`In ${renderCode(sha.slice(0, 7))}${merged}:`, { notes, details });
+  const wait = await reply(`In ${renderCode(sha.slice(0, 7), parts.redact)}${merged}:`, { notes, details });
   return wait ?? `#${number} is answered by ${sha.slice(0, 7)}.`;
 }
 
@@ -82,7 +80,6 @@ export async function postAnswer(
   { number, by, ...answer }: PullAnswer & Pick<DeveloperReply, 'number' | 'by'>,
   asked: AskedPlaces,
   work: AssignedTask,
-  options: AgentOptions,
   parts: PublishParts,
 ): Promise<Wait | undefined> {
   const { event } = work;
@@ -96,7 +93,7 @@ export async function postAnswer(
     const body = renderBlocks(text, parts.redact);
     const reply = { name: `reply-${thread}`, kind: 'reply', target, body, hops: event.hops + 1 } as const;
     try {
-      const refused = await performPlan([reply], createStepContext(work, options, parts));
+      const refused = await performPlan([reply], createStepContext(work, parts));
       if (isWait(refused)) return refused;
     } catch (error) {
       // The thread was deleted meanwhile.
@@ -104,21 +101,20 @@ export async function postAnswer(
       below.push(text);
     }
   }
-  return below.length === 0 ? undefined : postReply({ text: joinBlocks(below), number, by }, work, options, parts);
+  return below.length === 0 ? undefined : postReply({ text: joinBlocks(below), number, by }, work, parts);
 }
 
 /** Posts one comment per task. Returns a wait while it lacks an approval that the manifest requires. */
 export async function postReply(
   { text, number, by, key }: DeveloperReply,
   work: AssignedTask,
-  options: AgentOptions,
   parts: PublishParts,
 ): Promise<Wait | undefined> {
   const { event, general } = work;
   const { effects, manifests, redact } = parts;
   if (!effects.serves('comment')) return undefined;
   const { title } = resolveManifest(general, manifests);
-  const signature: Signature = { general: general.name, cluster: options.self.cluster, title, redact };
+  const signature: Signature = { general: general.name, cluster: parts.self.cluster, title, redact };
   const body = joinBlocks([formatHeading(signature), renderBlocks(text, redact), formatFooter(by, signature)]);
   const target = {
     repository: event.repository,
@@ -126,7 +122,7 @@ export async function postReply(
     ...(key === undefined && { since: locateEvent(event).since }),
   };
   const comment = { name: 'answer', kind: 'comment', target, body, hops: event.hops + 1, ...(key && { key }) } as const;
-  const refused = await performPlan([comment], createStepContext(work, options, parts));
+  const refused = await performPlan([comment], createStepContext(work, parts));
   return isWait(refused) ? refused : undefined;
 }
 
@@ -135,12 +131,11 @@ async function pushUpdate(
   changeSet: ChangeSet,
   state: DeveloperState,
   work: AssignedTask,
-  options: AgentOptions,
   parts: PublishParts,
 ): Promise<string> {
   const { event, assignment, signal } = work;
   const { merge } = state.review ?? {};
-  const commit = await buildCommit(changeSet, state, work, options, parts);
+  const commit = await buildCommit(changeSet, state, work, parts);
   const body: BranchBody =
     merge === undefined
       ? { expected: changeSet.baseSha, commit }

@@ -1,7 +1,5 @@
 import type { Message, Model } from '../../../ports/models/model.ts';
 import { cleanPlain, presentMarkdown } from '../../../text/markdown/untrusted.ts';
-import { maskSecrets } from '../../../text/secrets/redact.ts';
-import type { AgentOptions, AgentParts } from '../../context/agent-parts.ts';
 import { createStepContext } from '../../context/step-context.ts';
 import { applyCustomisations, buildPromptFacts } from '../../prompts/customised.ts';
 import { fenceUntrusted } from '../../prompts/fence.ts';
@@ -9,6 +7,7 @@ import { resolveManifest } from '../../prompts/manifests.ts';
 import type { TaskContext } from '../../workflow/workflow.ts';
 import type { RepositoryContext } from './context.ts';
 import { withHouseBrief } from './conventions/brief.ts';
+import type { DevelopmentParts } from './parts.ts';
 import { formatPullFeedback, formatRemark } from './pull/prompt.ts';
 import { type TurnQuestion, type TurnResult, takeTurn } from './tools/take-turn.ts';
 
@@ -24,11 +23,10 @@ export interface ModelQuestion<T> extends TurnQuestion<T> {
 export async function askModel<T>(
   question: ModelQuestion<T>,
   context: TaskContext,
-  options: AgentOptions,
-  parts: AgentParts & { readonly model: Model },
+  parts: DevelopmentParts & { readonly model: Model },
 ): Promise<TurnResult<T>> {
-  const step = createStepContext(context, options, parts);
-  const messages = await buildMessages(question, context, options, parts);
+  const step = createStepContext(context, parts);
+  const messages = await buildMessages(question, context, parts);
   return takeTurn(await withHouseBrief(messages, question, step), question, step, parts.model);
 }
 
@@ -36,8 +34,7 @@ export async function askModel<T>(
 async function buildMessages<T>(
   { task, state, context, files }: ModelQuestion<T>,
   { general, event, orders }: TaskContext,
-  { self }: AgentOptions,
-  { templates, customisations, manifests, redact = maskSecrets }: AgentParts,
+  { self, templates, customisations, manifests, redact }: DevelopmentParts,
 ): Promise<Message[]> {
   const { conventions, suites } = context;
   const { issue, plan, feedback, review } = state;
@@ -66,7 +63,7 @@ async function buildMessages<T>(
     task,
   };
   const system = templates.render(`${TEMPLATE_FOLDER}/code-system`, values);
-  const own = customisations?.get(general.name);
+  const own = customisations.get(general.name);
   return [
     {
       role: 'system',

@@ -7,7 +7,6 @@ import { tableKey } from '../../../ports/store/tables.ts';
 import { canActorApprove, getNewCommentOrReview } from '../../../replica/queries/permissions.ts';
 import { type DevelopedPull, lookupDevelopedPull } from '../../../replica/tables/developed-pulls.ts';
 import { getRow } from '../../../replica/tables/rows.ts';
-import type { AgentOptions } from '../../context/agent-parts.ts';
 import { recordAction } from '../../development/record-action.ts';
 import { createNoteAnalysis } from '../../workflow/analysis.ts';
 import { isWait } from '../../workflow/waits.ts';
@@ -28,13 +27,9 @@ import { createDeveloperState, type DeveloperState, type ReviewFeedback } from '
  * the forge again. Answers only while the issue text is the approved one: a review asks for changes to what was built
  * for that text, and approves no other text.
  */
-export async function beginReview(
-  work: AssignedTask,
-  options: AgentOptions,
-  parts: ReviewParts,
-): Promise<StepResult<DeveloperState | null>> {
+export async function beginReview(work: AssignedTask, parts: ReviewParts): Promise<StepResult<DeveloperState | null>> {
   const { event, signal } = work;
-  if (isRepairEvent(event)) return beginRepair(work, options, parts);
+  if (isRepairEvent(event)) return beginRepair(work, parts);
   const statement = getNewCommentOrReview(event);
   const number = (event.data.pullRequest ?? event.data.issue)?.number;
   if (statement === undefined || number === undefined || event.hops + 1 > MAX_HOPS)
@@ -48,18 +43,13 @@ export async function beginReview(
   const [by, places] = [RULES_ATTRIBUTION, toAskedPlaces(conversation)];
   if ((await countRounds(event, parts.tables)) >= MAX_ROUNDS) {
     const text = `I take up at most ${MAX_ROUNDS} comments and reviews on one pull request, and will not answer here again. Make further changes by hand, or in another issue.`;
-    const wait = await postReply(
-      { text, number, by, key: sharedKey(event.subject, 'round-limit') },
-      work,
-      options,
-      parts,
-    );
+    const wait = await postReply({ text, number, by, key: sharedKey(event.subject, 'round-limit') }, work, parts);
     return wait ?? skip(`${MAX_ROUNDS} comments and reviews have been taken up`);
   }
   const issue = await loadApprovedIssue(developed, work, parts);
   if (issue === undefined) {
     const lead = `No changes were made: the text that this pull request was built for is no longer approved, or ${developed.subject} has been changed or closed since.`;
-    const wait = await postAnswer({ lead, number, by }, places, work, options, parts);
+    const wait = await postAnswer({ lead, number, by }, places, work, parts);
     return (
       wait ??
       skip(`the issue text it was built for is no longer approved, or ${developed.subject} has been changed or closed`)
@@ -74,11 +64,7 @@ export async function beginReview(
 }
 
 /** Starts from the records of a pull request, which suggest a failed check, a blocking finding or a conflict. */
-async function beginRepair(
-  work: AssignedTask,
-  options: AgentOptions,
-  parts: ReviewParts,
-): Promise<StepResult<DeveloperState | null>> {
+async function beginRepair(work: AssignedTask, parts: ReviewParts): Promise<StepResult<DeveloperState | null>> {
   const { event, signal } = work;
   const number = event.data.pullRequest?.number ?? 0;
   const pull = await parts.forge.pullRequest({ repository: event.repository, number }, signal);
@@ -88,7 +74,7 @@ async function beginRepair(
   if (pull.head.sha !== event.data.pullRequest?.head.sha) return skip('it has a newer commit');
   const issue = await loadApprovedIssue(developed, work, parts);
   if (issue === undefined) return skip(`${developed.subject} has been changed or closed, or is no longer approved`);
-  const repair = await takeRepair({ pull, developed }, work, options, parts);
+  const repair = await takeRepair({ pull, developed }, work, parts);
   if (typeof repair === 'string') return skip(repair);
   if (isWait(repair)) return repair;
   const { generationId } = developed;
@@ -124,7 +110,7 @@ async function loadApprovedIssue(
   parts: ReviewParts,
 ): Promise<DeveloperState['issue'] | undefined> {
   const { repository } = work.event;
-  const { tables, forge, isApprovalWanted = () => true } = parts;
+  const { tables, forge, isApprovalWanted } = parts;
   const verdict = getRow(tables, 'approvals', tableKey(subject, textHash))?.verdict;
   if (verdict === 'denied' || (verdict === undefined && isApprovalWanted(repository))) return undefined;
   const number = Number(subject.split('#').at(-1));

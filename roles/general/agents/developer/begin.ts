@@ -1,7 +1,6 @@
 import { MAX_HOPS } from '../../../../protocols/effects/marker.ts';
 import { isRepairEvent } from '../../../policy/repair.ts';
 import { issueTextHash } from '../../../policy/text-hash.ts';
-import type { AgentOptions } from '../../context/agent-parts.ts';
 import { findGrant } from '../../development/grant.ts';
 import { createNoteAnalysis } from '../../workflow/analysis.ts';
 import type { StepResult, TaskContext } from '../../workflow/workflow.ts';
@@ -17,16 +16,15 @@ import { createDeveloperState, type DeveloperState } from './state.ts';
  */
 export async function beginDevelopment(
   context: TaskContext,
-  options: AgentOptions,
   parts: ReviewParts,
 ): Promise<StepResult<DeveloperState | null>> {
   const { event, signal, assignment } = context;
   const { issue, defaultBranch, review } = event.data;
-  if (assignment !== undefined && isRepairEvent(event)) return beginReview({ ...context, assignment }, options, parts);
+  if (assignment !== undefined && isRepairEvent(event)) return beginReview({ ...context, assignment }, parts);
   if (assignment === undefined || (review === undefined && issue === undefined) || event.hops + 1 > MAX_HOPS)
     return { end: createNoteAnalysis('The event exceeds the hop limit or is not about an issue.') };
   if (issue === undefined || issue.isPullRequest || review !== undefined)
-    return beginReview({ ...context, assignment }, options, parts);
+    return beginReview({ ...context, assignment }, parts);
   const grant = await findGrant(event, parts);
   if (grant === undefined) return { wait: 'approval' };
   const {

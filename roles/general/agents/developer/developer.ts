@@ -5,8 +5,6 @@ import type { Workspace, Workspaces } from '../../../ports/code/workspace.ts';
 import type { EffectService } from '../../../ports/effects.ts';
 import type { Forge } from '../../../ports/forge/forge.ts';
 import type { Model } from '../../../ports/models/model.ts';
-import { maskSecrets } from '../../../text/secrets/redact.ts';
-import type { AgentOptions, AgentParts } from '../../context/agent-parts.ts';
 import { createStepContext } from '../../context/step-context.ts';
 import { locateEvent } from '../../context/tool-context.ts';
 import { renderCode } from '../../markdown/outgoing.ts';
@@ -26,6 +24,7 @@ import {
   runOrGiveUp,
   toDeveloperAnalysis,
 } from './give-up.ts';
+import type { DevelopmentParts } from './parts.ts';
 import { findProtectionReason } from './protected-paths.ts';
 import { type AssignedTask, publishPullRequest } from './publish.ts';
 import { type DeveloperState, DeveloperStateSchema, remainingPaths } from './state.ts';
@@ -39,7 +38,7 @@ import { installDependencies } from './writing/dependencies.ts';
 import { findBlindReplacements, refuseUnseen, selectShownFiles } from './writing/shown-files.ts';
 
 /** The parts that a developer requires. */
-export type DeveloperParts = AgentParts & {
+export type DeveloperParts = DevelopmentParts & {
   readonly model: Model;
   readonly forge: Forge;
   readonly retrieval: Retrieval;
@@ -64,26 +63,24 @@ const TEST_LIMITS = { keepBytes: 262_144 };
  * pull request is open, a newly approved issue text or a person's review leads to another commit and an answer. The
  * state carries the plan and the changes, never the workspace, so any node can continue and produce the same files.
  */
-export function createDeveloperWorkflow(options: AgentOptions, parts: DeveloperParts): Workflow<State> {
+export function createDeveloperWorkflow(parts: DeveloperParts): Workflow<State> {
   return {
     begin: () => ({ step: 'begin', state: null }),
     decode: (state) => (state === null ? null : DeveloperStateSchema.safeParse(state).data),
     steps: {
-      begin: (_state, context) => beginDevelopment(context, options, parts),
-      plan: (state, context) =>
-        runTimed(state, context, parts, (state, work) => runOrGiveUp(plan, state, work, options, parts)),
+      begin: (_state, context) => beginDevelopment(context, parts),
+      plan: (state, context) => runTimed(state, context, parts, (state, work) => runOrGiveUp(plan, state, work, parts)),
       write: (state, context) =>
-        runTimed(state, context, parts, (state, work) => runOrGiveUp(writeChanges, state, work, options, parts)),
+        runTimed(state, context, parts, (state, work) => runOrGiveUp(writeChanges, state, work, parts)),
       look: (state, context) =>
-        runTimed(state, context, parts, (current, work) => callTools('plan', current, work, options, parts)),
+        runTimed(state, context, parts, (current, work) => callTools('plan', current, work, parts)),
       act: (state, context) =>
-        runTimed(state, context, parts, (current, work) => callTools('write', current, work, options, parts)),
-      try: (state, context) =>
-        runTimed(state, context, parts, (current, work) => testChanges(current, work, options, parts)),
+        runTimed(state, context, parts, (current, work) => callTools('write', current, work, parts)),
+      try: (state, context) => runTimed(state, context, parts, (current, work) => testChanges(current, work, parts)),
       decline: (state, context) =>
-        runTimed(state, context, parts, (current, work) => postDecline(current, work, options, parts)),
+        runTimed(state, context, parts, (current, work) => postDecline(current, work, parts)),
       publish: (state, context) =>
-        runTimed(state, context, parts, (current, work) => publishChanges(current, work, options, parts)),
+        runTimed(state, context, parts, (current, work) => publishChanges(current, work, parts)),
     },
   };
 }
@@ -104,14 +101,9 @@ async function runTimed(
   return { ...next, state: { ...next.state, workedMs } };
 }
 
-async function plan(
-  state: DeveloperState,
-  work: AssignedTask,
-  options: AgentOptions,
-  parts: DeveloperParts,
-): Promise<StepResult<State>> {
-  const { question } = await prepareQuestion('plan', state, work, options, parts);
-  const reply = await askModel({ ...question, form: PLAN_FORM }, work, options, parts);
+async function plan(state: DeveloperState, work: AssignedTask, parts: DeveloperParts): Promise<StepResult<State>> {
+  const { question } = await prepareQuestion('plan', state, work, parts);
+  const reply = await askModel({ ...question, form: PLAN_FORM }, work, parts);
   if (reply.value === undefined) return { to: reply.hasCalls ? 'look' : 'plan', state: reply.state };
   const { conversation: _, ...answered } = reply.state;
   const { decline, ...planned } = reply.value;
@@ -123,11 +115,10 @@ async function plan(
 async function writeChanges(
   state: DeveloperState,
   work: AssignedTask,
-  options: AgentOptions,
   parts: DeveloperParts,
 ): Promise<StepResult<State>> {
-  const { question, shown } = await prepareQuestion('write', state, work, options, parts);
-  const reply = await askModel({ ...question, form: CHANGE_FORM }, work, options, parts);
+  const { question, shown } = await prepareQuestion('write', state, work, parts);
+  const reply = await askModel({ ...question, form: CHANGE_FORM }, work, parts);
   if (reply.value === undefined) return { to: reply.hasCalls ? 'act' : 'write', state: reply.state };
   const { conversation, ...answered } = reply.state;
   const { decline, ...answer } = reply.value;
@@ -141,22 +132,16 @@ async function writeChanges(
   return { to: 'try', state: { ...answered, changes, unseen }, actions };
 }
 
-async function prepareQuestion(
-  stage: Stage,
-  before: DeveloperState,
-  work: AssignedTask,
-  options: AgentOptions,
-  parts: DeveloperParts,
-) {
-  const { syntax, model, redact = maskSecrets } = parts;
+async function prepareQuestion(stage: Stage, before: DeveloperState, work: AssignedTask, parts: DeveloperParts) {
+  const { syntax, model, redact } = parts;
   const workspace = await openWorkspace(before, work, parts);
   const state = { ...before, baseSha: workspace.baseSha };
-  const step = createStepContext(work, options, parts);
+  const step = createStepContext(work, parts);
   const context = await loadContext(state, work, workspace, parts);
   // A model that no catalog knows often has more context than is assumed, so only a refusal leaves files out.
   const wasRefused = state.conversation?.transcript.promptLimit !== undefined;
   const contextTokens = wasRefused ? measureContext(state, step, model) : Number.POSITIVE_INFINITY;
-  const shown = await selectShownFiles(state, contextTokens, { workspace, syntax });
+  const shown = await selectShownFiles(state, contextTokens, { workspace, syntax, redact });
   const tools = listOfferedTools(stage, state, step, model);
   const order = stage === 'plan' ? selectPlanningTask(state) : selectWritingTask(state);
   const task = completeTask(order, state, { leftOut: shown.leftOut, tools }, redact);
@@ -168,12 +153,11 @@ async function callTools(
   to: Stage,
   state: DeveloperState,
   work: AssignedTask,
-  options: AgentOptions,
   parts: DeveloperParts,
 ): Promise<StepResult<State>> {
   if (state.conversation === undefined) return { to, state, isCheap: true };
   const bench = { workspace: await openWorkspace(state, work, parts), syntax: parts.syntax, redact: parts.redact };
-  const step = createStepContext(work, options, parts);
+  const step = createStepContext(work, parts);
   const { conversation, actions } = await callWorkTools(state.conversation, state, step, bench);
   return { to, state: { ...state, conversation }, actions };
 }
@@ -187,17 +171,15 @@ function toDeclineStep(state: DeveloperState, decline: Decline): StepResult<Stat
 async function postDecline(
   state: DeveloperState,
   work: AssignedTask,
-  options: AgentOptions,
   parts: DeveloperParts,
 ): Promise<StepResult<State>> {
   const obstacle = state.decline === undefined ? describeEmptyChange(state) : describeDecline(state.decline);
-  return giveUp(state, obstacle, work, options, parts);
+  return giveUp(state, obstacle, work, parts);
 }
 
 async function testChanges(
   { unseen = [], ...written }: DeveloperState,
   context: AssignedTask,
-  options: AgentOptions,
   parts: DeveloperParts,
 ): Promise<StepResult<State>> {
   // A review may need only an answer.
@@ -214,7 +196,7 @@ async function testChanges(
   if (problem !== undefined && (state.added ?? []).length > 0) {
     const feedback = `The packages that you added could not be installed:\n${problem}`;
     const actions = [{ type: 'tried', name: `trial-${state.trials + 1}`, payload: { outcome: 'failed', feedback } }];
-    return { ...(await retryOrGiveUp({ ...state, feedback }, NOT_INSTALLED, context, options, parts)), actions };
+    return { ...(await retryOrGiveUp({ ...state, feedback }, NOT_INSTALLED, context, parts)), actions };
   }
   if (isWhole && (await applyToWorkspaceBase(state.changes, bench)).files.size === 0)
     return { to: state.review === undefined ? 'decline' : 'publish', state: { ...state, tests: [] }, isCheap: true };
@@ -238,7 +220,7 @@ async function testChanges(
   const changes = outcome === 'refused' ? state.changes.slice(0, -1) : state.changes;
   const wanted = [...new Set([...(state.wanted ?? []), ...unseen])];
   const next = { ...state, baseline: [...baseline], changes, wanted, feedback };
-  return { ...(await retryOrGiveUp(next, describeObstacle(trial, parts), context, options, parts)), actions };
+  return { ...(await retryOrGiveUp(next, describeObstacle(trial, parts), context, parts)), actions };
 }
 
 /** Counts a failed trial, whose result is `state.feedback`. */
@@ -246,13 +228,12 @@ async function retryOrGiveUp(
   state: DeveloperState,
   obstacle: Omit<Obstacle, 'why'>,
   work: AssignedTask,
-  options: AgentOptions,
   parts: DeveloperParts,
 ): Promise<StepResult<State>> {
   const trials = state.trials + 1;
   if (trials < MAX_TRIALS) return { to: 'write', state: { ...state, trials } };
   const why = `no attempt succeeded.\n\nAfter ${MAX_TRIALS} trials: ${state.feedback.slice(0, 1_500)}`;
-  return giveUp(state, { ...obstacle, why }, work, options, parts);
+  return giveUp(state, { ...obstacle, why }, work, parts);
 }
 
 function describeObstacle(
@@ -272,13 +253,12 @@ function describeObstacle(
 async function publishChanges(
   state: DeveloperState,
   context: AssignedTask,
-  options: AgentOptions,
   parts: DeveloperParts,
 ): Promise<StepResult<State>> {
   // Nodes of an earlier version did not store the result of each command.
   if (state.tests === undefined && !state.changes.every(isEmpty)) return { to: 'try', state, isCheap: true };
   const workspace = await openWorkspace(state, context, parts);
-  const { files, base, problems } = await applyToWorkspaceBase(state.changes, { workspace, syntax: parts.syntax });
+  const { files, base, problems } = await applyToWorkspaceBase(state.changes, { ...parts, workspace });
   // Checkpoints are redacted, so text that was masked as a secret is lost; the model must write it again.
   if (problems.length > 0) return { to: 'try', state, isCheap: true };
   if (files.size === 0 && state.review === undefined) return { to: 'decline', state, isCheap: true };
@@ -287,8 +267,8 @@ async function publishChanges(
   try {
     const summary =
       review === undefined
-        ? `Pull request #${await publishPullRequest(changeSet, state, context, options, parts)}: ${state.plan?.summary ?? ''}`
-        : await publishAnswer(changeSet, { ...state, review }, context, options, parts);
+        ? `Pull request #${await publishPullRequest(changeSet, state, context, parts)}: ${state.plan?.summary ?? ''}`
+        : await publishAnswer(changeSet, { ...state, review }, context, parts);
     if (isWait(summary)) return summary;
     await workspace.close();
     return { end: toDeveloperAnalysis(state, summary.slice(0, 2_000), 0.8) };

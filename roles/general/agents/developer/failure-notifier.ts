@@ -1,6 +1,7 @@
 import { sharedKey } from '../../../../protocols/effects/effects.ts';
 import { MAX_HOPS } from '../../../../protocols/effects/marker.ts';
 import type { MeshEvent } from '../../../../protocols/events/event.ts';
+import { DEVELOPER, hasTrait } from '../../../../protocols/generals.ts';
 import { type EventId, generalOfSlot, type PeerId, type SlotId } from '../../../../protocols/ids.ts';
 import { HOUR_MS } from '../../../../protocols/time.ts';
 import { rendezvousOrder } from '../../../policy/rendezvous.ts';
@@ -34,7 +35,6 @@ export interface FailureNotifierParts {
   readonly redact: Redact;
 }
 
-const DEVELOPER = 'developer-general';
 /** Long enough for the previous node in the order to have posted, if it could. */
 const TURN_MS = 60_000;
 /** Older failures have been reported already, or a report is no longer useful. */
@@ -77,7 +77,7 @@ export class DevelopmentFailureNotifier {
 
   #report({ eventId, slot, at }: { eventId: EventId; slot: SlotId; at: number }): void {
     const { service, roster, runtime } = this.#parts;
-    const isRecent = generalOfSlot(slot) === DEVELOPER && at >= runtime.wall() - MAX_REPORT_AGE_MS;
+    const isRecent = hasTrait(generalOfSlot(slot), 'develops') && at >= runtime.wall() - MAX_REPORT_AGE_MS;
     if (!isRecent || !service.serves('comment')) return;
     const generals = roster.members().filter(({ live, presence }) => live && presence.card.roles.includes('general'));
     this.#turns.add({

@@ -1,6 +1,5 @@
 import { hasCode } from '../../../../protocols/errors.ts';
 import type { DeveloperCause, IncompleteCause } from '../../../../protocols/work/incomplete.ts';
-import type { AgentOptions } from '../../context/agent-parts.ts';
 import { recordGeneration } from '../../development/generations.ts';
 import { resolveManifest } from '../../prompts/manifests.ts';
 import type { Analysis } from '../../workflow/analysis.ts';
@@ -56,7 +55,6 @@ export async function giveUp(
   state: DeveloperState,
   { what, way, why, cause = 'failures', words = '' }: Obstacle,
   work: AssignedTask,
-  options: AgentOptions,
   parts: PublishParts,
 ): Promise<StepResult<DeveloperState | null>> {
   const ended = { ...state, gaveUp: why, gaveUpCause: cause };
@@ -67,7 +65,7 @@ export async function giveUp(
   }
   const text = `There is no pull request: ${what} ${way === undefined ? 'Build' : `${way.issue}, or build`} it by hand.${said}`;
   const by = { engine: 'model', model: state.model } as const;
-  const wait = await postReply({ text, number: state.issue.number, by }, work, options, parts);
+  const wait = await postReply({ text, number: state.issue.number, by }, work, parts);
   if (wait !== undefined) return wait;
   await recordGeneration(buildGeneration(state, work, 'failed', parts), work.assignment, parts);
   return { end: toDeveloperAnalysis(ended, `No pull request: ${why}`, 0.2) };
@@ -78,15 +76,9 @@ export async function giveUp(
  * stays expired. Only people can change that.
  */
 export async function runOrGiveUp<P extends PublishParts>(
-  step: (
-    state: DeveloperState,
-    work: AssignedTask,
-    options: AgentOptions,
-    parts: P,
-  ) => Promise<StepResult<DeveloperState | null>>,
+  step: (state: DeveloperState, work: AssignedTask, parts: P) => Promise<StepResult<DeveloperState | null>>,
   state: DeveloperState,
   work: AssignedTask,
-  options: AgentOptions,
   parts: P,
 ): Promise<StepResult<DeveloperState | null>> {
   const { seconds } = resolveManifest(work.general, parts.manifests).budget;
@@ -94,14 +86,14 @@ export async function runOrGiveUp<P extends PublishParts>(
   const isExpired = () => parts.runtime.monotonic() >= deadline;
   const why = `the ${seconds} s time budget is used up. Several smaller issues help, or a higher \`budget.seconds\` in its manifest.`;
   const timedOut = { ...TOO_LARGE, why };
-  if (isExpired()) return giveUp(state, timedOut, work, options, parts);
+  if (isExpired()) return giveUp(state, timedOut, work, parts);
   try {
-    return await step(state, work, options, parts);
+    return await step(state, work, parts);
   } catch (error) {
-    if (hasCode(error, 'model-unavailable') && isExpired()) return giveUp(state, timedOut, work, options, parts);
+    if (hasCode(error, 'model-unavailable') && isExpired()) return giveUp(state, timedOut, work, parts);
     if (!hasCode(error, 'model-cut')) throw error;
     const truncationReason = `${error.message}. Several smaller issues help, or a higher \`maxTokens\` of the model.`;
-    return giveUp(state, { ...TOO_LARGE, why: truncationReason }, work, options, parts);
+    return giveUp(state, { ...TOO_LARGE, why: truncationReason }, work, parts);
   }
 }
 

@@ -1,11 +1,14 @@
 import { MeshError } from '../../../../protocols/errors.ts';
+import { hasTrait } from '../../../../protocols/generals.ts';
 import { isRepairEvent } from '../../../policy/repair.ts';
 import { lookupEventPull } from '../../../replica/tables/developed-pulls.ts';
-import type { AgentOptions, AgentParts } from '../../context/agent-parts.ts';
+import type { AgentParts } from '../../context/agent-parts.ts';
 import { createToolLoop } from '../../loop/tool-loop.ts';
+import type { HandlerSelector } from '../../workflow/runner.ts';
 import { type AgentHandler, toAgentHandler } from '../../workflow/runner.ts';
 import type { TaskContext } from '../../workflow/workflow.ts';
 import { createDeveloperWorkflow } from './developer.ts';
+import type { DevelopmentParts } from './parts.ts';
 import { canDevelop, listMissingPrerequisites } from './prerequisites.ts';
 import { withCatchUp } from './pull/catch-up.ts';
 
@@ -17,15 +20,18 @@ const TRIGGER_KINDS: readonly string[] = ['issue_labeled', 'issue_commented', 'i
  * A text answer would end an approved development, so a node that cannot develop fails instead, and another node is
  * tried.
  */
-export function createDeveloperHandler(options: AgentOptions, parts: AgentParts): AgentHandler {
-  const next = toAgentHandler(createToolLoop(options, parts));
+export function selectDeveloper(parts: DevelopmentParts): HandlerSelector {
+  const answer = toAgentHandler(createToolLoop(parts));
   const develop = canDevelop(parts)
-    ? toAgentHandler(withCatchUp(createDeveloperWorkflow(options, parts), options, parts))
+    ? toAgentHandler(withCatchUp(createDeveloperWorkflow(parts), parts))
     : createUnequippedHandler(parts);
-  return (runner, context, session) => (isDevelopment(context, parts) ? develop : next)(runner, context, session);
+  return (context) => {
+    if (!hasTrait(context.general.name, 'develops')) return undefined;
+    return isDevelopment(context, parts) ? develop : answer;
+  };
 }
 
-function createUnequippedHandler(parts: AgentParts): AgentHandler {
+function createUnequippedHandler(parts: DevelopmentParts): AgentHandler {
   const missing = listMissingPrerequisites(parts).join(', ');
   return (_runner, { event: { subject } }) =>
     Promise.reject(new MeshError('developer-unequipped', { subject, missing }));

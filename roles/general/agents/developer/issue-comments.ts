@@ -9,6 +9,7 @@ import { getConversation } from '../../../replica/queries/conversation.ts';
 import { loadEventHistory } from '../../../replica/queries/event-histories.ts';
 import { developmentKey } from '../../../replica/tables/developments.ts';
 import { getRow } from '../../../replica/tables/rows.ts';
+import type { Redact } from '../../../text/secrets/redact.ts';
 import { fetchPermissions } from '../../development/permissions.ts';
 import { parseRefinedDescription } from '../../development/ready-comment.ts';
 import { fitComments, formatOmissionNote } from '../../prompts/fit-comments.ts';
@@ -22,6 +23,7 @@ export interface ApprovedCommentsParts {
   readonly tables: Pick<Tables, 'get' | 'range'>;
   readonly journal: Journal;
   readonly approvers?: ApproverOptions | undefined;
+  readonly redact: Redact;
 }
 
 /** When a text was approved, or when its development started if it needed no approval. */
@@ -55,7 +57,7 @@ export async function loadApprovedComments(
   const { items: comments } = await forge.comments({ repository, number }, signal);
   const permissions = await fetchPermissions(comments, repository, forge, signal);
   const code = getConversation(subject, tables)?.code;
-  const discussion = { comments, permissions, textHash, code, repository };
+  const discussion = { comments, permissions, textHash, code, repository, redact: parts.redact };
   // An approval given before the issue was ready also covers what approvers added until then, unless someone else added
   // something.
   const isEarly = getRow(tables, 'approvals', key)?.early === true && development !== undefined;
@@ -84,6 +86,7 @@ export interface IssueDiscussion {
   readonly textHash: string;
   /** Code by which the text was approved. Default: its hash. */
   readonly code?: string | undefined;
+  readonly redact: Redact;
 }
 
 /**
@@ -152,10 +155,10 @@ function extractRelevant(
 function fitToBudget(
   comments: ApprovedComments,
   approvers: ApproverOptions,
-  { repository }: IssueDiscussion,
+  { repository, redact }: IssueDiscussion,
 ): ApprovedComments {
   const ranked = comments.map(({ by, text }) => ({ text, rank: approvers.isOwn?.(by) === true ? 1 : 0 }));
-  const texts = fitComments(ranked, MAX_TOTAL_CHARS, undefined, repository);
+  const texts = fitComments(ranked, MAX_TOTAL_CHARS, redact, repository);
   const kept = comments.flatMap(({ by }, index) => {
     const text = texts[index];
     return text === undefined ? [] : [{ by, text }];

@@ -1,5 +1,5 @@
-import type { AgentParts } from '../../context/agent-parts.ts';
 import type { DeveloperParts } from './developer.ts';
+import type { DevelopmentParts } from './parts.ts';
 
 /** Lists what this node lacks to develop, as configuration keys where there are any. Empty if nothing is missing. */
 export function listMissingPrerequisites({
@@ -9,7 +9,7 @@ export function listMissingPrerequisites({
   workspaces,
   syntax,
   effects,
-}: AgentParts): string[] {
+}: DevelopmentParts): string[] {
   const canOpenPulls = effects?.serves('branch') === true && effects.serves('pull-request');
   const hasSandbox = [retrieval, workspaces, syntax].every((part) => part !== undefined);
   return [
@@ -21,6 +21,6 @@ export function listMissingPrerequisites({
   ];
 }
 
-export function canDevelop(parts: AgentParts): parts is DeveloperParts {
+export function canDevelop(parts: DevelopmentParts): parts is DeveloperParts {
   return listMissingPrerequisites(parts).length === 0;
 }

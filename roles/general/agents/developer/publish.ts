@@ -6,8 +6,8 @@ import type { EffectService } from '../../../ports/effects.ts';
 import type { Forge } from '../../../ports/forge/forge.ts';
 import { PULL_REQUEST_EFFECT } from '../../../replica/tables/developed-pulls.ts';
 import { getRow } from '../../../replica/tables/rows.ts';
-import { maskSecrets, type Redact } from '../../../text/secrets/redact.ts';
-import type { AgentOptions, AgentParts } from '../../context/agent-parts.ts';
+import type { Redact } from '../../../text/secrets/redact.ts';
+import type { AgentParts } from '../../context/agent-parts.ts';
 import { locateEvent } from '../../context/tool-context.ts';
 import { type Generation, recordGeneration } from '../../development/generations.ts';
 import { renderBlocks, renderCode } from '../../markdown/outgoing.ts';
@@ -17,12 +17,13 @@ import { listReviewers } from './conventions/approver.ts';
 import { applyCommitForm, loadCommitForm } from './conventions/commit-form.ts';
 import type { Change } from './form.ts';
 import { buildBranchName, describeChanges, formatCommitMessage, sanitizeDescription } from './names.ts';
+import type { DevelopmentParts } from './parts.ts';
 import type { DeveloperState } from './state.ts';
 import { formatTestResults } from './testing/summary.ts';
 import { formatAddedPackages } from './writing/dependencies.ts';
 
 export type AssignedTask = TaskContext & { readonly assignment: NonNullable<TaskContext['assignment']> };
-export type PublishParts = AgentParts & { readonly effects: EffectService };
+export type PublishParts = DevelopmentParts & { readonly effects: EffectService };
 export type ReviewParts = PublishParts & { readonly forge: Forge };
 
 export interface ChangeSet {
@@ -41,7 +42,6 @@ export async function publishPullRequest(
   changeSet: ChangeSet,
   state: DeveloperState,
   work: AssignedTask,
-  options: AgentOptions,
   parts: PublishParts,
 ): Promise<number> {
   const { event, assignment, signal } = work;
@@ -50,13 +50,13 @@ export async function publishPullRequest(
   const { plan, issue, earlier } = state;
   const branch = buildBranchName({ kind: plan?.kind ?? 'feature', ...issue, earlier });
   const effectBase = { ...assignment, hops: event.hops + 1 };
-  const commit = await buildCommit(changeSet, state, work, options, parts);
+  const commit = await buildCommit(changeSet, state, work, parts);
   const push: BranchBody = { expected: null, commit };
   await parts.effects.perform(
     { ...effectBase, name: 'branch', kind: 'branch', target: { repository, branch }, body: push },
     signal,
   );
-  const { redact = maskSecrets } = parts;
+  const { redact } = parts;
   const pull: PullRequestBody = {
     title: commit.message.split('\n')[0] ?? '',
     text: formatPullDescription(state, redact),
@@ -78,8 +78,7 @@ export async function buildCommit(
   { files, base, baseSha }: ChangeSet,
   { changes, issue, plan }: DeveloperState,
   { event, general, signal }: AssignedTask,
-  { self }: AgentOptions,
-  { forge, redact = maskSecrets }: Pick<AgentParts, 'forge' | 'redact'>,
+  { self, forge, redact }: Pick<AgentParts, 'self' | 'forge' | 'redact'>,
 ): Promise<CommitBody> {
   const form = await loadCommitForm({ ...locateEvent(event), forge, signal });
   const { commitMessage } = describeChanges(changes);
@@ -129,16 +128,16 @@ const DRAFT_NOTE =
 /** Starts with what a reviewer wants to know first, and attributes the text to the model. */
 export function formatPullDescription(
   { issue, plan, changes, tests, lacking, added, model }: DeveloperState,
-  redact?: Redact,
+  redact: Redact,
 ): string {
   const sanitize = (text = '') => renderBlocks(sanitizeDescription(text), redact);
   return joinBlocks([
     sanitize(plan?.summary),
     `Closes #${issue.number}`,
     formatAddedPackages(added, redact),
-    formatTestResults(tests ?? [], lacking, redact),
+    formatTestResults(tests ?? [], lacking ?? [], redact),
     sanitize(describeChanges(changes).notes),
     DRAFT_NOTE,
-    `Written by ${renderCode(model, redact)} for the approved text ${renderCode(issue.textHash.slice(0, 12))} of the issue.`,
+    `Written by ${renderCode(model, redact)} for the approved text ${renderCode(issue.textHash.slice(0, 12), redact)} of the issue.`,
   ]);
 }

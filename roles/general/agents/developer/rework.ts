@@ -1,6 +1,6 @@
 import { errorMessage, hasCode } from '../../../../protocols/errors.ts';
 import type { Syntax } from '../../../ports/code/syntax.ts';
-import { detectBlockedSecrets, findMasks, maskSecrets, type Redact } from '../../../text/secrets/redact.ts';
+import { detectBlockedSecrets, findMasks, type Redact } from '../../../text/secrets/redact.ts';
 import { applyEdit } from './apply-edits.ts';
 import type { Change, FileEdit } from './form.ts';
 import { findProtectionReason } from './protected-paths.ts';
@@ -22,7 +22,7 @@ export interface ApplyChangesParts {
   base(path: string): Promise<string | undefined>;
   readonly syntax: Syntax;
   /** Default: masks secrets by their format. */
-  readonly redact?: Redact | undefined;
+  readonly redact: Redact;
 }
 
 /**
@@ -80,7 +80,7 @@ class FileOverlay {
 
   /** Checks new lines. The agent sees masks instead of secrets; written back, the masks would replace the secrets. */
   async checkSecrets(): Promise<void> {
-    const { base, redact = maskSecrets } = this.#parts;
+    const { base, redact } = this.#parts;
     for (const [path, text] of this.files) {
       const before = new Set((await base(path))?.split('\n'));
       const added = (text ?? '').split('\n').filter((line) => !before.has(line));

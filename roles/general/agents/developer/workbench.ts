@@ -13,7 +13,7 @@ import type { TestRun } from './testing/summary.ts';
 export interface WorkbenchParts {
   readonly workspace: Workspace;
   readonly syntax: Syntax;
-  readonly redact?: Redact | undefined;
+  readonly redact: Redact;
 }
 
 interface TestLimits {

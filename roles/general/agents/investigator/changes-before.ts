@@ -4,10 +4,10 @@ import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../../protocols/time.ts';
 import { readAlertLabels, readAlertRepository } from '../../../policy/alerts.ts';
 import type { ForgePullRequest } from '../../../ports/forge/forge.ts';
 import { listRecentChanges } from '../../../replica/queries/recent-changes.ts';
-import type { AgentParts } from '../../context/agent-parts.ts';
 import { quote } from '../../prompts/subject.ts';
 import { runWithTimeout } from '../../workflow/analysis.ts';
 import type { TaskContext } from '../../workflow/workflow.ts';
+import type { InvestigatorParts } from './parts.ts';
 
 const LOOK_BACK_DAYS = 7;
 const FORGE_TIMEOUT_MS = 10_000;
@@ -26,7 +26,7 @@ type Pull = Pick<ForgePullRequest, 'number' | 'title' | 'url'>;
 export async function describeChangesBefore(
   { event, signal }: Pick<TaskContext, 'event' | 'signal'>,
   clusters: readonly string[],
-  parts: AgentParts,
+  parts: InvestigatorParts,
 ): Promise<string> {
   const labels = readAlertLabels(event);
   const repository = readAlertRepository(event);
@@ -84,7 +84,7 @@ async function describePull(
   { repository, time, data }: Deployment,
   merges: readonly MeshEvent[],
   signal: AbortSignal,
-  { forge, runtime }: AgentParts,
+  { forge, runtime }: InvestigatorParts,
 ): Promise<string> {
   const { sha } = data.deployment;
   const limits = { ms: FORGE_TIMEOUT_MS, signal, late: (problem: string) => new Error(problem) };

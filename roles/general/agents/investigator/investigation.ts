@@ -5,7 +5,6 @@ import { listAlertClusters } from '../../../policy/alerts.ts';
 import { fitAnswer } from '../../../policy/fit-answer.ts';
 import type { ToolCall } from '../../../ports/models/model.ts';
 import { clipMarkdown } from '../../../text/markdown/clip-markdown.ts';
-import type { AgentOptions, AgentParts } from '../../context/agent-parts.ts';
 import { createStepContext } from '../../context/step-context.ts';
 import { isFailureText } from '../../loop/act.ts';
 import { createToolLoop } from '../../loop/tool-loop.ts';
@@ -16,24 +15,25 @@ import { isWait } from '../../workflow/waits.ts';
 import type { StepResult, Workflow } from '../../workflow/workflow.ts';
 import { describeChangesBefore } from './changes-before.ts';
 import { openAlertIssue } from './issue.ts';
+import type { InvestigatorParts } from './parts.ts';
 
 /**
  * The tool loop, with what code knows better than a model: where the alert fires, what changed before it, and what the
  * answer lacks. The loop saves its answer before the issue is opened, so a kill there asks no model again.
  */
-export function createInvestigator(options: AgentOptions, parts: AgentParts): AgentHandler {
-  const loop = withTextOnlyMark(createToolLoop(options, parts));
+export function createInvestigator(parts: InvestigatorParts): AgentHandler {
+  const loop = withTextOnlyMark(createToolLoop(parts));
   return async (runner, context, session) => {
     const { event } = context;
-    const clusters = listAlertClusters(event, parts.alerts?.clusterLabel);
+    const clusters = listAlertClusters(event, parts.alerts.clusterLabel);
     const cameBefore = await describeChangesBefore(context, clusters, parts);
     const facts = { ...event.data.facts, ...(clusters.length > 0 && { firesIn: clusters.join(', ') }), cameBefore };
     const briefed = { ...context, event: { ...event, data: { ...event.data, facts } } };
     const answered = await runner.run(loop, briefed, session);
     if (isWait(answered)) return answered;
-    const gap = answered.engine === 'model' ? findBlindSpot(clusters, options.self) : undefined;
+    const gap = answered.engine === 'model' ? findBlindSpot(clusters, parts.self) : undefined;
     const analysis = { ...answered, ...(gap && { incomplete: gap }), answer: withChanges(answered.answer, cameBefore) };
-    const issue = await openAlertIssue(analysis, createStepContext(context, options, parts));
+    const issue = await openAlertIssue(analysis, createStepContext(context, parts));
     return { ...analysis, answer: fitAnswer(withIssue(analysis.answer, issue)) };
   };
 }

@@ -16,7 +16,7 @@ const PLACE_LABELS = ['service', 'namespace'];
 
 /** Writes an investigation as an issue. The alert's texts and the answer are data (T7). */
 export function formatIssue({ answer, incomplete }: Analysis, step: StepContext): { title: string; text: string } {
-  const { task, toolContext, options } = step;
+  const { task, toolContext, parts } = step;
   const { redact } = toolContext;
   const { id, time, data } = task.event;
   const labels = readAlertLabels(task.event);
@@ -25,7 +25,7 @@ export function formatIssue({ answer, incomplete }: Analysis, step: StepContext)
   const lines = [...labels].map(([name, values]) => `${name}: ${values.join(', ')}`);
   const alert = redact([`since ${time}`, ...lines, '', data.alert?.summary ?? ''].join('\n').trim());
   const body = formatAnswerBody(answer, redact);
-  const source = `A model wrote this in cluster ${renderCode(options.self.cluster)}. ${renderCode(`mindmesh explain ${id}`)} shows where and how.`;
+  const source = `A model wrote this in cluster ${renderCode(parts.self.cluster, redact)}. ${renderCode(`mindmesh explain ${id}`, redact)} shows where and how.`;
   return {
     title: shorten(title.replaceAll(/\s+/g, ' ').trim(), MAX_TITLE_CHARS),
     text: joinBlocks([

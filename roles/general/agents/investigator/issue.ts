@@ -9,13 +9,13 @@ import { issueTextHash } from '../../../policy/text-hash.ts';
 import type { EffectService } from '../../../ports/effects.ts';
 import type { Forge, ForgeIssue } from '../../../ports/forge/forge.ts';
 import { matchesRepository } from '../../../text/patterns/glob.ts';
-import type { AlertSettings } from '../../context/agent-parts.ts';
 import type { StepContext } from '../../context/step-context.ts';
 import { hasFindingAtLeast } from '../../outputs/output.ts';
 import { type Analysis, runWithTimeout } from '../../workflow/analysis.ts';
 import type { TaskContext } from '../../workflow/workflow.ts';
 import { findEarlierIssue } from './earlier-alerts.ts';
 import { formatIssue } from './issue-text.ts';
+import type { AlertSettings, InvestigatorParts } from './parts.ts';
 
 /** People on call wait for the answer, so an outage of the forge costs the issue and not the answer. */
 const ISSUE_TIMEOUT_MS = 30_000;
@@ -37,7 +37,10 @@ interface IssueScope {
  * Opens an issue about an investigation, unless its group of alerts has an open one.
  * @returns what became of it, for people; undefined if the settings or the answer call for none
  */
-export async function openAlertIssue(analysis: Analysis, step: StepContext): Promise<string | undefined> {
+export async function openAlertIssue(
+  analysis: Analysis,
+  step: StepContext<InvestigatorParts>,
+): Promise<string | undefined> {
   const { task, parts } = step;
   const { effects, forge, runtime } = parts;
   const { assignment } = task;
@@ -45,7 +48,7 @@ export async function openAlertIssue(analysis: Analysis, step: StepContext): Pro
   const isWorthIt = analysis.engine === 'model' && hasFindingAtLeast(analysis, 'medium');
   if (repository === undefined || assignment === undefined || !isWorthIt) return undefined;
   if (forge === undefined || effects?.serves('issue') !== true)
-    return `No issue in ${repository}: set effects.issues to on, on ${step.options.self.name}.`;
+    return `No issue in ${repository}: set effects.issues to on, on ${step.parts.self.name}.`;
   const limits = { ms: ISSUE_TIMEOUT_MS, signal: task.signal, late: (problem: string) => new Error(problem) };
   try {
     const open = (signal: AbortSignal) =>

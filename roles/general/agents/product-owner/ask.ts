@@ -5,8 +5,8 @@ import { tooSlowError } from '../../../policy/failure.ts';
 import type { Message, Model, OutputFormat } from '../../../ports/models/model.ts';
 import { formatRemovalNote } from '../../../text/markdown/removals.ts';
 import { cleanJson } from '../../../text/markdown/untrusted.ts';
-import { maskSecrets, redactJson } from '../../../text/secrets/redact.ts';
-import type { AgentOptions, AgentParts } from '../../context/agent-parts.ts';
+import { redactJson } from '../../../text/secrets/redact.ts';
+import type { AgentParts } from '../../context/agent-parts.ts';
 import { createStepContext } from '../../context/step-context.ts';
 import { runFormTurn } from '../../loop/ask.ts';
 import { BYTES_PER_TOKEN, computeSpent, countBytes, estimateTokens } from '../../loop/budget.ts';
@@ -22,6 +22,7 @@ import { listCodeTools } from './code-tools.ts';
 import { fitAnalysis, ISSUE_FORM, type IssueAnalysis, type IssueReply, SPLITTING_FORM } from './form.ts';
 import { findHiddenText, type IssueSnapshot } from './issue-snapshot.ts';
 import type { IssueScope } from './machine.ts';
+import type { ProductOwnerParts } from './parts.ts';
 import { analyseWithRules } from './rules.ts';
 import { canSplit, MAX_PARTS, type Proposal, toProposal } from './split/proposal.ts';
 
@@ -51,8 +52,7 @@ const TIMEOUT_FIX = 'Raise budget.seconds in the manifest of the general, then r
 /** Finds what the issue leaves open, with the model or else with the offline rules, which are labelled as such (W9). */
 export async function analyseIssue(
   request: AnalysisRequest,
-  options: AgentOptions,
-  parts: AgentParts,
+  parts: ProductOwnerParts,
 ): Promise<AnalysisResult | UnfinishedAnalysis> {
   const { model, runtime } = parts;
   const byRules = (degraded: string, cause?: IncompleteCause): AnalysisResult => ({
@@ -62,7 +62,7 @@ export async function analyseIssue(
   });
   if (model === undefined) return byRules(NO_MODEL);
   try {
-    return await askModel(request, options, { ...parts, model });
+    return await askModel(request, { ...parts, model });
   } catch (error) {
     const { reason, cause } = toFallbackReason(error, request.context, runtime);
     return byRules(reason, cause);
@@ -71,12 +71,11 @@ export async function analyseIssue(
 
 async function askModel(
   request: AnalysisRequest,
-  options: AgentOptions,
-  parts: AgentParts & { readonly model: Model },
+  parts: ProductOwnerParts & { readonly model: Model },
 ): Promise<AnalysisResult | UnfinishedAnalysis> {
   const { context, reading, known } = request;
   const { model, runtime } = parts;
-  const step = createStepContext(context, options, parts);
+  const step = createStepContext(context, parts);
   const { manifest } = step;
   const transcript = resumeTranscript(
     request.transcript ?? { ...EMPTY_TRANSCRIPT, began: runtime.wall() },
@@ -88,10 +87,7 @@ async function askModel(
   // Servers require the tools that the transcript has called.
   const names = hasRoom || transcript.messages.length > 0 ? await listCodeTools(step) : [];
   const maySplit = await canSplit(request, parts);
-  const messages = [
-    ...(await buildMessages(request, { tools: names, maySplit }, options.self, parts)),
-    ...transcript.messages,
-  ];
+  const messages = [...(await buildMessages(request, { tools: names, maySplit }, parts)), ...transcript.messages];
   const tools = toToolSpecs(names);
   const { tokens: limit } = manifest.budget;
   const wanted = estimateTokens(messages);
@@ -116,8 +112,7 @@ async function askModel(
 async function buildMessages(
   { context: { general, event, orders }, reading, known }: AnalysisRequest,
   { tools, maySplit }: { readonly tools: readonly ToolName[]; readonly maySplit: boolean },
-  self: AgentOptions['self'],
-  { templates, customisations, manifests, redact = maskSecrets }: AgentParts,
+  { self, templates, customisations, manifests, redact }: ProductOwnerParts,
 ): Promise<Message[]> {
   const manifest = resolveManifest(general, manifests);
   const facts = buildPromptFacts({ general, event }, manifest, self);
@@ -138,7 +133,7 @@ async function buildMessages(
     words: (orders?.().said ?? []).map(({ by, text }) => `${by}: ${text}`).join('\n'),
   };
   const system = templates.render(`${TEMPLATE_FOLDER}/issue-system`, context);
-  const own = customisations?.get(general.name);
+  const own = customisations.get(general.name);
   return [
     {
       role: 'system',

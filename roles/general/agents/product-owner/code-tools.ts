@@ -11,7 +11,7 @@ const CODE_TOOLS: readonly ToolName[] = ['read_file', 'list_paths', 'search_code
 /** Anybody may write the issue and read the answer, so there are none while the exclusions are unknown. */
 export async function listCodeTools({ allowed, toolContext, parts }: StepContext): Promise<readonly ToolName[]> {
   const tools = allowed.filter((tool) => CODE_TOOLS.includes(tool));
-  return tools.length === 0 || (await parts.settings?.(toolContext))?.lacksExclusions === true ? [] : tools;
+  return tools.length === 0 || (await parts.settings(toolContext))?.lacksExclusions === true ? [] : tools;
 }
 
 /** Executes the calls of the model's last turn. */

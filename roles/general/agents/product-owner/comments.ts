@@ -52,7 +52,7 @@ export function formatReadyComment(ready: ReadyIssue, by: Attribution, signature
     by.engine === 'model'
       ? 'This is clear enough to build.'
       : 'Fixed rules find nothing missing. Nobody has judged the content.',
-    proposal.isOversized === true ? formatProposal(proposal) : '',
+    proposal.isOversized === true ? formatProposal(proposal, redact) : '',
     understood,
     proposal.plan === undefined ? '' : formatProposal(proposal, redact),
     formatNextStep(ready),

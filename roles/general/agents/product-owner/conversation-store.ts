@@ -8,10 +8,10 @@ import {
 import { type IssuePlan, IssuePlanSchema } from '../../../../protocols/work/issue-plan.ts';
 import { type Tables, tableKey } from '../../../ports/store/tables.ts';
 import { getRow } from '../../../replica/tables/rows.ts';
-import type { AgentParts } from '../../context/agent-parts.ts';
 import { type IssueAnalysis, IssueAnalysisSchema } from './form.ts';
 import type { IssueSnapshot } from './issue-snapshot.ts';
 import type { IssueScope, StoredConversation } from './machine.ts';
+import type { ProductOwnerParts } from './parts.ts';
 
 /** The analysis stored in a conversation record. */
 const AnalysisSchema = z.object({
@@ -63,7 +63,7 @@ interface ConversationUpdate {
 export async function recordConversation(
   update: ConversationUpdate,
   scope: IssueScope,
-  { journal, tables, runtime }: AgentParts,
+  { journal, tables, runtime }: ProductOwnerParts,
 ): Promise<void> {
   const record = buildConversationRecord(update, scope, { tables, now: runtime.wall() });
   if (record !== undefined) await journal.append(record);

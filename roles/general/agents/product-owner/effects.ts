@@ -4,7 +4,6 @@ import type { IssuePlan } from '../../../../protocols/work/issue-plan.ts';
 import { parseRelayFacts } from '../../../policy/development.ts';
 import type { Effect } from '../../../ports/effects.ts';
 import { formatUnreadNote } from '../../../text/markdown/removals.ts';
-import type { AgentOptions, AgentParts } from '../../context/agent-parts.ts';
 import { locateEvent } from '../../context/tool-context.ts';
 import type { Signature } from '../../markdown/result-comment.ts';
 import { resolveManifest } from '../../prompts/manifests.ts';
@@ -13,6 +12,7 @@ import type { AnalysisResult } from './ask.ts';
 import { formatQuestionsComment, formatReadyComment } from './comments.ts';
 import { findHiddenText, type IssueSnapshot } from './issue-snapshot.ts';
 import type { IssueVerdict, StoredConversation } from './machine.ts';
+import type { ProductOwnerParts } from './parts.ts';
 
 export interface IssueOutcome {
   readonly context: TaskContext;
@@ -29,7 +29,7 @@ export interface IssueOutcome {
  * repeating the step for the same event is idempotent. The comment comes first, because a label without an explanation
  * helps nobody.
  */
-export function planIssueEffects(outcome: IssueOutcome, options: AgentOptions, parts: AgentParts): readonly Effect[] {
+export function planIssueEffects(outcome: IssueOutcome, parts: ProductOwnerParts): readonly Effect[] {
   const { context, verdict } = outcome;
   const { event, assignment } = context;
   const hops = event.hops + 1;
@@ -37,7 +37,7 @@ export function planIssueEffects(outcome: IssueOutcome, options: AgentOptions, p
   const { repository, number, since } = locateEvent(event);
   if (number === undefined) return [];
   const effectBase = { ...assignment, target: { repository, number, since }, hops };
-  const body = buildComment(outcome, options, parts);
+  const body = buildComment(outcome, parts);
   const { add, remove } = verdict.labels;
   const labels: LabelBody = { add: [...add], remove: [...remove] };
   // One standing comment says that a text is ready, and is updated in place.
@@ -60,11 +60,11 @@ export function planIssueEffects(outcome: IssueOutcome, options: AgentOptions, p
   return effects.filter(({ kind }) => parts.effects?.serves(kind) === true);
 }
 
-function buildComment(outcome: IssueOutcome, { self }: AgentOptions, parts: AgentParts): string | undefined {
+function buildComment(outcome: IssueOutcome, parts: ProductOwnerParts): string | undefined {
   const { context, reading, known, verdict, asked, code } = outcome;
   const { general, event } = context;
   const { title } = resolveManifest(general, parts.manifests);
-  const signature: Signature = { general: general.name, cluster: self.cluster, title, redact: parts.redact };
+  const signature: Signature = { general: general.name, cluster: parts.self.cluster, title, redact: parts.redact };
   const by = { ...asked.by, unread: formatUnreadNote('this issue', findHiddenText(reading, event.repository)) };
   if (verdict.status === 'needs_clarification') {
     return verdict.ask.length === 0 ? undefined : formatQuestionsComment(verdict.ask, by, signature);
@@ -72,7 +72,7 @@ function buildComment(outcome: IssueOutcome, { self }: AgentOptions, parts: Agen
   if (isReportedReady(known, reading, asked.plan)) return undefined;
   // Building a text again always takes a person's word.
   const isBuilt = known?.textHash === reading.textHash && known.builds !== undefined;
-  const isApprovalWanted = isBuilt || (parts.isApprovalWanted?.(event.repository) ?? true);
+  const isApprovalWanted = isBuilt || parts.isApprovalWanted(event.repository);
   const ready = { description: asked.analysis.refined_description, textHash: reading.textHash, code, isApprovalWanted };
   return formatReadyComment(
     { ...ready, proposal: asked, closedPull: parseRelayFacts(event)?.closedPull },

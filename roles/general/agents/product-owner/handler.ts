@@ -1,15 +1,19 @@
 import type { MeshEvent } from '../../../../protocols/events/event.ts';
-import type { AgentOptions, AgentParts } from '../../context/agent-parts.ts';
+import { hasTrait } from '../../../../protocols/generals.ts';
 import { createToolLoop } from '../../loop/tool-loop.ts';
-import { type AgentHandler, toAgentHandler } from '../../workflow/runner.ts';
+import type { HandlerSelector } from '../../workflow/runner.ts';
+import { toAgentHandler } from '../../workflow/runner.ts';
+import type { ProductOwnerParts } from './parts.ts';
 import { createProductOwnerWorkflow } from './product-owner.ts';
 
 /** Handles issues with the product owner's own workflow, and everything else like other generals. */
-export function createProductOwnerHandler(options: AgentOptions, parts: AgentParts): AgentHandler {
-  const issueHandler = toAgentHandler(createProductOwnerWorkflow(options, parts));
-  const next = toAgentHandler(createToolLoop(options, parts));
-  return (runner, context, session) =>
-    (context.assignment !== undefined && isIssueEvent(context.event) ? issueHandler : next)(runner, context, session);
+export function selectProductOwner(parts: ProductOwnerParts): HandlerSelector {
+  const refine = toAgentHandler(createProductOwnerWorkflow(parts));
+  const answer = toAgentHandler(createToolLoop(parts));
+  return ({ general, event, assignment }) => {
+    if (!hasTrait(general.name, 'refines-issues')) return undefined;
+    return assignment !== undefined && isIssueEvent(event) ? refine : answer;
+  };
 }
 
 function isIssueEvent({ kind, repository, data: { issue } }: MeshEvent): boolean {

@@ -13,7 +13,6 @@ import {
   loadDevelopmentState,
 } from '../../../replica/queries/developments.ts';
 import { rangeRows } from '../../../replica/tables/rows.ts';
-import type { AgentOptions, AgentParts } from '../../context/agent-parts.ts';
 import { createStepContext } from '../../context/step-context.ts';
 import { performPlan } from '../../loop/publish.ts';
 import { decodeTranscript, type Transcript } from '../../loop/transcript.ts';
@@ -36,6 +35,7 @@ import {
   planTransition,
   type StoredConversation,
 } from './machine.ts';
+import type { ProductOwnerParts } from './parts.ts';
 import { advancePlan, findActivePlan } from './split/parent.ts';
 import { followPart } from './split/part.ts';
 import { canSplit } from './split/proposal.ts';
@@ -99,15 +99,15 @@ const RESTART = { to: 'read', state: {}, isCheap: true } as const;
  * or report it ready, and record the result. Waiting for answers holds no resources: the task ends, and the next event
  * of the issue continues from the conversation record.
  */
-export function createProductOwnerWorkflow(options: AgentOptions, parts: AgentParts): Workflow<OwnerState> {
+export function createProductOwnerWorkflow(parts: ProductOwnerParts): Workflow<OwnerState> {
   return {
     begin: () => ({ step: 'read', state: {} }),
     decode: (state) => StateSchema.safeParse(state).data as OwnerState | undefined,
     steps: {
-      read: (_state, context) => readAndPlan(context, options, parts),
+      read: (_state, context) => readAndPlan(context, parts),
       analyse: async ({ reading, known, transcript }, context) => {
         if (reading === undefined) return RESTART;
-        const asked = await analyseIssue({ context, reading, known, transcript }, options, parts);
+        const asked = await analyseIssue({ context, reading, known, transcript }, parts);
         if ('next' in asked)
           return {
             to: asked.next === 'calls' ? 'act' : 'analyse',
@@ -118,7 +118,7 @@ export function createProductOwnerWorkflow(options: AgentOptions, parts: AgentPa
       },
       act: async (state, context) => {
         if (state.transcript === undefined) return RESTART;
-        const called = await callCodeTools(state.transcript, createStepContext(context, options, parts));
+        const called = await callCodeTools(state.transcript, createStepContext(context, parts));
         if (isWait(called)) return called;
         return { to: 'analyse', state: { ...state, transcript: called.transcript }, actions: called.actions };
       },
@@ -129,7 +129,6 @@ export function createProductOwnerWorkflow(options: AgentOptions, parts: AgentPa
         return publishVerdict(
           { reading, known, asked: isWhole ? { ...asked, plan: undefined } : asked },
           context,
-          options,
           parts,
         );
       },
@@ -137,11 +136,7 @@ export function createProductOwnerWorkflow(options: AgentOptions, parts: AgentPa
   };
 }
 
-async function readAndPlan(
-  context: TaskContext,
-  options: AgentOptions,
-  parts: AgentParts,
-): Promise<StepResult<OwnerState>> {
+async function readAndPlan(context: TaskContext, parts: ProductOwnerParts): Promise<StepResult<OwnerState>> {
   const { event, general } = context;
   const trust = getTrustLevel(event);
   if (!resolveManifest(general, parts.manifests).trust.includes(trust)) {
@@ -156,7 +151,7 @@ async function readAndPlan(
   if (reading === undefined) return { end: createNoteAnalysis('The event is not about an issue.') };
   if (reading.isLocked === true) return { end: createNoteAnalysis('The issue is locked: nobody can comment there.') };
   const scope = { context, reading, known };
-  if (known?.partOf !== undefined) return followPart(known.partOf, scope, options, parts);
+  if (known?.partOf !== undefined) return followPart(known.partOf, scope, parts);
   if (parseHops(reading.body) > 0 && approvers.isOwn?.(reading.author) === true)
     return { end: createNoteAnalysis('The mesh opened this issue itself.') };
   const decidedAt = relayed?.decidedAt;
@@ -166,10 +161,13 @@ async function readAndPlan(
     if (verdicts.every(([, { at }]) => at < decidedAt)) return { wait: 'approval' };
   }
   const split = findActivePlan(scope, parts);
-  return split === undefined ? converse(scope, parts) : advancePlan(split, scope, options, parts);
+  return split === undefined ? converse(scope, parts) : advancePlan(split, scope, parts);
 }
 
-async function converse({ context, reading, known }: IssueScope, parts: AgentParts): Promise<StepResult<OwnerState>> {
+async function converse(
+  { context, reading, known }: IssueScope,
+  parts: ProductOwnerParts,
+): Promise<StepResult<OwnerState>> {
   const { event } = context;
   const text = { subject: event.subject, textHash: reading.textHash };
   const builds = countDevelopments(text, parts.tables);
@@ -203,7 +201,7 @@ function readNews(event: TaskContext['event'], development: DevelopmentState | u
 }
 
 /** Begins the conversation anew, with the questions that were asked. What it announces is a new comment. */
-async function resume(scope: IssueScope, builds: number, parts: AgentParts): Promise<StepResult<OwnerState>> {
+async function resume(scope: IssueScope, builds: number, parts: ProductOwnerParts): Promise<StepResult<OwnerState>> {
   const { reading } = scope;
   const { heard = '', asked = [], resumed = 0 } = scope.known ?? {};
   const known = {
@@ -219,7 +217,7 @@ async function resume(scope: IssueScope, builds: number, parts: AgentParts): Pro
 }
 
 /** Records the new state before the work begins, so that observers see it. */
-async function recordPlan(plan: ConversationPlan, scope: IssueScope, parts: AgentParts): Promise<void> {
+async function recordPlan(plan: ConversationPlan, scope: IssueScope, parts: ProductOwnerParts): Promise<void> {
   if (plan.do === 'nothing') return;
   const { known } = scope;
   const status = plan.do === 'analyse' ? 'analyzing' : plan.status;
@@ -251,8 +249,7 @@ async function publishVerdict(
     readonly asked: AnalysisResult;
   },
   context: TaskContext,
-  options: AgentOptions,
-  parts: AgentParts,
+  parts: ProductOwnerParts,
 ): Promise<StepResult<OwnerState>> {
   const verdict = decideVerdict(known, asked.analysis, reading);
   const scope = { context, reading, known };
@@ -275,8 +272,8 @@ async function publishVerdict(
       parts,
     );
   }
-  const effects = planIssueEffects({ ...scope, verdict, asked, code }, options, parts);
-  const refused = await performPlan(effects, createStepContext(context, options, parts));
+  const effects = planIssueEffects({ ...scope, verdict, asked, code }, parts);
+  const refused = await performPlan(effects, createStepContext(context, parts));
   if (isWait(refused)) return refused;
   const { status } = verdict;
   const update = { status, asked: verdict.asked, analysis: asked.analysis, engine: asked.by.engine, code };

@@ -11,7 +11,7 @@ import { type EventHistory, findLastFailure, isEnded, type Task } from '../../..
 import { pickNewestHead } from '../../../replica/tables/reviews.ts';
 import { getRow } from '../../../replica/tables/rows.ts';
 import type { Redact } from '../../../text/secrets/redact.ts';
-import type { AgentOptions, AgentParts } from '../../context/agent-parts.ts';
+import type { AgentParts } from '../../context/agent-parts.ts';
 import { createStepContext, type StepContext } from '../../context/step-context.ts';
 import { toIssueRef } from '../../context/tool-context.ts';
 import { filterServedOutputs, performPlan } from '../../loop/publish.ts';
@@ -22,14 +22,15 @@ import { filterReviewTasks } from '../../review/history.ts';
 import { loadPullRecords } from '../../review/pull-records.ts';
 import type { Review } from '../../review/remarks.ts';
 import { createNoteAnalysis } from '../../workflow/analysis.ts';
-import { type AgentHandler, toAgentHandler } from '../../workflow/runner.ts';
+import type { HandlerSelector } from '../../workflow/runner.ts';
+import { toAgentHandler } from '../../workflow/runner.ts';
 import { isWait } from '../../workflow/waits.ts';
 import type { StepResult, TaskContext, Workflow } from '../../workflow/workflow.ts';
 
 /** Answers comments that ask why there is no review, from the records. Any general can do that. */
-export function withWhyCommand(next: AgentHandler, options: AgentOptions, parts: AgentParts): AgentHandler {
-  const whyHandler = toAgentHandler(createWhyWorkflow(options, parts));
-  return (runner, context, session) => (isWhyCommand(context, parts) ? whyHandler : next)(runner, context, session);
+export function selectWhyCommand(parts: AgentParts): HandlerSelector {
+  const explain = toAgentHandler(createWhyWorkflow(parts));
+  return (context) => (isWhyCommand(context, parts) ? explain : undefined);
 }
 
 function isWhyCommand({ event, assignment }: TaskContext, { approvers, tables }: AgentParts): boolean {
@@ -37,11 +38,11 @@ function isWhyCommand({ event, assignment }: TaskContext, { approvers, tables }:
   return canRequestReview(event, approvers, getPermissionLookup(event.id, tables)?.permission);
 }
 
-function createWhyWorkflow(options: AgentOptions, parts: AgentParts): Workflow<null> {
+function createWhyWorkflow(parts: AgentParts): Workflow<null> {
   return {
     begin: () => ({ step: 'tell', state: null }),
     decode: (state) => (state === null ? null : undefined),
-    steps: { tell: (_state, context) => postExplanation(createStepContext(context, options, parts)) },
+    steps: { tell: (_state, context) => postExplanation(createStepContext(context, parts)) },
   };
 }
 
@@ -70,7 +71,7 @@ interface ReviewStates {
   readonly states: readonly ReviewState[];
 }
 
-function formatExplanation({ head, isClosed, isAsked, states }: ReviewStates, redact?: Redact): string {
+function formatExplanation({ head, isClosed, isAsked, states }: ReviewStates, redact: Redact): string {
   const commit = head === undefined ? 'this pull request' : renderCode(head.slice(0, 7), redact);
   if (states.length > 0) {
     const lines = states.map(({ general, status }) => `- ${findGeneralKind(general)?.title ?? general}: ${status}`);

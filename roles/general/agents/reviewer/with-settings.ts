@@ -1,7 +1,7 @@
 import { REPOSITORY_SETTINGS_FILE } from '../../../../protocols/repositories/repository-settings.ts';
 import { isNewHead } from '../../../policy/forges/forges.ts';
 import { parseReviewCommand } from '../../../policy/review.ts';
-import type { AgentOptions, AgentParts } from '../../context/agent-parts.ts';
+import type { AgentParts } from '../../context/agent-parts.ts';
 import { createStepContext, pinToHead, type StepContext } from '../../context/step-context.ts';
 import { toIssueRef } from '../../context/tool-context.ts';
 import { unlessRefused } from '../../context/unless-refused.ts';
@@ -13,10 +13,10 @@ import { isWait } from '../../workflow/waits.ts';
 import type { TaskContext } from '../../workflow/workflow.ts';
 
 /** Applies the repository's settings first, so that an excluded change costs no model call. */
-export function withRepositorySettings(next: AgentHandler, options: AgentOptions, parts: AgentParts): AgentHandler {
+export function withRepositorySettings(next: AgentHandler, parts: AgentParts): AgentHandler {
   return async (runner, context, session) => {
-    const step = createStepContext(context, options, parts);
-    if (parts.settings === undefined || !isReview(step)) return next(runner, context, session);
+    const step = createStepContext(context, parts);
+    if (!isReview(step)) return next(runner, context, session);
     const { settings, problems } = await parts.settings(step.toolContext);
     const exclusion = await findExclusion(settings.reviews, step);
     const analysis = exclusion === undefined ? await next(runner, context, session) : toSkippedAnalysis(exclusion);

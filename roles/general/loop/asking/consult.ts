@@ -65,14 +65,14 @@ export async function consult(
 }
 
 /** Records the questions that no execution has recorded, as far as this node knows. */
-async function send({ calls, deadline }: Round, task: Asking['task'], { options, parts }: StepContext): Promise<void> {
+async function send({ calls, deadline }: Round, task: Asking['task'], { parts }: StepContext): Promise<void> {
   const { eventId, slot } = task;
   const sent = new Set((await loadAskedRecords(task, parts)).map(({ child }) => child));
   const head = { v: WIRE_VERSION, at: timestamp(parts.runtime), type: 'asked', eventId, slot, deadline } as const;
   const records = calls.flatMap(({ question, children }) =>
     children
       .filter(({ id }) => !sent.has(id))
-      .map(({ id, partner: _, ...child }) => ({ ...head, child: id, question, from: options.self.cluster, ...child })),
+      .map(({ id, partner: _, ...child }) => ({ ...head, child: id, question, from: parts.self.cluster, ...child })),
   );
   await Promise.all(records.map((record) => parts.journal.append(record)));
 }

@@ -8,10 +8,10 @@ const MAX_DIRECTORY_CHARS = 4_000;
 
 /** Tells the model whom it can ask; undefined if it cannot ask. Partners choose their own words, so it is fenced. */
 export async function describeDirectory(step: StepContext): Promise<string | undefined> {
-  const { allowed, options, parts, toolContext } = step;
+  const { allowed, parts, toolContext } = step;
   const { roster } = parts;
   if (roster === undefined || !allowed.includes('ask_general')) return undefined;
-  const all = listAddressees(await loadDirectoryFacts(options.self.org, { ...parts, roster }));
+  const all = listAddressees(await loadDirectoryFacts(parts.self.org, { ...parts, roster }));
   const isInternal = mayUseNodeTools(step.task.event);
   const present = all.filter(({ obstacle, partner }) => obstacle === undefined && !(isInternal && partner));
   const clusters = Map.groupBy(
@@ -28,7 +28,7 @@ export async function describeDirectory(step: StepContext): Promise<string | und
     ),
   ];
   const list = formatTextResult('GENERALS', lines.join('\n'), toolContext.redact, [], MAX_DIRECTORY_CHARS);
-  return `Whom ask_general reaches. You are in the cluster ${options.self.cluster}. Ask only for what you cannot see or judge yourself:\n${list}`;
+  return `Whom ask_general reaches. You are in the cluster ${parts.self.cluster}. Ask only for what you cannot see or judge yourself:\n${list}`;
 }
 
 function formatGeneral(places: readonly Addressee[], clusters: number): string[] {

@@ -34,8 +34,8 @@ export interface Asking {
 /** Decides who gets the questions of a turn, with how many tokens and until when. Earlier calls go first. */
 export async function planRound(asking: Asking, transcript: Transcript, step: StepContext): Promise<Round> {
   const { task, roster, calls } = asking;
-  const { manifest, options, parts } = step;
-  const facts = await loadDirectoryFacts(options.self.org, { ...parts, roster });
+  const { manifest, parts } = step;
+  const facts = await loadDirectoryFacts(parts.self.org, { ...parts, roster });
   const directory = listAddressees(facts);
   const now = parts.runtime.wall();
   const ms = CHILD_SHARE * (transcript.began + manifest.budget.seconds * 1_000 - now);
@@ -52,7 +52,7 @@ export async function planRound(asking: Asking, transcript: Transcript, step: St
       ? 'you have too few tokens left'
       : undefined;
   };
-  const asker = { general: step.task.general.name, cluster: options.self.cluster, isGeneral: true };
+  const asker = { general: step.task.general.name, cluster: parts.self.cluster, isGeneral: true };
   const planned = [...calls].map(([index, args]) => {
     const { question } = args;
     const resolved = resolveAddress(toAddress(args), asker, directory);

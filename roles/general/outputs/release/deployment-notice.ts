@@ -19,7 +19,7 @@ export function classifyDeployment({ state = '' }: Deployment): DeploymentOutcom
  * Returns the Markdown notice for the pull requests in a deployment: where to see it, or that it failed. Undefined
  * while the deployment is running.
  */
-export function formatDeploymentNotice(deployment: Deployment, redact?: Redact): string | undefined {
+export function formatDeploymentNotice(deployment: Deployment, redact: Redact): string | undefined {
   const { environment, url, sha, ref, description } = deployment;
   const outcome = classifyDeployment(deployment);
   if (outcome === 'none') return undefined;

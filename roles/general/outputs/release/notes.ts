@@ -46,7 +46,7 @@ interface Line {
 }
 
 /** Returns the release notes as Markdown, by kind of change; empty if nothing was released. */
-export function formatReleaseNotes({ pulls, commits, known, cut }: ReleaseContents, redact?: Redact): string {
+export function formatReleaseNotes({ pulls, commits, known, cut }: ReleaseContents, redact: Redact): string {
   const merged = pulls.filter(({ merged: isMerged }) => isMerged).toSorted((a, b) => a.number - b.number);
   const covered = new Set([...(known ?? []), ...merged.flatMap(({ mergeSha }) => mergeSha ?? [])]);
   const direct = commits.filter(
@@ -86,7 +86,7 @@ export function findBreakingChanges(
   return [...new Set(changes)].slice(0, MAX_BREAKING_CHANGES);
 }
 
-function formatPullLine({ number, title, author, labels }: ReleaseContents['pulls'][number], redact?: Redact): Line {
+function formatPullLine({ number, title, author, labels }: ReleaseContents['pulls'][number], redact: Redact): Line {
   const { section, rest } = parseSubject(title);
   const labelled = LABELS.find(([form]) => labels.some((label) => form.test(label)))?.[1];
   const isBreaking = section === 'Breaking changes' || labelled === 'Breaking changes';
@@ -96,12 +96,12 @@ function formatPullLine({ number, title, author, labels }: ReleaseContents['pull
   };
 }
 
-function formatCommitLine({ sha, message, author }: ForgeCommit, redact?: Redact): Line {
+function formatCommitLine({ sha, message, author }: ForgeCommit, redact: Redact): Line {
   const { section, rest } = parseSubject(message.split('\n')[0] ?? '');
   const isBreaking = /^BREAKING[ -]CHANGE:/m.test(message);
   return {
     section: isBreaking ? 'Breaking changes' : (section ?? 'Other changes'),
-    text: `- ${renderInline(rest, redact)} (${renderCode(sha.slice(0, 7))}, ${renderCode(author, redact)})`,
+    text: `- ${renderInline(rest, redact)} (${renderCode(sha.slice(0, 7), redact)}, ${renderCode(author, redact)})`,
   };
 }
 

@@ -60,7 +60,7 @@ async function buildRevertOutputs(deployment: Deployment, pulls: readonly ForgeP
   if (parent === undefined) return [];
   const email = parts.addressesOf?.(toolContext.repository).commitEmail('mindmesh');
   const author = { name: 'mindmesh', email: email ?? 'mindmesh@mindmesh.invalid' };
-  const planned = planRevertEffects({ decision, deployment, parent, at: task.event.time, author });
+  const planned = planRevertEffects({ decision, deployment, parent, at: task.event.time, author }, parts.redact);
   return planned.map(({ name, ...intent }): Output => ({ name, intent }));
 }
 

@@ -1,6 +1,7 @@
 import type { BranchBody, PullRequestBody } from '../../../../protocols/effects/effect-bodies.ts';
 import type { Effect } from '../../../ports/effects.ts';
 import type { ForgePullRequest } from '../../../ports/forge/forge.ts';
+import type { Redact } from '../../../text/secrets/redact.ts';
 import { renderInline, truncateMarkdown } from '../../markdown/outgoing.ts';
 import { classifyDeployment, type Deployment } from './deployment-notice.ts';
 
@@ -57,12 +58,15 @@ export interface RevertPlan {
 export type RevertEffect = Pick<Effect, 'name' | 'kind' | 'target' | 'body'>;
 
 /** Returns the branch with the reverting commit, then its pull request. */
-export function planRevertEffects({ decision, deployment, parent, at, author }: RevertPlan): readonly RevertEffect[] {
+export function planRevertEffects(
+  { decision, deployment, parent, at, author }: RevertPlan,
+  redact: Redact,
+): readonly RevertEffect[] {
   const { revert: pull, commit } = decision;
   const { repository, number, base } = pull;
   const head = `${BRANCH_PREFIX}${number}`;
   const short = commit.slice(0, 7);
-  const environment = truncateMarkdown(renderInline(deployment.environment), MAX_ENVIRONMENT_CHARS);
+  const environment = truncateMarkdown(renderInline(deployment.environment, redact), MAX_ENVIRONMENT_CHARS);
   const reason = `${short} failed its health check in ${environment}.`;
   const message = `Revert #${number}\n\nThis reverts ${commit}, which failed its health check in ${environment}.`;
   const branch: BranchBody = { expected: null, revert: { commit, parent, message, author: { ...author }, at } };

@@ -75,9 +75,9 @@ const UNKNOWN_OUTCOME = 'It is unknown whether the call took effect, and it is n
  * approval holds for one task on one node, because another node may not have those records yet.
  */
 async function callWithApproval(call: McpCall, step: StepContext): Promise<McpOutcome> {
-  const { task, parts, options, toolContext } = step;
+  const { task, parts, toolContext } = step;
   const { redact } = toolContext;
-  const { self } = options;
+  const { self } = parts;
   const args = JSON.stringify(call.args);
   if (args.length > MAX_APPROVED_CHARS) return { refusal: `The arguments exceed ${MAX_APPROVED_CHARS} characters.` };
   const tool = toModelName(call.server.name, call.tool);

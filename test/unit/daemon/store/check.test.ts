@@ -47,7 +47,15 @@ after(() => rm(root, { recursive: true, force: true }));
 async function startReplica(dir: string): Promise<{ store: Store; replica: Replica }> {
   const store = await open(dir);
   const { disk, tables } = store;
-  const parts = { disk, tables, identity, runtime: manualRuntime(), projections: PROJECTIONS, meter: countingMeter() };
+  const parts = {
+    disk,
+    tables,
+    identity,
+    runtime: manualRuntime(),
+    projections: PROJECTIONS,
+    meter: countingMeter(),
+    redact: (text: string) => text,
+  };
   const replica = new Replica({ card: cardOf('a'), waitingRows: 0 }, parts);
   await replica.start();
   return { store, replica };

@@ -44,7 +44,15 @@ before(async () => {
 after(() => rm(root, { recursive: true, force: true }));
 
 async function write({ disk, tables }: Store, first: number, runtime = manualRuntime()): Promise<void> {
-  const parts = { disk, tables, identity, runtime, projections: PROJECTIONS, meter: countingMeter() };
+  const parts = {
+    disk,
+    tables,
+    identity,
+    runtime,
+    projections: PROJECTIONS,
+    meter: countingMeter(),
+    redact: (text: string) => text,
+  };
   const replica = new Replica({ card: { ...cardOf('a'), peer: identity.peer }, waitingRows: 0 }, parts);
   await replica.start();
   for (let i = first; i < first + EVENTS; i++) {

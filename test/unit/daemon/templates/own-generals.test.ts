@@ -6,6 +6,7 @@ import { type TestContext, test } from 'node:test';
 import { findCustomReviewers, loadGenerals } from '../../../../daemon/templates/generals.ts';
 import { hasCode } from '../../../../protocols/errors.ts';
 import { renderCustomPrompts, renderReviewPrompts } from '../../../../roles/general/prompts/prompt.ts';
+import { maskSecrets } from '../../../../roles/text/secrets/redact.ts';
 import { cardOf } from '../../../fakes/cards.ts';
 import { pullRequestEvent } from '../../../fakes/events.ts';
 
@@ -30,7 +31,7 @@ async function systemOf(name: string, own: string): Promise<string> {
   const { templates, manifests, customisations } = await loadGenerals({ own });
   const manifest = manifests.get(name) ?? assert.fail(`no manifest of ${name}`);
   const general = { name, specialisations: manifest.specialisations, concurrency: 1, capacity: 1 };
-  const options = { self: cardOf('node'), templates, manifest, customisations };
+  const options = { self: cardOf('node'), templates, manifest, customisations, redact: maskSecrets };
   return (await renderCustomPrompts(general, pullRequestEvent(), options)).system;
 }
 
@@ -231,7 +232,14 @@ test('generals / own / a reviewer with templates or a module of the org keeps it
   });
   const { templates, manifests, customisations } = await loadGenerals({ own });
   const render = (name: string) => {
-    const options = { self: cardOf('node'), templates, manifest: manifests.get(name), customisations, hasDiff: true };
+    const options = {
+      self: cardOf('node'),
+      templates,
+      manifest: manifests.get(name),
+      customisations,
+      hasDiff: true,
+      redact: maskSecrets,
+    };
     return renderReviewPrompts(
       { name, specialisations: ['a'], concurrency: 1, capacity: 1 },
       pullRequestEvent(),

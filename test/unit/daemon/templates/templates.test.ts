@@ -8,6 +8,7 @@ import { hasCode, type MeshError } from '../../../../protocols/errors.ts';
 import { GENERALS } from '../../../../protocols/generals.ts';
 import { renderPrompts } from '../../../../roles/general/prompts/prompt.ts';
 import { classifyTopic, EVENT_TOPICS } from '../../../../roles/general/prompts/subject.ts';
+import { maskSecrets } from '../../../../roles/text/secrets/redact.ts';
 import { cardOf } from '../../../fakes/cards.ts';
 import { issueEvent, meshEvent, pullRequestEvent, pushEvent } from '../../../fakes/events.ts';
 import { errorPattern } from '../../error-pattern.ts';
@@ -125,7 +126,7 @@ for (const about of EVENT_TOPICS) {
     const systems = new Set<string>();
     for (const { name, specialisations } of GENERALS) {
       const general = { name, specialisations: [...specialisations], concurrency: 1, capacity: 1 };
-      const { system, user } = renderPrompts(general, event, { self, templates: SHIPPED });
+      const { system, user } = renderPrompts(general, event, { self, templates: SHIPPED, redact: maskSecrets });
       systems.add(system);
       users.add(user.slice(user.lastIndexOf('EVENT')));
       assert.ok(system.includes(name));
@@ -154,7 +155,13 @@ for (const { name, specialisations } of GENERALS) {
     const general = { name, specialisations: [...specialisations], concurrency: 1, capacity: 1 };
     const manifest = SHIPPED.manifests.get(`generals/${name}`) ?? assert.fail();
     const { tools } = manifest;
-    const { system } = renderPrompts(general, pullRequestEvent(), { self, templates: SHIPPED, manifest, tools });
+    const { system } = renderPrompts(general, pullRequestEvent(), {
+      self,
+      templates: SHIPPED,
+      manifest,
+      tools,
+      redact: maskSecrets,
+    });
     for (const tool of tools) assert.ok(system.includes(tool), tool);
     assert.doesNotMatch(system, /not the repository or the diff/);
     for (const label of manifest.labels) assert.ok(system.includes(label), label);

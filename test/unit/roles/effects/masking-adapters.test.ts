@@ -5,7 +5,7 @@ import { effectKey } from '../../../../protocols/effects/effects.ts';
 import { withMasking } from '../../../../roles/effects/masking-adapters.ts';
 import { renderInline } from '../../../../roles/general/markdown/outgoing.ts';
 import type { EffectAdapters } from '../../../../roles/ports/effects.ts';
-import { createRedactor } from '../../../../roles/text/secrets/redact.ts';
+import { createRedactor, maskSecrets } from '../../../../roles/text/secrets/redact.ts';
 import { eventId, SLOT } from '../../../fakes/records.ts';
 
 const OWN = 'the-value-of-a-key';
@@ -59,8 +59,8 @@ test('effects / masking adapters / a secret that only the composed text shows ma
     '`password: "`\nand more" `<img src=x>`',
     `Bearer\n\n\n\n${'a1'.repeat(12)}(https://x.example)`,
   ]) {
-    await adapters.comment?.write({}, marker, renderInline(text), new AbortController().signal);
-    assert.notEqual(written, renderInline(text));
+    await adapters.comment?.write({}, marker, renderInline(text, maskSecrets), new AbortController().signal);
+    assert.notEqual(written, renderInline(text, maskSecrets));
     assert.doesNotMatch(new MarkdownIt({ html: true }).render(written), /<img|<a /);
   }
 });

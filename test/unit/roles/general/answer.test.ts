@@ -12,7 +12,7 @@ import { ANSWER, ScriptedModel, type Turn } from '../../../fakes/scripted-model.
 
 const templates: Templates = { render: (name) => `rendered ${name}` };
 const general = { name: 'security-general', specialisations: ['security'], concurrency: 1, capacity: 1 };
-const budgetMs = resolveManifest(general, undefined).budget.seconds * 1_000;
+const budgetMs = resolveManifest(general, new Map()).budget.seconds * 1_000;
 const event = pullRequestEvent();
 
 function engineWith(model: Model | undefined, over: { templates?: Templates } = {}) {

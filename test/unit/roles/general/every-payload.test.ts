@@ -9,6 +9,7 @@ import { NORMALIZERS } from '../../../../roles/aggregator/normalize.ts';
 import { renderPrompts } from '../../../../roles/general/prompts/prompt.ts';
 import { analyseOffline, NO_MODEL } from '../../../../roles/general/rules/offline-rules.ts';
 import { fitAnswer } from '../../../../roles/policy/fit-answer.ts';
+import { maskSecrets } from '../../../../roles/text/secrets/redact.ts';
 import { cardOf } from '../../../fakes/cards.ts';
 import { exampleWebhooks } from '../../../support/github.ts';
 
@@ -51,7 +52,7 @@ test('general / every payload / every real event makes a prompt with its facts',
   const templates = loadTemplates();
   for (const [number, event] of events().entries()) {
     const general = OFFERED[number % OFFERED.length] ?? assert.fail();
-    const { user } = renderPrompts(general, event, { self: cardOf('node'), templates });
+    const { user } = renderPrompts(general, event, { self: cardOf('node'), templates, redact: maskSecrets });
     for (const fact of [event.kind, event.type, event.repository, event.actor]) assert.ok(user.includes(fact), fact);
     assert.match(user, /Your task\n\S/, `${event.type} has a task`);
   }

@@ -1,26 +1,22 @@
 import { MeshError } from '../../../../../protocols/errors.ts';
+import { hasTrait } from '../../../../../protocols/generals.ts';
 import { isFixRequest } from '../../../../replica/queries/fix-request.ts';
-import type { AgentOptions, AgentParts } from '../../../context/agent-parts.ts';
-import { type AgentHandler, toAgentHandler } from '../../../workflow/runner.ts';
+import type { HandlerSelector } from '../../../workflow/runner.ts';
+import { toAgentHandler } from '../../../workflow/runner.ts';
+import type { DevelopmentParts } from '../parts.ts';
 import type { FixAgents } from './agents.ts';
 import { createFixWorkflow } from './workflow.ts';
 
-/** Takes `/mindmesh fix` before any other command of the comment can. A node that cannot answer leaves it to another. */
-export function withFixCommand(
-  next: AgentHandler,
-  agents: FixAgents,
-  options: AgentOptions,
-  parts: AgentParts,
-): AgentHandler {
+/** Selects `/mindmesh fix`. A node that cannot reply fails the task, so that another node gets it. */
+export function selectFixCommand(agents: FixAgents, parts: DevelopmentParts): HandlerSelector {
   const { forge, effects } = parts;
-  return (runner, context, session) => {
-    const { event, assignment } = context;
-    if (assignment === undefined || !isFixRequest(event, parts.tables, parts.approvers))
-      return next(runner, context, session);
+  return ({ general, event, assignment }) => {
+    if (assignment === undefined || !hasTrait(general.name, 'develops')) return undefined;
+    if (!isFixRequest(event, parts.tables, parts.approvers)) return undefined;
     if (forge === undefined || effects?.serves('comment') !== true) {
       const missing = forge === undefined ? 'github.app or github.token' : 'effects.comments: on';
-      return Promise.reject(new MeshError('developer-unequipped', { subject: event.subject, missing }));
+      throw new MeshError('developer-unequipped', { subject: event.subject, missing });
     }
-    return toAgentHandler(createFixWorkflow(agents, options, { ...parts, forge, effects }))(runner, context, session);
+    return toAgentHandler(createFixWorkflow(agents, { ...parts, forge, effects }));
   };
 }

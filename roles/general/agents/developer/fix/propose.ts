@@ -32,7 +32,7 @@ export async function propose(
 ): Promise<NonNullable<SuggestionState['answer']> | StopReason> {
   const { model, runtime } = step.parts;
   if (model === undefined) return { cause: 'no-model', reason: NO_MODEL };
-  const settings = await step.parts.settings?.(step.toolContext);
+  const settings = await step.parts.settings(step.toolContext);
   if (settings?.lacksExclusions === true) return { cause: 'settings', reason: settings.problems.join('; ') };
   const scope = await loadReviewScope(step.toolContext);
   if (scope === undefined) return { cause: 'diff', reason: 'the forge refuses the diff' };
@@ -55,7 +55,7 @@ async function buildPrompt(
   step: StepContext,
   model: Model,
 ) {
-  const { task, manifest, options, parts } = step;
+  const { task, manifest, parts } = step;
   const maxTokens = Math.min(
     model.promptTokens?.(selectModelClass(manifest, task.event), task.assignment?.model) ?? promptLimit,
     promptLimit,
@@ -65,7 +65,7 @@ async function buildPrompt(
   // One answer covers the one thread there may be.
   const remarks = review.remarks.map(({ thread: _, ...remark }) => remark);
   const variables = {
-    node: { org: options.self.org, cluster: options.self.cluster },
+    node: { org: parts.self.org, cluster: parts.self.cluster },
     limit: MAX_SUGGESTIONS,
     rules: brief.length <= bytes * REQUEST_SHARE ? brief : '',
     request: formatPullFeedback({ ...review, remarks }, step.toolContext, Math.floor(bytes * REQUEST_SHARE)),

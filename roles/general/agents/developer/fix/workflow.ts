@@ -4,7 +4,6 @@ import { hasCategory } from '../../../../../protocols/errors.ts';
 import { formatCause } from '../../../../../protocols/work/incomplete.ts';
 import { issueTextHash } from '../../../../policy/text-hash.ts';
 import type { ForgePullRequest } from '../../../../ports/forge/forge.ts';
-import type { AgentOptions } from '../../../context/agent-parts.ts';
 import { createStepContext, pinToHead } from '../../../context/step-context.ts';
 import { recordAction } from '../../../development/record-action.ts';
 import { type Analysis, createNoteAnalysis } from '../../../workflow/analysis.ts';
@@ -32,7 +31,6 @@ type Step = (state: State, context: TaskContext) => Promise<StepResult<State>>;
 interface Fix {
   readonly work: AssignedTask;
   readonly agents: FixAgents;
-  readonly options: AgentOptions;
   readonly parts: ReviewParts;
 }
 
@@ -43,22 +41,20 @@ const MAX_DESCRIPTION_CHARS = 8_000;
  * Answers `/mindmesh fix` on a pull request that the developer does not look after: with a tested commit by a coding
  * agent or by the developer's own steps, or with suggestions where the head may not be run. Every end is an answer.
  */
-export function createFixWorkflow(agents: FixAgents, options: AgentOptions, parts: ReviewParts): Workflow<State> {
+export function createFixWorkflow(agents: FixAgents, parts: ReviewParts): Workflow<State> {
   const toStep =
     (run: (state: State, fix: Fix) => Promise<StepResult<State>>): Step =>
     async (state, { assignment, ...context }) =>
       assignment === undefined || context.event.hops + 1 > MAX_HOPS
         ? { end: createNoteAnalysis('Nothing is changed: the event cannot be answered.') }
-        : run(state, { work: { ...context, assignment }, agents, options, parts });
-  const pushing = Object.entries(canDevelop(parts) ? createDeveloperWorkflow(options, parts).steps : {}).map(
-    ([name, step]) => {
-      const run = async (state: State, fix: Fix) => {
-        if (state === null || !('issue' in state)) return RESTART;
-        return name === 'publish' ? push(state, () => step(state, fix.work), fix) : step(state, fix.work);
-      };
-      return [name, toStep(run)] as const;
-    },
-  );
+        : run(state, { work: { ...context, assignment }, agents, parts });
+  const pushing = Object.entries(canDevelop(parts) ? createDeveloperWorkflow(parts).steps : {}).map(([name, step]) => {
+    const run = async (state: State, fix: Fix) => {
+      if (state === null || !('issue' in state)) return RESTART;
+      return name === 'publish' ? push(state, () => step(state, fix.work), fix) : step(state, fix.work);
+    };
+    return [name, toStep(run)] as const;
+  });
   return {
     begin: () => ({ step: 'begin', state: null }),
     decode: (state) => StateSchema.safeParse(state).data,
@@ -139,7 +135,7 @@ function toSuggestions(
 /** Runs twice: the model's answer is checkpointed before anything is written. */
 async function suggest(state: State, fix: Fix): Promise<StepResult<State>> {
   if (state === null || !('obstacle' in state)) return RESTART;
-  const step = pinToHead(createStepContext(fix.work, fix.options, fix.parts), state);
+  const step = pinToHead(createStepContext(fix.work, fix.parts), state);
   const { answer, review } = state;
   if (answer === undefined) {
     const proposed = await propose(state, step);
@@ -169,8 +165,8 @@ async function endWith(
   analysis: Analysis,
   fix: Fix,
 ): Promise<StepResult<State>> {
-  const { work, options, parts } = fix;
-  const wait = await postAnswer({ ...answer, number: getNumber(work), by: analysis }, places, work, options, parts);
+  const { work, parts } = fix;
+  const wait = await postAnswer({ ...answer, number: getNumber(work), by: analysis }, places, work, parts);
   return wait ?? { end: analysis };
 }
 

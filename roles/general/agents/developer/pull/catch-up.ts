@@ -1,5 +1,4 @@
 import type { Workspace } from '../../../../ports/code/workspace.ts';
-import type { AgentOptions } from '../../../context/agent-parts.ts';
 import { hasConflictMarker } from '../../../diff/merge-texts.ts';
 import { renderCode } from '../../../markdown/outgoing.ts';
 import type { StepResult, Workflow } from '../../../workflow/workflow.ts';
@@ -28,7 +27,7 @@ const MAX_UNRESOLVED = 2;
  * those of the pull request, with markers where they conflict. So nothing that comes from the base counts as a change,
  * and every merged file passes the same guards and tests as a model's.
  */
-export function withCatchUp(workflow: Workflow<State>, options: AgentOptions, parts: DeveloperParts): Workflow<State> {
+export function withCatchUp(workflow: Workflow<State>, parts: DeveloperParts): Workflow<State> {
   const guarded = Object.entries(workflow.steps).map(([name, step]): [string, typeof step] => [
     name,
     async (state, context) => {
@@ -36,13 +35,13 @@ export function withCatchUp(workflow: Workflow<State>, options: AgentOptions, pa
       if (!isMerging(state) || assignment === undefined || state.gaveUp !== undefined) return step(state, context);
       const work = { ...context, assignment };
       const { seeds } = state.review.merge;
-      if (seeds === undefined) return startMerge(state, work, options, parts);
+      if (seeds === undefined) return startMerge(state, work, parts);
       // A guard refused the files of the pull request. Without them, the merge would undo it.
       if (state.changes.length < seeds) {
         const what = `the merge with ${renderCode(state.review.merge.branch, parts.redact)} was refused.`;
-        return giveUp(state, { what, why: state.feedback }, work, options, parts);
+        return giveUp(state, { what, why: state.feedback }, work, parts);
       }
-      return (name === 'try' && (await rejectMarkers(state, work, options, parts))) || step(state, context);
+      return (name === 'try' && (await rejectMarkers(state, work, parts))) || step(state, context);
     },
   ]);
   return { ...workflow, steps: Object.fromEntries(guarded) };
@@ -52,17 +51,12 @@ function isMerging(state: State): state is Merging {
   return state?.review?.merge !== undefined;
 }
 
-async function startMerge(
-  state: Merging,
-  work: AssignedTask,
-  options: AgentOptions,
-  parts: DeveloperParts,
-): Promise<StepResult<State>> {
+async function startMerge(state: Merging, work: AssignedTask, parts: DeveloperParts): Promise<StepResult<State>> {
   const { merge, ...review } = state.review;
   const merged = await mergeWithBase(state, work, parts);
   if (typeof merged === 'string') {
     const what = `I cannot merge ${renderCode(merge.branch, parts.redact)} into this branch: ${merged}.`;
-    if (merge.isAlone === true) return giveUp({ ...state, review }, { what, why: what }, work, options, parts);
+    if (merge.isAlone === true) return giveUp({ ...state, review }, { what, why: what }, work, parts);
     const reason = [review.reason ?? '', what].join(' ').trim();
     const omissions = [...(review.omissions ?? []), 'The base branch cannot be merged here: leave that to people.'];
     return { to: 'write', state: { ...state, review: { ...review, reason, omissions } } };
@@ -135,18 +129,17 @@ function toChanges(files: MergedFiles['files'], commitMessage: string): Change[]
 async function rejectMarkers(
   state: Merging,
   work: AssignedTask,
-  options: AgentOptions,
   parts: DeveloperParts,
 ): Promise<StepResult<State> | undefined> {
   const { tip, conflicts = [], branch } = state.review.merge;
   if (conflicts.length === 0 || remainingPaths(state).length > 0) return undefined;
   const workspace = await openAt(tip, state, work, parts);
-  const { files } = await applyToWorkspaceBase(state.changes, { workspace, syntax: parts.syntax });
+  const { files } = await applyToWorkspaceBase(state.changes, { ...parts, workspace });
   const unresolved = [...files].flatMap(([path, text]) => (hasConflictMarker(text ?? '') ? [path] : []));
   // The usual trial refuses an answer that replaces a file which the model has not seen.
   if (unresolved.length === 0 || (state.unseen ?? []).length > 0) return undefined;
   const feedback = `Conflict markers are left in ${unresolved.join(', ')}.`;
   if (state.trials < MAX_UNRESOLVED) return { to: 'write', state: { ...state, trials: state.trials + 1, feedback } };
   const what = `I could not resolve the conflict with ${renderCode(branch, parts.redact)}.`;
-  return giveUp(state, { what, why: feedback }, work, options, parts);
+  return giveUp(state, { what, why: feedback }, work, parts);
 }

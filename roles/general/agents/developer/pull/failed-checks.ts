@@ -2,7 +2,6 @@ import { isMendable } from '../../../../policy/repair.ts';
 import type { Forge, ForgeCheck, ForgePullRequest } from '../../../../ports/forge/forge.ts';
 import { cleanPlain } from '../../../../text/markdown/untrusted.ts';
 import { isPathSelected } from '../../../../text/patterns/selection.ts';
-import { maskSecrets } from '../../../../text/secrets/redact.ts';
 import { stripTerminalCodes } from '../../../../text/terminal-codes.ts';
 import type { AgentParts } from '../../../context/agent-parts.ts';
 import { locateEvent } from '../../../context/tool-context.ts';
@@ -37,7 +36,7 @@ export async function describeFailedChecks(
   failed: readonly ForgeCheck[],
   { repository, head }: Pick<ForgePullRequest, 'repository' | 'head'>,
   { event, signal }: Pick<TaskContext, 'event' | 'signal'>,
-  { forge, redact = maskSecrets }: CheckParts,
+  { forge, redact }: CheckParts,
 ): Promise<string> {
   if (failed.length === 0) return '';
   const { branch } = locateEvent(event);

@@ -5,8 +5,6 @@ import { MAX_REPAIRS } from '../../../../policy/repair.ts';
 import type { ForgeCheck, ForgePullRequest } from '../../../../ports/forge/forge.ts';
 import { loadSubjectActions } from '../../../../replica/queries/subject-actions.ts';
 import type { DevelopedPull } from '../../../../replica/tables/developed-pulls.ts';
-import { maskSecrets } from '../../../../text/secrets/redact.ts';
-import type { AgentOptions } from '../../../context/agent-parts.ts';
 import { loadBlockingRemarks } from '../../../development/blocking-remarks.ts';
 import { recordAction } from '../../../development/record-action.ts';
 import { renderCode, renderInline } from '../../../markdown/outgoing.ts';
@@ -57,7 +55,6 @@ export type RepairFeedback = Pick<ReviewFeedback, 'remarks' | 'checks' | 'merge'
 export async function takeRepair(
   { pull, developed }: { readonly pull: ForgePullRequest; readonly developed: DevelopedPull },
   work: AssignedTask,
-  options: AgentOptions,
   parts: ReviewParts,
 ): Promise<RepairFeedback | string | Wait> {
   const { event, signal } = work;
@@ -78,7 +75,7 @@ export async function takeRepair(
   if (used >= MAX_REPAIRS) {
     const text = `I stop here: I repair at most ${MAX_REPAIRS} times without a word from a person. Still open: ${named}. Comment what I should do, or make the change by hand.`;
     const key = sharedKey(event.subject, `repair-limit ${act}`);
-    const wait = await postReply({ text, number: pull.number, by: RULES_ATTRIBUTION, key }, work, options, parts);
+    const wait = await postReply({ text, number: pull.number, by: RULES_ATTRIBUTION, key }, work, parts);
     return wait ?? `${MAX_REPAIRS} repairs have been made since the last act of a person`;
   }
   const reason = `Repair ${used + 1} of at most ${MAX_REPAIRS}, for ${named}.`;
@@ -105,7 +102,7 @@ function listCauses({ failed, findings, merge }: Faults): string[] {
   ];
 }
 
-function formatFaults({ failed, findings, merge }: Faults, { redact = maskSecrets }: ReviewParts): string {
+function formatFaults({ failed, findings, merge }: Faults, { redact }: ReviewParts): string {
   const shorten = (text: string) => redact(text).slice(0, MAX_NAME_CHARS).toWellFormed();
   const lag = merge?.isConflict === true ? 'the conflict with' : 'the new commits of';
   const all = [

@@ -10,6 +10,7 @@ import type { AgentParts } from '../../../context/agent-parts.ts';
 import { type Analysis, createNoteAnalysis } from '../../../workflow/analysis.ts';
 import { isWait, type Wait } from '../../../workflow/waits.ts';
 import type { StepResult, TaskContext, Workflow } from '../../../workflow/workflow.ts';
+import type { DevelopmentParts } from '../parts.ts';
 
 /** Number of the execution that requested the run; 0 before that. The records hold everything else. */
 type State = number;
@@ -27,7 +28,7 @@ export interface DelegatedWork {
 }
 
 /** Requests a run, parks until it has ended, and concludes. The home cluster executes the run (docs/runs.md). */
-export function createRunWorkflow(work: DelegatedWork, parts: AgentParts): Workflow<State> {
+export function createRunWorkflow(work: DelegatedWork, parts: DevelopmentParts): Workflow<State> {
   return {
     begin: () => ({ step: 'request', state: 0 }),
     decode: (state) => (typeof state === 'number' ? state : undefined),
@@ -44,7 +45,7 @@ function requireAssignment(context: TaskContext): RunContext {
   return { ...context, assignment };
 }
 
-async function request(context: RunContext, work: DelegatedWork, parts: AgentParts): Promise<StepResult<State>> {
+async function request(context: RunContext, work: DelegatedWork, parts: DevelopmentParts): Promise<StepResult<State>> {
   const { eventId, slot, isRepeat, attempt } = context.assignment;
   const row = getRow(parts.tables, 'runs', tableKey(eventId, slot));
   // A failed run is repeated only by a new execution. Any other run is continued.
@@ -65,7 +66,7 @@ async function conclude(
   requestedAttempt: State,
   context: RunContext,
   work: DelegatedWork,
-  parts: AgentParts,
+  parts: DevelopmentParts,
 ): Promise<StepResult<State>> {
   const { eventId, slot, attempt } = context.assignment;
   const run = deriveRunId(eventId, slot);

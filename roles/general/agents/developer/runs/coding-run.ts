@@ -1,10 +1,10 @@
 import type { LastPr } from '../../../../../protocols/work/run.ts';
 import { deriveRunBranch } from '../../../../policy/run-branch.ts';
 import type { Row } from '../../../../replica/tables/rows.ts';
-import type { AgentOptions, AgentParts } from '../../../context/agent-parts.ts';
 import { createNoteAnalysis } from '../../../workflow/analysis.ts';
 import { isWait, type Wait } from '../../../workflow/waits.ts';
 import type { Workflow } from '../../../workflow/workflow.ts';
+import type { DevelopmentParts } from '../parts.ts';
 import {
   createRunWorkflow,
   type DelegatedWork,
@@ -17,21 +17,17 @@ import { publishRun } from './publish-run.ts';
 import { resolveRunTrust } from './run-trust.ts';
 
 /** Delegates work on a repository of this org to a coding agent, and publishes what it pushed. */
-export function createCodingRun(findTask: FindTask, options: AgentOptions, parts: AgentParts): Workflow<number> {
-  return createPublishedRun((context) => buildRunRequest(findTask, context, options, parts), options, parts);
+export function createCodingRun(findTask: FindTask, parts: DevelopmentParts): Workflow<number> {
+  return createPublishedRun((context) => buildRunRequest(findTask, context, parts), parts);
 }
 
-export function createPublishedRun(
-  request: DelegatedWork['request'],
-  options: AgentOptions,
-  parts: AgentParts,
-): Workflow<number> {
+export function createPublishedRun(request: DelegatedWork['request'], parts: DevelopmentParts): Workflow<number> {
   return createRunWorkflow(
     {
       request,
       conclude: async (row, ended, context) => {
         const { agent = 'of the run', model } = ended?.left ?? {};
-        const summary = await publishOutcome(row, ended?.left, context, options, parts);
+        const summary = await publishOutcome(row, ended?.left, context, parts);
         if (isWait(summary)) return summary;
         // The usage is recorded with each request of the agent.
         return { ...createNoteAnalysis(summary), engine: 'model', ...(model !== undefined && { model }), agent };
@@ -44,14 +40,13 @@ export function createPublishedRun(
 async function buildRunRequest(
   findTask: FindTask,
   context: RunContext,
-  { self }: AgentOptions,
-  parts: AgentParts,
+  parts: DevelopmentParts,
 ): Promise<RequestedRun | string | Wait> {
   const task = await findTask(context);
   if (typeof task === 'string' || isWait(task)) return task;
   const { event } = context;
   const { repository, time } = event;
-  const cluster = parts.homeOf?.(repository) ?? self.cluster;
+  const cluster = parts.homeOf(repository);
   const branches = [deriveRunBranch(task, time)];
   return { kind: task.kind, repository, branches, task, trust: await resolveRunTrust(event, parts), cluster };
 }
@@ -60,13 +55,12 @@ async function publishOutcome(
   { requested }: Row<'runs'>,
   left: LastPr | undefined,
   context: RunContext,
-  options: AgentOptions,
-  parts: AgentParts,
+  parts: DevelopmentParts,
 ): Promise<string | Wait> {
   const request = requested && (await readRecord(requested, 'run-requested', parts));
   const [branch] = request?.branches ?? [];
   if (left === undefined || request?.task === undefined || branch === undefined) {
     return 'The agent found nothing to change: there is no new commit.';
   }
-  return publishRun({ lastPr: left, branch, task: request.task }, context, options, parts);
+  return publishRun({ lastPr: left, branch, task: request.task }, context, parts);
 }

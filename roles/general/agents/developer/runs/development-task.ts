@@ -3,8 +3,7 @@ import { type RunTask, RunTaskSchema } from '../../../../../protocols/work/run.t
 import { canAgentWrite } from '../../../../policy/allowed-tools.ts';
 import { isRunBranchName } from '../../../../policy/run-branch.ts';
 import { cleanPlain, presentMarkdown } from '../../../../text/markdown/untrusted.ts';
-import { maskSecrets } from '../../../../text/secrets/redact.ts';
-import type { AgentOptions, AgentParts } from '../../../context/agent-parts.ts';
+import type { AgentParts } from '../../../context/agent-parts.ts';
 import type { RunTerms } from '../../../context/run-terms.ts';
 import type { Wait } from '../../../workflow/waits.ts';
 import type { TaskContext } from '../../../workflow/workflow.ts';
@@ -26,10 +25,9 @@ const MAX_PROMPT_CHARS = 16_384;
 export async function buildDevelopmentTask(
   terms: RunTerms,
   context: TaskContext,
-  options: AgentOptions,
   parts: ReviewParts,
 ): Promise<RunTask | string | Wait> {
-  const next = await beginDevelopment(context, options, parts);
+  const next = await beginDevelopment(context, parts);
   if ('wait' in next) return next;
   if ('end' in next) return next.end.answer.summary;
   if (next.state === null) return 'There is nothing to build.';
@@ -89,11 +87,7 @@ function toServiceName(repository: string): string {
   );
 }
 
-function formatRemarks(
-  review: ReviewFeedback,
-  repository: string,
-  { redact = maskSecrets }: Pick<AgentParts, 'redact'>,
-): string {
+function formatRemarks(review: ReviewFeedback, repository: string, { redact }: Pick<AgentParts, 'redact'>): string {
   const { tip } = review.merge ?? {};
   const merging = `First run \`git merge ${tip}\`, which is the base branch, resolve every conflict, and commit the merge.`;
   const instructions = tip === undefined ? REVIEW_INSTRUCTIONS : `${REVIEW_INSTRUCTIONS} ${merging}`;

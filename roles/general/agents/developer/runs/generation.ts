@@ -1,9 +1,9 @@
 import type { GenerationState } from '../../../../../protocols/records/agent-records.ts';
 import { lookupDevelopedPull, type PullCandidate } from '../../../../replica/tables/developed-pulls.ts';
-import type { AgentParts } from '../../../context/agent-parts.ts';
 import { type Generation, recordGeneration, withGenerationStatus } from '../../../development/generations.ts';
 import { findGrant } from '../../../development/grant.ts';
 import { classifyPath } from '../../../rules/paths.ts';
+import type { DevelopmentParts } from '../parts.ts';
 import { buildGeneration } from '../publish.ts';
 import { createDeveloperState } from '../state.ts';
 import type { PushedRun, RunTaskContext } from './outcome.ts';
@@ -16,7 +16,7 @@ export async function recordBuild(
   { lastPr, task, number }: PushedRun & { readonly number?: number },
   status: GenerationState,
   context: RunTaskContext,
-  parts: AgentParts,
+  parts: DevelopmentParts,
 ): Promise<void> {
   if (task.kind !== 'code' || task.spec.issue === undefined) return;
   const grant = await findGrant(context.event, parts);
@@ -38,7 +38,7 @@ export async function recordUpdate(
   pull: PullCandidate,
   { lastPr }: PushedRun,
   context: RunTaskContext,
-  parts: AgentParts,
+  parts: DevelopmentParts,
 ): Promise<void> {
   const developed = lookupDevelopedPull(pull, parts.tables);
   const generation = developed?.generation && withGenerationStatus(developed, developed.generation.status);
@@ -54,7 +54,7 @@ export async function recordUpdate(
 async function listChangedFiles(
   { base, sha = base }: PushedRun['lastPr'],
   { event: { repository }, signal }: RunTaskContext,
-  { forge }: AgentParts,
+  { forge }: DevelopmentParts,
 ): Promise<Pick<Generation, 'filesChanged' | 'testsGenerated'>> {
   const changed = await forge?.compare({ repository, base, head: sha }, signal);
   const paths = changed?.files.items.map(({ path }) => path) ?? [];

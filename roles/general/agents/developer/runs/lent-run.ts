@@ -1,12 +1,13 @@
 import type { MeshEvent } from '../../../../../protocols/events/event.ts';
+import { hasTrait } from '../../../../../protocols/generals.ts';
 import { BORDER_LIMITS } from '../../../../../protocols/orgs/border.ts';
 import { orgUsageAccount } from '../../../../../protocols/orgs/lent-work.ts';
 import type { LentRunEnd } from '../../../../../protocols/records/run-records.ts';
 import { loadLentRunEnd } from '../../../../replica/queries/lent-run-end.ts';
 import { LentTexts } from '../../../../replica/queries/lent-texts.ts';
 import { getTaskUsage } from '../../../../replica/tables/usage.ts';
-import type { AgentOptions, AgentParts } from '../../../context/agent-parts.ts';
 import type { Workflow } from '../../../workflow/workflow.ts';
+import type { DevelopmentParts } from '../parts.ts';
 import { createRunWorkflow } from './awaited-run.ts';
 
 const NO_CHANGE = 'The coding agent changed nothing.';
@@ -14,20 +15,20 @@ const TOO_LARGE = `The patch is larger than ${BORDER_LIMITS.patchBytes / 1024} K
 
 /** Whether a coding agent of this org does the work: on issues only. */
 export function isLentRun(general: string, { data: { lentTo, issue } }: MeshEvent): boolean {
-  return general === 'developer-general' && lentTo?.runs === true && issue !== undefined;
+  return hasTrait(general, 'develops') && lentTo?.runs === true && issue !== undefined;
 }
 
 /**
  * Runs a coding agent of this org for another org (W7). The request names neither repository nor text: both come from
  * the event and from that org when the job begins. The answer is a patch.
  */
-export function createLentRun({ self }: AgentOptions, parts: AgentParts): Workflow<number> {
+export function createLentRun(parts: DevelopmentParts): Workflow<number> {
   return createRunWorkflow(
     {
       request: async ({ event }) => {
         const { org = '', task = '' } = event.data.lentTo ?? {};
         const repository = orgUsageAccount(org);
-        const cluster = parts.homeOf?.(repository) ?? self.cluster;
+        const cluster = parts.homeOf(repository);
         return { kind: 'code', repository, branches: [`mindmesh/${task}`], cluster, trust: 'stranger' };
       },
       conclude: async (row, _, { event, assignment }) => {
@@ -51,7 +52,7 @@ export function createLentRun({ self }: AgentOptions, parts: AgentParts): Workfl
 async function loadRunEnd(
   event: MeshEvent,
   slot: Parameters<typeof loadLentRunEnd>[1],
-  { blobs, journal, tables, runtime }: AgentParts,
+  { blobs, journal, tables, runtime }: DevelopmentParts,
 ): Promise<LentRunEnd | undefined> {
   if (blobs === undefined) return undefined;
   const texts = new LentTexts({ blobs, tables, runtime });

@@ -5,11 +5,11 @@ import {
   type PullCandidate,
   toPullCandidate,
 } from '../../../../replica/tables/developed-pulls.ts';
-import type { AgentOptions, AgentParts } from '../../../context/agent-parts.ts';
 import { renderCode } from '../../../markdown/outgoing.ts';
 import { joinBlocks } from '../../../markdown/result-comment.ts';
 import type { Wait } from '../../../workflow/waits.ts';
 import { postAnswer } from '../answer.ts';
+import type { DevelopmentParts } from '../parts.ts';
 import { findPriorWork } from '../prior-work.ts';
 import { loadRepairReason } from '../pull/repair.ts';
 import { loadAskedPlaces } from '../pull/rounds.ts';
@@ -25,12 +25,11 @@ import { verifyRun } from './verify-run.ts';
 export async function publishRun(
   outcome: PushedRun,
   context: RunTaskContext,
-  options: AgentOptions,
-  parts: AgentParts,
+  parts: DevelopmentParts,
 ): Promise<string | Wait> {
   const { lastPr, branch } = outcome;
   const open = await findExistingPull(outcome, context, parts);
-  if (open !== undefined) return replyOnPull(open, outcome, context, options, parts);
+  if (open !== undefined) return replyOnPull(open, outcome, context, parts);
   if (lastPr.sha === undefined) return 'The agent found nothing to change: there is no new commit.';
   await recordBuild(outcome, 'generated', context, parts);
   const number = await openPullRequest(outcome, context, parts);
@@ -48,7 +47,7 @@ export async function publishRun(
 async function findExistingPull(
   outcome: PushedRun,
   context: RunTaskContext,
-  { forge, tables }: AgentParts,
+  { forge, tables }: DevelopmentParts,
 ): Promise<PullCandidate | undefined> {
   const { branch, task } = outcome;
   const { repository, data } = context.event;
@@ -69,8 +68,7 @@ async function replyOnPull(
   pull: PullCandidate,
   outcome: PushedRun,
   context: RunTaskContext,
-  options: AgentOptions,
-  parts: AgentParts,
+  parts: DevelopmentParts,
 ): Promise<string | Wait> {
   const { sha, body, before = context.event.data.pullRequest?.head.sha } = outcome.lastPr;
   const { number } = pull;
@@ -79,13 +77,17 @@ async function replyOnPull(
   const { effects } = parts;
   if (effects !== undefined) {
     const answer = isNew
-      ? { lead: `In ${renderCode(sha.slice(0, 7))}:`, notes: body, details: await verifyRun(outcome, context, parts) }
+      ? {
+          lead: `In ${renderCode(sha.slice(0, 7), parts.redact)}:`,
+          notes: body,
+          details: await verifyRun(outcome, context, parts),
+        }
       : { lead: body === '' ? 'Nothing has to change.' : 'No changes were made.', notes: body };
     const lead = joinBlocks([(await loadRepairReason(context, parts)) ?? '', answer.lead]);
     const places = await loadAskedPlaces(context.event, parts.tables);
     const { agent, model = 'unknown' } = outcome.lastPr;
     const by = { engine: 'model', model: agent === undefined ? 'of a coding agent' : `${model} (${agent})` } as const;
-    const wait = await postAnswer({ ...answer, lead, number, by }, places, context, options, { ...parts, effects });
+    const wait = await postAnswer({ ...answer, lead, number, by }, places, context, { ...parts, effects });
     if (wait !== undefined) return wait;
   }
   return `#${number} is answered${isNew ? ` by ${sha.slice(0, 7)}` : ', and nothing changed'}.`;

@@ -2,12 +2,12 @@ import type { PullRequestBody } from '../../../../../protocols/effects/effect-bo
 import type { MeshEvent } from '../../../../../protocols/events/event.ts';
 import type { RunTask } from '../../../../../protocols/work/run.ts';
 import { PULL_REQUEST_EFFECT } from '../../../../replica/tables/developed-pulls.ts';
-import type { AgentParts } from '../../../context/agent-parts.ts';
 import { locateEvent } from '../../../context/tool-context.ts';
 import { findGrant } from '../../../development/grant.ts';
 import { listReviewers } from '../conventions/approver.ts';
 import { applyCommitForm, loadCommitForm } from '../conventions/commit-form.ts';
 import { stripDirectives } from '../names.ts';
+import type { DevelopmentParts } from '../parts.ts';
 import type { PushedRun, RunTaskContext } from './outcome.ts';
 import { verifyRun } from './verify-run.ts';
 
@@ -19,7 +19,7 @@ import { verifyRun } from './verify-run.ts';
 export async function openPullRequest(
   outcome: PushedRun,
   context: RunTaskContext,
-  parts: AgentParts,
+  parts: DevelopmentParts,
 ): Promise<number | undefined> {
   const { event, assignment, signal } = context;
   const { effects } = parts;

@@ -3,11 +3,11 @@ import { canAgentWrite } from '../../../../policy/allowed-tools.ts';
 import { isRepairEvent } from '../../../../policy/repair.ts';
 import { canActorApprove, getNewCommentOrReview } from '../../../../replica/queries/permissions.ts';
 import { lookupEventPull } from '../../../../replica/tables/developed-pulls.ts';
-import type { AgentParts } from '../../../context/agent-parts.ts';
 import { resolveEffectiveTrust } from '../../../development/grant.ts';
+import type { DevelopmentParts } from '../parts.ts';
 
 /** At a developer's pull request, whoever may approve counts as a member: events do not show a private membership. */
-export async function resolveRunTrust(event: MeshEvent, parts: AgentParts): Promise<Trust> {
+export async function resolveRunTrust(event: MeshEvent, parts: DevelopmentParts): Promise<Trust> {
   // A repair continues a run that a member stood behind, and only while the issue has the same text.
   if (isRepairEvent(event)) return 'member';
   const trust = await resolveEffectiveTrust(event, parts);

@@ -1,10 +1,10 @@
 import { errorMessage } from '../../../../../protocols/errors.ts';
 import type { RepositorySettings } from '../../../../../protocols/repositories/repository-settings.ts';
 import type { BaseFile, Workspace, WorkspaceSpec } from '../../../../ports/code/workspace.ts';
-import type { AgentParts } from '../../../context/agent-parts.ts';
 import { locateEvent } from '../../../context/tool-context.ts';
 import { loadRepositorySettings } from '../../../settings/repository-settings.ts';
 import { loadRepositoryFacts } from '../context.ts';
+import type { DevelopmentParts } from '../parts.ts';
 import { selectFactFiles } from '../testing/facts.ts';
 import { detectTestSuites, findEditedDefinition, MAX_SUITES, selectAffectedSuites } from '../testing/suites.ts';
 import { formatTestResults } from '../testing/summary.ts';
@@ -27,7 +27,7 @@ const TEST_LIMITS = { keepBytes: 262_144 };
  * Runs the repository's tests on the commit that a coding agent pushed, and on its target branch for comparison. If
  * this node cannot run them, returns a note that the agent's claims about tests are unverified; empty if it makes none.
  */
-export async function verifyRun(outcome: PushedRun, context: RunTaskContext, parts: AgentParts): Promise<string> {
+export async function verifyRun(outcome: PushedRun, context: RunTaskContext, parts: DevelopmentParts): Promise<string> {
   const { lastPr, branch, task } = outcome;
   const disclaimer = MENTIONS_TESTS.test(`${lastPr.title}\n${lastPr.body}`) ? UNVERIFIED_NOTE : '';
   const { workspaces } = parts;
@@ -66,7 +66,7 @@ async function testAndCompare(
   after: Workspace,
   tests: RepositorySettings['tests'],
   { signal }: RunTaskContext,
-  { redact }: AgentParts,
+  { redact }: DevelopmentParts,
 ): Promise<string> {
   const [old, files] = [await before.baseFiles(), await after.baseFiles()];
   const baseSuites = detectTestSuites(await loadRepositoryFacts(old), tests);

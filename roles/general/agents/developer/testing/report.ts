@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import type { SandboxResult } from '../../../../ports/code/workspace.ts';
-import { maskSecrets, type Redact } from '../../../../text/secrets/redact.ts';
+import type { Redact } from '../../../../text/secrets/redact.ts';
 import { stripTerminalCodes } from '../../../../text/terminal-codes.ts';
 import { parseGoOutput } from './go-events.ts';
 import { parseJunitCounts } from './junit.ts';
@@ -62,7 +62,7 @@ const NO_TESTS =
   /^(?:No tests? files? found|No tests found|Error: No test files found|.*\bno tests ran\b|NO TESTS RAN|No tests executed!)/im;
 
 /** Evaluates a test run. It passes only with exit code 0 and at least one counted test, none of which failed. */
-export function evaluateTestRun(result: SandboxResult, redact: Redact = maskSecrets): SuiteOutcome {
+export function evaluateTestRun(result: SandboxResult, redact: Redact): SuiteOutcome {
   const go = parseGoOutput(result.output);
   // Redact before truncating: a partial secret is not recognised.
   const output = redact(stripTerminalCodes(go?.text ?? result.output));

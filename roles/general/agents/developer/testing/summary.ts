@@ -25,8 +25,8 @@ const INCONCLUSIVE_HEADLINE = '**Nothing shows that the tests pass.** Results by
  */
 export function formatTestResults(
   runs: readonly TestRun[],
-  lacking: readonly string[] = [],
-  redact?: Redact,
+  lacking: readonly string[],
+  redact: Redact,
   isWorse = false,
 ): string {
   if (runs.length === 0) return NO_TESTS_NOTE;
@@ -56,7 +56,7 @@ export function formatTestResults(
   ].join('\n\n');
 }
 
-export function formatTestReport({ end, counts, exitCode, detail, isPartial }: TestReport, redact?: Redact): string {
+export function formatTestReport({ end, counts, exitCode, detail, isPartial }: TestReport, redact: Redact): string {
   const numbers = counts === undefined ? '' : `${isPartial === true ? 'at least ' : ''}${formatCounts(counts)}`;
   const suffix = numbers === '' ? '' : ` (${numbers})`;
   const why = detail === undefined ? '' : `: ${escapeCell(renderCode(detail, redact))}`;

@@ -42,7 +42,7 @@ async function install(
 }
 
 /** Returns a sentence for the pull request; empty if no package was added. */
-export function formatAddedPackages(added: readonly string[] = [], redact?: Redact): string {
+export function formatAddedPackages(added: readonly string[] = [], redact: Redact): string {
   if (added.length === 0) return '';
   const names = added.slice(0, MAX_NAMED_PACKAGES).map((name) => renderCode(name, redact));
   const more = added.length > names.length ? [`and ${added.length - names.length} more`] : [];

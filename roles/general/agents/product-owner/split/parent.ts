@@ -7,17 +7,20 @@ import type { Effect, EffectService } from '../../../../ports/effects.ts';
 import type { ForgeIssue } from '../../../../ports/forge/forge.ts';
 import { tableKey } from '../../../../ports/store/tables.ts';
 import { getRow } from '../../../../replica/tables/rows.ts';
-import type { AgentOptions, AgentParts } from '../../../context/agent-parts.ts';
 import { createNoteAnalysis } from '../../../workflow/analysis.ts';
 import { isWait } from '../../../workflow/waits.ts';
 import type { StepResult } from '../../../workflow/workflow.ts';
 import { loadStoredConversation, recordConversation } from '../conversation-store.ts';
 import type { IssueScope } from '../machine.ts';
+import type { ProductOwnerParts } from '../parts.ts';
 import { classifyPart, findDuePart, formatProgress, type Progress, summarizeProgress } from './progress.ts';
 import { postStandingComment } from './standing-comment.ts';
 
 /** Returns the plan that is being carried out for exactly this text of the issue. */
-export function findActivePlan({ context, reading, known }: IssueScope, parts: AgentParts): IssuePlan | undefined {
+export function findActivePlan(
+  { context, reading, known }: IssueScope,
+  parts: ProductOwnerParts,
+): IssuePlan | undefined {
   const plan = known?.textHash === reading.textHash ? known.plan : undefined;
   if (plan === undefined) return undefined;
   if (plan.isDone === true) return parseRelayFacts(context.event)?.part === undefined ? undefined : plan;
@@ -32,8 +35,7 @@ export function findActivePlan({ context, reading, known }: IssueScope, parts: A
 export async function advancePlan(
   plan: IssuePlan,
   scope: IssueScope,
-  options: AgentOptions,
-  parts: AgentParts,
+  parts: ProductOwnerParts,
 ): Promise<StepResult<never>> {
   const { context, reading, known } = scope;
   const approval = getApproval(scope, parts);
@@ -49,16 +51,16 @@ export async function advancePlan(
   const updated = { ...plan, issues, due: findDuePart(progress), isDone };
   await recordConversation({ status, asked: known?.asked ?? [], code: known?.code, plan: updated }, scope, parts);
   const comment = { name: `parts ${plan.proposedAt}`, text: formatProgress(progress) };
-  const refused = await postStandingComment(comment, scope, options, parts);
+  const refused = await postStandingComment(comment, scope, parts);
   return isWait(refused) ? refused : { end: createNoteAnalysis(summarizeProgress(progress)), actions: refused };
 }
 
-function getApproval({ context, reading }: Omit<IssueScope, 'known'>, { tables }: AgentParts) {
+function getApproval({ context, reading }: Omit<IssueScope, 'known'>, { tables }: ProductOwnerParts) {
   return getRow(tables, 'approvals', tableKey(context.event.subject, reading.textHash));
 }
 
 /** Returns their numbers. @throws MeshError `effect-unserved` */
-async function openSubIssues(plan: IssuePlan, approvedAt: number, scope: IssueScope, parts: AgentParts) {
+async function openSubIssues(plan: IssuePlan, approvedAt: number, scope: IssueScope, parts: ProductOwnerParts) {
   const { context, reading } = scope;
   const { event, assignment, signal } = context;
   const { effects } = parts;
@@ -83,7 +85,11 @@ async function openSubIssues(plan: IssuePlan, approvedAt: number, scope: IssueSc
 }
 
 /** Not every forge has sub-issues. The comment with the progress lists the parts anyway. */
-async function linkPart(link: Effect, signal: AbortSignal, parts: AgentParts & { readonly effects: EffectService }) {
+async function linkPart(
+  link: Effect,
+  signal: AbortSignal,
+  parts: ProductOwnerParts & { readonly effects: EffectService },
+) {
   try {
     await parts.effects.perform(link, signal);
   } catch (error) {
@@ -95,7 +101,7 @@ async function linkPart(link: Effect, signal: AbortSignal, parts: AgentParts & {
 async function readPart(
   number: number,
   { context }: IssueScope,
-  { forge }: AgentParts,
+  { forge }: ProductOwnerParts,
 ): Promise<ForgeIssue | undefined> {
   try {
     const issue = await forge?.issue({ repository: context.event.repository, number }, context.signal);

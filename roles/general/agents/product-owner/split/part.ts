@@ -2,13 +2,13 @@ import { CODE_DIGITS } from '../../../../policy/approval-code.ts';
 import { parseRelayFacts } from '../../../../policy/development.ts';
 import { listPartIssues } from '../../../../policy/issue-plan.ts';
 import { countDevelopments } from '../../../../replica/queries/developments.ts';
-import type { AgentOptions, AgentParts } from '../../../context/agent-parts.ts';
 import { createNoteAnalysis } from '../../../workflow/analysis.ts';
 import { isWait } from '../../../workflow/waits.ts';
 import type { StepResult } from '../../../workflow/workflow.ts';
 import { computeApprovalCode } from '../approval-code.ts';
 import { loadStoredConversation, recordConversation } from '../conversation-store.ts';
 import type { IssueScope } from '../machine.ts';
+import type { ProductOwnerParts } from '../parts.ts';
 import { postStandingComment } from './standing-comment.ts';
 
 const BUILD_AGAIN = 'Say here what should be different. `/mindmesh ok` then builds this part again.';
@@ -17,8 +17,7 @@ const BUILD_AGAIN = 'Say here what should be different. `/mindmesh ok` then buil
 export async function followPart(
   parent: string,
   scope: IssueScope,
-  options: AgentOptions,
-  parts: AgentParts,
+  parts: ProductOwnerParts,
 ): Promise<StepResult<never>> {
   const { context, reading, known } = scope;
   const { subject } = context.event;
@@ -39,7 +38,7 @@ export async function followPart(
       : isOpen && closedPull !== undefined
         ? { name: `closed ${closedPull}`, text: `#${closedPull} was closed without a merge. ${BUILD_AGAIN}` }
         : undefined;
-  const refused = comment === undefined ? [] : await postStandingComment(comment, scope, options, parts);
+  const refused = comment === undefined ? [] : await postStandingComment(comment, scope, parts);
   return isWait(refused)
     ? refused
     : { end: createNoteAnalysis(`A part of ${parent}. State: ${status}.`), actions: refused };

@@ -4,12 +4,13 @@ import { countDevelopments } from '../../../../replica/queries/developments.ts';
 import { getRow } from '../../../../replica/tables/rows.ts';
 import { cleanSource } from '../../../../text/markdown/source.ts';
 import { cleanPlain } from '../../../../text/markdown/untrusted.ts';
-import { maskSecrets, type Redact } from '../../../../text/secrets/redact.ts';
+import type { Redact } from '../../../../text/secrets/redact.ts';
 import type { AgentParts } from '../../../context/agent-parts.ts';
 import { renderBlocks, renderInline } from '../../../markdown/outgoing.ts';
 import { joinBlocks } from '../../../markdown/result-comment.ts';
 import type { ProposedPart } from '../form.ts';
 import type { IssueScope } from '../machine.ts';
+import type { ProductOwnerParts } from '../parts.ts';
 
 export const MAX_PARTS = 8;
 /** With the description, a plan must fit into one comment and one record. */
@@ -17,15 +18,18 @@ const MAX_PLAN_BYTES = 24_000;
 const MAX_TITLE_CHARS = 120;
 
 /** A plan needs an approval by a code of its own, so a text that would be built without one is not split. */
-export async function canSplit({ context: { event }, reading }: IssueScope, parts: AgentParts): Promise<boolean> {
-  const { effects, tables, isApprovalWanted = () => true } = parts;
+export async function canSplit(
+  { context: { event }, reading }: IssueScope,
+  parts: ProductOwnerParts,
+): Promise<boolean> {
+  const { effects, tables, isApprovalWanted } = parts;
   if (effects?.serves('issue') !== true || !effects.serves('comment') || !isApprovalWanted(event.repository))
     return false;
   const { textHash } = reading;
   const approval = getRow(tables, 'approvals', tableKey(event.subject, textHash));
   const isUnused = (approval?.round ?? 0) >= countDevelopments({ subject: event.subject, textHash }, tables);
   if (approval?.verdict === 'approved' && approval.plan === undefined && isUnused) return false;
-  return textHash !== '' && (await parts.codeKey?.()) !== undefined;
+  return textHash !== '' && (await parts.codeKey()) !== undefined;
 }
 
 export interface Proposal {
@@ -42,7 +46,7 @@ export interface Proposal {
 export function toProposal(
   proposed: readonly ProposedPart[],
   announced: IssuePlan | undefined,
-  { runtime, redact = maskSecrets }: Pick<AgentParts, 'runtime' | 'redact'>,
+  { runtime, redact }: Pick<AgentParts, 'runtime' | 'redact'>,
 ): Proposal {
   const parts = proposed.map((part) => sanitizePart(part, redact)).filter(({ title, text }) => title + text !== '');
   if (parts.length < 2) return {};
@@ -62,7 +66,7 @@ function sanitizePart({ title, description }: ProposedPart, redact: Redact): Pla
   return { title: shortened, text: text || renderInline(shortened, redact).trim() };
 }
 
-export function formatProposal({ plan, isOversized }: Proposal, redact?: Redact): string {
+export function formatProposal({ plan, isOversized }: Proposal, redact: Redact): string {
   if (isOversized === true)
     return `It is large, and does not fit into a plan of ${MAX_PARTS} short parts: consider splitting it by hand.`;
   if (plan === undefined) return '';

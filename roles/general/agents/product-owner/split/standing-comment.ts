@@ -1,19 +1,18 @@
 import { computeDigest } from '../../../../../protocols/ids.ts';
-import type { AgentOptions, AgentParts } from '../../../context/agent-parts.ts';
 import { createStepContext } from '../../../context/step-context.ts';
 import { filterServedOutputs, performPlan } from '../../../loop/publish.ts';
 import { formatHeading, joinBlocks } from '../../../markdown/result-comment.ts';
 import { createSignature } from '../../../outputs/output.ts';
 import type { IssueScope } from '../machine.ts';
+import type { ProductOwnerParts } from '../parts.ts';
 
 /** Writes the one comment of this name on the issue, or updates it. Returns like `performPlan`. */
 export function postStandingComment(
   { name, text }: { readonly name: string; readonly text: string },
   { context, reading: { number } }: IssueScope,
-  options: AgentOptions,
-  parts: AgentParts,
+  parts: ProductOwnerParts,
 ): ReturnType<typeof performPlan> {
-  const step = createStepContext(context, options, parts);
+  const step = createStepContext(context, parts);
   const body = joinBlocks([formatHeading(createSignature(step)), text]);
   const intent = { kind: 'comment', target: { repository: context.event.repository, number }, body } as const;
   // A step that is repeated may have something else to say.

@@ -1,6 +1,6 @@
 import { type EffectKey, sharedKey } from '../../../../../protocols/effects/effects.ts';
 import { canAnswerQuestions, parseQuestion } from '../../../../policy/question.ts';
-import type { AgentOptions, AgentParts } from '../../../context/agent-parts.ts';
+import type { AgentParts } from '../../../context/agent-parts.ts';
 import { createStepContext, pinToHead, type StepContext } from '../../../context/step-context.ts';
 import { toIssueRef } from '../../../context/tool-context.ts';
 import { performPlan } from '../../../loop/publish.ts';
@@ -8,7 +8,8 @@ import { EMPTY_TRANSCRIPT } from '../../../loop/transcript.ts';
 import { countObjection } from '../../../review/outcomes/count-outcomes.ts';
 import { withdrawRemark } from '../../../review/verdicts.ts';
 import { type Analysis, createNoteAnalysis } from '../../../workflow/analysis.ts';
-import { type AgentHandler, toAgentHandler } from '../../../workflow/runner.ts';
+import type { HandlerSelector } from '../../../workflow/runner.ts';
+import { toAgentHandler } from '../../../workflow/runner.ts';
 import { isWait } from '../../../workflow/waits.ts';
 import type { StepResult, TaskContext, Workflow } from '../../../workflow/workflow.ts';
 import { learn } from './lesson.ts';
@@ -22,24 +23,24 @@ type State = ConversationState | null;
 type ConversationStep = (state: ConversationState, step: StepContext) => Promise<StepResult<State>>;
 
 /** Answers replies in the mesh's threads, `/mindmesh ask`, and questions that mention the mesh's account. */
-export function withConversations(next: AgentHandler, options: AgentOptions, parts: AgentParts): AgentHandler {
-  const answering = toAgentHandler(createConversationWorkflow(options, parts));
+export function selectConversation(parts: AgentParts): HandlerSelector {
+  const converse = toAgentHandler(createConversationWorkflow(parts));
   const isQuestion = ({ general, event, assignment }: TaskContext) =>
     assignment !== undefined && canAnswerQuestions(general.name) && parseQuestion(event) !== undefined;
-  return (runner, context, session) => (isQuestion(context) ? answering : next)(runner, context, session);
+  return (context) => (isQuestion(context) ? converse : undefined);
 }
 
 /** The answer is checkpointed before anything is recorded, and the reply before it is written. */
-function createConversationWorkflow(options: AgentOptions, parts: AgentParts): Workflow<State> {
+function createConversationWorkflow(parts: AgentParts): Workflow<State> {
   const toStep = (run: ConversationStep) => (state: State, context: TaskContext) => {
-    const step = createStepContext(context, options, parts);
+    const step = createStepContext(context, parts);
     return state === null ? open(step) : run(state, pinToHead(step, state.conversation.pull));
   };
   return {
     begin: () => ({ step: 'open', state: null }),
     decode: (state) => (state === null ? null : decodeState(state)),
     steps: {
-      open: (_state, context) => open(createStepContext(context, options, parts)),
+      open: (_state, context) => open(createStepContext(context, parts)),
       think: toStep(think),
       act: toStep(callTools),
       record: toStep(recordConsequences),

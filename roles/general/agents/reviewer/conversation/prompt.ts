@@ -61,14 +61,14 @@ export async function buildPrompt(
 
 function buildVariables(conversation: Conversation, tools: readonly ToolName[], step: StepContext) {
   const { standing, isCommand, comment, thread, earlier, omitted, pull } = conversation;
-  const { task, manifest, options, toolContext } = step;
+  const { task, manifest, toolContext, parts } = step;
   const { title, description, author } = pull;
   const fence = (label: string, value: unknown) => fenceUntrusted(label, JSON.stringify(value, null, 1));
   const file = thread && toolContext.redact(cleanPlain(thread.path).value);
   const comments = earlier.map(({ by, isOwn, text }) => (isOwn ? { isYours: true, text } : { by, text }));
   return {
     general: { name: task.general.name, title: manifest.title },
-    node: { org: options.self.org, cluster: options.self.cluster },
+    node: { org: parts.self.org, cluster: parts.self.cluster },
     tools: tools.join(', '),
     isCommand,
     hasRemark: thread?.remark !== undefined,

@@ -22,7 +22,7 @@ export async function think(state: ConversationState, step: StepContext): Promis
   const { task, parts } = step;
   const { model, runtime } = parts;
   if (model === undefined) return giveUp(state, { cause: 'no-model', reason: NO_MODEL });
-  const settings = await parts.settings?.(step.toolContext);
+  const settings = await parts.settings(step.toolContext);
   if (settings?.lacksExclusions === true)
     return giveUp(state, { cause: 'settings', reason: settings.problems.join('; ') });
   const prompt = await buildPrompt(state, step, model);

@@ -34,7 +34,7 @@ async function startStranger(t: TestContext, status: number): Promise<string> {
 }
 
 test('cli / ways / with its address and token an orchestrator elsewhere is asked, and has runs made', async (t) => {
-  const { url } = await serveRoutes(t, { routes: [operatorRoutes(operatorApi())] });
+  const { url } = await serveRoutes(t, { routes: [operatorRoutes(operatorApi(), 'unmasked')] });
   assert.match((await call('status', `${url}/`)).out, /^me is /);
   const { exit, out, err } = await call(DOCS, url);
   assert.deepEqual([exit, err], [0, '']);
@@ -43,7 +43,7 @@ test('cli / ways / with its address and token an orchestrator elsewhere is asked
 
 test('cli / ways / events come over HTTP as they happen', async (t) => {
   const operator = operatorApi();
-  const { url } = await serveRoutes(t, { routes: [operatorRoutes(operator)] });
+  const { url } = await serveRoutes(t, { routes: [operatorRoutes(operator, 'unmasked')] });
   const ended = new AbortController();
   const seen: EventLine[] = [];
   const following = (async () => {
@@ -58,7 +58,7 @@ test('cli / ways / events come over HTTP as they happen', async (t) => {
 });
 
 test('cli / ways / what goes wrong is told with what to do about it', async (t) => {
-  const { url, server } = await serveRoutes(t, { routes: [operatorRoutes(operatorApi())] });
+  const { url, server } = await serveRoutes(t, { routes: [operatorRoutes(operatorApi(), 'unmasked')] });
   const cases = [
     { line: 'status', url, token: '', exit: 4, says: / requires a token\nfix: Set MINDMESH_TOKEN / },
     { line: 'status', url, token: 'wrong', exit: 4, says: / requires another token\n/ },

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { combineChecks, toCheckFindings } from '../../../../../roles/general/development/check-report.ts';
 import type { ForgeCheck } from '../../../../../roles/ports/forge/forge.ts';
+import { maskSecrets } from '../../../../../roles/text/secrets/redact.ts';
 
 const check = (name: string, conclusion: string | undefined, more: Partial<ForgeCheck> = {}): ForgeCheck => ({
   name,
@@ -39,7 +40,7 @@ test('general / check report / the verdict, and what is worth a word', () => {
   for (const { id, items, verdict, told = [] } of cases) {
     assert.equal(combineChecks(items), verdict, id);
     assert.deepEqual(
-      toCheckFindings(items).map(({ severity, title }) => `${severity} ${title}`),
+      toCheckFindings(items, maskSecrets).map(({ severity, title }) => `${severity} ${title}`),
       told,
       id,
     );
@@ -53,7 +54,7 @@ test('general / check report / each failure has its summary and its page; what w
     check('build', 'failure', { summary: 'x'.repeat(900), url: 'javascript:alert(1)' }),
   ];
   assert.deepEqual(
-    toCheckFindings(items).map(({ where, detail }) => [where, detail]),
+    toCheckFindings(items, maskSecrets).map(({ where, detail }) => [where, detail]),
     [
       ['build', `${'x'.repeat(300)}…`],
       ['e2e', 'gave up https://ci.example/7'],
@@ -67,6 +68,7 @@ test('general / check report / no secret is kept, and very many fit into a recor
   const hostile = { summary: `${secret} ${'ü'.repeat(900)}`, url: `https://ci.example/${'x'.repeat(480)}` };
   const failures = toCheckFindings(
     Array.from({ length: 900 }, (_, i) => check(`${secret} ${i} ${'n'.repeat(300)}`, 'failure', hostile)),
+    maskSecrets,
   );
   assert.ok(Buffer.byteLength(JSON.stringify(failures)) < 128 * 1024);
   assert.doesNotMatch(JSON.stringify(failures), /ghp_/);

@@ -43,7 +43,7 @@ for (const { id, records, wanted, grant } of CASES) {
   test(`general / grant / ${id}: ${grant === undefined ? 'none' : 'begins'}`, async () => {
     const node = await startedNode('a');
     for (const record of records) await node.replica.append(record);
-    const parts = { tables: node.disk, ...(wanted === false && { isApprovalWanted: () => false }) };
+    const parts = { tables: node.disk, isApprovalWanted: () => wanted !== false };
     assert.deepEqual(await findGrant(EVENT, parts), grant);
   });
 }
@@ -52,7 +52,14 @@ test('general / grant / a replay has the grant of the event that it repeats', as
   const node = await startedNode('a');
   for (const record of [BEGINS, OK]) await node.replica.append(record);
   const again = { ...EVENT, id: buildEventId('replay', '1'), causationid: EVENT.id };
-  assert.deepEqual(await findGrant(again, { tables: node.disk }), { textHash: HASH, by: 'ada' });
+  assert.deepEqual(await findGrant(again, { tables: node.disk, isApprovalWanted: () => true }), {
+    textHash: HASH,
+    by: 'ada',
+  });
   const made = { ...again, id: buildEventId('api', '1') };
-  assert.equal(await findGrant(made, { tables: node.disk }), undefined, 'anybody may name a cause');
+  assert.equal(
+    await findGrant(made, { tables: node.disk, isApprovalWanted: () => true }),
+    undefined,
+    'anybody may name a cause',
+  );
 });

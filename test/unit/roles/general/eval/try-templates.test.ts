@@ -7,6 +7,7 @@ import { createDeveloperState } from '../../../../../roles/general/agents/develo
 import { analyseIssue } from '../../../../../roles/general/agents/product-owner/ask.ts';
 import { readIssue } from '../../../../../roles/general/agents/product-owner/issue-snapshot.ts';
 import { WORKFLOW_VARIABLES } from '../../../../../roles/general/eval/try-templates.ts';
+import { defaultParts } from '../../../../fakes/agent-parts.ts';
 import { cardOf } from '../../../../fakes/cards.ts';
 import { issueEvent } from '../../../../fakes/events.ts';
 import { MemoryJournal } from '../../../../fakes/journal.ts';
@@ -47,7 +48,7 @@ test('generals / trial / templates of the developer are tried with their real va
     context: { code: [], tests: [], documents: [], leftOut: {}, suites: [], conventions },
     state: createDeveloperState({ number: 7, title: 'Count', body: '', textHash: 'a' }, 'main'),
   };
-  await askModel(question, context, { self }, parts);
+  await askModel(question, context, { ...defaultParts(self), ...parts });
   assert.deepEqual(own(), [...(WORKFLOW_VARIABLES['developer-general'] ?? [])].sort());
 });
 
@@ -55,6 +56,8 @@ test('generals / trial / templates of the product owner are tried with their rea
   const { parts, own } = listening();
   const { self, context } = sceneOf('product-owner-general');
   const reading = (await readIssue(context, undefined)) ?? assert.fail('the event is about no issue');
-  await analyseIssue({ context, reading, known: undefined }, { self }, parts).catch(() => undefined);
+  await analyseIssue({ context, reading, known: undefined }, { ...defaultParts(self), ...parts }).catch(
+    () => undefined,
+  );
   assert.deepEqual(own(), [...(WORKFLOW_VARIABLES['product-owner-general'] ?? [])].sort());
 });

@@ -11,6 +11,7 @@ import {
   renderInline,
   truncateMarkdown,
 } from '../../../../../roles/general/markdown/outgoing.ts';
+import { maskSecrets } from '../../../../../roles/text/secrets/redact.ts';
 import { hostileComment, OWN_LINK } from '../../../../fakes/hostile-markdown.ts';
 import { seeded } from '../../../../fakes/manual-runtime.ts';
 
@@ -74,14 +75,14 @@ const WRITTEN = {
 };
 for (const [id, text] of Object.entries(WRITTEN)) {
   test(`general / outgoing / a suggestion in a text becomes plain code, byte for byte: ${id}`, () => {
-    assert.deepEqual(contentsOf(renderBlocks(text), 'fence'), [BLOCK]);
-    assert.equal(suggestionsIn(renderBlocks(text)), 0);
-    assert.doesNotMatch(MARKDOWN.render(renderBlocks(text)), /@octocat|<code>Thanks/);
-    assert.equal(renderBlocks(renderBlocks(text)), renderBlocks(text));
+    assert.deepEqual(contentsOf(renderBlocks(text, maskSecrets), 'fence'), [BLOCK]);
+    assert.equal(suggestionsIn(renderBlocks(text, maskSecrets)), 0);
+    assert.doesNotMatch(MARKDOWN.render(renderBlocks(text, maskSecrets)), /@octocat|<code>Thanks/);
+    assert.equal(renderBlocks(renderBlocks(text, maskSecrets), maskSecrets), renderBlocks(text, maskSecrets));
   });
 
   test(`general / outgoing / a block stays byte for byte within a list item: ${id}`, () => {
-    const list = `- First\n${renderIndented(text)}\n- Second`;
+    const list = `- First\n${renderIndented(text, maskSecrets)}\n- Second`;
     assert.deepEqual(contentsOf(list, 'fence'), [BLOCK]);
     assert.ok(tokensOf(list).every(({ type, level }) => type !== 'fence' || level === 2));
   });
@@ -89,7 +90,7 @@ for (const [id, text] of Object.entries(WRITTEN)) {
 
 test('general / outgoing / indented code stays byte for byte', () => {
   assert.equal(
-    renderBlocks('Use:\n\n    @login_required\n    def a(): pass'),
+    renderBlocks('Use:\n\n    @login_required\n    def a(): pass', maskSecrets),
     'Use:\n\n```\n@login_required\ndef a(): pass\n```',
   );
 });
@@ -98,10 +99,10 @@ for (const line of CODE.map((each) => each.trim())) {
   test(`general / outgoing / a span stays byte for byte: ${line}`, () => {
     const text = `Take \`\` ${line} \`\`, @octocat.`;
     for (const markdown of [
-      renderBlocks(text),
-      `**${renderInline(text)}**`,
-      renderCode(line),
-      renderInline(`\`\`\`js\n${line}\n\`\`\``),
+      renderBlocks(text, maskSecrets),
+      `**${renderInline(text, maskSecrets)}**`,
+      renderCode(line, maskSecrets),
+      renderInline(`\`\`\`js\n${line}\n\`\`\``, maskSecrets),
     ]) {
       assert.deepEqual(contentsOf(markdown, 'code_inline'), [line]);
     }
@@ -109,13 +110,19 @@ for (const line of CODE.map((each) => each.trim())) {
 }
 
 test('general / outgoing / a span may go on in the next line, and have bars in a table', () => {
-  assert.deepEqual(contentsOf(renderBlocks('Call `a[0](b,\nc)` and `@d`.'), 'code_inline'), ['a[0](b, c)', '@d']);
-  assert.deepEqual(contentsOf(renderBlocks('| a |\n|---|\n| `@b || c` |'), 'code_inline'), ['@b || c']);
+  assert.deepEqual(contentsOf(renderBlocks('Call `a[0](b,\nc)` and `@d`.', maskSecrets), 'code_inline'), [
+    'a[0](b, c)',
+    '@d',
+  ]);
+  assert.deepEqual(contentsOf(renderBlocks('| a |\n|---|\n| `@b || c` |', maskSecrets), 'code_inline'), ['@b || c']);
 });
 
 test('general / outgoing / prose reads as it was written', () => {
   const text = 'A ` and a [ in x<y, @octocat, #7 and [a](b) \\';
-  assert.equal(MARKDOWN.renderInline(renderInline(text)).replaceAll('\u200b', ''), text.replace('<', '&lt;'));
+  assert.equal(
+    MARKDOWN.renderInline(renderInline(text, maskSecrets)).replaceAll('\u200b', ''),
+    text.replace('<', '&lt;'),
+  );
 });
 
 const SPOILT = {
@@ -126,18 +133,18 @@ const SPOILT = {
 };
 for (const [id, text] of Object.entries(SPOILT)) {
   test(`general / outgoing / a suggestion that ${id} is shown, but cannot be committed`, () => {
-    assert.equal(suggestionsIn(renderBlocks(text)), 0);
-    assert.match(contentsOf(renderBlocks(text), 'fence').join(), /^const a = /);
+    assert.equal(suggestionsIn(renderBlocks(text, maskSecrets)), 0);
+    assert.match(contentsOf(renderBlocks(text, maskSecrets), 'fence').join(), /^const a = /);
   });
 }
 
 test('general / outgoing / a marker in code is no marker', () => {
   const marker = withMarker('', MARKER).trim();
   for (const markdown of [
-    renderBlocks(`\`\`\`\n${marker}`),
-    renderInline(`\`${marker}\``),
-    renderIndented(`\t${marker}`),
-    renderCode(marker),
+    renderBlocks(`\`\`\`\n${marker}`, maskSecrets),
+    renderInline(`\`${marker}\``, maskSecrets),
+    renderIndented(`\t${marker}`, maskSecrets),
+    renderCode(marker, maskSecrets),
   ]) {
     assert.deepEqual([parseHops(markdown), parseEffectKey(markdown)], [0, undefined]);
     assert.ok(markdown.replaceAll('\u200b', '').includes(marker));
@@ -145,13 +152,13 @@ test('general / outgoing / a marker in code is no marker', () => {
 });
 
 test('general / outgoing / a diagram is shown as its code, because it could load an image', () => {
-  assert.equal(renderBlocks('```mermaid\ngraph TD\n```'), '```\ngraph TD\n```');
+  assert.equal(renderBlocks('```mermaid\ngraph TD\n```', maskSecrets), '```\ngraph TD\n```');
 });
 
 test('general / outgoing / a cut at any length keeps the limit, whole characters and whole lines of code', () => {
   const lines = ['one(@a);', 'two(#1);', 'three(<b>);'];
   const block = (language: string) => `\`\`\`${language}\n${lines.join('\n')}\n\`\`\``;
-  const text = `👩‍👩‍👧👩‍👩‍👧 See \`@a b c\` now.\n\n- Item\n${renderIndented(block('js'))}\n\n${block('suggestion')}\n\nThe last words.`;
+  const text = `👩‍👩‍👧👩‍👩‍👧 See \`@a b c\` now.\n\n- Item\n${renderIndented(block('js'), maskSecrets)}\n\n${block('suggestion')}\n\nThe last words.`;
   assert.equal(truncateMarkdown(text, text.length), text);
   for (let max = 1; max < text.length; max++) {
     const cut = truncateMarkdown(text, max);
@@ -167,7 +174,7 @@ test('general / outgoing / a cut at any length keeps the limit, whole characters
 });
 
 test('outgoing / characters that control or reorder text are shown, and a suggestion with them cannot be committed', () => {
-  const text = renderBlocks('if \u202eadmin\u001b `a\u2066b`\n```suggestion\nx = 1; // \u202e\u009b\n```');
+  const text = renderBlocks('if \u202eadmin\u001b `a\u2066b`\n```suggestion\nx = 1; // \u202e\u009b\n```', maskSecrets);
   assert.equal(text, 'if \\u202eadmin\\u001b `a\\u2066b`\n\n```\nx = 1; // \\u202e\\u009b\n```');
-  assert.equal(renderInline('שלום\u200f 1'), 'שלום\u200f 1');
+  assert.equal(renderInline('שלום\u200f 1', maskSecrets), 'שלום\u200f 1');
 });

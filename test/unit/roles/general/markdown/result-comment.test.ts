@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { formatComment } from '../../../../../roles/general/markdown/result-comment.ts';
 import type { Analysis } from '../../../../../roles/general/workflow/analysis.ts';
-import { createRedactor } from '../../../../../roles/text/secrets/redact.ts';
+import { createRedactor, maskSecrets } from '../../../../../roles/text/secrets/redact.ts';
 import { ANSWER } from '../../../../fakes/scripted-model.ts';
 
-const BY = { general: 'security-general', cluster: 'prod-us' };
+const BY = { general: 'security-general', cluster: 'prod-us', redact: maskSecrets };
 const NO_USAGE = { promptTokens: 0, completionTokens: 0, costUsd: 0 };
 const ANALYSIS: Analysis = { answer: ANSWER, engine: 'model', model: 'gpt', usage: NO_USAGE };
 

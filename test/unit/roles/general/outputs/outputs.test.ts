@@ -15,6 +15,7 @@ import type { EffectKind } from '../../../../../roles/ports/effects.ts';
 import type { ChangedFile } from '../../../../../roles/ports/forge/forge.ts';
 import type { Tables } from '../../../../../roles/ports/store/tables.ts';
 import { PULL_REQUEST_EFFECT } from '../../../../../roles/replica/tables/developed-pulls.ts';
+import { defaultParts } from '../../../../fakes/agent-parts.ts';
 import { cardOf, peerNamed } from '../../../../fakes/cards.ts';
 import { issueEvent, type meshEvent, pullRequestEvent, pushEvent } from '../../../../fakes/events.ts';
 import { MemoryJournal } from '../../../../fakes/journal.ts';
@@ -83,7 +84,7 @@ async function shown({
   const usage = { promptTokens: 0, completionTokens: 0, costUsd: 0 };
   const analysis: Analysis = { answer: { ...ANSWER, ...answer }, engine, usage };
   const reviewing = isReview(event) ? { head: 'b'.repeat(40), earlier: [...earlier], news: '' } : undefined;
-  return planEffects(analysis, createStepContext(context, { self: cardOf('node') }, parts), reviewing);
+  return planEffects(analysis, createStepContext(context, { ...defaultParts(cardOf('node')), ...parts }), reviewing);
 }
 
 const HIGH = { severity: 'high', title: 'A hole', detail: 'Here.', where: 'src/page.ts' } as const;

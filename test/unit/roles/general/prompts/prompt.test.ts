@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { LIST_LIMITS } from '../../../../../protocols/events/event-constants.ts';
 import { renderPrompts } from '../../../../../roles/general/prompts/prompt.ts';
 import type { Templates } from '../../../../../roles/ports/templates.ts';
+import { maskSecrets } from '../../../../../roles/text/secrets/redact.ts';
 import { cardOf } from '../../../../fakes/cards.ts';
 import { pullRequestEvent, pushEvent } from '../../../../fakes/events.ts';
 
@@ -10,7 +11,7 @@ import { pullRequestEvent, pushEvent } from '../../../../fakes/events.ts';
 const templates: Templates = { render: (name, context) => JSON.stringify({ name, ...context }) };
 const general = { name: 'security-general', specialisations: ['security', 'compliance'], concurrency: 1, capacity: 1 };
 const contextOf = (...[event]: [Parameters<typeof renderPrompts>[1]]) =>
-  JSON.parse(renderPrompts(general, event, { self: cardOf('node'), templates }).user);
+  JSON.parse(renderPrompts(general, event, { self: cardOf('node'), templates, redact: maskSecrets }).user);
 
 test('general / prompt / texts of the event appear only in the payload', () => {
   const words = { title: 'untrusted-title', body: 'untrusted-body' };
@@ -56,7 +57,7 @@ test('general / prompt / an event at every limit is cut to fit, and the prompt s
 
 test("general / prompt / a general of an operator's own gets the general prompts under its own name", () => {
   const own = { name: 'billing-general', specialisations: ['billing'], concurrency: 1, capacity: 1 };
-  const { system } = renderPrompts(own, pullRequestEvent(), { self: cardOf('node'), templates });
+  const { system } = renderPrompts(own, pullRequestEvent(), { self: cardOf('node'), templates, redact: maskSecrets });
   const { name, general: told } = JSON.parse(system);
   assert.equal(name, 'generals/general-purpose-general/system');
   assert.deepEqual(told, { name: 'billing-general', title: 'billing-general', specialisations: 'billing' });

@@ -8,6 +8,7 @@ import { recordJudgement, withdrawRemark } from '../../../../../roles/general/re
 import { loadOutcomesView } from '../../../../../roles/operator/outcomes-view.ts';
 import type { ReviewThread } from '../../../../../roles/ports/forge/review-threads.ts';
 import { COUNTERS } from '../../../../../roles/replica/tables/events.ts';
+import { maskSecrets } from '../../../../../roles/text/secrets/redact.ts';
 import { pullRequestEvent } from '../../../../fakes/events.ts';
 import { ManualClock } from '../../../../fakes/manual-runtime.ts';
 import { MemoryDisk } from '../../../../fakes/memory-disk.ts';
@@ -92,7 +93,7 @@ test('outcomes / a rejected finding counts once, and not as posted', async () =>
   const { clock, world, node, count } = await reviewed({ findings: [] });
   const [remark = ''] = listRemarkIds(reviewOf('security', [FAULT]));
   const verdicts = [{ remark, outcome: 'rejected', title: FAULT.title, reason: 'Line 1 handles it.' } as const];
-  const parts = { journal: node.replica, runtime: node.runtime };
+  const parts = { journal: node.replica, runtime: node.runtime, redact: maskSecrets };
   await recordJudgement(JUDGE, 'checked', { remarks: [remark], verdicts }, parts);
   for (const number of [2, 3]) {
     await asks(node, number, ['security']);
@@ -107,7 +108,7 @@ test('outcomes / a withdrawn remark was objected to, and is neither fixed nor re
   const { clock, node, remark, setThread, count } = await reviewed();
   setThread({ isAnswered: true });
   const withdrawal = { ...JUDGE, remark, title: FAULT.title, reason: 'The caller compares.' };
-  await withdrawRemark(withdrawal, { journal: node.replica, runtime: node.runtime });
+  await withdrawRemark(withdrawal, { journal: node.replica, runtime: node.runtime, redact: maskSecrets });
   await clock.advance(GATHERED);
   assert.deepEqual(await count(), [{ name: GENERAL, posted: 1, objected: 1, withdrawn: 1 }]);
 });

@@ -9,6 +9,7 @@ import { buildReviewResult } from '../../../../../roles/general/review/note.ts';
 import { startReview } from '../../../../../roles/general/review/reviewing.ts';
 import type { Analysis } from '../../../../../roles/general/workflow/analysis.ts';
 import type { ChangedFile, CommitRange, Comparison, Forge } from '../../../../../roles/ports/forge/forge.ts';
+import { defaultParts } from '../../../../fakes/agent-parts.ts';
 import { meshEvent, pullRequestEvent } from '../../../../fakes/events.ts';
 import { ManualClock } from '../../../../fakes/manual-runtime.ts';
 import { eventId } from '../../../../fakes/records.ts';
@@ -82,7 +83,7 @@ async function begin({
   const general = { name: 'security-general', specialisations: [], concurrency: 1, capacity: 1 };
   const assignment = { eventId: event.id, slot: reviewOf('security', []).slot, attempt: 1, isRepeat: false };
   const context = { general, event, assignment, signal: new AbortController().signal };
-  const step = createStepContext(context, { self: node.card }, parts);
+  const step = createStepContext(context, { ...defaultParts(node.card), ...parts });
   const begun = await startReview(step);
   return {
     step,

@@ -8,6 +8,7 @@ import type { Verdict } from '../../../../../protocols/work/verdicts.ts';
 import { toEarlierRemarks } from '../../../../../roles/general/review/earlier-remarks.ts';
 import { collectRemarks, listRemarkIds } from '../../../../../roles/general/review/remarks.ts';
 import { selectVerdicts, withdrawRemark } from '../../../../../roles/general/review/verdicts.ts';
+import { maskSecrets } from '../../../../../roles/text/secrets/redact.ts';
 import { ManualClock } from '../../../../fakes/manual-runtime.ts';
 import { eventId } from '../../../../fakes/records.ts';
 import { asks, PullWorld, reviewNode, says } from '../../../../fakes/review-node.ts';
@@ -41,7 +42,7 @@ async function withdrawFirst(findings: readonly Finding[]) {
     const withdrawal = { subject: 'acme/app#7', general: GENERAL, actor: 'alice', title: FAULT.title, reason };
     await withdrawRemark(
       { ...task, ...withdrawal, remark: FAULT_ID },
-      { journal: node.replica, runtime: node.runtime },
+      { journal: node.replica, runtime: node.runtime, redact: maskSecrets },
     );
     await clock.advance(GATHERED);
   }

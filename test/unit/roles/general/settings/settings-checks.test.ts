@@ -6,6 +6,7 @@ import { assembleEffects } from '../../../../../roles/effects/assemble.ts';
 import { SettingsChecks } from '../../../../../roles/general/settings/settings-checks.ts';
 import { rendezvousOrder } from '../../../../../roles/policy/rendezvous.ts';
 import type { ChangedFile } from '../../../../../roles/ports/forge/forge.ts';
+import { maskSecrets } from '../../../../../roles/text/secrets/redact.ts';
 import { OutsideWorld } from '../../../../fakes/effect-world.ts';
 import { meshEvent, pullRequestEvent } from '../../../../fakes/events.ts';
 import { countingMeter } from '../../../../fakes/manual-runtime.ts';
@@ -60,7 +61,7 @@ async function told({ events, text, files = [changed], world = new OutsideWorld(
   const { service } = assembleEffects({ self: peer }, { adapters, journal, tables, runtime, meter: countingMeter() });
   const forge = new MemoryForge({ ...(text !== undefined && { files: { [FILE]: text } }), changed: files });
   const roster = { members: () => members, onChange: () => {} };
-  const parts = { journal, tables, roster, service, forge, runtime };
+  const parts = { journal, tables, roster, service, forge, runtime, redact: maskSecrets };
   const checks = new SettingsChecks({ self: peer }, parts);
   const position = rendezvousOrder(
     HEAD,

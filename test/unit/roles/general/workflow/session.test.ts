@@ -6,6 +6,7 @@ import { WorkflowRunner } from '../../../../../roles/general/workflow/runner.ts'
 import { Sessions } from '../../../../../roles/general/workflow/session.ts';
 import type { TaskContext, Workflow } from '../../../../../roles/general/workflow/workflow.ts';
 import { BlobSync } from '../../../../../roles/replica/sync/blob-sync.ts';
+import { maskSecrets } from '../../../../../roles/text/secrets/redact.ts';
 import { pullRequestEvent } from '../../../../fakes/events.ts';
 import { FakeNetwork } from '../../../../fakes/fake-mesh.ts';
 import { recordsOn } from '../../../../fakes/general-node.ts';
@@ -51,9 +52,15 @@ async function boot(disk?: MemoryDisk, store?: MemoryBlobs) {
   // What is in the inbox was accepted before its session began.
   if (disk === undefined) await node.replica.append(acceptedRecord(0, TASK));
   const blobs = store && new BlobSync({ store, mesh: new FakeNetwork().mesh(node.peer), runtime: node.runtime });
-  const parts = { journal: node.replica, tables: node.disk, runtime: node.runtime, blobs };
+  const parts = {
+    journal: node.replica,
+    tables: node.disk,
+    runtime: node.runtime,
+    blobs,
+    redact: (text: string) => text,
+  };
   const sessions = new Sessions({ self: node.peer }, parts);
-  const runner = new WorkflowRunner({ runtime: node.runtime });
+  const runner = new WorkflowRunner({ runtime: node.runtime, redact: maskSecrets });
   const leaving = new AbortController();
   const context: TaskContext = { general: GENERAL, event: EVENT, signal: leaving.signal };
   return { ...node, sessions, runner, context, leaving };
@@ -124,7 +131,10 @@ test('general / session / a session that never gets further is not resumed forev
 
 test('general / session / a checkpoint of another node is used in a new execution', async () => {
   const node = await boot();
-  const other = new Sessions({ self: node.peer }, { journal: node.replica, tables: node.disk, runtime: node.runtime });
+  const other = new Sessions(
+    { self: node.peer },
+    { journal: node.replica, tables: node.disk, runtime: node.runtime, redact: (text: string) => text },
+  );
   await (await other.open(TASK, 1)).save({ step: 'turn', turn: 3, state: { said: ['a', 'b', 'c'] } });
   const elsewhere = new Sessions(
     { self: 'somebody else' as never },
@@ -132,6 +142,7 @@ test('general / session / a checkpoint of another node is used in a new executio
       journal: node.replica,
       tables: node.disk,
       runtime: node.runtime,
+      redact: (text: string) => text,
     },
   );
   assert.equal(elsewhere.canContinue(TASK, 1), false);

@@ -1,11 +1,12 @@
 import { effectKey } from '../../../../../protocols/effects/effects.ts';
 import { withMarker } from '../../../../../protocols/effects/marker.ts';
 import type { Issue, MeshEvent } from '../../../../../protocols/events/event.ts';
+import { DEVELOPER } from '../../../../../protocols/generals.ts';
 import { buildSlotId } from '../../../../../protocols/ids.ts';
 import type { ConversationRecord } from '../../../../../protocols/records/agent-records.ts';
 import type { MeshRecord } from '../../../../../protocols/records/record.ts';
 import { PeopleCommands, type PeopleOptions } from '../../../../../roles/orchestrator/people.ts';
-import { computeEventTextHash, DEVELOPER, READY_LABEL } from '../../../../../roles/policy/development.ts';
+import { computeEventTextHash, READY_LABEL } from '../../../../../roles/policy/development.ts';
 import { PULL_REQUEST_EFFECT } from '../../../../../roles/replica/tables/developed-pulls.ts';
 import { codeGenerationRecord, conversationRecord } from '../../../../fakes/agent-records.ts';
 import { issueEvent, pullRequestEvent } from '../../../../fakes/events.ts';

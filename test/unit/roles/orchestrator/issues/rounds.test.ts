@@ -69,7 +69,10 @@ for (const isWanted of [true, false]) {
     assert.equal(owner.began.length, 2, 'one approval is one development');
     for (const number of owner.began) {
       const event = { id: eventId(number), subject: SUBJECT, repository: 'acme/app' };
-      assert.deepEqual(await findGrant(event, { tables: owner.node.disk }), { textHash: HASH, by: 'ada' });
+      assert.deepEqual(await findGrant(event, { tables: owner.node.disk, isApprovalWanted: () => true }), {
+        textHash: HASH,
+        by: 'ada',
+      });
     }
   });
 }

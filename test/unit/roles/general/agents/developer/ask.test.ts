@@ -11,6 +11,7 @@ import { askModel } from '../../../../../../roles/general/agents/developer/ask.t
 import { inferConventions } from '../../../../../../roles/general/agents/developer/conventions.ts';
 import { createDeveloperState } from '../../../../../../roles/general/agents/developer/state.ts';
 import type { Customisation } from '../../../../../../roles/ports/templates.ts';
+import { defaultParts } from '../../../../../fakes/agent-parts.ts';
 import { cardOf } from '../../../../../fakes/cards.ts';
 import { issueEvent } from '../../../../../fakes/events.ts';
 import { MemoryJournal } from '../../../../../fakes/journal.ts';
@@ -61,7 +62,7 @@ async function asked(spent: number, { own = {} as Customisation, templates = loa
     manifests: new Map([[NAME, manifest]]),
   };
   const work = { general, event: issueEvent(), signal: new AbortController().signal };
-  const asking = askModel(question, work, { self }, parts);
+  const asking = askModel(question, work, { ...defaultParts(self), ...parts });
   return { asking, requests: model.requests };
 }
 

@@ -3,6 +3,7 @@ import { suite, test } from 'node:test';
 import { extractFailures, findNewFailures } from '../../../../../../roles/general/agents/developer/failures.ts';
 import { evaluateTestRun } from '../../../../../../roles/general/agents/developer/testing/report.ts';
 import { compareWithBaseline } from '../../../../../../roles/general/agents/developer/workbench.ts';
+import { maskSecrets } from '../../../../../../roles/text/secrets/redact.ts';
 
 interface Case {
   readonly before: string;
@@ -67,7 +68,7 @@ suite('developer / failures', () => {
   const SUITE = { folder: '', argv: ['npm', 'test'], shown: 'npm test', because: 'package.json' };
   const why = 'the tests ended with 1';
   const ran = (output: string, exitCode = 1) => {
-    const outcome = evaluateTestRun({ exitCode, output, timedOut: false });
+    const outcome = evaluateTestRun({ exitCode, output, timedOut: false }, maskSecrets);
     return { suite: SUITE, ...outcome, why, lacking: [] };
   };
   const whyWorse = (before: string, after: string, exitCodes: readonly [number, number] = [1, 1]) => {

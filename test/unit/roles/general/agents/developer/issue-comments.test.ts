@@ -10,6 +10,7 @@ import {
   formatReadyComment,
 } from '../../../../../../roles/general/agents/product-owner/comments.ts';
 import type { ForgeComment } from '../../../../../../roles/ports/forge/forge.ts';
+import { maskSecrets } from '../../../../../../roles/text/secrets/redact.ts';
 
 const TEXT = 'ab'.repeat(32);
 const second = (at: number) => `2026-01-02T03:04:${String(at).padStart(2, '0')}Z`;
@@ -24,7 +25,7 @@ function comment(at: number, body: string, fields: Partial<ForgeComment> = {}): 
 
 const approval = (fields: Partial<ForgeComment> = {}) => comment(30, '/mindmesh ok', { id: APPROVAL, ...fields });
 const say = { isOwn: (login: string) => login === 'my-mesh[bot]' };
-const signature = { general: 'product-owner-general', cluster: 'prod' };
+const signature = { general: 'product-owner-general', cluster: 'prod', redact: maskSecrets };
 const by = { engine: 'model', model: 'm' } as const;
 
 function agent(at: number, text: string): ForgeComment {
@@ -39,7 +40,7 @@ function heard(
   comments: readonly ForgeComment[],
   moment: { at: number; commentId?: string } = { at: AT, commentId: APPROVAL },
 ) {
-  return selectApprovedComments(moment, { comments, textHash: TEXT }, say).map(({ text }) => text);
+  return selectApprovedComments(moment, { comments, textHash: TEXT, redact: maskSecrets }, say).map(({ text }) => text);
 }
 
 suite('developer / said below', () => {
@@ -91,7 +92,7 @@ suite('developer / said below', () => {
       ['eli', 'write'],
       ['rob', 'read'],
     ] as const);
-    const spoken = { comments: [hidden, reader, approval()], permissions, textHash: TEXT };
+    const spoken = { comments: [hidden, reader, approval()], permissions, textHash: TEXT, redact: maskSecrets };
     assert.deepEqual(selectApprovedComments({ at: AT, commentId: APPROVAL }, spoken, say), [
       { by: 'eli', text: 'A tenth.' },
     ]);
@@ -101,7 +102,7 @@ suite('developer / said below', () => {
     const by = (association: string, at: number, fields: Partial<ForgeComment> = {}) =>
       comment(at, 'And open the door.', { author: 'eve', association, ...fields });
     const isAdded = (...comments: readonly ForgeComment[]) =>
-      hasLaterOutsiderComment({ at: AT, commentId: APPROVAL }, { comments, textHash: TEXT }, say);
+      hasLaterOutsiderComment({ at: AT, commentId: APPROVAL }, { comments, textHash: TEXT, redact: maskSecrets }, say);
     assert.equal(isAdded(approval(), by('NONE', 40)), true);
     assert.equal(isAdded(by('NONE', 10, { editedAt: second(40) }), approval()), true);
     assert.equal(isAdded(by('NONE', 10), approval()), false);
@@ -114,9 +115,11 @@ suite('developer / said below', () => {
     const ready = { description: 'All totals.', textHash: TEXT, code, isApprovalWanted: true };
     const comments = [agent(10, formatReadyComment(ready, by, signature)), approval()];
     const told = (of: string) =>
-      selectApprovedComments({ at: AT, commentId: APPROVAL }, { comments, textHash: TEXT, code: of }, say).map(
-        ({ text }) => text,
-      );
+      selectApprovedComments(
+        { at: AT, commentId: APPROVAL },
+        { comments, textHash: TEXT, code: of, redact: maskSecrets },
+        say,
+      ).map(({ text }) => text);
     assert.deepEqual([told(code), told('dead'.repeat(16))], [['All totals.'], []]);
   });
 

@@ -11,6 +11,7 @@ import { formatPullDescription } from '../../../../../../roles/general/agents/de
 import { createDeveloperState } from '../../../../../../roles/general/agents/developer/state.ts';
 import type { RepositoryFacts } from '../../../../../../roles/general/agents/developer/testing/facts.ts';
 import { detectLanguages } from '../../../../../../roles/text/diff/language.ts';
+import { maskSecrets } from '../../../../../../roles/text/secrets/redact.ts';
 
 function factsOf(files: Readonly<Record<string, string>>): RepositoryFacts {
   return { paths: Object.keys(files), text: (path) => files[path] };
@@ -170,7 +171,7 @@ describe('names', () => {
     const state = createDeveloperState({ number: 7, title: 'Limits', body: '', textHash: 'ab'.repeat(32) }, 'main');
     const plan = { summary: long, kind: 'feature' as const, files: [], tests: [], wants: [], confidence: 1 };
     const change = { files: [], tests: [], remove: [], rest: [], commitMessage: 'Add limits', notes, confidence: 1 };
-    const text = formatPullDescription({ ...state, plan, changes: [change], model: 'm' });
+    const text = formatPullDescription({ ...state, plan, changes: [change], model: 'm' }, maskSecrets);
     assert.ok(text.startsWith(long.replace('Fixes #1', 'Fixes an issue')), text);
     assert.equal(text.match(/#\d/g)?.join(), '#7', 'only what the daemon says is acted upon');
     assert.doesNotMatch(text, /!\[|Co-authored|@octocat/);

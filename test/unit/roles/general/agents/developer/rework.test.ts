@@ -3,7 +3,7 @@ import { describe, test } from 'node:test';
 import type { Change } from '../../../../../../roles/general/agents/developer/form.ts';
 import { applyChanges } from '../../../../../../roles/general/agents/developer/rework.ts';
 import type { Syntax } from '../../../../../../roles/ports/code/syntax.ts';
-import { createRedactor } from '../../../../../../roles/text/secrets/redact.ts';
+import { createRedactor, maskSecrets } from '../../../../../../roles/text/secrets/redact.ts';
 
 const BASE: Readonly<Record<string, string>> = { 'a.ts': 'one\ntwo\n', 'old.ts': 'BROKEN\n', 'gone.ts': 'x\n' };
 /** A language in which BROKEN is a syntax error. */
@@ -55,7 +55,9 @@ describe('consecutive changes', () => {
   test('developer / rework / a file that is given whole keeps the line endings that most of its lines have', async () => {
     const rewrite = async (before: string) => {
       const changes = [change({ files: [whole('a.txt', 'a\nb\r\nc')] })];
-      return (await applyChanges(changes, { base: async () => before, syntax })).files.get('a.txt');
+      return (await applyChanges(changes, { base: async () => before, syntax, redact: maskSecrets })).files.get(
+        'a.txt',
+      );
     };
     assert.equal(await rewrite('one\r\ntwo\r\n'), 'a\r\nb\r\nc\r\n');
     assert.equal(await rewrite('one\r\ntwo\nthree\n'), 'a\nb\r\nc\n');

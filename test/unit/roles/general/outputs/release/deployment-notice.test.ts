@@ -4,6 +4,7 @@ import {
   type Deployment,
   formatDeploymentNotice,
 } from '../../../../../../roles/general/outputs/release/deployment-notice.ts';
+import { maskSecrets } from '../../../../../../roles/text/secrets/redact.ts';
 
 const DEPLOYMENT: Deployment = {
   environment: 'production',
@@ -47,6 +48,6 @@ test('general / deployment notice / what is said of each state', () => {
     },
   ];
   for (const { id, deployment, says } of cases) {
-    assert.equal(formatDeploymentNotice({ ...DEPLOYMENT, ...deployment }), says, id);
+    assert.equal(formatDeploymentNotice({ ...DEPLOYMENT, ...deployment }, maskSecrets), says, id);
   }
 });

@@ -5,6 +5,7 @@ import {
   formatReleaseNotes,
   type ReleaseContents,
 } from '../../../../../../roles/general/outputs/release/notes.ts';
+import { maskSecrets } from '../../../../../../roles/text/secrets/redact.ts';
 
 type Pull = ReleaseContents['pulls'][number];
 const pull = (number: number, title: string, more: Partial<Pull> = {}): Pull => ({
@@ -17,7 +18,8 @@ const pull = (number: number, title: string, more: Partial<Pull> = {}): Pull => 
   ...more,
 });
 const commit = (sha: string, message: string) => ({ sha: sha.padEnd(40, '0'), message, author: 'bob' });
-const notes = (of: Partial<ReleaseContents>) => formatReleaseNotes({ pulls: [], commits: [], cut: false, ...of });
+const notes = (of: Partial<ReleaseContents>) =>
+  formatReleaseNotes({ pulls: [], commits: [], cut: false, ...of }, maskSecrets);
 
 test('general / release notes / a change is told where people look for it', () => {
   const cases: { id: string; pull: Pull; section: string; line: string }[] = [

@@ -12,6 +12,7 @@ import {
   type RevertInput,
 } from '../../../../../../roles/general/outputs/release/revert.ts';
 import type { ForgePullRequest } from '../../../../../../roles/ports/forge/forge.ts';
+import { maskSecrets } from '../../../../../../roles/text/secrets/redact.ts';
 
 const SHA = 'a'.repeat(40);
 const PULL: ForgePullRequest = {
@@ -85,7 +86,7 @@ test('general / revert / becomes a branch and a pull request that the adapters t
     deployment: { ...QUESTION.deployment, environment: `pro@duction ${'x'.repeat(400)}` },
     author: { name: 'mindmesh', email: 'mesh@example.org' },
   };
-  const [branch, pull, ...more] = planRevertEffects(plan);
+  const [branch, pull, ...more] = planRevertEffects(plan, maskSecrets);
   assert.deepEqual([branch?.kind, pull?.kind, more.length], ['branch', 'pull-request', 0]);
   assert.deepEqual(BranchTargetSchema.parse(branch?.target), { repository: 'acme/app', branch: 'revert/7' });
   const body = BranchBodySchema.parse(branch?.body);
@@ -97,5 +98,5 @@ test('general / revert / becomes a branch and a pull request that the adapters t
   });
   const { title, text } = PullRequestBodySchema.parse(pull?.body);
   assert.doesNotMatch(title + text, /@duction/);
-  assert.deepEqual(planRevertEffects(plan), [branch, pull]);
+  assert.deepEqual(planRevertEffects(plan, maskSecrets), [branch, pull]);
 });

@@ -4,6 +4,7 @@ import { loadTemplates } from '../../../../../../../daemon/templates/templates.t
 import type { Permission } from '../../../../../../../protocols/repositories/permission.ts';
 import { findPushObstacle } from '../../../../../../../roles/general/agents/developer/fix/push-obstacle.ts';
 import type { ForgePullRequest } from '../../../../../../../roles/ports/forge/forge.ts';
+import { defaultParts } from '../../../../../../fakes/agent-parts.ts';
 import { issueEvent } from '../../../../../../fakes/events.ts';
 import { MemoryJournal } from '../../../../../../fakes/journal.ts';
 import { countingMeter, manualRuntime } from '../../../../../../fakes/manual-runtime.ts';
@@ -42,6 +43,6 @@ for (const [id, fields, permission, obstacle] of CASES) {
       meter: countingMeter(),
     };
     const work = { event: { ...event, data: { ...event.data, defaultBranch: 'main' } }, signal };
-    assert.match((await findPushObstacle(pull, work, parts)) ?? '', obstacle);
+    assert.match((await findPushObstacle(pull, work, { ...defaultParts(), ...parts })) ?? '', obstacle);
   });
 }

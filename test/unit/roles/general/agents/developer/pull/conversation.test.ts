@@ -21,7 +21,7 @@ test('developer / conversation / a stranger’s reply that joined a review is no
   const review = { id: 2, state: 'changes_requested', author: 'alice', body: '', url: '' };
   const event = meshEvent({ kind: 'review_submitted', data: { review } });
   const pull = await forge.pullRequest({ repository: event.repository, number: 7 });
-  const parts = { forge, redact: (text: string) => text };
+  const parts = { forge, redact: (text: string) => text, approvers: {} };
   const { remarks, talk = [] } = await loadConversation(pull, event, parts, new AbortController().signal);
   assert.deepEqual(
     [...remarks, ...talk].map(({ by }) => by),

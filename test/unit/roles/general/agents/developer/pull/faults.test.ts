@@ -5,6 +5,7 @@ import { mergeFiles } from '../../../../../../../roles/general/agents/developer/
 import type { TaskContext } from '../../../../../../../roles/general/workflow/workflow.ts';
 import type { BaseFile } from '../../../../../../../roles/ports/code/workspace.ts';
 import type { Forge } from '../../../../../../../roles/ports/forge/forge.ts';
+import { maskSecrets } from '../../../../../../../roles/text/secrets/redact.ts';
 import { pullRequestEvent } from '../../../../../../fakes/events.ts';
 import { MemoryForge } from '../../../../../../fakes/memory-forge.ts';
 
@@ -58,7 +59,7 @@ test('general / developer / a failed check is described without secrets, colours
   const pull = { repository: 'acme/app', head: { ref: 'topic', sha: 'a'.repeat(40) } };
   const context: Pick<TaskContext, 'event' | 'signal'> = { event, signal: t.signal };
   const failed = [{ name: 'lint', status: 'completed', conclusion: 'failure', summary: '2 problems' }] as const;
-  const text = await describeFailedChecks(failed, pull, context, { forge });
+  const text = await describeFailedChecks(failed, pull, context, { forge, redact: maskSecrets });
   assert.match(
     text,
     /^=== lint: failure\n2 problems\nsum\.js:1: Unused variable\nLog:\n\[earlier lines are left out\]/,

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { evaluateTestRun } from '../../../../../../../roles/general/agents/developer/testing/report.ts';
+import { maskSecrets } from '../../../../../../../roles/text/secrets/redact.ts';
 
 /** What `go test -json ./...` prints, without times. */
 const BUILD_FAILURE = [
@@ -14,7 +15,7 @@ const BUILD_FAILURE = [
 
 test('developer / Go / code that does not compile is broken, with the message of the compiler', () => {
   const output = BUILD_FAILURE.map((event) => JSON.stringify(event)).join('\n');
-  assert.deepEqual(evaluateTestRun({ exitCode: 1, timedOut: false, output }).report, {
+  assert.deepEqual(evaluateTestRun({ exitCode: 1, timedOut: false, output }, maskSecrets).report, {
     end: 'broken',
     detail: './depth.go:3:37: undefined: fathom',
     exitCode: 1,

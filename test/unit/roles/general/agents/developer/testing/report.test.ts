@@ -6,6 +6,7 @@ import {
   formatTestReport,
   formatTestResults,
 } from '../../../../../../../roles/general/agents/developer/testing/summary.ts';
+import { maskSecrets } from '../../../../../../../roles/text/secrets/redact.ts';
 
 /** Closing lines as the runners print them, with their exit code and the resulting text. */
 const OUTPUTS: readonly (readonly [what: string, exitCode: number, output: string, told: string])[] = [
@@ -128,28 +129,34 @@ const resultOf = (exitCode: number, output: string, reports?: string) => ({
 suite('developer / test results', () => {
   for (const [what, exitCode, output, told] of OUTPUTS) {
     test(`${what}: ${told.slice(0, 70)}`, () =>
-      assert.equal(formatTestReport(evaluateTestRun(resultOf(exitCode, output)).report), told));
+      assert.equal(
+        formatTestReport(evaluateTestRun(resultOf(exitCode, output), maskSecrets).report, maskSecrets),
+        told,
+      ));
   }
 
   test('a run that exceeds a limit never passes', () => {
     const passed = { exitCode: null, output: '3 passed in 0.10s', timedOut: true };
-    assert.equal(evaluateTestRun(passed).report.end, 'late');
-    assert.equal(evaluateTestRun({ ...passed, timedOut: false, over: 'memory' }).report.end, 'over');
+    assert.equal(evaluateTestRun(passed, maskSecrets).report.end, 'late');
+    assert.equal(evaluateTestRun({ ...passed, timedOut: false, over: 'memory' }, maskSecrets).report.end, 'over');
   });
 
   const HEAD = '<?xml version="1.0" encoding="utf-8"?>';
   const PYTEST = `${HEAD}<testsuites><testsuite name="pytest" errors="0" failures="0" skipped="1" tests="3" time="0.042"><testcase classname="a" name="b" /></testsuite></testsuites>`;
   test('a JUnit report takes precedence over the output', () => {
-    const { report } = evaluateTestRun(resultOf(0, '900 passed in 0.01s', PYTEST));
+    const { report } = evaluateTestRun(resultOf(0, '900 passed in 0.01s', PYTEST), maskSecrets);
     assert.deepEqual(report, { end: 'passed', counts: { passed: 2, failed: 0, skipped: 1 }, exitCode: 0 });
     const none = PYTEST.replace('tests="3"', 'tests="0"').replace('skipped="1"', 'skipped="0"');
-    assert.equal(evaluateTestRun(resultOf(0, '900 passed in 0.01s', none)).report.end, 'none');
+    assert.equal(evaluateTestRun(resultOf(0, '900 passed in 0.01s', none), maskSecrets).report.end, 'none');
   });
 
   test('reports are summed, without counting inner suites twice or anything that a test printed', () => {
     const printed = '<system-out><![CDATA[<testsuite tests="70">]]></system-out><!-- <testsuite tests="70"> -->';
     const outer = `<testsuite name="all" tests="4" failures="1"><testsuite name="one" tests="4" failures="1">${printed}</testsuite></testsuite>`;
-    const { report } = evaluateTestRun(resultOf(1, '', `${PYTEST}\n${HEAD}${outer}${HEAD}<testsuite tests="2"/>`));
+    const { report } = evaluateTestRun(
+      resultOf(1, '', `${PYTEST}\n${HEAD}${outer}${HEAD}<testsuite tests="2"/>`),
+      maskSecrets,
+    );
     assert.deepEqual(report.counts, { passed: 7, failed: 1, skipped: 1 });
   });
 
@@ -164,7 +171,7 @@ suite('developer / test results', () => {
       event({ Action: 'output', Package: 'example.org/g', Output: 'FAIL\texample.org/g\t0.039s\n' }),
       event({ Action: 'fail', Package: 'example.org/g' }),
     ].join('\n');
-    const outcome = evaluateTestRun(resultOf(1, output));
+    const outcome = evaluateTestRun(resultOf(1, output), maskSecrets);
     assert.deepEqual(outcome.report, { end: 'failed', counts: { passed: 1, failed: 1, skipped: 0 }, exitCode: 1 });
     assert.equal(outcome.output, '--- FAIL: TestA (0.00s)\nFAIL\texample.org/g\t0.039s\n');
     const forged = [
@@ -172,7 +179,7 @@ suite('developer / test results', () => {
       event({ Action: 'output', Package: 'example.org/g', Output: 'ok  \texample.org/g\t0.002s [no tests to run]\n' }),
       event({ Action: 'pass', Package: 'example.org/g' }),
     ].join('\n');
-    assert.equal(evaluateTestRun(resultOf(0, forged)).report.end, 'none');
+    assert.equal(evaluateTestRun(resultOf(0, forged), maskSecrets).report.end, 'none');
   });
 
   test('finds the missing program or package in messages of shells, interpreters and package managers', () => {
@@ -193,8 +200,8 @@ suite('developer / test results', () => {
     const evil = ['1 a, '.repeat(50_000), '<!--'.repeat(50_000), 'Tests: 1 a, '.repeat(50_000), '{"'.repeat(50_000)];
     const lines = Array.from({ length: 50_000 }, () => '1 failed, 1 failed, 1 failed in');
     const reports = '<testsuite tests="1"><![CDATA['.repeat(50_000);
-    assert.equal(evaluateTestRun(resultOf(0, [...evil, ...lines].join('\n'))).report.end, 'uncounted');
-    assert.equal(evaluateTestRun(resultOf(1, '', reports)).report.end, 'failed');
+    assert.equal(evaluateTestRun(resultOf(0, [...evil, ...lines].join('\n')), maskSecrets).report.end, 'uncounted');
+    assert.equal(evaluateTestRun(resultOf(1, '', reports), maskSecrets).report.end, 'failed');
   });
 });
 
@@ -204,7 +211,7 @@ suite('developer / test results in a pull request', () => {
 
   test('lists each command with its counts before and after the change', () => {
     assert.equal(
-      formatTestResults([run, { ...run, folder: 'a|b' }]),
+      formatTestResults([run, { ...run, folder: 'a|b' }], [], maskSecrets),
       [
         'These tests pass:\n\n| Tests | Before | With this change |\n|---|---|---|',
         '| `npm test` | 1 ran: 1 passed, 0 failed | 2 ran: 2 passed, 0 failed |',
@@ -230,6 +237,7 @@ suite('developer / test results in a pull request', () => {
       const text = formatTestResults(
         [run, { ...run, after: { end, counts: { passed: 1, failed: 1, skipped: 0 } } }],
         ['x'],
+        maskSecrets,
       );
       assert.doesNotMatch(text, /These tests pass/);
       assert.match(text, /Packages that could not be installed: `x`\.$/);
@@ -237,7 +245,11 @@ suite('developer / test results in a pull request', () => {
   }
 
   test('names the commands that were left out, without denying that the others pass', () => {
-    const text = formatTestResults([run, { ...run, folder: 'b', before: { end: 'left' }, after: { end: 'left' } }]);
+    const text = formatTestResults(
+      [run, { ...run, folder: 'b', before: { end: 'left' }, after: { end: 'left' } }],
+      [],
+      maskSecrets,
+    );
     assert.match(text, /^\*\*Not everything .* was tested\.\*\*[\s\S]*in `b` \| \*\*not run/);
   });
 
@@ -249,10 +261,10 @@ suite('developer / test results in a pull request', () => {
       'b test: ℹ pass 3',
       'c test: \u001b[2m Tests \u001b[22m \u001b[32m4 passed\u001b[39m (4)',
     ];
-    assert.deepEqual(evaluateTestRun(resultOf(0, lines.join('\n'))).report, { ...passed(9), exitCode: 0 });
+    assert.deepEqual(evaluateTestRun(resultOf(0, lines.join('\n')), maskSecrets).report, { ...passed(9), exitCode: 0 });
   });
 
   test('without a test command, says so and how to set one', () => {
-    assert.match(formatTestResults([]), /^\*\*No tests were run\*\*: .*`\.mindmesh\.yaml`/);
+    assert.match(formatTestResults([], [], maskSecrets), /^\*\*No tests were run\*\*: .*`\.mindmesh\.yaml`/);
   });
 });
