@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { OperatorClient } from '../../daemon/cli/client/client.ts';
-import { ALLOCATOR } from '../../daemon/dev/allocator.ts';
+import { ALLOCATOR } from '../../daemon/dev/child.ts';
 import { DevMesh } from '../../daemon/dev/mesh.ts';
 import { type DevNode, nodeFilePaths } from '../../daemon/dev/plan.ts';
 import type { StatusView } from '../../protocols/api/operator.ts';

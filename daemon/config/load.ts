@@ -4,6 +4,7 @@ import { basename, dirname, join, relative } from 'node:path';
 import { errorMessage, MeshError } from '../../protocols/errors.ts';
 import { SOURCES, type Source } from '../../protocols/names.ts';
 import type { SettingsDocument } from '../../protocols/settings/document.ts';
+import { formatProblem, type Problem } from '../../protocols/settings/problem.ts';
 import { decodeText } from '../../protocols/settings/text.ts';
 import type { Config, Settings } from './config.ts';
 import { parseConfig, restrictDocument } from './document.ts';
@@ -11,7 +12,6 @@ import { readEnvironment } from './environment.ts';
 import { cacheByStamp } from './file-stamp.ts';
 import { type ConfigFileSystem, REAL_FILE_SYSTEM } from './files.ts';
 import { type FlagValues, readFlags } from './flags.ts';
-import { invalidConfigError } from './invalid-config.ts';
 import { JOINED_FILE } from './joined.ts';
 import { mergeLayers, type SettingSources } from './merge.ts';
 import { NO_TOOLS, readToolSecrets } from './node-tools.ts';
@@ -266,4 +266,17 @@ async function readGithub({ token, app, ...rest }: Settings['github'], read: Sec
 function toDisplayPath(path: string, cwd: string): string {
   const short = relative(cwd, path);
   return short.startsWith('..') ? path : short || basename(path);
+}
+
+/** Combines all problems into one error: a single problem stays on the line, several get a line each. */
+function invalidConfigError(problems: readonly Problem[]): MeshError<'config-invalid'> {
+  const lines = problems.map(formatProblem);
+  const problem = lines.length === 1 ? lines.join('') : lines.map((line) => `\n  ${line}`).join('');
+  return new MeshError('config-invalid', { file: formatOrigin(problems), problem });
+}
+
+/** Names the files to fix if there are any, else the command. */
+function formatOrigin(problems: readonly Problem[]): string {
+  const files = problems.flatMap(({ source }) => (source.from === 'file' ? [source.file] : []));
+  return [...new Set(files)].join(', ') || 'of this command';
 }

@@ -2,7 +2,6 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, openSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
-import { ALLOCATOR } from './allocator.ts';
 
 export interface ChildOptions {
   readonly name: string;
@@ -25,6 +24,13 @@ export interface Launcher {
   readonly command: string;
   readonly args: readonly string[];
 }
+
+/**
+ * Environment for daemon processes, because glibc reads it before any of our code runs. By default, glibc keeps a heap
+ * for almost every thread, and the threads of LevelDB and libuv leave theirs fragmented: 65 MiB more under load, at the
+ * same speed on two cores. Other C libraries ignore the variable.
+ */
+export const ALLOCATOR = { MALLOC_ARENA_MAX: '1' } as const;
 
 export function currentLauncher(): Launcher {
   return { command: process.execPath, args: [...process.execArgv, process.argv[1] ?? ''] };

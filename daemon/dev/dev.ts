@@ -1,12 +1,12 @@
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
+import { type DevPointer, devPointerFile, readDevPointer } from '../cli/client/dev-pointer.ts';
 import { waitForShutdownSignal } from '../node/lifecycle.ts';
 import { currentLauncher } from './child.ts';
 import { DevMesh } from './mesh.ts';
 import { buildOrgsReport, renderOrgs } from './orgs-report.ts';
 import { DEV_NODES } from './plan.ts';
-import { removeDevPointer, writeDevPointer } from './pointer.ts';
 import { buildDevReport, renderReport } from './report.ts';
 import { followEvent, sendSample } from './sample.ts';
 import { type DevSettings, loadDevSettings, withoutGithub } from './settings.ts';
@@ -142,4 +142,16 @@ function commandLine(): string {
 
 function printProgress(text: string): void {
   process.stderr.write(`${text}\n`);
+}
+
+/** Stores where this mesh's sockets are, so that commands in a checkout find them automatically. */
+async function writeDevPointer(pointer: Omit<DevPointer, 'pid'>): Promise<void> {
+  const file = devPointerFile();
+  await mkdir(dirname(file), { recursive: true, mode: 0o700 });
+  await writeFile(file, JSON.stringify({ pid: process.pid, ...pointer }), { mode: 0o600 });
+}
+
+/** Deletes only the entry of this process: another mesh may have written its own in the meantime. */
+async function removeDevPointer(): Promise<void> {
+  if ((await readDevPointer())?.pid === process.pid) await rm(devPointerFile(), { force: true });
 }

@@ -1,15 +1,17 @@
 import { randomUUID } from 'node:crypto';
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import { fastifySwagger } from '@fastify/swagger';
+import type { FastifySchemaCompiler } from 'fastify';
 import { type FastifyBaseLogger, type FastifyInstance, type FastifyReply, type FastifyRequest, fastify } from 'fastify';
-import { serializerCompiler, type ZodTypeProvider } from 'fastify-type-provider-zod';
+import { serializerCompiler, validatorCompiler, type ZodTypeProvider } from 'fastify-type-provider-zod';
+import type * as z from 'zod';
 import type { AccessRole } from '../../protocols/api/access.ts';
+import { createParser, truncateValue } from '../../protocols/compiled-parser.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import type { Logger, Meter } from '../../roles/ports/runtime.ts';
 import { type Redact, redactTexts } from '../../roles/text/secrets/redact.ts';
 import type { Authenticate } from './auth/auth.ts';
 import { assertRole, type Caller } from './auth/caller.ts';
-import { compileValidator } from './compile-validator.ts';
 import { describeRoutes } from './openapi.ts';
 import { getRetryAfter, MAX_REQUEST_BODY_BYTES, PROBLEM_TYPE, toProblem, toRequestError } from './problems.ts';
 import { Upgrades } from './upgrades.ts';
@@ -52,6 +54,18 @@ export interface AppParts {
   readonly redact: Redact;
   readonly createServer: (handler: (req: IncomingMessage, res: ServerResponse) => void) => Server;
 }
+
+/** Validates a part of a request. For a large one, only problems near the start of its lists are reported. */
+const compileValidator: FastifySchemaCompiler<z.ZodType> = (route) => {
+  const parse = createParser(route.schema);
+  const explain = validatorCompiler(route);
+  return (data) => {
+    const parsed = parse(data);
+    if (parsed.success) return { value: parsed.data };
+    const explained = explain(truncateValue(data));
+    return typeof explained === 'object' && 'error' in explained ? explained : { error: new Error(parsed.problem) };
+  };
+};
 
 /** Creates an app with everything that routes share: tokens, problems, metrics and the OpenAPI description. */
 export function createApp(options: AppOptions, parts: AppParts): App {

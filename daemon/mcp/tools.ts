@@ -1,11 +1,14 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import { McpServer } from '@modelcontextprotocol/server';
 import * as z from 'zod';
+import { type AnswersView, buildAnswersView } from '../../protocols/api/answers.ts';
+import { type AskRequest, AskRequestSchema, type AskResult } from '../../protocols/api/ask.ts';
 import { explainEventOrSubject } from '../../protocols/api/explain-any.ts';
+import type { ExplainView } from '../../protocols/api/operator.ts';
 import { SearchQuerySchema } from '../../protocols/api/operator.ts';
 import { type Page, type PageQuery, pageFields } from '../../protocols/api/page.ts';
 import { asMeshError } from '../../protocols/errors.ts';
 import { KindSchema } from '../../protocols/events/event.ts';
-import { type AskBackend, AskShape, askAndWait } from './ask-tool.ts';
 
 /** The API behind the tools: this node, or a remote daemon. */
 export interface McpBackend extends AskBackend {
@@ -17,6 +20,13 @@ export interface McpBackend extends AskBackend {
   approvals(query: PageQuery): Promise<Page<unknown>>;
   schedule(task: z.output<typeof TaskShape>): Promise<unknown>;
 }
+
+const POLL_MS = 500;
+
+const AskShape = AskRequestSchema.omit({ by: true }).extend({
+  // Clients give up on a call after a minute, unless they are configured otherwise.
+  seconds: z.int().min(0).max(600).default(50).describe('How long to wait for the answers.'),
+});
 
 const TimeShape = z.union([z.iso.date(), z.iso.datetime({ offset: true })]).transform(Date.parse);
 
@@ -137,4 +147,24 @@ export async function toToolResult<T>(result: Promise<T>, format = (value: T) =>
 function formatPage({ items, next }: Page<unknown>): string[] {
   const more = `There are more. For the next page, call again with the same arguments and this cursor: ${next}`;
   return [JSON.stringify(items), ...(next === undefined ? [] : [more])];
+}
+
+interface AskBackend {
+  ask(request: AskRequest): Promise<AskResult>;
+  explain(id: string): Promise<ExplainView>;
+}
+
+/** Returns the answers once all are there, else those that have come in time. */
+async function askAndWait(
+  { seconds, ...request }: z.output<typeof AskShape>,
+  backend: AskBackend,
+  signal: AbortSignal,
+): Promise<AnswersView> {
+  const asked = await backend.ask(request);
+  const end = performance.now() + seconds * 1_000;
+  for (;;) {
+    const view = buildAnswersView(asked, await backend.explain(asked.eventId));
+    if (view.state !== 'open' || signal.aborted || performance.now() >= end) return view;
+    await delay(POLL_MS);
+  }
 }

@@ -1,5 +1,8 @@
 import { APIError, OpenAI } from 'openai';
+import { asList, isObject, parseJson } from '../../lib/json.ts';
 import { MeshError } from '../../protocols/errors.ts';
+import type { Message } from '../../roles/ports/models/model.ts';
+import type { TokenCounts } from '../../roles/ports/models/model-provider.ts';
 import {
   type Completion,
   contextOverflowError,
@@ -10,7 +13,6 @@ import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { Config } from '../config/config.ts';
 import { isOfficialEndpoint } from '../config/sections/model-defaults.ts';
 import { buildProviderUrl } from './addresses.ts';
-import { normalizeErrorResponse } from './error-response.ts';
 import { toModelError } from './model-error.ts';
 import { MAX_LISTED_MODELS, ModelListSchema } from './model-list.ts';
 import type { ProtocolName } from './protocol.ts';
@@ -18,8 +20,8 @@ import { PROTOCOLS, resolveProtocol } from './protocols.ts';
 import { ANTHROPIC_VERSION } from './provider-wire.ts';
 import { type RequestPlan, RequestPlans } from './request-plans.ts';
 import { ResponseReader } from './response-reader.ts';
+import { isPaymentRequired } from './server-errors.ts';
 import { isBrokenCall } from './server-quirks.ts';
-import { isPromptTruncated } from './truncated-prompt.ts';
 import { MAX_TIMER_MS, ResponseTooLargeError, WatchedRequest } from './watched-request.ts';
 
 export interface ModelClientOptions extends Pick<Config['model'], 'provider' | 'timeout' | 'protocol'> {
@@ -33,6 +35,20 @@ export interface ModelClientOptions extends Pick<Config['model'], 'provider' | '
    */
   readonly maxRetries?: number;
 }
+
+/** Ollama keeps half of its context, which has at least 2 048 tokens. Lower figures are placeholders. */
+const MIN_REPORTED_TOKENS = 1_024;
+/** Tokenizers split a text into such pieces before they encode it, and no token spans two of them. */
+const PRETOKEN = /[^\n\p{L}\p{N}]?[\p{L}\p{M}]+|\p{N}+|[^\s\p{L}\p{N}]+/gu;
+/** Room for tokenizers that split less. */
+const MIN_TOKENS_PER_PIECE = 0.75;
+/** Some gateways only estimate, at four characters per token. */
+const MAX_CHARS_PER_TOKEN = 6;
+
+/**
+ * Longest `retry-after` that is awaited within one call. For a longer one, the caller does something else until then.
+ */
+const MAX_RETRY_AFTER_S = 20;
 
 const LIST_TIMEOUT_MS = 60_000;
 
@@ -131,3 +147,40 @@ export class ModelClient {
 }
 
 const BROKEN_CALL = { ok: false, problem: 'the server could not parse a tool call of the model' } as const;
+
+/**
+ * Normalizes a response for the `openai` SDK, which reads errors only from the field `error`, as OpenAI sends them, and
+ * retries every 429: also at a spend limit, and after half a second if `retry-after` exceeds a minute.
+ */
+async function normalizeErrorResponse(response: Response): Promise<Response> {
+  if (response.ok) return response;
+  const text = await response.text();
+  const error = extractError(parseJson(text));
+  const headers = new Headers(response.headers);
+  // The body is already decoded.
+  for (const name of ['content-encoding', 'content-length']) headers.delete(name);
+  const retryAfter = Number(headers.get('retry-after') ?? 0);
+  if (retryAfter > MAX_RETRY_AFTER_S || isPaymentRequired(error)) headers.set('x-should-retry', 'false');
+  const { status, statusText } = response;
+  return new Response(error === undefined ? text : JSON.stringify({ error }), { status, statusText, headers });
+}
+
+/** Gemini puts its error into a list; Mistral and older vLLM send it bare. */
+function extractError(json: unknown): unknown {
+  const body = asList(json)[0] ?? json;
+  return isObject(body) ? body.error || body : undefined;
+}
+
+/**
+ * True if the server counted so few tokens that it cannot have read the whole prompt. Ollama silently truncates a
+ * prompt that exceeds its context: https://github.com/ollama/ollama/issues/3839
+ */
+export function isPromptTruncated(messages: readonly Message[], tokens: TokenCounts): boolean {
+  if (tokens.promptTokens < MIN_REPORTED_TOKENS) return false;
+  // Some gateways leave cached tokens out of the total.
+  const counted = tokens.promptTokens + tokens.cachedTokens + (tokens.cacheWriteTokens ?? 0);
+  // Chat templates may omit earlier assistant messages.
+  const prompt = messages.flatMap(({ role, text }) => (role === 'assistant' ? [] : [text])).join('\n');
+  if (counted >= prompt.length / MAX_CHARS_PER_TOKEN) return false;
+  return counted < (prompt.match(PRETOKEN)?.length ?? 0) * MIN_TOKENS_PER_PIECE;
+}

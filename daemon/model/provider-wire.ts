@@ -1,6 +1,7 @@
 import { Readable } from 'node:stream';
 import type { ReadableStream } from 'node:stream/web';
 import type { JsonObject } from '../../lib/json.ts';
+import { asObject } from '../../lib/json.ts';
 import { errorMessage, MeshError } from '../../protocols/errors.ts';
 import { idleTimeoutError } from '../../roles/ports/models/model-provider.ts';
 import {
@@ -13,7 +14,6 @@ import {
 import type { Config } from '../config/config.ts';
 import { isOfficialEndpoint } from '../config/sections/model-defaults.ts';
 import { buildProviderUrl } from './addresses.ts';
-import { capOutputTokens } from './output-cap.ts';
 import { WatchedRequest } from './watched-request.ts';
 
 export interface WireProvider extends Pick<Config['model'], 'provider'> {
@@ -21,6 +21,12 @@ export interface WireProvider extends Pick<Config['model'], 'provider'> {
   readonly baseUrl?: string;
   readonly apiKey?: Config['model']['apiKey'];
 }
+
+/**
+ * The provider refuses a smaller thinking budget:
+ * https://platform.claude.com/docs/en/build-with-claude/extended-thinking
+ */
+const MIN_THINKING_TOKENS = 1_024;
 
 /** Protocols that each provider supports at its own address. */
 const SUPPORTED_PROTOCOLS: Readonly<Record<WireProvider['provider'], readonly WirePath[]>> = {
@@ -122,4 +128,33 @@ export function buildAuthHeader(key: string, isAnthropicApi: boolean): Record<st
 
 function isAnthropic(protocol: WirePath): boolean {
   return protocol === 'messages' || protocol === 'count';
+}
+
+type RequestBody = Readonly<Record<string, unknown>>;
+
+/**
+ * Returns the request with a lower output token limit, in the field that its protocol uses. The provider reports a
+ * truncated response.
+ */
+export function capOutputTokens(protocol: WirePath, body: RequestBody, tokens: number, isOpenAi: boolean): RequestBody {
+  switch (protocol) {
+    case 'messages':
+      return { ...body, max_tokens: tokens, ...limitThinking(tokens, body.thinking) };
+    case 'responses':
+      return { ...body, max_output_tokens: tokens };
+    case 'chat': {
+      // Only one of the two names is allowed. OpenAI requires the new one; most other servers know only the old one.
+      const usesNewField = 'max_completion_tokens' in body || (isOpenAi && !('max_tokens' in body));
+      return { ...body, [usesNewField ? 'max_completion_tokens' : 'max_tokens']: tokens };
+    }
+    case 'count':
+      return body;
+  }
+}
+
+/** Thinking counts as output, so its budget must be smaller than the limit. */
+function limitThinking(tokens: number, thinking: unknown): RequestBody {
+  const config = asObject(thinking);
+  if (typeof config.budget_tokens !== 'number' || config.budget_tokens < tokens) return {};
+  return { thinking: { ...config, budget_tokens: Math.max(MIN_THINKING_TOKENS, Math.floor(tokens / 2)) } };
 }

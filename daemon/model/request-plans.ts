@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { JsonObject } from '../../lib/json.ts';
+import type { Message } from '../../roles/ports/models/model.ts';
 import type { ModelCall } from '../../roles/ports/models/model-provider.ts';
 import type { Config } from '../config/config.ts';
 import { isOfficialEndpoint } from '../config/sections/model-defaults.ts';
-import { flattenToolCalls, withoutTools } from './flatten-tool-calls.ts';
 import type { OptionalPart, ProtocolName } from './protocol.ts';
 import { getConfiguredProtocol, PROTOCOLS, resolveProtocol } from './protocols.ts';
 import type { ServerError } from './server-errors.ts';
@@ -22,6 +22,8 @@ interface RefusedPart {
   /** The requests to which the refusal applies. */
   readonly scope: string;
 }
+
+const NO_TOOLS_NOTE = 'No tool can be called here. Answer from what this conversation contains.';
 
 /** A refusal of these says nothing about the next transcript. */
 const TRANSCRIPT_PARTS: ReadonlySet<OptionalPart> = new Set(['reasoning', 'calls']);
@@ -97,4 +99,32 @@ function computeScope(part: OptionalPart, { model, tools = [] }: ModelCall, prot
 
 function isSamePlan(a: RequestPlan, b: RequestPlan): boolean {
   return a.protocol === b.protocol && isDeepStrictEqual(a.body, b.body);
+}
+
+/** Adapts a call for a model without tool support. A call that requires a tool is left unchanged, and is rejected. */
+function withoutTools(call: ModelCall): ModelCall {
+  const { tools = [], toolChoice, ...rest } = call;
+  if (tools.length === 0 || toolChoice === 'required') return call;
+  return flattenToolCalls({ ...rest, messages: [...call.messages, { role: 'user', text: NO_TOOLS_NOTE }] });
+}
+
+/** Flattens the conversation into one message, for servers that do not accept its tool calls as they are. */
+function flattenToolCalls(call: ModelCall): ModelCall {
+  const system = call.messages.filter(({ role }) => role === 'system');
+  return { ...call, messages: [...system, { role: 'user', text: call.messages.flatMap(quoteMessage).join('\n\n') }] };
+}
+
+function quoteMessage(message: Message): string[] {
+  switch (message.role) {
+    case 'system':
+      return [];
+    case 'user':
+      return [message.text];
+    case 'tool':
+      return [`Result of the call ${message.callId}:\n${message.text}`];
+    case 'assistant': {
+      const calls = (message.calls ?? []).map((call) => `Your call ${call.id}: ${call.name} ${call.arguments}`);
+      return message.text === '' ? calls : [`You said: ${message.text}`, ...calls];
+    }
+  }
 }

@@ -1,13 +1,34 @@
 import type { FunctionTool, ResponseCreateParamsBase, ResponseInputItem } from 'openai/resources/responses/responses';
 import * as z from 'zod';
+import { asList, asObject, type JsonObject } from '../../lib/json.ts';
 import type { Message, OutputFormat, ToolSpec } from '../../roles/ports/models/model.ts';
 import type { Completion, ModelCall, TokenCounts } from '../../roles/ports/models/model-provider.ts';
 import { isChatReasoning } from './chat-message.ts';
 import { withFormInPrompt } from './form-in-prompt.ts';
 import { ensureObjectArguments, normalizeToolCalls, readOutput, toTokenCount } from './model-output.ts';
-import type { Protocol, RequestTerms } from './protocol.ts';
-import { ResponsesAssembler } from './responses-stream.ts';
+import type { Assembler, Protocol, RequestTerms } from './protocol.ts';
 import { toStrictSchema } from './strict-schema.ts';
+
+const FINAL_EVENTS: ReadonlySet<unknown> = new Set(['response.completed', 'response.incomplete', 'response.failed']);
+
+/** The final event holds the whole response. https://developers.openai.com/api/docs/guides/streaming-responses */
+class ResponsesAssembler implements Assembler {
+  state: Assembler['state'] = 'open';
+  #response: JsonObject = {};
+  readonly #items: unknown[] = [];
+
+  add({ type, item, response }: JsonObject): void {
+    if (type === 'response.output_item.done') this.#items.push(item);
+    if (!FINAL_EVENTS.has(type)) return;
+    this.#response = asObject(response);
+    this.state = 'ended';
+  }
+
+  get response(): unknown {
+    // Some gateways do not repeat the items at the end.
+    return asList(this.#response.output).length > 0 ? this.#response : { ...this.#response, output: this.#items };
+  }
+}
 
 /**
  * The Responses protocol, the only one in which OpenAI's current models reason and call tools. The provider stores

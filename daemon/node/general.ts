@@ -1,9 +1,13 @@
+import type { RunSource } from '../../protocols/work/run.ts';
+import { type RunTerms, resolveRunTerms } from '../../roles/general/context/run-terms.ts';
 import { type BorrowedGenerals, General } from '../../roles/general/general.ts';
 import { copyCheckpoints } from '../../roles/general/tasks/checkpoint-copies.ts';
 import type { Accounts } from '../../roles/models/accounts.ts';
 import { MaskingModel } from '../../roles/models/masking-model.ts';
 import { canAccept } from '../../roles/policy/pressure.ts';
+import type { Platforms } from '../../roles/ports/forge/platform.ts';
 import type { Model } from '../../roles/ports/models/model.ts';
+import { chooseHomeCluster } from '../../roles/runs/home-cluster.ts';
 import type { Config } from '../config/config.ts';
 import { listToolNames } from '../config/node-tools.ts';
 import { SAMPLE_PULL } from '../sample/sample-change.ts';
@@ -15,7 +19,6 @@ import { type ComposedEffects, composeEffects } from './forges/effects.ts';
 import { composeRepositoryAccess } from './forges/repository-access.ts';
 import { formatModelNames, listConfiguredProviders } from './models/model-plan.ts';
 import type { ComposedNodeTools } from './node-tools.ts';
-import { composeHomeClusters, composeRunTerms } from './run-terms.ts';
 
 export interface ComposedGeneral {
   readonly general: General;
@@ -98,5 +101,24 @@ export async function composeGeneral(
     nodeTools,
     ...(model && { model, models: formatModelNames(config.model) }),
     ...(effects && { effects }),
+  };
+}
+
+/** Returns a lookup of which work of a repository goes to coding agents, and under which terms. */
+function composeRunTerms({ runs }: Pick<Config, 'runs'>, { of }: Platforms) {
+  return (repository: string, source: RunSource): RunTerms | undefined =>
+    resolveRunTerms(repository, source, { rules: runs, gitUrl: of(repository).addresses.siteUrl });
+}
+
+/**
+ * Returns a lookup of the cluster that runs the coding agents of a repository (E3). Without configured clusters, those
+ * that have an orchestrator count.
+ */
+export function composeHomeClusters({ jobs }: Pick<Config, 'jobs'>, { card, roster }: Pick<Core, 'card' | 'roster'>) {
+  return (repository: string): string => {
+    const cards = roster.members().map(({ presence }) => presence.card);
+    const orchestrators = cards.filter(({ org, roles }) => org === card.org && roles.includes('orchestrator'));
+    const clusters = jobs.clusters.length > 0 ? jobs.clusters : orchestrators.map(({ cluster }) => cluster);
+    return chooseHomeCluster(repository, clusters, jobs.homes) ?? card.cluster;
   };
 }

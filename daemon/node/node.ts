@@ -1,16 +1,18 @@
 import { channel } from 'node:diagnostics_channel';
+import { errorMessage } from '../../protocols/errors.ts';
+import { DAMAGE_FIX } from '../../roles/operator/concerns/store.ts';
 import type { Logger } from '../../roles/ports/runtime.ts';
 import type { LoadedConfig } from '../config/load.ts';
 import { isPrettyFormat } from '../log.ts';
 import { applyNetwork } from '../network/process-wide.ts';
 import { buildCoreSteps, type Core, composeCore, exitOnDiskFailure } from './core.ts';
-import { createDamageWatchStep } from './damage.ts';
 import { PollListWatch } from './forges/poll-list.ts';
 import { changePolledRepositories } from './forges/poller.ts';
 import { releaseMemoryWhenIdle, tuneHeap } from './heap.ts';
 import { createLifecycle, type Lifecycle, type LifecycleStep } from './lifecycle.ts';
 import { createRequireCredentialsStep } from './orgs/org-nodes.ts';
 import { createRolesStep } from './orgs/retirement.ts';
+import type { Roles } from './roles.ts';
 import { composeRoles } from './roles.ts';
 import { composeServers } from './servers.ts';
 import { STARTED_CHANNEL } from './started.ts';
@@ -74,4 +76,27 @@ function createStartedStep({ runtime }: Core): LifecycleStep {
     releaseMemoryWhenIdle(runtime);
   };
   return { name: 'started', start };
+}
+
+/**
+ * Takes a node with a damaged store out of service (L11). It keeps running, so that it can report the problem, and so
+ * that its peers can fetch the records that only it has.
+ */
+function createDamageWatchStep(core: Core, { aggregator, general }: Roles): LifecycleStep {
+  const { store, runtime, announcer, logSync, retention } = core;
+  const withdraw = async (problem: string) => {
+    runtime.log.error({ problem, fix: DAMAGE_FIX }, 'the store is damaged: this node takes no work');
+    aggregator?.close('the store is damaged');
+    announcer.withdraw();
+    // Its copy of an event must not count for `ingest.ack: peer`.
+    logSync.stopReading();
+    await Promise.all([general?.stop(), retention.stop()]);
+  };
+  const start = () => {
+    store.damage.start(runtime);
+    store.damage.found
+      .then(withdraw)
+      .catch((error: unknown) => runtime.log.warn({ problem: errorMessage(error) }, 'work is not handed back'));
+  };
+  return { name: 'damage', start, stop: () => store.damage.stop() };
 }

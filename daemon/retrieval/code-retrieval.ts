@@ -1,9 +1,9 @@
+import type { Node } from 'web-tree-sitter';
 import { errorMessage, hasCode } from '../../protocols/errors.ts';
 import type { FileKind, IndexedFile, IndexUpdate, Retrieval, SearchHit } from '../../roles/ports/code/retrieval.ts';
-import { chunkFile } from './chunks.ts';
 import type { CodeChunk } from './code-chunk.ts';
+import { MAX_CHUNK_LINES, mergeSmallChunks, splitIntoBlocks } from './code-chunk.ts';
 import { FileIndex } from './file-index.ts';
-import { fuseRankings } from './fuse.ts';
 import type { Grammars } from './grammars.ts';
 import { DEFAULT_BOUNDS, type RetrievalBounds } from './retrieval-bounds.ts';
 import { chooseSnippets } from './snippets.ts';
@@ -18,6 +18,12 @@ export interface RetrievalParts {
   /** Called with the reason when an update or a search had to do without embeddings. */
   readonly onDegraded?: (problem: string) => void;
 }
+
+/**
+ * Reduces the weight of the first ranks. 60 is the constant of Cormack, Clarke and Büttcher, Reciprocal Rank Fusion
+ * (SIGIR 2009).
+ */
+const DAMPING = 60;
 
 /** Number of results that each ranking contributes. */
 const MAX_RANKED = 50;
@@ -130,4 +136,44 @@ export class CodeRetrieval implements Retrieval {
     if (this.#repositories.size > this.#bounds.repositories && oldest !== undefined) this.#repositories.delete(oldest);
     return repository;
   }
+}
+
+/** Splits a file along its syntax: into whole functions and classes, or into their parts if they are too long. */
+async function chunkFile(grammars: Grammars, path: string, text: string): Promise<CodeChunk[]> {
+  const byGrammar = await grammars.parse(path, text, ({ rootNode }) => mergeSmallChunks(chunkNode(rootNode)));
+  return byGrammar === undefined || byGrammar.length === 0 ? splitIntoBlocks(text.split('\n')) : byGrammar;
+}
+
+function chunkNode(node: Node): CodeChunk[] {
+  const chunk = toChunk(node);
+  if (chunk.to - chunk.from < MAX_CHUNK_LINES) return [chunk];
+  const children = node.namedChildren.filter((child) => child !== null);
+  const inner = children.flatMap(chunkNode);
+  if (inner.length === 0) return [chunk];
+  // Text before the first part, such as the head of a class, belongs to that part.
+  const [first, ...rest] = inner;
+  return first === undefined ? [chunk] : [{ from: Math.min(chunk.from, first.from), to: first.to }, ...rest];
+}
+
+function toChunk({ startPosition, endPosition }: Node): CodeChunk {
+  // A node that ends with its line ends at column 0 of the next.
+  const to = endPosition.column === 0 && endPosition.row > startPosition.row ? endPosition.row - 1 : endPosition.row;
+  return { from: startPosition.row, to };
+}
+
+/**
+ * Merges several rankings whose scores cannot be compared.
+ * @param lists names, best first
+ * @returns names with their merged scores, best first; with equal scores, names of earlier lists come first
+ */
+export function fuseRankings(
+  lists: readonly (readonly string[])[],
+): readonly (readonly [name: string, score: number])[] {
+  const scores = new Map<string, number>();
+  for (const list of lists) {
+    for (const [rank, name] of list.entries()) {
+      scores.set(name, (scores.get(name) ?? 0) + 1 / (DAMPING + rank + 1));
+    }
+  }
+  return [...scores].sort(([, a], [, b]) => b - a);
 }

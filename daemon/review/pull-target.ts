@@ -1,8 +1,10 @@
 import { join } from 'node:path';
-import { hasCategory, MeshError } from '../../protocols/errors.ts';
-import type { Forge } from '../../roles/ports/forge/forge.ts';
+import { formatAuthorPermission } from '../../protocols/display/explain-text.ts';
+import { errorMessage, hasCategory, MeshError } from '../../protocols/errors.ts';
+import type { AuthorPermission } from '../../protocols/repositories/permission.ts';
+import { canWrite, mayBePrivateMember, UNKNOWN_ACCOUNT, WRITER_ASSOCIATION } from '../../roles/policy/trust.ts';
+import type { Forge, ForgePullRequest } from '../../roles/ports/forge/forge.ts';
 import { CloneCache } from '../workspace/reader/clone-cache.ts';
-import { type AuthorTrust, resolveAuthorTrust } from './author-trust.ts';
 import { withCache } from './cached-forge.ts';
 import { connectToPull, toReadCredentials } from './pull-forge.ts';
 import type { ReviewTarget, TargetParts } from './target.ts';
@@ -60,4 +62,30 @@ function suggestToken(error: unknown): unknown {
   if (!isForToken || !(error instanceof MeshError)) return error;
   const fix = `${SET_TOKEN}. Without one, GitHub shows only public repositories, and answers 60 requests an hour.`;
   return new MeshError(error.code, error.facts, { cause: error, fix });
+}
+
+interface AuthorTrust {
+  readonly association: string;
+  /** Why the author counts as a stranger. */
+  readonly note?: string;
+}
+
+/** Decides like a node: if the association says stranger, the repository permission counts (T6). */
+async function resolveAuthorTrust(
+  pull: ForgePullRequest,
+  forge: Pick<Forge, 'permission'>,
+  signal: AbortSignal,
+): Promise<AuthorTrust> {
+  const { repository, author: login, association } = pull;
+  if (!mayBePrivateMember(pull)) return { association };
+  const author = await forge.permission({ repository, login }, signal).then(
+    (permission): AuthorPermission => (permission ? { login, permission } : { login, problem: UNKNOWN_ACCOUNT }),
+    (error: unknown): AuthorPermission => ({ login, problem: errorMessage(error) }),
+  );
+  signal.throwIfAborted();
+  if (canWrite(author.permission)) return { association: WRITER_ASSOCIATION };
+  return {
+    association,
+    note: `A stranger’s pull request gets no remarks on lines: ${formatAuthorPermission(author)}.`,
+  };
 }

@@ -4,7 +4,7 @@ import type { Page } from './page.ts';
 
 /**
  * One endpoint of the operator API, defined once. `daemon/http/routes/endpoints.ts` builds its route,
- * `daemon/cli/client/endpoint-client.ts` its client method, and `Handler` is the type of the function that serves it.
+ * `daemon/cli/client/client.ts` its client method, and `Handler` is the type of the function that serves it.
  */
 export interface Endpoint {
   readonly method: 'GET' | 'POST';

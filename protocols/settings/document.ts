@@ -1,4 +1,16 @@
-import { type Document, isAlias, isMap, isNode, isScalar, isSeq, LineCounter, parseDocument } from 'yaml';
+import {
+  type Document,
+  isAlias,
+  isMap,
+  isNode,
+  isPair,
+  isScalar,
+  isSeq,
+  LineCounter,
+  parseDocument,
+  Scalar,
+  visit,
+} from 'yaml';
 import type * as z from 'zod';
 import { isObject } from '../../lib/json.ts';
 import { JITLESS } from '../compiled-parser.ts';
@@ -6,7 +18,6 @@ import { errorMessage } from '../errors.ts';
 import { coerceToSchema } from './coerce.ts';
 import { describeIssue, formatPath, isSecretPath } from './issues.ts';
 import type { Problem, SettingSource } from './problem.ts';
-import { restoreProse } from './prose.ts';
 import { normalizeNewlines } from './text.ts';
 import { findBlankKeys, getAtPath } from './tree.ts';
 import { INLINE_SECRET_MESSAGE } from './type-hints.ts';
@@ -25,6 +36,11 @@ export interface SettingsDocument {
   lineOf(path: readonly PropertyKey[]): number;
   has(path: readonly PropertyKey[]): boolean;
 }
+
+/** Keys whose values are sentences for a model. */
+const PROSE_KEYS: ReadonlySet<unknown> = new Set(['text', 'instructions', 'ask']);
+/** ` #12` or ` #ops`, up to a comment that begins with a space. */
+const REFERENCE = /^[ \t]+#[\p{L}\p{N}].*?(?=[ \t]+#(?:[ \t]|$)|$)/u;
 
 /** @param file name to use in problems */
 export function parseSettings(content: string, file: string, schema: z.ZodType): SettingsDocument {
@@ -137,4 +153,18 @@ function stepInto(node: unknown, part: PropertyKey, document: Document): { node:
   }
   const item: unknown = isSeq(node) ? node.items[Number(part)] : undefined;
   return isNode(item) ? { node: item, offset: item.range?.[0] ?? 0 } : undefined;
+}
+
+/** YAML ends an unquoted sentence at ` #12`, as if that began a comment. Gives such sentences their end back. */
+function restoreProse(document: Document.Parsed, text: string): void {
+  visit(document, {
+    Scalar: (position, node, ancestors) => {
+      if (position === 'key' || node.type !== Scalar.PLAIN || !node.source || !node.range) return;
+      const key = ancestors.findLast(isPair)?.key;
+      if (!isScalar(key) || !PROSE_KEYS.has(key.value)) return;
+      const [restOfLine = ''] = text.slice(node.range[1]).split('\n', 1);
+      const [rest] = REFERENCE.exec(restOfLine) ?? [];
+      if (rest !== undefined) node.value = `${node.source}${rest.trimEnd()}`;
+    },
+  });
 }

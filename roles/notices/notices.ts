@@ -4,7 +4,7 @@ import type { EventId, PeerId } from '../../protocols/ids.ts';
 import { backoffMs } from '../policy/backoff.ts';
 import { rendezvousOwner } from '../policy/rendezvous.ts';
 import type { ConvergingAdapter, EffectService } from '../ports/effects.ts';
-import type { Roster } from '../ports/mesh/roster.ts';
+import type { Member, Roster } from '../ports/mesh/roster.ts';
 import type { NoticeChannel, NoticeProblem } from '../ports/notice-channel.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { CommittedRecord, Journal } from '../ports/store/journal.ts';
@@ -14,7 +14,6 @@ import { getEventRow } from '../replica/queries/subject-events.ts';
 import { listDueMessages } from './due/due-messages.ts';
 import { findNewsEventId, loadRecentEventIds } from './due/recent-news.ts';
 import { deriveMessageKey, getMessageRow, MAX_NOTICE_AGE_MS, type Message, NOTICE_SLOT } from './message.ts';
-import { listPosters } from './posters.ts';
 
 export interface NoticesOptions {
   readonly self: PeerId;
@@ -218,4 +217,18 @@ export class Notices {
     this.#problem = { text: `${channel}: ${message}`, fix };
     this.#parts.runtime.log.warn({ eventId, channel, problem: message, fix }, 'cannot send notice');
   }
+}
+
+/**
+ * Returns the nodes that share the subjects of a channel between them. One that has not caught up is left out: it does
+ * not know yet what has been posted.
+ */
+function listPosters(channelId: string, members: readonly Member[]): PeerId[] {
+  return members
+    .filter(
+      ({ live, presence: { card, ready, draining } }) =>
+        live && ready && !draining && card.notices?.includes(channelId),
+    )
+    .map(({ peer }) => peer)
+    .sort();
 }

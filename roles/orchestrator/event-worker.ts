@@ -8,14 +8,21 @@ import { timestamp } from '../../protocols/time.ts';
 import { getPushHeadState } from '../policy/supersede.ts';
 import type { Meter, Runtime } from '../ports/runtime.ts';
 import type { Journal } from '../ports/store/journal.ts';
-import { type EventHistory, type Fact, filterByType, isEnded, type Task } from '../replica/tables/event-history.ts';
+import {
+  combineTaskOutcomes,
+  type EventHistory,
+  type EventOutcome,
+  type Fact,
+  filterByType,
+  isEnded,
+  type Task,
+} from '../replica/tables/event-history.ts';
 import type { OpenEvent, OpenEvents } from './open-events.ts';
 import type { PeopleCommands } from './people.ts';
 import type { Planner } from './planner.ts';
 import type { ReviewSnapshot, Reviews } from './reviews/reviews.ts';
 import { isRanked } from './routing/distribution.ts';
 import type { ActDeduplicator } from './same-act.ts';
-import { deriveOutcome } from './settle.ts';
 import { findHolder } from './task/holders.ts';
 import type { TaskScheduler } from './task/scheduler.ts';
 
@@ -304,4 +311,10 @@ function findFirstRankedTime(facts: readonly Fact[], slot: SlotId): number | und
 /** Metric labels are a closed set: several strategies at once count as `mixed`. */
 function toStrategyLabel(strategy: string): string {
   return strategy.includes(',') ? 'mixed' : strategy;
+}
+
+/** Returns the outcome of an event whose slots have all ended; undefined while work is left. */
+export function deriveOutcome({ distribution, tasks }: EventHistory): EventOutcome | undefined {
+  if (distribution === undefined || distribution.waiting.length > 0 || !tasks.every(isEnded)) return undefined;
+  return combineTaskOutcomes(tasks);
 }

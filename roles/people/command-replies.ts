@@ -19,7 +19,6 @@ import { getLessonRow } from '../replica/queries/lessons.ts';
 import { canActorApprove, getNewCommentOrReview } from '../replica/queries/permissions.ts';
 import { getEventRow } from '../replica/queries/subject-events.ts';
 import { rangeRows } from '../replica/tables/rows.ts';
-import { formatHelp } from './command-help.ts';
 import { type CommandReply, chooseReply, OWN_ACCOUNT_REPLY } from './command-reply.ts';
 import { type DecidedComment, explainUnmetCommands } from './unmet-commands.ts';
 
@@ -35,6 +34,22 @@ export interface CommandRepliesParts {
   readonly service: EffectService;
   readonly runtime: Pick<Runtime, 'after' | 'random' | 'wall' | 'log'>;
 }
+
+const COMMANDS: readonly (readonly [usage: string, effect: string, only?: Place])[] = [
+  ['review', 'Reviews what is new', 'pull request'],
+  ['review full', 'Reviews the whole change again', 'pull request'],
+  ['why', 'Explains why there was no review', 'pull request'],
+  ['ask QUESTION', 'Answers a question. You can also mention this account in your question', 'pull request'],
+  ['fix [WHAT]', 'Pushes a fix, or suggests one', 'pull request'],
+  ['ok [HASH]', 'Approves a commit, or what an agent asks about', 'pull request'],
+  ['ok [CODE]', 'Approves this issue for development', 'issue'],
+  ['deny [REASON]', 'Denies or withdraws an approval'],
+  ['steer TEXT', 'Sends a message to the agents that work on this'],
+  ['pause', 'Pauses their work'],
+  ['resume', 'Resumes their work'],
+  ['cancel', 'Cancels their work'],
+  ['forget ID', 'Forgets a lesson of this repository'],
+];
 
 const SLOT = buildSlotId('commands');
 /** By then the previous node has recorded what it wrote. */
@@ -60,7 +75,10 @@ export class CommandReplies {
   constructor(options: CommandRepliesOptions, parts: CommandRepliesParts) {
     this.#options = options;
     this.#parts = parts;
-    this.#turns = new StandbyRunner({ self: options.self, turnMs: TURN_MS, failure: 'cannot reply to a command' }, parts);
+    this.#turns = new StandbyRunner(
+      { self: options.self, turnMs: TURN_MS, failure: 'cannot reply to a command' },
+      parts,
+    );
     parts.journal.onCommit((entries) => {
       for (const { decoded } of entries) {
         if (!decoded.ok) continue;
@@ -180,4 +198,15 @@ function toEffect(event: MeshEvent, reply: CommandReply): Effect | undefined {
   }
   const target = { repository, comment: comment.id, on: kind === 'review_commented' ? 'line' : 'thread' };
   return { ...base, kind: 'reaction', target, body: { content: reply.react } };
+}
+
+type Place = 'issue' | 'pull request';
+
+/** Returns the answer to `/mindmesh help`: the commands that work in this place. */
+function formatHelp(place: Place): string {
+  const rows = COMMANDS.filter(([, , only = place]) => only === place).map(
+    ([usage, effect]) => `| \`/mindmesh ${usage}\` | ${effect} |`,
+  );
+  const intro = `Write a command on a line of its own, in a new comment on this ${place}.`;
+  return [intro, '', '| Command | Effect |', '|---|---|', ...rows].join('\n');
 }

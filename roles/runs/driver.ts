@@ -2,6 +2,7 @@ import { asMeshError, errorMessage } from '../../protocols/errors.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
 import { deriveRunId } from '../../protocols/work/run.ts';
 import type { JobName, Jobs, ObservedJob } from '../ports/runs/jobs.ts';
+import type { Runtime } from '../ports/runtime.ts';
 import type { Journal } from '../ports/store/journal.ts';
 import type { Tables } from '../ports/store/tables.ts';
 import { loadOpenRunRows, type OpenRunRow } from '../replica/queries/open-runs.ts';
@@ -9,7 +10,6 @@ import { getSessionOrders, isResumedSince } from '../replica/queries/session-ord
 import { affectsRuns } from './affects-runs.ts';
 import { type BeginJobParts, beginJob, jobNameOf, loadRunRequest } from './begin-job.ts';
 import { type EndRunParts, endRun } from './end-run.ts';
-import { JobTimes } from './job-times.ts';
 import { isSurplus, type RunAction, reconcile } from './reconcile.ts';
 import { ReconcileLoop } from './reconcile-loop.ts';
 import type { RunLeadership } from './run-leadership.ts';
@@ -30,6 +30,33 @@ export interface RunDriverParts extends BeginJobParts, EndRunParts {
 interface ActiveStep {
   readonly controller: AbortController;
   readonly ended: Promise<void>;
+}
+
+/** Measures how long each job has been in its state, by this node's own clock. */
+class JobTimes {
+  readonly #runtime: Pick<Runtime, 'monotonic'>;
+  #seen = new Map<JobName, { readonly as: string; readonly at: number }>();
+
+  constructor({ runtime }: { readonly runtime: Pick<Runtime, 'monotonic'> }) {
+    this.#runtime = runtime;
+  }
+
+  observe(jobs: readonly ObservedJob[]): void {
+    const previous = this.#seen;
+    this.#seen = new Map(
+      jobs.map(({ name, state, problem }) => {
+        const as = `${state} ${problem?.reason}`;
+        const known = previous.get(name);
+        return [name, known?.as === as ? known : { as, at: this.#runtime.monotonic() }];
+      }),
+    );
+  }
+
+  /** Milliseconds; 0 for an unknown job. */
+  timeInState(name: JobName): number {
+    const seen = this.#seen.get(name);
+    return seen === undefined ? 0 : this.#runtime.monotonic() - seen.at;
+  }
 }
 
 /**

@@ -3,7 +3,7 @@ import { type TestContext, test } from 'node:test';
 import type { DeadLetter } from '../../protocols/api/work.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import { buildSlotId } from '../../protocols/ids.ts';
-import { computeCauseId } from '../../roles/operator/work/dead-letter-cause.ts';
+import { computeCauseId } from '../../roles/operator/work/dead-letters.ts';
 import { deadRecord, distributionRecord, eventId, eventRecord } from '../fakes/records.ts';
 import { startedNode } from '../fakes/replica-node.ts';
 import { serveLists } from '../support/served-lists.ts';

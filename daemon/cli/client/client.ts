@@ -1,7 +1,9 @@
+import { request } from 'node:http';
 import type { Duplex } from 'node:stream';
-import { buffer } from 'node:stream/consumers';
+import { buffer, text } from 'node:stream/consumers';
 import type * as z from 'zod';
 import type { AccessRole } from '../../../protocols/api/access.ts';
+import type { Calls, Endpoints } from '../../../protocols/api/endpoint.ts';
 import { LIVE_PATH, type LiveMessage, LiveMessageSchema, type LiveQuerySchema } from '../../../protocols/api/live.ts';
 import type { EventLine, EventsQuery } from '../../../protocols/api/operator.ts';
 import {
@@ -15,10 +17,9 @@ import { EDITOR_UPGRADE, type RunEditor, RunEditorSchema, type RunOutputQuery } 
 import { LinkSchema, SIGN_IN_PATHS, type SignInLink } from '../../../protocols/api/sign-in.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import { Connection, REQUEST_TIMEOUT_MS } from './connection.ts';
-import { createEndpointClient } from './endpoint-client.ts';
+import { parseErrorResponse } from './error-response.ts';
 import { parseEventStream } from './event-stream.ts';
 import { createSocketTransport, type Transport } from './transport.ts';
-import { upgradeConnection } from './upgrade.ts';
 
 /** Generous, because the daemon queries its peers sequentially. */
 const FETCH_TIMEOUT_MS = 120_000;
@@ -142,4 +143,38 @@ export class OperatorClient extends createEndpointClient(OPERATOR_API) {
     this.#connection.requireSocket('a backup');
     return this.#connection.readBytes(await this.#connection.open(STREAM_PATHS.backup, { query: { key }, signal }));
   }
+}
+
+/** Returns a class with one method for each endpoint, named like the endpoint. */
+function createEndpointClient<All extends Endpoints>(endpoints: All): new (connection: Connection) => Calls<All> {
+  class EndpointClient {
+    constructor(connection: Connection) {
+      for (const [name, endpoint] of Object.entries(endpoints)) {
+        Object.defineProperty(this, name, { value: (request?: unknown) => connection.call(endpoint, request) });
+      }
+    }
+  }
+  return EndpointClient as new (
+    connection: Connection,
+  ) => Calls<All>;
+}
+
+/**
+ * Opens a connection to the daemon and upgrades it to another protocol (RFC 9110, 7.8).
+ * @throws MeshError `daemon-down`, `daemon-refused`
+ */
+function upgradeConnection(socket: string, path: string, protocol: string): Promise<Duplex> {
+  return new Promise((resolve, reject) => {
+    const headers = { host: 'localhost', connection: 'upgrade', upgrade: protocol };
+    const outgoing = request({ socketPath: socket, path, headers });
+    outgoing.once('upgrade', (_response, stream, head) => {
+      if (head.length > 0) stream.unshift(head);
+      resolve(stream);
+    });
+    outgoing.once('response', (response) => {
+      text(response).then((body) => reject(parseErrorResponse(response.statusCode ?? 0, body)), reject);
+    });
+    outgoing.once('error', (error) => reject(new MeshError('daemon-down', { socket }, { cause: error })));
+    outgoing.end();
+  });
 }

@@ -1,7 +1,6 @@
 import { errorMessage, MeshError } from '../../../protocols/errors.ts';
-import { type Args, getList, usageError } from '../args.ts';
-import type { Command, Operand } from '../command.ts';
-import { checkArgs } from './check-args.ts';
+import { type Args, getList, getString, usageError } from '../args.ts';
+import type { Command, Operand, Option } from '../command.ts';
 import { findNode, loadOptions } from './command-tree.ts';
 import { createParser, OPTIONS_FIRST } from './grammar.ts';
 import { describeFailure, describeMissingCommand } from './messages.ts';
@@ -51,5 +50,18 @@ function takeLiterals(args: Record<string, unknown>, operands: readonly Operand[
     if (literals.length === 0) return;
     if (many) args[name] = [...getList(args, name), ...literals.splice(0)];
     else args[name] ??= literals.shift();
+  }
+}
+
+/** Checks what yargs cannot: required operands, which may follow `--`, and the form of values. @throws MeshError `usage` */
+function checkArgs({ name, operands = [] }: Command, options: readonly Option[], args: Args): void {
+  const missing = operands.find((operand) => operand.required && getString(args, operand.name) === undefined);
+  if (missing !== undefined) throw usageError(`${name} requires ${missing.name.toUpperCase()}: ${missing.help}`);
+  for (const option of options) {
+    for (const value of getList(args, option.name)) {
+      if (value === '') throw usageError(`--${option.name} requires a value`);
+      if (option.type === 'number' && !/^\d+$/.test(value))
+        throw usageError(`--${option.name} takes a number, not ${value}`);
+    }
   }
 }

@@ -1,13 +1,22 @@
 import type { ComponentChildren } from 'preact';
 import { dismiss, notice } from './actions.ts';
-import { Help } from './help.tsx';
-import { isHelpOpen } from './keys.ts';
+import { isHelpOpen, VIEW_KEYS } from './keys.ts';
 import { isConnected } from './live.ts';
 import { me, signOut } from './me.ts';
+import { Dialog } from './parts/dialog.tsx';
+import { Facts } from './parts/facts.tsx';
 import { ROOT } from './root.ts';
 import { buildHref, route } from './router.ts';
 import { useQuery } from './use-query.ts';
 import { useWaitingLists } from './use-waiting-lists.ts';
+
+const KEYS: readonly (readonly [string, string])[] = [
+  ['/', 'search'],
+  ['j, k', 'next, previous row'],
+  ['Enter', 'open the row'],
+  ...Object.entries(VIEW_KEYS).map(([key, view]) => [`g ${key}`, view] as const),
+  ['?', 'this list'],
+];
 
 const VIEWS = {
   overview: 'Overview',
@@ -122,5 +131,17 @@ function NoticeBar() {
         </p>
       )}
     </div>
+  );
+}
+
+function Help() {
+  if (!isHelpOpen.value) return null;
+  const close = () => {
+    isHelpOpen.value = false;
+  };
+  return (
+    <Dialog title="Keyboard shortcuts" close={close}>
+      <Facts rows={KEYS} />
+    </Dialog>
   );
 }

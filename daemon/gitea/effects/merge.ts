@@ -7,9 +7,21 @@ import { errorMessage, hasCode, MeshError } from '../../../protocols/errors.ts';
 import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects.ts';
 import type { IssueRef } from '../../../roles/ports/forge/forge.ts';
 import { findClosedOutcome } from '../../forge/effects/pull-request.ts';
-import { decodeInput, type RestApi, type RestParameters, splitRepository, toPullParameters } from '../../forge/rest.ts';
+import {
+  decodeInput,
+  type RestApi,
+  type RestParameters,
+  splitRepository,
+  toIssueParameters,
+  toPullParameters,
+} from '../../forge/rest.ts';
+import { ifVisible } from '../gitea-error.ts';
 import { PULL_PATH, REPOSITORY_PATH, readPull } from '../pulls.ts';
-import { withMergeLease } from './merge-lease.ts';
+
+const REACTIONS_PATH = `${REPOSITORY_PATH}/issues/{issue_number}/reactions`;
+/** After this time the holder counts as dead. It may wait 30 s for Gitea's check, and 60 s for the merge. */
+const LEASE_MS = 90_000;
+const POLL_MS = 1_000;
 
 /** Gitea's styles of merging in the order of preference, each with the setting that allows it. */
 const STYLES = [
@@ -87,4 +99,27 @@ export class MergeEffect implements ExactAdapter {
     );
     return STYLES.find(([, setting]) => settings[setting] === true)?.[0] ?? 'merge';
   }
+}
+
+/**
+ * Lets one node at a time merge a pull request: Gitea squashes once for each of two simultaneous requests. The lease
+ * is a reaction, which an account can add only once. After an error it stays, because Gitea may still be merging.
+ */
+async function withMergeLease<T>(
+  api: RestApi,
+  pull: IssueRef,
+  signal: AbortSignal,
+  merge: () => Promise<T>,
+): Promise<T> {
+  const reaction = { ...toIssueParameters(pull), content: 'rocket' };
+  // A server that forbids this reaction has no lease.
+  const send = (method: string) => ifVisible(api.request(`${method} ${REACTIONS_PATH}`, reaction, signal));
+  const deadline = performance.now() + LEASE_MS;
+  // 201 if it is new.
+  while ((await send('POST'))?.status === 200 && performance.now() < deadline) {
+    await wait(POLL_MS, undefined, { signal });
+  }
+  const result = await merge();
+  await send('DELETE');
+  return result;
 }

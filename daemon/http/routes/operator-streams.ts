@@ -12,9 +12,9 @@ import {
 } from '../../../protocols/api/run.ts';
 import { belongsToRepository } from '../../../protocols/repositories/subject-name.ts';
 import type { Redact } from '../../../roles/text/secrets/redact.ts';
+import { findMasks } from '../../../roles/text/secrets/redact.ts';
 import type { App } from '../app.ts';
 import { EventStreams, NO_BUFFERING_HEADERS } from './event-stream.ts';
-import { MASKED_HEADER, maskBody } from './masked-body.ts';
 
 export interface StreamFilters {
   /** Replaces URLs and short names in a filter by the mesh's names. Absent: they are compared as they are. */
@@ -37,6 +37,11 @@ export interface OperatorStreams extends StreamFilters {
   /** The stored output of a finished run. @throws MeshError `not-found`, `blob-missing` */
   runOutput(query: RunOutputQuery): Promise<Uint8Array>;
 }
+
+/** Lists the masks in the body. */
+const MASKED_HEADER = 'x-mindmesh-masked';
+
+const JSON_STRING = /"[^"\\]*(?:\\.[^"\\]*)*"/g;
 
 const VIEWER = { access: 'viewer' } as const;
 
@@ -158,4 +163,23 @@ function runOutputRoute(app: App, api: OperatorStreams): void {
     const output = await api.runOutput(query);
     return reply.type('text/plain; charset=utf-8').send(Buffer.from(output));
   });
+}
+
+/** The body of an event for clients outside this machine: the same JSON without secrets. */
+interface MaskedBody {
+  readonly text: string;
+  /** The texts that replace secrets, e.g. `[a GitHub token]`. */
+  readonly masks: readonly string[];
+}
+
+/** Changes only strings that contain secrets. The rest is not parsed, because ids may exceed the safe integer range. */
+function maskBody(body: Uint8Array, redact: Redact): MaskedBody {
+  const text = Buffer.from(body)
+    .toString()
+    .replace(JSON_STRING, (literal) => {
+      const value: string = JSON.parse(literal);
+      const masked = redact(value);
+      return masked === value ? literal : JSON.stringify(masked);
+    });
+  return { text, masks: findMasks(text) };
 }

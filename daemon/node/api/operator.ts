@@ -12,6 +12,8 @@ import { loadOutcomesView } from '../../../roles/operator/outcomes-view.ts';
 import { loadPartnersView } from '../../../roles/operator/partners-view.ts';
 import { recordOperatorAction } from '../../../roles/operator/people/operator-actions.ts';
 import { createPeopleApi } from '../../../roles/operator/people/people.ts';
+import type { Queries } from '../../../roles/operator/queries.ts';
+import { createResultsApi } from '../../../roles/operator/results/results.ts';
 import { loadUsageView } from '../../../roles/operator/usage-view.ts';
 import { buildRouteViews, buildStatusView, type RouteFacts, type SelfFacts } from '../../../roles/operator/views.ts';
 import { RoutingService } from '../../../roles/operator/work/routing.ts';
@@ -29,7 +31,6 @@ import { loadOrgHealth } from '../health/health.ts';
 import type { HealthParts } from '../health/parts.ts';
 import { composeDoctor } from './doctor.ts';
 import { composePeers } from './peers.ts';
-import { composeResultsApi } from './results.ts';
 import { composeRunsApi } from './runs.ts';
 import { composeVerifyParts } from './verifying.ts';
 
@@ -162,4 +163,18 @@ function toRouteFacts({ schedule, ...route }: Route, now: number): RouteFacts {
   const time = findNextTime(schedule, now);
   const next = time === undefined ? {} : { next: new Date(time).toISOString() };
   return { ...facts, schedule: { cron, timeZone, ask, ...(clusters && { clusters: [...clusters] }), ...next } };
+}
+
+function composeResultsApi(core: Core, queries: Queries, keepMs: number): ReturnType<typeof createResultsApi> {
+  const { replica: journal, runtime, redact, platform } = core;
+  const logs = { journal, tables: core.store.tables };
+  const loadRemarks = async (subject: string) => {
+    // Loaded on demand: a node without generals needs the reviewers' code for nothing else.
+    const { loadRemarkStates } = await import('../../../roles/general/review/outcomes/remark-states.ts');
+    return loadRemarkStates(subject, logs);
+  };
+  return createResultsApi(
+    { keepMs },
+    { ...logs, runtime, redact, queries, loadRemarks, forge: platform.client?.forge },
+  );
 }

@@ -2,7 +2,20 @@ import { lstatSync } from 'node:fs';
 import { copyFile, stat, utimes } from 'node:fs/promises';
 import { join, sep } from 'node:path';
 import type { Checkout } from './checkout.ts';
-import { isSecretFile } from './secret-files.ts';
+
+/** Matched against the path, in any case. */
+const SECRET_FILES: readonly RegExp[] = [
+  /(?:^|\/)(?:\.env(?:[._-][^/]*)?|[^/]+\.env|\.envrc|\.flaskenv|\.dev\.vars(?:\.[^/]*)?)$/i,
+  /(?:^|\/)(?:id_(?:rsa|dsa|ecdsa|ed25519)[^/.]*|[^/]+\.(?:pem|key|p8|p12|pfx|ppk|jks|keystore|kdbx|ovpn))$/i,
+  /(?:^|\/)(?:[._]netrc|\.npmrc|\.pypirc|\.pgpass|\.my\.cnf|\.htpasswd|\.git-credentials|\.vault[_-](?:token|pass)[^/]*)$/i,
+  /\.(?:tfvars(?:\.json)?|tfstate(?:\.backup)?)$/i,
+  /(?:^|[/._-])(?:secrets?|credentials?|kubeconfig|talosconfig)(?:(?:[._-][\w.-]*)?\.(?:json|ya?ml|toml|ini|conf|properties|txt|csv))?$/i,
+  /(?:^|\/)(?:service[_-]?account[^/]*\.json|local\.settings\.json)$/i,
+  /(?:^|\/)(?:\.(?:ssh|aws|kube|gnupg|secrets)\/|\.docker\/config\.json$|secrets\/[^/.]+(?:\.txt)?$)/i,
+];
+
+/** Examples are written to be committed, and `.env.d.ts` is code. */
+const NOT_SECRET = /[._-](?:example|sample|template|dist|schema)(?:\.[^/.]+)?$|\.env\.(?:d\.)?[cm]?[jt]s$/i;
 
 /** A larger untracked file is data that nobody ignored yet. Copying it would hold up the review. */
 const MAX_UNTRACKED_BYTES = 8 * 2 ** 20;
@@ -62,4 +75,9 @@ export async function commitEmptyTree(checkout: Checkout): Promise<string> {
 async function commitTree(checkout: Checkout, tree: string, parents: readonly string[]): Promise<string> {
   const args = ['commit-tree', '--no-gpg-sign', '-m', 'Uncommitted changes', ...parents, tree] as const;
   return (await checkout.run(args, { env: COMMIT_ENV })).trim();
+}
+
+/** Whether a file of this name usually holds secrets. Masking knows only some forms of them. */
+export function isSecretFile(path: string): boolean {
+  return SECRET_FILES.some((pattern) => pattern.test(path)) && !NOT_SECRET.test(path);
 }

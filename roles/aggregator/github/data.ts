@@ -1,18 +1,19 @@
 import { isObject, type JsonObject } from '../../../lib/json.ts';
-import type { EventData } from '../../../protocols/events/event.ts';
+import type { EventData, Issue } from '../../../protocols/events/event.ts';
 import type { EventTruncator } from '../../text/truncate.ts';
-import { getCount, getObject, getString } from '../json.ts';
+import { getCount, getFlag, getObject, getString } from '../json.ts';
 import { readAlert } from './alert.ts';
 import { readCheck } from './check.ts';
-import { readComment, readReview } from './comment.ts';
 import { readDeployment } from './deployment.ts';
+import { isBot } from './envelope.ts';
 import { readFacts } from './facts.ts';
-import { readIssue } from './issue.ts';
-import { readPullRequest } from './pull-request.ts';
+import { readLabels, readPullRequest } from './pull-request.ts';
 import { readPush } from './push.ts';
-import { classifyReaders } from './readers.ts';
 import { readRelease } from './release.ts';
 import type { Thread } from './subject.ts';
+
+/** Actions after which an issue or discussion cannot be read. For comments these actions mean something else. */
+const REMOVAL_ACTIONS: ReadonlySet<string> = new Set(['deleted', 'transferred']);
 
 /**
  * Reads the payload fields that generals use. The order sets their priority for space in the record: first facts, then
@@ -69,4 +70,58 @@ function readThread(thread: Thread, clip: EventTruncator): Pick<EventData, 'pull
   return thread.isPullRequest
     ? { pullRequest: readPullRequest(thread.part, number, clip) }
     : { issue: readIssue(thread.part, number, clip) };
+}
+
+/** Reads a comment on an issue, a pull request, a line of its diff, a commit or a discussion. */
+function readComment(comment: JsonObject, clip: EventTruncator): NonNullable<EventData['comment']> {
+  const path = getString(comment, 'path');
+  const line = getCount(comment, 'line');
+  const inReplyTo = getCount(comment, 'in_reply_to_id');
+  return {
+    id: getCount(comment, 'id') ?? 0,
+    author: clip.text(getString(getObject(comment, 'user'), 'login'), 'name', 'comment.author'),
+    url: clip.text(getString(comment, 'html_url'), 'url', 'comment.url'),
+    ...(path !== '' && { path: clip.text(path, 'url', 'comment.path') }),
+    ...(line !== undefined && { line }),
+    ...(inReplyTo !== undefined && { inReplyTo }),
+    body: clip.text(getString(comment, 'body'), 'body', 'comment.body'),
+  };
+}
+
+function readReview(review: JsonObject, clip: EventTruncator): NonNullable<EventData['review']> {
+  return {
+    id: getCount(review, 'id') ?? 0,
+    state: clip.text(getString(review, 'state'), 'name', 'review.state'),
+    author: clip.text(getString(getObject(review, 'user'), 'login'), 'name', 'review.author'),
+    url: clip.text(getString(review, 'html_url'), 'url', 'review.url'),
+    body: clip.text(getString(review, 'body'), 'body', 'review.body'),
+  };
+}
+
+/** Reads an issue, or a discussion, which has the same fields and shares the numbers of the repository. */
+function readIssue(issue: JsonObject, number: number, clip: EventTruncator): Issue {
+  return {
+    number,
+    state: clip.text(getString(issue, 'state'), 'name', 'issue.state'),
+    author: clip.text(getString(getObject(issue, 'user'), 'login'), 'name', 'issue.author'),
+    comments: getCount(issue, 'comments') ?? 0,
+    isPullRequest: isObject(issue.pull_request),
+    url: clip.text(getString(issue, 'html_url'), 'url', 'issue.url'),
+    title: clip.text(getString(issue, 'title'), 'title', 'issue.title'),
+    labels: readLabels(issue, 'issue.labels', clip),
+    body: clip.text(getString(issue, 'body'), 'body', 'issue.body'),
+  };
+}
+
+/** Returns who reads replies to the event's subject; undefined if people do (protocols/events/event.ts). */
+function classifyReaders(event: string, payload: JsonObject, thread: Thread | undefined): 'bot' | 'nobody' | undefined {
+  if (getFlag(getObject(payload, 'repository'), 'archived')) return 'nobody';
+  if (event === 'push' && getFlag(payload, 'deleted')) return 'nobody';
+  if (thread === undefined) return undefined;
+  const isGone = (event === 'issues' || event === 'discussion') && REMOVAL_ACTIONS.has(getString(payload, 'action'));
+  // Apps cannot write there:
+  // https://docs.github.com/en/communities/moderating-comments-and-conversations/locking-conversations
+  if (isGone || getFlag(thread.part, 'locked')) return 'nobody';
+  const isPullRequest = thread.isPullRequest || isObject(thread.part.pull_request);
+  return !isPullRequest && isBot(getObject(thread.part, 'user')) ? 'bot' : undefined;
 }

@@ -2,14 +2,13 @@ import { isObject } from '../../../lib/json.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { compareText, computeDigest, type EventId } from '../../../protocols/ids.ts';
 import type { Source } from '../../../protocols/names.ts';
-import { isFromForge, isPolled, POLLED_ID_MARK } from '../../policy/forges/forges.ts';
+import { isFromForge, isNewHead, isPolled, POLLED_ID_MARK } from '../../policy/forges/forges.ts';
 import type { IngestOutcome, PollOrigin } from '../../ports/ingest.ts';
 import type { Journal } from '../../ports/store/journal.ts';
 import type { Tables } from '../../ports/store/tables.ts';
 import { listRepositoryNames } from '../../replica/tables/connections.ts';
 import { getRow } from '../../replica/tables/rows.ts';
 import type { EventDelivery } from '../prepare-delivery.ts';
-import { type ActSignature, computeActSignature } from './act-signature.ts';
 
 /** How far the time in a webhook may be from the time that the API gives for the same act. */
 const TOLERANCE_MS = 10_000;
@@ -148,4 +147,34 @@ function digestContent({ time, data }: MeshEvent): string {
   const sortKeys = (_key: string, value: unknown) =>
     isObject(value) ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => compareText(a, b))) : value;
   return computeDigest([time, JSON.stringify(data, sortKeys)]);
+}
+
+/** What a webhook and a poll agree on when they report the same act. Repeats of an act have the same signature. */
+interface ActSignature {
+  readonly digest: string;
+  /** unique: cannot be repeated · timed: the forge records when it happened · state: a poll sees only its result. */
+  readonly nature: 'unique' | 'timed' | 'state';
+}
+
+type Traits = readonly [ActSignature['nature'], ...(string | number | boolean | undefined)[]];
+
+/** Returns undefined for events that are about neither a thread nor a finished check. */
+function computeActSignature(event: MeshEvent): ActSignature | undefined {
+  const traits = listTraits(event);
+  if (traits === undefined) return undefined;
+  const { repositoryId = event.repository, pullRequest, issue } = event.data;
+  const scope = [event.type, repositoryId, (pullRequest ?? issue)?.number];
+  return { nature: traits[0], digest: computeDigest([JSON.stringify([scope, traits])], 40) };
+}
+
+function listTraits(event: MeshEvent): Traits | undefined {
+  const { action, check, comment, review, pullRequest, issue, label } = event.data;
+  if (check?.status === 'completed') return ['timed', check.headSha, check.name, check.conclusion];
+  const thread = pullRequest ?? issue;
+  if (thread === undefined) return undefined;
+  if (comment !== undefined) return action === 'created' ? ['unique', comment.id] : ['timed', comment.id, comment.body];
+  if (review !== undefined) return ['timed', review.id, review.author];
+  if (action === 'opened') return ['unique'];
+  if (isNewHead(event)) return ['state', pullRequest?.head.sha];
+  return action === 'edited' ? ['state', thread.body, pullRequest?.base.ref] : ['timed', event.kind, label];
 }

@@ -1,14 +1,15 @@
 import { computeDigest } from '../../../protocols/ids.ts';
 import type { ChangedFile, Forge } from '../../ports/forge/forge.ts';
 import { loadEventLessons } from '../../replica/queries/lessons.ts';
+import type { Callers, UsedName } from '../code/callers.ts';
 import { findCallers } from '../code/callers.ts';
+import type { NameChange } from '../code/changed-names.ts';
 import { widenPatches } from '../code/widen.ts';
 import type { StepContext } from '../context/step-context.ts';
 import { findSkipReason } from '../diff/changed-files.ts';
 import type { PagedFile } from '../diff/pages.ts';
 import type { ReviewScope } from '../diff/scope.ts';
-import { describeCallers } from './callers.ts';
-import { type BriefingDocument, describeLostText, fitWhole, formatDocuments } from './document.ts';
+import { type BriefingDocument, cutText, describeLostText, fitWhole, formatDocuments } from './document.ts';
 import { loadHouseRules } from './guidelines.ts';
 import { selectInstructions } from './instructions.ts';
 import { renderLanguageHints } from './language-hints.ts';
@@ -29,6 +30,16 @@ export interface Briefing {
 }
 
 type Fetched = Pick<Briefing, 'documents' | 'caveats' | 'widened'>;
+
+const MAX_CALLERS_CHARS = 6_000;
+const HEADING =
+  'Unchanged lines at the head that name what the change touches. Check that they still work. They were found by name, so some may mean a namesake.';
+const CHANGES: Readonly<Record<NameChange, string>> = {
+  removed: 'removed or renamed',
+  signature: 'signature changed',
+  moved: 'moved',
+  body: 'body changed',
+};
 
 /** About 10 000 tokens. */
 const MAX_BRIEFING_CHARS = 30_000;
@@ -127,4 +138,16 @@ async function fetchAll(
 
 function listPaths(files: readonly ChangedFile[]): readonly string[] {
   return files.flatMap(({ path, previousPath }) => (previousPath === undefined ? [path] : [path, previousPath]));
+}
+
+function describeCallers({ isKnown, names, omitted }: Callers): readonly BriefingDocument[] {
+  const text = isKnown
+    ? [...(omitted > 0 ? [`Changed names that are not listed: ${omitted}`] : []), ...names.map(formatName)].join('\n')
+    : 'The repository could not be searched, so callers are unknown.';
+  return text === '' ? [] : [{ heading: HEADING, label: 'CALLERS', text: cutText(text, MAX_CALLERS_CHARS) }];
+}
+
+function formatName({ name, path, change, total, uses }: UsedName): string {
+  const lines = uses.map((use) => `${use.path}:${use.line}: ${use.text}`);
+  return [`=== ${name} (${path}, ${CHANGES[change]}): ${uses.length} of ${total} uses`, ...lines].join('\n');
 }

@@ -1,5 +1,5 @@
 import { MAX_HOPS } from '../../../protocols/effects/marker.ts';
-import { errorMessage, MeshError } from '../../../protocols/errors.ts';
+import { asMeshError, errorMessage, MeshError } from '../../../protocols/errors.ts';
 import { TOOL_NAMES, type ToolName } from '../../../protocols/manifest.ts';
 import type { EffectService } from '../../ports/effects.ts';
 import type { Message, ToolCall } from '../../ports/models/model.ts';
@@ -10,7 +10,6 @@ import type { Intent, TextResult, Tool } from '../tools/tool.ts';
 import { type BuiltInToolName, TOOLS } from '../tools/tools.ts';
 import { isWait, type Wait } from '../workflow/waits.ts';
 import type { AuditedAction, TaskContext } from '../workflow/workflow.ts';
-import { traceToolCall } from './trace-tool-call.ts';
 
 /** Further calls in the same turn are refused. */
 const MAX_CALLS_PER_TURN = 10;
@@ -244,4 +243,27 @@ function toAuditedAction(call: ToolCall, name: string, { outcome, text }: ToolRe
   const details = outcome === 'done' ? { chars: text.length } : { said: text.slice(0, 500) };
   const payload = { tool: call.name.slice(0, 100), arguments: call.arguments, outcome, ...details };
   return { type: outcome === 'refused' ? 'tool-refused' : 'tool', name, payload };
+}
+
+/**
+ * Runs a tool in a span. A call that waits has none: it is made again once it can end.
+ * @param isKnown false if the model made up the name, which may then quote the prompt
+ */
+async function traceToolCall<R extends Wait | { readonly outcome: string; readonly text: string }>(
+  call: ToolCall,
+  isKnown: boolean,
+  { assignment, tracer }: TaskContext,
+  execute: () => Promise<R>,
+): Promise<R> {
+  const endSpan =
+    assignment && tracer?.begin(assignment, { type: 'tool', call: isKnown ? call : { ...call, name: 'unknown' } });
+  try {
+    const result = await execute();
+    if ('outcome' in result)
+      endSpan?.({ text: result.text, error: result.outcome === 'done' ? undefined : result.outcome });
+    return result;
+  } catch (error) {
+    endSpan?.({ error: asMeshError(error).code });
+    throw error;
+  }
 }

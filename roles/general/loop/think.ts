@@ -1,19 +1,22 @@
 import type { Answer } from '../../../protocols/work/result.ts';
 import { isUnavailable } from '../../policy/failure.ts';
 import { fitAnswer } from '../../policy/fit-answer.ts';
+import { parseReviewCommand } from '../../policy/review.ts';
 import type { Model } from '../../ports/models/model.ts';
+import { isPathSelected } from '../../text/patterns/selection.ts';
 import { redactJson } from '../../text/secrets/redact.ts';
 import { type StepContext, shouldReadDiff } from '../context/step-context.ts';
-import { listSkippedFiles } from '../diff/changed-files.ts';
+import { findSkipReason, listSkippedFiles } from '../diff/changed-files.ts';
 import { listUnreadFiles } from '../diff/pages.ts';
 import { loadReviewScope, type ReviewScope } from '../diff/scope.ts';
 import { getSharedScope } from '../diff/shared-scope.ts';
+import { hasOpenRemarks } from '../review/reviewing.ts';
 import { answerOffline } from '../rules/offline-answer.ts';
 import { toFallbackReason } from '../rules/offline-rules.ts';
 import type { Analysis } from '../workflow/analysis.ts';
+import { createNoteAnalysis } from '../workflow/analysis.ts';
 import { type ModelTurn, runTurn, type StopReason } from './ask.ts';
 import { assessCompleteness, buildFinalAnswer, MAX_BATCHES, MAX_REVIEW_BYTES, withBatch } from './batches.ts';
-import { passIfUnconcerned } from './pass.ts';
 import { markCheckPending } from './publish.ts';
 import { buildTurnPrompt, type TurnPrompt } from './question.ts';
 import { restartConversation, type Transcript } from './transcript.ts';
@@ -119,4 +122,32 @@ async function concludeReview(
     ...(caveats.length > 0 && { caveats: [...caveats] }),
   };
   return { transcript, analysis };
+}
+
+/** Returns the answer of a general whose field the change does not touch; undefined if a model must read it. */
+function passIfUnconcerned(
+  { files, isCut, since }: ReviewScope,
+  transcript: Transcript,
+  step: StepContext,
+): Analysis | undefined {
+  const { appliesTo } = step.manifest;
+  // Only a model can settle a remark, and a list that is cut may hide a file of the field.
+  if (appliesTo === undefined || isCut || transcript.turns > 0 || hasOpenRemarks(transcript) || isDemanded(step))
+    return undefined;
+  const { paths, minFiles = Number.POSITIVE_INFINITY } = appliesTo;
+  const source = files.filter((file) => findSkipReason(file) === undefined);
+  const isInField = source.some(({ path, previousPath = path }) =>
+    [path, previousPath].some((each) => isPathSelected(paths, each)),
+  );
+  if (isInField || source.length >= minFiles) return undefined;
+  const change = since === undefined ? 'the change touches' : `the commits since ${since.slice(0, 7)} touch`;
+  const size = Number.isFinite(minFiles) ? `, and fewer than ${minFiles} files in all` : '';
+  const reason = `${change} no file in the field of this general${size}`;
+  return { ...createNoteAnalysis(`Passed without a model: ${reason} (appliesTo in its manifest).`), passed: reason };
+}
+
+/** Whether a person chose the generals, or asked for a full review. */
+function isDemanded({ task: { event } }: StepContext): boolean {
+  const command = parseReviewCommand(event);
+  return event.data.asked?.generals !== undefined || (command?.name === 'review' && command.isFull);
 }

@@ -1,14 +1,18 @@
 import { CheckBodySchema } from '../../../protocols/effects/effect-bodies.ts';
 import { formatCause } from '../../../protocols/work/incomplete.ts';
 import { UNTRUSTED } from '../../../protocols/work/review-state.ts';
+import type { Message } from '../../ports/models/model.ts';
+import { cleanJson } from '../../text/markdown/untrusted.ts';
 import type { AgentParts } from '../context/agent-parts.ts';
 import {
   createStepContext,
+  isByStranger,
   listCallableTools,
   pinToHead,
   type StepContext,
   shouldReadDiff,
 } from '../context/step-context.ts';
+import { loadMemory } from '../prompts/memory.ts';
 import { buildReviewResult } from '../review/note.ts';
 import { withRetry } from '../review/retry.ts';
 import { isHeadCurrent, isReview, startReview } from '../review/reviewing.ts';
@@ -21,8 +25,8 @@ import type { StepResult, TaskContext, Workflow } from '../workflow/workflow.ts'
 import { executeToolCalls, type ToolCallParts } from './act.ts';
 import { requestWriteApproval, requiresApproval } from './approval.ts';
 import { consult } from './asking/consult.ts';
+import { describeDirectory } from './asking/directory-text.ts';
 import { adaptToQuestion, withAskTool, withInheritedBudget } from './asking/step.ts';
-import { applySteering, openTranscript } from './opening.ts';
 import { needsCheckpoint, PUBLISHED_ELSEWHERE, performPlan, planApproval, planEffects } from './publish.ts';
 import { think } from './think.ts';
 import { decodeTranscript, EMPTY_TRANSCRIPT, resumeTranscript, type Transcript } from './transcript.ts';
@@ -157,4 +161,30 @@ function toUntrustedAnalysis({ trust, task }: StepContext): Analysis {
     // It must not count as a review.
     ...(isReview(task.event) && { leftOut: UNTRUSTED }),
   };
+}
+
+/** Sets the start time, restricts tools if a stranger wrote the subject, and loads earlier answers and whom to ask. */
+async function openTranscript(before: Transcript, step: StepContext): Promise<Transcript> {
+  const { task, parts } = step;
+  const { assignment, event } = task;
+  const began = parts.runtime.wall();
+  const directory = await describeDirectory(step);
+  const transcript = { ...before, readsOnly: await isByStranger(step), ...(directory !== undefined && { directory }) };
+  // For a pull request, the review state already contains more than the memory.
+  if (assignment === undefined || transcript.reviewing !== undefined) return { ...transcript, began };
+  const { eventId, slot } = assignment;
+  const remembered = await loadMemory({ eventId, slot, subject: event.subject }, parts);
+  if (remembered.length === 0) return { ...transcript, began };
+  // Our own answers, but written by a model about other people's texts.
+  const { value } = cleanJson(remembered.map(({ kind, summary, findings }) => ({ kind, summary, findings })));
+  return { ...transcript, began, memory: JSON.stringify(value, null, 1) };
+}
+
+/** Adds the operator's instructions since the last request. Unlike all other authors, operators are trusted. */
+function applySteering(transcript: Transcript, { orders }: TaskContext): Transcript {
+  const instructions = orders?.().said ?? [];
+  const newMessages = instructions.slice(transcript.said).map(({ by, text }) => `The operator (${by}) says: ${text}`);
+  if (newMessages.length === 0) return transcript;
+  const messages: Message[] = [...transcript.messages, { role: 'user', text: newMessages.join('\n\n') }];
+  return { ...transcript, messages, said: instructions.length };
 }

@@ -1,5 +1,7 @@
 import type { Concern } from '../../../protocols/api/operator.ts';
-import { type ConcernCheck, type ConcernFacts, error, sortErrorsFirst } from './concern.ts';
+import { borrowedName } from '../../../protocols/orgs/lent-work.ts';
+import { isReservedName } from '../../../protocols/reserved-names.ts';
+import { type ConcernCheck, type ConcernFacts, error, sortErrorsFirst, warning } from './concern.ts';
 import { checkCredential } from './credential.ts';
 import {
   checkIngest,
@@ -29,7 +31,6 @@ import {
   checkUndeliveredWork,
   checkUnlistedNodes,
 } from './mesh.ts';
-import { checkNameCollisions } from './names.ts';
 import { checkAbsentPartners, checkPartnerQuotas } from './partners.ts';
 import { checkRetentionHolds } from './retention.ts';
 import { checkReconciliation, checkStalledReviews } from './reviews.ts';
@@ -122,3 +123,18 @@ const WORK_CHECKS: readonly ConcernCheck[] = [
   checkStalledReviews,
   checkOldestOpenEvent,
 ];
+
+/** Finds custom generals whose slots are also those of the mesh itself, or of a partner's general (W7). */
+export function checkNameCollisions({ members, partners }: Pick<ConcernFacts, 'partners' | 'members'>): Concern[] {
+  const offered = members.flatMap(({ live, presence }) => (live ? presence.card.generals : []));
+  const isPartnerName = (general: string) =>
+    partners?.states.some(({ name }) => general.endsWith(borrowedName('', name)));
+  const colliding = offered.filter(({ name, own }) => own && (isReservedName(name) || isPartnerName(name)));
+  return [...new Set(colliding.map(({ name }) => name))].map((name) =>
+    warning(
+      'work',
+      `the custom general ${name} has a name that ${isReservedName(name) ? 'is reserved by the mesh' : 'is reserved for a partner’s general'}, so their tasks collide`,
+      'Rename it in its folder, in `generals` and in the routes.',
+    ),
+  );
+}

@@ -1,5 +1,6 @@
 import type * as z from 'zod';
 import type { JsonObject } from '../../../lib/json.ts';
+import { asObject } from '../../../lib/json.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { computeDigest, type PeerId } from '../../../protocols/ids.ts';
 import {
@@ -12,7 +13,6 @@ import {
 import type { Proof } from '../../../protocols/orgs/proof.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { cleanJson } from '../../text/markdown/untrusted.ts';
-import { isSameAnswer } from './same-answer.ts';
 
 /** Who has to have signed a text, and when. */
 interface ExpectedSigner {
@@ -35,6 +35,9 @@ export interface LentProof {
 }
 
 type DoneRecord = Extract<MeshRecord, { readonly type: 'done' }>;
+
+/** Masks of secrets, like `[a GitHub token]`, and the ellipsis of a truncated text. */
+const ALTERATION = /\[[^[\]\n]{3,80}\]|…$/;
 
 /** Checks the signed answer of another org in a record; undefined if this org did the work. */
 export async function proveAnswer(record: DoneRecord, self: string, open: ProofOpener): Promise<LentProof | undefined> {
@@ -88,4 +91,31 @@ async function openClaims<T extends z.ZodType>(
 function findMismatch(claims: JsonObject, expected: Readonly<Record<string, string>>): string | undefined {
   const wrong = Object.keys(expected).find((name) => claims[name] !== expected[name]);
   return wrong && `the signed ${wrong} is ${claims[wrong]} instead of ${expected[wrong]}`;
+}
+
+/**
+ * Whether a recorded answer matches the signed one. Secrets may be masked and long texts truncated, as they are before
+ * an answer is recorded.
+ */
+export function isSameAnswer(recorded: unknown, signed: unknown): boolean {
+  if (typeof recorded === 'string') return typeof signed === 'string' && isSameText(recorded, signed);
+  if (Array.isArray(recorded)) {
+    return Array.isArray(signed) && recorded.every((each, at) => isSameAnswer(each, signed[at]));
+  }
+  if (typeof recorded !== 'object' || recorded === null) return recorded === signed;
+  return Object.entries(recorded).every(
+    ([name, each]) => ALTERATION.test(name) || isSameAnswer(each, asObject(signed)[name]),
+  );
+}
+
+/** Every piece between two changes has to be in the signed text, in the same order. */
+function isSameText(recorded: string, signed: string): boolean {
+  const pieces = recorded.split(ALTERATION);
+  if (pieces.length === 1) return recorded === signed;
+  let from = 0;
+  return pieces.every((piece) => {
+    const at = signed.indexOf(piece, from);
+    from = at + piece.length;
+    return at !== -1;
+  });
 }

@@ -12,7 +12,6 @@ import { getRow, rangeRows } from '../../replica/tables/rows.ts';
 import { findEvent } from '../queries.ts';
 import { type LentProof, type ProofOpener, proveAnswer, proveRequest } from './lent-proofs.ts';
 import { type ProveRecordsParts, proveRecords, type RecordProof } from './prove-records.ts';
-import { createSummary } from './summary.ts';
 
 export interface VerifyParts {
   /** This org. */
@@ -23,6 +22,9 @@ export interface VerifyParts {
   readonly isSigned: (head: SignedHead) => boolean;
   readonly openProof: ProofOpener;
 }
+
+/** Kinds that are counted separately. */
+const PARTNER_KINDS: ReadonlySet<string> = new Set(['answer', 'request']);
 
 /** Events whose records are checked together. */
 const PAGE_SIZE = 100;
@@ -155,4 +157,23 @@ function toLentPart({
 }: LentProof): Pick<VerifiedPart, 'what' | 'signer' | 'state' | 'reason'> {
   const signer: { org: string; peer: PeerId } = { org, peer };
   return { what, signer, ...(problem === undefined ? { state: 'verified' } : { state: 'failed', reason: problem }) };
+}
+
+/** Groups the verified and the dropped parts by signer. Failed parts stay as they are. */
+function createSummary() {
+  const groups = new Map<string, VerifiedPart & { readonly count: number }>();
+  const failed: VerifiedPart[] = [];
+  return {
+    add: (part: VerifiedPart): void => {
+      const { signer, state } = part;
+      if (state === 'failed') {
+        failed.push(part);
+        return;
+      }
+      const what = PARTNER_KINDS.has(part.what) ? part.what : 'records';
+      const key = [what, state, signer.peer].join('\n');
+      groups.set(key, { what, state, signer, count: (groups.get(key)?.count ?? 0) + 1 });
+    },
+    parts: (): VerifiedPart[] => [...groups.values(), ...failed],
+  };
 }

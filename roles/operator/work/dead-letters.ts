@@ -6,7 +6,14 @@ import type {
   DeadLettersQuery,
 } from '../../../protocols/api/work.ts';
 import { MeshError } from '../../../protocols/errors.ts';
-import { abbreviatesId, type EventId, EventIdSchema, generalOfSlot, type SlotId } from '../../../protocols/ids.ts';
+import {
+  abbreviatesId,
+  computeDigest,
+  type EventId,
+  EventIdSchema,
+  generalOfSlot,
+  type SlotId,
+} from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { timestamp } from '../../../protocols/time.ts';
@@ -19,7 +26,6 @@ import { isPendingDeadLetter } from '../../replica/tables/ends.ts';
 import { type EventHistory, getRetryTime, type Task } from '../../replica/tables/event-history.ts';
 import { rangeRows } from '../../replica/tables/rows.ts';
 import { type KeyedItem, paginate, sortAfter } from '../paging.ts';
-import { computeCauseId } from './dead-letter-cause.ts';
 import { listDeadTasks, toDeadLetter } from './task-lines.ts';
 
 export interface DeadLettersParts {
@@ -29,6 +35,14 @@ export interface DeadLettersParts {
   /** Finds an event by its id or a suffix of it. */
   readonly findEvent: (id: string) => Promise<EventId | undefined>;
 }
+
+/** A request to GitHub, e.g. `GET /repos/acme/app/issues/7`. */
+const GITHUB_REQUEST = /\b[A-Z]{3,6} \/repos\/[^\s,:)]+/g;
+/** Commits, ids and amounts. An HTTP status stays, because it distinguishes causes. */
+const VARIABLE_PARTS =
+  /#\d+|\b(?=[a-f]*\d)[\da-f]{7,}\b|(?<![\w-])(?![45]\d\d\b(?! tokens| s\b))\d+(?:\.\d+)?(?![\w-])/g;
+/** How the task ended, which the orchestrator writes before the last failure. */
+const ENDING_PREFIX = /^.*?(?=\b[a-z]+(?:-[a-z]+)+: )/;
 
 /** Returns how many dead letters wait for an operator. */
 export async function countDeadLetters(tables: Tables): Promise<number> {
@@ -184,3 +198,13 @@ const ORDERS = {
 
 type OrderFields<T> = T extends unknown ? Omit<T, 'v' | 'at' | 'eventId'> : never;
 type DeadLetterOrder = OrderFields<Extract<MeshRecord, { type: 'retried' | 'dropped' }>>;
+
+/**
+ * Returns the id of a dead letter's cause: the same for reasons that differ only in the issue, commit or amount that they
+ * name. What GitHub or git refuses is a cause for each repository, because each needs its own remedy.
+ */
+export function computeCauseId(reason: string, repository: string): string {
+  const failure = reason.replace(ENDING_PREFIX, '');
+  const scope = /^git(?:hub)?-/.test(failure) ? repository.toLowerCase() : '';
+  return computeDigest([scope, failure.replace(GITHUB_REQUEST, '').replace(VARIABLE_PARTS, '')], 8);
+}

@@ -1,18 +1,18 @@
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { buildSlotId, type SlotId } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
+import { borrowedName } from '../../../protocols/orgs/lent-work.ts';
 import type { Candidate, DistributionRecord, SlotPlan } from '../../../protocols/records/record.ts';
 import { type Strategy, StrategySchema } from '../../../protocols/work/dispatch.ts';
 import { parsePriority } from '../../policy/priority.ts';
 import { NOBODY_OFFERS } from '../../policy/review.ts';
-import { chooseLender, findAbsentOrgs } from './lender.ts';
 import type { MeshView } from './mesh-view.ts';
-import { type Offering, requireModel } from './offering.ts';
-import { omitAsked, selectOrgs } from './partners.ts';
+import { findUnavailableReason, hasRoom, type Offering, requireModel } from './offering.ts';
+import { omitAsked, SELF, selectOrgs } from './partners.ts';
 import type { SelectionContext } from './rank.ts';
 import type { Demand, RoutingResult } from './routes.ts';
 import { type RouteRule, resolveCapabilities } from './rule.ts';
-import { SELECTORS } from './strategies.ts';
+import { SELECTORS, scoreByLoad } from './strategies.ts';
 
 export interface Placement {
   readonly slots: readonly SlotPlan[];
@@ -198,4 +198,31 @@ export function endWaiting(previous: DistributionRecord, at: number, ended = pre
     candidates: [],
   }));
   return { ...previous, at, revision: previous.revision + 1, slots: [...previous.slots, ...slots], waiting };
+}
+
+/**
+ * Returns the general that gets the work: the local one if a node can take it now, otherwise that of the partner org
+ * with the best locally measured score.
+ */
+function chooseLender(demand: Demand, meshView: MeshView, context: SelectionContext): string {
+  const { general, orgs = [SELF] } = demand;
+  const listWithCapacity = (name: string): readonly Offering[] =>
+    meshView.offerings(name).filter((each) => findUnavailableReason(each, meshView.org) === undefined && hasRoom(each));
+  const isOwnAllowed = orgs.includes(SELF);
+  if (isOwnAllowed && (orgs.length === 1 || listWithCapacity(general).length > 0)) return general;
+  const others = orgs.filter((org) => org !== SELF).map((org) => ({ org, name: borrowedName(general, org) }));
+  const shared = others.filter(({ org }) => meshView.isShared?.(org, general) === true);
+  const nodes = shared.flatMap(({ name }) =>
+    listWithCapacity(name).flatMap((offering) => (offering.own ? [] : [{ name, offering }])),
+  );
+  const pool = nodes.map(({ offering }) => offering);
+  const rated = nodes.map(({ name, offering }) => ({ name, score: scoreByLoad(offering, pool, context).score }));
+  const [best] = rated.sort((a, b) => b.score - a.score);
+  return best?.name ?? (isOwnAllowed ? general : ((shared[0] ?? others[0])?.name ?? general));
+}
+
+/** Returns the partners of a rule whose general no node offers. */
+function findAbsentOrgs({ general, orgs = [], partner }: Demand, meshView: MeshView): string[] {
+  if (partner !== undefined) return meshView.offerings(general).length === 0 ? [partner] : [];
+  return orgs.filter((org) => org !== SELF && meshView.offerings(borrowedName(general, org)).every(({ own }) => own));
 }

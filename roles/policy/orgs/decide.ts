@@ -8,10 +8,12 @@ import type { Redact } from '../../text/secrets/redact.ts';
 import { type AcceptQuestion, isFromOtherOrg, isPrivate, type ShareQuestion, toShareQuestion } from './questions.ts';
 import type { AcceptRule, OrgRules, Policy, ShareRule } from './schema.ts';
 import { toSharedEvent } from './shared-event.ts';
-import { formatRuleLine } from './suggested-line.ts';
 
 /** The first rule that allows something. */
 type Verdict<R> = PolicyDenial | { readonly allowed: true; readonly rule: R };
+
+/** Strings that YAML reads as plain scalars in any position. */
+const PLAIN_SCALAR = /^[a-z][\w./-]*$/i;
 
 /** Decides whether an event may be sent to a general of another org, and which parts of it. */
 export function shareEvent(
@@ -147,4 +149,14 @@ function isRepositorySelected(patterns: readonly string[], { repository, knownAs
     (excluded.length === 0 ||
       [repository, knownAs ?? repository].every((name) => isSelected(excluded, [name], restrictsRepository)))
   );
+}
+
+/** Returns a rule as one line of a list in YAML. */
+function formatRuleLine(rule: Readonly<Record<string, string | boolean>>): string {
+  const parts = Object.entries(rule).map(([key, value]) => `${key}: ${formatYamlValue(value)}`);
+  return `\`- { ${parts.join(', ')} }\``;
+}
+
+function formatYamlValue(value: string | boolean): string {
+  return typeof value === 'boolean' || PLAIN_SCALAR.test(value) ? String(value) : JSON.stringify(value);
 }

@@ -1,11 +1,14 @@
 import { OrgNameSchema } from '../../../protocols/orgs/credential.ts';
+import { isOwnerAndName } from '../../../protocols/repositories/repository-pattern.ts';
 import { collectProblems, parseSettings, type SettingsDocument } from '../../../protocols/settings/document.ts';
 import { formatPath } from '../../../protocols/settings/issues.ts';
+import { findNearest } from '../../../protocols/settings/nearest.ts';
+import { hasEmbeddedExclusion } from '../../../protocols/settings/pattern.ts';
 import type { Problem } from '../../../protocols/settings/problem.ts';
 import { quotePatterns } from '../../../protocols/settings/quote-patterns.ts';
-import { runPolicyTest } from './run-test.ts';
+import { decideAccept, decideShare } from './decide.ts';
+import type { PolicyTest, ShareRule } from './schema.ts';
 import { buildPolicy, type OrgsFile, OrgsFileSchema, type Policy } from './schema.ts';
-import { findUnclearExclusions, withoutUnclearRules } from './unclear-exclusions.ts';
 
 export type PolicyReadResult =
   | { readonly ok: true; readonly policy: Policy; readonly tests: number; readonly warnings: readonly Problem[] }
@@ -97,4 +100,53 @@ function checkRuleNames({ orgs }: OrgsFile): PolicyIssue[] {
       });
     }),
   );
+}
+
+/** Returns why a test of the policy fails; undefined if it passes. */
+function runPolicyTest(policy: Policy, { share, accept, expect }: PolicyTest): string | undefined {
+  const example = share ?? accept;
+  if (example === undefined) return undefined;
+  // A misspelt org is always denied, so the test would prove nothing.
+  const suggestion = policy.has(example.org) ? undefined : findNearest(example.org, [...policy.keys()]);
+  if (suggestion !== undefined)
+    return `names ${example.org}, which the policy does not know; did you mean ${suggestion}?`;
+  const verdict = share ? decideShare(policy, share) : decideAccept(policy, example);
+  if (verdict.allowed)
+    return expect === 'allow' ? undefined : `expects deny, but the rule ${verdict.rule.name} allows it`;
+  return expect === 'deny' ? undefined : `expects allow, but ${verdict.reason}. ${verdict.fix}`;
+}
+
+interface UnclearExclusion {
+  readonly path: readonly PropertyKey[];
+  readonly text: string;
+}
+
+/** Finds exclusions that would exclude nothing, like `!payroll` without its owner. */
+function findUnclearExclusions(policy: Policy): UnclearExclusion[] {
+  return [...policy].flatMap(([org, { share }]) =>
+    share.flatMap((rule, index) =>
+      checkRuleExclusions(rule).map(({ path, text }) => ({
+        path: ['orgs', org, 'share', index, ...path],
+        text: `${text}; until then the rule ${rule.name} shares nothing`,
+      })),
+    ),
+  );
+}
+
+/** Fails closed: it is unknown what such a rule was meant to exclude. */
+function withoutUnclearRules(policy: Policy): Policy {
+  const isClear = (rule: ShareRule) => checkRuleExclusions(rule).length === 0;
+  return new Map([...policy].map(([org, rules]) => [org, { ...rules, share: rules.share.filter(isClear) }]));
+}
+
+function checkRuleExclusions({ repositories = [], labels = [] }: ShareRule): UnclearExclusion[] {
+  const isUnclear = (pattern: string) => pattern.includes('!') && !isOwnerAndName(pattern.slice(1));
+  const repository = 'excludes no repository: write !owner/name, or !owner/* for all of an owner';
+  const label = 'has several patterns: write each on its own line';
+  return [
+    ...repositories.flatMap((each, index) =>
+      isUnclear(each) ? [{ path: ['repositories', index], text: repository }] : [],
+    ),
+    ...labels.flatMap((each, index) => (hasEmbeddedExclusion(each) ? [{ path: ['labels', index], text: label }] : [])),
+  ];
 }

@@ -1,5 +1,5 @@
 import type { BulkTables, KeyRange, Rows, TableName, TableOp } from '../../ports/store/tables.ts';
-import { mergeRows } from './merge-rows.ts';
+import { compareKeys } from '../../ports/store/tables.ts';
 
 /** Every event reads one of a few rows that hardly ever change, so these are also cached on read. */
 const READ_CACHED_TABLES: ReadonlySet<TableName> = new Set(['repositories', 'repository_names']);
@@ -139,4 +139,15 @@ function ensureTable(changes: Changes, table: TableName): Map<string, unknown> {
   const rows = new Map<string, unknown>();
   changes.set(table, rows);
   return rows;
+}
+
+/**
+ * Returns a range of stored rows with changes applied.
+ * @param stored in key order, and enough of them to reach the limit if all that were deleted are among them
+ * @param changed in any order, with the range's prefix; a row without a value is deleted
+ */
+function mergeRows(stored: Rows, changed: Rows, { after, limit }: KeyRange): Rows {
+  const newer = after === undefined ? changed : changed.filter(([key]) => compareKeys(key, after) > 0);
+  const rows = [...new Map([...stored, ...newer])].filter(([, value]) => value !== undefined);
+  return rows.sort(([a], [b]) => compareKeys(a, b)).slice(0, limit);
 }

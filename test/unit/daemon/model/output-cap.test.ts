@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { capOutputTokens } from '../../../../daemon/model/output-cap.ts';
+import { capOutputTokens } from '../../../../daemon/model/provider-wire.ts';
 import type { WirePath } from '../../../../roles/ports/models/run-models.ts';
 
 interface Case {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { buildProviderUrl } from '../../../../daemon/model/addresses.ts';
+import { isPromptTruncated } from '../../../../daemon/model/model-client.ts';
 import { resolveProtocol } from '../../../../daemon/model/protocols.ts';
-import { isPromptTruncated } from '../../../../daemon/model/truncated-prompt.ts';
 import type { Message } from '../../../../roles/ports/models/model.ts';
 import { type Completion, getContextOverflow, getSpentTokens } from '../../../../roles/ports/models/model-provider.ts';
 import { anthropic } from '../../../support/model-servers/anthropic.ts';

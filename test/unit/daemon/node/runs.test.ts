@@ -6,7 +6,7 @@ import { describe, test } from 'node:test';
 import { type Config, SettingsSchema } from '../../../../daemon/config/config.ts';
 import { withDefaultModels } from '../../../../daemon/config/sections/model-defaults.ts';
 import type { Core } from '../../../../daemon/node/core.ts';
-import { composeHomeClusters } from '../../../../daemon/node/run-terms.ts';
+import { composeHomeClusters } from '../../../../daemon/node/general.ts';
 import { composeJobHost } from '../../../../daemon/node/runs/job-host.ts';
 import { composeJobSpecs, composeRunRenderer } from '../../../../daemon/node/runs/job-spec.ts';
 import { hasCode } from '../../../../protocols/errors.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { mergeSmallChunks, splitIntoBlocks } from '../../../../daemon/retrieval/code-chunk.ts';
+import { fuseRankings } from '../../../../daemon/retrieval/code-retrieval.ts';
 import { classifyFile, findExclusionByName, findExclusionByText } from '../../../../daemon/retrieval/file-kinds.ts';
-import { fuseRankings } from '../../../../daemon/retrieval/fuse.ts';
 import { chooseSnippets } from '../../../../daemon/retrieval/snippets.ts';
 import { stem } from '../../../../daemon/retrieval/stem.ts';
 import { withoutStopWords } from '../../../../daemon/retrieval/stop-words.ts';

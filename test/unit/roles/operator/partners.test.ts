@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ConcernFacts } from '../../../../roles/operator/concerns/concern.ts';
-import { checkNameCollisions } from '../../../../roles/operator/concerns/names.ts';
+import { checkNameCollisions } from '../../../../roles/operator/concerns/concerns.ts';
 import { checkAbsentPartners } from '../../../../roles/operator/concerns/partners.ts';
 import type { Member } from '../../../../roles/ports/mesh/roster.ts';
 import type { PartnerState } from '../../../../roles/ports/orgs/border.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { buildEventId, buildSlotId } from '../../../../protocols/ids.ts';
 import type { DistributionRecord } from '../../../../protocols/records/record.ts';
-import { deriveOutcome } from '../../../../roles/orchestrator/settle.ts';
+import { deriveOutcome } from '../../../../roles/orchestrator/event-worker.ts';
 import type { EventHistory, RecordedTaskState } from '../../../../roles/replica/tables/event-history.ts';
 
 const SLOT = buildSlotId('triage-general');

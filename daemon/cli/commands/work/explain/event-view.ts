@@ -3,6 +3,7 @@ import { explainNoGeneral, formatTrust } from '../../../../../protocols/display/
 import { describeLearning } from '../../../../../protocols/display/learning-text.ts';
 import { generalOfSlot } from '../../../../../protocols/ids.ts';
 import { combineIncompleteStates, toDisplayState } from '../../../../../protocols/work/incomplete.ts';
+import type { Judgement, Verdict } from '../../../../../protocols/work/verdicts.ts';
 import { renderFacts } from '../../../output/facts.ts';
 import { formatElapsed, formatShortDuration, formatTimestamp, plural, shortPeer } from '../../../output/humanize.ts';
 import { indent } from '../../../output/indent.ts';
@@ -13,7 +14,6 @@ import { listReviewFacts } from '../../../views/review-state.ts';
 import { effectLine, renderTask } from '../../../views/task.ts';
 import { renderWaiting } from '../../../views/waiting.ts';
 import type { ExplainViewWithText } from './explain-text.ts';
-import { renderJudgement } from './judgement.ts';
 import { renderPartnerText } from './partner-text.ts';
 
 /** Renders the history of an event, from its arrival to its outcome. */
@@ -145,4 +145,25 @@ function formatOpenTasks(tasks: readonly TaskView[]): string {
     .filter(({ state }) => state !== 'done' && state !== 'superseded' && state !== 'dead')
     .map(({ slot, state }) => `${slot} ${state}`);
   return open.length === 0 ? '' : `; ${sanitize(open.join(', '))}`;
+}
+
+/** Renders a check of findings with what it rejected or merged and why, or the withdrawal of a remark. */
+function renderJudgement({ remarks, verdicts, unchecked, model, usage }: Judgement, { paint }: Display): string {
+  const cost = [
+    ...(usage === undefined ? [] : [`${usage.promptTokens}+${usage.completionTokens} tokens`]),
+    ...(usage?.costUsd ? [`$${usage.costUsd.toFixed(4)}`] : []),
+  ];
+  const checked = plural(remarks.length - (unchecked?.count ?? 0), 'finding');
+  const lines = [
+    ...(model === undefined ? [] : [[`${checked} checked by model ${model}`, ...cost].join(', ')]),
+    ...(unchecked === undefined ? [] : [`${plural(unchecked.count, 'finding')} not checked: ${unchecked.problem}`]),
+    ...verdicts.map(formatVerdict),
+  ];
+  const heading = remarks.length === 0 ? 'Remarks' : 'Check of the findings';
+  return `${paint.bold(heading)}\n${indent(lines.map((line) => `${sanitize(line)}\n`).join(''))}`;
+}
+
+function formatVerdict({ remark, outcome, into, title, reason }: Verdict): string {
+  const what = outcome === 'merged' ? `merged into ${into}` : outcome === 'wrong-fix' ? 'fix dropped' : outcome;
+  return `${remark} ${what}: ${title}${reason === '' ? '' : ` (${reason})`}`;
 }

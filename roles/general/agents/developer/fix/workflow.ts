@@ -2,9 +2,12 @@ import * as z from 'zod';
 import { MAX_HOPS } from '../../../../../protocols/effects/marker.ts';
 import { hasCategory } from '../../../../../protocols/errors.ts';
 import { formatCause } from '../../../../../protocols/work/incomplete.ts';
+import { scopeApprovers } from '../../../../policy/approvers.ts';
 import { issueTextHash } from '../../../../policy/text-hash.ts';
+import { canWrite, isTrustedAssociation } from '../../../../policy/trust.ts';
 import type { ForgePullRequest } from '../../../../ports/forge/forge.ts';
 import { createStepContext, pinToHead } from '../../../context/step-context.ts';
+import { unlessRefused } from '../../../context/unless-refused.ts';
 import { recordAction } from '../../../development/record-action.ts';
 import { type Analysis, createNoteAnalysis } from '../../../workflow/analysis.ts';
 import { isWait } from '../../../workflow/waits.ts';
@@ -21,7 +24,6 @@ import { type FixAgents, RunStateSchema } from './agents.ts';
 import { offerSuggestions } from './offer.ts';
 import { type SuggestionState, SuggestionStateSchema } from './proposal.ts';
 import { propose } from './propose.ts';
-import { findPushObstacle } from './push-obstacle.ts';
 import { loadFixRequest } from './request.ts';
 
 const StateSchema = z.union([SuggestionStateSchema, RunStateSchema, DeveloperStateSchema]).nullable();
@@ -176,4 +178,22 @@ function loadPull({ work, parts }: Fix): Promise<ForgePullRequest> {
 
 function getNumber({ event: { data } }: AssignedTask): number {
   return (data.pullRequest ?? data.issue)?.number ?? 0;
+}
+
+/**
+ * Returns why the head of a pull request is neither run nor pushed to, in words that follow "because"; undefined if it
+ * may be. A member's request does not make a stranger's code safe to run.
+ */
+export async function findPushObstacle(
+  { repository, head, author, association }: ForgePullRequest,
+  { event, signal }: Pick<AssignedTask, 'event' | 'signal'>,
+  parts: ReviewParts,
+): Promise<string | undefined> {
+  if (head.repository !== repository) return 'its branch is in a fork';
+  if (author.endsWith('[bot]') || scopeApprovers(parts.approvers, repository).isOwn?.(author) === true)
+    return 'a bot opened this pull request';
+  const permission = await unlessRefused(parts.forge.permission({ repository, login: author }, signal), signal);
+  const mayWrite = permission === undefined ? isTrustedAssociation(association) : canWrite(permission);
+  if (!mayWrite) return 'its author may not write to this repository';
+  return head.ref === event.data.defaultBranch ? 'its branch is the default branch' : undefined;
 }

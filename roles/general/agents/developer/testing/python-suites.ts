@@ -9,7 +9,9 @@ import {
   type RepositoryFacts,
 } from './facts.ts';
 import { JUNIT_OPTION, type TestSuite, withCountOptions } from './suite.ts';
-import { parseToxCommands } from './tox-commands.ts';
+
+const SECTION = /^\[([^\]\n]+)\]/;
+const KEY = /^([\w-]+)\s*=\s*(.*)$/;
 
 const PROJECT_FILE =
   /^(?:pyproject\.toml|setup\.py|setup\.cfg|tox\.ini|pytest\.ini|Pipfile|manage\.py|requirements[^/]*\.txt)$/;
@@ -76,4 +78,40 @@ function buildUnittestArgv(folder: string, tests: readonly string[], { paths }: 
 function topSubfolder(folder: string, path: string): string {
   const names = path.slice(folder === '' ? 0 : folder.length + 1).split('/');
   return names.length === 1 ? '' : (names[0] ?? '');
+}
+
+/**
+ * Returns the commands of `[testenv]` as a shell command. tox itself would create environments from the network, and
+ * the packages are already installed. Undefined if there are no commands, or if they contain placeholders that only tox
+ * can fill in.
+ * https://tox.wiki/en/stable/config.html#commands
+ */
+function parseToxCommands(ini: string): string | undefined {
+  const commands = readIniValue(ini, 'testenv', 'commands')
+    .filter((line) => line !== '' && !line.startsWith('#'))
+    .map((line) => line.replace(/^[-!]\s*/, '').replaceAll(/\{posargs(?::([^{}]*))?\}/g, '$1'))
+    .map((line) =>
+      line
+        .replaceAll('{toxinidir}', '.')
+        .replaceAll(/\{env_?python\}/g, 'python3')
+        .trim(),
+    )
+    .map((line) =>
+      line.replace(/^(?:python3? -m )?pytest(?= |$)/, 'python3 -m pytest').replace(/^python /, 'python3 '),
+    );
+  if (commands.length === 0 || commands.some((line) => /[{}\\]|\bpip install\b/.test(line))) return undefined;
+  return commands.join(' && ');
+}
+
+function readIniValue(ini: string, section: string, key: string): string[] {
+  let [isInSection, isInValue] = [false, false];
+  const lines: string[] = [];
+  for (const line of ini.split(/\r?\n/)) {
+    const name = SECTION.exec(line)?.[1];
+    if (name !== undefined) isInSection = name.trim() === section;
+    const [, found, value = ''] = KEY.exec(line) ?? [];
+    if (name !== undefined || found !== undefined) isInValue = isInSection && found === key;
+    if (isInValue) lines.push((found === undefined ? line : value).trim());
+  }
+  return lines;
 }

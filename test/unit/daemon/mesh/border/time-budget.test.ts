@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { TimeBudget } from '../../../../../daemon/mesh/border/time-budget.ts';
+import { TimeBudget } from '../../../../../daemon/mesh/border/org-limiter.ts';
 
 test('border / pace / an org that sends now and then never waits', () => {
   const pace = new TimeBudget();

@@ -4,7 +4,7 @@ import type { VerifiedPart } from '../../../../../protocols/api/audit.ts';
 import type { BorderResult } from '../../../../../protocols/orgs/border.ts';
 import { headBytes } from '../../../../../protocols/records/log-chain.ts';
 import type { ProofOpener } from '../../../../../roles/operator/verify/lent-proofs.ts';
-import { isSameAnswer } from '../../../../../roles/operator/verify/same-answer.ts';
+import { isSameAnswer } from '../../../../../roles/operator/verify/lent-proofs.ts';
 import { type VerifyParts, verifyStored } from '../../../../../roles/operator/verify/verify.ts';
 import type { Disk } from '../../../../../roles/ports/store/disk.ts';
 import { epochNumber } from '../../../../fakes/cards.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { withMarker } from '../../../../../../protocols/effects/marker.ts';
-import { decideMerge, type MergeCandidate } from '../../../../../../roles/general/agents/deployment/merge.ts';
+import { decideMerge, type MergeCandidate } from '../../../../../../roles/general/agents/deployment/pull-monitor.ts';
 import { canCommentApprove } from '../../../../../../roles/policy/approvers.ts';
 import type { ForgeCheck, ForgePullRequest, ForgeReview } from '../../../../../../roles/ports/forge/forge.ts';
 import { KEY } from '../../../../../fakes/effect-nodes.ts';

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { findMissingDependency } from '../../../../../../../roles/general/agents/developer/testing/missing.ts';
-import { evaluateTestRun } from '../../../../../../../roles/general/agents/developer/testing/report.ts';
+import {
+  evaluateTestRun,
+  findMissingDependency,
+} from '../../../../../../../roles/general/agents/developer/testing/report.ts';
 import {
   formatTestReport,
   formatTestResults,
