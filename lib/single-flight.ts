@@ -1,3 +1,5 @@
+import { abortable } from './timeout.ts';
+
 interface Flight<T> {
   readonly result: Promise<T>;
   readonly controller: AbortController;
@@ -13,13 +15,9 @@ export class SingleFlight<T> {
     const flight = this.#flights.get(key) ?? startFlight(work);
     this.#flights.set(key, flight);
     flight.callers++;
-    const aborted = Promise.withResolvers<never>();
-    const onAbort = () => aborted.reject(signal.reason);
-    signal.addEventListener('abort', onAbort, { once: true });
     try {
-      return await Promise.race([flight.result, aborted.promise]);
+      return await abortable(flight.result, signal);
     } finally {
-      signal.removeEventListener('abort', onAbort);
       if (--flight.callers === 0) {
         this.#flights.delete(key);
         flight.controller.abort();

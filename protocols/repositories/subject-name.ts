@@ -29,3 +29,11 @@ export function formatCurrentSubject({
   const suffix = knownAs === undefined ? undefined : parseSubjectSuffix(subject, knownAs);
   return suffix === undefined ? subject : repository + suffix;
 }
+
+/** Splits `owner/name#7`; undefined if the subject is not an issue or a pull request. */
+export function parseIssueSubject(
+  subject: string,
+): { readonly repository: string; readonly number: number } | undefined {
+  const [, repository, number] = /^(.*)#(\d+)$/s.exec(subject) ?? [];
+  return repository === undefined ? undefined : { repository, number: Number(number) };
+}

@@ -1,6 +1,7 @@
+import { truncateGraphemes } from '../../lib/truncate.ts';
 import { SEVERITIES } from '../../protocols/events/event-constants.ts';
 import { type Answer, type Finding, isWish } from '../../protocols/work/result.ts';
-import { clipMarkdown, truncateGraphemes } from '../text/markdown/clip-markdown.ts';
+import { clipMarkdown } from '../text/markdown/clip-markdown.ts';
 
 /** Limits of an answer, in items and UTF-16 code units. */
 const ANSWER_LIMITS = {

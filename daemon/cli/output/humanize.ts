@@ -34,10 +34,6 @@ export function formatTimestamp(at: number): string {
   return new Date(at).toISOString().replace('T', ' ').replace('Z', ' UTC');
 }
 
-export function plural(count: number, one: string, many = `${one}s`): string {
-  return `${count} ${count === 1 ? one : many}`;
-}
-
 /** Shortens a peer id to its suffix, because all of them share a prefix. */
 export function shortPeer(peer: string): string {
   return `…${peer.slice(-8)}`;

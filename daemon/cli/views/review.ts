@@ -1,7 +1,8 @@
+import { plural } from '../../../lib/plural.ts';
 import type { GeneralReview, ReviewFinding, ReviewUsage, ReviewView } from '../../../protocols/api/review.ts';
 import { isAtLeast } from '../../../protocols/events/event-constants.ts';
 import { formatUnreadFiles } from '../../../protocols/work/incomplete.ts';
-import { formatElapsed, plural } from '../output/humanize.ts';
+import { formatElapsed } from '../output/humanize.ts';
 import type { Paint } from '../output/paint.ts';
 import type { Display, Rendering } from '../output/rendering.ts';
 import { sanitize } from '../output/sanitize.ts';

@@ -1,8 +1,9 @@
+import { plural } from '../../../lib/plural.ts';
 import type { Concern, StatusView } from '../../../protocols/api/operator.ts';
 import { formatBuild } from '../../../protocols/build.ts';
 import type { GeneralLoad } from '../../../protocols/presence.ts';
 import { renderFacts } from '../output/facts.ts';
-import { formatElapsed, formatShortDuration, plural } from '../output/humanize.ts';
+import { formatElapsed, formatShortDuration } from '../output/humanize.ts';
 import type { Display, Rendering } from '../output/rendering.ts';
 import { sanitize } from '../output/sanitize.ts';
 import { type Column, renderTable } from '../output/table.ts';

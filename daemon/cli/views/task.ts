@@ -1,8 +1,9 @@
+import { plural } from '../../../lib/plural.ts';
 import type { EffectView, TaskView } from '../../../protocols/api/operator.ts';
 import type { RunLine } from '../../../protocols/api/run.ts';
 import { formatCause, formatUnreadFiles, toDisplayState } from '../../../protocols/work/incomplete.ts';
 import type { Answer, Finding, LentBy, Result } from '../../../protocols/work/result.ts';
-import { formatElapsed, formatShortDuration, formatTimestamp, plural, shortPeer } from '../output/humanize.ts';
+import { formatElapsed, formatShortDuration, formatTimestamp, shortPeer } from '../output/humanize.ts';
 import { indent, narrowDisplay } from '../output/indent.ts';
 import type { Paint } from '../output/paint.ts';
 import type { Display } from '../output/rendering.ts';

@@ -1,4 +1,4 @@
-import { truncateGraphemes } from '../../text/markdown/clip-markdown.ts';
+import { truncateGraphemes } from '../../../lib/truncate.ts';
 import { formatUnreadNote, mayBeUnintended } from '../../text/markdown/removals.ts';
 import { cleanMarkdown } from '../../text/markdown/untrusted.ts';
 import { fenceUntrusted } from '../prompts/fence.ts';

@@ -1,5 +1,5 @@
+import { truncateGraphemes } from '../../../lib/truncate.ts';
 import type { LineMatch } from '../../ports/code/git-reader.ts';
-import { truncateGraphemes } from '../../text/markdown/clip-markdown.ts';
 import { cleanPlain } from '../../text/markdown/untrusted.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
 

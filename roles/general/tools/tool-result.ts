@@ -1,4 +1,4 @@
-import { truncateGraphemes } from '../../text/markdown/clip-markdown.ts';
+import { truncateGraphemes } from '../../../lib/truncate.ts';
 import { formatRemovalNote, type RemovalCounts } from '../../text/markdown/removals.ts';
 import { cleanJson, cleanPlain } from '../../text/markdown/untrusted.ts';
 import type { Redact } from '../../text/secrets/redact.ts';

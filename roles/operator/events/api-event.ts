@@ -1,9 +1,9 @@
+import { truncateGraphemes } from '../../../lib/truncate.ts';
 import type { DistributeRequest, SourceEvent, SubmittedEvent } from '../../../protocols/api/mindos.ts';
 import type { EventData, MeshEvent, Severity } from '../../../protocols/events/event.ts';
 import { buildEventId, computeDigest, type EventId } from '../../../protocols/ids.ts';
 import { parseSeverity } from '../../policy/severity-aliases.ts';
 import type { RepositoryAddresses } from '../../ports/forge/platform.ts';
-import { truncateGraphemes } from '../../text/markdown/clip-markdown.ts';
 import { EventTruncator } from '../../text/truncate.ts';
 
 export interface ApiEventContext {

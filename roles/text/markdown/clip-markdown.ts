@@ -1,3 +1,4 @@
+import { truncateGraphemes } from '../../../lib/truncate.ts';
 import { type CodeBlock, findCodeBlocks, findCodeSpans, isSuggestion, splitLines } from './code.ts';
 
 const ELLIPSIS = '…';
@@ -26,14 +27,6 @@ export function clipMarkdown(markdown: string, maxChars: number): string {
   if (tail !== '') return [...kept, `${tail}${ELLIPSIS}`].join('\n');
   const before = kept.join('\n').trimEnd();
   return before === '' ? ELLIPSIS : `${before}\n\n${ELLIPSIS}`;
-}
-
-/** Returns the longest prefix of a text that has at most `maxChars` UTF-16 code units and splits no grapheme. */
-export function truncateGraphemes(text: string, maxChars: number): string {
-  if (text.length <= maxChars) return text;
-  // Two more units show whether the last grapheme continues.
-  const characters = new Intl.Segmenter().segment(text.slice(0, maxChars + 2));
-  return text.slice(0, characters.containing(maxChars)?.index ?? 0);
 }
 
 function joinedLength(lines: readonly string[]): number {

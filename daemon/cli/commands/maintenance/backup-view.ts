@@ -1,6 +1,6 @@
+import { plural } from '../../../../lib/plural.ts';
 import { BACKUP_FILES, type BackupFileRef, type OmittedFile } from '../../../../protocols/backup.ts';
 import { renderFacts } from '../../output/facts.ts';
-import { plural } from '../../output/humanize.ts';
 import type { Display, Rendering } from '../../output/rendering.ts';
 
 /** The description that `backup` and `restore` share. */
@@ -14,8 +14,8 @@ interface BackupSummary {
   readonly records: number;
   readonly key: boolean;
   /** Absent if an older build made the backup. */
-  readonly files?: readonly BackupFileRef[] | undefined;
-  readonly leftOut?: readonly OmittedFile[] | undefined;
+  readonly files?: readonly BackupFileRef[];
+  readonly leftOut?: readonly OmittedFile[];
 }
 
 export interface BackupView extends BackupSummary {

@@ -1,7 +1,8 @@
+import { plural } from '../../../../lib/plural.ts';
 import type { PartnerLine, PartnersView } from '../../../../protocols/api/partners.ts';
 import { formatRemainder } from '../../../../protocols/display/quota-text.ts';
 import { renderFacts } from '../../output/facts.ts';
-import { formatTimestamp, plural } from '../../output/humanize.ts';
+import { formatTimestamp } from '../../output/humanize.ts';
 import type { Display, Rendering } from '../../output/rendering.ts';
 import { sanitize } from '../../output/sanitize.ts';
 

@@ -1,7 +1,7 @@
+import { plural } from '../../../../lib/plural.ts';
 import type { Concern } from '../../../../protocols/api/operator.ts';
 import type { SharedEvent } from '../../../../protocols/orgs/border.ts';
 import { renderFacts } from '../../output/facts.ts';
-import { plural } from '../../output/humanize.ts';
 import type { Rendering } from '../../output/rendering.ts';
 import { sanitize } from '../../output/sanitize.ts';
 import { renderConcerns } from '../../views/status.ts';

@@ -1,9 +1,9 @@
 import type { JsonObject } from '../../../../lib/json.ts';
+import { truncateGraphemes } from '../../../../lib/truncate.ts';
 import { hasCode } from '../../../../protocols/errors.ts';
 import { computeDigest } from '../../../../protocols/ids.ts';
 import type { McpConnection } from '../../../ports/node-tools.ts';
 import { getRow } from '../../../replica/tables/rows.ts';
-import { truncateGraphemes } from '../../../text/markdown/clip-markdown.ts';
 import { cleanPlain } from '../../../text/markdown/untrusted.ts';
 import { redactJsonText } from '../../../text/secrets/redact.ts';
 import type { StepContext } from '../../context/step-context.ts';

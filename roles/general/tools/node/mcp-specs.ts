@@ -1,9 +1,9 @@
 import type { JsonObject } from '../../../../lib/json.ts';
+import { truncateGraphemes } from '../../../../lib/truncate.ts';
 import { errorMessage } from '../../../../protocols/errors.ts';
 import { computeDigest } from '../../../../protocols/ids.ts';
 import type { ToolSpec } from '../../../ports/models/model.ts';
 import type { McpConnection } from '../../../ports/node-tools.ts';
-import { truncateGraphemes } from '../../../text/markdown/clip-markdown.ts';
 import { cleanJson } from '../../../text/markdown/untrusted.ts';
 import { type Redact, redactTexts } from '../../../text/secrets/redact.ts';
 import { maskText } from './node-tool.ts';

@@ -1,5 +1,5 @@
+import { truncateGraphemes } from '../../../../lib/truncate.ts';
 import { hasCode, MeshError } from '../../../../protocols/errors.ts';
-import { truncateGraphemes } from '../../../text/markdown/clip-markdown.ts';
 import { cleanPlain } from '../../../text/markdown/untrusted.ts';
 import type { Redact } from '../../../text/secrets/redact.ts';
 import type { NodeAccess, ToolContext } from '../../context/tool-context.ts';

@@ -1,3 +1,4 @@
+import { plural } from '../../../../../lib/plural.ts';
 import type { ExplainView, TaskView } from '../../../../../protocols/api/operator.ts';
 import { explainNoGeneral, formatTrust } from '../../../../../protocols/display/explain-text.ts';
 import { describeLearning } from '../../../../../protocols/display/learning-text.ts';
@@ -5,7 +6,7 @@ import { generalOfSlot } from '../../../../../protocols/ids.ts';
 import { combineIncompleteStates, toDisplayState } from '../../../../../protocols/work/incomplete.ts';
 import type { Judgement, Verdict } from '../../../../../protocols/work/verdicts.ts';
 import { renderFacts } from '../../../output/facts.ts';
-import { formatElapsed, formatShortDuration, formatTimestamp, plural, shortPeer } from '../../../output/humanize.ts';
+import { formatElapsed, formatShortDuration, formatTimestamp, shortPeer } from '../../../output/humanize.ts';
 import { indent } from '../../../output/indent.ts';
 import type { Display, Rendering } from '../../../output/rendering.ts';
 import { sanitize } from '../../../output/sanitize.ts';

@@ -1,7 +1,8 @@
+import { plural } from '../../../../../lib/plural.ts';
 import type { SubjectFinding, SubjectView, TimelineEntry, TimelineTask } from '../../../../../protocols/api/results.ts';
 import { countBySeverity, formatSeverityCounts, isUnfixed } from '../../../../../protocols/display/results-text.ts';
 import { renderFacts } from '../../../output/facts.ts';
-import { formatElapsed, formatTimestamp, plural } from '../../../output/humanize.ts';
+import { formatElapsed, formatTimestamp } from '../../../output/humanize.ts';
 import type { Display, Rendering } from '../../../output/rendering.ts';
 import { sanitize } from '../../../output/sanitize.ts';
 import { wrap } from '../../../output/wrap.ts';

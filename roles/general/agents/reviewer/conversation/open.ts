@@ -1,3 +1,4 @@
+import { truncateGraphemes } from '../../../../../lib/truncate.ts';
 import { type EffectKey, sharedKey } from '../../../../../protocols/effects/effects.ts';
 import { parseEffectKey, parseRemarkId } from '../../../../../protocols/effects/marker.ts';
 import { canApprove } from '../../../../policy/approvers.ts';
@@ -6,7 +7,6 @@ import type { Question } from '../../../../policy/question.ts';
 import { canRequestReview } from '../../../../policy/review.ts';
 import type { Forge, ForgeComment, IssueRef } from '../../../../ports/forge/forge.ts';
 import { getPermissionLookup } from '../../../../replica/queries/permissions.ts';
-import { truncateGraphemes } from '../../../../text/markdown/clip-markdown.ts';
 import { cleanPlain, presentMarkdown } from '../../../../text/markdown/untrusted.ts';
 import type { Redact } from '../../../../text/secrets/redact.ts';
 import type { StepContext } from '../../../context/step-context.ts';

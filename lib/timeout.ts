@@ -1,0 +1,34 @@
+import type { Timers } from './clock.ts';
+
+/**
+ * Settles like `work`, unless that takes longer than `ms`: then it returns, or throws, what `onTimeout` does. The work
+ * itself is not cancelled.
+ */
+export async function withTimeout<T, U = never>(
+  timers: Timers,
+  ms: number,
+  work: Promise<T>,
+  onTimeout: () => U,
+): Promise<T | U> {
+  const expired = Promise.withResolvers<void>();
+  const cancel = timers.after(ms, expired.resolve);
+  try {
+    return await Promise.race([work, expired.promise.then(onTimeout)]);
+  } finally {
+    cancel();
+  }
+}
+
+/** Settles like `work`, or rejects with the signal's reason as soon as it aborts. The work itself is not cancelled. */
+export async function abortable<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
+  const aborted = Promise.withResolvers<never>();
+  const abort = () => aborted.reject(signal.reason);
+  if (signal.aborted) abort();
+  signal.addEventListener('abort', abort, { once: true });
+  try {
+    // The race also handles a later rejection of `work`.
+    return await Promise.race([aborted.promise, work]);
+  } finally {
+    signal.removeEventListener('abort', abort);
+  }
+}
