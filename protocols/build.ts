@@ -2,7 +2,7 @@
 export interface Build {
   readonly version: string;
   /** Abbreviated, with `-dirty` if there were uncommitted changes. Absent if it is unknown. */
-  readonly commit?: string | undefined;
+  readonly commit?: string;
 }
 
 /** Name of the file, beside a bundle's package.json, that holds its commit. */

@@ -51,9 +51,9 @@ export type Facts<C extends ErrorCode> = {
 export interface MeshErrorOptions {
   readonly cause?: unknown;
   /** Wall-clock milliseconds at which the failed service accepts requests again, if it reported that. */
-  readonly retryAt?: number | undefined;
+  readonly retryAt?: number;
   /** Overrides the table's fix with a more specific one. */
-  readonly fix?: string | undefined;
+  readonly fix?: string;
 }
 
 export class MeshError<C extends ErrorCode = ErrorCode> extends Error {

@@ -89,9 +89,9 @@ export const ManifestSchema = z
         /** Patterns as in `reviews.paths`. */
         paths: z.array(z.string().min(1).max(200)).max(200),
         /** A change of this many files needs it, whatever their paths. */
-        minFiles: z.int().positive().exactOptional(),
+        minFiles: z.int().positive().optional(),
       })
-      .exactOptional(),
+      .optional(),
     /** Trust levels of the people whose events it processes. Default: all. */
     trust: z
       .array(TrustSchema)
@@ -105,7 +105,7 @@ export const ManifestSchema = z
     /** The only labels that it may set. */
     labels: z.array(z.string().min(1).max(50)).max(50).default([]),
     /** JSON schema of the object `data` in its answer, for programs. */
-    data: z.record(z.string(), z.unknown()).exactOptional(),
+    data: z.record(z.string(), z.unknown()).optional(),
     modelClass: ModelClassSchema.default('small'),
     budget: BudgetSchema.prefault({}),
   })

@@ -16,7 +16,7 @@ export interface RetrievalOptions {
   /** Number of commits to go back from there. */
   readonly commits: number;
   /** A server with `/embeddings`. Default: search by words alone. */
-  readonly embeddings?: { readonly baseUrl: string; readonly model: string } | undefined;
+  readonly embeddings?: { readonly baseUrl: string; readonly model: string };
   readonly tell: (line: string) => void;
 }
 

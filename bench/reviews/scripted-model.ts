@@ -18,7 +18,7 @@ export interface ScriptedModel {
 export interface ScriptedModelOptions {
   readonly answer: (request: ModelRequest) => string;
   /** Default: that of the model in the catalog. */
-  readonly contextTokens?: number | undefined;
+  readonly contextTokens?: number;
 }
 
 /** A whole answer, and the events that stream it. */

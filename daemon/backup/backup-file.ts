@@ -17,7 +17,7 @@ export interface BackupFileInfo {
 
 export interface WriteOptions {
   readonly signal: AbortSignal;
-  readonly encrypt?: EncryptStream | undefined;
+  readonly encrypt?: EncryptStream;
 }
 
 /** Level 1: records are text, which compresses well at any level, and a backup must not slow down the machine. */

@@ -15,7 +15,7 @@ interface ErrorReport {
 export interface ReportErrorOptions {
   readonly json: boolean;
   /** The command that lists valid operands. */
-  readonly listedBy?: string | undefined;
+  readonly listedBy?: string;
 }
 
 /** Prints the error and its fix, for `-o json` as JSON. Returns the exit code. */

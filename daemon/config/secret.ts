@@ -8,8 +8,8 @@ import { asPath } from './values.ts';
 export const SecretRefSchema = z
   .strictObject(
     {
-      file: z.string().min(1).exactOptional().describe('Path of a file that contains only the secret.'),
-      env: z.string().min(1).exactOptional().describe('Name of a variable with the secret.'),
+      file: z.string().min(1).optional().describe('Path of a file that contains only the secret.'),
+      env: z.string().min(1).optional().describe('Name of a variable with the secret.'),
     },
     { error: INLINE_SECRET_MESSAGE },
   )
@@ -22,9 +22,9 @@ const MASK = '***';
 /** What a service has reported about one value of a secret. */
 export interface KeyState {
   /** Why the service rejects the key; undefined if it accepts it, or the key has not been used. */
-  refusal?: string | undefined;
+  refusal?: string;
   /** Wall-clock milliseconds, if the service reports an expiry. */
-  expiresAt?: number | undefined;
+  expiresAt?: number;
   /** Repositories whose check runs the key may not read. `retryAt` is in monotonic milliseconds. */
   checkRefusals?: Map<string, { readonly error: Error; readonly retryAt: number }>;
 }

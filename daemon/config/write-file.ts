@@ -11,7 +11,7 @@ export interface FileOwner {
 /** Default: mode 0600, and the user of this process. */
 interface FileAccess {
   readonly mode?: number;
-  readonly owner?: FileOwner | undefined;
+  readonly owner?: FileOwner;
 }
 
 /**

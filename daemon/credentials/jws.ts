@@ -10,7 +10,7 @@ const ALGORITHM = 'EdDSA';
 const HeaderSchema = z.strictObject({
   alg: z.literal(ALGORITHM),
   typ: z.string(),
-  kid: KeyIdSchema.exactOptional(),
+  kid: KeyIdSchema.optional(),
 });
 
 /** Header, claims and the 64 bytes of the signature. */

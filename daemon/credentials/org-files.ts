@@ -48,7 +48,7 @@ export type IssuerFile = z.output<typeof IssuerFileSchema>;
 
 export const MemberFileSchema = MembershipSchema.extend({
   /** Where an issuer renews the credential. */
-  url: z.url().exactOptional(),
+  url: z.url().optional(),
 });
 export type MemberFile = z.infer<typeof MemberFileSchema>;
 

@@ -96,7 +96,7 @@ export async function loadValidIssuer(dir: string, file: string, now: number): P
 export async function issueMemberFile(
   issuer: IssuerFile,
   grant: Omit<CredentialGrant, 'iss' | 'aud'>,
-  { now, url }: { readonly now: number; readonly url?: string | undefined },
+  { now, url }: { readonly now: number; readonly url?: string },
 ): Promise<MemberFile> {
   const { org, network, keys, certificate, key } = issuer;
   const node = await issueCredential({ ...grant, iss: org, aud: network }, key, now);

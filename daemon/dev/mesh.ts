@@ -69,7 +69,8 @@ export class DevMesh {
     const { dir, dashboardPort } = this.node(name);
     const files = nodeFilePaths(dir);
     // Passed as an environment variable, because builds without a dashboard reject the unknown key.
-    const dashboard = dashboardPort === undefined ? {} : { MINDMESH_DASHBOARD_LISTEN_PORT: String(dashboardPort) };
+    const dashboard: Record<string, string> =
+      dashboardPort === undefined ? {} : { MINDMESH_DASHBOARD_LISTEN_PORT: String(dashboardPort) };
     const child = startChild(launcher, {
       name,
       configFile: files.config,

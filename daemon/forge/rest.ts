@@ -72,13 +72,7 @@ export async function ifFound<T>(request: Promise<T>): Promise<T | undefined> {
   }
 }
 
-export function toEffectRef({
-  id,
-  html_url: url,
-}: {
-  readonly id: Id;
-  readonly html_url?: string | null | undefined;
-}): EffectRef {
+export function toEffectRef({ id, html_url: url }: { readonly id: Id; readonly html_url?: string | null }): EffectRef {
   return { id: String(id), ...(url && { url }) };
 }
 

@@ -15,7 +15,7 @@ export interface GiteaOptions {
   /** Web address of the server. */
   readonly url: string;
   /** Absent: only what is public can be read. */
-  readonly token?: Secret | undefined;
+  readonly token?: Secret;
   /** Timeout of one attempt. Milliseconds, default 60 000: Gitea runs git while it answers. */
   readonly timeoutMs?: number;
   /** Base delay of the retry backoff. Milliseconds, default 1 000. */

@@ -37,7 +37,7 @@ export type FrontHandler = (request: IncomingMessage, response: ServerResponse) 
 export interface NodeServerParts {
   readonly limits: HttpLimits;
   /** Gets every request first. */
-  readonly front?: FrontHandler | undefined;
+  readonly front?: FrontHandler;
   /** Gets the requests that `front` does not handle. */
   readonly handle: (request: IncomingMessage, response: ServerResponse) => void;
   /** If true, each response closes its connection. */

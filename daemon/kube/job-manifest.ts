@@ -17,9 +17,9 @@ export interface JobSettings {
   readonly cpuLimit: string;
   readonly workspaceSize: string;
   /** Default: that of the cluster. */
-  readonly storageClass?: string | undefined;
+  readonly storageClass?: string;
   /** `*` is replaced by the trust level. Default: that of the cluster. */
-  readonly priorityClass?: string | undefined;
+  readonly priorityClass?: string;
   readonly editor?: EditorSettings;
 }
 

@@ -6,11 +6,11 @@ import type { KubeCondition, KubeContainerStatus, KubeJob, KubePod } from './obj
 export interface JobObjects {
   readonly job: KubeJob;
   /** The newest Pod of the job. */
-  readonly pod?: KubePod | undefined;
+  readonly pod?: KubePod;
   /** The cluster's message if it rejects the Pod. */
-  readonly refusal?: string | undefined;
+  readonly refusal?: string;
   /** The last known reason why its Pod was waiting. The final state of a Pod that never started does not show it. */
-  readonly waited?: JobProblemDetail | undefined;
+  readonly waited?: JobProblemDetail;
 }
 
 export interface JobContext {

@@ -16,7 +16,7 @@ export interface ProcessJobsOptions {
   /** The node's data and any other paths that no job may see. */
   readonly hidden: readonly string[];
   /** A folder for each Secret, with a file for each key. */
-  readonly secretsDir?: string | undefined;
+  readonly secretsDir?: string;
   /** Programs that jobs call and that may be anywhere on the node's `PATH`: the agent. */
   readonly programs: readonly string[];
   /** Maximum number of jobs that run at the same time; the others wait. */
@@ -26,7 +26,7 @@ export interface ProcessJobsOptions {
    * Set only on machines without bubblewrap. Returns whether people of this node requested the run; only such runs are
    * started, without a sandbox.
    */
-  readonly isOwn?: ((run: RunId) => Promise<boolean>) | undefined;
+  readonly isOwn?: (run: RunId) => Promise<boolean>;
 }
 
 interface JobEntry {

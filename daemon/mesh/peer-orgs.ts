@@ -2,12 +2,12 @@ import type { PeerId } from '../../protocols/ids.ts';
 
 export interface PeerOrgsOptions {
   /** Org of this node. Absent: every peer counts as one of it. */
-  readonly org?: string | undefined;
+  readonly org?: string;
 }
 
 export interface PeerOrgsParts {
   /** Returns the org that a peer named in an earlier boot, if it is known. */
-  readonly remembered?: ((peer: PeerId) => string | undefined) | undefined;
+  readonly remembered?: (peer: PeerId) => string | undefined;
   /** Whether a peer has proven that it belongs to this org. Default: its claim is trusted. */
   readonly isProven?: (peer: PeerId) => boolean;
 }

@@ -11,7 +11,7 @@ export interface FailedCall {
   readonly key: string | undefined;
   /** Wall time, milliseconds. */
   readonly now: number;
-  readonly tokens?: TokenCounts | undefined;
+  readonly tokens?: TokenCounts;
 }
 
 const UNITS_MS: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: HOUR_MS, d: DAY_MS };

@@ -8,8 +8,8 @@ import { readForm } from './read-form.ts';
 export interface ModelOutput {
   readonly text: string;
   readonly calls: readonly ToolCall[];
-  readonly reasoning?: readonly unknown[] | undefined;
-  readonly refusal?: string | null | undefined;
+  readonly reasoning?: readonly unknown[];
+  readonly refusal?: string | null;
   /** The answer reached the token limit. */
   readonly isCut: boolean;
   readonly isFiltered: boolean;

@@ -10,7 +10,7 @@ const UNREACHABLE = /^(ENOTFOUND|EAI_AGAIN|ENETUNREACH|EHOSTUNREACH|ETIMEDOUT|UN
 export interface FailedConnection {
   readonly destination: URL;
   /** Absent: the connection was direct. */
-  readonly proxy?: URL | undefined;
+  readonly proxy?: URL;
 }
 
 const explained = new WeakSet<Error>();

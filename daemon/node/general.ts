@@ -29,14 +29,14 @@ export interface ComposedGeneral {
   /** Absent: findings stay inside the mesh. */
   readonly effects?: ComposedEffects;
   /** Absent: none is configured. */
-  readonly nodeTools?: ComposedNodeTools | undefined;
+  readonly nodeTools?: ComposedNodeTools;
 }
 
 export interface GeneralDependencies {
   readonly accounts: Accounts;
   readonly approvals: ApprovalPolicy;
   /** Generals of other orgs that this node offers. */
-  readonly borrowed?: BorrowedGenerals | undefined;
+  readonly borrowed?: BorrowedGenerals;
 }
 
 export async function composeGeneral(

@@ -33,9 +33,9 @@ export interface Roles {
   readonly aggregator?: Aggregator;
   /** Absent if there is no webhook to sweep. */
   readonly sweeper?: Sweeper;
-  readonly poller?: Poller | undefined;
+  readonly poller?: Poller;
   /** Absent without credentials for a forge. */
-  readonly reconciler?: Reconciler | undefined;
+  readonly reconciler?: Reconciler;
   /** Absent if notices are switched off. */
   readonly notices?: NoticesStep;
   readonly orchestrator?: Orchestrator;

@@ -23,7 +23,7 @@ export interface GeneralOutcome {
   readonly manifest: Manifest;
   readonly result: Result;
   /** What ended its work early. */
-  readonly error?: MeshError | undefined;
+  readonly error?: MeshError;
 }
 
 /**

@@ -32,7 +32,7 @@ export interface BubblewrapOptions {
   /**
    * Folders to search for bubblewrap, choom, prlimit and setpriv, separated by colons. Default: those of the system.
    */
-  readonly programs?: string | undefined;
+  readonly programs?: string;
 }
 
 export interface BubblewrapHandlers {

@@ -19,7 +19,7 @@ const READ_BATCH_ROWS = 4;
 export interface LevelTablesParts {
   readonly sublevels: Sublevels;
   readonly absence?: AbsenceFilters;
-  readonly onDamage?: ((problem: string) => void) | undefined;
+  readonly onDamage?: (problem: string) => void;
 }
 
 /**

@@ -18,13 +18,13 @@ const SHIPPED_DIR = fileURLToPath(new URL('../../templates', import.meta.url));
 
 export interface TemplateSources {
   /** Default: the shipped templates. */
-  readonly dir?: string | undefined;
+  readonly dir?: string;
   /** Folder with one folder for each custom general. They add to the shipped ones and override them file by file. */
-  readonly own?: string | undefined;
+  readonly own?: string;
   /**
    * Folder with `docs/` and `code/`, such as a mounted ConfigMap. Overrides the shipped templates of runs file by file.
    */
-  readonly runs?: string | undefined;
+  readonly runs?: string;
 }
 
 export interface LoadedTemplates extends Templates {

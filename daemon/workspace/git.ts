@@ -20,7 +20,7 @@ export interface GitOptions {
 export interface GitCall {
   readonly input?: string;
   /** Passed in the environment of this one process, never in its arguments or on the disk. */
-  readonly credential?: GitCredential | undefined;
+  readonly credential?: GitCredential;
   readonly env?: Readonly<Record<string, string>>;
   readonly signal?: AbortSignal;
 }

@@ -48,9 +48,9 @@ export interface SandboxPlan {
   /** Size of the packages that are copied to `PACKAGES_DIR`. */
   readonly packageBytes?: number;
   /** Room for new files in each folder. `limits.diskBytes` is the minimum. */
-  readonly roomBytes?: number | undefined;
+  readonly roomBytes?: number;
   /** Path inside → Unix socket of the node. */
-  readonly sockets?: Readonly<Record<string, string>> | undefined;
+  readonly sockets?: Readonly<Record<string, string>>;
   readonly env?: Readonly<Record<string, string>>;
   readonly limits: SandboxLimits;
   readonly places: SandboxPaths;

@@ -1,6 +1,6 @@
 /** The fields of a request in which people name a repository, an issue or a pull request. */
 export interface NamingFields {
-  readonly repository?: string | undefined;
-  readonly subject?: string | undefined;
-  readonly search?: string | undefined;
+  readonly repository?: string;
+  readonly subject?: string;
+  readonly search?: string;
 }

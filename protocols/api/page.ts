@@ -14,7 +14,7 @@ export interface Page<T> {
 
 export interface PageQuery {
   readonly limit: number;
-  readonly cursor?: string | undefined;
+  readonly cursor?: string;
 }
 
 /** Returns the fields of a query that select a page. @param limit the default */

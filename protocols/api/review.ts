@@ -6,10 +6,10 @@ export interface ReviewRequest {
   /** A folder of the checkout. */
   readonly cwd: string;
   /** Web address of a pull request. */
-  readonly url?: string | undefined;
-  readonly base?: string | undefined;
+  readonly url?: string;
+  readonly base?: string;
   /** Default: `HEAD`. */
-  readonly head?: string | undefined;
+  readonly head?: string;
   /** Empty: those that the routes give a new pull request. */
   readonly generals: readonly string[];
   /** Publishes the review at the pull request. */

@@ -1,8 +1,8 @@
 import type { Variant, Weighing } from '../records/trial-records.ts';
 
 interface LearningFacts {
-  readonly variants?: readonly Variant[] | undefined;
-  readonly weighings?: readonly Weighing[] | undefined;
+  readonly variants?: readonly Variant[];
+  readonly weighings?: readonly Weighing[];
 }
 
 /** Returns labelled lines on the variants of a subject, and on the weights by which its generals were chosen. */

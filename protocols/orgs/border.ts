@@ -90,7 +90,7 @@ export const BorderRequestSchema = z.discriminatedUnion('type', [
     /**
      * A JWS of type `mesh-offer+jwt` with the claims below. Absent: the node is authenticated by its connection alone.
      */
-    proof: ProofSchema.extend({ signed: z.string().max(4_096) }).exactOptional(),
+    proof: ProofSchema.extend({ signed: z.string().max(4_096) }).optional(),
   }),
   /** Answered as soon as the task has ended, or after `BORDER_LIMITS.waitMs`. */
   z.object({ type: z.literal('result'), task }),
@@ -101,7 +101,7 @@ export const BorderRequestSchema = z.discriminatedUnion('type', [
 export type BorderRequest = z.infer<typeof BorderRequestSchema>;
 export type BorderOffer = Extract<BorderRequest, { type: 'offer' }>;
 
-const amount = z.number().nonnegative().exactOptional();
+const amount = z.number().nonnegative().optional();
 const QuotaFiguresSchema = z.object({ offers: amount, bytes: amount, tokens: amount, usd: amount });
 export type QuotaFigures = z.infer<typeof QuotaFiguresSchema>;
 
@@ -119,11 +119,11 @@ export const BorderReplySchema = z.discriminatedUnion('type', [
         capacity: z.int().positive(),
         load: z.int().min(0),
         /** An offer for this general may have a diff. */
-        readsDiffs: z.literal(true).exactOptional(),
+        readsDiffs: z.literal(true).optional(),
       }),
     ),
     /** Absent: nothing is accepted, or an older build. */
-    quota: QuotaStateSchema.exactOptional(),
+    quota: QuotaStateSchema.optional(),
   }),
   z.object({ type: z.literal('accepted') }),
   z.object({
@@ -131,7 +131,7 @@ export const BorderReplySchema = z.discriminatedUnion('type', [
     retryAfterMs: z.int().nonnegative(),
     reason: z.string().max(1_000).optional(),
     /** The quota that is used up. Once the org reports other limits, an offer may be repeated earlier. */
-    limits: QuotaFiguresSchema.exactOptional(),
+    limits: QuotaFiguresSchema.optional(),
   }),
   /** `final`: a later offer gets the same answer. */
   z.object({ type: z.literal('refused'), reason: z.string().max(1_000), final: z.boolean() }),
@@ -149,13 +149,13 @@ export const BorderReplySchema = z.discriminatedUnion('type', [
     patch: z
       .base64()
       .max(Math.ceil(BORDER_LIMITS.patchBytes / 3) * 4)
-      .exactOptional(),
+      .optional(),
   }),
   z.object({ type: z.literal('failed'), reason: z.string().max(1_000) }),
   /**
    * One repository and a read-only token for it, valid for at most an hour. Without a token, the repository is public.
    */
-  z.object({ type: z.literal('code'), url: z.url().max(512), token: z.string().max(4_096).exactOptional() }),
+  z.object({ type: z.literal('code'), url: z.url().max(512), token: z.string().max(4_096).optional() }),
 ]);
 export type BorderReply = z.infer<typeof BorderReplySchema>;
 
@@ -187,19 +187,19 @@ export const BorderResultSchema = z.object({
   cluster: shortText,
   answer: AnswerSchema,
   /** Content hash of the patch, so that the signature covers it. */
-  patch: BlobNameSchema.exactOptional(),
+  patch: BlobNameSchema.optional(),
   engine: z.enum(['model', 'offline-rules']),
   model: shortText.optional(),
   /** Name of the coding agent. */
-  agent: shortText.exactOptional(),
+  agent: shortText.optional(),
   /** Absent: the result is complete, or an older build signed it. */
   incomplete: z
     .object({
       state: IncompleteSchema.shape.state,
       cause: shortText,
-      unread: z.object({ files: z.int().nonnegative(), of: z.int().nonnegative() }).exactOptional(),
+      unread: z.object({ files: z.int().nonnegative(), of: z.int().nonnegative() }).optional(),
     })
-    .exactOptional(),
+    .optional(),
   usage: UsageSchema,
   durationMs: z.number().nonnegative(),
   iat: z.int().nonnegative(),

@@ -94,7 +94,7 @@ const certificate = z.string().max(2_048);
 /** A revocation list and the certificate of the issuer that signed it; without a certificate, the root signed it. */
 export const SignedRevocationsSchema = z.object({
   list: z.string().max(512 * 1_024),
-  issuer: certificate.exactOptional(),
+  issuer: certificate.optional(),
 });
 export type SignedRevocations = z.infer<typeof SignedRevocationsSchema>;
 

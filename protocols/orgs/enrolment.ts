@@ -22,10 +22,10 @@ export const EnrolmentClaimsSchema = z.object({
       /** HMAC of the peer id. It proves that the node has the token, which is never transmitted. */
       proof: KeyIdSchema,
     })
-    .exactOptional(),
+    .optional(),
   /** A JWE (RFC 7516) with the token of the Pod's service account, for issuers that know `mesh.secret`. */
-  pod: z.string().exactOptional(),
-  credential: CredentialSchema.exactOptional(),
+  pod: z.string().optional(),
+  credential: CredentialSchema.optional(),
 });
 export type EnrolmentClaims = z.infer<typeof EnrolmentClaimsSchema>;
 
@@ -38,10 +38,10 @@ export const MembershipSchema = z.object({
 
 export const EnrolmentReplySchema = z.object({
   /** Absent until the presented credential is past half of its lifetime. */
-  membership: MembershipSchema.exactOptional(),
+  membership: MembershipSchema.optional(),
   revocations: z.array(SignedRevocationsSchema),
   /** Only for an invite: `WelcomeSchema` as a JWE (RFC 7516) that only the invite's token can decrypt. */
-  welcome: z.string().exactOptional(),
+  welcome: z.string().optional(),
 });
 export type EnrolmentReply = z.infer<typeof EnrolmentReplySchema>;
 
@@ -51,6 +51,6 @@ export const WelcomeSchema = z.object({
   /** Addresses of the issuer, with its peer id. */
   peers: z.array(z.string()),
   /** `mesh.secret`, if the mesh has one. */
-  secret: z.string().exactOptional(),
+  secret: z.string().optional(),
 });
 export type Welcome = z.infer<typeof WelcomeSchema>;

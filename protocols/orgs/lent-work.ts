@@ -60,10 +60,7 @@ export function orgUsageAccount(org: string): string {
 }
 
 /** Whether a slot belongs to this general, or to a partner's general that stands in for it. */
-export function isSlotOfGeneral(
-  slot: { readonly general: string; readonly own?: true | undefined },
-  general: string,
-): boolean {
+export function isSlotOfGeneral(slot: { readonly general: string; readonly own?: true }, general: string): boolean {
   return slot.general === general || (slot.own !== true && slot.general.startsWith(borrowedName(general, '')));
 }
 

@@ -17,15 +17,15 @@ export const SharedDiffSchema = z.object({
     .array(
       z.object({
         path: z.string(),
-        previousPath: z.string().exactOptional(),
+        previousPath: z.string().optional(),
         status: z.enum(['added', 'removed', 'modified', 'renamed', 'other']),
         additions: count,
         deletions: count,
         /** Unified diff without file headers. */
-        patch: z.string().exactOptional(),
-        isBinary: z.literal(true).exactOptional(),
+        patch: z.string().optional(),
+        isBinary: z.literal(true).optional(),
         /** Its patch is not included. */
-        isOmitted: z.literal(true).exactOptional(),
+        isOmitted: z.literal(true).optional(),
       }),
     )
     .max(SHARED_DIFF_LIMITS.files),

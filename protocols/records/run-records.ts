@@ -73,5 +73,5 @@ export const RunEndedRecordSchema = z.object({
 });
 export type RunEndedRecord = z.infer<typeof RunEndedRecordSchema>;
 
-export const LentRunEndSchema = z.object({ left: LastPrSchema.exactOptional(), patch: z.string().exactOptional() });
+export const LentRunEndSchema = z.object({ left: LastPrSchema.optional(), patch: z.string().optional() });
 export type LentRunEnd = z.infer<typeof LentRunEndSchema>;

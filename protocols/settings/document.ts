@@ -121,10 +121,7 @@ function toValue(convert: () => unknown, report: (text: string) => void): unknow
 }
 
 /** @returns `written`: the source text of the value, if the full path exists */
-function locateDeepest(
-  document: Document,
-  path: readonly PropertyKey[],
-): { offset: number; written?: string | undefined } {
+function locateDeepest(document: Document, path: readonly PropertyKey[]): { offset: number; written?: string } {
   let node: unknown = document.contents;
   let offset = document.contents?.range?.[0] ?? 0;
   for (const part of path) {

@@ -14,12 +14,12 @@ export const MEMBER_PROTOCOL = '/mindmesh/credential/1';
 export const MEMBER_FRAME_BYTES = 16 * 1_024;
 
 const MemberFrameSchema = z.discriminatedUnion('type', [
-  z.object({ type: z.literal('shown'), credential: CredentialSchema.exactOptional() }),
+  z.object({ type: z.literal('shown'), credential: CredentialSchema.optional() }),
   z.object({
     type: z.literal('refused'),
     problem: z.string().max(1_024),
     /** The list that revokes the refused node, if it fits. */
-    revocation: SignedRevocationsSchema.exactOptional(),
+    revocation: SignedRevocationsSchema.optional(),
   }),
 ]);
 export type MemberFrame = z.infer<typeof MemberFrameSchema>;

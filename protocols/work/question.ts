@@ -34,8 +34,8 @@ export function isQuestionSubject(subject: string): boolean {
 interface QuestionCarrier {
   readonly type: string;
   readonly data: {
-    readonly question?: { readonly text: string } | undefined;
-    readonly comment?: { readonly body: string } | undefined;
+    readonly question?: { readonly text: string };
+    readonly comment?: { readonly body: string };
   };
 }
 

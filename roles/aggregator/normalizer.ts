@@ -8,7 +8,7 @@ export interface NormalizeOptions {
   /** Org of the node that received the event. */
   readonly org: string;
   /** Host that begins the names of a Gitea's repositories. Default: the one that the payload names. */
-  readonly host?: string | undefined;
+  readonly host?: string;
   /** Wall-clock milliseconds. */
   readonly receivedAt: number;
   /**

@@ -8,7 +8,7 @@ import { type ApprovalQuestion, buildApprovalQuestion, toApprovedEvent } from '.
 interface ApprovalVerdict {
   readonly verdict: 'approved' | 'denied';
   readonly by: string;
-  readonly reason?: string | undefined;
+  readonly reason?: string;
 }
 
 interface ApprovalWait {

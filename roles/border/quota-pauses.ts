@@ -28,7 +28,7 @@ export class QuotaPauses {
   }
 
   /** @param limits those under which the partner declined */
-  pause(org: string, declined: { ms: number; reason: string; limits?: QuotaFigures | undefined }): void {
+  pause(org: string, declined: { ms: number; reason: string; limits?: QuotaFigures }): void {
     const { runtime, changed } = this.#parts;
     const before = this.#pauses.get(org);
     before?.cancel();

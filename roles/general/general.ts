@@ -47,8 +47,8 @@ export interface BorrowedGenerals {
 
 export interface GeneralParts extends Omit<HandlerParts, 'self'> {
   /** Processes the events of every general. Default: roles/general/handlers.ts chooses by general. */
-  readonly handler?: AgentHandler | undefined;
-  readonly borrowed?: BorrowedGenerals | undefined;
+  readonly handler?: AgentHandler;
+  readonly borrowed?: BorrowedGenerals;
   /** False while this node is too low on resources for new work (I4). Default: always true. */
   readonly mayAccept?: () => boolean;
   /**

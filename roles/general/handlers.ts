@@ -31,7 +31,7 @@ import { isWait, type Wait } from './workflow/waits.ts';
 /** What the handlers of all agents need together. */
 export interface HandlerParts extends Omit<AllAgentParts, 'settings'> {
   /** The demo repository, which is read from a forge of its own. */
-  readonly sample?: { readonly repository: string; readonly forge: Forge } | undefined;
+  readonly sample?: { readonly repository: string; readonly forge: Forge };
 }
 
 type AllAgentParts = DevelopmentParts & ProductOwnerParts & InvestigatorParts & DeploymentParts;

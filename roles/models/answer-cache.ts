@@ -11,7 +11,7 @@ import type { ModelChoice } from './model-plan.ts';
 const CachedAnswerSchema = z.object({
   text: z.string(),
   calls: z.array(z.object({ id: z.string(), name: z.string(), arguments: z.string() })),
-  reasoning: z.array(z.unknown()).exactOptional(),
+  reasoning: z.array(z.unknown()).optional(),
   value: z.unknown().optional(),
   model: z.string(),
 });
@@ -22,7 +22,7 @@ export interface CachedAnswer<T> extends Omit<UsableReply<T>, 'ok'> {
 }
 
 export interface AnswerCacheParts {
-  readonly cache?: ModelCache | undefined;
+  readonly cache?: ModelCache;
   readonly meter: Meter;
 }
 

@@ -37,7 +37,7 @@ export interface GovernedModelParts {
   /** By name, each with its requests per minute. */
   readonly providers: ReadonlyMap<string, { readonly provider: ModelProvider; readonly requestsPerMinute?: number }>;
   /** Absent: answers are not cached. */
-  readonly cache?: ModelCache | undefined;
+  readonly cache?: ModelCache;
   /** Shared with other users of models on this node. Default: separate ones. */
   readonly accounts?: Accounts;
   readonly sharersOf?: SpendingParts['sharersOf'];

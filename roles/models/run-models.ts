@@ -30,7 +30,7 @@ export interface RunModelsParts {
   readonly wire: ModelWire;
   readonly tables: Tables;
   readonly meter: Meter;
-  readonly tracer?: Tracer | undefined;
+  readonly tracer?: Tracer;
 }
 
 /** Answer length assumed for requests without a limit: the most that models for writing code return. */

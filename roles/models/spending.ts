@@ -16,7 +16,7 @@ export interface SpendingParts {
   /** Returns what was charged to a budget in its day or month, according to the organisation's records. */
   readonly spentOf: (account: Pick<BudgetAccount, 'scope' | 'name'>) => Amount;
   /** Returns how many nodes, including this one, may make calls that are charged to the budget. Default: one. */
-  readonly sharersOf?: ((account: Pick<BudgetAccount, 'scope' | 'name'>) => number) | undefined;
+  readonly sharersOf?: (account: Pick<BudgetAccount, 'scope' | 'name'>) => number;
   readonly runtime: Pick<Runtime, 'monotonic'>;
   readonly meter: Meter;
 }

@@ -14,7 +14,7 @@ import { diagnosePartner, isConnectedElsewhere } from './concerns/partners.ts';
 
 export interface PartnersQuery {
   /** UTC day. */
-  readonly since?: string | undefined;
+  readonly since?: string;
   /** Wall-clock milliseconds. */
   readonly now: number;
 }

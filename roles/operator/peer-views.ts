@@ -67,9 +67,9 @@ export function toAbsentView(card: NodeCard, heardAgoMs: number): PeerView {
 /** The connection to a peer, or why there is none. */
 export interface LinkFacts extends Pick<PeerView, 'way' | 'relay'> {
   readonly peer: PeerId;
-  readonly address?: string | undefined;
-  readonly rttMs?: number | undefined;
-  readonly problem?: string | undefined;
+  readonly address?: string;
+  readonly rttMs?: number;
+  readonly problem?: string;
 }
 
 /** Adds to each peer what is known of its connection, or the reason why there is none. */

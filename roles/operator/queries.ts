@@ -193,7 +193,7 @@ export class Queries {
   };
 
   /** Adds the name of the node that a line mentions by its peer id. */
-  readonly withNodeName = <Line extends { readonly node?: PeerId | undefined }>(line: Line) => ({
+  readonly withNodeName = <Line extends { readonly node?: PeerId }>(line: Line) => ({
     ...line,
     ...(line.node && { nodeName: this.nameOf(line.node) }),
   });

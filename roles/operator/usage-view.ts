@@ -19,7 +19,7 @@ const DEFAULT_DAYS = 30;
 export interface UsageFilter {
   readonly by: UsageGroup;
   /** A UTC day. Default: the last thirty days, today included. */
-  readonly since?: string | undefined;
+  readonly since?: string;
   /** Wall-clock milliseconds. */
   readonly now: number;
 }

@@ -19,14 +19,14 @@ export interface OpenEvent {
   /** Absent until the event's body has been read. */
   subject?: string;
   /** Also undefined while no orchestrator is known. */
-  owner?: PeerId | undefined;
+  owner?: PeerId;
   /** Monotonic milliseconds before which this node only watches. */
   actFrom: number;
   readonly facts: Map<string, Fact>;
   /** Whether `facts` holds every record that this node has about the event. */
   isComplete: boolean;
   /** Set while the records are being read. */
-  loading?: Promise<void> | undefined;
+  loading?: Promise<void>;
   /** Whether a new decision must be made. */
   replan: boolean;
   /** Slots that must end undone, and why. */

@@ -72,7 +72,7 @@ export interface OrchestratorParts {
   readonly runtime: Runtime;
   readonly meter: Meter;
   /** Whether the policy shares an event with a general of another org. Absent: it shares nothing. */
-  readonly isShared?: SharingPredicate | undefined;
+  readonly isShared?: SharingPredicate;
 }
 
 export interface OrchestratorStats {

@@ -32,9 +32,9 @@ export interface PlannerOptions {
   readonly rules: readonly RouteRule[];
   /** The general that gets events no rule matches. */
   readonly unrouted: string;
-  readonly nearFirst?: boolean | undefined;
+  readonly nearFirst?: boolean;
   /** The label of an alert that names its cluster. */
-  readonly clusterLabel?: string | undefined;
+  readonly clusterLabel?: string;
   /** How long to keep trying a slot. */
   readonly deadlineMs: number;
   /** How long to wait for a general that nobody offers. */
@@ -51,7 +51,7 @@ export interface PlannerParts {
   /** Absent: nobody reviews. */
   readonly reviews?: Pick<Reviews, 'classify' | 'recordDecision'>;
   /** Whether the policy shares an event with a general of another org. Absent: it shares nothing. */
-  readonly isShared?: SharingPredicate | undefined;
+  readonly isShared?: SharingPredicate;
 }
 
 /** Returns undefined if the policy does not name the org. */

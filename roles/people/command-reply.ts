@@ -6,17 +6,17 @@ export type CommandReply = { readonly react: '+1' | 'eyes' } | { readonly say: s
 export interface CommentCommands {
   readonly commands: readonly CommentCommand[];
   /** First line that looks like a command and is not one. */
-  readonly misspelt?: string | undefined;
+  readonly misspelt?: string;
   /** The answer to `/mindmesh help`, if the comment asks for it. */
-  readonly help?: string | undefined;
+  readonly help?: string;
   /** Whether the comment approved or denied a text. */
   readonly isDecisionRecorded: boolean;
   /** Ids that it asks to forget, and that are not those of forgotten lessons. */
   readonly unforgotten?: readonly string[];
   /** Code that approves the issue in its current form; absent if nothing can be approved. */
-  readonly code?: string | undefined;
+  readonly code?: string;
   /** Why one of the commands starts or changes nothing. */
-  readonly unmet?: string | undefined;
+  readonly unmet?: string;
 }
 
 const COMMAND_LIST =

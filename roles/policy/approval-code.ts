@@ -12,7 +12,7 @@ export interface IssueBrief {
   readonly understood: string;
   readonly answers: readonly { readonly author: string; readonly body: string }[];
   /** Hash of the parts into which it is split. */
-  readonly planHash?: string | undefined;
+  readonly planHash?: string;
 }
 
 /**
@@ -31,7 +31,7 @@ export function deriveApprovalCode(key: string, brief: IssueBrief): string {
 export interface IssueAnnouncement {
   readonly status: string;
   readonly textHash: string;
-  readonly code?: string | undefined;
+  readonly code?: string;
 }
 
 /** Whether the typed code matches the current text of an issue: its full hash, or a prefix of the announced code. */

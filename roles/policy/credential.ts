@@ -20,7 +20,7 @@ export interface CredentialExpectations {
   readonly network: string;
   readonly now: number;
   readonly revoked: RevokedSet;
-  readonly role?: CredentialRole | undefined;
+  readonly role?: CredentialRole;
 }
 
 /** Returns why a node's credential is not accepted; undefined if it is. */
@@ -76,7 +76,7 @@ export function findValidityProblem(
 
 interface Lifetime {
   readonly iat: number;
-  readonly nbf?: number | undefined;
+  readonly nbf?: number;
   readonly exp: number;
 }
 

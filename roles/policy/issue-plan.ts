@@ -23,7 +23,7 @@ export function computePlanHash({ proposedAt, parts }: IssuePlan): string {
 
 export function isPlanApproved(
   plan: IssuePlan,
-  approval: { readonly verdict: string; readonly plan?: string | undefined } | undefined,
+  approval: { readonly verdict: string; readonly plan?: string } | undefined,
 ): boolean {
   return approval?.verdict === 'approved' && approval.plan === computePlanHash(plan);
 }

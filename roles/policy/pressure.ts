@@ -26,7 +26,7 @@ interface DiskSpace {
 
 export interface ResourceUsage {
   /** Absent while it cannot be read; it then limits nothing. */
-  readonly room?: DiskSpace | undefined;
+  readonly room?: DiskSpace;
   readonly storeBytes: number;
   readonly openEvents: number;
 }

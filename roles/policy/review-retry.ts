@@ -9,7 +9,7 @@ export interface RetriedTask {
   readonly slot: SlotId;
   readonly general: string;
   /** Absent: any cluster. */
-  readonly cluster?: string | undefined;
+  readonly cluster?: string;
   readonly head: string;
 }
 

@@ -26,7 +26,7 @@ export interface DeliveryOptions {
   /** Org of the node that receives the event. */
   readonly org: string;
   /** Host that begins the names of a Gitea's repositories. Default: the one that the payload names. */
-  readonly host?: string | undefined;
+  readonly host?: string;
 }
 
 /** A payload, with the name of its event. */
@@ -67,8 +67,8 @@ export type Delivery =
        * Identifies what happened, whichever hook reported it, and the state of a group of alerts. Both go into the
        * event's record.
        */
-      readonly act?: string | undefined;
-      readonly alerts?: AlertsState | undefined;
+      readonly act?: string;
+      readonly alerts?: AlertsState;
       /** Wall-clock milliseconds for the record. Absent: as in `written`, otherwise the time of storing. */
       readonly at?: number;
       readonly written?: EncodedEvent;

@@ -6,9 +6,9 @@ import type { Listing } from './forge/forge.ts';
  * MeshError `tool-failed`, whether the service refuses or is down: a task goes on with the evidence that it has.
  */
 export interface NodeTools {
-  readonly cluster?: ClusterReader | undefined;
-  readonly prometheus?: PrometheusReader | undefined;
-  readonly mcp?: readonly McpConnection[] | undefined;
+  readonly cluster?: ClusterReader;
+  readonly prometheus?: PrometheusReader;
+  readonly mcp?: readonly McpConnection[];
 }
 
 /** Resources that can be read, and whether each belongs to a namespace. Secrets are not among them. */
@@ -36,14 +36,14 @@ export type ClusterResource = keyof typeof IS_NAMESPACED;
 export interface ListQuery {
   readonly resource: ClusterResource;
   /** Default: all that this node may read. */
-  readonly namespace?: string | undefined;
-  readonly labelSelector?: string | undefined;
-  readonly fieldSelector?: string | undefined;
+  readonly namespace?: string;
+  readonly labelSelector?: string;
+  readonly fieldSelector?: string;
 }
 
 export interface ObjectQuery {
   readonly resource: ClusterResource;
-  readonly namespace?: string | undefined;
+  readonly namespace?: string;
   readonly name: string;
 }
 

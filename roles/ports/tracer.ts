@@ -16,11 +16,11 @@ export type Operation =
 
 export interface OperationResult {
   /** Why it failed: a code, never a message, which may quote a prompt. */
-  readonly error?: string | undefined;
+  readonly error?: string;
   /** The model that answered. */
-  readonly model?: string | undefined;
-  readonly tokens?: TokenCounts | undefined;
-  readonly text?: string | undefined;
+  readonly model?: string;
+  readonly tokens?: TokenCounts;
+  readonly text?: string;
   readonly calls?: readonly ToolCall[];
 }
 
@@ -44,7 +44,7 @@ export interface Span {
   readonly startedAt: number;
   readonly endedAt: number;
   readonly attributes: SpanAttributes;
-  readonly error?: string | undefined;
+  readonly error?: string;
 }
 
 export interface SpanSink {

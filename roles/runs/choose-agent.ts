@@ -17,7 +17,7 @@ export interface AgentChoice {
  * provider has Anthropic's API, and pi if none does, and the model is the first of a provider that the agent supports.
  */
 export function chooseAgent(
-  configured: { readonly agent?: string | undefined; readonly model?: string | undefined },
+  configured: { readonly agent?: string; readonly model?: string },
   providers: readonly AgentProvider[],
 ): AgentChoice {
   const hasAnthropic = providers.some(({ provider }) => provider === 'anthropic');

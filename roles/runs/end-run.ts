@@ -30,7 +30,7 @@ export interface RunEnd {
   readonly outcome: RunOutcome;
   readonly message?: string;
   /** Absent if the run has no job. */
-  readonly job?: ObservedJob | undefined;
+  readonly job?: ObservedJob;
 }
 
 /** Characters kept of a job's output: all of it, unless it repeats itself. Its end shows how the job went, and why. */

@@ -23,7 +23,7 @@ export interface RunCircumstances {
   /** A person resumed the run after its job was created. */
   readonly isResumed?: boolean;
   /** The person who cancelled the run. */
-  readonly cancelledBy?: string | undefined;
+  readonly cancelledBy?: string;
 }
 
 export interface ReconcileResult {
@@ -59,7 +59,12 @@ export function reconcile(
 function chooseAction(
   run: RunStages,
   job: ObservedJob | undefined,
-  { problemAgeMs, isSuspended, isResumed, cancelledBy }: Required<Omit<RunCircumstances, 'behind'>>,
+  {
+    problemAgeMs,
+    isSuspended,
+    isResumed,
+    cancelledBy,
+  }: Required<Omit<RunCircumstances, 'behind' | 'cancelledBy'>> & Pick<RunCircumstances, 'cancelledBy'>,
 ): RunAction | undefined {
   const { requested, admitted, begun, ended } = run;
   if (requested?.hasTask !== true || ended !== undefined) return undefined;

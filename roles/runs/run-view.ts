@@ -16,7 +16,7 @@ export interface RunViewParts {
 /** Returns what people see of a run, from its records and its job. Undefined for a run without a coding agent. */
 export async function buildRunView(
   row: Row<'runs'>,
-  { job, behind }: { readonly job?: ObservedJob | undefined; readonly behind: readonly RunId[] },
+  { job, behind }: { readonly job?: ObservedJob; readonly behind: readonly RunId[] },
   { journal, tables }: RunViewParts,
 ): Promise<RunResourceStatus | undefined> {
   const { eventId, slot, attempt, requested, begun, ended } = row;

@@ -33,7 +33,7 @@ export interface RunStatusContext {
   /** A person suspended the run. */
   readonly isSuspended?: boolean;
   /** Message of the record that ended the run. */
-  readonly endMessage?: string | undefined;
+  readonly endMessage?: string;
 }
 
 export function computeRunStatus(

@@ -16,7 +16,7 @@ const { yaml, commands } = readExamples('docs/organisations.md', '## Ask a gener
 const [SHARE, ACCEPT, ROUTE] = yaml;
 const [POLICY_TEST, EXPLAIN_SHARE, EXPLAIN_ACCEPT] = commands;
 const TOKEN = `ghp_${'Zx9Qw3Er7Ty1'.repeat(3)}`;
-const REPOSITORIES = [
+const REPOSITORIES: { name: string; files: Record<string, string> }[] = [
   { name: 'acme/sdk-js', files: { '.mindmesh.yaml': 'reviews:\n  paths: ["!vault/**"]\n' } },
   { name: 'acme/payroll', files: { 'README.md': '# Payroll\n' } },
 ];

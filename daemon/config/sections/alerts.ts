@@ -24,7 +24,7 @@ const schema = z
           .describe(
             'An alert whose label `repository` names one of these gets an issue there: `owner/name` with * and **. Only in private repositories; requires `effects.issues: on` where the triage general runs.',
           ),
-        fallback: repository.exactOptional().describe('Private repository for the issues of all other alerts.'),
+        fallback: repository.optional().describe('Private repository for the issues of all other alerts.'),
       })
       .prefault({}),
   })

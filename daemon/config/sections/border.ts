@@ -14,7 +14,7 @@ const schema = z
         'Addresses that other orgs should write into their `orgs.yaml`, as NAME or NAME:PORT, if they reach this node through a load balancer or NAT.',
       ),
     networks: listOf(cidr)
-      .exactOptional()
+      .optional()
       .describe('CIDR ranges from which other orgs may connect. Default: those of `mesh.networks`.'),
   })
   .prefault({});

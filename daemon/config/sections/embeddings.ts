@@ -10,11 +10,11 @@ const schema = z
       .default('off')
       .describe('on adds semantic code search. The beginning of each file is sent to the server; off sends nothing.'),
     baseUrl: webUrl
-      .exactOptional()
+      .optional()
       .describe(
         'Address of a server with `/embeddings`, including its `/v1`. Default: the address and key of `model`, if apiKey is not set either.',
       ),
-    apiKey: SecretRefSchema.exactOptional().describe('API key. A local server may not need one.'),
+    apiKey: SecretRefSchema.optional().describe('API key. A local server may not need one.'),
     name: z.string().min(1).default('text-embedding-3-small').describe('Name of the model.'),
     timeout: duration('30s').describe('Timeout of one request. After a timeout, search falls back to keywords.'),
   })

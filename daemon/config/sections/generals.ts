@@ -17,7 +17,7 @@ const OfferSchema = z.preprocess(
         .regex(/^[a-z0-9][a-z0-9-]*$/, 'is not a valid name of a general: use lowercase letters, digits and -')
         .describe('`code-review-general`, or `code-review` for short.'),
       specialisations: listOf(z.string().min(1))
-        .exactOptional()
+        .optional()
         .describe('What the general is good at. Default: the specialisations of the shipped general with this name.'),
       capacity: z
         .int()

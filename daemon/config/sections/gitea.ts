@@ -6,11 +6,11 @@ import { webUrl } from '../values.ts';
 const schema = z
   .strictObject({
     url: webUrl
-      .exactOptional()
+      .optional()
       .describe(
         'Web address of the server, the same on every node. Its host begins the names of its repositories: git.example.com/acme/app.',
       ),
-    token: SecretRefSchema.exactOptional().describe('Access token of an account for the mesh alone.'),
+    token: SecretRefSchema.optional().describe('Access token of an account for the mesh alone.'),
   })
   .prefault({});
 

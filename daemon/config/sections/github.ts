@@ -13,7 +13,7 @@ const appSchema = z.strictObject({
   installation: z
     .int()
     .positive()
-    .exactOptional()
+    .optional()
     .describe(
       'Id of the installation to use. Default: the installation for the repository or organisation of each request.',
     ),
@@ -24,8 +24,8 @@ const schema = z
     baseUrl: webUrl
       .default('https://api.github.com')
       .describe('Address of the REST API. A GitHub Enterprise Server has it at https://HOST/api/v3.'),
-    token: SecretRefSchema.exactOptional().describe('Token for the GitHub API. Ignored if an App is configured.'),
-    app: appSchema.exactOptional(),
+    token: SecretRefSchema.optional().describe('Token for the GitHub API. Ignored if an App is configured.'),
+    app: appSchema.optional(),
     throttle: z
       .boolean()
       .default(true)

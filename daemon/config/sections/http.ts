@@ -10,9 +10,7 @@ const roleServerSchema = (role: 'aggregator' | 'orchestrator' | 'general') =>
 const schema = z
   .strictObject({
     host: host.default('0.0.0.0').describe('Address on which the HTTP servers of all roles listen.'),
-    port: portNumber
-      .exactOptional()
-      .describe('Fallback port, used if exactly one role of the node has no port of its own.'),
+    port: portNumber.optional().describe('Fallback port, used if exactly one role of the node has no port of its own.'),
     aggregator: roleServerSchema('aggregator'),
     orchestrator: roleServerSchema('orchestrator'),
     general: roleServerSchema('general'),
@@ -24,9 +22,9 @@ const schema = z
         certFile: z
           .string()
           .min(1)
-          .exactOptional()
+          .optional()
           .describe('Certificate (PEM) for HTTPS on this port. Changes are reloaded within a minute.'),
-        keyFile: z.string().min(1).exactOptional().describe('Private key (PEM) of the certificate.'),
+        keyFile: z.string().min(1).optional().describe('Private key (PEM) of the certificate.'),
         selfSigned: z
           .boolean()
           .default(false)

@@ -100,7 +100,7 @@ const schema = z
       .default(1_000_000)
       .describe('Webhooks get 503 while more events than this are open, which means not settled.'),
     forwardTo: webUrl
-      .exactOptional()
+      .optional()
       .describe(
         'Has no effect: events are not forwarded over HTTP. Add the orchestrator to mesh.peers, with its address and peer id, and add this node there.',
       ),

@@ -29,28 +29,28 @@ const schema = z
     agent: z
       .string()
       .min(1)
-      .exactOptional()
+      .optional()
       .describe(
         'claude, pi, codex, opencode, qwen, or a command that reads its prompt from standard input. Default: claude if a provider of `model` uses the Anthropic API, else pi. For processes of this node, the agent must be installed.',
       ),
     model: z
       .string()
       .min(1)
-      .exactOptional()
+      .optional()
       .describe(
         'Model for runs that do not specify one; must be configured in `model`. Default: the first that the agent supports.',
       ),
     templatesDir: z
       .string()
       .min(1)
-      .exactOptional()
+      .optional()
       .describe(
         'Folder with docs/ and code/ for custom templates: a file there replaces the shipped one of the same name in templates/docs-run or templates/code-run. Default: /claude-templates, if it exists. Relative to the configuration file.',
       ),
     tools: z
       .strictObject({
         url: webUrl
-          .exactOptional()
+          .optional()
           .describe('MCP server with the remote tools, over HTTP. Jobs must be able to reach it. Default: none.'),
         servers: listOf(
           z.strictObject({
@@ -74,7 +74,7 @@ const schema = z
       .strictObject({
         port: port(0).describe('Port of the model gateway, the only one that agents must reach; 0 picks a free one.'),
         url: webUrl
-          .exactOptional()
+          .optional()
           .describe('Address of the gateway for Kubernetes Jobs, without /v1: that of a Service. Default: this node.'),
       })
       .prefault({}),
@@ -95,7 +95,7 @@ const schema = z
     secretsDir: z
       .string()
       .min(1)
-      .exactOptional()
+      .optional()
       .describe(
         'Replaces Kubernetes Secrets for processes of this node: a folder for each Secret, like github-pat-LOGIN, with a file for each key, like token. Relative to the configuration file.',
       ),
@@ -124,12 +124,12 @@ const schema = z
     storageClass: z
       .string()
       .min(1)
-      .exactOptional()
+      .optional()
       .describe('StorageClass of the volumes that code runs work on. Default: that of the cluster.'),
     priorityClass: z
       .string()
       .regex(/^(?!system-)[a-z0-9*]([a-z0-9.*-]*[a-z0-9*])?$/, 'is not a PriorityClass for work that may wait')
-      .exactOptional()
+      .optional()
       .describe(
         'PriorityClass of the Jobs, which must exist. `*` stands for the role of the person who caused the event (owner, member, collaborator, stranger, bot), so that a ResourceQuota can limit each. Default: that of the cluster.',
       ),

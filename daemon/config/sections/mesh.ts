@@ -27,7 +27,7 @@ const PeerSchema = z.preprocess(
       .describe(
         'Addresses of the peer, e.g. /ip4/10.0.0.5/tcp/7946. Without any, the peer connects to this node, or is dialled at the addresses that it announces.',
       ),
-    name: z.string().exactOptional().describe('Display name, until the peer reports its own.'),
+    name: z.string().optional().describe('Display name, until the peer reports its own.'),
   }),
 );
 
@@ -46,7 +46,7 @@ const schema = z
       .describe(
         'Peers of this node. Others are refused, unless they know `secret`. Each is {peer, addresses, name}, or one address ending in /p2p/PEER.',
       ),
-    secret: SecretRefSchema.exactOptional().describe(
+    secret: SecretRefSchema.optional().describe(
       'Every node that knows this secret is accepted as a peer, listed or not: for nodes of one cluster, whose keys are created at their start. Either all nodes of the network have the same secret, with at least 32 characters, or none has one.',
     ),
     join: listOf(hostAndPort(PORTS.peers))

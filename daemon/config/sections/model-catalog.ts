@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { listOf, TYPE_HINTS } from '../../../protocols/settings/type-hints.ts';
 
-const price = z.number().nonnegative().exactOptional();
+const price = z.number().nonnegative().optional();
 
 export const pricesSchema = z.strictObject({
   input: price.describe(
@@ -16,8 +16,8 @@ export const pricesSchema = z.strictObject({
   ),
 });
 
-const tokens = z.int().positive().exactOptional();
-const day = z.iso.date('is not a day like 2027-01-14').exactOptional();
+const tokens = z.int().positive().optional();
+const day = z.iso.date('is not a day like 2027-01-14').optional();
 
 export const catalogSchema = listOf(
   z
@@ -25,13 +25,11 @@ export const catalogSchema = listOf(
       name: z.string().min(1),
       context: tokens,
       maxOutput: tokens,
-      prices: pricesSchema
-        .extend({ input: z.number().nonnegative(), output: z.number().nonnegative() })
-        .exactOptional(),
-      accepts: listOf(z.enum(['tools', 'temperature', 'effort', 'pictures', 'structured'])).exactOptional(),
-      reasons: z.boolean().exactOptional(),
+      prices: pricesSchema.extend({ input: z.number().nonnegative(), output: z.number().nonnegative() }).optional(),
+      accepts: listOf(z.enum(['tools', 'temperature', 'effort', 'pictures', 'structured'])).optional(),
+      reasons: z.boolean().optional(),
       shutdownDate: day,
-      successor: z.string().min(1).exactOptional(),
+      successor: z.string().min(1).optional(),
     })
     .register(TYPE_HINTS, {
       takes: '{name, context, maxOutput, prices, accepts, reasons, shutdownDate, successor}, all but the name optional',

@@ -3,7 +3,7 @@ import type { Settings } from '../config.ts';
 import type { modelSection } from './model.ts';
 
 type ModelSectionValue = z.infer<(typeof modelSection)['schema']>;
-type Provider = Pick<ModelSectionValue, 'provider'> & { readonly baseUrl?: string | undefined };
+type Provider = Pick<ModelSectionValue, 'provider'> & { readonly baseUrl?: string };
 
 /** Models used when the configuration names none; `roles/models/catalog.ts` knows their prices and limits. */
 export const DEFAULT_MODELS = {

@@ -13,21 +13,21 @@ export const PROVIDER_KEYS = {
     .describe(
       'API whose address is the default for baseUrl. Any OpenAI-compatible server works with openai and a baseUrl.',
     ),
-  baseUrl: webUrl.exactOptional().describe("Address of the OpenAI-compatible server. Default: the provider's."),
+  baseUrl: webUrl.optional().describe("Address of the OpenAI-compatible server. Default: the provider's."),
   protocol: z
     .enum(['responses', 'chat', 'messages'])
-    .exactOptional()
+    .optional()
     .describe(
       'API to use: responses, chat completions or messages. Default: responses at the address of OpenAI, messages at that of Anthropic and below /anthropic/v1, chat at any other baseUrl.',
     ),
-  apiKey: SecretRefSchema.exactOptional().describe('API key. A local server may not need one.'),
+  apiKey: SecretRefSchema.optional().describe('API key. A local server may not need one.'),
   timeout: duration('15m').describe(
     'Idle timeout while waiting for a response; ten times as long for code. Some servers send nothing while the model reasons.',
   ),
   requestsPerMinute: z
     .int()
     .positive()
-    .exactOptional()
+    .optional()
     .describe('Rate limit of this node, in requests per minute; further requests are queued. Default: no limit.'),
 };
 
@@ -41,13 +41,13 @@ export const MODEL_KEYS = {
   maxTokens: z
     .int()
     .positive()
-    .exactOptional()
+    .optional()
     .describe(
       'Maximum tokens in one answer, reasoning included. Default: 2048, or 16384 for code, plus up to 30720 for models that may reason; more after an answer was cut off.',
     ),
   effort: z
     .enum(['low', 'medium', 'high'])
-    .exactOptional()
+    .optional()
     .describe('Reasoning effort of a reasoning model. Default: that of the provider.'),
   prices: pricesSchema.prefault({}),
 };
@@ -75,12 +75,12 @@ const chain = listOf(z.string().regex(/^[^/]+\/.+/, 'is not a model of a provide
 export const classesSchema = z
   .strictObject({
     small: chain
-      .exactOptional()
+      .optional()
       .describe(
         'Models in fallback order, each used if the previous one is unavailable: a list of `PROVIDER/MODEL`. Default: the model of this section, then the first of each provider.',
       ),
     large: chain
-      .exactOptional()
+      .optional()
       .describe(
         'Models for large tasks, and for escalation when a small model has low confidence. Default: the same as small.',
       ),
@@ -95,8 +95,8 @@ export const classesSchema = z
 
 const LimitSchema = z
   .strictObject({
-    usd: z.number().nonnegative().exactOptional(),
-    tokens: z.int().nonnegative().exactOptional(),
+    usd: z.number().nonnegative().optional(),
+    tokens: z.int().nonnegative().optional(),
   })
   .register(TYPE_HINTS, { takes: '{usd: NUMBER, tokens: NUMBER}, either or both' });
 
@@ -107,13 +107,13 @@ const limits = z
 
 export const budgetsSchema = z
   .strictObject({
-    day: LimitSchema.exactOptional().describe('Limit for the whole organisation per UTC day. Default: none.'),
-    month: LimitSchema.exactOptional().describe(
+    day: LimitSchema.optional().describe('Limit for the whole organisation per UTC day. Default: none.'),
+    month: LimitSchema.optional().describe(
       'Limit for the whole organisation per calendar month in UTC. Default: none.',
     ),
-    perGeneral: LimitSchema.exactOptional().describe('Limit for each general per day.'),
+    perGeneral: LimitSchema.optional().describe('Limit for each general per day.'),
     generals: limits.describe('Limits for particular generals per day, instead of perGeneral.'),
-    perRepository: LimitSchema.exactOptional().describe('Limit for the events of each repository per day.'),
+    perRepository: LimitSchema.optional().describe('Limit for the events of each repository per day.'),
     repositories: limits.describe(
       'Limits for particular repositories, `owner/name` or a pattern, per day, instead of perRepository.',
     ),

@@ -18,7 +18,7 @@ const schema = z
     name: z
       .string()
       .min(1)
-      .exactOptional()
+      .optional()
       .describe(
         'Name of the model. Default: gpt-6-luna, with gpt-6.2-sol for large tasks; for anthropic claude-haiku-5-5 and claude-opus-5-5.',
       ),

@@ -14,7 +14,7 @@ const schema = z
         /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/,
         'is not a valid name of a node: use letters, digits, . _ -, at most 63',
       )
-      .exactOptional()
+      .optional()
       .describe('Display name of this node. Default: the host name.'),
     org: slug('an org').default('local').describe('Organisation that this node belongs to.'),
     cluster: slug('a cluster')
@@ -51,7 +51,7 @@ const schema = z
     generalsDir: z
       .string()
       .min(1)
-      .exactOptional()
+      .optional()
       .describe(
         'Folder with a folder for each custom general and for each shipped one that you change (docs/generals.md). Relative to the configuration file.',
       ),

@@ -12,12 +12,12 @@ const ChannelSchema = z
     slack: z
       .string()
       .regex(/^([CG][A-Z0-9]{6,20}|#[^\s#]{1,80})$/, 'is neither an id like C0123ABCDEF nor a name like "#ops"')
-      .exactOptional()
+      .optional()
       .describe('Id of a Slack channel, or the name of a public one, such as "#ops".'),
     discord: z
       .string()
       .regex(/^(\d{1,25}|#[^\s#]{1,100})$/, 'is neither an id (digits only) nor a name like "#ops"')
-      .exactOptional()
+      .optional()
       .describe('Id or name of a Discord channel.'),
     events: listOf(KindSchema).default(['needs_attention']).describe('Kinds of event that are announced.'),
     results: listOf(KindSchema)
@@ -54,7 +54,7 @@ export const noticesSection = {
 const slack = z
   .strictObject({
     baseUrl: webUrl.default('https://slack.com/api').describe('Address of the Web API.'),
-    token: SecretRefSchema.exactOptional().describe('Token of the bot, which begins with xoxb-.'),
+    token: SecretRefSchema.optional().describe('Token of the bot, which begins with xoxb-.'),
   })
   .prefault({});
 
@@ -72,11 +72,11 @@ export const slackSection = {
 const discord = z
   .strictObject({
     baseUrl: webUrl.default('https://discord.com/api').describe('Address of the REST API.'),
-    token: SecretRefSchema.exactOptional().describe('Token of the bot.'),
+    token: SecretRefSchema.optional().describe('Token of the bot.'),
     channelId: z
       .string()
       .regex(/^\d{5,25}$/, 'is not a channel id (digits only); put a name into git.gitlens.notify_to_discord.channel')
-      .exactOptional()
+      .optional()
       .describe('Id of the channel. Takes precedence over the name in git.gitlens.notify_to_discord.channel.'),
   })
   .prefault({});

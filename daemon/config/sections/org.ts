@@ -23,7 +23,7 @@ const schema = z
     issuerFile: z
       .string()
       .min(1)
-      .exactOptional()
+      .optional()
       .describe(
         'Issuing key of the org, created by `mindmesh org init`. A node that has one issues credentials to the others. Relative to node.dataDir; default: `issuer.json` in org.dir.',
       ),
@@ -33,7 +33,7 @@ const schema = z
         "Public root keys of this node's org, as `mindmesh org init` prints them. Default: those that came with the credential.",
       ),
     issuerUrl: webUrl
-      .exactOptional()
+      .optional()
       .describe(
         'Address of an issuer in the same Kubernetes cluster, e.g. http://mindos-orchestrator.ops:8090/enrol: a Pod gets its credential there with the token of its service account. Requires org.keys and mesh.secret (docs/kubernetes.md).',
       ),

@@ -12,14 +12,14 @@ const schema = z
     tailscaled: z
       .string()
       .min(1)
-      .exactOptional()
+      .optional()
       .describe(
         'Socket of the tailscaled of this machine, usually /var/run/tailscale/tailscaled.sock. With it, this node looks for peers among the machines of the tailnet.',
       ),
     headscale: webUrl
-      .exactOptional()
+      .optional()
       .describe('Address of a Headscale server that is queried for machines if this node cannot reach tailscaled.'),
-    apiKey: SecretRefSchema.exactOptional().describe('API key of the Headscale server: `headscale apikeys create`.'),
+    apiKey: SecretRefSchema.optional().describe('API key of the Headscale server: `headscale apikeys create`.'),
     tags: listOf(z.string().regex(TAG, 'is not a tag like tag:mindmesh-general'))
       .default(ROLES.map((role) => `tag:mindmesh-${role}`))
       .describe(

@@ -30,31 +30,29 @@ const orgName = z.string().regex(/^[a-z0-9][a-z0-9-]{0,62}$/, 'is not the name o
 
 const MatchSchema = z
   .strictObject({
-    kind: listOf(KindSchema).exactOptional().describe('Kinds of event, e.g. pr_created.'),
+    kind: listOf(KindSchema).optional().describe('Kinds of event, e.g. pr_created.'),
     type: listOf(glob)
-      .exactOptional()
+      .optional()
       .describe('Types of event, finer than kinds, e.g. com.github.check_suite.completed. * matches any part.'),
     repository: listOf(eventRepositoryPattern)
-      .exactOptional()
+      .optional()
       .describe('`owner/name`; * matches any part of a name, e.g. acme/*.'),
-    label: listOf(glob).exactOptional().describe('Label of the pull request or issue.'),
-    branch: listOf(glob)
-      .exactOptional()
-      .describe('Branch of the event, or base branch of the pull request; * as above.'),
-    trust: listOf(TrustSchema).exactOptional().describe('Role of the actor in the repository.'),
-    severity: listOf(SeveritySchema).exactOptional().describe('Severity of an alert.'),
+    label: listOf(glob).optional().describe('Label of the pull request or issue.'),
+    branch: listOf(glob).optional().describe('Branch of the event, or base branch of the pull request; * as above.'),
+    trust: listOf(TrustSchema).optional().describe('Role of the actor in the repository.'),
+    severity: listOf(SeveritySchema).optional().describe('Severity of an alert.'),
     development: listOf(DevelopmentStepSchema)
-      .exactOptional()
+      .optional()
       .describe(
         'begins: the event completes the label ready-for-dev and the approval of an issue’s text (docs/people.md). reviewed: an authorised person commented on a pull request opened by a developer of the mesh. approved: an authorised person approved it, and `approvals.autoMerge` names the repository. fix: an authorised person commented `/mindmesh fix` on any other pull request. repair: a check of a developer’s pull request failed, a finding blocks it, or its base moved.',
       ),
     review: listOf(ReviewStepSchema)
-      .exactOptional()
+      .optional()
       .describe(
         'changed: a pull request has new commits or another base, was reopened or is ready for review. asked: an authorised person commented `/mindmesh review`. why: an authorised person commented `/mindmesh why`. over: a review is requested or written, but the pull request is closed. reply: a review has neither verdict nor text, as GitHub sends one for each reply in a thread. question: a person replied in a thread or commented `/mindmesh ask`, which a shipped general may answer (docs/conversations.md).',
       ),
     readers: listOf(z.enum(READERS))
-      .exactOptional()
+      .optional()
       .describe(
         'Who reads comments on the subject. bot: a program opened the issue and will not answer. nobody: the subject is deleted, transferred, locked or archived. Otherwise people.',
       ),
@@ -83,7 +81,7 @@ const ScheduleSchema = z.strictObject({
     .describe(`What the generals are asked, in at most ${MAX_QUESTION_CHARS} characters.`),
   clusters: listOf(z.string().min(1))
     .refine((clusters) => clusters.length > 0, 'names no cluster; leave it out to allow any')
-    .exactOptional()
+    .optional()
     .describe('Clusters whose generals may answer. Default: any.'),
   catchUp: duration('1h')
     .refine((ms) => ms >= 60_000 && ms <= DAY_MS, 'must be between 1m and 24h')
@@ -94,28 +92,28 @@ const RouteSchema = z.strictObject({
   name: z
     .string()
     .regex(/^[\w.-]{1,63}$/, 'is not a valid name of a route: use letters, digits, . _ -, at most 63')
-    .exactOptional()
+    .optional()
     .describe('Shown by explain. A route with the name of a built-in one replaces it. Default: route-1, route-2, …'),
   match: MatchSchema.describe('Every condition must match; for a list, any item. Empty matches every event.'),
-  schedule: ScheduleSchema.exactOptional().describe(
+  schedule: ScheduleSchema.optional().describe(
     'Fires the route at set times, in place of `match`: once for each time in the whole mesh (docs/scheduling.md).',
   ),
   generals: listOf(generalNameSchema)
     .default([])
     .describe('Generals that get the event. With none, this route sends it nowhere.'),
   orgs: listOf(orgName)
-    .exactOptional()
+    .optional()
     .describe(
       'Organisations whose generals may do the work, e.g. [self, globex]. Own generals come first; if none can take the work, the others are compared by load, speed and failures. The policy must share the event (docs/organisations.md). Default: [self].',
     ),
   alsoAsk: listOf(orgName.refine((name) => name !== 'self', 'is not a partner: own generals are asked by `orgs`'))
-    .exactOptional()
+    .optional()
     .describe(
       'Partners whose generals get the event in addition, for a second opinion, if the policy shares it (docs/organisations.md).',
     ),
   enabled: z.boolean().default(true).describe('false removes the built-in route of this name.'),
   capabilities: listOf(z.string().min(1))
-    .exactOptional()
+    .optional()
     .describe("Specialisations that the capability strategy looks for. Default: the event's labels and its kind."),
   strategy: RouteStrategySchema.default('round_robin').describe(
     'broadcast: the general in every cluster. The others pick one instance: round_robin in turn, load_balanced the least busy, capability the best fit. learned picks one of the generals by the outcomes of its remarks (docs/outcomes.md).',
@@ -173,12 +171,12 @@ function createVariantsSchema(generalNameSchema: z.ZodType<string, string>) {
       .regex(/^[\w.-]{1,63}$/, 'is not a valid name of a variant: use letters, digits, . _ -, at most 63')
       .describe('Shown by explain and experiments.'),
     weight: z.int().min(1).max(1_000).default(1).describe('Its share of the subjects, relative to the other weights.'),
-    generals: listOf(generalNameSchema).exactOptional().describe('Default: those of the route.'),
-    strategy: RouteStrategySchema.exactOptional().describe('Default: that of the route.'),
+    generals: listOf(generalNameSchema).optional().describe('Default: those of the route.'),
+    strategy: RouteStrategySchema.optional().describe('Default: that of the route.'),
     model: z
       .string()
       .regex(/^[^/\s]{1,63}\/\S{1,200}$/, 'is not a model of a provider, like openai/gpt-6-luna')
-      .exactOptional()
+      .optional()
       .describe(
         '`PROVIDER/MODEL`: the only model that its generals ask. Tasks go only to nodes that have it in `model`. Default: the models of the node.',
       ),
@@ -186,7 +184,7 @@ function createVariantsSchema(generalNameSchema: z.ZodType<string, string>) {
   return listOf(variant)
     .refine(({ length }) => length >= 2 && length <= MAX_VARIANTS, `needs 2 to ${MAX_VARIANTS} variants`)
     .refine((all) => new Set(all.map(({ name }) => name)).size === all.length, 'has two variants with the same name')
-    .exactOptional()
+    .optional()
     .describe(
       'Splits the subjects of the route between these variants, which `mindmesh experiments` compares with the first (docs/outcomes.md).',
     );

@@ -21,7 +21,7 @@ const RuleSchema = z.strictObject({
     .enum(['token', 'key'])
     .default('token')
     .describe('token: by https, with github-pat-LOGIN or a token of the App. key: by SSH, with github-ssh-LOGIN.'),
-  model: z.string().min(1).exactOptional().describe('Model of the agents. Default: that of `jobs`.'),
+  model: z.string().min(1).optional().describe('Model of the agents. Default: that of `jobs`.'),
 });
 
 export const runsSection = {

@@ -26,7 +26,7 @@ export type SweepTarget = z.infer<typeof hookSchema>;
 export const sweepSchema = z
   .strictObject({
     hooks: listOf(hookSchema)
-      .exactOptional()
+      .optional()
       .describe(
         'Webhooks whose missed deliveries are recovered: {repository: OWNER/NAME, hook: NUMBER}, {org: NAME, hook: NUMBER} or {app: true}. GitHub never retries a delivery automatically; this node requests those that did not arrive. The number is in the URL of the webhook’s page. List the webhooks on every aggregator: one of them at a time does the sweep. Without this key, an aggregator with github.app sweeps the webhook of the App, back to when it first did so; [] switches that off.',
       ),

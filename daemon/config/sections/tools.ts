@@ -17,12 +17,12 @@ const toolNames = listOf(z.string().regex(/^[\w./-]{1,128}$/, 'is not the exact 
 const McpServerSchema = z
   .strictObject({
     name: slug('an MCP server').describe('Models see its tools as `mcp__NAME__TOOL`.'),
-    url: serviceUrl.exactOptional().describe('Address of a server with Streamable HTTP.'),
-    token: SecretRefSchema.exactOptional().describe('Bearer token for url.'),
+    url: serviceUrl.optional().describe('Address of a server with Streamable HTTP.'),
+    token: SecretRefSchema.optional().describe('Bearer token for url.'),
     command: z
       .array(z.string())
       .min(1)
-      .exactOptional()
+      .optional()
       .describe('Instead of url: a program and its arguments, which speaks over stdio. It is not sandboxed.'),
     env: z
       .record(z.string(), z.string())
@@ -64,9 +64,9 @@ const schema = z
       .prefault({}),
     prometheus: z
       .strictObject({
-        url: serviceUrl.exactOptional().describe('Address of a server with the API of Prometheus, without `/api/v1`.'),
-        token: SecretRefSchema.exactOptional().describe('Bearer token, or the password of username.'),
-        username: z.string().min(1).exactOptional().describe('For basic authentication.'),
+        url: serviceUrl.optional().describe('Address of a server with the API of Prometheus, without `/api/v1`.'),
+        token: SecretRefSchema.optional().describe('Bearer token, or the password of username.'),
+        username: z.string().min(1).optional().describe('For basic authentication.'),
         headers: z
           .record(z.string().regex(/^[\w-]+$/), z.string())
           .register(TYPE_HINTS, { takes: 'mapping' })

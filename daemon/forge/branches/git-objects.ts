@@ -13,7 +13,7 @@ export interface NewCommit {
   readonly message: string;
   readonly tree: string;
   readonly parents: readonly string[];
-  readonly author?: { readonly name: string; readonly email: string; readonly date: string } | undefined;
+  readonly author?: { readonly name: string; readonly email: string; readonly date: string };
 }
 
 interface ObjectRef {

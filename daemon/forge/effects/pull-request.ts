@@ -10,7 +10,7 @@ import { type RestApi, toPullParameters } from '../rest.ts';
 interface MergeState {
   readonly state: string;
   readonly merged: boolean;
-  readonly merge_commit_sha?: string | null | undefined;
+  readonly merge_commit_sha?: string | null;
   readonly head: { readonly sha: string };
 }
 

@@ -25,7 +25,7 @@ export interface BrowserTokensParts extends TokenStoreParts {
 }
 
 type TokenGrant = Pick<BrowserToken, 'sha256' | 'user' | 'role' | 'parent'> & {
-  readonly notAfter?: number | undefined;
+  readonly notAfter?: number;
 };
 
 /** Returns who signed in with a token of this name; undefined for other tokens. */

@@ -28,7 +28,7 @@ export interface CookieOptions {
   /** For pages served over TLS. */
   readonly secure: boolean;
   /** Default: `/`. */
-  readonly path?: string | undefined;
+  readonly path?: string;
 }
 
 export function formatSetCookie(name: string, value: string, { seconds, secure, path = '/' }: CookieOptions): string {

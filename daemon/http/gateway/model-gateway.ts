@@ -25,7 +25,7 @@ export interface ModelGatewayParts {
   gitToken(runToken: string, url: string, hasWorkflows: boolean): Promise<string | undefined>;
   readonly log: Logger;
   /** Handles CONNECT. Default: such connections are closed. */
-  readonly relay?: ProxyRelay | undefined;
+  readonly relay?: ProxyRelay;
 }
 
 export interface ModelGatewayOptions extends TcpAddress {

@@ -35,7 +35,7 @@ export interface AggregatorApi {
    */
   take(
     event: SourceEvent,
-  ): Promise<{ readonly eventId: EventId; readonly isNew: boolean; readonly truncated?: string[] | undefined }>;
+  ): Promise<{ readonly eventId: EventId; readonly isNew: boolean; readonly truncated?: string[] }>;
 }
 
 /** @param webhooks path → source, of the webhooks that `WebhookFront` serves: only for the list of routes */

@@ -16,7 +16,7 @@ interface OperatorAction {
 
 export interface EndpointOptions {
   /** Called and awaited before the response of any endpoint that viewers may not use. */
-  readonly onAction?: ((action: OperatorAction) => Promise<void>) | undefined;
+  readonly onAction?: (action: OperatorAction) => Promise<void>;
 }
 
 /** Adds one route for each endpoint. The handler of an endpoint has the endpoint's name. */

@@ -22,7 +22,7 @@ export interface PartnerServices {
   /** Locates the code that partners share for their tasks. */
   readonly codes: LentCodes;
   readonly awaitedPartner: OpenBorder['awaitedPartner'];
-  step(parts: { readonly orchestrator: Orchestrator; readonly general?: General | undefined }): LifecycleStep;
+  step(parts: { readonly orchestrator: Orchestrator; readonly general?: General }): LifecycleStep;
 }
 
 /**

@@ -44,7 +44,7 @@ export interface OrgWorkParts {
   readonly loadChange?: ChangeLoader;
   readonly orchestrator: Pick<Orchestrator, 'distribute'>;
   /** This node's generals. Absent if the node only forwards work. */
-  readonly general?: General | undefined;
+  readonly general?: General;
 }
 
 export interface OrgWork extends BorrowedGenerals {

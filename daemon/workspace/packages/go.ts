@@ -30,7 +30,7 @@ export const GO: Ecosystem = {
     for (const { path, text } of listModules(project)) {
       const folder = folderOf(path);
       // A workspace selects versions for all its modules together, and go refuses to work in one that it does not list.
-      const env = isOutsideWorkspace(folder, project) ? { GOWORK: 'off' } : {};
+      const env: Record<string, string> = isOutsideWorkspace(folder, project) ? { GOWORK: 'off' } : {};
       envByFolder[folder] = env;
       const added = (changed ?? []).filter(([, where]) => where.endsWith(` ${path}`));
       if (added.length > 0) problems.push(...(await renewSums(session, folder, added)));

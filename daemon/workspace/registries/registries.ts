@@ -9,7 +9,7 @@ export interface Registry {
   /** Tried in turn until one has the file. They may contain a login, which the sandbox never sees. */
   readonly sources: readonly URL[];
   /** File with further authorities. */
-  readonly caFile?: string | undefined;
+  readonly caFile?: string;
   readonly isUnverified?: boolean;
 }
 

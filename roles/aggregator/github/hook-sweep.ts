@@ -13,7 +13,7 @@ export interface HookSweepOptions {
 export interface HookSweepParts {
   readonly deliveries: Deliveries;
   /** Returns the wall-clock time before which deliveries are ignored. Default: only the horizon limits a sweep. */
-  readonly notBefore?: (() => Promise<number>) | undefined;
+  readonly notBefore?: () => Promise<number>;
   readonly tables: Tables;
   readonly runtime: Pick<Runtime, 'wall' | 'log'>;
   readonly meter: Meter;

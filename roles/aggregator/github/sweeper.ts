@@ -49,8 +49,8 @@ interface HookWatch {
   ours: boolean;
   /** Monotonic milliseconds of the next pass. */
   dueAt: number;
-  busy?: Promise<void> | undefined;
-  problem?: { readonly text: string; readonly fix: string } | undefined;
+  busy?: Promise<void>;
+  problem?: { readonly text: string; readonly fix: string };
 }
 
 const STARTUP_DELAY_MS = 5_000;

@@ -19,7 +19,7 @@ export interface ConnectedParts {
   readonly tables: Tables;
   readonly roster: Pick<Roster, 'members'>;
   /** Absent: this node polls nothing. */
-  readonly polling?: { readonly cursors: Pick<CursorStore, 'load'>; repositories(): readonly string[] } | undefined;
+  readonly polling?: { readonly cursors: Pick<CursorStore, 'load'>; repositories(): readonly string[] };
 }
 
 /**

@@ -42,7 +42,7 @@ interface Watch {
   readonly isPolled: boolean;
   /** Monotonic milliseconds. */
   dueAt: number;
-  problem?: Omit<PollProblem, 'repository'> | undefined;
+  problem?: Omit<PollProblem, 'repository'>;
 }
 
 /**

@@ -35,7 +35,7 @@ export interface RepositoryReconcilerParts extends ReviewStateParts {
 export interface Comparison {
   /** Whether the repository should be compared again soon. */
   readonly isUnfinished: boolean;
-  readonly problem?: Omit<PollProblem, 'repository'> | undefined;
+  readonly problem?: Omit<PollProblem, 'repository'>;
 }
 
 /** Time for the webhook or the poll of an update to arrive. Its event says more than a comparison can. */

@@ -11,9 +11,9 @@ import { measureJson, packDiff } from './pack-diff.ts';
 export interface SharedDiffParts {
   readonly policy: Pick<OrgPolicy, 'share'>;
   /** Absent: no diff is shared. */
-  readonly loadChange?: ChangeLoader | undefined;
+  readonly loadChange?: ChangeLoader;
   /** Whether a general of a partner reads diffs. An older build would refuse the offer. Default: no. */
-  readonly readsDiffs?: ((org: string, general: string) => boolean) | undefined;
+  readonly readsDiffs?: (org: string, general: string) => boolean;
   readonly redact: Redact;
 }
 

@@ -17,7 +17,7 @@ export interface RevokedTasksOptions {
   /** Routes that name partners and no own general. */
   readonly foreignRules: readonly string[];
   /** Only events about which this node has written a record. Default: all. */
-  readonly writtenBy?: PeerId | undefined;
+  readonly writtenBy?: PeerId;
 }
 
 export interface RevokedTasksParts extends EventHistoryParts {

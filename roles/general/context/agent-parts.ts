@@ -49,24 +49,24 @@ export interface AgentParts extends AgentCapabilities {
 /** Services that depend on the node's configuration, or on whom the work is for. */
 interface AgentCapabilities {
   /** Absent: fixed rules answer. */
-  readonly model?: Model | undefined;
+  readonly model?: Model;
   /** Absent: answers stay inside the mesh. */
-  readonly effects?: EffectService | undefined;
+  readonly effects?: EffectService;
   /** Absent: a general sees only the event. */
-  readonly forge?: Forge | undefined;
+  readonly forge?: Forge;
   /** Absent: commits get an author address that belongs to no account. */
-  readonly addressesOf?: ((repository: string) => Pick<ForgeAddresses, 'commitEmail'>) | undefined;
+  readonly addressesOf?: (repository: string) => Pick<ForgeAddresses, 'commitEmail'>;
   /** Absent: the state of remarks is read from the records, not from the forge's review threads. */
-  readonly threads?: ReviewThreads | undefined;
+  readonly threads?: ReviewThreads;
   /** Absent: this node cannot read repositories. */
-  readonly search?: CodeSearch | undefined;
+  readonly search?: CodeSearch;
   /** Absent: no exact search, line history or callers. */
-  readonly git?: GitReader | undefined;
-  readonly syntax?: Syntax | undefined;
+  readonly git?: GitReader;
+  readonly syntax?: Syntax;
   /** Absent: no cluster, Prometheus or MCP tools. */
-  readonly nodeTools?: NodeTools | undefined;
+  readonly nodeTools?: NodeTools;
   /** Absent: session states that are too large for a record are not saved. */
-  readonly blobs?: Blobs | undefined;
+  readonly blobs?: Blobs;
   /** Absent: a general cannot ask other generals. */
-  readonly roster?: Pick<Roster, 'members'> | undefined;
+  readonly roster?: Pick<Roster, 'members'>;
 }

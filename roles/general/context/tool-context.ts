@@ -37,13 +37,13 @@ export interface ToolContext {
   /** Signature of everything written. */
   readonly by: { readonly general: string; readonly cluster: string };
   readonly redact: Redact;
-  readonly forge?: Forge | undefined;
-  readonly search?: CodeSearch | undefined;
-  readonly git?: GitReader | undefined;
+  readonly forge?: Forge;
+  readonly search?: CodeSearch;
+  readonly git?: GitReader;
   /** Patterns of files to review. Default: all files. @throws MeshError `exclusions-unknown` */
-  readonly reviewedPaths?: (() => Promise<readonly string[]>) | undefined;
+  readonly reviewedPaths?: () => Promise<readonly string[]>;
   /** Absent: the task may not use the tools of the node (T10). */
-  readonly node?: NodeAccess | undefined;
+  readonly node?: NodeAccess;
   /** Results of this turn's calls of `ask_general`, by their arguments. */
   readonly answers?: ReadonlyMap<string, { readonly text: string } | { readonly refusal: string }> | undefined;
   readonly signal: AbortSignal;

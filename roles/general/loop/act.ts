@@ -21,7 +21,7 @@ const MAX_WRITES = 5;
 export interface ToolCallParts {
   readonly task: TaskContext;
   readonly toolContext: ToolContext;
-  readonly effects?: EffectService | undefined;
+  readonly effects?: EffectService;
   /** Tools that this general may call for this event. */
   readonly allowed: readonly ToolName[];
   /** Likewise those of MCP servers, by name. */
@@ -43,7 +43,7 @@ interface TurnState extends Pick<ToolCallResults, 'writes'> {
   /** Part of the names of the actions. */
   readonly turn: number | string;
   /** Bytes that the model's context has left for results. */
-  readonly room?: number | undefined;
+  readonly room?: number;
 }
 
 /** Result of one call, for the model and the audit. */

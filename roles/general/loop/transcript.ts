@@ -19,8 +19,8 @@ const MessageSchema = z.discriminatedUnion('role', [
   z.object({
     role: z.literal('assistant'),
     text: z.string(),
-    calls: z.array(CallSchema).exactOptional(),
-    reasoning: z.object({ by: z.string(), items: z.array(z.unknown()) }).exactOptional(),
+    calls: z.array(CallSchema).optional(),
+    reasoning: z.object({ by: z.string(), items: z.array(z.unknown()) }).optional(),
   }),
   z.object({ role: z.literal('tool'), callId: z.string(), text: z.string() }),
 ]);
@@ -36,20 +36,20 @@ const TranscriptSchema = z.object({
   turns: count,
   usage: UsageSchema,
   /** Tokens that other generals used for its questions. They count against its budget. */
-  childTokens: count.exactOptional(),
+  childTokens: count.optional(),
   /** The questions among the last calls, until they are answered. */
-  round: RoundSchema.exactOptional(),
+  round: RoundSchema.optional(),
   /** Whom it can ask, as known at the start. */
-  directory: z.string().exactOptional(),
+  directory: z.string().optional(),
   /** Turns and tokens that were used before this conversation began. Absent for the first one. */
-  before: z.object({ turns: count, tokens: count }).exactOptional(),
+  before: z.object({ turns: count, tokens: count }).optional(),
   /** Token limit of a prompt, set once a server has rejected a longer one. */
-  promptLimit: count.exactOptional(),
+  promptLimit: count.optional(),
   /** Bytes that the model's context has left for the results of the last calls. */
-  room: count.exactOptional(),
+  room: count.optional(),
   /** The last prompt and those before it do not hold the whole diff. */
-  hasUnread: z.boolean().exactOptional(),
-  batches: BatchesSchema.exactOptional(),
+  hasUnread: z.boolean().optional(),
+  batches: BatchesSchema.optional(),
   /** Earlier answers about the same subject, as known at the start. */
   memory: z.string(),
   /** A stranger wrote what the event is about, whoever caused the event: tools may only read. */
@@ -61,7 +61,7 @@ const TranscriptSchema = z.object({
   /** Unused. Released builds cannot continue a checkpoint without it. */
   dropped: count,
   /** For a pull request: what is reviewed, and the earlier remarks. */
-  reviewing: ReviewSessionSchema.exactOptional(),
+  reviewing: ReviewSessionSchema.optional(),
   /** Effects that must be identical when a step is repeated. */
   planned: z
     .array(
@@ -71,11 +71,11 @@ const TranscriptSchema = z.object({
         hops: count,
         target: EffectTargetSchema,
         body: z.unknown(),
-        isStanding: z.boolean().exactOptional(),
-        isTold: z.literal(true).exactOptional(),
+        isStanding: z.boolean().optional(),
+        isTold: z.literal(true).optional(),
       }),
     )
-    .exactOptional(),
+    .optional(),
   analysis: ResultSchema.pick({
     answer: true,
     engine: true,
@@ -87,7 +87,7 @@ const TranscriptSchema = z.object({
     caveats: true,
     usage: true,
     childTokens: true,
-  }).exactOptional(),
+  }).optional(),
 });
 
 /** State of a tool loop as JSON: everything that its next step may know. */

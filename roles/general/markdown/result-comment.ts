@@ -9,7 +9,7 @@ export interface Signature {
   readonly general: string;
   readonly cluster: string;
   /** Title for people. Default: that of the shipped general of this name. */
-  readonly title?: string | undefined;
+  readonly title?: string;
   /** */
   readonly redact: Redact;
 }

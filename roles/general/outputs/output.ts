@@ -14,7 +14,7 @@ export interface Output {
   /** Shared by several events; the last one determines the content. */
   readonly isStanding?: boolean;
   /** Used if the node cannot perform this kind of effect. */
-  readonly fallback?: Intent | undefined;
+  readonly fallback?: Intent;
 }
 
 /** An output as it is recorded: JSON, so that a repeat does exactly the same. */

@@ -39,7 +39,7 @@ export function buildPromptFacts(
 export async function applyCustomisations(
   base: string,
   { folder, facts, context }: CustomisePromptOptions,
-  { templates, own }: { readonly templates: Templates; readonly own?: Customisation | undefined },
+  { templates, own }: { readonly templates: Templates; readonly own?: Customisation },
 ): Promise<string> {
   const renderFile = (name: string, more: object) =>
     templates.has?.(`${folder}/${name}`) === true

@@ -24,7 +24,7 @@ export interface PromptOptions {
   readonly self: Pick<NodeCard, 'org' | 'cluster'>;
   readonly templates: Templates;
   /** Manifest of the general, if it has one. */
-  readonly manifest?: Manifest | undefined;
+  readonly manifest?: Manifest;
   /** Tools that the general may call. */
   readonly tools?: readonly string[];
   /** Whether the diff follows the user prompt. */
@@ -63,7 +63,7 @@ export function renderPrompts(general: OfferedGeneral, event: MeshEvent, options
 export async function renderCustomPrompts(
   general: OfferedGeneral,
   event: MeshEvent,
-  options: PromptOptions & { readonly customisations?: ReadonlyMap<string, Customisation> | undefined },
+  options: PromptOptions & { readonly customisations?: ReadonlyMap<string, Customisation> },
 ): Promise<Prompts> {
   const { templates, customisations } = options;
   const { system, user } = renderPrompts(general, event, options);

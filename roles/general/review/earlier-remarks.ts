@@ -11,10 +11,10 @@ import { hasId, type Remark } from './remarks.ts';
 export const EarlierRemarkSchema = z.object({
   id: z.string(),
   head: z.string(),
-  path: z.string().exactOptional(),
+  path: z.string().optional(),
   /** Set if the file was renamed since. */
-  pathNow: z.string().exactOptional(),
-  line: z.int().positive().exactOptional(),
+  pathNow: z.string().optional(),
+  line: z.int().positive().optional(),
   severity: z.enum(SEVERITIES),
   title: z.string(),
   detail: z.string(),
@@ -23,13 +23,13 @@ export const EarlierRemarkSchema = z.object({
   isOwn: z.boolean(),
   isByRules: z.boolean(),
   /** Set if it should block a merge. */
-  isGrave: z.literal(true).exactOptional(),
+  isGrave: z.literal(true).optional(),
   /** Set if it is a wish for a test. */
-  isWish: z.literal(true).exactOptional(),
+  isWish: z.literal(true).optional(),
   /** Set if people replied. */
-  isAnswered: z.literal(true).exactOptional(),
+  isAnswered: z.literal(true).optional(),
   /** Set if the pull request changed its file then, and no longer does. That settles it. */
-  isReverted: z.literal(true).exactOptional(),
+  isReverted: z.literal(true).optional(),
 });
 export type EarlierRemark = z.infer<typeof EarlierRemarkSchema>;
 

@@ -6,17 +6,17 @@ import type { Suggestion } from './suggestion.ts';
 /** A remark with its state at the forge. */
 export interface RemarkAtForge extends Remark {
   /** Its line at the newest commit, where the diff shows it. */
-  readonly lineNow?: number | undefined;
+  readonly lineNow?: number;
   /** Its fix, if the forge can commit it. */
   readonly suggestion?: Suggestion;
   /** Where a review contains it. */
-  readonly posted?: 'on its line' | 'in its text' | undefined;
+  readonly posted?: 'on its line' | 'in its text';
   /** Whether the pull request changes the file `path`. */
   readonly isInChange: boolean;
   /** Whether people resolved its thread. */
   readonly isClosed: boolean;
   /** Node id of its unresolved thread. */
-  readonly thread?: string | undefined;
+  readonly thread?: string;
 }
 
 export interface ReviewPlanInput {

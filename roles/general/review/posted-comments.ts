@@ -19,7 +19,7 @@ export interface ForgeState {
   readonly pull: ForgePullRequest;
   readonly threads: readonly ReviewThread[];
   readonly forge: Forge;
-  readonly syntax?: Syntax | undefined;
+  readonly syntax?: Syntax;
   readonly redact: Redact;
   readonly signal: AbortSignal;
 }

@@ -40,10 +40,10 @@ export interface PublishReviewOptions {
 export interface PublishReviewParts extends OutcomeParts, Pick<RecordedCheckParts, 'model' | 'templates'> {
   readonly runtime: OutcomeParts['runtime'] & RecordedCheckParts['runtime'];
   /** Absent: fixes of code are shown, but not suggested. */
-  readonly syntax?: Syntax | undefined;
+  readonly syntax?: Syntax;
   readonly service: EffectService;
   readonly forge: Forge;
-  readonly threads?: ReviewThreads | undefined;
+  readonly threads?: ReviewThreads;
   readonly redact: Redact;
 }
 

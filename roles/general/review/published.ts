@@ -7,7 +7,7 @@ import { summaryKey } from './summary-coverage.ts';
 /** What the mesh's own account has written at a pull request. It outlives the records. */
 export interface PublishedState {
   readonly threads: readonly ReviewThread[];
-  readonly summary?: string | undefined;
+  readonly summary?: string;
 }
 
 /**

@@ -18,16 +18,16 @@ export interface Review {
   readonly slot: SlotId;
   readonly general: string;
   readonly engine: Result['engine'];
-  readonly model?: string | undefined;
+  readonly model?: string;
   readonly answer: Answer;
   readonly note: ReviewNote;
-  readonly incomplete?: Incomplete | undefined;
+  readonly incomplete?: Incomplete;
   /** What the model was not shown of the texts around the change. */
   readonly caveats?: Result['caveats'];
   /** Set if rules answered. */
-  readonly degraded?: string | undefined;
+  readonly degraded?: string;
   /** Set if the change is outside the general's field, so that it read nothing. */
-  readonly passed?: string | undefined;
+  readonly passed?: string;
   /** Set if it stands for a task that was given up without a result. `hasCheck`: that left a check in progress. */
   readonly isDead?: true;
   /** Whether its task wrote a check. */
@@ -46,7 +46,7 @@ export interface Remark {
   /** Line in the file at `head`. */
   readonly line?: number;
   /** Code for the lines from `line` to `endLine`, as the model wrote it. */
-  readonly fix?: { readonly endLine: number; readonly replacement: string } | undefined;
+  readonly fix?: { readonly endLine: number; readonly replacement: string };
   readonly severity: Severity;
   readonly title: string;
   readonly detail: string;

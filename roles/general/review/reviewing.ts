@@ -23,13 +23,13 @@ import { collectAllRemarks } from './restore-remarks.ts';
 export const ReviewSessionSchema = z.object({
   /** Reviewed commit: the newest at the start of the review, whatever the event says. */
   head: z.string(),
-  base: z.object({ ref: z.string(), sha: z.string() }).exactOptional(),
+  base: z.object({ ref: z.string(), sha: z.string() }).optional(),
   /** Digest of `reviews.paths`, if the repository sets it. */
-  paths: z.string().exactOptional(),
+  paths: z.string().optional(),
   /** Commits of the last complete review, if only what differs from it is to be read. */
-  since: z.object({ base: z.string(), head: z.string() }).exactOptional(),
+  since: z.object({ base: z.string(), head: z.string() }).optional(),
   /** Set if the forge does not show this node the pull request. */
-  isUnconfirmed: z.literal(true).exactOptional(),
+  isUnconfirmed: z.literal(true).optional(),
   earlier: z.array(EarlierRemarkSchema),
   /** For the model: the earlier remarks. Empty at the first review. */
   news: z.string(),

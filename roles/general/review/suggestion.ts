@@ -30,7 +30,7 @@ export interface SuggestionSource {
   readonly files: readonly ChangedFile[];
   readonly read: ReadFile;
   /** Absent: only prose and YAML get suggestions. */
-  readonly syntax?: Syntax | undefined;
+  readonly syntax?: Syntax;
   readonly redact: Redact;
 }
 

@@ -18,7 +18,7 @@ export interface SettingsSource {
   readonly repository: string;
   /** Default branch of the repository, if the event names it. */
   readonly branch?: string;
-  readonly forge?: Forge | undefined;
+  readonly forge?: Forge;
   readonly signal: AbortSignal;
 }
 

@@ -11,7 +11,7 @@ export interface ReviewedPull {
   readonly author: string;
   readonly labels: readonly string[];
   /** Number of commits; set if the event brought new ones to an existing pull request. */
-  readonly commits?: number | undefined;
+  readonly commits?: number;
 }
 
 export interface ReviewExclusion {

@@ -15,7 +15,7 @@ export interface AdmissionState {
    */
   readonly phase: 'starting' | 'open' | 'crowded' | 'draining';
   /** Set while the general's circuit is open or half-open; `ms` until the trial task. */
-  readonly circuit?: { readonly ms: number; readonly away?: string | undefined } | undefined;
+  readonly circuit?: { readonly ms: number; readonly away?: string };
   /** Wall clock, milliseconds: deadlines are compared with it. */
   readonly now: number;
   /** Median duration of the general's tasks; absent before the first. */

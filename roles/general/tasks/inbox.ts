@@ -40,7 +40,7 @@ export interface InboxTask extends Attempts {
   readonly priority: Priority;
   readonly owner: PeerId;
   /** The only model to ask. */
-  readonly model?: string | undefined;
+  readonly model?: string;
   readonly event: MeshEvent;
 }
 

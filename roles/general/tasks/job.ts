@@ -11,7 +11,7 @@ import type { QueueItem } from './queue.ts';
 export interface Job extends QueueItem {
   readonly event: MeshEvent;
   /** Set once the job has begun; absent for work that ends with the process. */
-  readonly promised?: { readonly task: TaskContext['assignment']; readonly session: Session } | undefined;
+  readonly promised?: { readonly task: TaskContext['assignment']; readonly session: Session };
   /** Orders of people for this job. */
   orders(): SessionOrders;
   /** Set while the job is parked. It blocks no other. */

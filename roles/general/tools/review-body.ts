@@ -19,7 +19,7 @@ export interface ReviewBodyOptions {
   readonly head: string;
   readonly remarks: readonly LineRemark[];
   /** Files of the change; if undefined, all remarks go into the text. */
-  readonly files?: readonly ChangedFile[] | undefined;
+  readonly files?: readonly ChangedFile[];
   /** The reviewed head. */
   readonly sha: string;
   /** Trusted Markdown. */

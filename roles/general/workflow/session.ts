@@ -34,7 +34,7 @@ export interface SessionsParts {
   readonly tables: Tables;
   readonly runtime: Runtime;
   /** Stores states that are too large for a record. Default: they are not stored, and a crash repeats their steps. */
-  readonly blobs?: Blobs | undefined;
+  readonly blobs?: Blobs;
   /** Masks secrets in states that are stored as blobs. Default: nothing is masked. */
   readonly redact: Redact;
 }

@@ -23,7 +23,7 @@ export interface WaitParts {
   readonly runtime: Pick<Runtime, 'wall'>;
   readonly tables: Pick<Tables, 'get'>;
   /** Whether the partner org has decided about the task. Default: yes. */
-  readonly isDecided?: ((task: TaskRef) => boolean) | undefined;
+  readonly isDecided?: (task: TaskRef) => boolean;
 }
 
 /** When a parked task resumes. Resuming too early is harmless: the step runs again, and waits again. */

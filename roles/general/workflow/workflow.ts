@@ -22,7 +22,7 @@ export interface TaskContext {
     readonly model?: string;
   };
   readonly signal: AbortSignal;
-  readonly tracer?: Tracer | undefined;
+  readonly tracer?: Tracer;
   /**
    * Orders of people for this session so far. The runner obeys `state` between steps. `said` holds the operator's
    * messages to the agent, which a step passes on at its next turn. Absent if people cannot control the session.

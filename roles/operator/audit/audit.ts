@@ -25,7 +25,7 @@ export interface AuditParts extends VerifyParts {
 
 export interface AuditFilter extends Omit<AuditQuery, 'limit' | 'since'> {
   readonly limit: number;
-  readonly since?: number | undefined;
+  readonly since?: number;
   /** Wall-clock milliseconds. */
   readonly now: number;
 }

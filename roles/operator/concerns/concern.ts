@@ -38,7 +38,7 @@ export interface ConcernFacts {
   readonly uptimeMs: number;
   readonly members: readonly Member[];
   /** The static list of peers. */
-  readonly listed: readonly { readonly peer: PeerId; readonly name?: string | undefined }[];
+  readonly listed: readonly { readonly peer: PeerId; readonly name?: string }[];
   /** DNS names behind which peers are looked up. */
   readonly joined: readonly string[];
   /** Why lookups and dials found nobody. */
@@ -56,9 +56,9 @@ export interface ConcernFacts {
   readonly model: {
     readonly configured: boolean;
     /** Why the last call failed; absent while the model works. */
-    readonly problem?: string | undefined;
+    readonly problem?: string;
     /** Models in use that their provider has shut down or soon will. */
-    readonly retiring?: readonly RetiringModel[] | undefined;
+    readonly retiring?: readonly RetiringModel[];
     /** Models that escape the budgets in dollars. */
     readonly unpriced?: readonly Concern[];
   };
@@ -67,33 +67,33 @@ export interface ConcernFacts {
   /** Repositories whose check runs the GitHub credential may not read. */
   readonly unreadableChecks?: readonly string[];
   readonly expiringKeys?: readonly ExpiringKey[];
-  readonly refusedHooks?: readonly FailingHook[] | undefined;
+  readonly refusedHooks?: readonly FailingHook[];
   /** This node is an aggregator for webhooks of GitHub. */
   readonly servesGitHub?: boolean;
   /** It sweeps none of them, and nobody has switched that off on purpose. */
   readonly lacksSweep?: boolean;
   /** Effects that generals may write at GitHub; absent without a token and an App. */
-  readonly effects?: readonly string[] | undefined;
+  readonly effects?: readonly string[];
   /** `ingest.forwardTo` is set, which has no effect. */
   readonly forwards?: boolean;
   /** Number of webhook secrets of an aggregator. */
   readonly webhookSecrets: number;
   /** The first damage that was found in the store (L11). Such a node is also `draining`. */
-  readonly damage?: string | undefined;
+  readonly damage?: string;
   readonly unreadable: number;
   /** Records that do not count, because no credential allowed them. */
   readonly refused?: number;
   /** Logs in which two signed heads disagree. */
   readonly quarantined: readonly string[];
   /** What the node waits for; absent once it is ready. */
-  readonly awaited?: { readonly logs: number; readonly links: number } | undefined;
+  readonly awaited?: { readonly logs: number; readonly links: number };
   /** Free disk space, and what is held back for lack of it (I4). */
   readonly room: Omit<PressureFacts, 'openEvents' | 'storeBytes'> & { readonly stage: PressureStage };
   /** This aggregator acknowledges an event only once another node has a copy (I1). */
   readonly copiesWanted: boolean;
   readonly draining: boolean;
   /** Why this aggregator refuses webhooks; absent while it accepts them. */
-  readonly closed?: string | undefined;
+  readonly closed?: string;
   /** Webhooks whose missed deliveries this node cannot query at GitHub (I3). */
   readonly sweeps?: readonly { readonly hook: string; readonly problem: string; readonly fix: string }[];
   /** Repositories that this node fails to poll (I5); absent if it is to poll none. */
@@ -103,13 +103,13 @@ export interface ConcernFacts {
   /** Repositories whose open pull requests this node cannot compare with their reviews (W12). */
   readonly unreconciled?: ConcernFacts['polls'];
   /** Why people are not notified of events. */
-  readonly notices?: { readonly text: string; readonly fix: string } | undefined;
+  readonly notices?: { readonly text: string; readonly fix: string };
   /** Why findings of generals do not appear on pull requests. */
-  readonly publishProblem?: { readonly text: string; readonly fix: string } | undefined;
+  readonly publishProblem?: { readonly text: string; readonly fix: string };
   /** Settings in use that do not do what their author meant. */
   readonly settings?: readonly Concern[];
   /** Why the changed policy for other orgs is not used. */
-  readonly refusedPolicy?: string | undefined;
+  readonly refusedPolicy?: string;
   /** Branches that several runs hold: two nodes each admitted one while they were disconnected (E3). */
   readonly contested?: readonly string[];
   /** What proves to other orgs that this node belongs to its own; absent without one. */
@@ -123,12 +123,12 @@ export interface ConcernFacts {
     readonly issuerLeftMs?: number;
   };
   /** Present on an orchestrator whose policy names other orgs. */
-  readonly partners?: PartnerFacts | undefined;
+  readonly partners?: PartnerFacts;
   readonly revocations?: RevocationFacts;
   /** The org has revoked this node. */
-  readonly revocation?: { readonly message: string; readonly fix: string } | undefined;
+  readonly revocation?: { readonly message: string; readonly fix: string };
   /** Why another node refuses the credential of this one. */
-  readonly refusal?: { readonly message: string; readonly fix: string } | undefined;
+  readonly refusal?: { readonly message: string; readonly fix: string };
   /** Coding agents run as processes of this node without a sandbox. */
   readonly bareAgents?: boolean;
   /** Waiting tasks by general; known while one of the generals accepts no work. */
@@ -139,13 +139,13 @@ export interface ConcernFacts {
   /** What keeps old records from being dropped (L10). */
   readonly retentionHolds?: readonly RetentionHold[];
   /** The event that has been open longest. */
-  readonly oldestOpen?: { readonly eventId: EventId; readonly ageMs: number } | undefined;
+  readonly oldestOpen?: { readonly eventId: EventId; readonly ageMs: number };
 }
 
 interface QuotaFacts {
-  readonly quota?: QuotaState | undefined;
+  readonly quota?: QuotaState;
   /** Why it holds tasks back. */
-  readonly quotaProblem?: string | undefined;
+  readonly quotaProblem?: string;
 }
 
 /** The partner's quota here, and that of this org at the partner. */

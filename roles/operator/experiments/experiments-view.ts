@@ -12,7 +12,7 @@ import { loadTestedSubjects, type TestedSubject } from './subjects.ts';
 
 export interface ExperimentsFilter {
   /** UTC day. Experiments without a decision since then are left out, unless they are configured. */
-  readonly since?: string | undefined;
+  readonly since?: string;
   readonly now: number;
   /** The variants in this node's routes. */
   readonly configured: readonly Variant[];

@@ -17,7 +17,7 @@ export interface ApprovalEventOptions {
   /** Makes the event id unique. */
   readonly unique: string;
   /** Last event of the conversation, if it is still known. */
-  readonly last?: MeshEvent | undefined;
+  readonly last?: MeshEvent;
 }
 
 /**

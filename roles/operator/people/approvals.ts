@@ -45,7 +45,7 @@ export class Approvals {
   }
 
   /** Returns the oldest first. */
-  async list({ all, ...query }: PageQuery & { readonly all?: boolean | undefined }): Promise<Page<ApprovalLine>> {
+  async list({ all, ...query }: PageQuery & { readonly all?: boolean }): Promise<Page<ApprovalLine>> {
     const lines = [...(await this.#listRequested()), ...(all === true ? await this.#listUnrequested() : [])];
     const keyed = lines
       .filter(({ state }) => all === true || state === 'open')

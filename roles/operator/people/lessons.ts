@@ -18,7 +18,7 @@ export interface LessonsParts {
 
 /** Returns lessons by repository, the newest first. */
 export async function listLessons(
-  { repository, ...query }: PageQuery & { readonly repository?: string | undefined },
+  { repository, ...query }: PageQuery & { readonly repository?: string },
   { tables }: LessonsParts,
 ): Promise<Page<Lesson>> {
   const lessons = await loadLessons(tables, repository && resolveKnownName(repository, tables));

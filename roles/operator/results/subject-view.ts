@@ -29,7 +29,7 @@ export interface SubjectViewParts extends SearchParts, ReviewStateParts {
 
 interface SubjectQuery {
   readonly subject: string;
-  readonly all?: boolean | undefined;
+  readonly all?: boolean;
 }
 
 const MAX_EVENTS = 500;

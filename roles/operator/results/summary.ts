@@ -32,9 +32,9 @@ export interface TaskSummary {
   /** Display state. */
   readonly state: string;
   readonly isReview: boolean;
-  readonly doneAt?: number | undefined;
+  readonly doneAt?: number;
   /** Its address or id, if the task has opened one. */
-  readonly pullRequest?: string | undefined;
+  readonly pullRequest?: string;
 }
 
 const HOUSEKEEPING_KINDS: ReadonlySet<Kind> = new Set([

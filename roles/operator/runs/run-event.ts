@@ -11,7 +11,7 @@ export interface RunEventOptions {
   /** Makes the event id unique. */
   readonly unique: string;
   /** Hosts of the forges other than GitHub. */
-  readonly forges?: readonly string[] | undefined;
+  readonly forges?: readonly string[];
 }
 
 /**

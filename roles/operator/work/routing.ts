@@ -38,7 +38,7 @@ export interface RoutingParts {
     peers(): readonly Pick<PeerView, 'peer' | 'name'>[];
   };
   /** Absent on nodes without that role: they cannot route events. */
-  readonly orchestrator?: RouteTester | undefined;
+  readonly orchestrator?: RouteTester;
   readonly normalize: NormalizePayload;
 }
 

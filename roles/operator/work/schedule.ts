@@ -30,7 +30,7 @@ export interface ScheduleContext {
   readonly now: number;
   readonly unique: string;
   /** Why no coding agent of this org can start. */
-  readonly obstacle?: string | undefined;
+  readonly obstacle?: string;
 }
 
 /** Marks events of tasks that no issue describes. */

@@ -71,11 +71,7 @@ export class PullWatch {
   }
 
   #track(
-    {
-      conversationId,
-      prNumber,
-      status,
-    }: { conversationId: string; prNumber?: number | null | undefined; status: string },
+    { conversationId, prNumber, status }: { conversationId: string; prNumber?: number | null; status: string },
     delayMs: number,
   ): void {
     if (typeof prNumber !== 'number' || status === 'merged' || status === 'closed') return;

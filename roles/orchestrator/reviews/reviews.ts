@@ -36,7 +36,7 @@ export interface ReviewSnapshot {
   /** Events that asked for a review before. */
   readonly asks: readonly ReviewRequest[];
   /** The pull request as the newest event described it, where this event does not. */
-  readonly pull?: PullRequest | undefined;
+  readonly pull?: PullRequest;
 }
 
 /**

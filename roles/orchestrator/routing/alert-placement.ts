@@ -10,7 +10,7 @@ import type { RouteRule } from './rule.ts';
 export interface AlertRouting {
   readonly rules: readonly RouteRule[];
   /** The label of an alert that names its cluster. */
-  readonly clusterLabel?: string | undefined;
+  readonly clusterLabel?: string;
 }
 
 /**

@@ -5,7 +5,7 @@ export interface MeshView {
   readonly org: string;
   readonly region: string;
   /** Whether nodes of that region are asked before others. */
-  readonly nearFirst?: boolean | undefined;
+  readonly nearFirst?: boolean;
   offerings(general: string): readonly Offering[];
   /** How often round robin has chosen this general so far. */
   cursor(general: string): number;
@@ -13,5 +13,5 @@ export interface MeshView {
    * Whether the policy shares the event with a general of another org; undefined if it does not name that org. Absent: it
    * shares nothing.
    */
-  readonly isShared?: ((org: string, general: string) => boolean | undefined) | undefined;
+  readonly isShared?: (org: string, general: string) => boolean | undefined;
 }

@@ -10,7 +10,7 @@ export interface SelectionContext {
   /** Region of the deciding node. */
   readonly region: string;
   /** Whether nodes of that region are asked before others. */
-  readonly nearFirst?: boolean | undefined;
+  readonly nearFirst?: boolean;
   /** Breaks ties, so that a retry finds the same order. */
   readonly subject: string;
   /** How often round robin has chosen this general. */

@@ -75,9 +75,9 @@ export interface Demand {
 export interface ReviewContext {
   readonly isReviewer: (general: string) => boolean;
   /** The pull request as an earlier event described it, where this event does not. */
-  readonly pull?: PullRequest | undefined;
+  readonly pull?: PullRequest;
   /** Absent: the policy is not asked before the offer. */
-  readonly isShared?: IsShared | undefined;
+  readonly isShared?: IsShared;
 }
 
 const DEFAULT_REVIEW_CONTEXT: ReviewContext = { isReviewer: (general) => hasTrait(general, 'reviews-commits') };

@@ -30,8 +30,8 @@ export interface RouteMatch {
 /** What the org knows about an event besides its content. */
 export interface EventStanding {
   readonly trust: Trust;
-  readonly development?: DevelopmentStep | undefined;
-  readonly review?: ReviewStep | undefined;
+  readonly development?: DevelopmentStep;
+  readonly review?: ReviewStep;
 }
 
 /** Which generals get an event. Every matching rule adds its own, each with its own strategy. */

@@ -43,7 +43,7 @@ interface Cursor {
   checkedAt: number;
   next: number;
   /** The latest time that has come, until it is known to be fired. `seenAt` is monotonic. */
-  due?: { readonly time: number; readonly seenAt: number } | undefined;
+  due?: { readonly time: number; readonly seenAt: number };
 }
 
 /**

@@ -18,7 +18,7 @@ export interface Assignment {
   /** Wall-clock deadline for retries. */
   readonly deadline: number;
   /** Only nodes that answer questions may get it. */
-  readonly isQuestion?: true | undefined;
+  readonly isQuestion?: true;
   /** Only nodes that have this model may get it. */
   readonly model?: string;
 }

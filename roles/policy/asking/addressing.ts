@@ -4,10 +4,10 @@ import { type Addressee, formatAddressee, getOwnName } from './directory.ts';
 
 /** Whom a question is for, as its author wrote it. */
 export interface Address {
-  readonly general?: string | undefined;
-  readonly specialisation?: string | undefined;
-  readonly cluster?: string | undefined;
-  readonly partner?: string | undefined;
+  readonly general?: string;
+  readonly specialisation?: string;
+  readonly cluster?: string;
+  readonly partner?: string;
 }
 
 export interface Asker {

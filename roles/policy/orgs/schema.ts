@@ -52,13 +52,13 @@ const ruleName = z
   .regex(/^[\w.-]{1,63}$/, 'is not a valid name of a rule: use letters, digits, . _ -, at most 63');
 
 const ShareRuleSchema = z.strictObject({
-  name: ruleName.exactOptional(),
-  kinds: nonEmptyList(KindSchema).exactOptional(),
-  repositories: repositories.exactOptional(),
-  labels: labels.exactOptional(),
-  severity: nonEmptyList(SeveritySchema).exactOptional(),
+  name: ruleName.optional(),
+  kinds: nonEmptyList(KindSchema).optional(),
+  repositories: repositories.optional(),
+  labels: labels.optional(),
+  severity: nonEmptyList(SeveritySchema).optional(),
   /** Generals of the other org. */
-  generals: nonEmptyList(general).exactOptional(),
+  generals: nonEmptyList(general).optional(),
   fields: listOf(
     z.enum(SHARED_PARTS, {
       error: `must be one of ${SHARED_PARTS.join(', ')}; title, kind, severity and time always leave`,
@@ -70,14 +70,14 @@ const ShareRuleSchema = z.strictObject({
   /** A coding agent of the other org may read the repository while it works on a task. */
   code: z.boolean().default(false),
   /** The diff of a pull request leaves with its event. No default, which would change the digest of every policy. */
-  diff: z.boolean().exactOptional(),
+  diff: z.boolean().optional(),
 });
 
 const AcceptRuleSchema = z.strictObject({
-  name: ruleName.exactOptional(),
+  name: ruleName.optional(),
   /** Generals of this org. */
   generals: nonEmptyList(general),
-  kinds: nonEmptyList(KindSchema).exactOptional(),
+  kinds: nonEmptyList(KindSchema).optional(),
   approval: z.enum(['person', 'none']).default('person'),
   /** The developer may have a coding agent do the work, in a run of this org. */
   runs: z.boolean().default(false),
@@ -97,7 +97,7 @@ const amount = z.int().nonnegative();
 
 const OrgSchema = z.strictObject({
   keys: nonEmptyList(z.string().regex(/^[\w-]{43}$/, 'is not a root key: 43 letters, digits, - and _')),
-  network: z.string().min(1).max(64).exactOptional(),
+  network: z.string().min(1).max(64).optional(),
   addresses: listOf(address).default([]),
   share: listOf(ShareRuleSchema).default([]),
   accept: listOf(AcceptRuleSchema).default([]),
@@ -105,8 +105,8 @@ const OrgSchema = z.strictObject({
     .strictObject({
       offers: amount.default(1_000),
       bytes: sizeInBytes.prefault('100MiB'),
-      tokens: amount.exactOptional(),
-      usd: z.number().nonnegative().exactOptional(),
+      tokens: amount.optional(),
+      usd: z.number().nonnegative().optional(),
     })
     .prefault({}),
   keepDays: z.int().min(1).max(3_650).default(7),
@@ -121,11 +121,11 @@ const TestSchema = z
         ...exampleFields,
         repository: z.string().default(''),
         labels: listOf(z.string()).default([]),
-        severity: SeveritySchema.exactOptional(),
+        severity: SeveritySchema.optional(),
         private: z.boolean().default(false),
       })
-      .exactOptional(),
-    accept: z.strictObject(exampleFields).exactOptional(),
+      .optional(),
+    accept: z.strictObject(exampleFields).optional(),
     expect: z.enum(['allow', 'deny']),
   })
   .refine(

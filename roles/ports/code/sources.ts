@@ -13,5 +13,5 @@ export interface SourceRef {
   /** `owner/name`. */
   readonly repository: string;
   /** Default: the repository's default branch. */
-  readonly branch?: string | undefined;
+  readonly branch?: string;
 }

@@ -17,7 +17,7 @@ export interface WorkspaceSpec {
   /** Base branch. */
   readonly base: string;
   /** Commit of the base branch to start from. Default: the newest. */
-  readonly baseSha?: string | undefined;
+  readonly baseSha?: string;
   /** Shell commands from the repository's settings that prepare the folder for `Workspace.run`. */
   readonly setup?: readonly string[];
 }

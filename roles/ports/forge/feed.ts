@@ -46,15 +46,15 @@ export interface ThreadState {
   readonly isOpen: boolean;
   /** Digest of title and description. */
   readonly text: string;
-  readonly pull?: PullState | undefined;
+  readonly pull?: PullState;
 }
 
 export interface PullState {
   readonly head: string;
   /** Absent for a fork. */
-  readonly branch?: string | undefined;
+  readonly branch?: string;
   readonly base: string;
-  readonly isDraft?: true | undefined;
+  readonly isDraft?: true;
 }
 
 export interface FeedThread {

@@ -77,12 +77,12 @@ export interface CallFailure {
   readonly model: string;
   readonly problem: string;
   /** Reported or estimated usage, if the server had begun to work. */
-  readonly tokens?: TokenCounts | undefined;
+  readonly tokens?: TokenCounts;
 }
 
 export interface ContextOverflow {
   /** Size of the context, for prompt and answer together; absent if the server does not name it. */
-  readonly contextTokens?: number | undefined;
+  readonly contextTokens?: number;
 }
 
 /** The prompt does not fit the model's context: the server refused it, or dropped a part of it. */

@@ -128,7 +128,7 @@ export interface Model {
    */
   promptTokens?(modelClass: ModelClass, model?: string): number;
   /** Why the last turn failed, for people; absent while the model works. */
-  readonly problem?: string | undefined;
+  readonly problem?: string;
   /** Configured models that have shut down or will do so soon. */
   readonly retiring?: readonly RetiringModel[];
 }

@@ -9,7 +9,7 @@ export interface BlobMetadata {
   /** The event that the blob belongs to. Of several, the last one that stored it, which also expires last. */
   readonly eventId: EventId;
   /** Default: `body`. */
-  readonly kind?: BlobKind | undefined;
+  readonly kind?: BlobKind;
 }
 
 /** Blobs on this disk. */

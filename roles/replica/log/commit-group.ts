@@ -23,7 +23,7 @@ export interface CommitQueueOptions extends Partial<GroupLimits> {
    * previous group, and records that peers sent meanwhile, join it instead of forming a group of their own. Default: a
    * microtask later, and immediately after a group.
    */
-  readonly soon?: ((run: () => void) => void) | undefined;
+  readonly soon?: (run: () => void) => void;
 }
 
 /**

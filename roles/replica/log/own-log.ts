@@ -20,14 +20,14 @@ export interface OwnLogParts {
   readonly identity: Identity;
   readonly runtime: Runtime;
   readonly writers: Writers;
-  readonly credentials?: WriterCredentials | undefined;
+  readonly credentials?: WriterCredentials;
   /** Removes secrets from everything this node writes itself. Absent: records are written unchanged. */
   readonly redact: Redact;
   /**
    * Returns the epoch of a boot, given a new ULID and this node's earlier epochs. Default `nextEpoch`; tests replace it
    * to check that a bad epoch is detected.
    */
-  readonly epochAfter?: ((fresh: Epoch, earlier: readonly Epoch[]) => Epoch) | undefined;
+  readonly epochAfter?: (fresh: Epoch, earlier: readonly Epoch[]) => Epoch;
 }
 
 /**

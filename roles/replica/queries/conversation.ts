@@ -8,7 +8,7 @@ export interface ConversationRow extends Row<'conversations'>, Pick<Row<'agent_r
   /** Hash of the text that the conversation is about. */
   readonly textHash: string;
   /** Code that approves the text as it was last announced to be ready. */
-  readonly code?: string | undefined;
+  readonly code?: string;
 }
 
 const CoveredSchema = z.object({ covered: z.string() });

@@ -51,7 +51,7 @@ function mergeDistributions(
     if (!slots.has(plan.slot)) slots.set(plan.slot, plan);
   }
   const deadline = Math.max(...decisions.map(({ record }) => record.deadline));
-  const isAssigned = ({ general, cluster }: { readonly general: string; readonly cluster?: string | undefined }) =>
+  const isAssigned = ({ general, cluster }: { readonly general: string; readonly cluster?: string }) =>
     [...slots.values()].some((plan) => plan.general === general && (cluster === undefined || plan.cluster === cluster));
   return {
     ...last,

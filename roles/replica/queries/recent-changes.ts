@@ -13,13 +13,13 @@ export interface RecentChange {
 
 export interface ChangeQuery {
   /** `owner/name`. An alert belongs to the repository that one of its labels names. */
-  readonly repository?: string | undefined;
+  readonly repository?: string;
   /** Part of the name of a repository, of an environment, of a title, or of a label of an alert. */
-  readonly service?: string | undefined;
+  readonly service?: string;
   /** Wall-clock milliseconds. */
   readonly since: number;
   /** Default: no limit. */
-  readonly until?: number | undefined;
+  readonly until?: number;
 }
 
 export interface RecentChanges {

@@ -23,7 +23,7 @@ export interface ReviewEvent {
   readonly absent: readonly string[];
   readonly ends: readonly TaskEnd[];
   /** Absent if `ends` say all, or its records have expired. */
-  readonly history?: EventHistory | undefined;
+  readonly history?: EventHistory;
 }
 
 export type TaskEnd = ReviewEnd & { readonly eventId: EventId; readonly slot: SlotId; readonly general: string };

@@ -39,7 +39,7 @@ export async function buildStopRecords(
 
 async function buildCancellations(
   { subject, actor: by, time }: Stop,
-  { at, textHash }: { readonly at: number; readonly textHash?: string | undefined },
+  { at, textHash }: { readonly at: number; readonly textHash?: string },
   parts: EventHistoryParts,
 ): Promise<MeshRecord[]> {
   const records: MeshRecord[] = [];

@@ -44,7 +44,7 @@ export interface SweepFacts {
   readonly letters: ReadonlySet<string>;
   readonly atWork: ReadonlySet<string>;
   /** Logs whose floors were stopped by something other than an end. Absent: not known yet. */
-  readonly stuck?: ReadonlySet<string> | undefined;
+  readonly stuck?: ReadonlySet<string>;
 }
 
 export interface RetentionClassifierParts extends ClosedParts {

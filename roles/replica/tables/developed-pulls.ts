@@ -12,7 +12,7 @@ export const PULL_REQUEST_EFFECT = 'pull-request';
 export interface PullCandidate extends Pick<PullRequest, 'number' | 'body'> {
   /** `owner/name`. */
   readonly repository: string;
-  readonly head: { readonly repository?: string | undefined };
+  readonly head: { readonly repository?: string };
 }
 
 /** The issue and text for which a developer of the mesh opened a pull request. */
@@ -21,7 +21,7 @@ export interface DevelopedPull extends Row<'developed_pulls'> {
   /** Number of the pull request. */
   readonly number: number;
   /** Absent until it is recorded. */
-  readonly generation?: Row<'code_generations'> | undefined;
+  readonly generation?: Row<'code_generations'>;
 }
 
 /**

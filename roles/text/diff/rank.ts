@@ -4,7 +4,7 @@ export interface DiffFile {
   readonly additions: number;
   readonly deletions: number;
   /** Unified diff without file headers; absent if the forge omits it. */
-  readonly patch?: string | undefined;
+  readonly patch?: string;
 }
 
 /** Why a file needs no review: a program generated it from others. */

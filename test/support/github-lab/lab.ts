@@ -201,7 +201,8 @@ export async function startGitHubLab({ repositories, webhook, observe, host = '1
 
   async function rest(request: IncomingMessage, at: URL, raw: Buffer): Promise<Answer> {
     const { method = 'GET', headers } = request;
-    const authorization = headers.authorization === undefined ? {} : { authorization: headers.authorization };
+    const authorization: Record<string, string> =
+      headers.authorization === undefined ? {} : { authorization: headers.authorization };
     const pass = (body?: Json) =>
       inner.ask(method, `${at.pathname}${at.search}`, authorization, body === undefined ? raw : JSON.stringify(body));
     const body: unknown = raw.length === 0 ? {} : JSON.parse(raw.toString());

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { missingPackages } from '../../../scripts/cluster/prepare-tests.ts';
 
 test('scripts / tests of the cluster / what is missing is named once, by its package', () => {
-  const needs = [
+  const needs: { tools: Record<string, string> }[] = [
     { tools: { 'c++': 'g++', make: 'make' } },
     { tools: { 'g++': 'g++', '/usr/bin/chromium': 'chromium' } },
   ];

@@ -14,7 +14,7 @@ import { parseWebUrl } from './repository-address.ts';
 interface ModelAnswer {
   readonly changes: Changes;
   /** Undefined: the configured one, if any. */
-  readonly key?: Secret | undefined;
+  readonly key?: Secret;
 }
 
 const KEY_OPTION = 'model-key-file';

@@ -11,7 +11,7 @@ interface LongListProps<T> {
   readonly keyOf: (item: T) => string;
   readonly row: (item: T) => ComponentChildren;
   /** Called when the end comes into view. */
-  readonly more?: (() => void) | undefined;
+  readonly more?: () => void;
 }
 
 /** A virtualized list: renders only the rows in the viewport, so that ten thousand cost no more than ten. */

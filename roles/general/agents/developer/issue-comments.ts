@@ -22,7 +22,7 @@ export interface ApprovedCommentsParts {
   readonly forge: Forge;
   readonly tables: Pick<Tables, 'get' | 'range'>;
   readonly journal: Journal;
-  readonly approvers?: ApproverOptions | undefined;
+  readonly approvers?: ApproverOptions;
   readonly redact: Redact;
 }
 
@@ -31,7 +31,7 @@ interface ApprovalPoint {
   /** Wall clock of the mesh. */
   readonly at: number;
   /** The comment that approved it. */
-  readonly commentId?: string | undefined;
+  readonly commentId?: string;
 }
 
 /** About the length of a long issue. */
@@ -85,7 +85,7 @@ export interface IssueDiscussion {
   readonly permissions?: ReadonlyMap<string, Permission>;
   readonly textHash: string;
   /** Code by which the text was approved. Default: its hash. */
-  readonly code?: string | undefined;
+  readonly code?: string;
   readonly redact: Redact;
 }
 

@@ -11,7 +11,7 @@ export interface BranchNameInput {
   readonly number: number;
   readonly title: string;
   /** Number of earlier developments of the issue; their branches may still exist. */
-  readonly earlier?: number | undefined;
+  readonly earlier?: number;
 }
 
 /**

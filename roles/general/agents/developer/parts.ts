@@ -12,6 +12,6 @@ export interface DevelopmentParts extends AgentParts {
   /** Returns how coding agents open a repository; undefined if the general does the work itself. */
   readonly runTerms: (repository: string, source: RunSource) => RunTerms | undefined;
   /** Absent, like `workspaces`, on a node without a sandbox. */
-  readonly retrieval?: Retrieval | undefined;
-  readonly workspaces?: Workspaces | undefined;
+  readonly retrieval?: Retrieval;
+  readonly workspaces?: Workspaces;
 }

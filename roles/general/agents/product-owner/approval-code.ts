@@ -7,7 +7,7 @@ import type { ProductOwnerParts } from './parts.ts';
 /** Returns the code that approves the current issue as it is announced; undefined if its hash is used instead. */
 export async function computeApprovalCode(
   { context, reading }: IssueScope,
-  { understood = '', plan }: { readonly understood?: string; readonly plan?: IssuePlan | undefined },
+  { understood = '', plan }: { readonly understood?: string; readonly plan?: IssuePlan },
   { codeKey }: Pick<ProductOwnerParts, 'codeKey'>,
 ): Promise<string | undefined> {
   const key = reading.textHash === '' ? undefined : await codeKey();

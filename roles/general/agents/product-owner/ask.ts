@@ -40,7 +40,7 @@ export interface UnfinishedAnalysis {
 
 export interface AnalysisRequest extends IssueScope {
   /** Absent before the model's first turn. */
-  readonly transcript?: Transcript | undefined;
+  readonly transcript?: Transcript;
 }
 
 const TEMPLATE_FOLDER = 'generals/product-owner-general';

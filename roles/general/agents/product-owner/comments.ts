@@ -30,11 +30,11 @@ export interface ReadyIssue {
   readonly description: string;
   readonly textHash: string;
   /** Code that approves the issue. Default: its hash. */
-  readonly code?: string | undefined;
+  readonly code?: string;
   /** Development requires an approval. */
   readonly isApprovalWanted: boolean;
   /** Number of the pull request whose closing led to this comment. */
-  readonly closedPull?: number | undefined;
+  readonly closedPull?: number;
   readonly proposal?: Proposal;
 }
 

@@ -51,9 +51,9 @@ interface ConversationUpdate {
   readonly analysis?: IssueAnalysis;
   readonly engine?: string;
   /** Code that approves the issue as it is now. */
-  readonly code?: string | undefined;
+  readonly code?: string;
   /** Id of the last comment that was read from the forge for this announcement. `code` covers all up to it. */
-  readonly covered?: string | undefined;
+  readonly covered?: string;
   /** Null: there is none. Default: the known one, while the text is the same. */
   readonly plan?: IssuePlan | null;
   /** Default: as known. */

@@ -21,7 +21,7 @@ export interface IssueOutcome {
   readonly verdict: IssueVerdict;
   readonly asked: AnalysisResult;
   /** Code that approves the issue; absent if its hash does. */
-  readonly code?: string | undefined;
+  readonly code?: string;
 }
 
 /**

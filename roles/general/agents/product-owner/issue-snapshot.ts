@@ -18,22 +18,22 @@ export interface IssueSnapshot {
   readonly labels: readonly string[];
   readonly isOpen: boolean;
   /** Nobody can comment on it. */
-  readonly isLocked?: boolean | undefined;
+  readonly isLocked?: boolean;
   /** Hash of title and body; empty if only a part of them is known. */
   readonly textHash: string;
   /** Comments of people, without pure commands to the mesh; the oldest first. */
   readonly comments: readonly { readonly author: string; readonly body: string }[];
   /** Priority of each comment when not all of them fit. */
-  readonly ranks?: readonly number[] | undefined;
+  readonly ranks?: readonly number[];
   /** The issue has more comments than the forge lists: the newest are missing. */
-  readonly isCut?: boolean | undefined;
+  readonly isCut?: boolean;
   /**
    * Cursor: identifies the last of those comments and the last edit of any; empty before the first, undefined if
    * unknown.
    */
   readonly heard: string | undefined;
   /** Somebody who may not approve has written or edited a comment since the last snapshot. */
-  readonly isAddedTo?: boolean | undefined;
+  readonly isAddedTo?: boolean;
   /** What agents of any node wrote on the issue; their records may not have replicated here yet. */
   readonly said: AgentStatements;
 }
@@ -46,9 +46,9 @@ interface AgentStatements {
 }
 
 export interface ReadIssueOptions {
-  readonly approvers?: ApproverOptions | undefined;
+  readonly approvers?: ApproverOptions;
   /** `heard` of an earlier snapshot. */
-  readonly heard?: string | undefined;
+  readonly heard?: string;
 }
 
 /**

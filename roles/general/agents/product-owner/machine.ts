@@ -16,15 +16,15 @@ export interface StoredConversation {
   /** Every question asked so far. */
   readonly asked: readonly string[];
   /** Code that approves the issue as it was last reported ready. */
-  readonly code?: string | undefined;
+  readonly code?: string;
   /** Developments of the text that had begun before it was last analysed. Default: 0. */
-  readonly builds?: number | undefined;
+  readonly builds?: number;
   /** How often the issue was taken up again after its development or its end. Default: 0. */
-  readonly resumed?: number | undefined;
+  readonly resumed?: number;
   /** The parts that were announced with `code`. */
-  readonly plan?: IssuePlan | undefined;
+  readonly plan?: IssuePlan;
   /** Subject of the issue whose part this is. */
-  readonly partOf?: string | undefined;
+  readonly partOf?: string;
 }
 
 /** What the work on one event has read. */
@@ -44,9 +44,9 @@ export interface ObservedIssue {
   /** A development of exactly this text has begun since it was last analysed. */
   readonly isBegun: boolean;
   /** What became of that development. */
-  readonly development?: DevelopmentState['is'] | undefined;
+  readonly development?: DevelopmentState['is'];
   /** What the event reports, and the current state of the issue does not show. */
-  readonly news?: 'reopened' | 'pull-closed' | undefined;
+  readonly news?: 'reopened' | 'pull-closed';
 }
 
 export type ConversationPlan =

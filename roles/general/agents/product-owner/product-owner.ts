@@ -85,11 +85,11 @@ const StateSchema = z.object({
  * result.
  */
 interface OwnerState {
-  readonly reading?: IssueSnapshot | undefined;
-  readonly known?: StoredConversation | undefined;
-  readonly asked?: AnalysisResult | undefined;
+  readonly reading?: IssueSnapshot;
+  readonly known?: StoredConversation;
+  readonly asked?: AnalysisResult;
   /** What the model has read of the code so far. */
-  readonly transcript?: Transcript | undefined;
+  readonly transcript?: Transcript;
 }
 
 const RESTART = { to: 'read', state: {}, isCheap: true } as const;

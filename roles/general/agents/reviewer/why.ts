@@ -64,7 +64,7 @@ interface ReviewState {
 
 interface ReviewStates {
   /** Undefined if neither GitHub nor an event names it. */
-  readonly head?: string | undefined;
+  readonly head?: string;
   readonly isClosed: boolean;
   /** Whether an event asked for a review. */
   readonly isAsked: boolean;

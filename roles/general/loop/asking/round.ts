@@ -4,9 +4,9 @@ import { EventIdSchema } from '../../../../protocols/ids.ts';
 const ChildSchema = z.object({
   id: EventIdSchema,
   general: z.string(),
-  cluster: z.string().exactOptional(),
-  partner: z.string().exactOptional(),
-  tokens: z.int().nonnegative().exactOptional(),
+  cluster: z.string().optional(),
+  partner: z.string().optional(),
+  tokens: z.int().nonnegative().optional(),
 });
 export type Child = z.infer<typeof ChildSchema>;
 

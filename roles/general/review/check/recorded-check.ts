@@ -13,8 +13,8 @@ import { CHECK_TIMEOUT_MS, type CheckInput, type CheckParts, checkFindings, need
 export type RecordedCheckParts = Omit<CheckParts, 'model' | 'templates'> &
   VerdictParts & {
     /** Absent: findings are published unchecked. */
-    readonly model?: Model | undefined;
-    readonly templates?: Templates | undefined;
+    readonly model?: Model;
+    readonly templates?: Templates;
   };
 
 /**

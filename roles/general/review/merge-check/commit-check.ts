@@ -22,7 +22,7 @@ export interface CommitCheckInput {
   readonly subject: string;
   readonly pull: CurrentPull & { readonly isOpen: boolean; readonly isMerged: boolean };
   /** The pull request's commit in a merge queue, which gets the check in place of its head. */
-  readonly queued?: QueuedCommit | undefined;
+  readonly queued?: QueuedCommit;
   /** Wall clock. Reviews from before it get no check. */
   readonly since: number;
   /** Whether a failed check of this age is compared with the forge, where people may have resolved threads. */

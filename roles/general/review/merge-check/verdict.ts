@@ -16,7 +16,7 @@ export interface OpenFindings {
   /** Markdown about what the models were not shown. A pull request without findings has no summary to say it. */
   readonly caveats?: readonly string[];
   /** Markdown in place of the list of reviewers, where no comment shows the remarks. */
-  readonly summary?: string | undefined;
+  readonly summary?: string;
 }
 
 /** Worst first. */

@@ -15,7 +15,7 @@ import { rankReviewWriters } from '../writers.ts';
 import { addOutcomes, listFeedback } from './count-outcomes.ts';
 
 export interface ClosedPullParts extends EventHistoryParts {
-  readonly threads?: ReviewThreads | undefined;
+  readonly threads?: ReviewThreads;
   readonly roster: Pick<Roster, 'members'>;
   readonly runtime: Pick<Runtime, 'after' | 'random' | 'wall' | 'log'>;
 }

@@ -11,10 +11,10 @@ export type LineFinding = Finding & { readonly where: string; readonly line: num
 /** The parts of a change that rules look at. */
 export interface ChangeUnderReview {
   /** Title of the pull request. */
-  readonly title?: string | undefined;
+  readonly title?: string;
   readonly files: readonly ChangedFile[];
   /** Paths of all files after the change; undefined if they are unknown. */
-  readonly paths?: readonly string[] | undefined;
+  readonly paths?: readonly string[];
   /** Full texts of files after the change: those that `selectFullTextFiles` names, as far as they could be read. */
   readonly texts: ReadonlyMap<string, string>;
 }

@@ -6,7 +6,7 @@ const DAY_MS = 86_400_000;
 const now = Date.parse('2026-01-31T10:00:00Z');
 const daysAgo = (days: number) => new Date(now - days * DAY_MS).toISOString();
 const claim = (name: string, created: number, used?: number): KubeClaim => {
-  const annotations = used === undefined ? {} : { 'mindmesh.dev/used': daysAgo(used) };
+  const annotations: Record<string, string> = used === undefined ? {} : { 'mindmesh.dev/used': daysAgo(used) };
   return { metadata: { name, creationTimestamp: daysAgo(created), annotations } };
 };
 

@@ -18,9 +18,9 @@ interface ChartProps {
   readonly series: readonly Series[];
   readonly format?: (value: number) => string;
   /** A budget for each day. */
-  readonly limit?: number | undefined;
+  readonly limit?: number;
   /** Days before it are unknown, which is not zero. */
-  readonly keptSince?: number | undefined;
+  readonly keptSince?: number;
 }
 
 const DAY_FORMAT = new Intl.DateTimeFormat('en', { month: 'short', day: 'numeric', timeZone: 'UTC' });

@@ -13,7 +13,7 @@ export interface CommitFormSource {
   readonly repository: string;
   /** The default branch, if the event names it. */
   readonly branch?: string;
-  readonly forge?: Forge | undefined;
+  readonly forge?: Forge;
   readonly signal: AbortSignal;
 }
 

@@ -8,7 +8,7 @@ export interface InstalledChanges {
   readonly changes: Change[];
   /** Packages that the base does not require. */
   readonly added: string[];
-  readonly problem?: string | undefined;
+  readonly problem?: string;
 }
 
 const MAX_NAMED_PACKAGES = 50;

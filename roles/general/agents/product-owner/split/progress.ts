@@ -18,9 +18,9 @@ export function classifyPart(issue: ForgeIssue | undefined, plannedHash: string)
 export interface Progress {
   readonly parts: readonly { readonly number: number; readonly state: PartState }[];
   /** Why no further part begins, whatever their states are. */
-  readonly halt?: 'closed' | 'denied' | undefined;
+  readonly halt?: 'closed' | 'denied';
   /** Code that approves the plan. */
-  readonly code?: string | undefined;
+  readonly code?: string;
 }
 
 /** Returns the index of the part that may begin: the first that is not done, if it has the approved text. */

@@ -34,9 +34,9 @@ export async function canSplit(
 
 export interface Proposal {
   /** Absent: the issue is built in one piece. */
-  readonly plan?: IssuePlan | undefined;
+  readonly plan?: IssuePlan;
   /** The model's parts exceed the limits. They are not cut, because that would lose some of the issue. */
-  readonly isOversized?: boolean | undefined;
+  readonly isOversized?: boolean;
 }
 
 /**

@@ -12,7 +12,7 @@ export const NO_ANSWER = 'I cannot answer this at the moment, and have changed n
 /** What was recorded, as opposed to what the model says. */
 export interface Consequences {
   /** kept: the model finds it wrong, but the person may not have it withdrawn. */
-  readonly remark?: 'withdrawn' | 'kept' | undefined;
+  readonly remark?: 'withdrawn' | 'kept';
   readonly lesson?: LessonOutcome;
 }
 
