@@ -21,9 +21,9 @@ function source({ file, imports = [], ambient = [], literals = [] }: Case): Sour
 }
 
 const allowed: readonly Case[] = [
-  { file: 'protocols/events/event.ts', imports: ['zod', 'zod/v4', 'node:crypto', 'node:buffer', './ids.ts'] },
-  { file: 'roles/role.ts', imports: ['../protocols/events/event.ts', './ports/runtime.ts'] },
-  { file: 'roles/ports/store/disk.ts', imports: ['../../protocols/record.ts', './runtime.ts'] },
+  { file: 'protocols/event.ts', imports: ['zod', 'zod/v4', 'node:crypto', 'node:buffer', './ids.ts'] },
+  { file: 'roles/role.ts', imports: ['../protocols/event.ts', './ports/runtime.ts'] },
+  { file: 'roles/ports/disk.ts', imports: ['../../protocols/record.ts', './runtime.ts'] },
   { file: 'roles/policy/backoff.ts', imports: ['../../protocols/ids.ts'] },
   { file: 'roles/replica/log.ts', imports: ['./chain.ts', '../ports/disk.ts', '../policy/backoff.ts', 'zod'] },
   {
@@ -58,8 +58,8 @@ const allowed: readonly Case[] = [
     file: 'daemon/cli/commands/node/dev.ts',
     imports: ['../../../node/node.ts', '../../../dev/dev.ts', '../../../node/lifecycle.ts'],
   },
-  { file: 'daemon/cli/commands/maintenance/keygen.ts', imports: ['../../../mesh/identity.ts', './table.ts'] },
-  { file: 'daemon/cli/commands/maintenance/check.ts', imports: ['../../../offline/check.ts'] },
+  { file: 'daemon/cli/commands/upkeep/keygen.ts', imports: ['../../../mesh/identity.ts', './table.ts'] },
+  { file: 'daemon/cli/commands/upkeep/check.ts', imports: ['../../../offline/check.ts'] },
   {
     file: 'daemon/dev/mesh.ts',
     imports: [
@@ -82,9 +82,9 @@ for (const item of allowed) {
 }
 
 const refused: readonly (Case & { readonly kind: keyof typeof BreachKind })[] = [
-  { kind: 'direction', file: 'protocols/events/event.ts', imports: ['../roles/ports/store/disk.ts'] },
-  { kind: 'direction', file: 'protocols/events/event.ts', imports: ['../daemon/log.ts'] },
-  { kind: 'direction', file: 'roles/ports/store/disk.ts', imports: ['../policy/backoff.ts'] },
+  { kind: 'direction', file: 'protocols/event.ts', imports: ['../roles/ports/disk.ts'] },
+  { kind: 'direction', file: 'protocols/event.ts', imports: ['../daemon/log.ts'] },
+  { kind: 'direction', file: 'roles/ports/disk.ts', imports: ['../policy/backoff.ts'] },
   { kind: 'direction', file: 'roles/policy/lease.ts', imports: ['../ports/runtime.ts'] },
   { kind: 'direction', file: 'roles/replica/log.ts', imports: ['../general/general.ts'] },
   { kind: 'direction', file: 'roles/general/general.ts', imports: ['../orchestrator/task.ts'] },
@@ -98,7 +98,7 @@ const refused: readonly (Case & { readonly kind: keyof typeof BreachKind })[] = 
   { kind: 'direction', file: 'daemon/node/node.ts', imports: ['../cli/run.ts'] },
   { kind: 'direction', file: 'daemon/cli/commands/node/status.ts', imports: ['../../../node/node.ts'] },
   { kind: 'direction', file: 'daemon/cli/commands/node/status.ts', imports: ['../../../dev/pointer.ts'] },
-  { kind: 'direction', file: 'daemon/cli/commands/maintenance/keygen.ts', imports: ['../../../mesh/node.ts'] },
+  { kind: 'direction', file: 'daemon/cli/commands/upkeep/keygen.ts', imports: ['../../../mesh/node.ts'] },
   { kind: 'direction', file: 'daemon/dev/dev.ts', imports: ['../node/node.ts'] },
   { kind: 'direction', file: 'daemon/dev/dev.ts', imports: ['../cli/commands.ts'] },
   { kind: 'direction', file: 'daemon/node/node.ts', imports: ['../dev/dev.ts'] },
@@ -115,13 +115,13 @@ const refused: readonly (Case & { readonly kind: keyof typeof BreachKind })[] = 
   { kind: 'homeless', file: 'daemon/http/server.ts', imports: ['axios'] },
   { kind: 'builtin', file: 'roles/general/general.ts', imports: ['node:fs'] },
   { kind: 'builtin', file: 'roles/general/general.ts', imports: ['node:timers/promises'] },
-  { kind: 'builtin', file: 'protocols/events/event.ts', imports: ['http'] },
-  { kind: 'builtin', file: 'roles/ports/store/disk.ts', imports: ['node:net'] },
+  { kind: 'builtin', file: 'protocols/event.ts', imports: ['http'] },
+  { kind: 'builtin', file: 'roles/ports/disk.ts', imports: ['node:net'] },
   { kind: 'index', file: 'roles/general/index.ts' },
   { kind: 'index', file: 'daemon/index.ts' },
   { kind: 'computed', file: 'daemon/cli/commands.ts', imports: [undefined] },
   { kind: 'ambient', file: 'roles/general/general.ts', ambient: ['Date.now'] },
-  { kind: 'ambient', file: 'protocols/events/event.ts', ambient: ['Math.random'] },
+  { kind: 'ambient', file: 'protocols/event.ts', ambient: ['Math.random'] },
   { kind: 'forge', file: 'roles/policy/trust.ts', literals: ['com.github.push'] },
   { kind: 'roomless', file: 'utils/strings.ts' },
   { kind: 'roomless', file: 'roles/helpers.ts' },

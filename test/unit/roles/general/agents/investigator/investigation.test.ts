@@ -150,7 +150,7 @@ for (const { id, labels, events, pulls = [], says } of CHANGES) {
     const wordy = new ScriptedModel({ ...ANSWER, summary: 'It is so. '.repeat(2_000) });
     const node = await bootInvestigator({ model: wordy, forge: new MemoryForge({ pulls }) });
     for (const event of events) await node.replica.append({ v: 1, type: 'event', at: Date.parse(event.time), event });
-    const alert = alertEvent([{ repository: 'https://github.com/Acme/API', ...(labels as Record<string, string>) }]);
+    const alert = alertEvent([{ repository: 'https://github.com/Acme/API', ...(labels as object) }]);
     const { summary } = (await answerAlert(node, alert, FIRES_AT + 5 * MINUTE_MS)).answer;
     assert.match(summary, says);
     assert.ok(summary.length < 2_000);
