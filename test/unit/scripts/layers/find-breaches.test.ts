@@ -58,8 +58,8 @@ const allowed: readonly Case[] = [
     file: 'daemon/cli/commands/node/dev.ts',
     imports: ['../../../node/node.ts', '../../../dev/dev.ts', '../../../node/lifecycle.ts'],
   },
-  { file: 'daemon/cli/commands/upkeep/keygen.ts', imports: ['../../../mesh/identity.ts', './table.ts'] },
-  { file: 'daemon/cli/commands/upkeep/check.ts', imports: ['../../../offline/check.ts'] },
+  { file: 'daemon/cli/commands/maintenance/keygen.ts', imports: ['../../../mesh/identity.ts', './table.ts'] },
+  { file: 'daemon/cli/commands/maintenance/check.ts', imports: ['../../../offline/check.ts'] },
   {
     file: 'daemon/dev/mesh.ts',
     imports: [
@@ -98,7 +98,7 @@ const refused: readonly (Case & { readonly kind: keyof typeof BreachKind })[] = 
   { kind: 'direction', file: 'daemon/node/node.ts', imports: ['../cli/run.ts'] },
   { kind: 'direction', file: 'daemon/cli/commands/node/status.ts', imports: ['../../../node/node.ts'] },
   { kind: 'direction', file: 'daemon/cli/commands/node/status.ts', imports: ['../../../dev/pointer.ts'] },
-  { kind: 'direction', file: 'daemon/cli/commands/upkeep/keygen.ts', imports: ['../../../mesh/node.ts'] },
+  { kind: 'direction', file: 'daemon/cli/commands/maintenance/keygen.ts', imports: ['../../../mesh/node.ts'] },
   { kind: 'direction', file: 'daemon/dev/dev.ts', imports: ['../node/node.ts'] },
   { kind: 'direction', file: 'daemon/dev/dev.ts', imports: ['../cli/commands.ts'] },
   { kind: 'direction', file: 'daemon/node/node.ts', imports: ['../dev/dev.ts'] },
