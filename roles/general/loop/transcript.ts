@@ -87,7 +87,9 @@ const TranscriptSchema = z.object({
     caveats: true,
     usage: true,
     childTokens: true,
-  }).optional(),
+  })
+    .extend({ degradedCause: z.literal('no-model').optional() })
+    .optional(),
 });
 
 /** State of a tool loop as JSON: everything that its next step may know. */

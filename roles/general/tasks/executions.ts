@@ -156,7 +156,8 @@ export class Executions<J extends Job> {
       const { name, specialisations } = general;
       const durationMs = Math.round(runtime.monotonic() - startedAt);
       const { cluster } = this.#options.self;
-      return { ok: true, result: { general: name, cluster, specialisations, ...analysis, durationMs } };
+      const { degradedCause: _, ...recorded } = analysis;
+      return { ok: true, result: { general: name, cluster, specialisations, ...recorded, durationMs } };
     } catch (caught) {
       const error = asMeshError(caught);
       runtime.log.error({ general: general.name, eventId: job.event.id, code: error.code, error }, 'execution failed');

@@ -20,7 +20,10 @@ export type Analysis = Pick<
   | 'review'
   | 'sealed'
   | 'sealedWith'
->;
+> & {
+  /** The code behind `degraded`. Stored in checkpoints, but not in the result. */
+  readonly degradedCause?: 'no-model';
+};
 
 export const NO_USAGE: Usage = { promptTokens: 0, completionTokens: 0, costUsd: 0 };
 
