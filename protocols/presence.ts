@@ -110,7 +110,16 @@ const HealthSchema = z.object({
   /** Random for each process, to distinguish two processes with the same key. */
   boot: z.string(),
   /** Most severe first. `level` is any string, so that a later build may add one. */
-  concerns: z.array(z.object({ level: z.string(), about: z.string(), problem: z.string(), fix: z.string() })),
+  concerns: z.array(
+    z.object({
+      level: z.string(),
+      about: z.string(),
+      problem: z.string(),
+      fix: z.string(),
+      /** The command in `fix`, for programs. `action` is any string, so that a later version may add one. */
+      remedy: z.object({ action: z.string(), target: z.string().optional() }).optional(),
+    }),
+  ),
   /** Number of concerns that did not fit. */
   omitted: z.int().positive().optional(),
   /** Digests of the settings that all orchestrators must share, by name. */
