@@ -22,7 +22,7 @@ export function createParser<T extends z.ZodType>(schema: T): (value: unknown) =
       success: false,
       get problem() {
         const { error } = schema.safeParse(truncateValue(value));
-        return error === undefined ? 'it does not match its schema' : z.prettifyError(error);
+        return error === undefined ? 'the value does not match its schema' : describeZodError(error);
       },
     };
   };

@@ -97,7 +97,7 @@ for (const [type, record] of Object.entries(RECORDS)) {
       const [ours, theirs] = [parseRecord(value), RecordSchema.safeParse(value)];
       assert.equal(ours.success, theirs.success, JSON.stringify(value));
       if (ours.success) assert.equal(JSON.stringify(ours.data), JSON.stringify(theirs.data));
-      else assert.equal(ours.problem, z.prettifyError(theirs.error as z.ZodError));
+      else assert.equal(ours.problem, describeZodError(theirs.error as z.ZodError));
     }
   });
 }
