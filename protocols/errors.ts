@@ -17,7 +17,7 @@ import { WORK_ERRORS } from './errors/work.ts';
 
 /**
  * Every error of the product. The code is for programs, the message for people, the cause for the stack trace.
- * Callers compare codes, never messages. `docs/errors.md` is generated from this table, and a test keeps the two equal.
+ * Callers compare codes, never messages. `docs/errors.md` is generated from this table.
  */
 
 export const ERRORS = {

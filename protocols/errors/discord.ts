@@ -5,19 +5,19 @@ export const DISCORD_ERRORS = {
     retryable: true,
     http: 502,
     text: 'Discord rejected the token ({request}): {problem}',
-    fix: 'Check discord.token; you can create a new one on the bot’s page in Discord. The request is retried occasionally, in case Discord was at fault.',
+    fix: 'Check discord.token, or create a new token on the bot’s page in Discord. The request is retried occasionally, in case the failure is temporary.',
   },
   'discord-refused': {
     retryable: false,
     http: 502,
-    text: 'Discord refused {request}: {problem}',
+    text: 'Discord rejected {request}: {problem}',
     fix: 'Check discord.token, and that the bot may view the channel, read its history and send messages there.',
   },
   'discord-channel-unknown': {
     retryable: false,
     http: 502,
-    text: 'the channel {channel} is not visible to the bot, or its name is ambiguous',
-    fix: 'Invite the bot to its server and let it view the channel, or set discord.channelId.',
+    text: 'the Discord channel {channel} is not visible to the bot, or its name is ambiguous',
+    fix: 'Invite the bot to the Discord server and let it view the channel, or set discord.channelId.',
   },
   'discord-unavailable': {
     retryable: true,

@@ -1,10 +1,10 @@
 import type { Source } from '../names.ts';
 
-/** What an error of a forge means, whichever forge reports it. Roles test the category, never such a code. */
+/** The meaning of a forge's error, independent of the forge. Roles test the category, never a forge-specific code. */
 export type ErrorCategory =
   | 'unauthorized'
   | 'forbidden'
-  /** Also what the forge hides from these credentials. */
+  /** Includes resources that the forge hides from these credentials. */
   | 'not-found'
   /** The commit is no longer part of its pull request. */
   | 'head-gone'
@@ -19,7 +19,7 @@ export interface ErrorEntry {
   readonly retryable: boolean;
   /** HTTP status when the error is the response to a request (RFC 9457 problem). */
   readonly http: number;
-  /** What happened; `{name}` is filled from the facts. */
+  /** What happened. `{name}` is replaced by the fact of that name. */
   readonly text: string;
   /** What the reader can do about it. */
   readonly fix: string;

@@ -5,30 +5,30 @@ export const INGEST_ERRORS = {
     retryable: false,
     http: 403,
     text: 'the webhook has no signature or token',
-    fix: 'Set the same secret at the sender and in ingest.github.secrets, ingest.alertmanager.secrets or the secrets of another source: docs/sources.md.',
+    fix: 'Set the same secret in the sender’s webhook settings and in ingest.github.secrets, ingest.alertmanager.secrets or the key for your source. See docs/sources.md.',
   },
   'signature-wrong': {
     retryable: false,
     http: 403,
     text: 'the signature or token of the webhook matches none of the configured secrets',
-    fix: 'Check the secret at the sender. During a rotation, list both the old and the new one.',
+    fix: 'Check that the secret in the sender’s webhook settings is listed in ingest.SOURCE.secrets. During a rotation, list both the old and the new secret.',
   },
   'header-missing': {
     retryable: false,
     http: 400,
     text: 'the header {header} is missing or malformed',
-    fix: 'Send the headers that GitHub sends: X-GitHub-Event and X-GitHub-Delivery. Those of Gitea begin with X-Gitea.',
+    fix: 'Send the headers X-GitHub-Event and X-GitHub-Delivery, or X-Gitea-Event and X-Gitea-Delivery for Gitea.',
   },
   'webhook-misdirected': {
     retryable: false,
     http: 400,
-    text: 'this is a webhook of Gitea or Forgejo, and its address does not end with {path}',
-    fix: 'End the address of the webhook with {path}, and put its secret into ingest.gitea.secrets.',
+    text: 'a Gitea or Forgejo webhook was sent to a URL that does not end with {path}',
+    fix: 'Change the webhook’s URL to end with {path}, and add its secret to ingest.gitea.secrets.',
   },
   'body-not-json': {
     retryable: false,
     http: 400,
-    text: 'the body is not a JSON object: {problem}',
+    text: 'the request body is not a JSON object: {problem}',
     fix: 'Send the unmodified payload as application/json.',
   },
   'media-type-unsupported': {
@@ -40,20 +40,20 @@ export const INGEST_ERRORS = {
   'body-too-large': {
     retryable: false,
     http: 413,
-    text: 'the body is larger than {limit} bytes',
+    text: 'the request body is larger than {limit} bytes',
     fix: 'Split the payload. GitHub never sends more than 25 MB.',
   },
   'body-too-slow': {
     retryable: true,
     http: 408,
-    text: 'timed out reading the body after {ms} ms',
-    fix: 'Send it again over a faster connection.',
+    text: 'timed out reading the request body after {ms} ms',
+    fix: 'Send the request again over a faster connection.',
   },
   'payload-invalid': {
     retryable: false,
     http: 400,
     text: 'the payload is not a valid {event} event: {problem}',
-    fix: 'Compare it with the sender’s documentation of that event.',
+    fix: 'Check the payload against the sender’s documentation for this event type.',
   },
   'rate-limited': {
     retryable: true,
@@ -64,13 +64,13 @@ export const INGEST_ERRORS = {
   'copy-missing': {
     retryable: true,
     http: 503,
-    text: 'the event is stored here, but no other node stored a copy within {ms} ms',
-    fix: 'Send it again after Retry-After: the answer is 200 once another node has a copy. `mindmesh peers` shows which nodes are offline.',
+    text: 'the event is stored on this node, but was not replicated to another node within {ms} ms',
+    fix: 'Send the event again after the time in Retry-After. The response is 200 when another node has a copy. `mindmesh peers` shows which nodes are offline.',
   },
   overloaded: {
     retryable: true,
     http: 503,
     text: 'this node is temporarily unavailable: {reason}',
-    fix: 'Retry after the seconds in Retry-After. Acknowledged events are safe.',
+    fix: 'Retry after the time in the Retry-After header. Events that were already acknowledged are not lost.',
   },
 } as const satisfies Record<string, ErrorEntry>;

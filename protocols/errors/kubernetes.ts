@@ -16,7 +16,7 @@ export const KUBERNETES_ERRORS = {
   'cluster-refused': {
     retryable: false,
     http: 502,
-    text: 'Kubernetes refused {request} with {status}: {problem}',
+    text: 'Kubernetes rejected {request} with status {status}: {problem}',
     fix: '{fix}',
   },
 } as const satisfies Record<string, ErrorEntry>;

@@ -5,13 +5,13 @@ export const REQUEST_ERRORS = {
     retryable: false,
     http: 404,
     text: 'there is no route {method} {path}',
-    fix: 'GET /docs lists the routes of this server.',
+    fix: 'Check the method and the path. GET /docs lists the routes of this server.',
   },
   'request-invalid': {
     retryable: false,
     http: 400,
     text: 'the request is invalid: {problem}',
-    fix: 'GET /docs shows what the route accepts.',
+    fix: 'Correct the request. GET /docs shows what each route accepts.',
   },
   'role-missing': {
     retryable: false,
@@ -29,6 +29,6 @@ export const REQUEST_ERRORS = {
     retryable: true,
     http: 500,
     text: 'internal error: {problem}',
-    fix: 'The daemon’s log has the stack trace under the same request id; please report it.',
+    fix: 'Please report this bug. The daemon’s log has the stack trace under the same request id.',
   },
 } as const satisfies Record<string, ErrorEntry>;

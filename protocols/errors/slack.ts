@@ -10,14 +10,14 @@ export const SLACK_ERRORS = {
   'slack-refused': {
     retryable: false,
     http: 502,
-    text: 'Slack refused {request}: {problem}',
+    text: 'Slack rejected {request}: {problem}',
     fix: 'Check the channel in notices.channels, invite the app to it, and grant the scopes that docs/notices.md lists.',
   },
   'slack-channel-unknown': {
     retryable: false,
     http: 502,
-    text: 'Slack lists no public channel {channel}',
-    fix: 'Put the id of the channel into notices.channels: Slack shows it in the details of the channel.',
+    text: 'Slack has no public channel {channel}',
+    fix: 'Use the channel id in notices.channels. Slack shows the id in the channel details.',
   },
   'slack-unavailable': {
     retryable: true,

@@ -11,39 +11,38 @@ export const STORE_ERRORS = {
     retryable: false,
     http: 503,
     text: 'the store in {dir} is damaged: {problem}',
-    fix: 'Stop the node and run `mindmesh check --repair`. If it cannot repair the store, move the directory away: the node fetches its org’s logs from its peers.',
+    fix: 'Stop the node and run `mindmesh check --repair`. If the repair fails, move the directory aside and start the node: it fetches the org’s logs from its peers.',
   },
   'store-newer': {
     retryable: false,
     http: 503,
-    text: 'the store in {dir} has schema {found}, this build supports up to {known}',
-    fix: 'Run a build at least as new as the one that wrote it.',
+    text: 'the store in {dir} has schema version {found}, but this version of mindmesh supports up to {known}',
+    fix: 'Upgrade mindmesh to at least the version that wrote the store.',
   },
   'store-write-failed': {
     retryable: false,
     http: 503,
     text: 'a write to {dir} failed: {problem}',
-    fix: 'The process exits, so that it never acknowledges what is not on disk. Fix the disk, then start it again.',
+    fix: 'Fix the disk, then restart the daemon. The daemon exits so that it never acknowledges data that is not on disk.',
   },
   'disk-full': {
     retryable: true,
     http: 503,
     text: 'no space left in {dir}',
-    fix: 'Free space or enlarge the volume, then start the daemon again.',
+    fix: 'Free up disk space or enlarge the volume, then start the daemon again.',
   },
   'data-dir-unusable': {
     retryable: false,
     http: 500,
-    text: 'the data directory {dir} cannot be used: {problem}',
-    fix: 'Create it, owned by this user and writable.',
+    text: 'cannot use the data directory {dir}: {problem}',
+    fix: 'Create the directory, and make sure that this user owns it and can write to it.',
   },
   'key-damaged': {
     retryable: false,
     http: 500,
     text: 'the node key {file} is damaged: {problem}',
-    fix: 'Restore it from a backup. Without it, this node is a new peer, and its peers must list it again.',
+    fix: 'Restore the key from a backup. With a new key the node gets a new peer id, which you must add to mesh.peers on the other nodes.',
   },
-  // backup
   'backup-damaged': {
     retryable: false,
     http: 500,
@@ -59,8 +58,8 @@ export const STORE_ERRORS = {
   'backup-newer': {
     retryable: false,
     http: 500,
-    text: 'the backup {file} has format {found}, this build supports up to {known}',
-    fix: 'Run a build at least as new as the one that created it.',
+    text: 'the backup {file} has format version {found}, but this version of mindmesh supports up to {known}',
+    fix: 'Upgrade mindmesh to at least the version that created the backup.',
   },
   'file-exists': {
     retryable: false,
@@ -71,8 +70,8 @@ export const STORE_ERRORS = {
   'file-unusable': {
     retryable: false,
     http: 500,
-    text: 'the file {file} cannot be used: {problem}',
-    fix: 'Check the path, the free space, and that this user may read and write the file.',
+    text: 'cannot use the file {file}: {problem}',
+    fix: 'Check the path, the free disk space, and that this user can read and write the file.',
   },
   'data-dir-not-empty': {
     retryable: false,
@@ -84,6 +83,6 @@ export const STORE_ERRORS = {
     retryable: true,
     http: 503,
     text: '{what} was interrupted',
-    fix: 'No partial output was left behind; run it again.',
+    fix: 'Run the command again. No partial output was left behind.',
   },
 } as const satisfies Record<string, ErrorEntry>;

@@ -5,57 +5,57 @@ export const WORK_ERRORS = {
     retryable: false,
     http: 404,
     text: 'there is no general {general} in cluster {cluster}',
-    fix: '`mindmesh generals` lists the available ones.',
+    fix: 'Run `mindmesh generals` to list the available generals.',
   },
   'nobody-to-ask': {
     retryable: false,
     http: 404,
-    text: 'nobody can be asked: {problem}',
-    fix: '`mindmesh generals` lists the generals of each cluster.',
+    text: 'no general can answer the question: {problem}',
+    fix: 'Run `mindmesh generals` to list the generals of each cluster.',
   },
   'general-not-here': {
     retryable: false,
     http: 404,
     text: 'this node does not offer {general}',
-    fix: 'It offers: {offered}.',
+    fix: 'Use one of the generals of this node: {offered}.',
   },
-  // Released, but not raised: such a task is parked instead.
+  // No longer thrown, because such a task is parked instead. Released codes are never removed.
   'session-paused': {
     retryable: true,
     http: 409,
     text: '{by} has paused this session',
-    fix: '`mindmesh sessions resume EVENT` continues it where it stopped.',
+    fix: 'Run `mindmesh sessions resume EVENT` to continue where the session stopped.',
   },
   'session-cancelled': {
     retryable: false,
     http: 409,
     text: '{by} has cancelled this session',
-    fix: '`mindmesh replay EVENT` processes the event again as a new one.',
+    fix: 'Run `mindmesh replay EVENT` to process the event again as a new event.',
   },
   'approval-wanted': {
     retryable: true,
     http: 409,
     text: 'waiting for approval: {what}',
-    fix: '`mindmesh approvals ls` shows the text and its code. Approve it there, or with a comment `/mindmesh ok CODE`.',
+    fix: 'Run `mindmesh approvals ls` to see the pending text and its code. Approve it on the command line, or comment `/mindmesh ok CODE`.',
   },
-  // Released, but not raised: such a task is parked instead.
+  // No longer thrown, because such a task is parked instead. Released codes are never removed.
   'run-awaited': {
     retryable: true,
     http: 409,
     text: 'the run {run} has not finished',
-    fix: '`mindmesh runs` shows its progress.',
+    fix: 'Run `mindmesh runs` to see its progress.',
   },
   'run-elsewhere': {
     retryable: false,
     http: 409,
     text: '{what} is only available from {where}',
-    fix: 'Run the command there: `mindmesh peers` lists the nodes, and --socket selects another node on this machine.',
+    fix: 'Run the command on that node. `mindmesh peers` lists the nodes, and --socket selects another node on this machine.',
   },
   'run-failed': {
     retryable: false,
     http: 502,
     text: 'the run {run} failed: {problem}',
-    fix: '`mindmesh runs output {run}` shows the end of its output; `mindmesh dlq retry EVENT` starts it again on the same branch.',
+    fix: 'Run `mindmesh runs output {run}` to see the end of its output, and `mindmesh dlq retry EVENT` to restart it on the same branch.',
   },
   'editor-missing': {
     retryable: false,
@@ -66,20 +66,20 @@ export const WORK_ERRORS = {
   'editor-unreachable': {
     retryable: true,
     http: 503,
-    text: 'the editor of {job} cannot be reached: {problem}',
+    text: 'cannot connect to the editor of {job}: {problem}',
     fix: '{fix}',
   },
   'queue-full': {
     retryable: true,
     http: 503,
-    text: 'the queue of {general} is full ({limit})',
-    fix: 'The orchestrator tries the next candidate automatically.',
+    text: 'the queue of {general} is full (limit: {limit})',
+    fix: 'No action is needed: the orchestrator tries another node. If this happens often, raise the general’s capacity.',
   },
   'template-failed': {
     retryable: false,
     http: 500,
-    text: 'the template {template} cannot be rendered: {problem}',
-    fix: 'Use only variables that are defined in the context of the template.',
+    text: 'cannot render the template {template}: {problem}',
+    fix: 'Fix the template. It may only use variables that are defined in its context.',
   },
   'tool-unknown': {
     retryable: false,
@@ -90,13 +90,13 @@ export const WORK_ERRORS = {
   'general-invalid': {
     retryable: false,
     http: 500,
-    text: 'the general in {file} cannot be used: {problem}',
-    fix: 'Fix the file, or remove its folder. docs/generals.md describes the format, and `mindmesh generals new` creates a working example.',
+    text: 'the general in {file} is invalid: {problem}',
+    fix: 'Fix the file, or remove its directory. docs/generals.md describes the format, and `mindmesh generals new` creates a working example.',
   },
   'tool-failed': {
     retryable: false,
     http: 502,
     text: '{service}: {problem}',
-    fix: 'The general is told, and goes on without the result. If the request was valid, check {key} and the rights of this node there.',
+    fix: 'The general gets the error and continues without the result. If the request was valid, check {key} and this node’s permissions on that service.',
   },
 } as const satisfies Record<string, ErrorEntry>;
