@@ -3,7 +3,7 @@ export class BoundedMap<K, V> extends Map<K, V> {
   readonly #maxEntries: number;
   readonly #onEvict: ((value: V, key: K) => void) | undefined;
 
-  /** @param onEvict is called for an entry that had to make room, not for one that was deleted or replaced */
+  /** @param onEvict is called for an evicted entry, not for one that was deleted or replaced */
   constructor(maxEntries: number, onEvict?: (value: V, key: K) => void) {
     super();
     this.#maxEntries = maxEntries;

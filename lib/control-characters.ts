@@ -1,7 +1,4 @@
-/**
- * Control characters other than tabs and line breaks, and bidi controls that reorder text. Plain right-to-left marks do
- * not.
- */
+/** Control characters except tabs and line breaks, and the bidi controls that reorder text (not plain RTL marks). */
 const CONTROL_CHARACTERS = /(?![\t\n\r])[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu;
 
 /** Escapes these characters, so that people see the actual text in its actual order. */

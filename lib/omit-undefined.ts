@@ -1,6 +1,6 @@
 /**
- * Returns a copy without the properties that are undefined. Only for places that tell a missing key from an undefined
- * one, such as a spread over defaults or HTTP headers. JSON does not.
+ * Returns a copy without the properties that are undefined. Only needed where a missing key differs from an undefined
+ * one, such as in a spread over defaults or in HTTP headers, but not in JSON.
  */
 export function omitUndefined<T extends object>(object: T): WithoutUndefined<T> {
   return Object.fromEntries(Object.entries(object).filter(([, value]) => value !== undefined)) as WithoutUndefined<T>;

@@ -16,7 +16,10 @@ const OfferedGeneralSchema = z.object({
 });
 export type OfferedGeneral = z.infer<typeof OfferedGeneralSchema>;
 
-/** Static description of a node: it changes only with the configuration. */
+/**
+ * Static description of a node, which changes only with the configuration. A feature that depends only on the version
+ * of a node adds no flag here: it raises `NODE_LEVEL`.
+ */
 export const NodeCardSchema = z.object({
   peer: PeerIdSchema,
   name: z.string(),
@@ -32,16 +35,15 @@ export const NodeCardSchema = z.object({
   /** Repositories that this aggregator polls, each as 8 hex digits of the sha256 of its name (I5). */
   polls: z.array(z.string()).optional(),
   /**
-   * When the node first ran a build that reconciles pull requests and writes the check `mindmesh`, in wall-clock
-   * milliseconds (W12). Absent: it runs an older build.
+   * When the node first ran a version that reconciles pull requests and writes the check `mindmesh`, in wall-clock
+   * milliseconds (W12). compat: 17d5b54b does neither, and omits this.
    */
   reconcilesSince: z.int().optional(),
-  /**
-   * The node can query GitHub for others, e.g. a person's permission in a repository. Absent: it cannot, or it runs an
-   * older build.
-   */
+  /** The node can query GitHub for other nodes, e.g. for a user's permission. compat: 1b75ea3 always omits this. */
   asksGitHub: z.literal(true).optional(),
-  /** Hosts of the other forges for which it has credentials. Absent: it runs an older build, which knows only GitHub. */
+  /**
+   * Hosts of the other forges for which the node has credentials. compat: b05bbc6 knows only GitHub, and omits this.
+   */
   forges: z.array(z.string()).optional(),
   /**
    * Kinds of effects that the node can write on pull requests for all generals. Absent: none, or its generals write for
@@ -50,29 +52,32 @@ export const NodeCardSchema = z.object({
   writes: z.array(z.string()).optional(),
   /** Chat channels to which this aggregator can post, each as 8 hex digits of a hash of its name. */
   notices: z.array(z.string()).optional(),
-  /** The node understands approval codes. Absent: only hashes of texts. */
+  /** The node understands approval codes. compat: 1b75ea3 only understands hashes of texts. */
   knowsCodes: z.literal(true).optional(),
-  /** The node can read what other orgs send. Absent: it runs an older build, which sees no text. */
+  /** The node can decrypt texts from other orgs. compat: 1b75ea3 cannot. */
   opensTexts: z.literal(true).optional(),
-  /** The node can read a diff that another org sends. Absent: it runs an older build, which would drop it. */
+  /** The node can read a diff from another org. compat: b05bbc6 would drop it. */
   readsSharedDiffs: z.literal(true).optional(),
-  /** The node can read the records that outlive the retention (L10). Absent: it runs an older build. */
+  /** The node can read the records that outlive the retention (L10). compat: b05bbc6 cannot. */
   readsKept: z.literal(true).optional(),
-  /** Its generals can answer questions on pull requests. Absent: it writes no comments, or runs an older build. */
+  /**
+   * The node's generals can answer questions on pull requests, which requires writing comments. compat: b05bbc6 always
+   * omits this.
+   */
   answersQuestions: z.literal(true).optional(),
-  /** It also answers a mention of the mesh's account. Absent: an older build, which would take that for a review. */
+  /** It also answers a mention of the mesh's account. */
   answersMentions: z.literal(true).optional(),
-  /** What its generals can see: `kubernetes`, `prometheus`, `mcp:NAME`. Absent: none, or an older build. */
+  /** Tools of the node's generals: `kubernetes`, `prometheus`, `mcp:NAME`. Omitted if there are none. */
   tools: z.array(z.string()).optional(),
-  /** The node can read and route the questions of operators and generals. Absent: it runs an older build. */
+  /** The node can read and route the questions of operators and generals. compat: b05bbc6 cannot. */
   knowsAsking: z.literal(true).optional(),
-  /** The node exchanges sign-ins with other orchestrators. Absent: it has other roles, or runs an older build. */
+  /** The node is an orchestrator that exchanges sign-ins with the others. compat: b05bbc6 always omits this. */
   sharesSignIns: z.literal(true).optional(),
-  /** Models that its generals can ask, as `PROVIDER/MODEL`. Absent: it runs an older build, which knows no variants. */
+  /** Models that the node's generals can use, as `PROVIDER/MODEL`. compat: b05bbc6 has no variants, and omits this. */
   models: z.array(z.string()).optional(),
   /** Version of the build. */
   version: z.string(),
-  /** Commit of the build. Absent: an older build, or one without git. */
+  /** Commit of the build, if it was built from git. compat: b05bbc6 always omits this. */
   commit: z.string().optional(),
 });
 export type NodeCard = z.infer<typeof NodeCardSchema>;
@@ -109,7 +114,7 @@ export type GeneralLoad = z.infer<typeof GeneralLoadSchema>;
 const HealthSchema = z.object({
   /** Random for each process, to distinguish two processes with the same key. */
   boot: z.string(),
-  /** Most severe first. `level` is any string, so that a later build may add one. */
+  /** Most severe first. `level` is any string, so that a later version may add one. */
   concerns: z.array(
     z.object({
       level: z.string(),
@@ -142,9 +147,9 @@ export const PresenceSchema = z.object({
   /** True while the node shuts down and accepts no new work. */
   draining: z.boolean(),
   load: z.array(GeneralLoadSchema),
-  /** Orgs that the node is connected with. Absent: it has no border, or runs an older build. */
+  /** Orgs that the node is connected to. Omitted without a border. compat: b05bbc6 always omits this. */
   partners: z.array(z.string()).optional(),
-  /** Digest of the revoked nodes and credentials that the node refuses (T2). Absent: none, or an older build. */
+  /** Digest of the revoked nodes and credentials, if there are any (T2). compat: b05bbc6 always omits this. */
   revoked: z.string().optional(),
   /** Multiaddrs where the node can be reached, the most likely first. Only a hint: an address admits no one. */
   addresses: z.array(z.string()).optional(),
@@ -152,7 +157,7 @@ export const PresenceSchema = z.object({
   seeks: z.array(PeerIdSchema).optional(),
   /** Digest of the node and the peers to which it sends this directly. Absent: the presence is always forwarded. */
   reach: z.string().optional(),
-  /** Absent: the node is starting, or runs an older build. */
+  /** Omitted while the node is starting. compat: b05bbc6 always omits this. */
   health: HealthSchema.optional(),
 });
 export type Presence = z.infer<typeof PresenceSchema>;

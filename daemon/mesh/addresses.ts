@@ -17,7 +17,7 @@ export function toListenMultiaddrs({ host, port }: HostPort): readonly string[] 
   return [toMultiaddr({ host, port })];
 }
 
-/** Whether `host:port` leads to this node, which listens at `own`. */
+/** Whether `host:port` refers to this node, which listens on `own`. */
 export function isOwnAddress({ host, port }: HostPort, own: HostPort): boolean {
   if (port !== own.port) return false;
   // Debian maps a machine's own name to 127.0.1.1, which no interface lists.
@@ -61,11 +61,11 @@ export function parseHostPort(address: string): HostPort | undefined {
   return isValidHost && port > 0 && port <= 65_535 ? { host, port } : undefined;
 }
 
-/** Finds the reason in a libp2p listen error, which has it only inside a message of several lines. */
+/** Extracts the system error from a libp2p listen error, which only has it inside a multi-line message. */
 export function toListenError({ host, port }: HostPort, error: unknown, surface = 'peers'): MeshError {
-  const problem = /\bE[A-Z]{4,}\b[^\n]*/.exec(errorMessage(error))?.[0];
+  const [problem, code] = /\b(E[A-Z]{4,})\b[^\n]*/.exec(errorMessage(error)) ?? [];
   if (problem === undefined) return asMeshError(error);
   const facts = { host, port, surface };
-  if (problem.startsWith('EADDRINUSE')) return new MeshError('port-in-use', facts, { cause: error });
+  if (code === 'EADDRINUSE') return new MeshError('port-in-use', facts, { cause: error });
   return new MeshError('address-unusable', { ...facts, problem }, { cause: error });
 }

@@ -6,7 +6,7 @@ import type { Meter, Runtime } from '../../roles/ports/runtime.ts';
 import type { Discovery } from './discovery/discovery.ts';
 import type { Networks } from './networks.ts';
 
-/** Each refused peer or address is logged at most once in this time, so that repeated attempts do not fill the disk. */
+/** Each rejected peer or address is logged at most once per interval, so that retries do not fill the disk. */
 const LOG_THROTTLE_MS = 60_000;
 const MAX_LOG_THROTTLE_ENTRIES = 1_000;
 /** Maximum number of remembered nodes of other orgs: more than anyone lists by mistake. */
@@ -30,7 +30,7 @@ export interface AdmissionOptions {
 export interface ForeignPeer {
   readonly peer: PeerId;
   readonly org: string;
-  /** Monotonic milliseconds at which it last did. */
+  /** When the peer last named that org, in monotonic milliseconds. */
   readonly at: number;
 }
 
@@ -123,7 +123,7 @@ export class Admission {
     this.#unverified.delete(peer);
   }
 
-  /** The peer names this org now. */
+  /** Unblocks a peer that now names this node's org. */
   admitAgain(peer: PeerId): void {
     this.#foreign.delete(peer);
   }

@@ -1,7 +1,7 @@
 const INITIAL_BACKOFF_MS = 100;
 /** A listed peer that comes back is dialled within this time, even if it does not dial this node. */
 export const LISTED_MAX_BACKOFF_MS = 2_000;
-/** A peer known only from its announcements may be gone for good. */
+/** A peer known only from its announcements may never return. */
 export const LEARNT_MAX_BACKOFF_MS = 15_000;
 
 /**

@@ -8,10 +8,7 @@ import { type ConnectionCandidate, findSurplusConnections, pickPreferredConnecti
 export type ConnectionEvent =
   /** The first connection to this peer is open. */
   | { readonly kind: 'opened'; readonly peer: PeerId; readonly direction: 'inbound' | 'outbound' }
-  /**
-   * The peer answered on the connection, and belongs to this org. Until then it may still refuse this node, although the
-   * dial has succeeded.
-   */
+  /** The peer has identified itself as a member of this org. Before that, it may still reject this node. */
   | { readonly kind: 'admitted'; readonly peer: PeerId }
   /** One of several connections to the peer closed, together with its streams. */
   | { readonly kind: 'thinned'; readonly peer: PeerId }
@@ -25,7 +22,7 @@ interface TrackedConnection extends ConnectionCandidate {
 interface PeerState {
   readonly openedAt: number;
   readonly tracked: TrackedConnection[];
-  /** The peer has answered. */
+  /** The peer has responded to identify. */
   identified: boolean;
   admitted: boolean;
 }
@@ -36,7 +33,7 @@ export interface ConnectionsParts {
   readonly orgs?: PeerOrgs;
 }
 
-/** How long a stream waits for the peer to name its org. Older builds do so within a second. */
+/** How long a stream waits for the peer to name its org. */
 const ADMISSION_TIMEOUT_MS = 5_000;
 
 /** Tracks the open connections of this node and keeps one for each peer, even if both sides dial. */
@@ -101,7 +98,7 @@ export class Connections {
     this.#waiting.delete(peer);
   }
 
-  /** Connected peers, including those that have not answered yet. */
+  /** Connected peers, including those that have not identified themselves yet. */
   peers(): readonly PeerId[] {
     return [...this.#peers.keys()];
   }

@@ -4,18 +4,18 @@ import { errorMessage, MeshError } from '../../protocols/errors.ts';
 import { parseHostPort, toMultiaddr, withoutPeer } from './addresses.ts';
 import type { Contact } from './discovery/contacts.ts';
 
-/** Dial timeout per address: over a slow link a handshake takes four round trips. */
+/** Dial timeout per address. A handshake takes four round trips, which adds up on a slow link. */
 export const ADDRESS_DEADLINE_MS = 2_500;
 
 export interface DialParts {
-  /** Resolves once connected with exactly that peer. */
+  /** Resolves when connected to exactly that peer. */
   readonly dial: (address: string, signal: AbortSignal) => Promise<unknown>;
   /** Whether this node may dial an IP address that another node announced. */
   readonly mayDial: (address: string) => boolean;
 }
 
 /**
- * Dials the addresses of a peer in turn until it answers.
+  * Dials the addresses of a peer in turn until one connects.
  * @throws MeshError `peer-unreachable` with the reason for each address.
  */
 export async function dialPeer({ peer, listed, learnt }: Contact, signal: AbortSignal, parts: DialParts) {
@@ -29,7 +29,7 @@ export async function dialPeer({ peer, listed, learnt }: Contact, signal: AbortS
       if (signal.aborted) break;
     }
   }
-  const problem = problems.length > 0 ? problems.join('; ') : 'none of its addresses can be reached from here';
+  const problem = problems.length > 0 ? problems.join('; ') : 'none of its addresses is reachable from this node';
   throw new MeshError('peer-unreachable', { peer, problem });
 }
 
@@ -49,20 +49,20 @@ async function resolveNames(addresses: readonly string[], mayDial: (address: str
   return (await Promise.all(lookups)).flat();
 }
 
-/** Explains dial errors to people. The first pattern that matches the name, code or message wins. */
+/** Human-readable dial errors. The first pattern that matches the name, code or message wins. */
 const DIAL_PROBLEMS: readonly (readonly [RegExp, string])[] = [
-  [/ECONNREFUSED/, 'connection refused, nothing listens there'],
+  [/ECONNREFUSED/, 'connection refused, nothing is listening on the port'],
   [/EHOSTUNREACH|ENETUNREACH/, 'no route to the host'],
   [/ENOTFOUND|EAI_AGAIN/, 'the name does not resolve'],
   [/DialDenied/, 'not dialled: the address is outside mesh.networks'],
-  [/UnexpectedPeer|does not match/, 'another node answers at this address'],
-  [/ETIMEDOUT|TimeoutError|AbortError|aborted/, 'no answer: a firewall may block the port'],
+  [/UnexpectedPeer|does not match/, 'a different node is listening on this address'],
+  [/ETIMEDOUT|TimeoutError|AbortError|aborted/, 'connection timed out: check that no firewall blocks the port'],
   [
     /ECONNRESET|EPIPE|Unexpected EOF.* 0\//,
-    'the peer closed the connection: unless it was stopping, its mesh.networks must include the address of this node',
+    'the peer closed the connection: unless it was shutting down, add the address of this node to its mesh.networks',
   ],
-  [/Unexpected EOF/, 'the answer is not that of a node, or was cut off: the port must be the mesh.port of the peer'],
-  [/EncryptionFailed/, 'the handshake failed: mesh.secret and mesh.network must be the same on both sides'],
+  [/Unexpected EOF/, 'the response is truncated or not from a mindmesh node: check that the port is the mesh.port of the peer'],
+  [/EncryptionFailed/, 'the handshake failed: set the same mesh.secret and mesh.network on both nodes'],
 ];
 
 export function explainDialError(error: unknown): string {

@@ -3,8 +3,8 @@ import type { PeerId } from '../../protocols/ids.ts';
 import { presenceIntervalMs } from '../../protocols/presence.ts';
 
 /**
- * A little more than a peer takes between two presences. If a connection stalls, the second presence after that is
- * forwarded again, and a node counts as live for three (W1).
+ * Slightly more than the presence interval. If a connection stalls, forwarding resumes with the second presence, before
+ * the three missed intervals after which a node counts as down (W1).
  */
 const DIRECT_PRESENCE_TTL_MS = presenceIntervalMs(1) * 1.2;
 
@@ -37,7 +37,7 @@ export class DirectReach {
     return this.#computeDigest(receivers.filter((peer) => this.#lastDirect.has(peer)));
   }
 
-  /** Whether every receiver has lately made the same claim: then nobody has a neighbour to forward anything to. */
+  /** Whether every receiver recently made the same claim, in which case no node needs to forward anything. */
   isShared(claim: string, receivers: readonly string[]): boolean {
     return receivers.every((peer) => this.#lastDirect.get(peer)?.claim === claim);
   }

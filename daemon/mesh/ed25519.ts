@@ -4,7 +4,7 @@ import { peerIdFromPrivateKey, peerIdFromString } from '@libp2p/peer-id';
 import { type PeerId, parsePeerId } from '../../protocols/ids.ts';
 import type { Identity } from '../../roles/ports/runtime.ts';
 
-/** Public keys kept in memory: more than a mesh has peers, but few enough that made-up peer ids cannot exhaust it. */
+/** Larger than any mesh, but bounded so that forged peer ids cannot exhaust memory. */
 const MAX_CACHED_KEYS = 1_024;
 /** A raw libp2p private key is the 32-byte seed followed by the public key. */
 const SEED_BYTES = 32;

@@ -17,7 +17,7 @@ export interface EditorConnection {
 
 type EditorRequest = Omit<Extract<EditorFrame, { readonly type: 'open' }>, 'type'>;
 
-/** Longer than the serving node waits for an editor that is starting. */
+/** Longer than the serving node's timeout for an editor to start. */
 const OPEN_DEADLINE_MS = 20_000;
 
 /**
@@ -40,7 +40,7 @@ export async function openEditor(
   });
   const link = await mesh.open(PROTOCOLS.editor, peer, stream.handler);
   stream.attach(link);
-  const timeout = setTimeout(() => link.close('no answer'), OPEN_DEADLINE_MS);
+  const timeout = setTimeout(() => link.close('timeout'), OPEN_DEADLINE_MS);
   try {
     const [editorPassword] = await Promise.all([password.promise, stream.send({ type: 'open', ...request })]);
     return { password: editorPassword, stream };
@@ -56,7 +56,7 @@ function toRefusalError(message: EditorControlFrame, { run, attempt }: EditorReq
   const job = `${run}-${attempt}`;
   if (message.type === 'refused')
     return new MeshError(message.code, { job, problem: message.problem, fix: message.fix });
-  return new MeshError('internal', { problem: `${message.type} does not answer a request for an editor` });
+  return new MeshError('internal', { problem: `unexpected ${message.type} frame in response to an editor request` });
 }
 
 /**
@@ -79,7 +79,7 @@ export function serveEditors(
         isRequested = true;
         const { run, attempt } = message;
         connectEditor(stream, () => open(peer, { run, attempt })).catch((error: unknown) => {
-          log.debug({ peer, run, problem: errorMessage(error) }, 'connection to an editor broke');
+          log.debug({ peer, run, problem: errorMessage(error) }, 'editor connection lost');
         });
       },
     });

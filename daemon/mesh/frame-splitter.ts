@@ -8,7 +8,7 @@ const PREFIX_BYTES = 4;
 
 export interface FrameLimits {
   readonly frameBytes: number;
-  /** Bytes that may be buffered at most: an unfinished frame and one read. */
+  /** Maximum buffer size: an unfinished frame plus one read. */
   readonly bufferedBytes: number;
 }
 
@@ -31,7 +31,7 @@ export class FrameSplitter {
   push(chunk: StreamMessageEvent['data']): Uint8Array[] {
     this.#chunks.push(chunk.subarray());
     this.#bytes += chunk.byteLength;
-    if (this.#bytes > this.#limits.bufferedBytes) throw new RangeError(`${this.#bytes} bytes arrived at once`);
+    if (this.#bytes > this.#limits.bufferedBytes) throw new RangeError(`${this.#bytes} buffered bytes exceed the limit`);
     return this.#bytes < this.#needed ? [] : this.#split();
   }
 
@@ -44,7 +44,7 @@ export class FrameSplitter {
     this.#needed = PREFIX_BYTES;
     while (buffer.length - offset >= PREFIX_BYTES) {
       const length = view.getUint32(offset);
-      if (length > this.#limits.frameBytes) throw new RangeError(`a frame has ${length} bytes`);
+      if (length > this.#limits.frameBytes) throw new RangeError(`a frame of ${length} bytes exceeds the limit`);
       this.#needed = PREFIX_BYTES + length;
       if (buffer.length - offset < this.#needed) break;
       if (length > 0) frames.push(buffer.subarray(offset + PREFIX_BYTES, offset + this.#needed));

@@ -23,8 +23,8 @@ export interface CreatedKey {
 }
 
 /**
- * Loads the node's Ed25519 key. The first call creates it, with mode 0600.
- * @throws MeshError `secret-exposed` if others can read the file, `key-damaged` if it does not hold exactly one intact
+ /**
+  * Loads the node's Ed25519 key. The first call creates it, with mode 0600.
  * key, `secret-unreadable` if this user may not read it, `data-dir-unusable` if it cannot be created.
  */
 export async function loadIdentity(keyFile: string): Promise<LoadedIdentity> {
@@ -89,8 +89,8 @@ function parseKey(file: string, text: string): Ed25519PrivateKey {
   } catch (error) {
     throw damagedError(errorMessage(error), error);
   }
-  if (key.type !== 'Ed25519') throw damagedError(`it holds a key of type ${key.type}`);
-  if (!isConsistentKeyPair(key.raw)) throw damagedError('its private and public halves do not match');
+  if (key.type !== 'Ed25519') throw damagedError(`the key type is ${key.type}, expected Ed25519`);
+  if (!isConsistentKeyPair(key.raw)) throw damagedError('the private key does not match the public key');
   return key;
 }
 

@@ -17,7 +17,7 @@ export interface IdlePeersParts {
   readonly runtime: Pick<Runtime, 'after' | 'monotonic' | 'log'>;
 }
 
-/** Closes idle connections that this node opened for work, once there are many connections. */
+/** Closes idle outbound connections when the node has many connections. */
 export class IdlePeers {
   readonly #parts: IdlePeersParts;
   readonly #usedAt = new Map<PeerId, number>();

@@ -54,7 +54,7 @@ export class Keepalive {
     const now = runtime.monotonic();
     for (const [peer, at] of this.#heardAt) if (now - at >= SILENCE_THRESHOLD_MS) this.#heardAt.delete(peer);
     for (const peer of connections.peers()) {
-      // A new connection may still wait for its admission.
+      // A new connection may still be waiting for admission.
       if (connections.ageOf(peer) < CHECK_INTERVAL_MS) continue;
       const intervalMs = this.#heardAt.has(peer) ? RTT_INTERVAL_MS : SILENCE_THRESHOLD_MS;
       for (const connection of connections.all(peer)) {

@@ -55,7 +55,7 @@ export function buildLibp2pOptions(
     privateKey: parts.privateKey,
     ...(options.org !== undefined && { nodeInfo: { userAgent: formatAgentVersion(options.org) } }),
     addresses: { listen: [...options.listen], announce: [...options.announce] },
-    // Nagle's algorithm is off, because it delays small frames and a request is a single frame.
+    // Nagle's algorithm is disabled, because it delays small frames and a request is a single frame.
     transports: [tcp({ dialOpts: SOCKET_OPTIONS, listenOpts: SOCKET_OPTIONS })],
     connectionEncrypters: [coalesceEncrypterWrites(noise({ prologueBytes: buildPrologue(options) }))],
     streamMuxers: [createGuardedYamux(parts.log, { enableKeepAlive: false })],
@@ -93,15 +93,14 @@ export function buildLibp2pOptions(
 }
 
 /**
- * Returns the prologue of every Noise handshake. With another network name or secret, the handshake fails before any
- * data of the peer is read (T3): Noise hashes the prologue into what both sides authenticate, so without it a node can
- * neither produce nor decrypt a handshake message that carries a key.
+ * Returns the prologue of every Noise handshake. Noise authenticates the prologue, so with a different network name or
+ * secret the handshake fails before any data from the peer is read (T3).
  */
 export function buildPrologue({ network, secret }: Pick<Libp2pSettingsOptions, 'network' | 'secret'>): Uint8Array {
   return Buffer.from(secret === undefined ? `mindmesh/${network}` : `mindmesh/${network}/${secret}`);
 }
 
-/** Room for a mesh of 1 000 nodes. Each connection takes about a megabyte, but only members get one. */
+/** Enough for a mesh of 1 000 nodes. Each connection takes about a megabyte, but only members get one. */
 const MAX_CONNECTIONS = 1_200;
 
 const SOCKET_OPTIONS = { noDelay: true, keepAlive: true };
@@ -119,9 +118,8 @@ const TOPIC_SCORE = createTopicScoreParams({
 });
 
 /**
- * An author sends its messages directly to all peers up to this number, so that none waits for a heartbeat: without
- * flooding the slowest hundredth did (p99 992 ms, ten nodes). In a large mesh this would mean a thousand copies of each
- * message.
+ * Up to this number of peers, an author floods its messages to all of them, so that none waits for a heartbeat (without
+ * flooding, p99 was 992 ms with ten nodes). A large mesh would send a thousand copies of each message.
  */
 const MAX_FLOOD_PEERS = 32;
 
@@ -145,7 +143,7 @@ export const GOSSIP_DEGREES = {
   Dlo: 2,
   Dhi: 5,
   Dlazy: 2,
-  // Default 0.25: each second, a quarter of a thousand peers would be told about every message of the last three (400
+  // The default of 0.25 would announce the last three seconds of messages to 250 of 1 000 peers every second (400
   // kB/s).
   gossipFactor: 0,
   // Default 3 heartbeats. A peer that misses a message in two of them receives the next one of its kind just as soon.
@@ -168,7 +166,7 @@ const GOSSIP_OPTIONS: NonNullable<Parameters<typeof gossipsub>[0]> = {
   // take the same id.
   fastMsgIdFn: ({ signature }) => Buffer.from(signature ?? []).toString('latin1'),
   scoreParams: {
-    // Off, because with it fifteen nodes behind one address delivered 0 of 140 messages.
+    // Disabled: with it, fifteen nodes behind one address delivered 0 of 140 messages.
     IPColocationFactorWeight: 0,
     // Default 1 s, which wakes an idle node. Each decay factor applies per interval.
     decayInterval: 15_000,

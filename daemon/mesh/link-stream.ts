@@ -3,7 +3,7 @@ import type { PeerId } from '../../protocols/ids.ts';
 import { decodeEditorFrame, type EditorFrame, encodeEditorFrame } from '../../protocols/wire/editor.ts';
 import type { Link, LinkHandler } from '../../roles/ports/mesh/links.ts';
 
-/** The control frames: all but those for the bytes and their end. */
+/** All frames except data and end-of-stream. */
 export type EditorControlFrame = Exclude<EditorFrame, { readonly type: 'bytes' | 'end' }>;
 
 /** Bytes per frame, as much as one read from a socket returns. Larger frames would delay those of other connections. */

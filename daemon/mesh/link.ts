@@ -6,10 +6,7 @@ import type { Link, LinkHandler } from '../../roles/ports/mesh/links.ts';
 import type { Logger } from '../../roles/ports/runtime.ts';
 import { type FrameLimits, FrameSplitter, joinFrames } from './frame-splitter.ts';
 
-/**
- * Bytes that may be buffered at most: an unfinished frame and one read, which after a pause can be a whole receive
- * window.
- */
+/** Maximum buffer size: an unfinished frame plus one read, which after a pause can be a whole receive window. */
 const MAX_BUFFERED_BYTES = 8 * 1024 * 1024;
 /** Queued frames are batched up to this size; a single larger frame is sent alone. */
 const MAX_BATCH_BYTES = 64 * 1024;
@@ -61,14 +58,14 @@ export class StreamLink implements Link {
   attach(handler: LinkHandler): void {
     this.#handler = handler;
     this.#stream.addEventListener('close', ({ error }) =>
-      this.#end(error === undefined ? 'it closed' : errorMessage(error)),
+      this.#end(error === undefined ? 'the stream closed' : errorMessage(error)),
     );
     this.#stream.addEventListener('message', ({ data }) => this.#receive(data));
     this.#stream.addEventListener('end', () => {
       this.#ended = true;
       this.#deliver();
     });
-    if (this.#stream.status !== 'open') this.#end(`it is ${this.#stream.status}`);
+    if (this.#stream.status !== 'open') this.#end(`the stream is ${this.#stream.status}`);
   }
 
   /** Sends frames in the order of the calls. All frames of one turn of the event loop are one write. */
@@ -149,7 +146,7 @@ export class StreamLink implements Link {
     while (!this.#busy && !this.#closed) {
       const frame = this.#inbox.shift();
       if (frame === undefined) {
-        if (this.#ended) this.close('the peer closed it');
+        if (this.#ended) this.close('closed by the peer');
         return;
       }
       try {
@@ -180,7 +177,7 @@ export class StreamLink implements Link {
     const failure = asMeshError(error);
     const { code, message } = failure;
     if (this.#failed !== undefined) this.#failed(failure);
-    else this.#log.warn({ peer: this.peer, protocol: this.#stream.protocol, code, problem: message }, 'stream cut');
+    else this.#log.warn({ peer: this.peer, protocol: this.#stream.protocol, code, problem: message }, 'stream aborted');
     this.#end(message);
     this.#stream.abort(new Error(message));
   }

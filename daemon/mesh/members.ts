@@ -17,11 +17,11 @@ import type { Connections } from './connections.ts';
 import { StreamLink } from './link.ts';
 
 export interface MembersParts {
-  /** Absent: nobody needs a credential. */
+  /** Undefined if credentials are not required. */
   readonly check: MemberCheck | undefined;
   readonly connections: Pick<Connections, 'onEvent' | 'peers' | 'preferred' | 'isAdmitted' | 'hangUp'>;
   readonly runtime: Pick<Runtime, 'after' | 'monotonic' | 'log'>;
-  /** Called once a peer has shown a valid credential. */
+  /** Called when a peer has presented a valid credential. */
   readonly proven: (peer: PeerId) => void;
   /** Called when a peer is refused. */
   readonly refused: (peer: PeerId, problem: string) => void;
@@ -35,8 +35,8 @@ const MAX_MISSED_REQUESTS = 6;
 const FRAME_LIMITS = { frameBytes: MEMBER_FRAME_BYTES, bufferedBytes: 4 * MEMBER_FRAME_BYTES };
 /** The same refusal by several peers is logged once in this time. Refused nodes redial much sooner. */
 const LOG_THROTTLE_MS = 60_000;
-const NO_CREDENTIAL = 'it shows none';
-const REVOKED_FIX = 'If `mindmesh org nodes` on an issuer says the same, stop this node: no new credential helps it.';
+const NO_CREDENTIAL = 'the node presented no credential';
+const REVOKED_FIX = 'Run `mindmesh org nodes` on an issuer. If it lists this node as revoked, stop the node: a new credential will not help.';
 
 /**
  * Disconnects revoked nodes. Requests a credential from each node that needs one, and disconnects those without a valid
@@ -74,14 +74,14 @@ export class Members {
     this.#cancel();
   }
 
-  /** Nodes that were connected when credentials became required have some seconds to show theirs. */
+  /** Nodes that were already connected when credentials became required get a few seconds to present theirs. */
   isProven(peer: PeerId): boolean {
     const { check, connections } = this.#parts;
     if (check?.revocationOf(peer) !== undefined) return false;
     return check?.isRequiredOf(peer) !== true || this.#holders.has(peer) || connections.isAdmitted(peer);
   }
 
-  /** Returns why another node refuses this one; undefined if none did lately. */
+  /** Returns why another node rejects this one, or undefined if none did recently. */
   refusal(): MeshError | undefined {
     const { at = Number.NEGATIVE_INFINITY, error } = this.#refusal ?? {};
     return this.#parts.runtime.monotonic() - at < LOG_THROTTLE_MS ? error : undefined;
@@ -106,7 +106,7 @@ export class Members {
     void this.#requestCredential(peer, connection, check).finally(() => this.#verifying.delete(peer));
   }
 
-  /** Refuses a revoked node without waiting for it, and tells it why, so that it stops working. Never rejects. */
+  /** Rejects a revoked node at once, and sends it the reason so that it stops working. Never throws. */
   async #expel(peer: PeerId, revocation: SignedRevocations): Promise<void> {
     const { connections, runtime, refused } = this.#parts;
     const connection = connections.preferred(peer);
@@ -120,7 +120,7 @@ export class Members {
       link.attach({ frame: () => {}, closed: () => {} });
       await link.send(fullFrame.length <= MEMBER_FRAME_BYTES ? fullFrame : encodeMemberFrame(refusal));
     } catch (error) {
-      runtime.log.debug({ peer, problem: errorMessage(error) }, 'revocation not told');
+      runtime.log.debug({ peer, problem: errorMessage(error) }, 'cannot send the revocation');
     }
   }
 
@@ -158,7 +158,7 @@ export class Members {
         },
         closed: () => {
           cancel();
-          reject(new MeshError('peer-unreachable', { peer, problem: 'it closed the stream' }));
+          reject(new MeshError('peer-unreachable', { peer, problem: 'the peer closed the stream' }));
         },
       });
     });
@@ -166,10 +166,11 @@ export class Members {
 
   async #handleFailure(error: unknown, peer: PeerId, link: StreamLink | undefined): Promise<void> {
     const isRefused = hasCode(error, 'credential-refused');
-    const isOlderBuild = error instanceof Error && error.name === 'UnsupportedProtocolError';
+    // compat: 1b75ea3 does not serve the protocol.
+    const isUnsupported = error instanceof Error && error.name === 'UnsupportedProtocolError';
     const missed = (this.#missed.get(peer) ?? 0) + 1;
     this.#missed.set(peer, missed);
-    if (!isRefused && !isOlderBuild && missed < MAX_MISSED_REQUESTS) return;
+    if (!isRefused && !isUnsupported && missed < MAX_MISSED_REQUESTS) return;
     const problem = isRefused ? String(error.facts.problem) : NO_CREDENTIAL;
     await link?.send(encodeMemberFrame({ type: 'refused', problem: problem.slice(0, 1_024) })).catch(() => {});
     this.#holders.delete(peer);
@@ -182,7 +183,7 @@ export class Members {
     link.attach({ frame: (bytes) => this.#handleRefusal(decodeMemberFrame(bytes, peer), peer), closed: () => {} });
     const own = check?.own();
     link.send(encodeMemberFrame({ type: 'shown', ...(own && { credential: own }) })).catch((error: unknown) => {
-      runtime.log.debug({ peer, problem: errorMessage(error) }, 'credential not shown');
+      runtime.log.debug({ peer, problem: errorMessage(error) }, 'cannot send the credential');
     });
   }
 
@@ -191,16 +192,17 @@ export class Members {
     const { check, runtime } = this.#parts;
     if (frame.type !== 'refused' || check?.revocationOf(sender) !== undefined) return;
     if (frame.revocation !== undefined) {
-      const warn = (error: unknown) => runtime.log.warn({ problem: errorMessage(error) }, 'revocation not kept');
+      const warn = (error: unknown) => runtime.log.warn({ problem: errorMessage(error) }, 'cannot store the revocation');
       check?.learn(frame.revocation).catch(warn);
     }
-    // A node without the keys of its org cannot verify the list, and only reports what it was told.
+    // A node without its org's keys cannot verify the list, so it only reports the peer's reason.
+    // compat: 17d5b54b sends and compares this exact text, so it is part of the protocol.
     const fix = frame.problem === NODE_REVOKED ? { fix: REVOKED_FIX } : {};
     const error = new MeshError('member-refused', { peer: sender, problem: frame.problem }, fix);
     const at = runtime.monotonic();
     this.#refusal = { at, error };
     if (at - this.#loggedAt < LOG_THROTTLE_MS) return;
     this.#loggedAt = at;
-    runtime.log.error({ peer: sender, problem: error.message, fix: error.fix }, 'this node is refused');
+    runtime.log.error({ peer: sender, problem: error.message, fix: error.fix }, 'a peer rejected this node');
   }
 }

@@ -13,7 +13,7 @@ const END_FLAGS = 0x4 | 0x8;
  * three quarters of the window, so it never has to wait.
  */
 const MIN_UPDATE_BYTES = 64 * 1024;
-/** Streams that the other side ended leave their sums behind. At this number all withheld updates are sent. */
+/** Streams closed by the remote side leave entries behind. At this number, all withheld updates are flushed. */
 const MAX_STREAMS = 256;
 
 /**

@@ -65,11 +65,11 @@ export interface MeshNodeParts {
   readonly meter: Meter;
   /** The peers that belong to the mesh; all others are refused (T0). */
   readonly discovery: Discovery;
-  /** Where peers are looked for besides `join`. */
+  /** Discovery sources in addition to `join`. */
   readonly sources?: readonly AddressSource[];
   /**
-   * Returns the org on a peer's card from an earlier boot. Saves waiting for the presence of an older build, which does
-   * not name its org when it connects.
+   * Returns the org on a peer's stored card. compat: b05bbc6 does not name its org when it connects, and this saves
+   * waiting for its presence.
    */
   readonly orgOf?: (peer: PeerId) => string | undefined;
   /** Checks the credentials of peers. Default: the org requires none. */
@@ -88,7 +88,7 @@ interface PeerLink {
   readonly since: number;
   /** The reason why the last dial failed. */
   readonly problem?: string;
-  /** Monotonic milliseconds since when work for this peer cannot be delivered. */
+  /** Since when work cannot be delivered to this peer, in monotonic milliseconds. */
   readonly unreachedSince?: number;
 }
 
@@ -114,12 +114,12 @@ export interface MeshNode extends Mesh {
   sources(): readonly string[];
   /** Sources and addresses at which no peer was found, with the reason. */
   joinProblems(): readonly JoinProblem[];
-  /** The part of this node's presence that says where it can be dialled and which peers should dial it. */
+  /** The fields of this node's presence that list its addresses and the peers that should dial it. */
   reachability(): Pick<Presence, 'addresses' | 'seeks'>;
 }
 
 const STOP_DEADLINE_MS = 3_000;
-/** Time for a refused peer to learn why, so that it stops dialling. Nothing else is sent. */
+/** Time for a rejected peer to receive the reason, so that it stops dialling. Nothing else is sent. */
 const DISCONNECT_DELAY_MS = 1_000;
 /** Peers that one presence asks to dial this node. The number is small because each presence reaches every node. */
 const MAX_DIAL_BACK_PEERS = 16;
@@ -176,7 +176,7 @@ class Libp2pNode implements MeshNode {
       },
       refused: (peer, problem) => {
         admission.refuseUnproven(peer, problem);
-        runtime.after(DISCONNECT_DELAY_MS, () => connections.hangUp(peer, 'its credential is refused'));
+        runtime.after(DISCONNECT_DELAY_MS, () => connections.hangUp(peer, 'credential rejected'));
       },
     });
     this.#orgs = orgs;
@@ -300,7 +300,7 @@ class Libp2pNode implements MeshNode {
       const org = foreign.get(peer);
       const unproven = this.#admission.unprovenProblem(peer);
       const refusal =
-        unproven === undefined ? this.#connector.lastDialProblem(peer) : `its credential is refused: ${unproven}`;
+        unproven === undefined ? this.#connector.lastDialProblem(peer) : `credential rejected: ${unproven}`;
       const problem = org === undefined ? refusal : describeForeignPeer(org);
       const unreachedSince = unreached.get(peer);
       return {
@@ -396,5 +396,5 @@ class Libp2pNode implements MeshNode {
 }
 
 function describeForeignPeer(org: string): string {
-  return `it belongs to ${org}; organisations meet at the border: docs/organisations.md`;
+  return `the peer belongs to the org ${org}. Connect organisations through the border port (docs/organisations.md)`;
 }

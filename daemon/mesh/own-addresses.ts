@@ -11,7 +11,7 @@ export interface AddressSources {
   readonly announce: readonly string[];
   /** Network interfaces by name, as `os.networkInterfaces()` returns them. */
   readonly interfaces: Readonly<Record<string, readonly NetworkInterfaceInfo[] | undefined>>;
-  /** Addresses under which peers see this node. Behind NAT and in containers no interface has them. */
+  /** This node's addresses as peers see them. Behind NAT and in containers, no interface has them. */
   readonly observed: readonly HostPort[];
 }
 
@@ -41,7 +41,7 @@ export function computeOwnAddresses({ listen, announce, interfaces, observed }: 
   return [...new Set(candidates.map(toMultiaddr))].slice(0, MAX_ADDRESSES);
 }
 
-/** Collects the addresses under which peers see this node. */
+/** Collects this node's addresses as peers see them. */
 export class OwnAddresses {
   readonly #options: Pick<AddressSources, 'announce'> & { readonly listen: () => HostPort };
   #observed: readonly HostPort[] = [];

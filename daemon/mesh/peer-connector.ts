@@ -11,9 +11,7 @@ import type { Contact, Contacts } from './discovery/contacts.ts';
 const STABLE_MS = 3_000;
 /** Added to the time for the addresses, for the overhead of a dial. */
 const DIAL_MARGIN_MS = 500;
-/**
- * The node with the larger id waits this long and lets the other one dial first, so that usually only one side dials.
- */
+/** The node with the larger id waits this long before it dials, so that usually only one side dials. */
 const YIELD_MS = 250;
 /**
  * How long `reach()` waits for a connection. Work that cannot be sent by then is better sent to another node; the dial
@@ -33,7 +31,7 @@ export interface PeerConnectorParts {
   readonly dial: (contact: Contact, signal: AbortSignal) => Promise<unknown>;
 }
 
-/** A peer that there is work for but that cannot be reached. */
+/** An unreachable peer for which this node has work. */
 export interface UnreachablePeer {
   readonly peer: PeerId;
   /** Monotonic milliseconds. */
@@ -55,8 +53,8 @@ interface DialTarget {
 }
 
 /**
- * Keeps this node connected with its contacts and connects it with peers that it has work for. libp2p's own
- * reconnecting gives up after five failures.
+ * Keeps this node connected to its contacts, and connects to peers for which it has work. libp2p's own reconnection
+ * stops after five failures.
  */
 export class PeerConnector {
   readonly #self: PeerId;
@@ -104,12 +102,12 @@ export class PeerConnector {
     const target = this.#getOrCreateTarget(peer);
     target.wantedAt = runtime.monotonic();
     if (contacts.find(peer) === undefined)
-      target.problem ??= 'it has announced no address that can be reached from here';
+      target.problem ??= 'the peer has announced no address that this node can reach';
     else if (target.failures === 0) await this.#connectNow(peer, target);
     else this.#scheduleDial(peer);
     if (connections.isConnected(peer)) return;
     target.unreachedSince ??= runtime.monotonic();
-    throw new MeshError('peer-unreachable', { peer, problem: target.problem ?? 'it has not answered yet' });
+    throw new MeshError('peer-unreachable', { peer, problem: target.problem ?? 'no response yet' });
   }
 
   /** Dials a member that has work for this node, cannot reach it and asked to be dialled. */
@@ -122,7 +120,7 @@ export class PeerConnector {
   /** Peers that were needed recently and cannot be reached. */
   unreached(): readonly UnreachablePeer[] {
     return [...this.#targets].flatMap(([peer, target]) => {
-      const { unreachedSince: since, problem = 'it has not answered yet' } = target;
+      const { unreachedSince: since, problem = 'no response yet' } = target;
       return since === undefined || !this.#isWanted(target) ? [] : [{ peer, since, problem }];
     });
   }
@@ -160,7 +158,7 @@ export class PeerConnector {
     if (target !== undefined && event.livedMs >= STABLE_MS) target.failures = 0;
     else if (target !== undefined) target.failures++;
     if (target !== undefined && !event.admitted) {
-      target.problem = 'it disconnected after the handshake: is this node in its list, with this key?';
+      target.problem = 'the peer disconnected after the handshake: check that its mesh.peers lists the peer id of this node';
       wakeWaiters(target);
     }
     this.#scheduleDial(event.peer);
@@ -238,7 +236,7 @@ export class PeerConnector {
     const { runtime, meter } = this.#parts;
     const problem = error instanceof MeshError ? String(error.facts.problem) : errorMessage(error);
     meter.count('mindmesh_mesh_dial_failures_total');
-    if (target.failures === 0) runtime.log.info({ peer, problem }, 'peer unreachable, dialling until it answers');
+    if (target.failures === 0) runtime.log.info({ peer, problem }, 'peer unreachable, retrying');
     target.problem = problem;
     target.failures++;
     wakeWaiters(target);

@@ -1,7 +1,7 @@
 import type { PeerId } from '../../protocols/ids.ts';
 
 export interface PeerOrgsOptions {
-  /** Org of this node. Absent: every peer counts as one of it. */
+  /** Org of this node. If undefined, every peer is treated as a member of it. */
   readonly org?: string;
 }
 
@@ -12,16 +12,16 @@ export interface PeerOrgsParts {
   readonly isProven?: (peer: PeerId) => boolean;
 }
 
-/** `unknown`: an older build, which names its org only in its presence, or a node that has to prove its org. */
+/** `unknown`: the peer has not named its org yet, or has yet to prove it. */
 type OrgStatus = 'own' | 'other' | 'unknown';
 
-/** Far more than a mesh has. Beyond it, the oldest entry is evicted. */
+/** Far above any real mesh size. */
 const MAX_PEERS = 4_096;
 const AGENT_PREFIX = 'mindmesh org=';
 
 /**
- * Knows the org of each peer, which must be that of this node (T0). A node names its org when it connects, and in each
- * presence. The nodes of an org trust each other, so the name protects from mistakes, not from lies.
+ * Tracks the org of each peer, which must match this node's (T0). A node names its org when it connects, and in each
+ * presence. The nodes of an org trust each other, so this protects against misconfiguration, not against attackers.
  */
 export class PeerOrgs {
   readonly #org: string | undefined;
@@ -74,7 +74,7 @@ export function formatAgentVersion(org: string): string {
   return `${AGENT_PREFIX}${encodeURIComponent(org)}`;
 }
 
-/** Returns the org in an `agentVersion`; undefined for an older build. */
+/** Returns the org in an `agentVersion`. compat: b05bbc6 sends none, and names its org only in its presence. */
 export function parseAgentOrg(agent: string | undefined): string | undefined {
   if (agent?.startsWith(AGENT_PREFIX) !== true) return undefined;
   try {

@@ -6,15 +6,12 @@ import type { Runtime } from '../../roles/ports/runtime.ts';
 import { unpackGossip } from './gossip/encoding.ts';
 
 const MAX_STRANGERS = 32;
-/**
- * A stranger's presence is read at most once in this time. After three times as long without one the stranger is
- * forgotten.
- */
+/** An unknown peer's presence is decoded at most once per interval. Its entry expires after three intervals. */
 const REREAD_INTERVAL_MS = 60_000;
 
 /**
- * Collects the cards of nodes whose gossip members forward but which are not in this node's peer list. They are only
- * shown to people, as a hint that the list may be incomplete.
+ * Collects the cards of unknown peers: nodes that are not in this node's peer list, but whose gossip members forward.
+ * They are only displayed, as a hint that the list may be incomplete.
  */
 export class Strangers {
   readonly #runtime: Pick<Runtime, 'monotonic'>;

@@ -41,9 +41,9 @@ export class Streams {
 
   serve(protocol: ProtocolId, accept: LinkAcceptor): void {
     const problem = this.#started
-      ? 'the mesh has started'
+      ? 'the mesh has already started'
       : this.#handlers.has(protocol)
-        ? 'it has a handler'
+        ? 'a handler is already registered'
         : undefined;
     if (problem !== undefined) throw new MeshError('internal', { problem: `${protocol} cannot be served: ${problem}` });
     this.#handlers.set(protocol, accept);
@@ -79,7 +79,7 @@ export class Streams {
     const connection = this.#connections.preferred(peer);
     if (connection === undefined) throw new MeshError('peer-unreachable', { peer, problem: 'no connection' });
     if ((await this.#connections.admission(peer)) === false) {
-      throw new MeshError('peer-unreachable', { peer, problem: 'it has not named the org of this node as its own' });
+      throw new MeshError('peer-unreachable', { peer, problem: 'the peer has not identified itself as a member of this org' });
     }
     try {
       const signal = AbortSignal.timeout(OPEN_DEADLINE_MS);

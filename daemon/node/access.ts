@@ -16,10 +16,10 @@ import type { LifecycleStep } from './lifecycle.ts';
 import { SIGN_INS_FILE, TOKENS_FILE } from './node-files.ts';
 import { isOrgOrchestrator, listLoggedNodes } from './orgs/org-nodes.ts';
 
-/** How long browsers wait after a start for this node to learn what was revoked while it was away. */
+/** How long browser requests wait after startup for this node to learn of revocations that it missed. */
 const CATCH_UP_TIMEOUT_MS = 10_000;
 
-/** Who may call this node over HTTP. */
+/** HTTP authentication of this node. */
 export interface Access {
   /** The token of `http.auth.tokenFile`. */
   readonly token: Secret;
@@ -27,7 +27,7 @@ export interface Access {
   readonly signIns: SignIns;
   readonly cookies: CookieNames;
   readonly authenticate: Authenticate;
-  /** They start before the servers. */
+  /** Started before the servers. */
   readonly steps: readonly LifecycleStep[];
 }
 
@@ -67,7 +67,7 @@ export async function composeAccess(config: Config, core: Core): Promise<Access>
   return { token, tokens, signIns, cookies, authenticate, steps: [replication, step] };
 }
 
-/** Holds back the requests of browsers after a start, if the org has other orchestrators, until one has answered. */
+/** After startup, delays browser requests until another orchestrator of the org, if there is one, has responded. */
 function withCatchUp(
   byToken: Authenticate,
   synced: Promise<void>,

@@ -53,10 +53,10 @@ import { composeMembership, createLoggedCredentials, type OrgMembership } from '
 import { composeOverlay } from './orgs/overlay.ts';
 import { collectSecrets } from './secrets.ts';
 
-/** Folder of the store inside the data directory. */
+/** Name of the store's directory inside the data directory. */
 export const STORE_FOLDER = 'store';
 
-/** What every node has, whatever its roles are. */
+/** The components of every node, regardless of its roles. */
 export interface Core extends OrgMembership {
   readonly card: NodeCard;
   readonly runtime: Runtime;
@@ -83,7 +83,7 @@ export interface Core extends OrgMembership {
   readonly orgPolicy: FilePolicy;
   readonly overlay: Overlay;
   readonly secrets: OwnSecrets;
-  /** Masks secrets in everything that this node writes or sends. Runs before any other change of a text. */
+  /** Masks secrets in everything that this node writes or sends. Apply it before any other transformation. */
   readonly redact: Redact;
   /** Whether this node has every record it knows of, apart from those in flight, and its store is undamaged. */
   isReady(): boolean;
@@ -111,7 +111,7 @@ export async function composeCore(config: Config, version: string, commit?: stri
   const { identity, privateKey } = await loadIdentity(config.node.keyFile);
   secrets.add(await readFile(config.node.keyFile, 'utf8'));
   await ignoreDataDir(config.node.dataDir).catch((error: unknown) =>
-    log.warn({ problem: errorMessage(error) }, 'git may not ignore node.dataDir'),
+    log.warn({ problem: errorMessage(error) }, 'cannot write .gitignore to node.dataDir'),
   );
   const platform = await composePlatform(config, { runtime, version, learnSecret: secrets.learn });
   const configured = await buildCard(config, identity, platform, version, commit);
@@ -273,15 +273,15 @@ async function prepareDiskSpace({ node }: Config, { log }: Runtime): Promise<{ b
     .read()
     .catch(() => undefined);
   if (node.ballast === 0 || (space && shouldReleaseBallast(space.freeBytes, ballast))) {
-    if (await ballast.isHeld()) log.warn({ ...space, releasedBytes: ballast.bytes }, 'the ballast is given up');
+    if (await ballast.isHeld()) log.warn({ ...space, releasedBytes: ballast.bytes }, 'released the disk space reserve (node.ballast)');
     await ballast.release();
   }
   return { ballast, dir };
 }
 
 /**
- * Returns the steps below and above the roles. The disk starts first and the mesh next, so that a node is dependable by
- * the time it is announced.
+ * Returns the steps before and after those of the roles. The store starts first and the mesh next, so that a node is
+ * operational by the time it is announced.
  */
 export function buildCoreSteps(core: Core): {
   readonly below: readonly LifecycleStep[];
@@ -292,7 +292,7 @@ export function buildCoreSteps(core: Core): {
   return {
     below: [
       { name: 'store', stop: () => store.close() },
-      // Which records count depends on the keys of the org.
+      // The org's keys determine which records are valid.
       { name: 'credential', start: () => membership.start(), stop: () => membership.stop() },
       { name: 'log', start: () => replica.start(), stop: () => replica.stop() },
       createIntroductionStep(core),
@@ -319,7 +319,7 @@ export function buildCoreSteps(core: Core): {
  */
 export function exitOnDiskFailure({ replica, runtime }: Core): void {
   replica.onFatal((error) => {
-    runtime.log.error({ problem: errorMessage(error) }, 'cannot write to disk: ending the process');
+    runtime.log.error({ problem: errorMessage(error) }, 'cannot write to disk, exiting');
     process.exit(1);
   });
 }
@@ -332,7 +332,7 @@ async function replicateLastRecords({ logSync, mesh, runtime }: Core): Promise<v
   if (mesh.connected().length === 0 || (await logSync.waitForReplication(FINAL_REPLICATION_TIMEOUT_MS))) return;
   runtime.log.warn(
     { waitedMs: FINAL_REPLICATION_TIMEOUT_MS },
-    'stopping with records that no other node has: keep the data directory',
+    'stopping with unreplicated records: keep the data directory',
   );
 }
 
@@ -384,7 +384,7 @@ async function buildCard(
   };
 }
 
-/** Kinds of effects that this node may write at a pull request. */
+/** Kinds of effects that this node may write on a pull request. */
 function listWritableEffects({ effects }: Config): string[] {
   return [
     ...(effects.comments === 'on' ? ['comment'] : []),

@@ -52,7 +52,7 @@ export class Dashboard {
     const { http, node } = this.#config;
     const { certFile, keyFile, selfSigned: isSelfSigned } = http.dashboard;
     if (isSelfSigned) {
-      // Loaded on demand: few nodes make certificates.
+      // Loaded on demand: few nodes generate certificates.
       return async () =>
         (await import('../http/self-signed.ts')).loadSelfSignedCertificate(join(node.dataDir, CERTIFICATE_FILE));
     }
@@ -72,8 +72,8 @@ export class Dashboard {
       .find(({ presence }) => presence.card.roles.includes('orchestrator'));
     const name = orchestratorNode?.presence.card.name;
     throw new MeshError('page-missing', {
-      problem: 'only orchestrators have it',
-      fix: `Call \`mindmesh ui\` on ${name === undefined ? 'a node with that role' : `the node ${name}`}.`,
+      problem: 'only orchestrators serve the dashboard',
+      fix: `Run \`mindmesh ui\` on ${name === undefined ? 'a node with that role' : `the node ${name}`}.`,
     });
   }
 }

@@ -22,13 +22,13 @@ import type { ComposedNodeTools } from './node-tools.ts';
 
 export interface ComposedGeneral {
   readonly general: General;
-  /** Absent: the generals answer by rules. */
+  /** Undefined if the generals use only the fixed rules. */
   readonly model?: Model;
   /** Human-readable names of the models. */
   readonly models?: string;
-  /** Absent: findings stay inside the mesh. */
+  /** Undefined if findings are not published. */
   readonly effects?: ComposedEffects;
-  /** Absent: none is configured. */
+  /** Undefined if no tools are configured. */
   readonly nodeTools?: ComposedNodeTools;
 }
 

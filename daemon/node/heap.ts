@@ -3,11 +3,9 @@ import { runInNewContext } from 'node:vm';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 
 /**
- * Heap growth since the last collection that makes V8 mark the whole heap again, percent. V8's own choice is a few
- * percent in a program that creates few objects, and counts the bytes of buffers: a node that sent its log of 100 MB,
- * with 22 MB of objects, marked its whole heap 45 times and spent 40 % of its processor time on it. For a program that
- * creates many objects V8 chooses about 150 %. Neither 1 000 % nor other sizes of the young generation (1 to 16 MB) are
- * faster.
+ * Heap growth in percent that triggers the next full garbage collection. V8 picks only a few percent for a program that
+ * allocates few objects, and counts buffers too: a node that sent a 100 MB log with 22 MB of objects ran 45 full
+ * collections, for 40 % of its CPU time. Neither 1 000 % nor other young generation sizes (1 to 16 MB) are faster.
  */
 const GROWTH_PERCENT = 200;
 

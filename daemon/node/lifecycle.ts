@@ -49,8 +49,8 @@ export function createLifecycle(
 }
 
 /**
- * Combines steps into one. They start in order and stop at the same time, because each may need the whole time and they
- * share one budget.
+ * Combines steps into one. They start in order and stop concurrently, because they share one timeout and each may need
+ * all of it.
  */
 export function combineSteps(name: string, steps: readonly Omit<LifecycleStep, 'name'>[]): LifecycleStep {
   const started: Omit<LifecycleStep, 'name'>[] = [];
@@ -94,8 +94,8 @@ async function withDeadline(work: Promise<void> | void, ms: number): Promise<voi
 const EXIT_INTERRUPTED = 130;
 
 /**
- * Signals of one kind within this time count as one. npm forwards to its script a signal that the terminal has already
- * sent to it (if sh is bash; dash swallows it). With a larger value, people in a hurry press Ctrl-C more often.
+ * Repeated signals of one kind within this time count as one: npm forwards to its script a signal that the terminal has
+ * already sent (if sh is bash; dash swallows it). A larger value would ignore a deliberate second Ctrl-C.
  */
 const SIGNAL_DEBOUNCE_MS = 500;
 

@@ -15,7 +15,7 @@ import { RECORD_FILE } from '../credentials/record.ts';
 
 /** Hashes of the named tokens, inside the data directory. */
 export const TOKENS_FILE = 'tokens.json';
-/** Hashes of the org's browser tokens, inside the data directory. No backup has it: that would undo revocations. */
+/** Hashes of the org's browser tokens, inside the data directory. Not backed up: a restore would undo revocations. */
 export const SIGN_INS_FILE = 'sign-ins.json';
 /** The self-signed certificate of the dashboard with its key, inside the data directory. */
 export const CERTIFICATE_FILE = 'dashboard.pem';
@@ -39,7 +39,7 @@ function resolveFilePaths({ dataDir, orgDir, issuerFile, tokenFile }: NodePaths)
 }
 
 /**
- * Returns the path to which a file of a backup is restored; undefined if this build does not know it. A backup never
+ * Returns the path to which a file of a backup is restored; undefined for an unknown kind. A backup never
  * dictates a path.
  */
 export function resolveRestorePath({ kind, name }: BackupFileRef, paths: NodePaths): string | undefined {
@@ -57,7 +57,7 @@ export interface NodeFiles {
  * root key, is omitted with the reason, so that it does not fail the whole backup.
  */
 export async function readNodeFiles(paths: NodePaths, withKeys: boolean): Promise<NodeFiles> {
-  // A token that is kept elsewhere is a secret of the configuration.
+  // A token outside the data directory is a configured secret, not a file of the node.
   const isOwn = ([kind, path]: readonly [string, string]) =>
     kind !== 'admin-token' || path.startsWith(paths.dataDir + sep);
   const lists = (await findRevocationLists(paths)).map((path) => ['revocations', path] as const);
@@ -77,7 +77,7 @@ export async function readNodeFiles(paths: NodePaths, withKeys: boolean): Promis
   return { files, leftOut };
 }
 
-/** Of two lists with the same name, the one in the org's folder wins: `org revoke` writes it. */
+/** Of two lists with the same name, the one in the org's directory wins, because `org revoke` writes it. */
 async function findRevocationLists({ orgDir, issuerFile }: NodePaths): Promise<readonly string[]> {
   const byName = new Map<string, string>();
   for (const dir of [dirname(issuerFile), orgDir]) {

@@ -8,7 +8,7 @@ import { createPrometheusReader } from '../prometheus/prometheus.ts';
 
 export interface ComposedNodeTools extends NodeTools {
   readonly checks: readonly DoctorCheck[];
-  /** Ends the programs of MCP servers. */
+  /** Stops the MCP server processes. */
   stop(): Promise<void>;
 }
 
@@ -31,7 +31,7 @@ export function composeNodeTools(config: ToolsConfig, version: string): Composed
   };
 }
 
-/** Loaded on demand: the library of Kubernetes is large. */
+/** Loaded on demand: the Kubernetes client is large. */
 async function connect(): Promise<KubeClient> {
   const [{ KubeClient }, { findCluster }] = await Promise.all([
     import('../kube/client.ts'),
@@ -51,17 +51,17 @@ async function checkCluster(cluster: ClusterReader): Promise<string> {
 
 async function checkPrometheus(prometheus: PrometheusReader): Promise<string> {
   await prometheus.get('query', { query: 'vector(1)' }, NEVER);
-  return 'answers queries';
+  return 'responds to queries';
 }
 
 async function checkMcp(server: LazyMcpConnection): Promise<string> {
   const offered = await server.fetchTools();
   const missing = server.allowed.filter((tool) => !offered.some(({ name }) => name === tool));
   if (missing.length > 0) {
-    throw new CheckFailure(`it does not offer ${missing.join(', ')}`, 'Correct the names under allow and approval.');
+    throw new CheckFailure(`the MCP server does not offer ${missing.join(', ')}`, 'Correct the tool names in its `allow` and `approval` lists.');
   }
   const writing = offered.filter(({ name, writes }) => writes && !server.approval.includes(name));
   if (writing.length === 0) return `offers ${server.allowed.join(', ')}`;
-  const problem = `generals may call ${writing.map(({ name }) => name).join(', ')} without asking, which it says are not read-only`;
-  throw new CheckFailure(problem, 'Move tools that change something from allow to approval.', { isWarning: true });
+  const problem = `generals may call ${writing.map(({ name }) => name).join(', ')} without approval, but the MCP server declares them as not read-only`;
+  throw new CheckFailure(problem, 'Move tools with side effects from `allow` to `approval`.', { isWarning: true });
 }

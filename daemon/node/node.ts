@@ -35,7 +35,7 @@ export async function composeNode(loaded: LoadedConfig, version: string, commit?
   const { problems } = applyNetwork();
   const { core, steps: tracing } = await composeTracing(await composeCore(config, version, commit));
   core.runtime.log.info({ version, commit, roles: config.node.roles }, 'starting');
-  for (const { problem, fix } of problems) core.runtime.log.warn({ problem, fix }, 'a network setting is unusable');
+  for (const { problem, fix } of problems) core.runtime.log.warn({ problem, fix }, 'invalid network setting');
   exitOnDiskFailure(core);
   const { metrics: meter, runtime, replica: journal, store } = core;
   if (isPrettyFormat(config.log.format)) logAcceptedEvents(core);
@@ -71,7 +71,7 @@ export async function composeNode(loaded: LoadedConfig, version: string, commit?
 function createStartedStep({ runtime }: Core): LifecycleStep {
   const start = () => {
     channel(STARTED_CHANNEL).publish({});
-    // Last, because V8 refuses code that was compiled with other flags, also that of Node's own modules.
+    // Last, because V8 rejects cached code that was compiled with other flags, including that of Node's own modules.
     tuneHeap();
     releaseMemoryWhenIdle(runtime);
   };
@@ -85,7 +85,7 @@ function createStartedStep({ runtime }: Core): LifecycleStep {
 function createDamageWatchStep(core: Core, { aggregator, general }: Roles): LifecycleStep {
   const { store, runtime, announcer, logSync, retention } = core;
   const withdraw = async (problem: string) => {
-    runtime.log.error({ problem, fix: DAMAGE_FIX }, 'the store is damaged: this node takes no work');
+    runtime.log.error({ problem, fix: DAMAGE_FIX }, 'the store is damaged: this node no longer accepts work');
     aggregator?.close('the store is damaged');
     announcer.withdraw();
     // Its copy of an event must not count for `ingest.ack: peer`.
@@ -96,7 +96,7 @@ function createDamageWatchStep(core: Core, { aggregator, general }: Roles): Life
     store.damage.start(runtime);
     store.damage.found
       .then(withdraw)
-      .catch((error: unknown) => runtime.log.warn({ problem: errorMessage(error) }, 'work is not handed back'));
+      .catch((error: unknown) => runtime.log.warn({ problem: errorMessage(error) }, 'cannot hand back the tasks of this node'));
   };
   return { name: 'damage', start, stop: () => store.damage.stop() };
 }

@@ -15,8 +15,8 @@ export interface NoticesStep extends LifecycleStep {
 }
 
 const TOKEN_FIXES: Readonly<Record<Chat, string>> = {
-  slack: 'Set slack.token (MINDMESH_SLACK_TOKEN_FILE) to the token of the bot that posts them.',
-  discord: 'Set discord.token (DISCORD_TOKEN_FILE) to the token of the bot that posts them.',
+  slack: 'Set slack.token (MINDMESH_SLACK_TOKEN_FILE) to the token of the Slack bot.',
+  discord: 'Set discord.token (DISCORD_TOKEN_FILE) to the token of the Discord bot.',
 };
 
 /** Posts notices to every configured channel; undefined if there is none. */
@@ -27,14 +27,14 @@ export async function composeNotices(config: Config, core: Core): Promise<Notice
   const name = 'notices';
   const channels = configured.filter(({ chat }) => config[chat].token !== undefined);
   const lacking = configured.find((each) => !channels.includes(each))?.chat;
-  const text = 'notices are switched on, but there is no token to post them';
+  const text = 'notices are enabled, but no bot token is configured';
   const misconfigured = lacking && { text, fix: TOKEN_FIXES[lacking] };
   if (channels.length === 0) return { name, problem: () => misconfigured };
   const parts = { journal: replica, tables: store.tables, runtime, meter: metrics };
   const adapters = withMasking(await loadAdapters(new Set(channels.map(({ chat }) => chat)), config, core), redact);
   const effects = assembleEffects({ self: card.peer }, { adapters, ...parts });
   const options = { self: card.peer, needsApproval: createApprovalPredicate(config) };
-  // One queue for each, so that an outage of one channel does not delay the others.
+  // One queue per channel, so that an outage of one does not delay the others.
   const queues = channels.flatMap((channel) => {
     const adapter = adapters[channel.effect];
     if (adapter?.class !== 'converging') return [];
@@ -54,7 +54,7 @@ export async function composeNotices(config: Config, core: Core): Promise<Notice
   };
 }
 
-/** Few nodes need the package of a chat, so each is loaded on demand. */
+/** Chat clients are loaded on demand, because few nodes need them. */
 async function loadAdapters(
   chats: ReadonlySet<Chat>,
   { slack, discord }: Config,

@@ -28,7 +28,7 @@ import type { RunHostQueries } from './runs/host-queries.ts';
 import { composeRuns, type Runs } from './runs/runs.ts';
 import { composeCompleter } from './webhooks.ts';
 
-/** The roles of this node. Those that it does not have are absent. */
+/** The roles of this node. Roles that it does not have are undefined. */
 export interface Roles {
   readonly aggregator?: Aggregator;
   /** Absent if there is no webhook to sweep. */
@@ -36,7 +36,7 @@ export interface Roles {
   readonly poller?: Poller;
   /** Absent without credentials for a forge. */
   readonly reconciler?: Reconciler;
-  /** Absent if notices are switched off. */
+  /** Undefined if notices are disabled. */
   readonly notices?: NoticesStep;
   readonly orchestrator?: Orchestrator;
   /** Queries about the jobs of runs. */
@@ -46,11 +46,11 @@ export interface Roles {
   readonly general?: General;
   /** Checks of the cluster, Prometheus and MCP servers that the generals read. */
   readonly toolChecks?: readonly DoctorCheck[];
-  /** Absent: the generals answer by rules. */
+  /** Undefined if the generals use only the fixed rules. */
   readonly model?: Model;
   /** Human-readable names of the models. */
   readonly models?: string;
-  /** Why findings do not reach people at GitHub; undefined if they do. */
+  /** Returns why findings are not published on the forge, or undefined if they are. */
   readonly publishProblem?: () => { readonly text: string; readonly fix: string } | undefined;
   /** Absent without a border. */
   readonly partnerServices?: Pick<PartnerServices, 'partners' | 'awaitedPartner'>;
@@ -175,7 +175,7 @@ function createThrottledDispatcher({ dispatcher, pressure }: Core): Dispatcher {
   return {
     offer: async (peer, offer) => {
       if (canOffer(pressure.now)) return dispatcher.offer(peer, offer);
-      throw new MeshError('overloaded', { reason: 'its disk is nearly full, so it makes no new offers' });
+      throw new MeshError('overloaded', { reason: 'its disk is nearly full, so it dispatches no new tasks' });
     },
     note: (peer, note) => dispatcher.note(peer, note),
   };

@@ -17,7 +17,7 @@ const POLL_MS = 5_000;
 export class SecretWatch {
   readonly #secrets: readonly Secret[];
   readonly #parts: SecretWatchParts;
-  /** What the last check found, by secret. */
+  /** The problems that the last check found. */
   #problems: ReadonlyMap<Secret, SecretProblem> = new Map();
   #cancel: () => void = () => {};
   #isStopped = false;
@@ -58,12 +58,12 @@ export class SecretWatch {
     if (isAnyNew) changed?.();
   }
 
-  /** Warns at the second check that finds the same problem: at the first, somebody may still be writing the file. */
+  /** Warns only when two checks find the same problem, because the file may still be being written at the first. */
   #trackProblem(secret: Secret, { message, fix }: MeshError): SecretProblem {
     const previous = this.#problems.get(secret);
     const isRepeated = previous?.message === message;
     if (isRepeated && !previous.isReported) {
-      this.#parts.runtime.log.warn({ problem: message, fix }, 'a changed secret is unusable: the old one stays in use');
+      this.#parts.runtime.log.warn({ problem: message, fix }, 'cannot load the changed secret: keeping the previous value');
     }
     return { message, isReported: isRepeated };
   }

@@ -11,7 +11,7 @@ export function collectSecrets(config: Config): readonly string[] {
   return [...configured, ...listProxySecrets(getProcessNetwork())];
 }
 
-/** Returns the secrets that can be rotated while the node runs. The mesh secret cannot: its links depend on it. */
+/** Returns the secrets that can be rotated at runtime. The mesh secret cannot, because connections depend on it. */
 export function listRotatableSecrets(config: Config): readonly Secret[] {
   const { model, overlay, embeddings, discord, github, ingest } = config;
   const secrets = [

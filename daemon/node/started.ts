@@ -1,2 +1,2 @@
-/** Diagnostics channel on which a node announces that it has started. The bundle then keeps what V8 has compiled. */
+/** Diagnostics channel on which a node announces that it has started. The bundle then saves V8's code cache. */
 export const STARTED_CHANNEL = 'mindmesh.started';

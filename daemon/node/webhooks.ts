@@ -13,7 +13,7 @@ import type { OptionsBySource } from '../http/webhooks/reader-messages.ts';
 import type { Core } from './core.ts';
 import type { LifecycleStep } from './lifecycle.ts';
 
-/** Second path at which GitHub may post. */
+/** Alternative path for GitHub webhooks. */
 const WEBHOOK_ALIAS = '/api/webhooks';
 /** Statuses for a wrong signature, for the rate limit, and while the node is closed. */
 const REFUSAL_STATUSES = ['403', '429', '503'];
@@ -32,7 +32,7 @@ export function composeWebhooks(config: Config, core: Core, aggregator: Aggregat
   const paths = resolveWebhookPaths(config);
   if (Object.keys(paths).length === 0) {
     if (config.ingest.poll.repositories.length === 0)
-      runtime.log.warn({ fix: 'set ingest.github.secrets' }, 'no webhook is served: no secret is configured');
+      runtime.log.warn({ fix: 'Set ingest.github.secrets.' }, 'webhooks are disabled: no webhook secret is configured');
     return undefined;
   }
   let options = buildSourceOptions(config);
@@ -44,7 +44,7 @@ export function composeWebhooks(config: Config, core: Core, aggregator: Aggregat
     { read: reader.read, ingest: aggregator, rate: createRateLimit(rate, runtime.monotonic), runtime, meter },
   );
   meter.gauge('mindmesh_ingest_buffered_bytes', () => front.bufferedBytes);
-  // Prometheus sees no increase in the first value of a series, and one refused webhook is worth seeing.
+  // Initialised to 0, because Prometheus sees no increase in the first sample, and a single rejected webhook matters.
   for (const endpoint of Object.keys(paths)) {
     for (const status of REFUSAL_STATUSES) meter.count('http_requests_total', { method: 'POST', endpoint, status }, 0);
   }
@@ -58,7 +58,7 @@ export function composeWebhooks(config: Config, core: Core, aggregator: Aggregat
   };
 }
 
-/** Builds what completes Gitea's payloads, whether they were delivered or polled. */
+/** Builds the completer that fills in missing fields of Gitea payloads, whether delivered or polled. */
 export function composeCompleter({ platform, runtime }: Core): Completer {
   const [gitea] = [...platform.others.values()].flatMap(({ client }) =>
     client?.lookups === undefined ? [] : { forge: client.forge, lookups: client.lookups },

@@ -2,11 +2,10 @@ import { EVENT_TABLES, KEY_SEPARATOR, TASK_TABLES, type TableName } from '../../
 import type { Sublevels } from './tables.ts';
 
 /**
- * Tables whose queries are mostly for keys and ranges that do not exist: is this event known, is it settled, did a
- * person act on its session. The filters know only the first part of the keys. LevelDB takes 5 µs to find that a key is
- * absent, and 80 µs for a range. Worse, it counts the missed seeks of each file and compacts the file into the next
- * level after about a hundred of them. Because of a single empty table, queried twice per event, a general wrote 50 %
- * more.
+ * Tables that are mostly queried for keys and ranges that do not exist, such as whether an event is known or settled.
+ * The filters hold only the first part of each key. LevelDB takes 5 µs to find that a key is absent, and 80 µs for a
+ * range. It also compacts a file after about a hundred missed seeks: one empty table, queried twice per event, made a
+ * general write 50 % more.
  */
 const FILTERED_TABLES: readonly TableName[] = [
   ...EVENT_TABLES,
@@ -35,7 +34,7 @@ const PROBES = 7;
  */
 const RELOAD_THRESHOLD = 1_000_000;
 
-/** Bloom filters of whole tables. A key or prefix that they do not know is in no file and no buffer of LevelDB. */
+/** Bloom filters of whole tables. A key or prefix that they do not contain is definitely not in LevelDB. */
 export class AbsenceFilters {
   /** Covers all existing keys; undefined until they have been read once. */
   #current: TableFilters | undefined;
@@ -44,7 +43,7 @@ export class AbsenceFilters {
   /**
    * Reads all existing keys. Until it has finished, the previous filters are used; without any, nothing counts as
    * absent. Keys written meanwhile are added through `put`.
-   * @param pendingWrites resolves when all writes that have begun are done
+   * @param pendingWrites resolves when all writes in progress have finished
    */
   async load(sublevels: Sublevels, pendingWrites: Promise<unknown> = Promise.resolve()): Promise<void> {
     const filters = new TableFilters();

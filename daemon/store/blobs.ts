@@ -11,7 +11,7 @@ import { toReadError, toWriteError } from './failures.ts';
 import { type FileBackedDatabase, isFileBacked, listTableFiles } from './files/live-files.ts';
 import { type Database, prefixUpperBound, type Sublevels } from './tables.ts';
 
-/** How long `erase` waits for readers of a file. One that takes longer, like a backup, keeps the file a while. */
+/** How long `erase` waits for readers of a file. A slower reader, such as a backup, delays the file's deletion. */
 const MAX_ERASE_ATTEMPTS = 25;
 const ERASE_RETRY_MS = 200;
 

@@ -114,7 +114,7 @@ class StoreChecker {
       if (segment.from < length) return `record ${segment.from} is duplicated`;
       hash = chainHash(hash, readSegmentRecords(segment));
       const head = readSegmentHead(key, segment);
-      if (Buffer.compare(hash, head.hash) !== 0) return `the records do not lead to the head at ${head.length}`;
+      if (Buffer.compare(hash, head.hash) !== 0) return `the records do not match the hash of the head at ${head.length}`;
       if (!this.#verify(head)) return `the head at ${head.length} is not signed by its origin`;
       length = head.length;
       this.#records += segment.end - segment.from;

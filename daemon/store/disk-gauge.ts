@@ -6,7 +6,7 @@ import { measureFolder } from './folder-size.ts';
 
 /** Measures the disk of the store. @param dir directory of the store, which must exist */
 export function createDiskGauge(dir: string): DiskSpaceProbe {
-  /** LevelDB appends every write to these. Whatever else it does creates or deletes a file, which changes the folder. */
+  /** LevelDB appends every write to these. Any other change creates or deletes a file, which updates the directory. */
   let journals: readonly string[] = [];
   const measure = async () => {
     const { bytes, names } = await measureFolder(dir);

@@ -89,8 +89,7 @@ export class LevelDisk implements Disk {
       for (const floor of floors) batch.put(logKey(floor), encodeFloorRow(floor), { sublevel: sublevels.floors });
       await this.#write(batch);
     } catch (error) {
-      // After a failed write, LevelDB accepts further writes and may lose them silently, so nothing is written any more
-      // (L8).
+      // After a failed write, LevelDB accepts further writes but may silently lose them, so stop writing (L8).
       this.#failure = toWriteError(error, this.#dir);
       throw this.#failure;
     }

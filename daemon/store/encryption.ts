@@ -1,18 +1,18 @@
 import { readdir, readFile, realpath, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 
-/** Whether the kernel encrypts what is written; `unknown` for network disks, and for folders in a container's layer. */
+/** Whether the kernel encrypts the disk; `unknown` for network disks and for directories in a container layer. */
 export type Encryption = 'encrypted' | 'plain' | 'unknown';
 
 /** Mapped devices of dm-crypt have a UUID that begins like this. */
 const DM_CRYPT_PREFIX = 'CRYPT-';
 
 /**
- * Finds out whether a folder is on an encrypted device.
- * @param devices folder with a link for each block device
+ * Finds out whether a directory is on an encrypted device.
+ * @param devices directory with a link for each block device
  */
-export async function detectEncryption(folder: string, devices = '/sys/dev/block'): Promise<Encryption> {
-  const { dev } = await stat(folder, { bigint: true });
+export async function detectEncryption(dir: string, devices = '/sys/dev/block'): Promise<Encryption> {
+  const { dev } = await stat(dir, { bigint: true });
   const device = await realpath(join(devices, formatDeviceNumber(dev))).catch(() => undefined);
   if (device === undefined) return 'unknown';
   return (await isEncrypted(device)) ? 'encrypted' : 'plain';

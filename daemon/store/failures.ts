@@ -28,7 +28,7 @@ const CORRUPTION_CODES = ['LEVEL_CORRUPTION', 'LEVEL_DECODE_ERROR'];
 export function toReadError(error: unknown, dir: string, onDamage?: (problem: string) => void): MeshError {
   if (error instanceof MeshError) return error;
   const { codes, problem } = describeCauses(error);
-  // The message of a parser would repeat a part of the row.
+  // A parser's message would leak part of the row.
   if (codes.some((code) => CORRUPTION_CODES.includes(code))) onDamage?.('a row cannot be read');
   return new MeshError('store-damaged', { dir, problem }, { cause: error });
 }

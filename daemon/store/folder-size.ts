@@ -1,7 +1,7 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 
-/** Returns the files directly in a folder, and their total size. */
+/** Returns the files directly in a directory, and their total size. */
 export async function measureFolder(
   dir: string,
 ): Promise<{ readonly names: readonly string[]; readonly bytes: number }> {

@@ -68,7 +68,7 @@ export async function openStore({ dir }: StoreOptions, { runtime }: StoreParts):
   const absence = new AbsenceFilters();
   const loading = absence
     .load(sublevels)
-    .catch((error: unknown) => runtime.log.warn({ error }, 'absence filters not loaded'));
+    .catch((error: unknown) => runtime.log.warn({ error }, 'cannot load the Bloom filters of the store'));
   const damage = new DamageWatch({ dir, problem }, { db, scrubber, log: runtime.log });
   const disk = new LevelDisk(dir, { db, sublevels, absence, onDamage: damage.report });
   const failed = (failure: MeshError) => disk.fail(failure);

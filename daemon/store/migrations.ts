@@ -59,7 +59,7 @@ async function readOrInitSchema(dir: string, parts: MigrateParts, target: number
   if (typeof found === 'number') return found;
   const [first] = await parts.db.keys({ limit: 1 }).all();
   if (found !== undefined || first !== undefined) {
-    throw new MeshError('store-damaged', { dir, problem: 'it has no schema version' });
+    throw new MeshError('store-damaged', { dir, problem: 'the schema version is missing' });
   }
   await writeSchema(parts, target);
   return target;

@@ -5,16 +5,16 @@ import { toWriteError } from './failures.ts';
 import { type Database, prefixUpperBound, type Sublevels } from './tables.ts';
 
 export interface ModelCacheOptions {
-  /** TTL of an answer, in milliseconds. */
+  /** TTL of a response, in milliseconds. */
   readonly maxAgeMs: number;
-  /** Maximum size of all answers together; the oldest are removed first. */
+  /** Maximum size of all responses together; the oldest are removed first. */
   readonly maxBytes: number;
 }
 
 export interface ModelCacheParts {
   readonly db: Database;
   readonly sublevels: Pick<Sublevels, 'modelCache'>;
-  /** Wall-clock milliseconds, because answers outlive the process. */
+  /** Wall-clock milliseconds, because responses outlive the process. */
   readonly now: () => number;
   /** Must be called after a failed write, which affects the whole database (L8). */
   readonly failed: (failure: MeshError) => void;
@@ -27,9 +27,7 @@ interface EntryMetadata {
 
 const EntryMetadataSchema = z.object({ at: z.int(), bytes: z.int().nonnegative() });
 
-/**
- * Caches model answers in LevelDB, each in a row next to a row with its age and size. A lost answer is requested again.
- */
+/** Caches model responses in LevelDB, each with a metadata row for its age and size. Entries may be lost. */
 export class LevelModelCache implements ModelCache {
   readonly #dir: string;
   readonly #options: ModelCacheOptions;
@@ -73,7 +71,7 @@ export class LevelModelCache implements ModelCache {
     );
   }
 
-  /** Evicts expired answers, and then the oldest until there is enough room. */
+  /** Evicts expired responses, then the oldest ones until `bytes` fit. */
   #evict(bytes: number): string[] {
     const evicted: string[] = [];
     for (const [key, note] of this.#entries) {
@@ -91,7 +89,7 @@ export class LevelModelCache implements ModelCache {
     return [key];
   }
 
-  /** Writes without a sync, so a power failure may lose some answers. */
+  /** Writes without a sync, so a power failure may lose some entries. */
   async #write(
     evicted: readonly string[],
     { key, note, answer }: { key: string; note: EntryMetadata; answer: string },
@@ -140,7 +138,7 @@ export class LevelModelCache implements ModelCache {
   }
 }
 
-/** Allowance for the keys and the metadata of an answer. */
+/** Allowance for the keys and the metadata of an entry. */
 const ROW_OVERHEAD_BYTES = 256;
 
 function noteKey(key: string): string {

@@ -9,9 +9,7 @@ import type { AbsenceFilters } from './absence.ts';
 import { toReadError } from './failures.ts';
 import { prefixUpperBound, type ReadOptions, type Sublevels } from './tables.ts';
 
-/**
- * Iterators that work in parallel on one query for many keys, because on a busy node each step has to wait its turn.
- */
+/** Iterators that share one multi-key query, because on a busy node each step is queued behind other work. */
 const PARALLEL_ITERATORS = 4;
 /** In most tables an event has one or two rows. */
 const READ_BATCH_ROWS = 4;

@@ -15,7 +15,7 @@ export const SUBLEVELS = {
   blobs: 'blobs',
   /** Name of a blob → its time, its size and the event it belongs to. Primary data. */
   blobNotes: 'blobNotes',
-  /** (`note` or `text`, hash of the request) → the age and size of a model's answer, or the answer. May be lost. */
+  /** (`note` or `text`, hash of the request) → the age and size of a model response, or the response. May be lost. */
   modelCache: 'modelCache',
   /** `schema` → version of this layout. */
   meta: 'meta',

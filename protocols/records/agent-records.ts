@@ -10,7 +10,7 @@ const commonFields = { v: z.literal(WIRE_VERSION), at: z.int().nonnegative() };
 const taskFields = { ...commonFields, eventId: EventIdSchema, slot: SlotIdSchema };
 const count = z.int().nonnegative();
 
-/** small: quick and cheap, used first · large: used if the task is big or the small model is not sure */
+/** `small` is fast and cheap, and is used first. `large` is used for big tasks, or if the small model is unsure. */
 const MODEL_CLASSES = ['small', 'large'] as const;
 export const ModelClassSchema = z.enum(MODEL_CLASSES);
 export type ModelClass = z.infer<typeof ModelClassSchema>;
@@ -95,7 +95,8 @@ const ConversationRecordSchema = z.object({
   /** Hash of the analysed title and body. An approval applies to exactly this text. */
   textHash: z.string(),
   /**
-   * Code that approves the issue as it was last announced ready. Absent: a prefix of `textHash`, as in older builds.
+   * Code that approves the issue as it was last announced ready. compat: 1b75ea3 omits it, and uses a prefix of
+   * `textHash`.
    */
   code: z.string().optional(),
   /** Title and body of an issue that is ready. Its approval may stay pending beyond the retention of its event. */
@@ -162,13 +163,13 @@ const ApprovalRecordSchema = z.object({
   eventId: EventIdSchema.optional(),
   reason: z.string().optional(),
   /**
-   * Given before the issue was announced ready. The approval lasts until someone who may not approve adds something. In
-   * older nodes, it lasts forever.
+   * Given before the issue was announced ready. The approval lapses when someone who may not approve adds content.
+   * compat: 1b75ea3 nodes never let it lapse.
    */
   early: z.literal(true).optional(),
   /** Denied by the mesh, because an early approval has lapsed. The text can be approved again. */
   lapsed: z.literal(true).optional(),
-  /** Number of developments of the text that were over: the approval is for the next one. Absent: none. */
+  /** Number of finished developments of this text: the approval is for the next one. Default 0. */
   round: z.int().positive().optional(),
   /** Hash of a plan: the approval is for its parts, and not for building the text as a whole. */
   plan: z.string().optional(),

@@ -17,9 +17,9 @@ export const AskedRecordSchema = z.object({
   cluster: z.string().optional(),
   /** Cluster of the node that asks. */
   from: z.string(),
-  /** Absent for a general of a partner, which pays itself. */
+  /** Omitted for a partner's general, because the partner pays. */
   tokens: z.int().nonnegative().optional(),
-  /** Wall clock. */
+  /** Wall-clock milliseconds. */
   deadline: z.int().nonnegative(),
 });
 export type AskedRecord = z.infer<typeof AskedRecordSchema>;

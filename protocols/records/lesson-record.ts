@@ -6,14 +6,14 @@ export const LESSON_ID_DIGITS = 8;
 
 const at = z.int().nonnegative();
 
-/** What somebody who may approve has taught the reviewers of one repository. */
+/** A statement by a maintainer that later reviews of the repository take into account. */
 export const LessonSchema = z.object({
   id: z.string().max(64),
   /** The name that the repository has in subjects (W1). */
   repository: z.string(),
-  /** Whole sentences of its author. */
+  /** Complete sentences, in the author's words. */
   text: z.string().max(LESSON_LIMITS.textChars),
-  /** Patterns of the files that it is about. None: all files. */
+  /** Patterns of the files to which the lesson applies. Empty means all files. */
   paths: z.array(z.string().max(LESSON_LIMITS.pathChars)).max(LESSON_LIMITS.paths),
   /** Login of its author. */
   by: z.string(),
@@ -23,7 +23,7 @@ export const LessonSchema = z.object({
 });
 export type Lesson = z.infer<typeof LessonSchema>;
 
-/** A lesson, or with `forgotten` and without text its end, which is final. Repeated to outlive the retention (L10). */
+/** A lesson, or its tombstone (`forgotten`, without text), which is final. Rewritten to outlive the retention (L10). */
 export const LessonRecordSchema = LessonSchema.extend({
   v: z.literal(WIRE_VERSION),
   type: z.literal('lesson'),

@@ -3,8 +3,9 @@ import { WIRE_VERSION } from '../names.ts';
 import { TrialSchema } from './trial-records.ts';
 
 /**
- * What may become of a remark. Each happens to it once at most, and none excludes another. rejected: by the check of
- * all findings, so it was never posted · resolved: its thread, by a person · withdrawn: by the mesh, as wrong.
+ * Possible outcomes of a remark. Each occurs at most once, and they are not exclusive. `rejected`: dropped by the
+ * verification of findings, so never posted. `resolved`: a person resolved its thread. `withdrawn`: the mesh retracted
+ * it as wrong.
  */
 export const REMARK_OUTCOMES = [
   'posted',
@@ -20,7 +21,7 @@ export type RemarkOutcome = (typeof REMARK_OUTCOMES)[number];
 
 const at = z.int().nonnegative();
 
-/** All that one node knows of what became of a remark. */
+/** The outcomes of a remark that one node knows of. */
 export const RemarkOutcomesSchema = z.object({
   /** The pull request, as `acme/app#7`. */
   subject: z.string(),
@@ -34,20 +35,20 @@ export const RemarkOutcomesSchema = z.object({
   model: z.string(),
   language: z.string(),
   repository: z.string(),
-  /** Names of `REMARK_OUTCOMES`, or of a later build. */
+  /** Names of `REMARK_OUTCOMES`, or of a later version. */
   outcomes: z.array(z.string()),
   /** Wall clock of the last closing of the pull request after which its thread was read. */
   closedAt: at.optional(),
 });
 export type RemarkOutcomes = z.infer<typeof RemarkOutcomesSchema>;
 
-/** Records about one remark are united, so any node may repeat what another has recorded. */
+/** Records about one remark are merged, so any node may repeat what another has recorded. */
 export const OutcomesRecordSchema = z.object({
   v: z.literal(WIRE_VERSION),
   at,
   type: z.literal('outcomes'),
   remarks: z.array(RemarkOutcomesSchema),
-  /** What became of the tasks of variants. */
+  /** Outcomes of the tasks of variants. */
   trials: z.array(TrialSchema).optional(),
 });
 export type OutcomesRecord = z.infer<typeof OutcomesRecordSchema>;
@@ -59,6 +60,6 @@ export const OutcomeCountsSchema = z.record(z.enum(REMARK_OUTCOMES), z.int().non
 export type OutcomeCounts = z.infer<typeof OutcomeCountsSchema>;
 
 export function buildOutcomeCounts(count: (outcome: RemarkOutcome) => number): OutcomeCounts {
-  // Has every key, which `fromEntries` forgets.
+  // The cast is safe: every key is present, but `fromEntries` loses the key type.
   return Object.fromEntries(REMARK_OUTCOMES.map((outcome) => [outcome, count(outcome)])) as OutcomeCounts;
 }

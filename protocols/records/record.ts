@@ -65,14 +65,14 @@ const CardRecordSchema = z.object({
 export const AlertsStateSchema = z.object({
   /** A short hash of each firing alert and its start, sorted. */
   on: z.array(z.string()),
-  /** Number of further alerts that did not fit into the notification. */
+  /** Number of alerts that were truncated from the notification. */
   leftOut: z.int().nonnegative(),
 });
 export type AlertsState = z.infer<typeof AlertsStateSchema>;
 
 /**
- * A webhook that was verified and normalised. `mac` is the verified signature, which serves as a second id (I2):
- * together with the first where two events may have the same body.
+ * A webhook that was verified and normalised. `mac` is the verified signature, which serves as a second id (I2).
+ * Where two events may have the same body, it is combined with the first id.
  */
 const EventRecordSchema = z.object({
   ...commonFields,
@@ -80,8 +80,8 @@ const EventRecordSchema = z.object({
   event: MeshEventSchema,
   mac: z.string().optional(),
   /**
-   * Hash of what happened, equal for every hook that reports it: covers the event's name and its body without what
-   * differs between hooks. Absent where the same may happen again.
+   * Hash of the event's name and its body without hook-specific fields, so it is equal for every webhook that reports
+   * the event. Omitted for events that can legitimately repeat.
    */
   act: z.string().optional(),
   /** State of a group of alerts, to compare the group's next notification with. */
@@ -123,7 +123,7 @@ const SlotPlanSchema = z.object({
 });
 export type SlotPlan = z.infer<typeof SlotPlanSchema>;
 
-/** The decision which generals get an event, and why the others do not (W3). The highest revision counts. */
+/** The decision about which generals get an event, and why the others do not (W3). The highest revision wins. */
 const DistributionRecordSchema = z.object({
   ...commonFields,
   type: z.literal('distribution'),
@@ -136,7 +136,7 @@ const DistributionRecordSchema = z.object({
   rule: z.string(),
   strategy: z.string(),
   priority: z.string(),
-  /** Wall clock after which the owner gives up. */
+  /** Wall-clock time after which the owner dead-letters the remaining tasks. */
   deadline: z.int().nonnegative(),
   slots: z.array(SlotPlanSchema),
   /**
@@ -155,7 +155,7 @@ const DistributionRecordSchema = z.object({
   ),
   /** Trust level of the event's author when it was routed (T6). */
   trust: z.string().optional(),
-  /** The reason for it, if the association says stranger. */
+  /** The permission behind `trust`, if the author's association is that of an external contributor. */
   author: AuthorPermissionSchema.optional(),
   /** This event starts the development of an issue, with exactly this text, for the `round` of its approval. */
   development: z.object({ textHash: z.string(), round: z.int().positive().optional() }).optional(),
@@ -171,7 +171,7 @@ const DistributionRecordSchema = z.object({
   review: z
     .object({ base: z.string(), head: z.string(), generals: z.array(z.string()), isFull: z.literal(true).optional() })
     .optional(),
-  /** The event is a question to answer. An older general would take it for a change to review, and gets no offer. */
+  /** The event is a question. compat: b05bbc6 generals would review it as a change, so they get no offer. */
   isQuestion: z.literal(true).optional(),
   /** The variant of each matching route that has some. */
   variants: z.array(VariantSchema).optional(),
@@ -199,7 +199,9 @@ const AcceptedRecordSchema = z.object({
   event: MeshEventSchema.optional(),
   /** As in the offer's event, if the author's permission may have raised it (T6). */
   trust: z.string().optional(),
-  /** This execution begins at once, as if `started` followed, unless `handed-back` does. Absent: the task waits. */
+  /**
+   * This attempt starts at once, as if `started` followed, unless `handed-back` does. Omitted if the task is queued.
+   */
   attempt: z.int().positive().optional(),
 });
 export type AcceptedRecord = z.infer<typeof AcceptedRecordSchema>;
@@ -230,16 +232,13 @@ const failureFields = {
   /** Wall clock before which a retry is pointless: a budget is exhausted, or a rate limit applies. */
   notBefore: z.int().nonnegative().optional(),
   /**
-   * The service that was unavailable: waiting for it does not count as an attempt. Older nodes count one, and wait
-   * until `notBefore`.
+   * The service that was unavailable. Waiting for it does not count as an attempt. compat: 1b75ea3 nodes count
+   * one, and wait until `notBefore`.
    */
   away: z.string().optional(),
 };
 const FailureSchema = z.object(failureFields);
-/**
- * Why an execution failed, and what that means for the next one (W4). Older nodes read only code and message, and
- * always retry.
- */
+/** Why an attempt failed, and what that means for the next one (W4). */
 export type Failure = z.infer<typeof FailureSchema>;
 
 const FailedRecordSchema = z.object({
@@ -259,7 +258,7 @@ const SupersededRecordSchema = z.object({ ...taskFields, type: z.literal('supers
 const round = z.int().nonnegative();
 
 /**
- * The owner gave up, because the deadline passed or no attempts are left. `mindmesh dlq` lists these. Default round: 0.
+ * The task was dead-lettered: its deadline passed or no attempts are left. Listed by `mindmesh dlq`. Default round: 0.
  */
 const DeadRecordSchema = z.object({
   ...taskFields,
@@ -282,7 +281,7 @@ const RetriedRecordSchema = z.object({
 /** `mindmesh dlq drop`: the dead letter of that round is no longer listed. */
 const DroppedRecordSchema = z.object({ ...taskFields, type: z.literal('dropped'), round });
 
-/** An effect outside the mesh. `kind` is a name of EFFECT_CLASSES, or one of a later build. */
+/** An effect outside the mesh. `kind` is a name of EFFECT_CLASSES, or one of a later version. */
 const effectFields = { ...taskFields, key: EffectKeySchema, kind: z.string(), target: EffectTargetSchema };
 
 /**
@@ -298,7 +297,7 @@ const EffectRecordSchema = z.object({
   ref: EffectRefSchema,
   /** How many duplicates were removed. */
   removed: z.int().nonnegative(),
-  /** A summary of its content, chosen by its author: shows whether the effect needs an update. */
+  /** Digest of the effect's content, chosen by its author, to detect whether the effect needs an update. */
   says: z.string().optional(),
 });
 export type EffectRecord = z.infer<typeof EffectRecordSchema>;
@@ -323,13 +322,13 @@ const SessionRecordSchema = z.object({
   resumed: z.int().nonnegative(),
   /** Input of the next step: JSON of at most SESSION_STATE_BYTES. Absent after the end. */
   state: z.unknown().optional(),
-  /** Blob that holds a larger state (L2). Older nodes start such a session from the beginning. */
+  /** Blob that holds a larger state (L2). */
   stateRef: BlobNameSchema.optional(),
   endedAt: z.int().nonnegative().optional(),
 });
 export type SessionRecord = z.infer<typeof SessionRecordSchema>;
 
-/** Largest state of a checkpoint as JSON: leaves room for the rest of the record (256 KiB). */
+/** Largest state of a checkpoint as JSON: leaves space for the rest of the record (256 KiB). */
 export const SESSION_STATE_BYTES = 200 * 1024;
 
 /** Every slot of an event has ended (L10). */

@@ -28,8 +28,7 @@ export const RunRequestedRecordSchema = z.object({
   /** Home cluster of the repository: its controller decides. */
   cluster: z.string(),
   /**
-   * Absent: the node that requested the run does the work itself once it is admitted. For another org, its event says what
-   * to do.
+   * Omitted if the requesting node does the work itself once admitted. For another org, the event describes the task.
    */
   task: RunTaskSchema.optional(),
   /** Trust level of the person behind the event (T6): the job gets the resources of that level. Absent: the lowest. */
@@ -59,7 +58,7 @@ export const RunEndedRecordSchema = z.object({
   ...runFields,
   type: z.literal('run-ended'),
   outcome: z.enum(RUN_OUTCOMES),
-  /** The reason, in a sentence for people, with what to do about it. */
+  /** Human-readable reason, including the fix. */
   message: z.string().optional(),
   left: LastPrSchema.optional(),
   /** Output of the job without secrets; only the tail of a very long one. */

@@ -5,11 +5,11 @@ const count = z.int().nonnegative();
 /** Wall-clock milliseconds. */
 const at = z.int().nonnegative();
 
-/** The variant of a route that a subject has. */
+/** The variant of a route that is assigned to a subject. */
 export const VariantSchema = z.object({
   route: z.string(),
   name: z.string(),
-  /** Digest of all variants of the route. Whoever changes one begins another experiment. */
+  /** Digest of all variants of the route. Changing any of them starts a new experiment. */
   design: z.string(),
   /** Names of all variants. The others are compared with the first. */
   names: z.array(z.string()),
@@ -17,7 +17,7 @@ export const VariantSchema = z.object({
   strategy: z.string(),
   /** `PROVIDER/MODEL`. Absent: the models of the node. */
   model: z.string().optional(),
-  /** An earlier route gave the event to one of its generals, on its own terms. */
+  /** An earlier route, with different settings, already gave the event to one of these generals. */
   isOverridden: z.literal(true).optional(),
 });
 export type Variant = z.infer<typeof VariantSchema>;
@@ -29,7 +29,10 @@ export const WeighingSchema = z.object({
   language: z.string().optional(),
   /** Pull requests that each general needs before there are weights. */
   needed: count,
-  /** `score`: share of its remarks that helped · `weight`: its share of new subjects; absent while numbers are too few. */
+  /**
+   * `score` is the share of the general's remarks that helped. `weight` is its share of new subjects, omitted while
+   * there is too little data.
+   */
   generals: z.array(
     z.object({ general: z.string(), pulls: count, score: z.number().optional(), weight: z.number().optional() }),
   ),
@@ -39,21 +42,21 @@ export const WeighingSchema = z.object({
 });
 export type Weighing = z.infer<typeof WeighingSchema>;
 
-/** Why a trial says nothing about its variant. */
+/** Why a trial is excluded from the results of its variant. */
 export type TrialFlaw = 'older-build' | 'other-routes' | 'other-model' | 'overridden' | 'expired';
 
-/** What became of the tasks of a trial. Superseded tasks count only with their cost. */
+/** Outcome of the tasks of a trial. Superseded tasks contribute only their cost. */
 const TrialEndSchema = z.object({
   at,
   /** Tasks with a complete result. */
   done: count,
   /** Dead letters, and tasks whose result is not complete. */
   failed: count,
-  /** Of all attempts, in billionths of a US dollar. */
+  /** Total of all attempts, in billionths of a US dollar. */
   costNanoUsd: count,
-  /** A task used tokens that cost nothing. */
+  /** A task used a model without a price. */
   isUnpriced: z.literal(true).optional(),
-  /** A `TrialFlaw`, or one of a later build. */
+  /** A `TrialFlaw`, or one of a later version. */
   flaw: z.string().optional(),
 });
 export type TrialEnd = z.infer<typeof TrialEndSchema>;

@@ -29,7 +29,7 @@ export function encodeHello(credential: Credential): Uint8Array {
 /** @throws MeshError `frame-malformed`, `version-unknown` */
 export function decodeHello(bytes: Uint8Array, peer: string): Credential {
   if (bytes.length > BORDER_LIMITS.helloBytes) {
-    throw new MeshError('frame-malformed', { peer, problem: `its first frame has ${bytes.length} bytes` });
+    throw new MeshError('frame-malformed', { peer, problem: `the hello frame of ${bytes.length} bytes exceeds the limit` });
   }
   return unwrapParsed(parseHello(decodeFrame(bytes, peer).header), peer).credential;
 }

@@ -35,21 +35,21 @@ export function encodeFrame(header: unknown, parts: readonly Uint8Array[] = []):
   return frame;
 }
 
-/** @throws MeshError `version-unknown` if this build does not support the sender's version, else `frame-malformed` */
+/** @throws MeshError `version-unknown` if this node does not support the sender's version, else `frame-malformed` */
 export function decodeFrame(bytes: Uint8Array, peer: string): Frame {
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const malformed = (problem: string) => new MeshError('frame-malformed', { peer, problem });
-  if (buffer.length < FIXED_BYTES) throw malformed('it is too short');
-  if (buffer.length > LIMITS.frameBytes) throw malformed('it is too long');
+  if (buffer.length < FIXED_BYTES) throw malformed('the frame is too short');
+  if (buffer.length > LIMITS.frameBytes) throw malformed('the frame exceeds the size limit');
   const version = buffer.readUInt8(0);
   if (version < OLDEST_WIRE_VERSION || version > WIRE_VERSION) {
     throw new MeshError('version-unknown', { version, oldest: OLDEST_WIRE_VERSION, newest: WIRE_VERSION });
   }
   const headerLength = buffer.readUInt32BE(1);
   const count = buffer.readUInt32BE(5);
-  if (count > MAX_PARTS) throw malformed(`it has ${count} parts`);
+  if (count > MAX_PARTS) throw malformed(`the frame has too many parts (${count})`);
   const start = FIXED_BYTES + 4 * count;
-  if (buffer.length < start + headerLength) throw malformed('its header is truncated');
+  if (buffer.length < start + headerLength) throw malformed('the header is truncated');
   const parts: Uint8Array[] = [];
   let offset = start + headerLength;
   for (let i = 0; i < count; i++) {
@@ -58,7 +58,7 @@ export function decodeFrame(bytes: Uint8Array, peer: string): Frame {
     parts.push(buffer.subarray(offset, offset + length));
     offset += length;
   }
-  if (offset !== buffer.length) throw malformed('it has bytes after its last part');
+  if (offset !== buffer.length) throw malformed('trailing bytes after the last part');
   return { version, header: parseHeader(buffer.subarray(start, start + headerLength), malformed), parts };
 }
 
@@ -66,6 +66,6 @@ function parseHeader(bytes: Buffer, malformed: (problem: string) => MeshError): 
   try {
     return JSON.parse(bytes.toString('utf8'));
   } catch (error) {
-    throw malformed(`its header is not JSON: ${errorMessage(error)}`);
+    throw malformed(`the header is not JSON: ${errorMessage(error)}`);
   }
 }

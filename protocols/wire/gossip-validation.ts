@@ -27,16 +27,16 @@ export function validateGossip<T extends Topic>(
   from: string,
   bytes: Uint8Array,
 ): GossipVerdict<GossipMessages[T]> {
-  if (bytes.length > LIMITS.gossipBytes) return { verdict: 'reject', reason: 'it is over the size limit' };
+  if (bytes.length > LIMITS.gossipBytes) return { verdict: 'reject', reason: 'the message exceeds the size limit' };
   const json = tryParseJson(bytes);
-  if (json === undefined) return { verdict: 'reject', reason: 'it is not JSON' };
+  if (json === undefined) return { verdict: 'reject', reason: 'the message is not JSON' };
   const version = readVersion(json);
-  if (version === undefined) return { verdict: 'reject', reason: 'it has no version' };
-  if (version > WIRE_VERSION) return { verdict: 'ignore', reason: `it has version ${version}` };
+  if (version === undefined) return { verdict: 'reject', reason: 'the message has no version' };
+  if (version > WIRE_VERSION) return { verdict: 'ignore', reason: `unsupported version ${version}` };
   const parsed = PARSERS[topic](json);
-  if (!parsed.success) return { verdict: 'reject', reason: 'it does not fit its schema' };
+  if (!parsed.success) return { verdict: 'reject', reason: 'the message does not match its schema' };
   if ('card' in parsed.data && parsed.data.card.peer !== from) {
-    return { verdict: 'reject', reason: 'it speaks for somebody else' };
+    return { verdict: 'reject', reason: 'the card belongs to another peer' };
   }
   return { verdict: 'accept', message: parsed.data };
 }

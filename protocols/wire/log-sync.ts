@@ -51,7 +51,7 @@ const HaveSchema = z.object({
   /**
    * Short first message of a receiver with many logs. Instead of listing them, it sends the digest of its closed
    * epochs, followed by one for each partition of its open logs, and the sender requests the partitions that differ.
-   * `closed` is then empty, which is never a valid digest, so that a build without this field requests the full list.
+   * `closed` is then empty, which is never a valid digest, so that a sender without this field requests the full list.
    */
   parts: z
     .array(z.string())
@@ -117,7 +117,7 @@ const MAX_STORED = 16;
 /**
  * Flow control: the receiver has written (or dropped) a batch and accepts another, which bounds its memory regardless
  * of buffers in between. `stored`: how much of the sender's own logs is synced at the receiver (I1). It is piggybacked
- * on this frame, and a build that does not know the field ignores it (L3).
+ * on this frame.
  */
 const MoreSchema = z.object({
   type: z.literal('more'),
@@ -127,8 +127,7 @@ const MoreSchema = z.object({
     .optional(),
   /**
    * Origins whose commits arrive sooner on another link. They are not pushed on this one until the next `have`, so that
-   * in a large mesh, too, each record reaches each receiver about once. A build that does not know the field keeps
-   * pushing.
+   * in a large mesh, too, each record reaches each receiver about once. The sender may ignore this hint.
    */
   enough: z.array(PeerIdSchema).max(MAX_STORED).optional(),
 });

@@ -10,24 +10,24 @@ export const MAX_BROWSER_TOKENS = 1_500;
 
 const HashSchema = z.string().regex(/^[0-9a-f]{64}$/);
 
-/** What orchestrators know of a browser's token. */
+/** The metadata of a browser token that orchestrators share. */
 export const BrowserTokenSchema = z.object({
   sha256: HashSchema,
   name: TokenNameSchema,
-  /** Who signed in. */
+  /** The user who signed in. */
   user: z.string().regex(/^[\w.@-]{1,64}$/),
   role: AccessRoleSchema,
   /** Wall-clock milliseconds. */
   createdAt: z.int(),
   expiresAt: z.int(),
   issuer: PeerIdSchema,
-  /** Hash of the issuer's named token that was entered, with which this one ends. */
+  /** Hash of the issuer's named token that was used to sign in. This token is revoked together with it. */
   parent: HashSchema.optional(),
-  /** Of the issuer, over the fields above. */
+  /** The issuer's signature over the fields above. */
   signature: z.base64url().max(86),
   /** Day in UTC. */
   lastUsed: z.iso.date().optional(),
-  /** Final. The entry stays until it expires, so that a node that was away cannot bring the token back. */
+  /** Final. The entry is kept until it expires, so that a node that was offline cannot restore the token. */
   isRevoked: z.literal(true).optional(),
 });
 export type BrowserToken = z.infer<typeof BrowserTokenSchema>;

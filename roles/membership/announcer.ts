@@ -21,15 +21,14 @@ export interface AnnouncerParts {
   readonly roster: Pick<Roster, 'members'> & { applyOwn(presence: Presence): void };
   readonly runtime: Runtime;
   /**
-   * Returns the epoch that sorts the presences of this boot after those of earlier ones, whatever the clock says: that
-   * of the log, which was compared with earlier epochs and changes if one of those comes back later. Default: a new
-   * ULID.
+   * Returns the log's epoch, which sorts the presences of this boot after earlier ones regardless of the clock. It
+   * changes if the log is reissued. Default: a new ULID.
    */
   readonly epoch?: () => Presence['epoch'];
   /** Addresses at which this node can be reached. Default: none are announced. */
   readonly whereabouts?: () => Pick<Presence, 'addresses' | 'seeks'>;
   readonly health?: () => Health | undefined;
-  /** Returns the digest of what this node refuses as revoked. */
+  /** Returns the digest of this node's revocations. */
   readonly revoked?: () => string | undefined;
   /** Returns the orgs that this node is connected with; undefined without a border. */
   readonly partners?: () => string[] | undefined;
@@ -50,7 +49,7 @@ const GAP_DIVISOR = 20;
  */
 const NEWCOMER_DELAYS_MS = [100, 400, 900];
 
-/** Their names must fit into a presence. */
+/** Limited so that their names fit into a presence. */
 const MAX_PARTNERS = 64;
 
 /** Announces this node's card and load (W1). */
@@ -101,7 +100,7 @@ export class Announcer {
     if (this.#running) this.#publish();
   }
 
-  /** Announces that this node stays up, but is unfit for work until its next start. */
+  /** Announces that this node stays up, but accepts no work until it restarts. */
   withdraw(): void {
     this.#isWithdrawn = true;
     this.announceShutdown();

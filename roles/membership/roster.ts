@@ -9,10 +9,7 @@ import { Twins } from './twins.ts';
 
 export interface RosterOptions {
   readonly self: PeerId;
-  /**
-   * Milliseconds after which a silent node is forgotten. Default 24 h; a longer time costs memory and shows nodes that
-   * are gone.
-   */
+  /** Milliseconds after which an unreachable node is removed. Default 24 h. */
   readonly forgetAfterMs?: number;
 }
 
@@ -23,13 +20,13 @@ export interface RosterParts {
   readonly isRevoked?: (peer: PeerId) => boolean;
 }
 
-/** A peer that has been silent for a day no longer holds anything back (L10). */
+/** A peer that has been unreachable for a day no longer blocks retention (L10). */
 const FORGET_AFTER_MS = DAY_MS;
 /** A node is live if it was heard of within this many presence intervals (W1). */
 const MISSED_INTERVALS = 3;
 const QUIET_INTERVALS = 2;
 
-/** Far more than a mesh has. Beyond it, the node that has been silent the longest is forgotten. */
+/** Far above any real mesh size. Beyond it, the least recently heard node is evicted. */
 const MAX_MEMBERS = 4_096;
 
 interface MemberEntry {
@@ -77,7 +74,7 @@ export class MeshRoster implements Roster {
     this.#apply(presence);
   }
 
-  /** Forgets revoked nodes at once, so that their events and tasks go to others (T2). */
+  /** Removes revoked nodes at once, so that their events and tasks are reassigned (T2). */
   dropRevoked(): void {
     const revoked = [...this.#entries.keys()].filter(
       (peer) => peer !== this.#options.self && this.#parts.isRevoked?.(peer),
@@ -139,7 +136,7 @@ export class MeshRoster implements Roster {
     return isTwin && clock > last.clock + this.#livenessTimeoutMs();
   }
 
-  /** Forgets the node that has been silent the longest. */
+  /** Evicts the least recently heard node. */
   #dropSilent(): void {
     const others = [...this.#entries].filter(([peer]) => peer !== this.#options.self);
     const [silent] = others.reduce((a, b) => (b[1].aliveAt < a[1].aliveAt ? b : a));
@@ -153,7 +150,7 @@ export class MeshRoster implements Roster {
 
   /**
    * Hundreds of nodes announce themselves every few seconds. The next expiry check stays as scheduled, unless it is
-   * later than this node could go silent.
+   * later than this node could time out.
    */
   #markAlive(peer: PeerId, at: number): void {
     this.#live.add(peer);
@@ -170,7 +167,7 @@ export class MeshRoster implements Roster {
     this.#notify();
   }
 
-  /** Schedules the next check: when the next live member would go silent, or a silent one must be forgotten. */
+  /** Schedules the next check: when the next live member would time out, or an unreachable one expires. */
   #scheduleExpiry(): void {
     this.#cancelExpiry?.();
     this.#expiryAt = Number.POSITIVE_INFINITY;

@@ -6,19 +6,19 @@ interface Boot {
   readonly presence: Presence;
   /** Monotonic milliseconds. */
   readonly heardAt: number;
-  /** How often it was heard of again after another process of its key. */
+  /** How often this process was heard again after another process with the same key. */
   readonly returns: number;
 }
 
-/** Twins take each other's connections, so each is silent while it waits to dial again. */
+/** Duplicates take over each other's connections, so each is unreachable until it redials. */
 const SILENCE_TIMEOUT_MS = 40_000;
 
 /** One late presence of a process that was killed proves nothing. */
 const MIN_RETURNS = 2;
 
 /**
- * Detects two processes that run with the same key. After a restart the old process falls silent; twins both keep
- * coming back.
+ * Detects two processes that run with the same key. After a restart the old process is never heard again, whereas
+ * duplicates keep alternating.
  */
 export class Twins {
   readonly #now: () => number;
@@ -41,7 +41,7 @@ export class Twins {
     boots.set(id, { presence, heardAt: this.#now(), returns: (previous?.returns ?? 0) + Number(hasReturned) });
   }
 
-  /** Also forgets the processes that have fallen silent. */
+  /** Also removes processes that have timed out. */
   list(): DuplicateNode[] {
     for (const [peer, boots] of this.#boots) {
       for (const [id, { heardAt }] of boots) if (this.#now() - heardAt >= SILENCE_TIMEOUT_MS) boots.delete(id);

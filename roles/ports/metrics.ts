@@ -16,7 +16,7 @@ const RECORD_BUCKETS = [1, 2, 4, 8, 16, 32, 64, 128, 256];
 
 export const METRICS = {
   // HTTP, recorded by one hook for every route
-  http_requests_total: counter('Requests answered.', 'method', 'endpoint', 'status'),
+  http_requests_total: counter('HTTP requests served.', 'method', 'endpoint', 'status'),
   http_request_duration_seconds: histogram(
     'Time from the first byte of a request to the last byte of its response.',
     undefined,
@@ -34,18 +34,18 @@ export const METRICS = {
   mindmesh_ingest_deliveries_total: counter('Webhooks received, by outcome.', 'source', 'outcome'),
   mindmesh_ingest_refused_total: counter('Webhooks rejected, by error code.', 'code'),
   mindmesh_ingest_buffered_bytes: gauge('Bytes of request bodies currently being received.'),
-  mindmesh_ingest_waiting_events: gauge('Events not acknowledged yet, by what they wait for.', 'for'),
+  mindmesh_ingest_waiting_events: gauge('Events not acknowledged yet, by the step they are waiting for.', 'for'),
   mindmesh_ingest_copy_seconds: histogram('Time until another node has a copy (with `ack: peer`).'),
   mindmesh_polls_total: counter('Polls of a repository, by outcome.', 'outcome'),
   mindmesh_sweeps_total: counter('Sweeps of GitHub’s list of recent deliveries, by outcome.', 'outcome'),
   mindmesh_sweep_redeliveries_total: counter('Redeliveries requested from GitHub, by outcome.', 'outcome'),
-  mindmesh_sweep_missing_events: gauge('Events that GitHub sent but the log lacks, as of the last sweep of this node.'),
+  mindmesh_sweep_missing_events: gauge('Events that GitHub sent but that are missing from the log, as of the last sweep.'),
   // disk space and overload (I4, L8)
   mindmesh_disk_free_bytes: gauge('Free space on the disk of the data directory.'),
   mindmesh_store_bytes: gauge('Size of the store.'),
   mindmesh_open_events: gauge('Events not settled yet.'),
   mindmesh_overload_stages: gauge(
-    'Overload stage of this node: 1 for the current one of calm, hold, busy and closed, else 0.',
+    'Overload stage of this node (calm, hold, busy or closed): 1 for the current stage, otherwise 0.',
     'stage',
   ),
   mindmesh_ballast_bytes: gauge('Disk space that deleting the ballast file would free.'),
@@ -54,8 +54,8 @@ export const METRICS = {
   mindmesh_log_commit_records: histogram('Records in a commit group.', RECORD_BUCKETS),
   mindmesh_log_commit_seconds: histogram('Time to write and sync a commit group.'),
   mindmesh_log_records_total: counter('Records stored, by origin: this node or a peer.', 'from'),
-  mindmesh_log_unreadable_total: counter('Records that this build cannot read.'),
-  mindmesh_log_refused_total: counter('Records that do not count, because no credential allowed them.'),
+  mindmesh_log_unreadable_total: counter('Records that this version cannot read.'),
+  mindmesh_log_refused_total: counter('Records ignored because no credential authorises them.'),
   mindmesh_log_cut_records_total: counter('Records deleted after retention: settled, and older than `node.retention`.'),
   mindmesh_log_forks_total: counter('Logs quarantined because two signed heads disagree.'),
   mindmesh_projection_faults_total: counter('Records that a projection failed to apply.', 'projection'),
@@ -76,7 +76,7 @@ export const METRICS = {
   mindmesh_replication_refused_total: counter('Batches of records rejected, by error code.', 'code'),
   // other orgs
   mindmesh_border_connections: gauge('Open connections with nodes of other orgs.', 'org'),
-  mindmesh_border_refused_total: counter('Connections with nodes of other orgs that were refused or cut.', 'reason'),
+  mindmesh_border_refused_total: counter('Connections with nodes of other orgs that were rejected or closed.', 'reason'),
   mindmesh_border_requests_total: counter(
     'Requests between orgs, by direction (in, out) and outcome.',
     'org',
@@ -84,10 +84,10 @@ export const METRICS = {
     'outcome',
   ),
   // work
-  mindmesh_dispatch_answers_total: counter('Answers to offers made by this node.', 'answer'),
+  mindmesh_dispatch_answers_total: counter('Responses to task offers made by this node.', 'answer'),
   mindmesh_tasks: gauge('Unfinished tasks owned by this node, by state.', 'state'),
   mindmesh_tasks_ended_total: counter('Finished tasks owned by this node, by outcome.', 'outcome'),
-  mindmesh_dead_tasks: gauge('Tasks of the org that were given up, and neither retried nor dropped since.'),
+  mindmesh_dead_tasks: gauge('Dead-lettered tasks of the org that have not been retried or dropped.'),
   mindmesh_task_transitions_total: counter('Tasks that entered a state, as recorded by this node.', 'state'),
   mindmesh_session_transitions_total: counter('Sessions that entered a state, as recorded by this node.', 'state'),
   mindmesh_run_transitions_total: counter('Runs that entered a phase, as recorded by this node.', 'phase'),
@@ -101,11 +101,11 @@ export const METRICS = {
   mindmesh_effects_total: counter('Effects outside the mesh attempted by this node, by outcome.', 'kind', 'outcome'),
   mindmesh_effects_surplus_total: counter('Duplicate effects that were removed.', 'kind'),
   // the model
-  mindmesh_model_calls_total: counter('Model turns including their repair, by outcome.', 'provider', 'outcome'),
+  mindmesh_model_calls_total: counter('Model turns, including retries of invalid output, by outcome.', 'provider', 'outcome'),
   mindmesh_model_call_duration_seconds: histogram('Duration of one model turn.', undefined, 'provider'),
   mindmesh_model_tokens_total: counter('Tokens used, as reported by the provider.', 'provider', 'kind'),
   mindmesh_model_cost_usd_total: counter('US dollars spent, at the configured prices.', 'provider'),
-  mindmesh_model_cache_total: counter('Lookups of model turns in the cache of answers, by outcome.', 'outcome'),
+  mindmesh_model_cache_total: counter('Lookups of model turns in the response cache, by outcome.', 'outcome'),
   mindmesh_model_escalations_total: counter(
     'Turns escalated from the small model class to the large one, by reason.',
     'why',
@@ -121,7 +121,7 @@ export const METRICS = {
   process_cpu_seconds_total: counter('CPU time used, user and system.'),
   process_start_time_seconds: gauge('Start time of the process, in seconds since 1970.'),
   nodejs_eventloop_lag_seconds: gauge(
-    'Event loop lag since the last reading, by quantile. Sampled for 1 minute after the start, 10 after a reading.',
+    'Event loop lag since the last scrape, by quantile. Sampled for 1 minute after startup, 10 after a scrape.',
     'quantile',
   ),
 } as const satisfies Readonly<Record<string, MetricEntry>>;

@@ -2,15 +2,15 @@ import type { EffectTarget } from '../../protocols/effects/effects.ts';
 import type { Kind } from '../../protocols/events/event.ts';
 import type { EffectKind } from './effects.ts';
 
-/** A chat channel, and what it gets. */
+/** A chat channel, and the notices that it receives. */
 export interface NoticeChannel {
   /** Selects the adapter. */
   readonly effect: EffectKind;
-  /** Part of the keys of its effects, so no other channel may have the same. */
+  /** Unique, because it is part of the keys of the channel's effects. */
   readonly name: string;
   /**
-   * Stands for the channel in the cards of the nodes that can post to it. Absent: each node announces the events that
-   * it received, as older builds do, and there are no threads.
+   * Identifies the channel on the cards of the nodes that can post to it. If undefined, each node announces the events
+   * that it received, without threads. compat: b05bbc6 always does that.
    */
   readonly id?: string;
   /** Where notices go; the adapter decodes it. */
@@ -25,7 +25,7 @@ export interface NoticeChannel {
   readonly waiting: boolean;
 }
 
-/** Why notices do not reach people. */
+/** Why notices are not delivered. */
 export interface NoticeProblem {
   readonly text: string;
   readonly fix: string;

@@ -24,7 +24,7 @@ export interface Runtime {
   readonly tracer?: Tracer;
 }
 
-/** A message is a fixed phrase; its facts are fields. */
+/** The message is a fixed phrase, and variable data goes into fields. */
 export interface Logger {
   debug(facts: object, phrase: string): void;
   info(facts: object, phrase: string): void;

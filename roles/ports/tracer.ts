@@ -2,7 +2,7 @@ import type { EventId, SlotId } from '../../protocols/ids.ts';
 import type { Message, ToolCall } from './models/model.ts';
 import type { TokenCounts } from './models/model-provider.ts';
 
-/** Work that no record times. */
+/** Work whose duration no record captures. */
 export type Operation =
   | {
       readonly type: 'model';

@@ -54,16 +54,16 @@ export interface ReplicaParts {
   readonly runtime: Runtime;
   readonly projections: readonly Projection[];
   readonly meter: Meter;
-  /** Credentials in logs. Default: every record counts, whatever its writer may do. */
+  /** Verifies the credentials in logs. Default: every record is accepted. */
   readonly credentials?: WriterCredentials;
-  /** Masks secrets in records before they are written. Default: nothing is masked. */
+  /** Masks secrets in records before they are written. */
   readonly redact: Redact;
   /** Chooses the epoch of a boot, for tests. */
   readonly epochAfter?: OwnLogParts['epochAfter'];
 }
 
 const DEFAULT_KEEP_MS = 7 * DAY_MS;
-/** Flushing them blocks the log for about 10 ms; more would save little. */
+/** Flushing this many blocks the log for about 10 ms. A larger buffer would save little. */
 const MAX_BUFFERED_ROWS = 4_096;
 const FLUSH_ITEM: CommitItem = { kind: 'note', ops: [], records: 0, bytes: 0 };
 const READ_LIMITS = { records: LIMITS.groupRecords, bytes: LIMITS.groupBytes };
@@ -86,7 +86,7 @@ export class Replica implements Journal {
   readonly #renounced: RenouncedLogs;
   readonly #quarantine: Quarantine;
   readonly floors: Floors;
-  /** Knows what the writers of the logs may do. */
+  /** Tracks the permissions of the logs' writers. */
   readonly writers: Writers;
   readonly #review: TablesReview;
   #state: 'built' | 'running' | 'stopped' = 'built';
@@ -388,7 +388,7 @@ export class Replica implements Journal {
   }
 
   /**
-   * Gives up one of this node's own logs after two of its heads disagreed, here or at a peer that accepts no more of it
+   * Abandons one of this node's own logs after two of its heads conflicted, here or at a peer that accepts no more of it
    * (L2). Later records go to a new log, and the old one's records about open events are reissued there. Happens once
    * for each log; never rejects.
    */
@@ -405,12 +405,12 @@ export class Replica implements Journal {
 
   #fail(error: unknown): void {
     this.#queue.fail(error);
-    this.#parts.runtime.log.error({ error }, 'the log cannot be written any more');
+    this.#parts.runtime.log.error({ error }, 'cannot write to the log');
     for (const listener of this.#fatalListeners.splice(0)) listener(error);
   }
 
   #assertRunning(): void {
     if (this.#state === 'running') return;
-    throw new MeshError('overloaded', { reason: 'its log is closed' });
+    throw new MeshError('overloaded', { reason: 'its log is not open for writing' });
   }
 }

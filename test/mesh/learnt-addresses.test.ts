@@ -93,7 +93,7 @@ test('mesh / learnt addresses / work for a peer that cannot be reached says wher
     a.mesh.links().find(({ unreachedSince }) => unreachedSince !== undefined),
   );
   assert.equal(link.peer, b.peer);
-  assert.equal(link.problem, `${nowhere}: connection refused, nothing listens there`);
+  assert.equal(link.problem, `${nowhere}: connection refused, nothing is listening on the port`);
 });
 
 test('mesh / learnt addresses / lists that lack one another admit nobody, and the node says whom its list lacks', async () => {

@@ -84,8 +84,8 @@ test('mesh / members / where credentials are required, only valid ones get in, a
   await waitFor('both others are refused', () =>
     [a, b].every((node) => phrases(node).filter((phrase) => phrase === 'peer refused').length === 2),
   );
-  await waitFor('the refused node says what to do', () => phrases(without).includes('this node is refused'));
-  const reported = without.lines.find(({ phrase }) => phrase === 'this node is refused')?.facts;
+  await waitFor('the refused node says what to do', () => phrases(without).includes('a peer rejected this node'));
+  const reported = without.lines.find(({ phrase }) => phrase === 'a peer rejected this node')?.facts;
   assert.match(JSON.stringify(reported), /it shows none.*mindmesh join/);
   assert.match(a.mesh.links().find(({ peer }) => peer === without.peer)?.problem ?? '', /credential is refused/);
   // The other side may finish its check of the credential later.

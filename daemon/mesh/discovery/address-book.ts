@@ -21,7 +21,7 @@ interface MemberEntry {
   readonly weight: string;
 }
 
-/** Far more than a mesh has. Beyond it, the member that has been silent the longest is dropped. */
+/** Far above any real mesh size. Beyond it, the least recently heard member is evicted. */
 const MAX_MEMBERS = 4_096;
 /**
  * Connections that this node keeps open to announced members. They connect a small mesh fully and keep a large one from
@@ -30,7 +30,7 @@ const MAX_MEMBERS = 4_096;
 const MAX_NEIGHBOURS = 6;
 /** A member counts as live until it has missed this many presence intervals (W1). */
 const MISSED_INTERVALS = 3;
-/** How long this node keeps dialling a member that went silent: it may only have lost its connections. */
+/** How long this node keeps dialling an unreachable member, which may only have lost its connections. */
 const SILENT_MEMBER_TTL_MS = 60 * 60_000;
 
 /**
@@ -71,7 +71,7 @@ export class AddressBook {
     return this.#entries.get(peer)?.addresses ?? [];
   }
 
-  /** Members to stay connected with: some live ones and some that went silent recently. */
+  /** Members to stay connected to: some live ones and some that recently became unreachable. */
   neighbours(): readonly PeerId[] {
     const now = this.#parts.runtime.monotonic();
     const liveMs = MISSED_INTERVALS * presenceIntervalMs(this.#entries.size);

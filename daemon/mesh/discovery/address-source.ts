@@ -5,7 +5,7 @@ import type { HostPort } from '../addresses.ts';
 export interface AddressSource {
   /** Display name of the source. */
   readonly name: string;
-  /** @throws if the lookup fails; the message is shown to people */
+  /** @throws if the lookup fails; the message is shown to users */
   addresses(): Promise<readonly HostPort[]>;
   stop?(): void;
 }

@@ -16,7 +16,7 @@ export interface ContactsParts {
   readonly book: AddressBook;
 }
 
-/** Knows which peers this node dials, and at which addresses: listed peers and members that announced themselves. */
+/** Resolves which peers this node dials, and at which addresses: listed peers and announced members. */
 export class Contacts {
   readonly #parts: ContactsParts;
 

@@ -12,7 +12,7 @@ export interface JoinProblem {
   readonly problem: string;
 }
 
-/** Interval of source lookups. A new peer is connected within this time, because it looks for the others too. */
+/** Interval of source lookups. A new peer connects within this time, because it runs the same lookups. */
 const LOOKUP_INTERVAL_MS = 2_000;
 const DIAL_DEADLINE_MS = 3_000;
 
@@ -28,13 +28,13 @@ export interface PeerFinderParts {
 }
 
 /**
- * Finds peers whose ids nobody listed. Dials the addresses of each source until every peer behind them is connected, or
+  * Finds peers whose ids are not configured. Dials the addresses of each source until all their peers are connected, or
  * until there are enough connections.
  */
 export class PeerFinder {
   readonly #sources: readonly AddressSource[];
   readonly #parts: PeerFinderParts;
-  /** Multiaddr → the peer that answered there last. */
+  /** Multiaddr → the peer last reached at it. */
   readonly #peerByAddress = new Map<string, PeerId>();
   readonly #dials = new Map<string, AbortController>();
   readonly #problems = new Map<string, string>();
@@ -89,8 +89,8 @@ export class PeerFinder {
   }
 
   /**
-   * Picks unconnected addresses at random, and only as many as are useful: one name may stand for a thousand peers,
-   * which learn of one another.
+   * Picks a limited number of unconnected addresses at random: one name may resolve to a thousand peers, which discover
+   * one another anyway.
    */
   #pickUnconnected(addresses: ReadonlySet<string>): readonly string[] {
     const { connections, runtime } = this.#parts;
@@ -130,7 +130,7 @@ export class PeerFinder {
     if (problem === undefined) this.#problems.delete(where);
     else if (!this.#problems.has(where)) {
       this.#problems.set(where, problem);
-      this.#parts.runtime.log.info({ where, problem }, 'no peer found, dialling until one answers');
+      this.#parts.runtime.log.info({ where, problem }, 'no peer found, retrying');
     }
   }
 }

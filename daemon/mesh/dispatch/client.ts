@@ -57,7 +57,7 @@ export class DispatchClient {
     });
   }
 
-  /** Fails all pending requests and closes the stream for good. */
+  /** Fails all pending requests and closes the stream permanently. */
   stop(reason: string): void {
     this.#stopped = true;
     this.#failAll(this.#queued, reason);
@@ -119,13 +119,13 @@ export class DispatchClient {
 
   /**
    * Closes the stream if nothing at all was received since the request was sent: a stream can be dead while its
-   * connection lives, and does not recover. The next request opens a new one. A slow peer still answers something, so
+    * connection is alive, and does not recover. The next request opens a new one. A slow peer still sends responses, so
    * its stream is kept.
    */
   #expire(id: number): void {
     const isSilent = this.#inFlight.get(id)?.framesAtSend === this.#framesReceived;
     this.#reject(id, new MeshError('request-timeout', { peer: this.#peer, ms: this.#options.deadlineMs }));
-    if (isSilent) this.#close('no answers');
+    if (isSilent) this.#close('no responses');
   }
 
   /** Empties the map first, so that nothing is sent again while the requests fail. */
@@ -146,7 +146,7 @@ export class DispatchClient {
     this.#settle(id, (request) => request.reject(error));
   }
 
-  /** Ignores late or repeated answers, whose request is gone. */
+  /** Ignores late or duplicate responses. */
   #settle(id: number, complete: (request: PendingOffer) => void): void {
     const request = this.#inFlight.get(id) ?? this.#queued.get(id);
     if (request === undefined) return;

@@ -14,10 +14,7 @@ export interface DispatcherOptions {
    * Requests in flight to one peer; further ones wait. Default 64. With a larger value, a slow peer holds more memory.
    */
   readonly inFlight?: number;
-  /**
-   * Milliseconds until an unanswered offer times out, including the time it waited to be sent. Default
-   * `OFFER_DEADLINE_MS`.
-   */
+  /** Timeout of an offer in milliseconds, including time in the queue. Default `OFFER_DEADLINE_MS`. */
   readonly deadlineMs?: number;
 }
 

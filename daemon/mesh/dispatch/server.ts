@@ -32,10 +32,10 @@ export function serveDispatch(link: Link, handler: DispatchHandler, log: Logger)
     await sending;
   };
   const begin = (id: number, offer: Offer): void => {
-    // An offer that was held back until the link closed has no one to answer.
+    // The link closed while the offer was waiting, so no response can be sent.
     if (isClosed) return;
     answer(id, offer).catch((error: unknown) => {
-      log.debug({ peer: link.peer, eventId: offer.eventId, code: asMeshError(error).code }, 'answer lost');
+      log.debug({ peer: link.peer, eventId: offer.eventId, code: asMeshError(error).code }, 'cannot send the response to an offer');
     });
   };
   return {

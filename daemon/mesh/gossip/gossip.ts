@@ -104,7 +104,7 @@ export class Gossip {
     return typeof score === 'number' && score < GRAYLIST_SCORE;
   }
 
-  /** Drops messages above `LIMITS.gossipBytes` with a warning: they would cost every receiver its gossip stream. */
+  /** Drops messages above `LIMITS.gossipBytes` with a warning: they would break the gossip stream of every receiver. */
   publish<T extends Topic>(topic: T, message: GossipMessages[T]): void {
     const { runtime } = this.#parts;
     const neighbours = topic === TOPICS.presence ? this.#neighbours() : [];
@@ -195,7 +195,7 @@ export class Gossip {
       return { verdict: 'ignore', reason: 'the author is not a member' };
     }
     if (isRevoked(author as PeerId)) return { verdict: 'ignore', reason: 'the author is revoked' };
-    // Of a node of another org, only the presence is read: it may name this org by now.
+    // From a node of another org, only presences are read, in case it has switched to this org.
     if (topic !== TOPICS.presence && !admission.isMember(author)) return FOREIGN_VERDICT;
     const json = unpackGossip(parsePeerId(author), bytes);
     if (json === undefined) return { verdict: 'reject', reason: 'the message cannot be unpacked' };

@@ -53,13 +53,13 @@ export class PresenceLinks {
     const outgoing: OutgoingStream = { isFull: false };
     this.#outgoing.set(peer, outgoing);
     const closed = () => this.#outgoing.get(peer) === outgoing && this.#outgoing.delete(peer);
-    const handler: LinkHandler = { frame: () => outgoing.link?.close('only this side sends'), closed };
+    const handler: LinkHandler = { frame: () => outgoing.link?.close('unexpected frame on a send-only stream'), closed };
     this.#parts.streams.open(PROTOCOLS.presence, peer, handler).then(
       (link) => {
         outgoing.link = link;
       },
       (error: unknown) => {
-        this.#parts.runtime.log.debug({ peer, problem: errorMessage(error) }, 'no stream for presences');
+        this.#parts.runtime.log.debug({ peer, problem: errorMessage(error) }, 'cannot open a presence stream');
         closed();
       },
     );

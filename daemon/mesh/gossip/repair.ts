@@ -7,13 +7,13 @@ import type { Connections } from '../connections.ts';
 import type { Gossip } from './gossip.ts';
 
 const CHECK_INTERVAL_MS = 5_000;
-/** Check interval while a peer lacks a stream. */
+/** Check interval while a peer is missing a stream. */
 const BROKEN_CHECK_INTERVAL_MS = 2_000;
 /** Delay of the check after one of several connections to a peer closed, because its gossip streams closed with it. */
 const RECHECK_DELAY_MS = 200;
 /** A new connection needs this long to open its gossip streams. */
 const STREAM_SETUP_MS = 1_000;
-/** A peer that lacks a gossip stream for this long is disconnected: only a new connection helps. */
+/** A peer without a gossip stream for this long is disconnected, because only a new connection restores it. */
 const RECONNECT_AFTER_MS = 6_000;
 const BAN_MS = 30 * 60_000;
 

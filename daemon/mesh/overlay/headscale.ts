@@ -3,7 +3,7 @@ import { errorMessage } from '../../../protocols/errors.ts';
 import type { ControlServer } from './machine-list.ts';
 import type { Machine } from './machines.ts';
 
-/** Only what is needed of `GET /api/v1/node`. */
+/** The fields of `GET /api/v1/node` that are used. */
 const NodesSchema = z.object({
   nodes: z.array(z.object({ ipAddresses: z.array(z.string()), tags: z.array(z.string()).default([]) })),
 });
@@ -27,11 +27,11 @@ export class Headscale implements ControlServer {
     const headers = { authorization: `Bearer ${this.#key()}` };
     const response = await fetch(this.#url, { headers, signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) }).catch(
       (error) => {
-        throw new Error(`no answer: ${errorMessage(error.cause ?? error)}`, { cause: error });
+        throw new Error(`no response: ${errorMessage(error.cause ?? error)}`, { cause: error });
       },
     );
     if (response.status === 401) {
-      throw new Error('the API key is refused: create another with `headscale apikeys create`');
+      throw new Error('Headscale rejected the API key: create a new one with `headscale apikeys create`');
     }
     if (!response.ok) throw new Error(`HTTP ${response.status}`);
     const { data } = NodesSchema.safeParse(await response.json());

@@ -2,11 +2,11 @@ import { errorMessage } from '../../../protocols/errors.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import type { Machine, OverlayPath } from './machines.ts';
 
-/** Knows the machines of a tailnet. */
+/** Lists the machines of a tailnet. */
 export interface ControlServer {
   /** Display name of the server. */
   readonly name: string;
-  /** @throws Error whose message says what to do */
+  /** @throws Error with the fix in its message */
   machines(): Promise<readonly Machine[]>;
   /** Calls the listener when the list may have changed. Resolves when the watch ends. */
   watch?(changed: () => void, signal: AbortSignal): Promise<void>;
@@ -64,7 +64,7 @@ export class MachineList {
     return this.#latest;
   }
 
-  /** Bypasses the cache: paths change without a hint. */
+  /** Bypasses the cache, because paths change without notification. */
   async fetchPaths(): Promise<ReadonlyMap<string, OverlayPath>> {
     const machines = await this.#server.machines().catch(() => this.#latest);
     return new Map(

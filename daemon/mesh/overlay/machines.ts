@@ -1,7 +1,7 @@
 import type { HostPort } from '../addresses.ts';
 import { createNetworks } from '../networks.ts';
 
-/** A machine of a tailnet. The control server's data is only a hint for whom to dial, and admits nobody. */
+/** A machine of a tailnet. The control server's data is only a hint for dialling, and grants no access. */
 export interface Machine {
   readonly addresses: readonly string[];
   /** With the prefix `tag:`. */

@@ -33,7 +33,7 @@ export class Overlay {
     this.#lists = servers.map((server) => new MachineList(server, { runtime }));
   }
 
-  /** Where nodes of this org are looked for. */
+  /** Discovery sources for the nodes of this org. */
   sources(): readonly AddressSource[] {
     const { org, tags, port } = this.#options;
     return this.#lists.map((list) => ({

@@ -4,7 +4,7 @@ import { errorMessage } from '../../../protocols/errors.ts';
 import type { ControlServer } from './machine-list.ts';
 import type { Machine } from './machines.ts';
 
-/** Only what is needed of it. https://pkg.go.dev/tailscale.com/ipn/ipnstate#Status */
+/** The fields that are used. https://pkg.go.dev/tailscale.com/ipn/ipnstate#Status */
 const StatusSchema = z.object({
   BackendState: z.string(),
   /** False in userspace mode. */
@@ -15,7 +15,7 @@ const StatusSchema = z.object({
       z.object({
         TailscaleIPs: z.array(z.string()).nullish(),
         Tags: z.array(z.string()).nullish(),
-        /** Where its packets go. Empty while they take a relay. */
+        /** The peer's direct endpoint. Empty while packets are relayed. */
         CurAddr: z.string().default(''),
         /** Region of the relay that the machine prefers. */
         Relay: z.string().default(''),
@@ -34,7 +34,7 @@ const WhoIsSchema = z.object({
 const SelfSchema = z.object({ Self: z.object({ DNSName: z.string() }) });
 
 const REQUEST_TIMEOUT_MS = 5_000;
-/** Changes of peers and of the own state, without keys and preferences. */
+/** Watches changes of peers and of this machine's state, without keys and preferences. */
 const WATCH_BUS_PATH = '/localapi/v0/watch-ipn-bus?mask=20482';
 
 /** Client of this machine's tailscaled. Its LocalAPI serves every local user who may open the socket. */
@@ -52,7 +52,7 @@ export class Tailscaled implements ControlServer {
     if (state !== 'Running') throw new Error(`tailscaled is not connected (${state}): run \`tailscale up\``);
     if (!hasTun) {
       throw new Error(
-        'tailscaled is in userspace mode, so this node cannot call other machines: start it without --tun=userspace-networking, or set TS_USERSPACE=false',
+        'tailscaled is in userspace mode, so this node cannot connect to other machines: start tailscaled without --tun=userspace-networking, or set TS_USERSPACE=false',
       );
     }
     return Object.values(peers ?? {}).map(({ TailscaleIPs, Tags, CurAddr, Relay, PeerRelay }) => ({
@@ -86,7 +86,7 @@ export class Tailscaled implements ControlServer {
   async #getJson(path: string): Promise<unknown> {
     const response = await this.#get(path, AbortSignal.timeout(REQUEST_TIMEOUT_MS));
     const text = Buffer.concat(await response.toArray()).toString();
-    if (response.statusCode !== 200) throw new Error(`tailscaled answers ${response.statusCode}: ${text.trim()}`);
+    if (response.statusCode !== 200) throw new Error(`tailscaled returned HTTP ${response.statusCode}: ${text.trim()}`);
     return JSON.parse(text);
   }
 
@@ -103,8 +103,8 @@ export class Tailscaled implements ControlServer {
   #explainError(error: Error): string {
     const code = 'code' in error ? error.code : undefined;
     if (code === 'ENOENT' || code === 'ECONNREFUSED')
-      return `nothing answers at ${this.#socket}: start tailscaled, or correct overlay.tailscaled`;
-    if (code === 'EACCES') return `this user may not open ${this.#socket}`;
-    return `tailscaled does not answer at ${this.#socket}: ${errorMessage(error)}`;
+      return `nothing is listening on ${this.#socket}: start tailscaled, or correct overlay.tailscaled`;
+    if (code === 'EACCES') return `permission denied on ${this.#socket}: give the user of this node access to the socket`;
+    return `tailscaled does not respond on ${this.#socket}: ${errorMessage(error)}`;
   }
 }

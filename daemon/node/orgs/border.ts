@@ -59,9 +59,9 @@ export function composePartnerServices(config: Config, core: Core): PartnerServi
       };
       orgPolicy.onChange(() => {
         // After startup, a port that is in use must not crash the node.
-        openIfConfigured().catch((error: unknown) => runtime.log.error({ error }, 'work with other orgs cannot start'));
+        openIfConfigured().catch((error: unknown) => runtime.log.error({ error }, 'cannot open the border to other orgs'));
       });
-      // Also without a border: the last partner may have been removed while the node was down.
+      // Needed even without a border: the last partner may have been removed while the node was down.
       const revocations = composeRevocationWatch(config, core);
       return {
         name: 'other orgs',

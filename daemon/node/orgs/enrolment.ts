@@ -8,7 +8,7 @@ import type { Core } from '../core.ts';
 /** Audience of the token that docs/kubernetes.md mounts into a Pod. */
 const POD_AUDIENCE = 'mindmesh';
 
-/** Returns the route for new nodes and renewals. It refuses everybody until this node has an issuing key. */
+/** Returns the route for enrolments and renewals. It rejects all requests until this node has an issuing key. */
 export function composeEnrolment(config: Config, core: Core): Routes {
   const { org, mesh } = config;
   const { dir, issuerFile } = org;

@@ -22,8 +22,8 @@ const CODE_KEY_CONTEXT = Buffer.from('mindmesh/approval-codes/1\n');
 const CHECK_INTERVAL_MS = 10_000;
 
 /**
- * Records every boot, even one with nothing else to write. Its epoch, which presences carry, then sorts after earlier
- * ones whatever the clock does, and a node that shuts down is remembered (W6). Also records each new credential,
+ * Records every boot, even if there is nothing else to write. Its epoch, which presences carry, then sorts after earlier
+ * ones regardless of the clock, and a node that shuts down is remembered (W6). Also records each new credential,
  * because the node's records are authorised by the last one in its log (T2).
  */
 export function createIntroductionStep({

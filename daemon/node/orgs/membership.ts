@@ -23,7 +23,7 @@ interface MembershipParts {
 /** Where docs/kubernetes.md mounts the token of a Pod's service account. */
 const POD_TOKEN_FILE = '/var/run/secrets/mindmesh/token';
 
-/** Builds what proves to other orgs that this node belongs to its own. */
+/** Builds the credentials that prove this node's membership to other orgs. */
 export async function composeMembership({ node, mesh, org }: Config, parts: MembershipParts): Promise<OrgMembership> {
   const record = await CredentialRecord.open(join(node.dataDir, RECORD_FILE));
   const { dir, issuerFile, issuerUrl, keys } = org;
@@ -38,7 +38,7 @@ export async function composeMembership({ node, mesh, org }: Config, parts: Memb
 export function createLoggedCredentials({ node, mesh }: Config, membership: Membership): LoggedCredentials {
   let keys: readonly string[] = [];
   const currentKeys = () => {
-    // A briefly missing key file must not let unverified records count. To drop the keys for good, restart the node.
+    // A briefly missing key file must not make unverified records valid. Removing the keys requires a restart.
     if (membership.keys().length > 0) keys = membership.keys();
     return keys;
   };

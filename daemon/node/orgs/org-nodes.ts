@@ -16,14 +16,14 @@ import type { LifecycleStep } from '../lifecycle.ts';
 
 /** Interval at which the issuer checks whether every node has its credential. */
 const CHECK_INTERVAL_MS = 10_000;
-/** Leaves room for the card, with which every issuer repeats it. */
+/** Leaves space for the card, which is part of the same record. */
 const MAX_REQUIREMENT_BYTES = 200 * 1_024;
-/** They must fit into a record together with all others. Older ones are forgotten everywhere. */
+/** Limited so that they fit into one record with the current logs. Older ones have expired on every node. */
 const MAX_FORGOTTEN_LOGS = 1_000;
 /** By then all nodes have disconnected from a revoked node and hold the same records of it. */
 const REVOCATION_SETTLE_MS = 2 * 60_000;
 
-/** Returns what the log of a node says about its credential; undefined while this org has no keys. */
+/** Returns the credential status in a node's log, or undefined while this org has no keys. */
 export function describeCredential(
   core: Core,
   card: Pick<NodeCard, 'peer' | 'roles' | 'generals'>,
@@ -35,7 +35,7 @@ export function describeCredential(
   const isLive = roster.members().some(({ peer, live }) => live && peer === card.peer);
   const isExpired = isLive && rights !== undefined && rights.expiresAt < runtime.wall();
   const problem =
-    findRevocationProblem(core, card.peer) ?? (isExpired ? 'it has expired' : findCredentialGap(card, rights));
+    findRevocationProblem(core, card.peer) ?? (isExpired ? 'the credential has expired' : findCredentialGap(card, rights));
   return {
     ...(rights && { id: rights.id, endsAt: rights.expiresAt }),
     ...(rights?.roles.includes('issuer') && { issues: true }),
@@ -46,11 +46,11 @@ export function describeCredential(
 
 function findRevocationProblem({ revoked, replica, record, card }: Core, peer: PeerId): string | undefined {
   if (revoked.findList(peer) !== undefined) return NODE_REVOKED;
-  if (revoked.hasRevokedCredential(peer)) return 'it is revoked';
+  if (revoked.hasRevokedCredential(peer)) return 'the credential is revoked';
   const { issuers } = record.revoked(card.org);
   const lastCredential = issuers.size > 0 ? replica.writers.findLastCredential(peer) : undefined;
   return lastCredential && issuers.has(readUnverifiedIssuerId(lastCredential.issuer) ?? '')
-    ? 'its issuing key is revoked'
+    ? 'the issuing key of the credential is revoked'
     : undefined;
 }
 
@@ -78,16 +78,16 @@ function findRights({ writers, tables }: Pick<Core['replica'], 'writers' | 'tabl
   return log && writers.rightsAt({ ...log, seq: Number.MAX_SAFE_INTEGER });
 }
 
-/** Returns what this node cannot do with its credential, where these are required. */
+/** If credentials are required, returns why this node's credential is insufficient. */
 export function findOwnCredentialGap(core: Core): { readonly message: string; readonly fix: string } | undefined {
   const { replica, card } = core;
   const problem = replica.writers.requirement && describeCredential(core, card)?.problem;
   if (problem === undefined) return undefined;
-  const fix = 'Get one that fits the roles and generals of this node: `mindmesh org nodes` says how.';
-  return { message: `the credential of this node does not allow its work: ${problem}`, fix };
+  const fix = 'Get a credential that covers the roles and generals of this node. Run `mindmesh org nodes` for the steps.';
+  return { message: `this node has no valid credential for its work: ${problem}`, fix };
 }
 
-/** Returns why partners refuse this node, if it is an orchestrator that has no credential and waits for none. */
+/** Returns why partners reject this node, if it is an orchestrator with neither a credential nor a pending one. */
 export function findPartnerCredentialGap({
   card,
   orgPolicy,
@@ -96,8 +96,8 @@ export function findPartnerCredentialGap({
   const partners = orgPolicy.orgs().map(({ name }) => name);
   if (partners.length === 0 || !card.roles.includes('orchestrator') || membership.facts()) return undefined;
   return {
-    message: `this node has no credential, so it cannot work with ${partners.join(', ')} of orgs.yaml`,
-    fix: `Give it the issuing key, or run \`mindmesh join\` with an invite. An org that never had keys begins with \`mindmesh org init ${card.org}\`; if they are lost, follow "A lost root key" in docs/organisations.md.`,
+    message: `this node has no credential, so it cannot work with the partners in orgs.yaml (${partners.join(', ')})`,
+    fix: `Copy the issuing key to this node, or run \`mindmesh join\` with an invite. If the org has no keys yet, run \`mindmesh org init ${card.org}\`. If its keys are lost, follow "A lost root key" in docs/organisations.md.`,
   };
 }
 
@@ -116,14 +116,14 @@ export function createRequireCredentialsStep({ org }: Config, core: Core): Lifec
       ? markRevoked(core, firstSeenAt)
       : org.requireCredentials && tryRequireCredentials(core));
     if (typeof problem === 'string' && problem !== lastProblem) {
-      const fix = 'See `mindmesh org nodes`. Revoke nodes that are gone for good.';
-      runtime.log.warn({ problem, fix }, 'credentials are not required yet');
+      const fix = 'Run `mindmesh org nodes`, and revoke the nodes that have been removed permanently.';
+      runtime.log.warn({ problem, fix }, 'org.requireCredentials is not in effect yet');
     }
     lastProblem = typeof problem === 'string' ? problem : '';
   };
   const watch = () => {
     check()
-      .catch((error: unknown) => runtime.log.warn({ problem: errorMessage(error) }, 'credentials cannot be required'))
+      .catch((error: unknown) => runtime.log.warn({ problem: errorMessage(error) }, 'cannot apply org.requireCredentials'))
       .finally(() => {
         cancel = runtime.after(CHECK_INTERVAL_MS, watch, 'poll');
       });
@@ -168,31 +168,31 @@ async function recordRequirement({ replica, card, runtime }: Core, requirement: 
   await replica.append({ v: WIRE_VERSION, type: 'card', at, card, ...requirement });
 }
 
-/** Returns what is still missing. */
+/** Returns the unmet precondition, if any. */
 async function tryRequireCredentials(core: Core): Promise<string | undefined> {
   const { replica, runtime, isReady } = core;
-  if (!isReady()) return 'this node does not have all records yet';
+  if (!isReady()) return 'this node has not finished replicating';
   const nodes = (await listLoggedNodes(core)).flatMap(({ card }) => (core.revoked.findList(card.peer) ? [] : [card]));
   const lacking = nodes.flatMap((node) => {
     const problem = describeCredential(core, node)?.problem;
     return problem === undefined ? [] : [`${node.name}: ${problem}`];
   });
   if (!isIssuer(core)) return 'this node has no issuing key';
-  if (lacking.length > 0) return `nodes without a credential that fits: ${lacking.join(', ')}`;
-  // Others may still hold logs that this node has forgotten.
+  if (lacking.length > 0) return `nodes without a valid credential: ${lacking.join(', ')}`;
+  // Other nodes may still hold logs that have expired here.
   const floors = await core.store.disk.floors();
   const past = floors.filter((log) => replica.pastLengthOf(log) > 0).sort((a, b) => compareText(b.epoch, a.epoch));
   const forgotten = past
     .slice(0, MAX_FORGOTTEN_LOGS)
     .map(({ origin, epoch, length }) => [origin, epoch, length] as const);
   await recordRequirement(core, { required: toLogLengths([...forgotten, ...replica.have()]), revoked: {} });
-  runtime.log.info({ nodes: nodes.length }, 'the org requires credentials from now on');
+  runtime.log.info({ nodes: nodes.length }, 'the org now requires credentials');
   return undefined;
 }
 
 /**
  * Returns the nodes whose logs are stored here, including offline ones, which would otherwise be locked out when they
- * return. Nodes that are gone for good can be revoked, and are forgotten after the retention period.
+ * return. Permanently removed nodes can be revoked, and expire after the retention period.
  */
 export async function listLoggedNodes({ replica, card }: Core): Promise<readonly Row<'cards'>[]> {
   const writers = new Set<string>(replica.have().map(([peer]) => peer));

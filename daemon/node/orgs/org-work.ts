@@ -65,7 +65,7 @@ const APPROVAL_OFFER: OfferedGeneral = {
   capacity: 1_000,
 };
 
-/** The parts of a node that work with other orgs needs. */
+/** The components of a node that cross-org work needs. */
 export interface OrgWorkCore
   extends Pick<Core, 'card' | 'replica' | 'runtime' | 'dispatcher' | 'announcer' | 'late' | 'redact'> {
   readonly store: Pick<Core['store'], 'tables'>;
@@ -77,7 +77,7 @@ export interface OrgWorkCore
   readonly blobs?: Blobs;
 }
 
-/** Composes the work across the border: what this org borrows from others, and what it does for them. */
+/** Composes cross-org work: borrowing generals from partners, and lending generals to them. */
 export function composeOrgWork(core: OrgWorkCore, parts: OrgWorkParts): OrgWork {
   const { card, replica: journal, store, runtime } = core;
   const { policy, border } = parts;
@@ -186,8 +186,8 @@ function servePartners(core: OrgWorkCore, parts: OrgWorkParts, store: (event: Me
   const texts = blobs && new LentTexts({ ...logs, blobs });
   const codeFor = async (org: string, task: string) => {
     const reply = await grantSharedCode(org, task, { ...logs, policy, access: parts.repository });
-    // The other org learns the same reason, but the fix is here.
-    if (reply.type === 'refused') runtime.log.warn({ org, task, reason: reply.reason }, 'another org got no code');
+    // The partner receives the same reason, but only this org can fix it.
+    if (reply.type === 'refused') runtime.log.warn({ org, task, reason: reply.reason }, 'denied the request of a partner org for source code');
     return reply;
   };
   const answering = new BorderHandler(
@@ -233,7 +233,7 @@ function createForwardingGeneral(core: OrgWorkCore, borrowed: BorrowedGenerals):
   const { card, replica: journal, store, dispatcher, runtime, metrics: meter, announcer, late, redact } = core;
   const isReady = () => core.isReady?.() ?? true;
   const general = new General(
-    // Another node asks the other org for the same task.
+    // No drain time: another node requests the same task from the partner.
     { self: card, generals: card.generals, drainMs: 0 },
     {
       ...createDefaultParts(card),

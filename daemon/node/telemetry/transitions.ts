@@ -13,10 +13,10 @@ export interface TransitionParts extends EventHistoryParts {
   readonly runtime: Pick<Runtime, 'log'>;
 }
 
-/** Counts the transitions that this node itself records, so that the sum over all nodes has each of them once. */
+/** Counts only the transitions that this node records, so that a sum over all nodes counts each once. */
 export function countTransitions(parts: TransitionParts): void {
   const { meter, journal } = parts;
-  // Prometheus sees no increase in the first value of a series.
+  // Initialised to 0, because Prometheus sees no increase in the first sample of a series.
   for (const state of TASK_STATES) meter.count('mindmesh_task_transitions_total', { state }, 0);
   for (const state of SESSION_STATES) meter.count('mindmesh_session_transitions_total', { state }, 0);
   for (const phase of RUN_PHASES) meter.count('mindmesh_run_transitions_total', { phase }, 0);

@@ -14,7 +14,7 @@ import { type Database, SUBLEVELS } from '../tables.ts';
 export interface SalvageOptions {
   /** The damaged store, which is only read. */
   readonly from: string;
-  /** A new folder, for the caller to delete. */
+  /** A new directory, which the caller deletes. */
   readonly scratch: string;
   /** The new store. */
   readonly to: string;
@@ -33,12 +33,12 @@ export async function salvageStore({ from, scratch, to, verify, signal }: Salvag
   await copyReadable(from, scratch, signal);
   await repairDatabase(scratch);
   await mkdir(to, { mode: 0o700 });
-  // A repaired database may answer a look-up with an older value. Its iterators do not.
+  // A repaired database may return a stale value for a lookup. Its iterators do not.
   await using source: Database = new Level<string, Buffer>(scratch, { valueEncoding: 'buffer' });
   await using target: Database = new Level<string, Buffer>(to, { valueEncoding: 'buffer' });
   await Promise.all([source.open(), target.open()]);
   const logs = new ChainVerifier(verify);
-  // Its row may be lost; if not, it replaces this one.
+  // A default, in case the schema row is lost.
   let batch = target.batch().put(`!${SUBLEVELS.meta}!${SCHEMA_KEY}`, Buffer.from(String(SCHEMA)));
   let bytes = 0;
   for await (const [key, value] of source.iterator()) {
@@ -63,7 +63,7 @@ async function copyReadable(from: string, to: string, signal: AbortSignal): Prom
       if (isJournal(name)) await copyFile(source, copy);
       if (isTableFile(name)) await copyTable(source, copy);
     } catch (error) {
-      // Nothing can be read of this file.
+      // The file is unreadable and is skipped. Errors other than damage are rethrown.
       asDamage(name, error);
     }
   }
@@ -77,7 +77,7 @@ async function copyTable(source: string, copy: string): Promise<void> {
   await invalidateBlocks(copy, bad);
 }
 
-/** Writes a MANIFEST for the files that are there. `level` exports classic-level's class, but not its types. */
+/** Writes a MANIFEST for the existing files. `level` exports classic-level's class, but not its types. */
 function repairDatabase(dir: string): Promise<void> {
   return (Level as typeof Level & { repair(location: string): Promise<void> }).repair(dir);
 }

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { isTableFile } from '../files/names.ts';
 import { asDamage, type FileDamage, verifyFile } from '../files/verify.ts';
 
-/** Byte budget of one round, once for changed files and once for unchanged ones. A file that was begun is finished. */
+/** Byte budget per round, applied separately to changed and to unchanged files. The last file may exceed it. */
 const ROUND_BYTES = 48 * 1024 * 1024;
 
 interface FileState {
@@ -25,7 +25,7 @@ export class Scrubber {
     this.#roundBytes = roundBytes;
   }
 
-  /** @param files all that are in use */
+  /** @param files all files in use */
   async round(files: readonly string[]): Promise<readonly FileDamage[]> {
     const found: FileDamage[] = [];
     const changed: FileState[] = [];

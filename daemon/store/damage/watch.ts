@@ -9,7 +9,7 @@ import { Scrubber } from './scrubber.ts';
 
 export interface DamageWatchOptions {
   readonly dir: string;
-  /** What was found before the store was opened. */
+  /** Damage found before the store was opened. */
   readonly problem: string | undefined;
 }
 
@@ -69,7 +69,7 @@ export class DamageWatch {
   /** Runs a round now, or joins the one in progress. */
   scrub(): Promise<void> {
     this.#scrubbing ??= this.#round()
-      .catch((error: unknown) => this.#parts.log.warn({ problem: errorMessage(error) }, 'the store cannot be verified'))
+      .catch((error: unknown) => this.#parts.log.warn({ problem: errorMessage(error) }, 'cannot verify the store'))
       .finally(() => {
         this.#scrubbing = undefined;
       });
@@ -94,15 +94,15 @@ export class DamageWatch {
     const { db, log } = this.#parts;
     const warn = (error: unknown) => log.warn({ problem: errorMessage(error) }, 'cannot write to the damaged store');
     await writeMark(this.#dir, problem).catch(warn);
-    // What a damaged journal held is still in memory. Compacting a range without rows writes it to a table file.
+    // The rows of a damaged journal are still in memory. Compacting an empty range flushes them to a table file.
     await db.compactRange('\0', '\0').catch(warn);
   }
 
   async #round(): Promise<void> {
     if (this.#isStopped || this.#problem !== undefined) return;
     const files = await this.#listLiveFiles();
-    if (!files.some(isJournal)) return this.report('its journal is missing');
-    if (!files.some(isManifest)) return this.report('its MANIFEST is missing');
+    if (!files.some(isJournal)) return this.report('the journal file is missing');
+    if (!files.some(isManifest)) return this.report('the MANIFEST file is missing');
     const [damage] = await this.#verify(this.#parts.scrubber, files);
     if (damage) this.report(describeDamage(damage));
   }

@@ -1,6 +1,6 @@
 import crc32c from 'crc-32/crc32c.js';
 
-/** A file of LevelDB does not have the format or the checksum that it was written with. */
+/** A LevelDB file has an invalid format or checksum. */
 export class CorruptionError extends Error {}
 
 const MASK_DELTA = 0xa282ead8;

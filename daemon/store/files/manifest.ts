@@ -20,7 +20,7 @@ const TAGS = { comparator: 1, journal: 2, compactPointer: 5, deletedFile: 6, new
 export async function readCurrent(path: string): Promise<string> {
   const text = await readFile(path, 'latin1');
   if (text.endsWith('\n') && isManifest(text.slice(0, -1))) return text.slice(0, -1);
-  throw new CorruptionError('it does not name a MANIFEST');
+  throw new CorruptionError('the file does not name a MANIFEST');
 }
 
 /** @throws CorruptionError */

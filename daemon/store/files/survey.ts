@@ -6,17 +6,17 @@ import { asDamage, type FileDamage } from './verify.ts';
 
 /** What LevelDB would find in a closed store. */
 export interface StoreSurvey {
-  /** The journals that it would replay, also one that is missing. */
+  /** The journals that LevelDB would replay, including a missing one. */
   readonly journals: readonly string[];
   readonly tables: readonly string[];
-  /** Why it must not open the store: it would not know which table files to keep. */
+  /** Damage that forbids opening the store, because LevelDB would not know which table files to keep. */
   readonly lost?: FileDamage;
 }
 
 /** Reads CURRENT and the MANIFEST, and changes nothing. */
 export async function surveyStore(dir: string): Promise<StoreSurvey> {
   const names = await readdir(dir);
-  // Until these exist, a first start that was killed has left nothing to lose.
+  // Without these files the first start was interrupted, and there is no data to lose.
   if (!names.some((name) => name === CURRENT || isJournal(name) || isTableFile(name))) return EMPTY_SURVEY;
   let file = CURRENT;
   try {
@@ -26,7 +26,7 @@ export async function surveyStore(dir: string): Promise<StoreSurvey> {
     // A table file that the MANIFEST does not list is left over from a crash only if the journal is still there.
     const unlisted = names.includes(oldest) ? undefined : names.find((name) => isTableFile(name) && !tables.has(name));
     if (unlisted)
-      return { ...EMPTY_SURVEY, lost: { file, problem: `it is truncated or outdated: it does not list ${unlisted}` } };
+      return { ...EMPTY_SURVEY, lost: { file, problem: `the file is truncated or outdated and does not list ${unlisted}` } };
     const later = names.filter((name) => isJournal(name) && Number.parseInt(name, 10) > journal);
     return { journals: journal === 0 ? later : [oldest, ...later], tables: [...tables] };
   } catch (error) {

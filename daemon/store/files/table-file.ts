@@ -18,7 +18,7 @@ const MAGIC = 0xdb4775248b80fb57n;
 const SNAPPY = 1;
 
 /**
- * Returns the blocks with a wrong checksum. The addon never lets LevelDB verify them.
+ * Returns the blocks with a wrong checksum. The Node addon never enables LevelDB's own verification.
  * @throws CorruptionError if the footer or an index is damaged, so that the blocks cannot be found
  */
 export async function findBadBlocks(path: string): Promise<readonly Block[]> {
@@ -46,7 +46,7 @@ async function listBlocks(file: FileHandle): Promise<readonly Block[]> {
   const { size } = await file.stat();
   const footer = await readAt(file, Math.max(0, size - FOOTER_BYTES), FOOTER_BYTES);
   if (footer.length < FOOTER_BYTES || footer.readBigUInt64LE(FOOTER_BYTES - 8) !== MAGIC) {
-    throw new CorruptionError('it is truncated, or its footer is overwritten');
+    throw new CorruptionError('the file is truncated, or its footer is corrupt');
   }
   const cursor = new ByteCursor(footer);
   const [metaIndex, index] = [readBlockHandle(cursor), readBlockHandle(cursor)];
@@ -57,7 +57,7 @@ async function listBlocks(file: FileHandle): Promise<readonly Block[]> {
 async function readIndexBlock(index: Block, file: FileHandle, fileBytes: number): Promise<readonly Block[]> {
   const isInside = index.offset + index.size < fileBytes;
   const stored = isInside ? await readAt(file, index.offset, index.size + TRAILER_BYTES) : Buffer.alloc(0);
-  if (!hasValidChecksum(stored, index)) throw new CorruptionError('its index has a wrong checksum');
+  if (!hasValidChecksum(stored, index)) throw new CorruptionError('the index block has a wrong checksum');
   const content = stored.subarray(0, index.size);
   const bytes = stored[index.size] === SNAPPY ? uncompress(content) : content;
   const cursor = new ByteCursor(bytes.subarray(0, bytes.length - 4 * (1 + bytes.readUInt32LE(bytes.length - 4))));

@@ -10,7 +10,7 @@ export interface FileDamage {
   readonly problem: string;
 }
 
-export const FILE_MISSING = 'it is missing';
+export const FILE_MISSING = 'the file is missing';
 
 /**
  * Verifies all checksums of one file of a store.
@@ -33,7 +33,7 @@ export function asDamage(file: string, error: unknown): FileDamage {
   if (error instanceof CorruptionError) return { file, problem: error.message };
   const code = error instanceof Error && 'code' in error ? error.code : undefined;
   if (code === 'ENOENT') return { file, problem: FILE_MISSING };
-  if (code === 'EIO') return { file, problem: 'the disk cannot read it' };
+  if (code === 'EIO') return { file, problem: 'I/O error while reading the file' };
   throw error;
 }
 

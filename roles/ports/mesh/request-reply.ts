@@ -28,7 +28,7 @@ export function requestOnce(
   };
   // A node that is shutting down may neither open the stream nor refuse it.
   send().catch((error: unknown) => {
-    runtime.log.debug({ peer, protocol, problem: errorMessage(error) }, 'a node of the org was not asked');
+    runtime.log.debug({ peer, protocol, problem: errorMessage(error) }, 'cannot send a request to a peer');
     resolve(undefined);
   });
   return promise.finally(cancel);

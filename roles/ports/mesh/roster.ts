@@ -10,7 +10,7 @@ export interface Member {
    * this node itself.
    */
   readonly live: boolean;
-  /** Live, but silent for longer than two presence intervals. */
+  /** Live, but not heard from for more than two presence intervals. */
   readonly quiet: boolean;
   readonly connected: boolean;
   /** Monotonic milliseconds at which the last newer presence arrived. */
@@ -22,7 +22,7 @@ export interface Member {
 export interface Roster {
   /** Returns every node heard of since the start, including this one. */
   members(): readonly Member[];
-  /** Calls `listener` when a node came or went, or when its card, readiness or load changed. */
+  /** Calls `listener` when a node joins or leaves, or when its card, readiness or load changes. */
   onChange(listener: () => void): void;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Counts the frames that a link has not accepted yet. A handler that answers frames must stop reading while the peer does
- * not read its answers; otherwise they pile up in memory.
+ * Counts the frames that a link has not accepted yet. A handler must stop reading requests while the peer does not read
+ * its responses, or they pile up in memory.
  */
 export class SendBacklog {
   readonly #limit: number;

@@ -7,13 +7,11 @@ import { compareText } from '../../../protocols/ids.ts';
  */
 export const PROJECTION_TABLES = {
   /**
-   * Event id, and `mac:` + verified signature → lowest position of the event's record among all copies. A repeat is
+   * Event id, and `mac:` + verified signature → lowest position of the event's record among all copies. A duplicate is
    * recognised by either key (I2).
    */
   ids: 'ids',
-  /**
-   * Hash of what happened → events that report it. Two hooks may report one act, and two aggregators may receive it.
-   */
+  /** Hash of an action on the forge → events that report it. Several webhooks or aggregators may report one action. */
   acts: 'acts',
   /** Subject of a group of alerts → its state in the newest event. */
   alertGroups: 'alert_groups',
@@ -86,15 +84,13 @@ export const PROJECTION_TABLES = {
   codeGenerations: 'code_generations',
   codeGenerationsByStatus: 'code_generations_status',
   codeGenerationsByCreatedAt: 'code_generations_created_at',
-  /**
-   * (table, id) → position of the record behind a conversation or a code generation, and facts that those tables lack.
-   */
+  /** (table, id) → position of the record behind a conversation or a code generation, and additional fields. */
   agentRows: 'agent_rows',
   /** (subject, hash of a text) → latest verdict of a person on it. */
   approvals: 'approvals',
   /** (event id, slot, key) → a request for a person's approval, pending or answered. */
   approvalsAsked: 'approvals_asked',
-  /** (subject, hash of a text) → event that began its development. */
+  /** (subject, hash of a text) → event that started its development. */
   developments: 'developments',
   /** Key of a pull request's effect → issue and text that it was made for. */
   developedPulls: 'developed_pulls',
@@ -127,9 +123,9 @@ export const PROJECTION_TABLES = {
   outcomes: 'outcomes',
   /** (subject of a pull request, id of a remark) → its outcomes that are counted. */
   remarks: 'remarks',
-  /** (route, subject, event id) → the variant that got the event, and what became of its tasks. */
+  /** (route, subject, event id) → the variant that got the event, and the outcome of its tasks. */
   trials: 'trials',
-  /** (repository in lower case, id) → what somebody taught its reviewers, or that it is forgotten. */
+  /** (repository in lower case, id) → a lesson or its tombstone. */
   lessons: 'lessons',
   /** (origin, epoch, seq) → why a record could not be read (L3). */
   unreadable: 'unreadable',

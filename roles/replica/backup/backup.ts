@@ -32,7 +32,7 @@ export interface BackupParts {
 
 /**
  * Yields the bytes of a backup of everything that was synced at the time of the call: every log from its floor to its
- * head. Logs only grow, so these parts stay unchanged while the node goes on writing, and together they are a state
+ * head. Logs only grow, so these parts stay unchanged while the node keeps writing, and together they are a state
  * that the whole mesh could have (L4).
  */
 export async function* streamBackup(
@@ -58,7 +58,7 @@ export async function* streamBackup(
   for (const head of heads) {
     for await (const frame of streamLogFrames(head, disk)) yield writer.add(frame);
   }
-  // After the logs, so that they cover what the retention has dropped meanwhile.
+  // After the logs, so that the totals cover records that retention has dropped in the meantime.
   for await (const totals of streamUsageTotals(tables)) yield writer.add(encodeFrame(totals));
   // Blobs go last: each was stored before the record that refers to it.
   for await (const frame of streamBlobFrames(blobs)) yield writer.add(frame);
@@ -75,7 +75,7 @@ function sumLengths(heads: readonly SignedHead[]): number {
 
 async function* streamLogFrames(head: SignedHead, disk: Disk): AsyncGenerator<Uint8Array> {
   for (let from = 0; from < head.length; ) {
-    // Never past the head of the call, which is signed, so that a batch can end there.
+    // Stop at the head taken at the start. It is signed, so a batch can end there.
     const limits = { records: Math.min(LIMITS.groupRecords, head.length - from), bytes: LIMITS.groupBytes };
     const batch = await disk.read(head, from, limits);
     if (batch !== undefined) yield encodeBatch(batch);

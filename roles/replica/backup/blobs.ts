@@ -15,7 +15,7 @@ export interface BlobPiece {
   readonly note: BlobMetadata;
 }
 
-/** Yields all current blobs, part by part. Leaves out a blob that is deleted meanwhile. */
+/** Yields all current blobs, part by part. Skips a blob that is deleted in the meantime. */
 export async function* streamBlobFrames(blobs: Pick<BlobStore, 'notes' | 'get'>): AsyncGenerator<Uint8Array> {
   for (const [name, { at, eventId, kind }] of await blobs.notes()) {
     const bytes = await blobs.get(name);

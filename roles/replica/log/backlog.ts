@@ -16,10 +16,7 @@ export interface BacklogParts {
 
 /** A bulk transfer has ended once no full batch has arrived for this long. */
 const QUIET_MS = 20;
-/**
- * A bulk transfer that lasts longer than this is projected while it arrives, which takes the other half of the
- * processor.
- */
+/** A longer bulk transfer is projected while it arrives, which halves its share of the CPU. */
 const MAX_DEFER_MS = 10_000;
 /** A batch of at least this size is likely followed by more. */
 const BULK_BYTES = (LIMITS.groupBytes * 3) / 4;

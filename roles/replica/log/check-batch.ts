@@ -19,14 +19,14 @@ export function checkShape(batch: Batch, from: PeerId): void {
   const problem = findShapeProblem(records.length, totalRecordBytes(records));
   if (problem) throw new MeshError('frame-malformed', { peer: from, problem });
   if (head.length !== batch.from + records.length) {
-    throw new MeshError('frame-malformed', { peer: from, problem: 'its head does not match its records' });
+    throw new MeshError('frame-malformed', { peer: from, problem: 'the head of the batch does not match its records' });
   }
 }
 
 function findShapeProblem(records: number, bytes: number): string | undefined {
   if (records === 0) return 'the batch is empty';
-  if (records > LIMITS.groupRecords) return `the batch has ${records} records`;
-  if (bytes > LIMITS.groupBytes) return `the batch has ${bytes} bytes`;
+  if (records > LIMITS.groupRecords) return `the batch has too many records (${records})`;
+  if (bytes > LIMITS.groupBytes) return `the batch is too large (${bytes} bytes)`;
   return undefined;
 }
 

@@ -40,7 +40,7 @@ export class Floors {
   }
 
   /**
-   * Returns whether this node lacks records before a floor that a peer announces.
+   * Returns whether this node is missing records before a floor that a peer announces.
    * @throws MeshError `head-forged`.
    */
   lacks(floor: SignedHead, from: PeerId): boolean {
@@ -70,12 +70,12 @@ export class Floors {
     return this.#parts.oldEvents.listKeptDigests();
   }
 
-  /** True if an event is open here, but has ended long ago if a peer's floor is right. */
+  /** True if an event is open here, although a peer's floor implies that it ended long ago. */
   isDisputed(eventId: EventId): boolean {
     return this.#parts.oldEvents.isDisputed(eventId);
   }
 
-  /** Returns for how many more milliseconds a peer with the same retention keeps what this node lacks of a log. */
+  /** Returns how many more milliseconds a peer with the same retention keeps the records that this node is missing. */
   keptForMs(log: LogId): Promise<number> {
     const { heads, oldEvents } = this.#parts;
     return oldEvents.keptForMs(log, heads.lengthOf(log));
@@ -117,8 +117,7 @@ export class Floors {
   }
 
   /**
-   * Forgets a log that has ended and of which nothing is left here. It is not listed any more, and peers that still have
-   * records of it bring it back.
+   * Stops listing a log that has ended and has no records left here. Peers that still have records of it restore it.
    */
   retire(log: LogId): void {
     this.#parts.heads.retire(log);
@@ -136,7 +135,7 @@ export class Floors {
     heads.open(head).floor = head;
   }
 
-  /** Returns the final heads of those of these logs that have no records left, retired or not. */
+  /** Returns the final heads of the given logs that have no records left, retired or not. */
   async findPastHeads(logs: readonly LogId[]): Promise<readonly SignedHead[]> {
     const { disk, heads } = this.#parts;
     const isPast = (log: LogId) => heads.pastLengthOf(log) > 0 || heads.get(log)?.floor?.length === heads.lengthOf(log);

@@ -30,7 +30,7 @@ export class FlushRule {
     for (const { records } of batches) this.#bytes += totalRecordBytes(records);
     // No record would restore these rows after a crash, or the records are about to be dropped.
     const isIrreplaceable = hasNotes || floors.length > 0;
-    // Cards decide which records count (T2), so a start must know them before it projects any.
+    // Cards determine which records are valid (T2), so startup must know them before it projects any.
     const hasCard = entries.some(({ decoded }) => decoded.ok && decoded.record.type === 'card');
     const isOverLimit =
       rows > this.#maxRows ||

@@ -81,14 +81,14 @@ export class GroupWriter {
     return joined;
   }
 
-  /** Skips what cannot be written: commit listeners write it afterwards. */
+  /** Skips a record that cannot be added. Commit listeners write it afterwards. */
   #join(record: MeshRecord): readonly CommitItem[] {
     try {
       return this.#parts.own.add(record);
     } catch (error) {
       this.#parts.runtime.log.error(
         { type: record.type, problem: errorMessage(error) },
-        'record left out of its group',
+        'cannot add a record to its commit group',
       );
       return [];
     }

@@ -25,7 +25,7 @@ export interface ReceivedItem extends GroupItem {
   readonly batch: Batch;
   /** True if only its records are written for now, and its rows later. */
   readonly deferred: boolean;
-  /** Its records, before it is known whether they count. Absent if it is deferred. */
+  /** The decoded records, before authorisation. Undefined if the batch is deferred. */
   readonly decoded?: readonly DecodedRecord[];
 }
 
@@ -54,7 +54,7 @@ interface NoteItem extends GroupItem {
   readonly ops: readonly TableOp[];
 }
 
-/** Corrects the tables after a change of which records count. It is written alone. */
+/** Corrects the tables after the set of authorised records has changed. Written in a group of its own. */
 interface ReviewItem extends GroupItem {
   readonly kind: 'review';
 }
@@ -101,7 +101,7 @@ export function buildGroupContent(
   };
 }
 
-/** Returns one run per log: a node that had to give up its epoch may write to two logs in one group. */
+/** Returns one run per log: a node that had to abandon its epoch may write to two logs in one group. */
 function groupByLog(items: readonly OwnItem[]): OwnItem[][] {
   return [...Map.groupBy(items, (item) => logKey(item.log)).values()];
 }

@@ -14,8 +14,8 @@ import type { Heads } from './heads.ts';
 import type { OwnLog } from './own-log.ts';
 
 /**
- * Result of a batch. applied: written and synced · known: it brought nothing new · gap: records before it are missing ·
- * quarantined: dropped, because its log is quarantined.
+ * Result of applying a batch. `applied`: written and synced. `known`: nothing new. `gap`: earlier records are missing.
+ * `quarantined`: dropped, because its log is quarantined.
  */
 export type ApplyResult = 'applied' | 'known' | 'gap' | 'quarantined';
 

@@ -36,7 +36,7 @@ const TEXT_FIELDS: { readonly [T in RecordType]: RecordFields<T> } = {
   usage: [],
   'usage-totals': [],
   outcomes: [],
-  // Masked before it is cut to its limit, which a mask could exceed.
+  // Masked before it is truncated, because masking afterwards could exceed the limit.
   lesson: [],
   action: ['payload'],
   conversation: ['analysis', 'text'],

@@ -24,7 +24,7 @@ export interface OldEventsOptions {
   readonly keepMs: number;
 }
 
-/** These say that their writer holds a task, or no longer does. In the log of another node they would be false. */
+/** Records that state whether their writer holds a task. They would be false in another node's log. */
 const HOLDER_RECORD_TYPES: ReadonlySet<RecordType> = new Set(['accepted', 'started', 'failed', 'handed-back']);
 
 /**
@@ -90,7 +90,7 @@ export class OldEvents {
     const isYoung = (eventId: EventId) => isReceivedAfter(eventId, cutoff, tables);
     const exclusions = floor.origin === this.#options.self ? {} : { leftOut: HOLDER_RECORD_TYPES };
     const records = await reissue(floor, { journal, tables, isIncluded: isYoung, ...exclusions });
-    if (records > 0) runtime.log.warn({ log: logKey(floor), records }, 'records of open events kept despite a floor');
+    if (records > 0) runtime.log.warn({ log: logKey(floor), records }, 'reissued the records of open events that a peer has already expired');
   }
 
   async forgetBelow(floor: SignedHead): Promise<void> {

@@ -21,7 +21,7 @@ export interface OwnLogParts {
   readonly runtime: Runtime;
   readonly writers: Writers;
   readonly credentials?: WriterCredentials;
-  /** Removes secrets from everything this node writes itself. Absent: records are written unchanged. */
+  /** Masks secrets in everything that this node writes. */
   readonly redact: Redact;
   /**
    * Returns the epoch of a boot, given a new ULID and this node's earlier epochs. Default `nextEpoch`; tests replace it
@@ -105,7 +105,7 @@ export class OwnLog {
     return [this.#appendToChain(checkRecord(this.#withCredential(card))), this.#appendToChain(checked)];
   }
 
-  /** True if the log lacks the current credential of this node. */
+  /** True if the log does not contain this node's current credential yet. */
   isCredentialDue(): boolean {
     const credential = this.#parts.credentials?.own();
     if (credential === undefined) return false;
@@ -122,7 +122,7 @@ export class OwnLog {
     if (credential === undefined) return card;
     const isNew = this.#lastCredential?.credential !== credential;
     const isIssuer = isNew && credentials?.rightsOf(credential, this.log.origin)?.roles.includes('issuer') === true;
-    // Issuers repeat since when credentials are required, so that nodes learn it whatever part of the logs they get.
+    // Issuers repeat the credential requirement, so that nodes learn it from any part of the logs.
     return { ...(isIssuer && writers.requirement), ...card, ...credential };
   }
 

@@ -41,7 +41,7 @@ export class Quarantine {
     state.quarantined = true;
     const { length } = theirs;
     meter.count('mindmesh_log_forks_total');
-    runtime.log.error({ log: logKey(theirs), length, from }, 'two signed heads of one log disagree');
+    runtime.log.error({ log: logKey(theirs), length, from }, 'log quarantined: two of its signed heads conflict');
     renounce(theirs);
     const row = { at: runtime.wall(), length, ours: toHex(state.pending.hash), theirs: toHex(theirs.hash), from };
     await note([put('quarantine', quarantineKey(theirs), row)]);

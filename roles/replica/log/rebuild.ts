@@ -12,7 +12,7 @@ export interface RebuildParts {
   readonly disk: Disk;
   readonly tables: Tables;
   readonly projector: Projector;
-  /** Default: every record counts, and the next start of the node corrects the tables. */
+  /** Default: every record is accepted, and the next start of the node corrects the tables. */
   readonly writers?: Writers;
 }
 

@@ -45,7 +45,7 @@ async function reissueEvent(eventId: EventId, log: LogId, parts: ReissueParts): 
   const isLost = ({ position }: Fact) => logKey(position) === logKey(log);
   const surviving = new Map(facts.filter((fact) => !isLost(fact)).map((fact) => [contentKey(fact), fact.position]));
   let written = 0;
-  // In their order, because an end must not come before its beginning.
+  // In log order, because an end must not precede its start.
   for (const fact of facts.filter(isLost).sort((a, b) => a.position.seq - b.position.seq)) {
     if (leftOut?.has(fact.record.type)) continue;
     const known = surviving.get(contentKey(fact));

@@ -12,7 +12,7 @@ export interface RenouncedLogsParts {
   readonly runtime: Pick<Runtime, 'log'>;
 }
 
-/** Own logs that were given up (L2), and the new positions of their records about open events. */
+/** This node's abandoned logs (L2), and the new positions of their records about open events. */
 export class RenouncedLogs {
   readonly #parts: RenouncedLogsParts;
   readonly #logs = new Set<string>();
@@ -31,10 +31,10 @@ export class RenouncedLogs {
     try {
       const moved = (from: Position, to: Position) => this.#moved.set(positionKey(from), to);
       const records = await reissue(log, { journal, tables, moved });
-      if (records > 0) runtime.log.warn({ log: key, records }, 'log given up, its open events are written again');
+      if (records > 0) runtime.log.warn({ log: key, records }, 'log abandoned: reissued its open events in a new log');
     } catch (error) {
       // A failed write ends the process. The next start, or the next peer that refuses the log, tries again.
-      runtime.log.error({ log: key, problem: errorMessage(error) }, 'cannot write the open events of a log again');
+      runtime.log.error({ log: key, problem: errorMessage(error) }, 'cannot reissue the open events of an abandoned log');
     }
   }
 

@@ -28,8 +28,8 @@ interface AuthorisationState extends CredentialRequirement {
 const READ_LIMITS = { records: LIMITS.groupRecords, bytes: LIMITS.groupBytes };
 
 /**
- * Corrects the tables when a node learns late which records count (T2), for instance after a partition. The logs of
- * other nodes may meanwhile have brought records that do not.
+ * Corrects the tables when a node learns late which records are authorised (T2), for instance after a partition. Other
+ * nodes' logs may have delivered unauthorised records in the meantime.
  */
 export class TablesReview {
   readonly #parts: TablesReviewParts;
@@ -67,7 +67,7 @@ export class TablesReview {
     const { disk, rows, runtime, writers } = this.#parts;
     const { judgedBy } = writers;
     if (await this.#isOutdated(judgedBy)) {
-      runtime.log.warn({}, 'other records count than before: the tables are rebuilt');
+      runtime.log.warn({}, 'the set of authorised records has changed: rebuilding the tables');
       await rows.whileRebuilt(() => rebuildProjections(this.#parts));
     }
     const row =
@@ -76,11 +76,11 @@ export class TablesReview {
     this.#judgedBy = judgedBy;
   }
 
-  /** True if the tables hold what does not count any more, or lack what counts now. */
+  /** True if the tables contain records that are no longer authorised, or are missing some that now are. */
   async #isOutdated(judgedBy: string): Promise<boolean> {
     const before: AuthorisationState | undefined = this.#judgedBy === '' ? undefined : JSON.parse(this.#judgedBy);
     const now: AuthorisationState | undefined = judgedBy === '' ? undefined : JSON.parse(judgedBy);
-    // Without keys, or with others, records may count again.
+    // If the keys were removed or changed, rejected records may be valid again.
     if (now === undefined || (before !== undefined && before.keys !== now.keys)) return true;
     const floors = new Map((await this.#parts.disk.floors()).map((floor) => [logKey(floor), floor.length]));
     const changed = Object.keys(now.revoked).filter(
@@ -98,7 +98,7 @@ export class TablesReview {
     return false;
   }
 
-  /** True if a record from this position on does not count, and the tables do not say so. */
+  /** True if a record from this position on is unauthorised, but the tables do not mark it so. */
   async #hasNewRefusal({ origin, epoch, length }: SignedHead, start: number): Promise<boolean> {
     const { disk, tables, writers } = this.#parts;
     for (let from = start; from < length; ) {

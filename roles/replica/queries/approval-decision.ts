@@ -4,7 +4,7 @@ import { type Tables, tableKey } from '../../ports/store/tables.ts';
 import { getRow, type Row } from '../tables/rows.ts';
 import type { ConversationRow } from './conversation.ts';
 
-/** What an approval must be for, besides the text. */
+/** What an approval must match, in addition to the text. */
 export type WantedApproval = Pick<Row<'approvals'>, 'round' | 'plan'>;
 
 /** How often the text had been built when it was announced. */

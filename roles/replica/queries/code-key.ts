@@ -3,8 +3,7 @@ import type { Tables } from '../../ports/store/tables.ts';
 import { rangeRows } from '../tables/rows.ts';
 
 /**
- * Returns the key of the org's approval codes. Each node may have written one; that of the lowest peer id counts, so
- * that every node uses the same.
+ * Returns the key of the org's approval codes. Each node may have written one, so all use that of the lowest peer id.
  */
 export async function loadCodeKey(tables: Tables): Promise<string | undefined> {
   const cards = await rangeRows(tables, 'cards');

@@ -3,7 +3,7 @@ import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { type Tables, tableKey } from '../../ports/store/tables.ts';
 import { getRow, type Row } from '../tables/rows.ts';
 
-/** A row of `conversations` with the fields that this table lacks. */
+/** A row of `conversations`, with its additional fields from `agent_rows`. */
 export interface ConversationRow extends Row<'conversations'>, Pick<Row<'agent_rows'>, 'eventId' | 'slot'> {
   /** Hash of the text that the conversation is about. */
   readonly textHash: string;

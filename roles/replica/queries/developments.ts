@@ -14,8 +14,8 @@ export interface IssueText {
 }
 
 /**
- * What became of the latest development of a text.
- * - none: it never began
+ * The state of the latest development of a text.
+ * - none: it never started
  * - building: the developer's task has not ended
  * - proposed: its pull request is open
  * - over: it ended without a pull request, or that was merged or closed
@@ -25,7 +25,7 @@ export type DevelopmentState =
   | { readonly is: 'none' | 'building' | 'over' | 'unattended' }
   | { readonly is: 'proposed'; readonly pull: number };
 
-/** Returns how often the development of a text has begun. */
+/** Returns how often the development of a text was started. */
 export function countDevelopments({ subject, textHash }: IssueText, tables: Pick<Tables, 'get'>): number {
   let count = 0;
   while (getRow(tables, 'developments', developmentKey(subject, textHash, count)) !== undefined) count++;
@@ -43,7 +43,7 @@ export async function loadDevelopmentState(text: IssueText, parts: EventHistoryP
   if (isWaiting || !own.every(isEnded)) return { is: 'building' };
   const pull = await findOpenPull(text, parts);
   if (pull !== undefined) return { is: 'proposed', pull };
-  // An event that is forgotten has ended long ago.
+  // An expired event ended long ago.
   return { is: distribution !== undefined && own.length === 0 ? 'unattended' : 'over' };
 }
 
@@ -63,7 +63,7 @@ async function findOpenPull({ subject, textHash }: IssueText, parts: EventHistor
   return undefined;
 }
 
-/** The events know it sooner than the general that records it, and also know of a reopening. */
+/** Checks the events first: they show a closing before the general records it, and they also show a reopening. */
 async function isPullOpen(subject: string, { status }: Row<'code_generations'>, parts: EventHistoryParts) {
   if (status === 'merged') return false;
   for (const eventId of await loadDecidedEventIds(subject, parts.tables)) {

@@ -13,7 +13,7 @@ export function hasFixCommand({ kind, data: { comment, issue, pullRequest, reade
   return isOnPull && parseCommands(comment?.body ?? '').some(({ name }) => name === 'fix');
 }
 
-/** Whether somebody who may approve commented `/mindmesh fix`, and the developer does not take it as feedback. */
+/** Whether a maintainer commented `/mindmesh fix`, and the developer does not treat it as feedback. */
 export function isFixRequest(event: MeshEvent, tables: Pick<Tables, 'get'>, approvers?: ApproverOptions): boolean {
   const { comment } = event.data;
   if (comment === undefined || !hasFixCommand(event)) return false;

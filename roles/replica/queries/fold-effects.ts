@@ -16,7 +16,7 @@ function foldEffect(intents: readonly FactOf<'intended'>[], reports: readonly Fa
   const first = intents[0] ?? reports[0];
   if (first === undefined) return [];
   const { key, kind, target } = first.record;
-  // Between two nodes their clocks decide the order, which is only displayed.
+  // Across nodes, wall clocks determine the order. It is only used for display.
   const done = reports.toSorted(compareByTime).at(-1);
   const effect = {
     key,

@@ -98,7 +98,7 @@ export function findExecutionStarts(slotFacts: readonly Fact[]): ExecutionStart[
 }
 
 /** Failure of an execution that was interrupted, for instance by a crash, and whose node then handed the task back. */
-const HANDED_BACK_FAILURE = { code: 'left', message: 'the node gave the task back before the execution ended' };
+const HANDED_BACK_FAILURE = { code: 'left', message: 'the node handed the task back before the attempt finished' };
 
 function foldAttempts(slotFacts: readonly Fact[]): Attempt[] {
   const failures = filterByType(slotFacts, 'failed');

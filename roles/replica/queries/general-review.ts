@@ -16,7 +16,7 @@ export interface CurrentPull extends ReviewedHead {
 }
 
 export interface GeneralProgress extends GeneralReview {
-  /** The end that counts. */
+  /** The decisive task result. */
   readonly end?: TaskEnd;
   /** The task that a retry repeats. */
   readonly retry?: RetriedTask;
@@ -33,12 +33,12 @@ export interface ProgressContext {
 
 /** Reconciliation requests a lost review within minutes, if it can. */
 const LOST_GIVE_UP_MS = HOUR_MS;
-/** How long after the end of an event its results may still be on their way to this node. */
+/** How long after an event ends its results may still be replicating to this node. */
 const REPLICATION_MS = 10 * MINUTE_MS;
 /** A task finds a pull request closed a moment before it records that. */
 const CLOSED_SLACK_MS = MINUTE_MS;
 
-/** Returns how far one general is with a head. */
+/** Returns the progress of one general's review of a head. */
 export function deriveGeneralProgress(
   general: string,
   events: readonly ReviewEvent[],
@@ -82,20 +82,21 @@ function narrowTo(general: string, { eventId, at, history, ...event }: ReviewEve
     reason === NOBODY_OFFERS || getRow(tables, 'generals', tableKey(cluster, general))?.status === 'inactive';
   const isAbsent = event.absent.includes(general) || (tasks.length === 0 && waits.length > 0 && waits.every(isOff));
   const ends = event.ends.filter((end) => isOwn(end.general) && !(isAbsent && end.outcome === 'dead'));
-  // The oldest release records no review with its result, and nothing is known of what expired before an upgrade.
+  // compat: 1b75ea3 records no review with its result, and nothing is known about events that expired before an
+  // upgrade.
   const isExpired = history?.event === undefined && history?.distribution === undefined;
   const isDone = isExpired ? !isAbsent : tasks.some(({ done }) => done !== undefined);
   const hasUnrecordedResult = isAsked && ends.length === 0 && isDone;
   return { eventId, at, history, isAsked, tasks, ends, isAbsent, isWaiting: waits.length > 0, hasUnrecordedResult };
 }
 
-/** Undefined if nothing more is to be expected of this event. */
+/** Returns the pending work of this event, or undefined if there is none. */
 function describeWork(event: OwnEvent, facts: CommonFacts, { now }: ProgressContext): GeneralProgress | undefined {
   const { eventId, at, history, tasks, ends, isAbsent, isWaiting } = event;
   if (history === undefined || isAbsent || isOver(history, now)) return undefined;
   const pending = { ...facts, state: 'pending', since: at, eventId } as const;
   if (history.event !== undefined && history.distribution === undefined) return { ...pending, reason: 'queued' };
-  // Once one cluster has reviewed the head, another that is away holds nothing up.
+  // When one cluster has reviewed the head, an unavailable one does not block the review.
   const isComplete = ends.some(({ outcome }) => outcome === 'complete');
   const task = tasks.find((each) => !isEnded(each) && (!isComplete || ['accepted', 'running'].includes(each.state)));
   if (task !== undefined)

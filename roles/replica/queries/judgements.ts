@@ -3,7 +3,7 @@ import { type Judgement, JudgementSchema, REMARKS_JUDGED } from '../../../protoc
 import { KEY_SEPARATOR, sortable, type Tables, tableKey } from '../../ports/store/tables.ts';
 import { getRow } from '../tables/rows.ts';
 
-/** Begins the ids of these actions, so that the other actions of a subject need not be read. */
+/** Prefix of the ids of these actions, so that a subject's other actions need not be read. */
 export const JUDGEMENT_ID_PREFIX = 'verdict-';
 
 export interface RecordedJudgement extends Judgement {

@@ -18,7 +18,7 @@ export async function loadLessons(tables: Tables, repository?: string): Promise<
     .sort((a, b) => b.taughtAt - a.taughtAt || compareText(a.id, b.id));
 }
 
-/** Another org gets none, whatever repository its event names. */
+/** Returns no lessons for another org's event, whichever repository it names. */
 export async function loadEventLessons(event: MeshEvent, tables: Tables): Promise<readonly Lesson[]> {
   return isFromOtherOrg(event) || event.repository === '' ? [] : loadLessons(tables, getLessonRepository(event));
 }

@@ -5,7 +5,7 @@ import { hashRunToken, parseTokenJob } from '../../policy/run-token.ts';
 import type { Tables } from '../../ports/store/tables.ts';
 import { getRow, type Row, rangeRows } from '../tables/rows.ts';
 
-/** A requested run that has not ended, with the facts that people need. */
+/** A requested run that has not ended, with details for display. */
 export interface OpenRunDetails extends OpenRun, Pick<Row<'runs'>, 'eventId' | 'slot' | 'attempt'> {
   readonly kind: NonNullable<Row<'runs'>['requested']>['kind'];
   /** Home cluster of the repository. */
@@ -32,11 +32,11 @@ export async function loadOpenRunRows(tables: Tables): Promise<OpenRunRow[]> {
 /** Returns the run to which an agent's token belongs. @throws MeshError `run-token-refused` */
 export async function findRunByToken(token: string, tables: Tables): Promise<OpenRunRow> {
   const job = parseTokenJob(token);
-  if (job === undefined) throw new MeshError('run-token-refused', { problem: 'it is not the token of a run' });
+  if (job === undefined) throw new MeshError('run-token-refused', { problem: 'the token is not a run token' });
   const tokenHash = hashRunToken(token);
   const row = (await loadOpenRunRows(tables)).find(({ begun }) => begun?.tokenHash === tokenHash);
   if (row !== undefined) return row;
-  throw new MeshError('run-token-refused', { problem: `the job ${job} has ended, or another has taken its place` });
+  throw new MeshError('run-token-refused', { problem: `the job ${job} has ended, or was replaced by a newer job` });
 }
 
 function toRunDetails({ eventId, slot, attempt, requested, admitted }: OpenRunRow): OpenRunDetails {

@@ -4,7 +4,7 @@ import { pickNewestHead } from '../tables/reviews.ts';
 import { getRow } from '../tables/rows.ts';
 import { type EventHistoryParts, loadEventHistory } from './event-histories.ts';
 
-/** Whether a review of a head is under way. A general that no node offers is not waited for. */
+/** Whether a review of a head is in progress. Ignores generals that no node offers. */
 export async function isReviewPending(subject: string, head: string, parts: EventHistoryParts): Promise<boolean> {
   const { tables } = parts;
   const newest = pickNewestHead(getRow(tables, 'pull_heads', subject));

@@ -19,12 +19,15 @@ import { developmentKey } from '../tables/developments.ts';
 import { getRow } from '../tables/rows.ts';
 
 /**
- * Permission lookups are recorded as actions, which older nodes keep too. The action id is derived from the event, and
+ * Permission lookups are recorded as actions, which every release stores. The action id is derived from the event, and
  * the first record with an id wins.
  */
 const PERMISSIONS_SLOT = buildSlotId('permissions');
 
-/** approval: may the actor approve? Never cached · trust: is the author a stranger? May come from a cache. */
+/**
+ * `approval` checks whether the actor may approve, and is never cached. `trust` checks whether the author is an
+ * external contributor, and may be cached.
+ */
 export type LookupPurpose = 'approval' | 'trust';
 
 const NEW_COMMENT_KINDS: readonly string[] = ['issue_commented', 'pr_commented', 'review_commented'];
@@ -96,7 +99,7 @@ export function getPermissionLookup(
   return row?.action_type === PERMISSION_ASKED ? PermissionLookupSchema.safeParse(row.payload).data : undefined;
 }
 
-/** Returns the recorded lookup about the author of an apparent stranger's event. One for an approval serves too. */
+/** Returns the recorded lookup for the author of an apparently untrusted event. An approval lookup also qualifies. */
 export function getAuthorLookup(event: MeshEvent, tables: Pick<Tables, 'get'>): PermissionLookup | undefined {
   const author = findUnconfirmedAuthor(event);
   if (author === undefined) return undefined;
@@ -139,7 +142,7 @@ export function buildPermissionRecord(
   return { v: WIRE_VERSION, type: 'action', at, ...base, actionType: PERMISSION_ASKED, payload, actor };
 }
 
-/** The ids differ, so that no node takes a cached answer, or one about another person, for that of an approval. */
+/** The ids differ by purpose, so that a cached lookup, or one about another user, is never used for an approval. */
 function deriveActionId(eventId: EventId, purpose: LookupPurpose): string {
   const name = purpose === 'approval' ? PERMISSION_ASKED : purpose;
   return `act-${computeDigest([eventId, PERMISSIONS_SLOT, name], 20)}`;

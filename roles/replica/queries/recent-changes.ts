@@ -70,7 +70,7 @@ function classify(row: Row<'events'>): RecentChange['kind'] | undefined {
   return isMonitoringAlert(row) ? 'alert' : undefined;
 }
 
-/** Neither a replay, nor the text of a partner. */
+/** Whether the event is neither a replay nor from a partner. */
 function isOriginal({ causationid, data }: MeshEvent): boolean {
   const hasFacts = (data.deployment ?? data.pullRequest ?? data.alert) !== undefined;
   return hasFacts && causationid === undefined && data.lentTo === undefined;

@@ -3,9 +3,9 @@ import type { Tables } from '../../ports/store/tables.ts';
 import { rangeRows } from '../tables/rows.ts';
 
 /**
- * Returns when a node of the org first ran a build that reconciles, in wall-clock milliseconds. Older heads are left
- * alone, or an upgrade would review every open pull request (W12). Nodes that are gone count too: a new Pod has to
- * recover what was missed while it replaced the old one.
+ * Returns when a node of the org first ran a version that reconciles, in wall-clock milliseconds. Older heads are
+ * skipped, or an upgrade would review every open pull request (W12). Removed nodes count too: a new Pod has to recover
+ * what was missed while it replaced the old one.
  */
 export async function loadReconciliationStart(self: NodeCard, tables: Tables): Promise<number> {
   const cards = (await rangeRows(tables, 'cards')).map(([, { card }]) => card).filter(({ org }) => org === self.org);

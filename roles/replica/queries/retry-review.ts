@@ -16,9 +16,9 @@ export interface RequestedRetry {
 }
 
 /**
- * Retries the reviews of an open pull request that wait for a retry or were given up. Only orchestrators and
+ * Retries the reviews of an open pull request that await a retry or failed permanently. Only orchestrators and
  * aggregators may write the events.
- * @param isWanted chooses among their tasks
+ * @param isWanted filters their tasks
  */
 export async function requestReviewNow(
   subject: string,

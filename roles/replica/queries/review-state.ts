@@ -19,7 +19,7 @@ export interface HeadReview extends HeadEvents {
 /** Open pull requests that one list reads. */
 const MAX_LISTED_PULLS = 5_000;
 
-/** What is furthest behind comes first. */
+/** Least advanced state first. */
 const STATE_ORDER: readonly ReviewProgress['state'][] = ['pending', 'given-up', 'skipped', 'reviewed'];
 const REASON_ORDER: readonly ReviewProgress['reason'][] = [
   'no-node',
@@ -72,7 +72,7 @@ function combine(generals: readonly GeneralProgress[], known: HeadEvents, pull: 
     (a, b) => STATE_ORDER.indexOf(a.state) - STATE_ORDER.indexOf(b.state) || rank(a) - rank(b) || b.since - a.since,
   );
   const undecided = known.events.find(({ history }) => history?.event !== undefined && !history.distribution);
-  // A request for a head that all reviewers have ended with is answered from their results.
+  // A request for a head that all reviewers have finished is answered from their results.
   const isNew = last === undefined || last.state === 'skipped' || last.reason === 'lost';
   if (undecided !== undefined && (isNew || !known.commit?.isForAll))
     return { state: 'pending', reason: 'queued', since: undecided.at, canRetry: false };

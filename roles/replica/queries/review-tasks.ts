@@ -19,10 +19,10 @@ export interface ReviewEvent {
   readonly at: number;
   /** Generals that it asked to review this head. Empty if one of its tasks merely found this head when it began. */
   readonly generals: readonly string[];
-  /** Those of them that no known node offers. */
+  /** The subset of `generals` that no known node offers. */
   readonly absent: readonly string[];
   readonly ends: readonly TaskEnd[];
-  /** Absent if `ends` say all, or its records have expired. */
+  /** Undefined if `ends` is sufficient, or the records have expired. */
   readonly history?: EventHistory;
 }
 
@@ -60,7 +60,7 @@ export async function loadHeadEvents(
       parts,
     );
     if (event !== undefined) events.push(event);
-    // Once their records have expired, only their ids lead to the retries.
+    // After their records have expired, retries can only be found by their derived ids.
     for (const end of listEnds(eventId, tables)) {
       const retryId = deriveRetryId(end);
       if (seen.has(retryId) || !isKnown(retryId, tables)) continue;
@@ -74,7 +74,7 @@ export async function loadHeadEvents(
 
 interface Candidate {
   readonly eventId: EventId;
-  /** Undefined if the tables do not say. */
+  /** Undefined if the tables do not record it. */
   readonly asked: readonly string[] | undefined;
   readonly at: number | undefined;
   /** Whether the event itself asks for a review of this head. */
@@ -110,8 +110,8 @@ function needsHistory({ eventId, asked, isRequest }: Candidate, ends: readonly T
 }
 
 /**
- * For the requests that no decision names: retries, replays, a command about a pull request that no event has
- * described, and whatever the oldest release decided.
+ * Returns the reviewers of a request that no decision names: a retry, a replay, or a command on a pull request that no
+ * event has described. compat: 1b75ea3 names no review in any decision.
  */
 function listAskedReviewers(history: EventHistory, { isRequest }: Candidate, wanted: ReviewedHead): string[] {
   const { event, distribution, tasks } = history;

@@ -14,9 +14,9 @@ interface SteerMessage {
 /** People's orders to a session, as far as this node knows. */
 export interface SessionOrders {
   /**
-   * - go: nothing holds the session back
+   * - go: the session may run
    * - paused: it waits until a person resumes it
-   * - cancelled: it ends for good
+   * - cancelled: it has ended permanently
    */
   readonly state: 'go' | 'paused' | 'cancelled';
   /** Who gave the latest order; empty if nobody did. */

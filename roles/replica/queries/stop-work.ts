@@ -9,16 +9,16 @@ import { type EventHistoryParts, loadEventHistory } from './event-histories.ts';
 import { selectTasksForOrder } from './session-orders.ts';
 import { loadOpenSubjectEventIds } from './subject-events.ts';
 
-/** Who stops the work on which issue, and when by the forge's clock. */
+/** Who stopped the work on which issue, and when, by the forge's clock. */
 type Stop = Pick<MeshEvent, 'subject' | 'actor' | 'time'>;
 
-/** A replay repeats no act of a person. */
+/** Ignores replays, which are not an action of a person. */
 export function isIssueClosing({ kind, causationid, data: { issue } }: MeshEvent): boolean {
   return kind === 'issue_closed' && causationid === undefined && issue?.isPullRequest === false;
 }
 
 /**
- * Cancels what the developer does for the issue of an event and for its parts, and with that its runs.
+ * Cancels the developer's tasks, and thus their runs, for the issue of an event and for its parts.
  * @param at wall-clock time at which the event was received
  * @param textHash only the development of this text. Default: of any.
  */
@@ -47,7 +47,7 @@ async function buildCancellations(
     const history = await loadEventHistory(eventId, parts);
     const development = history.distribution?.development;
     if (development === undefined || (textHash !== undefined && development.textHash !== textHash)) continue;
-    // A late delivery must not stop what was begun after the issue was reopened. Forges report whole seconds.
+    // A late delivery must not stop work that started after the issue was reopened. Forges report whole seconds.
     if (Date.parse(history.event?.time ?? time) >= Date.parse(time) + 1_000) continue;
     const tasks = selectTasksForOrder(history, 'cancel').filter(({ slot }) =>
       hasTrait(generalOfSlot(slot), 'develops'),

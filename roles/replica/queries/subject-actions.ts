@@ -2,7 +2,7 @@ import type * as z from 'zod';
 import { KEY_SEPARATOR, type Tables, tableKey } from '../../ports/store/tables.ts';
 import { getRow } from '../tables/rows.ts';
 
-/** Returns the payloads of a subject's actions of one type, oldest first. Those that do not fit are left out. */
+/** Returns the payloads of a subject's actions of one type, oldest first. Skips those that do not match the schema. */
 export async function loadSubjectActions<T>(
   subject: string,
   { type, schema }: { readonly type: string; readonly schema: z.ZodType<T> },

@@ -17,7 +17,7 @@ export async function loadDecidedEvents(subject: string, tables: Tables): Promis
   return (await loadDecidedEventIds(subject, tables)).flatMap((id) => getEventRow(id, tables) ?? []);
 }
 
-/** Returns their ids, also of events that are not here themselves. */
+/** Returns the ids of a subject's decided events, including events whose own record is not here. */
 export async function loadDecidedEventIds(
   subject: string,
   tables: Tables,
@@ -43,7 +43,7 @@ const PAGE_SIZE = 512;
 export async function* iterateNewestEvents(tables: Tables): AsyncGenerator<Row<'events'>> {
   for (let after: string | undefined; ; ) {
     const rows = await rangeRows(tables, 'events', { ...(after !== undefined && { after }), limit: PAGE_SIZE });
-    for (const [, line] of rows) yield line;
+    for (const [, row] of rows) yield row;
     after = rows.at(-1)?.[0];
     if (after === undefined) return;
   }

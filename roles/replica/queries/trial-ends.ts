@@ -12,9 +12,9 @@ import { loadDecidedEventIds } from './subject-events.ts';
 export const TRIAL_AFTERMATH_MS = 60 * 60_000;
 
 /**
- * Returns what became of a trial, from the records of its event unless that is recorded for good; undefined while its
- * tasks are open.
- * @param firstSince when the first trial of this route on the subject began
+ * Returns the outcome of a trial, or undefined while its tasks are open. Unless a final outcome is recorded, it is
+ * derived from the records of the event.
+ * @param firstSince when the first trial of this route on the subject started
  */
 export async function loadTrialEnd(
   trial: Trial,
@@ -48,9 +48,9 @@ export async function loadTrialEnd(
 }
 
 interface TrialRecords {
-  /** Those of the variant. */
+  /** The variant's tasks. */
   readonly tasks: readonly Task[];
-  /** Those of all routes. */
+  /** The tasks of all routes. */
   readonly all: readonly Task[];
   readonly facts: readonly Fact[];
 }
@@ -68,7 +68,7 @@ async function findFlaw(
     );
   if (variant.isOverridden || isReviewedOutside) return 'overridden';
   const accepted = filterByType(facts, 'accepted').filter(({ record }) => hasSlot(tasks, record));
-  // An older node that publishes for all generals counts no remarks.
+  // compat: b05bbc6 counts no remarks when it publishes for all generals.
   const published = filterByType(facts, 'effect').filter(
     ({ record }) => ['review', 'comment'].includes(record.kind) && !hasSlot(all, record),
   );
@@ -78,7 +78,7 @@ async function findFlaw(
   if (variant.model === undefined) return undefined;
   // A partner's second opinion has the partner's model.
   const own = tasks.filter(({ general }) => variant.generals.includes(general));
-  // An older owner offers a task without its model, and a coding agent has its own.
+  // A coding agent has its own model. compat: b05bbc6 owners offer a task without its model.
   const isOtherModel =
     accepted.some(({ record }) => hasSlot(own, record) && record.model !== variant.model) ||
     own.some(({ done }) => done?.result.agent !== undefined);
@@ -89,7 +89,7 @@ function hasSlot(tasks: readonly Task[], { slot }: Pick<Task, 'slot'>): boolean 
   return tasks.some((task) => task.slot === slot);
 }
 
-/** Looks for another event of the subject that was given out by an owner that does not know the experiment. */
+/** Looks for another event of the subject that was routed by an owner that does not know the experiment. */
 async function findStrayDecision(
   { subject, variant: { route } }: Trial,
   { from, until }: { readonly from: number; readonly until: number },
@@ -107,7 +107,10 @@ async function findStrayDecision(
   return undefined;
 }
 
-/** A log begins with the card of the build that wrote it (L1). The newest card may be that of an upgrade. */
+/**
+ * compat: b05bbc6 has no `models` on its card. Reads the log's first card (L1), because the node may have been upgraded
+ * since.
+ */
 async function isByOlderBuild(position: Position, { journal, tables }: EventHistoryParts): Promise<boolean> {
   const first = await journal.read({ ...position, seq: 0 });
   const { card } =

@@ -36,14 +36,14 @@ export interface CopyParts {
 
 /**
  * Copies the old records of a log that are still needed to the end of this node's log, so that the floor can pass them
- * (L10). Each node copies its own, and orchestrators those of nodes that are gone. Returns what blocks this.
+ * (L10). Each node copies its own, and orchestrators those of removed nodes. Returns what blocks this.
  */
 export async function copyNeededRecords(options: CopyOptions, parts: CopyParts): Promise<readonly RetentionHold[]> {
   const { self, log, overdueAt } = options;
   const isOurs = log.origin === self || (parts.isMember?.(log.origin) === false && isOrchestrator(self, parts.mesh));
-  // The writer reports its own log, unless it runs an older build.
+  // The writer reports its own log. compat: b05bbc6 does not, so the others report it.
   const isReported = findCopyBlocker(parts.mesh)?.by === 'older-builds';
-  // An older build has dropped its records of dead letters, and cannot copy them after its upgrade.
+  // compat: b05bbc6 has dropped its records of dead letters, and cannot copy them after its upgrade.
   const isOrphaned = ({ record, verdict }: ClassifiedRecord) =>
     verdict.is === 'needed' && verdict.item?.kind === 'dead-letter' && record.at <= overdueAt;
   const isDue = (each: ClassifiedRecord) => (isOurs || isReported ? each.verdict.is === 'needed' : isOrphaned(each));
@@ -93,12 +93,12 @@ function buildCopy(
   });
   const refuseWithProblem = (problem: string) => refuse((item) => ({ by: 'refusal', item, problem }));
   const obstacle = findCopyBlocker(mesh);
-  // The newest record of a conversation counts wherever it is, so it is simply repeated, and every build reads that.
+  // The newest record of a conversation wins wherever it is, so it is simply repeated, which every version can read.
   const isRepeated = !isKeepable(record);
   const isHarmless = isRepeated && (position.origin === self || obstacle?.by === 'older-builds');
   if (obstacle !== undefined && !isHarmless) return refuse((item) => ({ ...obstacle, item }));
   if (item?.kind === 'open-event' && replica.floors.isDisputed(item.eventId)) {
-    return refuseWithProblem('one peer reports that it has ended, and no other has confirmed that');
+    return refuseWithProblem('one peer reports that the event has ended, but no other peer has confirmed it');
   }
   // Of two records with the same time the higher position wins, which in the log of another node need not be ours.
   const repeated = { ...record, at: record.at + (position.origin === self ? 0 : 1) };

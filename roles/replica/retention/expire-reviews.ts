@@ -21,7 +21,7 @@ export async function expireReviews(cutoff: number, now: number, { tables, repli
   const since = now - REVIEW_TTL_MS;
   const isDeadBeforeCutoff = (eventId: string) => {
     const settled = getRow(tables, 'settled', eventId);
-    // Recorded ends keep saying that it was given up.
+    // With recorded ends, the review still shows as failed after its event expires.
     const hasEnds = Object.keys(getRow(tables, 'review_ends', eventId)?.ends ?? {}).length > 0;
     return settled?.outcome === 'dead' && settled.at <= cutoff && !hasEnds;
   };

@@ -31,8 +31,8 @@ export type RetentionHold =
   | { readonly by: 'peers'; readonly place: Position; readonly peers?: readonly PeerId[] };
 
 /**
- * An older build could not read a copy, and would lose the event. A partitioned node may treat an event as open that
- * all others have ended and expired, and its copy would resurrect that event.
+ * Returns why no copy may be written. A partitioned node may treat an event as open that all others have ended and
+ * expired, and its copy would resurrect that event. compat: b05bbc6 cannot read a copy, and would lose the event.
  */
 export function findCopyBlocker(mesh: MeshState | undefined): CopyBlocker | undefined {
   if (mesh === undefined) return { by: 'cut-off' };
@@ -55,7 +55,7 @@ export interface HoldsParts {
   readonly mesh?: MeshState;
 }
 
-/** Remembers what held back the last sweep. Sweeps are minutes apart, so each hold is checked again when it is read. */
+/** Remembers what blocked the last sweep. Sweeps are minutes apart, so each hold is checked again when it is read. */
 export class RetentionHolds {
   readonly #parts: HoldsParts;
   #holds: readonly RetentionHold[] = [];

@@ -23,7 +23,7 @@ export interface UsageTotalsParts {
   readonly mesh?: MeshState;
 }
 
-/** Leaves a kilobyte for each sum. */
+/** Allows one kilobyte per sum. */
 const MAX_SUMS_PER_RECORD = 200;
 
 type UsageSum = readonly [key: string, row: Row<'usage'>];
@@ -47,8 +47,8 @@ export async function recordUsageTotals({ self, cutoff }: UsageTotalsOptions, pa
 }
 
 /**
- * Yields all totals that this node knows, for a backup: its logs lack those that no orchestrator could record yet. They
- * count as old, so a restored orchestrator records them at its first sweep.
+ * Yields all totals that this node knows, for a backup, because some may not be in any log yet. They are dated as
+ * old, so a restored orchestrator records them at its first sweep.
  */
 export async function* streamUsageTotals(tables: Tables): AsyncGenerator<UsageTotalsRecord> {
   const sums: UsageSum[] = [];

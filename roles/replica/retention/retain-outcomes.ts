@@ -24,7 +24,7 @@ export async function expireOutcomes(cutoff: number, now: number, { tables, repl
   for await (const [key, { remark }] of eachRow(tables, 'remarks')) {
     if (toUtcDay(remark.since) < first) await expire(remove('remarks', key));
   }
-  // The sums go last, because they tell the next sweep that something is left.
+  // The sums are removed last, because the next sweep uses them to detect unfinished work.
   for await (const [key] of eachRow(tables, 'outcomes')) {
     if (key >= first) break;
     await expire(remove('outcomes', key));

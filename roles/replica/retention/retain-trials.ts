@@ -23,7 +23,7 @@ export interface RetainTrialsParts extends UsageTotalsParts {
 export async function retainTrials({ self, cutoff }: UsageTotalsOptions, parts: RetainTrialsParts): Promise<void> {
   const { replica, tables, runtime, mesh } = parts;
   const first = computeFirstKeptDay(cutoff, runtime.wall());
-  // A short retention does not leave an hour.
+  // With a short retention, ends must be recorded in less than an hour.
   const finalAt = Math.max(runtime.wall() - TRIAL_AFTERMATH_MS, (runtime.wall() + cutoff) / 2);
   const isWriter = isOrchestrator(self, mesh) && mesh?.isReady() === true;
   const canRenew = findCopyBlocker(mesh) === undefined;

@@ -59,7 +59,7 @@ export interface RetentionParts {
   readonly meter: Meter;
   /** Returns how much of a log every peer has that was seen within a day. Other peers do not hold back retention. */
   lowestOf(log: LogId): number;
-  /** Whether a node was seen within a day. The last log of any other is forgotten too. Default: true. */
+  /** Whether a node was seen within a day. The last log of any other node is retired too. Default: true. */
   readonly isMember?: (peer: PeerId) => boolean;
   /** Absent: no `kept` records are written. */
   readonly mesh?: MeshState;
@@ -95,7 +95,7 @@ interface FloorStop {
 
 interface ListedLog extends LogId {
   readonly length: number;
-  /** Its writer has begun another log, or is gone. */
+  /** Its writer has started another log, or has left the mesh. */
   readonly hasEnded: boolean;
 }
 
@@ -107,9 +107,9 @@ const MANY_SEGMENTS: Parameters<Disk['read']>[2] = { records: LIMITS.groupRecord
 const NEXT_SEGMENT = { records: 1, bytes: 1 };
 
 /**
- * Raises the floor of every log over what has ended and is old (L5, L10), but never over a record that a peer seen
- * within a day lacks. Records that must stay are copied to the end of this node's log first. Then expires the ids and
- * rows of events that have no records left.
+ * Raises the floor of every log past records that have ended and are old (L5, L10), but never past a record that a peer
+ * seen within a day is missing. Records that must stay are copied to the end of this node's log first. Then expires the
+ * ids and rows of events that have no records left.
  */
 export class Retention {
   readonly #options: RetentionOptions & Required<Pick<RetentionOptions, 'everyMs'>>;
@@ -167,7 +167,7 @@ export class Retention {
     await expireReviews(cutoff, runtime.wall(), { tables, replica });
     const events = await expireEvents(cutoff, letters.events, { tables, replica });
     const expired = letters.expired.filter((eventId) => !isEventKnown(eventId, tables));
-    if (expired.length > 0) runtime.log.warn({ events: expired.length }, 'dead letters expired unanswered');
+    if (expired.length > 0) runtime.log.warn({ events: expired.length }, 'dead letters expired without being retried or dropped');
     await expireDecisions(cutoff, { tables, replica });
     await expireAgents(cutoff, { tables, replica });
     await expireLessons(cutoff, { tables, replica });
@@ -306,7 +306,7 @@ export class Retention {
     }
   }
 
-  /** Copies what stopped the floor and all that would stop it later. Returns what blocks this. */
+  /** Copies the records that stopped the floor, or would stop it later. Returns the holds that prevent copying. */
   async #unblockFloor(stop: FloorStop, verdicts: () => RetentionClassifier): Promise<readonly RetentionHold[]> {
     const { self } = this.#options;
     if (stop.verdict.is === 'unshared') return [{ by: 'peers', place: stop.verdict.place }];

@@ -26,7 +26,7 @@ export type WaitingItem =
  * - over: it may
  * - young: not yet, nor anything after it
  * - end: once the record of its event is dropped in another log
- * - needed: once it has a copy. Without `item`, what it is about has ended, only not long enough ago
+ * - needed: once it has a copy. Without `item`, its event has ended, but too recently
  * - unshared: once every peer has the record at `place`
  */
 export type RetentionVerdict =

@@ -37,7 +37,7 @@ export class BlobReader implements LinkHandler {
 
   /** Has no effect once the body has arrived. */
   closed(): void {
-    this.#reject(new MeshError('peer-unreachable', { peer: this.#peer, problem: 'the link ended before the blob' }));
+    this.#reject(new MeshError('peer-unreachable', { peer: this.#peer, problem: 'the link closed before the blob arrived' }));
   }
 
   #handleFrame(bytes: Uint8Array): void {
@@ -50,18 +50,18 @@ export class BlobReader implements LinkHandler {
         this.#add(frame.index, frame.count, part);
         break;
       case 'want':
-        throw this.#malformed('only a requester sends that');
+        throw this.#malformed('unexpected want frame');
     }
   }
 
   #add(index: number, count: number, part: Uint8Array): void {
     const isLast = index === count - 1;
     if (index !== this.#parts.length || part.length > BLOB_PART_BYTES)
-      throw this.#malformed('its parts are out of order');
+      throw this.#malformed('the parts of the blob are out of order');
     this.#parts.push(part);
     if (!isLast) return;
     const body = Buffer.concat(this.#parts);
-    if (computeBlobName(body) !== this.#name) throw this.#malformed('its content does not match its name');
+    if (computeBlobName(body) !== this.#name) throw this.#malformed('the blob does not match its hash');
     this.#resolve(body);
   }
 

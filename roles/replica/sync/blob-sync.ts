@@ -66,7 +66,7 @@ export class BlobSync implements Blobs {
       } catch (error) {
         const { code } = asMeshError(error);
         if (code === 'disk-full' || code === 'store-write-failed') throw error;
-        runtime.log.warn({ peer, blob: name, code, problem: errorMessage(error) }, 'blob not pulled');
+        runtime.log.warn({ peer, blob: name, code, problem: errorMessage(error) }, 'cannot fetch a blob');
       }
     }
     throw new MeshError('blob-missing', { blob: name });
@@ -75,13 +75,13 @@ export class BlobSync implements Blobs {
   async #pullFrom(peer: PeerId, name: BlobName): Promise<Uint8Array | undefined> {
     const reader = new BlobReader(name, peer);
     const link = await this.#parts.mesh.open(PROTOCOLS.blob, peer, reader);
-    const cancel = this.#parts.runtime.after(TRANSFER_TIMEOUT_MS, () => link.close('the transfer took too long'));
+    const cancel = this.#parts.runtime.after(TRANSFER_TIMEOUT_MS, () => link.close('transfer timed out'));
     try {
       await link.send(encodeWant(name));
       return await reader.body;
     } finally {
       cancel();
-      link.close('the blob is here');
+      link.close('transfer finished');
     }
   }
 
@@ -97,7 +97,7 @@ export class BlobSync implements Blobs {
       frame: (bytes) => {
         const { frame } = decodeBlobFrame(bytes, link.peer);
         if (frame.type !== 'want' || isAnswered) {
-          throw new MeshError('frame-malformed', { peer: link.peer, problem: 'a link carries one request' });
+          throw new MeshError('frame-malformed', { peer: link.peer, problem: 'a link carries only one request' });
         }
         isAnswered = true;
         void this.#send(link, frame.name);
@@ -109,7 +109,7 @@ export class BlobSync implements Blobs {
   /** Never rejects. Respects backpressure for each part, so that memory stays bounded. */
   async #send(link: Link, name: BlobName): Promise<void> {
     // A peer that stops reading must not keep the body in memory. It has timed out by then as well.
-    const cancel = this.#parts.runtime.after(TRANSFER_TIMEOUT_MS, () => link.close('the transfer took too long'));
+    const cancel = this.#parts.runtime.after(TRANSFER_TIMEOUT_MS, () => link.close('transfer timed out'));
     try {
       const body = await this.#parts.store.get(name);
       if (body === undefined) return await link.send(encodeNone());

@@ -47,7 +47,7 @@ interface Skip {
   readonly log: LogId;
   /** Number of records that this node had of it. */
   readonly length: number;
-  /** Peers that have answered since, or did before and announced no floor. */
+  /** Peers that have responded since, or responded earlier without announcing a floor. */
   readonly asked: Set<PeerId>;
   /** Monotonic milliseconds. */
   readonly at: number;
@@ -55,7 +55,7 @@ interface Skip {
 
 /** A node that has just started is still connecting with others. */
 const CONNECT_GRACE_MS = 3_000;
-/** Links that have not answered by then are not waited for. Broken connections are closed after 30 s at most. */
+/** Timeout for the responses of links. Broken connections are closed after 30 s at most. */
 const ANSWER_TIMEOUT_MS = 45_000;
 /** How long this node waits for an unreachable member that may have old records. */
 const UNREACHABLE_TIMEOUT_MS = 5 * 60_000;
@@ -253,7 +253,7 @@ export class FloorWait {
         this.#skips = [...this.#recentSkips(), skip];
         this.#parts.runtime.log.warn(
           { peer, log: logKey(log), floor: floor.length },
-          'missed records are gone, log continues after its floor',
+          'missed records have expired on all peers: skipping to the floor of the log',
         );
       }
     } catch (error) {

@@ -100,7 +100,7 @@ function decodeBatch(header: BatchHeader, parts: readonly Uint8Array[], peer: Pe
 function decodeHead(header: BatchHeader | FloorHeader, parts: readonly Uint8Array[], peer: PeerId): SignedHead {
   const [signature, hash] = parts;
   if (signature?.length !== SIGNATURE_BYTES || hash?.length !== HASH_BYTES) {
-    throw new MeshError('frame-malformed', { peer, problem: 'its head lacks a signature or a hash' });
+    throw new MeshError('frame-malformed', { peer, problem: 'the head has no signature or no hash' });
   }
   const { origin, epoch, length } = header;
   // Copied, because a head is kept until its log grows, and a view would keep its whole frame of up to 1 MiB in memory.

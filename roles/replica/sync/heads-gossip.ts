@@ -24,13 +24,13 @@ const ENVELOPE_BYTES = 250;
 const ACTIVE_WINDOW_MS = 10_000;
 /** Maximum number of logs in one message: the last ones to grow, including the node's own. */
 const MAX_LOGS = 8;
-/** The first peer asked may lack the records too. */
+/** The first peer may be missing the records too. */
 const MAX_TRIES = 2;
 /** How long a push may be in flight before a longer head counts as a gap. */
 const GRACE_MS = 300;
 /**
- * A head whose records no peer has delivered for this long is given up: its writer announced it and lost its disk
- * before anyone had the records. A longer time keeps nodes that saw the announcement from becoming ready.
+ * A head whose records no peer has delivered for this long is considered lost: its writer lost its disk before they
+ * were replicated. Until then, nodes that saw the announcement cannot become ready.
  */
 const LOST_AFTER_MS = 60_000;
 /** Maximum number of announced but missing heads; more than any org has growing logs. */

@@ -11,7 +11,7 @@ const RETRY_BASE_MS = 250;
 const RETRY_CAP_MS = 15_000;
 /** A link that lasted this long resets the backoff. */
 const STABLE_AFTER_MS = 10_000;
-/** A peer that leaves a request unanswered for this long is no longer waited for. A broken link ends after 20–30 s. */
+/** Timeout of a peer's response. A broken link closes after 20–30 s. */
 const RESPONSE_TIMEOUT_MS = 15_000;
 
 export interface LinkManagerParts {

@@ -32,7 +32,7 @@ export interface LogSyncParts {
   readonly mesh: Mesh;
   readonly runtime: Runtime;
   readonly meter: Meter;
-  /** Whose reports of what they have stored of our log count (I1). Default: every peer that may connect. */
+  /** Selects the peers whose reports of having stored our log count (I1). Default: every peer that may connect. */
   readonly isOfOrg?: (peer: PeerId) => boolean;
   /** Returns the other members that this node has seen. Default: none. */
   readonly members?: () => readonly PeerId[];
@@ -51,10 +51,10 @@ export interface LogSyncStats {
 /** Up to this many open logs are listed. More are compared by digests first. */
 const MAX_LISTED_OPEN_LOGS = 64;
 
-/** How long a node that has gone is expected back (W6). */
+/** How long an unreachable node is expected to return (W6). */
 const PEER_MEMORY_MS = 7 * DAY_MS;
 
-/** Minimum time between two refusals by one peer that make this node give up its current log. */
+/** Minimum time between two refusals by one peer that make this node abandon its current log. */
 const MIN_RENOUNCE_INTERVAL_MS = 60 * 60_000;
 
 /** Replicates logs between the nodes of one org, over `/mindmesh/log/1` and the gossip of heads (L6). */
@@ -80,8 +80,7 @@ export class LogSync {
   /** By peer: when it last refused one of our own logs. */
   readonly #refusals = new Map<PeerId, number>();
   /**
-   * By origin: the link that delivered its newest records first. In a large mesh the other links are told not to
-   * deliver them.
+   * By origin: the link that delivered its newest records first. In a large mesh, the origin is muted on the others.
    */
   readonly #sources = new Map<PeerId, LogReceiver>();
   #running = false;
@@ -157,7 +156,7 @@ export class LogSync {
     if (!this.#without.includes('exchange')) this.#exchangeTimer.start();
   }
 
-  /** Stores and confirms no more records of others. They can still read from this node. */
+  /** Stops storing and acknowledging the records of other nodes. They can still read from this node. */
   stopReading(): void {
     this.#running = false;
     this.#exchangeTimer.stop();
@@ -240,8 +239,8 @@ export class LogSync {
   }
 
   /**
-   * Gives up a log that a peer refuses. Rate-limited for the current one, so that a malicious peer cannot make this
-   * node start new logs all the time. Earlier ones are given up once.
+   * Abandons a log that a peer rejects. Rate-limited for the current log, so that a malicious peer cannot force a stream
+   * of new logs. Earlier logs are abandoned only once.
    */
   #onRefused(peer: PeerId, log: LogId): void {
     const { replica, runtime } = this.#parts;
@@ -265,7 +264,7 @@ export class LogSync {
       // end and were ignored.
       onHeld: ({ origin, epoch, length }) => this.#copies.recordReport(peer, [[origin, epoch, length]], false),
       onFirst: (origin) => {
-        // An answer to a request does not mean that the next record will come over this link as well.
+        // A response to a request does not mean that the next record will come over this link as well.
         if (receiver.pushes(origin) && this.#links.receivers().includes(receiver)) this.#sources.set(origin, receiver);
       },
       hasFasterSource: (origin) => {
@@ -362,7 +361,7 @@ export class LogSync {
     else this.#askAny();
   }
 
-  /** Asks a peer for what we lack. If it is not connected, asks one of our links instead. */
+  /** Requests missing records from a peer, or from one of our links if that peer is not connected. */
   #ask(peer: PeerId): void {
     if (!this.#running) return;
     const receivers = this.#links.receivers();

@@ -3,10 +3,7 @@ import { DAY_MS } from '../../../protocols/time.ts';
 import type { StoredLengths } from '../../../protocols/wire/log-sync.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 
-/**
- * A peer that has been silent for this long does not hold back retention (L10), nor does one that has made no progress
- * on a log for this long.
- */
+/** A peer that has been unreachable, or has made no progress on a log, for this long does not block retention (L10). */
 export const MAX_PEER_HOLD_MS = DAY_MS;
 
 export interface PeerProgressParts extends Pick<Runtime, 'monotonic'> {

@@ -53,7 +53,7 @@ export class LogReceiver implements LinkHandler {
   readonly #parts: LogReceiverParts;
   #link: Link | undefined;
   #excepted: readonly PeerId[] = [];
-  /** Origins that the sender was told not to push since the last `have`. */
+  /** Origins that are muted at the sender since the last `have`. */
   readonly #muted = new Set<PeerId>();
   #isLive = false;
   #isClosed = false;
@@ -61,7 +61,7 @@ export class LogReceiver implements LinkHandler {
   #asking = false;
   #askAgain = false;
   #gaps = 0;
-  /** The sender was told not to send logs that other peers are asked for, and has not answered yet. */
+  /** A `have` that defers logs to other peers has been sent, and the sender has not responded yet. */
   #isHolding = false;
   /** Batches being written, in order of arrival. `caught-up` counts only once those before it are written. */
   readonly #pendingWrites = new Set<Promise<void>>();
@@ -109,7 +109,7 @@ export class LogReceiver implements LinkHandler {
 
   attach(link: Link): void {
     this.#link = link;
-    if (this.#isClosed) link.close('closed while it was opened');
+    if (this.#isClosed) link.close('closed while opening');
   }
 
   /** Sends a `have`. If an earlier one is unanswered, sends it after that answer. */
@@ -180,13 +180,13 @@ export class LogReceiver implements LinkHandler {
         break;
       case 'have':
       case 'more':
-        throw new MeshError('frame-malformed', { peer: this.peer, problem: 'only a receiver sends that' });
+        throw new MeshError('frame-malformed', { peer: this.peer, problem: 'unexpected frame from a sender' });
     }
   }
 
   #trackWrite(write: () => Promise<BatchAck>): void {
     if (this.#pendingWrites.size >= CATCH_UP_WINDOW) {
-      throw new MeshError('frame-malformed', { peer: this.peer, problem: 'it sends more than was requested' });
+      throw new MeshError('frame-malformed', { peer: this.peer, problem: 'the peer sent more batches than requested' });
     }
     const written = write().then(({ stored = [], enough = [] }) => {
       this.#pendingWrites.delete(written);
@@ -243,7 +243,7 @@ export class LogReceiver implements LinkHandler {
         const { origin, epoch, length } = floor;
         this.#parts.log.warn(
           { peer: this.peer, log: logKey({ origin, epoch }), floor: length },
-          'missed records are gone, log continues after its floor',
+          'missed records have expired on all peers: skipping to the floor of the log',
         );
       }
     } catch (error) {
@@ -272,7 +272,7 @@ export class LogReceiver implements LinkHandler {
       return;
     }
     this.#gaps += 1;
-    if (this.#gaps > MAX_GAPS) this.close('it leaves gaps');
+    if (this.#gaps > MAX_GAPS) this.close('too many gaps');
     else this.ask();
   }
 

@@ -39,7 +39,7 @@ export interface LogSenderParts {
 }
 
 /**
- * Sends one receiver what it lacks: after each `have` everything not listed there, then `caught-up`, then every commit.
+ * Sends one receiver its missing records: after each `have` everything not listed there, then `caught-up`, then every commit.
  * Sends only synced records. At most two batches are in flight, and commits that arrive meanwhile are sent together. A
  * receiver that catches up may ask for a larger window.
  */
@@ -97,7 +97,7 @@ export class LogSender implements LinkHandler {
       case 'list':
       case 'floor':
       case 'caught-up':
-        throw new MeshError('frame-malformed', { peer, problem: 'only a sender sends that' });
+        throw new MeshError('frame-malformed', { peer, problem: 'unexpected frame from a receiver' });
     }
   }
 

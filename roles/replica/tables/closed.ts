@@ -16,7 +16,7 @@ const MAX_FUTURE_MS = 365 * DAY_MS;
 /** An event without a row in any of these tables is forgotten. */
 const EVENT_INDEX_TABLES: readonly TableName[] = ['ids', 'open', 'settled'];
 
-/** Records about a forgotten event are of no use to anyone. */
+/** Whether the event has not expired. Records about an expired event are not needed. */
 export function isEventKnown(eventId: EventId, tables: Pick<Tables, 'get'>): boolean {
   return EVENT_INDEX_TABLES.some((table) => tables.get(table, eventId) !== undefined);
 }

@@ -27,7 +27,7 @@ export interface DevelopedPull extends Row<'developed_pulls'> {
 /**
  * Returns what a developer of the mesh opened the pull request for; undefined for anyone else's pull request. The last
  * line of its description is the key of the effect that opened it, which nobody can know beforehand. Later anyone can
- * copy that line. So it counts only on a branch of the repository itself, which strangers cannot create, and only for
+ * copy that line. So it counts only on a branch of the repository itself, which outsiders cannot create, and only for
  * the recorded number. Removing the line takes the pull request over from the mesh.
  */
 export function lookupDevelopedPull(pull: PullCandidate, tables: Pick<Tables, 'get'>): DevelopedPull | undefined {

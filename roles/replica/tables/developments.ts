@@ -7,14 +7,14 @@ import { byType, type EntryOf, type Projection, put, type RowReader } from './pr
 import type { Row } from './rows.ts';
 
 /**
- * Issue texts whose development has begun. If two owners in a partition both decided, the oldest decision wins. Also
+ * Issue texts whose development has started. If two owners in a partition both decided, the oldest decision wins. Also
  * maps each possible pull request to its issue, so that this is known before the pull request exists.
  */
 export const DEVELOPMENTS: Projection = {
   name: 'developments',
   version: 4,
   tables: ['developments', 'developed_pulls'],
-  // A development that has begun stays begun.
+  // A started development stays started.
   keeps: () => true,
   project: byType({
     distribution: projectDistribution,
@@ -53,7 +53,7 @@ function projectGeneration({ record, position }: EntryOf<'code-generation'>, row
   return [put('developed_pulls', generationId, { subject, textHash, said: { ...position, at } })];
 }
 
-/** One event begins one development. If two nodes disagree, every node makes the same choice. */
+/** One event starts one development. If two nodes disagree, every node makes the same choice. */
 function putDevelopedPull(key: string, row: Row<'developed_pulls'>, rows: RowReader): TableOp {
   const known = rows.get('developed_pulls', key);
   if (known?.said !== undefined) return put('developed_pulls', key, known);

@@ -33,8 +33,8 @@ export const TASK_STATES = ['offered', 'accepted', 'running', 'failed', 'done', 
  * - running: an execution has begun
  * - failed: the last execution failed, and another may follow
  * - done: an execution succeeded
- * - superseded: a newer event made the task needless
- * - dead: given up
+ * - superseded: a newer event made the task obsolete
+ * - dead: failed permanently
  */
 export type RecordedTaskState = (typeof TASK_STATES)[number];
 

@@ -69,8 +69,8 @@ function projectEvent({ record, position }: EntryOf<'event'>, rows: RowReader): 
   const known = rows.get('ids', event.id);
   if (!isLowerPosition(position, known)) return ops;
   if (known) ops.push(remove('events', tableKey(newestFirst(known.at), event.id)));
-  const line = toEventRow(record, position);
-  ops.push(put('ids', event.id, row), put('events', tableKey(newestFirst(at), event.id), line));
+  const eventRow = toEventRow(record, position);
+  ops.push(put('ids', event.id, row), put('events', tableKey(newestFirst(at), event.id), eventRow));
   return [...ops, ...recount(known?.kind, event.kind, rows)];
 }
 

@@ -37,12 +37,12 @@ const PAGE_SIZE = 512;
 export async function expireEvents(cutoff: number, letters: ReadonlySet<string>, parts: ExpireParts): Promise<number> {
   let expired = 0;
   for (let after = newestFirst(cutoff); ; ) {
-    const lines = await rangeRows(parts.tables, 'events', { after, limit: PAGE_SIZE });
-    const last = lines.at(-1);
+    const rows = await rangeRows(parts.tables, 'events', { after, limit: PAGE_SIZE });
+    const last = rows.at(-1);
     if (last === undefined) return expired;
     [after] = last;
     const atWork = await loadActiveEventIds(parts.tables);
-    const expiring = lines
+    const expiring = rows
       .map(([, { eventId }]) => eventId)
       .filter(
         (id) => !letters.has(id) && isEventClosed(id, cutoff, atWork, parts.tables) && isWithoutRecords(id, parts),
@@ -55,14 +55,14 @@ export async function expireEvents(cutoff: number, letters: ReadonlySet<string>,
 /** Deletes the rows of decisions about expired events. */
 export async function expireDecisions(cutoff: number, { tables, replica }: ExpireParts): Promise<void> {
   for (let after = newestFirst(cutoff); ; ) {
-    const lines = await rangeRows(tables, 'distributions', { after, limit: PAGE_SIZE });
-    const last = lines.at(-1);
+    const rows = await rangeRows(tables, 'distributions', { after, limit: PAGE_SIZE });
+    const last = rows.at(-1);
     if (last === undefined) return;
     [after] = last;
-    const expiring = lines.filter(([, { eventId }]) => !isEventKnown(eventId, tables));
-    const ops = expiring.flatMap(([key, line]) => [
+    const expiring = rows.filter(([, { eventId }]) => !isEventKnown(eventId, tables));
+    const ops = expiring.flatMap(([key, row]) => [
       remove('distributions', key),
-      remove('subject_events', subjectEventKey(line)),
+      remove('subject_events', subjectEventKey(row)),
     ]);
     if (ops.length > 0) await replica.note(ops);
   }
@@ -102,12 +102,12 @@ export async function buildEventDeletions(ids: readonly EventId[], tables: BulkT
 /** Rows whose keys are the event's id or are derived from it. */
 function buildOwnRowDeletions(eventId: EventId, tables: Tables): readonly TableOp[] {
   const known = getRow(tables, 'ids', eventId);
-  const lineKey = known && tableKey(newestFirst(known.at), eventId);
-  const { mac, act, subject } = (lineKey && getRow(tables, 'events', lineKey)) || {};
+  const rowKey = known && tableKey(newestFirst(known.at), eventId);
+  const { mac, act, subject } = (rowKey && getRow(tables, 'events', rowKey)) || {};
   const isNewest = subject !== undefined && getRow(tables, 'alert_groups', subject)?.eventId === eventId;
   return [
     remove('ids', eventId),
-    ...(lineKey === undefined ? [] : [remove('events', lineKey)]),
+    ...(rowKey === undefined ? [] : [remove('events', rowKey)]),
     ...(mac === undefined ? [] : [remove('ids', macId(mac))]),
     // Other events that report the same act are just as old.
     ...(act === undefined ? [] : [remove('acts', act)]),

@@ -4,7 +4,7 @@ import { isNewerRecord, isRowCut, isValidTime } from './nodes.ts';
 import { byType, type Projection, put } from './projection.ts';
 import { decodeRow } from './rows.ts';
 
-/** The newest record of each lesson. One that is forgotten stays so, whatever is repeated later. */
+/** The newest record of each lesson. A tombstone is final, even if the lesson is repeated later. */
 export const LESSONS: Projection = {
   name: 'lessons',
   version: 1,

@@ -12,8 +12,8 @@ import { type Row, rangeRows } from './rows.ts';
 import { toUtcDay } from './usage.ts';
 
 /**
- * What became of remarks: `outcomes` has the sums, and `remarks` what they are sums of. A record changes a sum only by
- * what it adds to its remark, so an outcome counts once however often it is recorded or projected.
+ * Outcomes of remarks: `remarks` has them per remark, and `outcomes` has the sums. A record changes a sum only by what
+ * it adds to its remark, so an outcome counts once however often it is recorded or projected.
  */
 export const OUTCOMES: Projection = {
   name: 'outcomes',
@@ -60,7 +60,7 @@ function projectOutcomes({ at, remarks }: OutcomesRecord, rows: RowReader): read
   ];
 }
 
-/** The earlier report says whose remark it is: a later one may come from a node that no longer has the review. */
+/** The earlier report attributes the remark: a later one may come from a node that no longer has the review. */
 function uniteOutcomes(a: RemarkOutcomes, b: RemarkOutcomes): RemarkOutcomes {
   const first = (a.since - b.since || compareText(toSumKey(a), toSumKey(b))) <= 0 ? a : b;
   const closedAt = Math.max(a.closedAt ?? 0, b.closedAt ?? 0);

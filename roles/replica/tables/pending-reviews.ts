@@ -12,11 +12,11 @@ export const OWED_REVIEWS: Projection = {
   ignoresCopies: true,
   project: byType({
     done: (entry, rows) => {
-      const owed = toOwedReview(entry);
-      if (owed === undefined) return [];
-      const key = tableKey(owed.eventId, owed.slot);
+      const pending = toOwedReview(entry);
+      if (pending === undefined) return [];
+      const key = tableKey(pending.eventId, pending.slot);
       const known = rows.get('owed_reviews', key);
-      return known === undefined || comparePositions(owed, known) < 0 ? [put('owed_reviews', key, owed)] : [];
+      return known === undefined || comparePositions(pending, known) < 0 ? [put('owed_reviews', key, pending)] : [];
     },
   }),
 };

@@ -44,7 +44,7 @@ export interface Projection {
 }
 
 /**
- * Raised when this build can read records that the previous one stored as unreadable: with a new type, with a new field
+ * Raised when this version can read records that the previous one stored as unreadable: with a new type, with a new field
  * in a strict schema, or with a value that was rejected. The next start then rebuilds all tables. Otherwise a node that
  * was upgraded late would never show such records.
  */

@@ -7,7 +7,7 @@ import { type TableOp, tableKey } from '../../ports/store/tables.ts';
 import { byType, type EntryOf, type Projection, put, type RowReader, remove } from './projection.ts';
 import type { Row } from './rows.ts';
 
-/** Of one head. */
+/** Maximum number of stored review requests per head. */
 const MAX_REQUESTS = 50;
 
 /** Pull requests as their newest events describe them, and who was asked to review each head (W12). */
@@ -33,7 +33,7 @@ export function getSubjectNumber(subject: string): number {
   return Number(subject.slice(subject.lastIndexOf('#') + 1));
 }
 
-/** Pull requests of a repository that share a commit are neighbours. */
+/** Pull requests of a repository that share a commit have adjacent keys. */
 export function pullCommitKey(subject: string, { base, head }: ReviewedHead): string {
   return tableKey(getSubjectRepository(subject), head, getSubjectNumber(subject), base);
 }

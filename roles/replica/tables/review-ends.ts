@@ -29,7 +29,7 @@ export const REVIEW_ENDS: Projection = {
   }),
 };
 
-/** A result counts, whatever else was recorded about its task. */
+/** A result takes precedence over anything else recorded about its task. */
 const RANKS: Readonly<Record<ReviewEnd['outcome'], number>> = {
   dead: 0,
   superseded: 1,
@@ -48,7 +48,7 @@ function describeResult({ review, leftOut, incomplete, answer, cluster }: Result
   if (review?.ofChecks === true) return undefined;
   if (leftOut !== undefined) return { outcome: 'skipped', cause: leftOut, cluster };
   const isSerious = answer.findings.some((finding) => !isWish(finding) && isAtLeast(finding.severity, 'high'));
-  // Older nodes record no details of an incomplete review.
+  // compat: b05bbc6 records no details of an incomplete review.
   const cause = incomplete?.cause ?? (review?.unread === undefined ? undefined : 'size');
   if (review === undefined && cause === undefined && !isSerious) return undefined;
   return {

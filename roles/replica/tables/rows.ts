@@ -29,7 +29,7 @@ export const ROWS = {
     ...positionFields,
     at,
     eventId: EventIdSchema,
-    /** Absent if an older build recorded the event. There the same state has the same event id. */
+    /** compat: 1b75ea3 records no state, and gives the same state the same event id. */
     alerts: AlertsStateSchema.optional(),
   }),
   repositories: z.object({ name: z.string(), at }),
@@ -158,7 +158,7 @@ export const ROWS = {
     payload: z.unknown(),
     created_at: at,
   }),
-  /** Facts that the row of the action has no field for. `true`: written by an older build. */
+  /** Additional fields of the action. */
   agent_actions_created_at: z.union([
     z.object({ eventId: EventIdSchema, slot: SlotIdSchema, actor: z.string() }),
     z.literal(true),
@@ -197,7 +197,7 @@ export const ROWS = {
     lapsed: z.literal(true).optional(),
     round: count.optional(),
     plan: z.string().optional(),
-    /** Events of all comments that gave a verdict on the text, sorted. Absent in rows of older builds. */
+    /** Events of all comments that gave a verdict on the text, sorted. compat: 1b75ea3 omits this. */
     counted: z.array(EventIdSchema).optional(),
   }),
   approvals_asked: z.object({
@@ -339,7 +339,7 @@ export type Row<T extends TableName> = z.infer<(typeof ROWS)[T]>;
 
 const PARSERS = new Map(Object.entries(ROWS).map(([table, schema]) => [table, createParser<z.ZodType>(schema)]));
 
-/** Returns a typed row; undefined if there is none, or if it has the shape of another build (a rebuild rewrites it). */
+/** Returns a typed row; undefined if there is none, or if it has the shape of another version (a rebuild rewrites it). */
 export function getRow<T extends TableName>(
   tables: Pick<Tables, 'get' | 'held'>,
   table: T,
@@ -382,7 +382,7 @@ export async function* eachRow<T extends TableName>(
   }
 }
 
-/** Returns the row if it has the shape of this build, otherwise undefined. */
+/** Returns the row if it has the shape of this version, otherwise undefined. */
 export function decodeRow<T extends TableName>(table: T, value: unknown): Row<T> | undefined {
   if (value === undefined) return undefined;
   const parsed = PARSERS.get(table)?.(value);

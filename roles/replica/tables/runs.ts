@@ -17,7 +17,7 @@ export const RUNS: Projection = {
   project: byType({
     'run-requested': (entry, rows) => {
       const { eventId, kind, repository, branches, cluster, task, lost } = entry.record;
-      // What another org asks for stays in its event, which is encrypted.
+      // The task of another org stays in its event, which is encrypted.
       const hasTask = task !== undefined || parseRequestingOrg(eventId) !== undefined;
       const request = { kind, repository, branches, cluster, hasTask, ...(lost && { lost }) };
       return advance(entry, rows, { requested: { ...toStamp(entry), ...request } });

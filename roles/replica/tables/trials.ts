@@ -5,8 +5,8 @@ import { byType, type Projection, put, type RowReader } from './projection.ts';
 import { getRow, type Row } from './rows.ts';
 
 /**
- * Which variant of a route got which event, and what became of its tasks. The decision itself makes the row, so no
- * crash loses it. Remarks are not counted again here: `remarks` has them, by the same subject.
+ * Which variant of a route got which event, and the outcome of its tasks. The decision itself creates the row, so a
+ * crash cannot lose it. Remarks are not counted again here: `remarks` has them, by the same subject.
  */
 export const TRIALS: Projection = {
   name: 'trials',
@@ -49,7 +49,7 @@ function uniteTrials(a: Trial, b: Trial): Trial {
   return { subject, eventId, since, variant, ...(end && { end }) };
 }
 
-/** Of two reports about the same end, one that found a flaw knew more. */
+/** Of two reports about the same end, the one that found a flaw wins. */
 function compareEnds(a: TrialEnd, b: TrialEnd): number {
   return a.at - b.at || compareText(a.flaw ?? '', b.flaw ?? '') || compareJson(a, b);
 }

@@ -115,7 +115,7 @@ export function cutUsage(records: readonly UsageRecord[], rows: RowReader): read
   ];
 }
 
-/** Returns the larger of each figure: two sums of the same calls, each of which may lack some. */
+/** Returns the maximum of each figure. Both are sums of the same calls, and either may be incomplete. */
 export function maxUsage(a: Row<'usage'>, b: Row<'usage'> | undefined): Row<'usage'> {
   return {
     calls: Math.max(a.calls, b?.calls ?? 0),

@@ -34,7 +34,7 @@ export class Writers {
   readonly #credentials: WriterCredentials | undefined;
   /** By log. */
   readonly #logs = new Map<string, Row<'credentials'>>();
-  /** What was required at the last start, in case no log says so any more. */
+  /** The requirement at the last start, in case its records have expired. */
   #storedRequirement: CredentialRequirement | undefined;
   #requirement: CredentialRequirement | undefined;
   #judgedBy = '';

@@ -32,7 +32,7 @@ test('mesh / call / does not dial an announced name that resolves to an address 
 
 const named = (name: string, message = '') => Object.assign(new Error(message), { name });
 const PROBLEMS: readonly (readonly [Error, RegExp])[] = [
-  [new Error('connect ECONNREFUSED 10.0.0.5:7946'), /nothing listens there/],
+  [new Error('connect ECONNREFUSED 10.0.0.5:7946'), /nothing is listening on the port/],
   [named('TimeoutError', 'The operation was aborted due to timeout'), /firewall/],
   [named('EncryptionFailedError', 'The operation was aborted due to timeout'), /firewall/],
   [named('EncryptionFailedError', 'Invalid chacha20poly1305 decryption'), /mesh\.secret/],

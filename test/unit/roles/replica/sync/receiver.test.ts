@@ -166,7 +166,7 @@ describe('replica / log reader', () => {
     assert.equal(reader.isClosed, false);
     reader.frame(BATCH);
     await written('gap');
-    assert.deepEqual(happened.slice(-2), ['closed', 'link: it leaves gaps']);
+    assert.deepEqual(happened.slice(-2), ['closed', 'link: too many gaps']);
   });
 
   test('gaps are forgiven once a batch fits', async () => {
@@ -219,7 +219,7 @@ describe('replica / log reader', () => {
     reader.close('changed my mind');
     reader.attach(link);
     reader.ask();
-    assert.deepEqual(happened, ['closed', 'link: closed while it was opened']);
+    assert.deepEqual(happened, ['closed', 'link: closed while opening']);
   });
 
   const moreOf = (sent: readonly Uint8Array[]) =>
