@@ -16,9 +16,22 @@ const OfferedGeneralSchema = z.object({
 });
 export type OfferedGeneral = z.infer<typeof OfferedGeneralSchema>;
 
+/** Features that depend only on the version of a node, each with the `level` that introduced it. */
+const FEATURE_LEVELS = {
+  /** Answers a mention of the mesh's account. compat: 17d5b54b would treat it as a request for a review. */
+  mentions: 1,
+} as const;
+
+/** The `level` on the card of this version. */
+export const NODE_LEVEL = Math.max(...Object.values(FEATURE_LEVELS));
+
+export function hasFeature({ level = 0 }: Pick<NodeCard, 'level'>, feature: keyof typeof FEATURE_LEVELS): boolean {
+  return level >= FEATURE_LEVELS[feature];
+}
+
 /**
- * Static description of a node, which changes only with the configuration. A feature that depends only on the version
- * of a node adds no flag here: it raises `NODE_LEVEL`.
+ * Static description of a node, which changes only with the configuration. A new feature that depends only on the
+ * version of a node adds no flag here: it gets the next number in `FEATURE_LEVELS`. The released flags stay.
  */
 export const NodeCardSchema = z.object({
   peer: PeerIdSchema,
@@ -75,6 +88,8 @@ export const NodeCardSchema = z.object({
   sharesSignIns: z.literal(true).optional(),
   /** Models that the node's generals can use, as `PROVIDER/MODEL`. compat: b05bbc6 has no variants, and omits this. */
   models: z.array(z.string()).optional(),
+  /** The newest feature level that the node supports (`hasFeature`). compat: 17d5b54b omits this, and has level 0. */
+  level: z.int().nonnegative().optional(),
   /** Version of the build. */
   version: z.string(),
   /** Commit of the build, if it was built from git. compat: b05bbc6 always omits this. */

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { errorMessage } from '../../protocols/errors.ts';
 import type { EventId, PeerId } from '../../protocols/ids.ts';
-import type { GeneralLoad, Health, NodeCard } from '../../protocols/presence.ts';
+import { type GeneralLoad, type Health, NODE_LEVEL, type NodeCard } from '../../protocols/presence.ts';
 import { isAmbiguousName } from '../../protocols/reserved-names.ts';
 import { BodyReplicator } from '../../roles/aggregator/body-replicator.ts';
 import { withPolls } from '../../roles/aggregator/poll/polled-repositories.ts';
@@ -373,12 +373,14 @@ async function buildCard(
     ...describeChannels(config),
     ...(tools.length > 0 && { tools }),
     ...(node.roles.includes('orchestrator') && { sharesSignIns: true as const }),
+    // compat: 17d5b54b reads these flags, not `level`.
     knowsAsking: true,
     knowsCodes: true,
     opensTexts: true,
     readsSharedDiffs: true,
     readsKept: true,
     models: offers.length > 0 ? listModelIds(config.model) : [],
+    level: NODE_LEVEL,
     version,
     ...(commit !== undefined && { commit }),
   };
