@@ -12,7 +12,7 @@ node:
 mesh:
   network: acme
   port: 7946
-  # Peers that are not listed are refused. `mindmesh keygen` and `mindmesh status` print the peer id of a node.
+  # Peers that are not listed are rejected. `mindmesh keygen` and `mindmesh status` print the peer id of a node.
   peers:
     - name: acme-2
       peer: 12D3KooWEyoppNCUx8Yx66oV9fJnriXwCcXwDDUA2kj6vnc6iDEp
@@ -26,10 +26,10 @@ http:
 ingest:
   ack: disk
   github:
-    # All secrets are valid at once. During a rotation, list the new and the old one.
+    # Any of these secrets is accepted. During a rotation, list the new and the old one.
     secrets:
       - file: /etc/mindmesh/github-webhook-secret
-    # GitHub never repeats a delivery automatically. This asks for missed ones, and requires access to the API, below.
+    # GitHub never retries a delivery automatically. The sweep recovers missed ones, and requires API access (`github`).
     sweep:
       hooks:
         - { repository: acme/payments, hook: 123456789 }
@@ -54,7 +54,7 @@ generals:
   - general-purpose
 
 model:
-  # A model of OpenAI. Without a key or an address, generals work by rules and say so.
+  # An OpenAI model. Without a key or a URL, generals fall back to offline-rules and say so.
   apiKey: { env: OPENAI_API_KEY }
   name: gpt-6-luna
   # Another server with the chat completions API:
@@ -82,7 +82,7 @@ effects:
   reviews: on
   labels: on
   checks: on
-  # Builds approved issues. Requires a model and bubblewrap: docs/developer.md.
+  # Implements approved issues. Requires a model and bubblewrap: docs/developer.md.
   # pullRequests: on
 
 log:

@@ -14,18 +14,15 @@ import { decodeFrame, encodeFrame, type Frame } from './wire/frames.ts';
  */
 export const BACKUP_FORMAT = 1;
 
-/**
- * A node's files other than its store and its key. Those that are secret, or useless without the key, are only in a
- * backup with keys.
- */
+/** A node's files other than its store and key. Those that are secret, or useless without the key, need `needsKeys`. */
 export const BACKUP_FILES = {
   'root-key': { what: 'root key', needsKeys: true },
   'issuing-key': { what: 'issuing key', needsKeys: true },
   credential: { what: 'credential', needsKeys: true },
   joined: { what: 'settings of `join`', needsKeys: true },
   'mesh-secret': { what: 'mesh.secret of `join`', needsKeys: true },
-  'admin-token': { what: 'first token', needsKeys: true },
-  certificate: { what: 'certificate of the dashboard', needsKeys: true },
+  'admin-token': { what: 'initial token', needsKeys: true },
+  certificate: { what: 'dashboard certificate', needsKeys: true },
   revocations: { what: 'revocations', needsKeys: false },
   'known-revocations': { what: 'revocations', needsKeys: false },
   // Only their hashes.
@@ -33,7 +30,7 @@ export const BACKUP_FILES = {
 } as const;
 export type BackupFileKind = keyof typeof BACKUP_FILES;
 
-/** A later build may have more kinds. */
+/** `kind` is a string, because a newer version may have more kinds. */
 const BackupFileRefSchema = z.object({ kind: z.string(), name: z.string() });
 export type BackupFileRef = z.infer<typeof BackupFileRefSchema>;
 
@@ -52,7 +49,7 @@ export const BackupHeaderSchema = z.object({
   node: z.string(),
   peer: PeerIdSchema,
   org: z.string(),
-  /** Version of the build that made the backup. */
+  /** Version of mindmesh that created the backup. */
   version: z.string(),
   /** Wall-clock milliseconds. */
   madeAt: z.int().nonnegative(),
@@ -60,15 +57,15 @@ export const BackupHeaderSchema = z.object({
   records: z.int().nonnegative(),
   /** True if the backup includes the node's private key. */
   key: z.boolean(),
-  /** The other files that it includes, and those that it omits. Older builds include none, and skip them. */
+  /** The other files that it includes, and those that it omits. Absent in backups of older versions. */
   files: z.array(BackupFileRefSchema).optional(),
   leftOut: z.array(OmittedFileSchema).optional(),
 });
 export type BackupHeader = z.infer<typeof BackupHeaderSchema>;
 
-/** Part: the bytes of the node's key file. */
+/** The frame's binary part is the node's key file. */
 export const BackupKeySchema = z.object({ type: z.literal('key') });
-/** Part: the bytes of the file. */
+/** The frame's binary part is the file. */
 export const BackupFileSchema = BackupFileRefSchema.extend({ type: z.literal('file') });
 /** Part of a blob, `index` of `count`. */
 export const BackupBlobSchema = z.object({
@@ -82,7 +79,7 @@ export const BackupBlobSchema = z.object({
   count: z.int().positive(),
 });
 export type BackupBlob = z.infer<typeof BackupBlobSchema>;
-/** Part: the checksum. It does not cover this frame, so the frame holds nothing else. */
+/** The binary part is the checksum. It does not cover this frame, so the frame holds nothing else. */
 const BackupEndSchema = z.strictObject({ type: z.literal('end') });
 
 export const BackupQuerySchema = z.object({ key: z.enum(['true', 'false']).default('false') });

@@ -1,7 +1,7 @@
 /** Identifies a build of mindmesh. */
 export interface Build {
   readonly version: string;
-  /** Abbreviated, with `-dirty` if there were uncommitted changes. Absent if it is unknown. */
+  /** Abbreviated, with `-dirty` if there were uncommitted changes. Absent if unknown. */
   readonly commit?: string;
 }
 

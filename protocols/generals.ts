@@ -16,17 +16,17 @@ export type GeneralTrait =
   | 'reviews-commits'
   /** Its summary opens the review comment. */
   | 'summarizes-change'
-  /** Gets every alert by the built-in route, so it skips those that flap. */
+  /** Gets every alert through the built-in route, so it skips flapping alerts. */
   | 'answers-alerts'
   | 'investigates-alerts'
-  /** Asks about an issue until it can be built. Its findings are questions, not defects. */
+  /** Asks questions until an issue is ready to implement. Its findings are questions, not defects. */
   | 'refines-issues'
   /** Implements issues and maintains the resulting pull requests. */
   | 'develops'
   /** Starts a documentation run after a merge. */
   | 'updates-docs';
 
-/** The general to which development is addressed. */
+/** The general that implements issues. */
 export const DEVELOPER = 'developer-general';
 
 export const GENERALS: readonly GeneralKind[] = [

@@ -70,25 +70,23 @@ export type Budget = z.infer<typeof BudgetSchema>;
 
 export const GENERAL_NAME = /^[a-z0-9][a-z0-9-]{0,62}$/;
 
-/** `manifest.json` in a general's folder: everything about the general except its prompts. */
+/** `manifest.json` in a general's directory: everything about the general except its prompts. */
 export const ManifestSchema = z
   .strictObject({
     name: z.string().regex(GENERAL_NAME, 'is not a valid general name: lower-case letters, digits and -'),
     title: z.string().min(1),
     /** Capabilities of the general. The capability strategy compares those that the configuration of a node states. */
     specialisations: z.array(z.string().min(1)).min(1),
-    /**
-     * How many nodes of a cluster should serve it. For information only: every node that offers the general serves it.
-     */
+    /** Suggested number of nodes per cluster. For information only: every node that offers the general serves it. */
     replicas: z.int().positive().default(1),
-    /** What its prompts tell it to check. */
+    /** Topics that its prompts ask the model to check. */
     looksAt: z.array(z.string().min(1)).min(1),
-    /** The changes that need its review. It passes others without a model. Default: all need it. */
+    /** The changes that need its review. Other changes are skipped without calling a model. Default: all changes. */
     appliesTo: z
       .strictObject({
         /** Patterns as in `reviews.paths`. */
         paths: z.array(z.string().min(1).max(200)).max(200),
-        /** A change of this many files needs it, whatever their paths. */
+        /** A change with at least this many files is reviewed, whatever their paths. */
         minFiles: z.int().positive().optional(),
       })
       .optional(),
@@ -97,7 +95,7 @@ export const ManifestSchema = z
       .array(TrustSchema)
       .min(1)
       .default([...TRUST_LEVELS]),
-    /** Tools that its agent may call. For a stranger's event, only the reading ones are available (T6). */
+    /** Tools that its agent may call. For an event of an untrusted author, only read-only tools are available (T6). */
     tools: z.array(ToolNameSchema).default([]),
     /** Writing tools that need a person's approval of the exact content, also when the answer itself is published. */
     approval: z.array(ToolNameSchema).default([]),
@@ -111,22 +109,22 @@ export const ManifestSchema = z
   })
   .superRefine(({ output, tools, approval, labels, data }, ctx) => {
     const issue = (path: string, message: string) => ctx.addIssue({ code: 'custom', path: [path], message });
-    if (approval.includes('mcp')) issue('approval', 'takes no mcp: list its tools under approval in tools.mcp');
+    if (approval.includes('mcp')) issue('approval', 'must not contain mcp: list MCP tools under approval in tools.mcp');
     const readOnlyTool = approval.find((tool) => tool !== 'mcp' && !WRITE_TOOLS.includes(tool));
     if (readOnlyTool !== undefined)
-      issue('approval', `${readOnlyTool} writes nothing, unlike ${WRITE_TOOLS.join(', ')}`);
+      issue('approval', `${readOnlyTool} is read-only: only ${WRITE_TOOLS.join(', ')} can require approval`);
     if ((output === 'label' || tools.includes('label')) && labels.length === 0) {
-      issue('labels', 'must name at least one label, because this general sets labels');
+      issue('labels', 'must list at least one label, because this general sets labels');
     }
     const problem = data && checkDataSchema(data);
     if (problem !== undefined) issue('data', problem);
     const reserved = labels.find((label) => RESERVED_LABELS.includes(label));
-    if (reserved !== undefined) issue('labels', `${reserved} starts other work, so this general must not set it`);
+    if (reserved !== undefined) issue('labels', `${reserved} triggers other generals, so this general must not set it`);
   });
 export type Manifest = z.infer<typeof ManifestSchema>;
 
 function checkDataSchema(data: DataSchema): string | undefined {
-  if (data.type !== 'object') return 'is not a JSON schema of an object';
+  if (data.type !== 'object') return 'must be a JSON schema with type: object';
   try {
     compileDataSchema(data);
     return undefined;

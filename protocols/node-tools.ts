@@ -1,4 +1,4 @@
-/** Types of events that nodes write themselves. No webhook can choose them, and older nodes keep them. */
+// Types of the events that nodes create themselves. No webhook can set them.
 
 /** A route was fired by its cron expression. */
 export const SCHEDULE_TYPE = 'dev.mindmesh.cron';

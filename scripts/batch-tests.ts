@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url';
 /** Test files per process. With more, one processor would be idle at the end. */
 const BATCH = 24;
 
-/** A hook outside of all suites applies to every test of its process, and a file may ask for its own with a comment. */
+/** A top-level hook applies to every test in its process. A file can also request its own process with a comment. */
 const ALONE = /^(?:(?:before|after)(?:Each)?\(|\/\/ Needs its own process)/m;
 
 /**
@@ -22,11 +22,11 @@ export interface Batches {
 }
 
 /**
- * Groups tests into shared processes. They are many and small: in a process of its own, each file spent half of
- * its time on starting it and loading modules that the file before had already loaded.
+ * Groups tests into shared processes. With one process per file, these many small files spent half of their time on
+ * startup and on loading the same modules.
  * @param files absolute paths in run order
- * @param folders folders whose tests may share a process
- * @param scratch an empty folder
+ * @param folders directories whose tests may share a process
+ * @param scratch an empty directory
  */
 export function batchTests(files: readonly string[], folders: readonly string[], scratch: string): Batches {
   const shared = files.filter((file) => folders.some((folder) => file.startsWith(folder)) && mayShare(file));

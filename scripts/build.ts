@@ -2,6 +2,7 @@
 // bundle/bundle.ts.
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+import { sumBy } from '../lib/sum.ts';
 import { findCommit, writeCommit } from './bundle/commit.ts';
 import { bundleDaemon } from './bundle/daemon.ts';
 
@@ -11,7 +12,7 @@ const commit = values['no-commit'] ? undefined : findCommit();
 const folder = resolve(positionals[0] ?? join(import.meta.dirname, '../dist'));
 const chunks = await bundleDaemon(folder);
 if (commit !== undefined) writeCommit(folder, commit);
-const bytes = chunks.reduce((sum, { code }) => sum + code.length, 0);
+const bytes = sumBy(chunks, ({ code }) => code.length);
 const seconds = (performance.now() - started) / 1000;
 console.log(
   `build: ${join(folder, 'mindmesh.js')}, ${chunks.length} chunks, ${(bytes / 1e6).toFixed(1)} MB, ${seconds.toFixed(1)} s`,

@@ -8,10 +8,10 @@ import { withLock } from './with-lock.ts';
 export const CACHE = join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'mindmesh');
 
 /**
- * Returns a folder that is filled once per set of inputs. The folder is either complete or absent, because it gets its
- * name only after `fill`.
+ * Returns a directory that is filled once per set of inputs. It is either complete or absent, because it is renamed
+ * into place after `fill`.
  * @param inputs everything that determines the contents
- * @returns the path of the folder
+ * @returns the path of the directory
  */
 export async function cached(
   kind: string,
@@ -45,7 +45,7 @@ function publish(part: string, folder: string): void {
   }
 }
 
-/** Removes what killed processes left unfinished. */
+/** Removes the partial directories of killed processes. */
 function removeAbandoned(): void {
   if (!existsSync(CACHE)) return;
   for (const name of readdirSync(CACHE)) {
@@ -63,7 +63,7 @@ function isAlive(pid: number): boolean {
   }
 }
 
-/** Removes all but the newest folders of a kind, for kinds whose inputs change often. */
+/** Removes all but the newest directories of a kind, for kinds whose inputs change often. */
 export function keepNewest(kind: string, count: number): void {
   const folders = readdirSync(CACHE).filter((name) => name.startsWith(`${kind}-`));
   const madeAt = (name: string) => statSync(join(CACHE, name), { throwIfNoEntry: false })?.mtimeMs ?? 0;

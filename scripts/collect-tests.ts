@@ -1,7 +1,7 @@
 import { suiteOf } from './ci/suites.ts';
 
 /**
- * Folders whose tests need more than npm packages: tools of the machine (a C compiler, shells, root for a mount, git),
+ * Directories whose tests need more than npm packages: tools of the machine (a C compiler, shells, root for a mount, git),
  * a cluster, an overlay network. They run only if a filter names them.
  */
 export const NEEDS_MORE_THAN_PACKAGES = ['test/host/', 'test/cluster/', 'test/tailnet/'];

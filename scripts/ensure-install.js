@@ -12,7 +12,7 @@ const windows = process.platform === 'win32';
 const packagedNode = join(root, 'node_modules', '.bin', windows ? 'node.cmd' : 'node');
 const host = { platform: process.platform, arch: process.arch, libc: findLibc };
 
-/** NODE_ENV=production would leave out what builds and tests the source; `npm run --silent` would silence the reason of a failure. */
+/** NODE_ENV=production would omit the dev dependencies, and `npm run --silent` would hide the reason for a failure. */
 const CI_OPTIONS = ['--include=dev', '--include=optional', '--loglevel=error'];
 
 const problem = ensureInstall() ?? ensureFolder(process.argv[2]);
@@ -22,11 +22,11 @@ if (problem !== undefined) {
   process.exitCode = 1;
 }
 
-/** @returns {string | undefined} the sentence to show when the script that follows cannot run */
+/** @returns {string | undefined} the error message, if the next script cannot run */
 function ensureInstall() {
   const wanted = readLockfile(LOCKFILE);
   if (wanted === undefined) return explainMissingLockfile(LOCKFILE);
-  // Before installing half a gigabyte: would anything run it?
+  // Check that a usable Node will exist before installing half a gigabyte.
   if (!hasNodePackage(wanted, host) && explainOldNode(process.versions.node, host)) {
     return explainOldNode(process.versions.node, host);
   }
@@ -73,7 +73,7 @@ function readLockfile(path) {
     const lockfile = JSON.parse(readFileSync(join(root, path), 'utf8'));
     return typeof lockfile?.packages === 'object' ? lockfile : undefined;
   } catch {
-    return undefined; // absent and unreadable are told apart by the caller, if at all
+    return undefined; // missing or unreadable
   }
 }
 
@@ -101,7 +101,7 @@ function install(folder, unmet) {
   return explainFailedInstall({ missingNpm, output, status: result.status });
 }
 
-/** The npm that runs this script, on the Node it runs on; by hand, the one in PATH. */
+/** Returns the npm that runs this script, with its Node, or the npm in PATH if the script was started directly. */
 function findNpm() {
   const cli = process.env.npm_execpath;
   if (cli === undefined || !basename(cli).startsWith('npm-cli') || !existsSync(cli))
@@ -110,8 +110,8 @@ function findNpm() {
 }
 
 /**
- * npm puts node_modules/.bin first in PATH. Where the packaged Node cannot run (musl instead of glibc), its link goes,
- * so that the system's Node serves.
+ * npm puts node_modules/.bin first in PATH. If the packaged Node cannot run (musl instead of glibc), its link is
+ * removed, so that the system's Node is used.
  */
 function useRunnableNode() {
   if (existsSync(packagedNode) && spawnSync(packagedNode, ['-v'], { shell: windows }).status !== 0) {

@@ -17,7 +17,7 @@ export interface GoModule {
 const OLDEST_GO = 21;
 /** Omits debug information, which saves a third of the compile time. */
 const LESS_WORK = '-gcflags=all=-dwarf=false';
-const TELL_EVERY_MS = 30_000;
+const PROGRESS_INTERVAL_MS = 30_000;
 
 /** Returns the texts of all files that the programs are built from. */
 export function readModule(folder: string): string[] {
@@ -34,7 +34,7 @@ export async function findGo(): Promise<string> {
   return join(await condaPrograms('go', { go: '1.26.3' }), 'go');
 }
 
-/** Builds the programs into a folder. After an interruption, the next call continues from Go's own cache. */
+/** Builds the programs into a directory. After an interruption, the next call continues from Go's own cache. */
 export async function buildPrograms(module: GoModule, to: string): Promise<void> {
   const { folder, about, linkerFlags, compilerFlags = [] } = module;
   console.error(`building ${about}, once per machine`);
@@ -46,21 +46,21 @@ export async function buildPrograms(module: GoModule, to: string): Promise<void>
     stdio: ['ignore', 'inherit', 'pipe'],
   });
   const ended = new Promise<number | null>((resolve, reject) => go.once('error', reject).once('close', resolve));
-  const told = tellProgress(go.stderr);
+  const reported = reportProgress(go.stderr);
   const code = await ended;
-  await told;
-  if (code !== 0) throw new Error(`go build in ${folder} ended with ${code}`);
+  await reported;
+  if (code !== 0) throw new Error(`go build in ${folder} exited with ${code}`);
 }
 
 /** Reports progress. `go build -v` prints the path of each compiled package; lines with a space are messages. */
-async function tellProgress(lines: NodeJS.ReadableStream): Promise<void> {
+async function reportProgress(lines: NodeJS.ReadableStream): Promise<void> {
   let compiled = 0;
-  let told = 0;
-  const tell = () => {
-    console.error(compiled === told ? 'linking, or compiling something large' : `${compiled} packages compiled`);
-    told = compiled;
+  let reported = 0;
+  const report = () => {
+    console.error(compiled === reported ? 'linking, or compiling something large' : `${compiled} packages compiled`);
+    reported = compiled;
   };
-  const timer = setInterval(tell, TELL_EVERY_MS);
+  const timer = setInterval(report, PROGRESS_INTERVAL_MS);
   for await (const line of createInterface({ input: lines })) {
     if (line.includes(' ')) console.error(line);
     else compiled += 1;

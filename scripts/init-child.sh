@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# scripts/init-child.sh NAME: makes the folder ../NAME for an organisation, with its configuration and its keys.
+# scripts/init-child.sh NAME: creates the directory ../NAME for an organisation, with its configuration and its keys.
 set -euo pipefail
 name=${1:?usage: scripts/init-child.sh NAME}
 folder="$PWD/../$name"

@@ -23,13 +23,13 @@ export const OLDEST_INSTALLING_NODE_MAJOR = 20;
  */
 
 /**
- * Where the packages are to run. `libc` is asked only when a package names one, because finding out is slow.
+ * The platform that the packages run on. `libc` is called only for a package that specifies one, because it is slow.
  * @typedef {{ platform: string, arch: string, libc: () => string | undefined }} Host
  */
 
 /**
- * Paths of packages that the lockfile wants on this host and that are absent or of another version.
- * Left out: optional packages for other platforms, and optional ones without a platform, which npm may skip.
+ * Returns the paths of packages that the lockfile requires on this host and that are missing or have another version.
+ * Ignores optional packages for other platforms, and optional ones without a platform, which npm may skip.
  * @param {Lockfile} wanted
  * @param {Lockfile | undefined} installed
  * @param {Host} host
@@ -47,14 +47,14 @@ export function findUnmet(wanted, installed, host) {
  * @param {Host} host
  */
 function isUnmet(wanted, installed, host) {
-  return installed === undefined ? isDue(wanted, host) : installed.version !== wanted.version;
+  return installed === undefined ? isRequired(wanted, host) : installed.version !== wanted.version;
 }
 
 /**
  * @param {LockEntry} entry
  * @param {Host} host
  */
-function isDue(entry, host) {
+function isRequired(entry, host) {
   if (entry.optional !== true) return true;
   return (entry.os !== undefined || entry.cpu !== undefined) && fitsHost(entry, host);
 }
@@ -94,7 +94,7 @@ export function hasNodePackage(wanted, host) {
 }
 
 /**
- * The one sentence for a Node that is too old to run mindmesh, or undefined when it will do.
+ * Returns the error message for a Node that is too old to run mindmesh, or undefined if it is new enough.
  * @param {string} version such as `20.20.2`
  * @param {Pick<Host, 'platform' | 'arch'>} host
  * @returns {string | undefined}
@@ -110,25 +110,25 @@ export function explainOldNode(version, host) {
 const UNREACHABLE =
   /\b(ENOTFOUND|EAI_AGAIN|ECONNREFUSED|ECONNRESET|ETIMEDOUT|ENETUNREACH|EHOSTUNREACH|ERR_SOCKET_TIMEOUT)\b/;
 
-/** First match wins; what npm itself wrote is printed above the sentence. */
+/** The first match wins. npm's own output is printed above the message. */
 const INSTALL_FAILURES = [
   {
     sign: UNREACHABLE,
-    text: 'the npm registry cannot be reached from here; connect this machine, or name a mirror or proxy with `npm config set registry|proxy URL`, and run the command again.',
+    text: 'the npm registry cannot be reached from here; connect this machine, or configure a mirror or proxy with `npm config set registry|proxy URL`, and run the command again.',
   },
   { sign: /\bENOSPC\b/, text: 'the disk is full; free about 1 GB and run the command again.' },
   {
     sign: /\b(EACCES|EPERM|EBUSY)\b/,
-    text: 'node_modules cannot be replaced; close what uses it, see that it belongs to you, then run `npm ci`.',
+    text: 'node_modules cannot be replaced; close the programs that use it, check that you own it, then run `npm ci`.',
   },
   {
     sign: /\b(EUSAGE|EINTEGRITY)\b/,
-    text: 'package-lock.json does not fit package.json or the registry; run `git status`, restore both files, then run `npm ci`.',
+    text: 'package-lock.json does not match package.json or the registry; run `git status`, restore both files, then run `npm ci`.',
   },
 ];
 
 /**
- * Says in one sentence why `npm ci` failed and what to do.
+ * Explains in one sentence why `npm ci` failed and what to do.
  * @param {{ missingNpm: boolean, output: string, status: number | null }} outcome
  * @returns {string}
  */

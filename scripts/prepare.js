@@ -1,5 +1,5 @@
-// npm runs this before it packs the repository, which it also does to install it from a git address. It runs it after
-// `npm ci` too, where nobody asked for a build. Plain JavaScript without packages, for the system's Node.
+// npm runs this before it packs the repository, which it also does to install from a git URL. It also runs it after
+// `npm ci`, where no build is needed. Plain JavaScript without packages, for the system's Node.
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -8,16 +8,16 @@ import { fileURLToPath } from 'node:url';
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const { npm_command: command, npm_package_resolved: packed, npm_execpath: npm = '' } = process.env;
 
-// npm sets the first variable in the new clone of a git address. With --global it would then install a link to that
+// npm sets the first variable in the new clone of a git URL. With --global it would then install a link to that
 // clone, which it removes.
 if (process.env._PACOTE_NO_PREPARE_ && process.env.npm_config_global === 'true') {
   process.stderr.write(
-    'mindmesh: npm cannot install a git address with --global; pack it first: `npm pack ADDRESS`, then `npm install --global ./mindmesh-*.tgz`.\n',
+    'mindmesh: npm cannot install from a git URL with --global; pack it first: `npm pack URL`, then `npm install --global ./mindmesh-*.tgz`.\n',
   );
   process.exit(1);
 }
 
-// To install from a git address npm runs this twice in the same clone.
+// To install from a git URL, npm runs this twice in the same clone.
 const isBuilt = command === 'install' && existsSync(join(root, 'dist/mindmesh.js'));
 if (packed !== undefined && !isBuilt) {
   const { status } = spawnSync(process.execPath, [npm, 'run', 'build'], { cwd: root, stdio: 'inherit' });

@@ -14,8 +14,8 @@ const KEPT = 20;
 
 /**
  * Returns the daemon as released, for `npm start`, tests and benchmarks. It is bundled once per state of the sources,
- * which takes some seconds. The folder must not be written to.
- * @param commit for a build that people use; tests leave it out, so that a new commit renews none of their caches
+ * which takes some seconds. The directory must not be written to.
+ * @param commit for a build that people use; tests omit it, so that a new commit does not invalidate their caches
  */
 export async function releasedDaemon(
   commit?: string,
@@ -27,7 +27,7 @@ export async function releasedDaemon(
 
 function cachedBundle(inputs: readonly string[]): Promise<string> {
   return cached('daemon', inputs, (part) => {
-    // Apart, because the bundler would keep half a gigabyte beside the mesh that `npm start` runs.
+    // In a separate process, because the bundler would keep half a gigabyte of memory while the mesh runs.
     runProgram(process.execPath, [join(ROOT, 'scripts/build.ts'), part, '--no-commit']);
     keepNewest('daemon', KEPT);
   });
@@ -41,7 +41,7 @@ function cachedCopy(inputs: readonly string[], commit: string): Promise<string> 
   });
 }
 
-/** Returns the names and contents of the files that a bundle is made of. @param more further folders */
+/** Returns the names and contents of the files that a bundle is made of. @param more additional directories */
 export function bundleInputs(...more: readonly string[]): readonly string[] {
   return [...SOURCES, ...more].flatMap(filesOf).flatMap((file) => [file, readFileSync(join(ROOT, file), 'utf8')]);
 }

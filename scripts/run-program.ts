@@ -19,7 +19,7 @@ export function runProgram(command: string, args: readonly string[], call: Call 
   return stdout;
 }
 
-/** For GNU tar: no times and no owners, and everyone may read. The same files then make the same archive. */
+/** GNU tar flags for a reproducible archive: no times, no owners, and readable by everyone. */
 export const REPRODUCIBLE: readonly string[] = [
   ...['--sort=name', '--mtime=@0', '--owner=0', '--group=0', '--numeric-owner', '--mode=a+rX'],
 ];

@@ -8,7 +8,7 @@ import { type Batches, batchTests } from './batch-tests.ts';
 import { selectTests } from './collect-tests.ts';
 import { withUsage } from './with-usage.ts';
 
-/** Limit for one test or hook. A test that needs longer sets `{ timeout }`. */
+/** Timeout for one test or hook. A test that needs longer sets `{ timeout }`. */
 const TEST_TIMEOUT_MS = Number(process.env.TEST_TIMEOUT_MS ?? 120_000);
 
 /** If no test starts or ends for this long, something keeps a file open: it is killed and counts as failed. */
@@ -36,7 +36,7 @@ async function runTests(root: string, args: readonly string[]): Promise<number> 
     return fail(`no test file matches ${unmatched.join(' ') || 'test/**/*.test.ts'}`);
   const { success, executed, empty, left } = await runFiles(root, files);
   if (empty.length > 0) return fail(`no test ran in ${empty.map((file) => relative(root, file)).join(', ')}`);
-  if (left.length > 0) return fail(`no test may be skipped or left for later: ${left.join(', ')}`);
+  if (left.length > 0) return fail(`no test may be skipped or marked as todo: ${left.join(', ')}`);
   if (executed === 0) return fail('no test ran');
   return success ? 0 : 1;
 }
@@ -92,7 +92,7 @@ async function runBatches({ entries: [...files], together }: Batches): Promise<O
   const silence = new AbortController();
   const watch = setTimeout(() => silence.abort(), SILENCE_MS);
   const stream = run({ files, concurrency: CONCURRENCY, timeout: TEST_TIMEOUT_MS, signal: silence.signal });
-  tellSlowest(stream);
+  reportSlowest(stream);
   const counted = countTests(stream, files, together);
   for (const event of ['test:dequeue', 'test:complete'] as const) stream.on(event, () => watch.refresh());
   stream.compose(new spec()).pipe(process.stdout);
@@ -103,8 +103,8 @@ async function runBatches({ entries: [...files], together }: Batches): Promise<O
   }
 }
 
-/** Names the files to look at first when a run takes too long. */
-function tellSlowest(stream: ReturnType<typeof run>): void {
+/** Lists the files to look at first when a run takes too long. */
+function reportSlowest(stream: ReturnType<typeof run>): void {
   const took: { readonly file: string; readonly seconds: number }[] = [];
   stream.on('test:summary', ({ file, duration_ms }) => {
     if (file !== undefined) return void took.push({ file: nameOf(file), seconds: duration_ms / 1_000 });

@@ -4,11 +4,11 @@ import { createServer } from 'vite';
 import { PAGE_CONFIG } from './bundle/page.ts';
 
 const [node = 'http://127.0.0.1:3000'] = process.argv.slice(2);
-const asked = { target: node, changeOrigin: true, ws: true };
+const upstream = { target: node, changeOrigin: true, ws: true };
 const server = await createServer({
   ...PAGE_CONFIG,
   logLevel: 'info',
-  server: { host: '127.0.0.1', proxy: { '/v1': asked, '/generals': asked, '/docs': asked } },
+  server: { host: '127.0.0.1', proxy: { '/v1': upstream, '/generals': upstream, '/docs': upstream } },
 });
 await server.listen();
 server.printUrls();

@@ -5,7 +5,7 @@ import { runProgram } from './run-program.ts';
 
 /**
  * Unpacks Debian packages of this system, once, without their dependencies. Nothing is installed, so no service starts.
- * @returns a folder that stands for `/`
+ * @returns a directory that represents `/`
  */
 export function unpackedPackages(kind: string, packages: readonly string[]): Promise<string> {
   const system = `${readFileSync('/etc/os-release', 'utf8')} ${process.arch}`;

@@ -10,13 +10,13 @@ export async function withUsage(usage: string, main: () => Promise<number>): Pro
   try {
     return await main();
   } catch (error) {
-    if (!isAboutArguments(error)) throw error;
+    if (!isParseArgsError(error)) throw error;
     process.stderr.write(`${error.message}\n\n${usage.trimEnd()}\n`);
     return 2;
   }
 }
 
 /** Whether `parseArgs` of node:util threw the error. */
-function isAboutArguments(error: unknown): error is Error {
+function isParseArgsError(error: unknown): error is Error {
   return error instanceof TypeError && 'code' in error && String(error.code).startsWith('ERR_PARSE_ARGS_');
 }

@@ -8,8 +8,8 @@ import { listToolNames } from './node-tools.ts';
 import { findPathsWithVariables } from './path-variables.ts';
 
 /**
- * Returns a warning for each setting that does not do what its author meant. Existing nodes run with such settings, so
- * they are not rejected.
+ * Returns a warning for each setting that probably does not do what its author intended. Existing nodes run with such
+ * settings, so they are not rejected.
  * @param offered generals of other nodes, as far as they are known
  */
 export function findSettingsConcerns(settings: Settings, offered: readonly string[] = []): Concern[] {
@@ -31,18 +31,18 @@ function checkBudgetGenerals({ model, generals, routes }: Settings, offered: rea
     .map((name) => {
       const guess = findNearest(name, known) ?? findNearest(`${name}-general`, known);
       const fix = guess === undefined ? 'Use a name that `mindmesh generals` lists.' : `Did you mean ${guess}?`;
-      return warning(`model.budgets.generals.${name} limits nothing: no such general is known here`, fix);
+      return warning(`model.budgets.generals.${name} has no effect: this node knows no general of that name`, fix);
     });
 }
 
 function checkBudgetRepositories({ model }: Settings): Concern[] {
-  const fix = 'Write owner/name, or owner/* for each repository of an owner.';
+  const fix = 'Use OWNER/NAME, or OWNER/* for each repository of an owner.';
   return Object.keys(model.budgets.repositories)
     .filter((name) => !isOwnerAndName(readRepositoryPattern(name)))
-    .map((name) => warning(`model.budgets.repositories.${name} limits no repository at GitHub`, fix));
+    .map((name) => warning(`model.budgets.repositories.${name} has no effect: it is not a valid repository name`, fix));
 }
 
-/** A name without a host is at GitHub, which is easily overlooked where there is only Gitea. */
+/** A name without a host means GitHub, which is easy to overlook on a node that only uses Gitea. */
 function checkForgeHosts({ gitea, github, ingest, approvals, runs, routes, model }: Settings): Concern[] {
   const host = gitea.url && toForgeHost(gitea.url);
   const hasGitHub = (github.app ?? github.token ?? ingest.github.secrets[0]) !== undefined;
@@ -56,7 +56,12 @@ function checkForgeHosts({ gitea, github, ingest, approvals, runs, routes, model
   const findProblem = (key: string, name: string): Concern[] => {
     const pattern = readRepositoryPattern(name).replace(/^!/, '');
     if (host === undefined || hasGitHub || pattern.startsWith('**') || name.toLowerCase().includes(host)) return [];
-    return [warning(`${key}: ${name} names nothing at ${host}`, `Write ${host}/${withoutHost(pattern)}.`)];
+    return [
+      warning(
+        `${key}: ${name} refers to GitHub, so it matches nothing on ${host}`,
+        `Change it to ${host}/${withoutHost(pattern)}.`,
+      ),
+    ];
   };
   return Object.entries(names).flatMap(([key, list]) => list.flatMap((name) => findProblem(key, name)));
 }
@@ -65,7 +70,7 @@ function checkGiteaWebhooks({ node, gitea, ingest }: Settings): Concern[] {
   if (!node.roles.includes('aggregator') || ingest.gitea.secrets.length === 0 || gitea.token !== undefined) return [];
   return [
     warning(
-      'every author at Gitea counts as a stranger: this aggregator cannot ask who may write',
+      'every author on Gitea is treated as untrusted: this aggregator has no token to look up write permissions',
       'Set gitea.url and gitea.token on this node.',
     ),
   ];
@@ -74,29 +79,35 @@ function checkGiteaWebhooks({ node, gitea, ingest }: Settings): Concern[] {
 function checkUnexpandedPaths(settings: Settings): Concern[] {
   return findPathsWithVariables(settings).map(({ key, path, variable }) =>
     warning(
-      `${key} is ${path}: ${variable} is the name of a folder there, not a variable`,
-      'Stop the node, move what is in that folder to where it belongs, remove the folder, and write the path in full or with ~.',
+      `${key} is ${path}: ${variable} was not expanded, and is used as a directory name`,
+      'Stop the node, move the contents of that directory to the intended location, and remove the directory. Then write the path in full or with ~.',
     ),
   );
 }
 
 function checkTools({ node, tools }: Settings): Concern[] {
   const { kubernetes, prometheus } = tools;
-  const idle = [
+  const unused = [
     !node.roles.includes('general') &&
       listToolNames(tools).length > 0 &&
-      warning('tools has no effect: this node has no generals', 'Set it on nodes with the role general.'),
+      warning(
+        'the tools section has no effect: this node has no generals',
+        'Configure tools on nodes with the role general.',
+      ),
     !kubernetes.enabled &&
       kubernetes.namespaces.length > 0 &&
-      warning('tools.kubernetes.namespaces has no effect', 'Set tools.kubernetes.enabled, or remove it.'),
+      warning('tools.kubernetes.namespaces has no effect', 'Set tools.kubernetes.enabled, or remove the namespaces.'),
     prometheus.url === undefined &&
       prometheus.token !== undefined &&
-      warning('tools.prometheus.token has no effect', 'Set tools.prometheus.url, or remove it.'),
+      warning('tools.prometheus.token has no effect', 'Set tools.prometheus.url, or remove the token.'),
     prometheus.token === undefined &&
       prometheus.username !== undefined &&
-      warning('tools.prometheus.username has no effect', 'Set tools.prometheus.token to its password, or remove it.'),
+      warning(
+        'tools.prometheus.username has no effect',
+        'Set tools.prometheus.token to the password, or remove the username.',
+      ),
   ];
-  return idle.filter((concern) => concern !== false);
+  return unused.filter((concern) => concern !== false);
 }
 
 function warning(problem: string, fix: string): Concern {

@@ -57,13 +57,13 @@ function checkPorts({ node, http, mesh }: Settings): ConfigConflict[] {
 
 function checkPeople({ http, overlay }: Settings): ConfigConflict[] {
   if (Object.keys(http.auth.people).length === 0 || overlay.tailscaled !== undefined) return [];
-  return [{ key: 'http.auth.people', text: 'needs overlay.tailscaled, which identifies users of the tailnet' }];
+  return [{ key: 'http.auth.people', text: 'requires overlay.tailscaled, which identifies users of the tailnet' }];
 }
 
 function checkDashboard({ http }: Settings): ConfigConflict[] {
   const { certFile, keyFile, selfSigned } = http.dashboard;
   if ((certFile === undefined) !== (keyFile === undefined)) {
-    return [{ key: 'http.dashboard', text: 'needs certFile and keyFile, or neither' }];
+    return [{ key: 'http.dashboard', text: 'requires both certFile and keyFile, or neither' }];
   }
   return selfSigned && certFile !== undefined
     ? [{ key: 'http.dashboard.selfSigned', text: 'cannot be combined with http.dashboard.certFile' }]
@@ -73,7 +73,7 @@ function checkDashboard({ http }: Settings): ConfigConflict[] {
 function checkSocket({ node }: Settings): ConfigConflict[] {
   const bytes = Buffer.byteLength(node.socket);
   if (bytes <= MAX_SOCKET_PATH_BYTES || process.platform === 'win32') return [];
-  const text = `${node.socket} has ${bytes} bytes, but a unix socket allows ${MAX_SOCKET_PATH_BYTES}; choose a shorter path`;
+  const text = `${node.socket} has ${bytes} bytes, but a Unix socket path may have at most ${MAX_SOCKET_PATH_BYTES}; choose a shorter path`;
   return [{ key: 'node.socket', text }];
 }
 
@@ -86,7 +86,7 @@ function checkPeers({ mesh }: Settings): ConfigConflict[] {
     for (const address of addresses) {
       const named = address.split('/p2p/')[1];
       if (named !== undefined && named !== peer) {
-        conflicts.push({ key: 'mesh.peers', text: `the address ${address} of ${peer} names another peer` });
+        conflicts.push({ key: 'mesh.peers', text: `the address ${address} of ${peer} ends in a different peer id` });
       }
     }
     return conflicts;
@@ -96,18 +96,16 @@ function checkPeers({ mesh }: Settings): ConfigConflict[] {
 /** Peers discovered by DNS are not known in advance: only the secret can admit them. */
 function checkJoin({ mesh }: Settings): ConfigConflict[] {
   if (mesh.join.length === 0 || mesh.secret !== undefined) return [];
-  return [
-    { key: 'mesh.join', text: 'requires mesh.secret, the same on all nodes; or list the peers in mesh.peers instead' },
-  ];
+  return [{ key: 'mesh.join', text: 'requires the same mesh.secret on all nodes; set it, or use mesh.peers instead' }];
 }
 
 function checkOverlay({ overlay, mesh }: Settings): ConfigConflict[] {
   const key = overlay.tailscaled === undefined ? 'overlay.headscale' : 'overlay.tailscaled';
   const isUsed = overlay.tailscaled !== undefined || overlay.headscale !== undefined;
   const conflicts: ConfigConflict[] = [];
-  if (isUsed && mesh.secret === undefined) conflicts.push({ key, text: 'requires mesh.secret, the same on all nodes' });
+  if (isUsed && mesh.secret === undefined) conflicts.push({ key, text: 'requires the same mesh.secret on all nodes' });
   if ((overlay.headscale === undefined) !== (overlay.apiKey === undefined)) {
-    conflicts.push({ key: 'overlay.headscale', text: 'and overlay.apiKey require each other' });
+    conflicts.push({ key: 'overlay.headscale', text: 'must be set together with overlay.apiKey' });
   }
   return conflicts;
 }
@@ -122,7 +120,7 @@ function checkOrg({ org, mesh }: Settings): ConfigConflict[] {
 function checkModel({ model }: Settings): ConfigConflict[] {
   const { provider, name, providers } = model;
   const isWrongProvider = provider === 'anthropic' && name.startsWith('gpt-');
-  const text = `is ${name}, which anthropic does not offer; name one of its models`;
+  const text = `is ${name}, which anthropic does not offer; use an Anthropic model`;
   const isConfigured = model.apiKey !== undefined || model.baseUrl !== undefined;
   const names = [...(isConfigured ? [provider] : []), ...providers.map((each) => each.name)];
   const duplicate = names.find((each, index) => names.indexOf(each) < index);
@@ -130,19 +128,19 @@ function checkModel({ model }: Settings): ConfigConflict[] {
     ...(isWrongProvider ? [{ key: 'model.name', text }] : []),
     ...(duplicate === undefined
       ? []
-      : [{ key: 'model.providers', text: `has ${duplicate} twice; the provider of model itself counts too` }]),
+      : [{ key: 'model.providers', text: `has the name ${duplicate} twice (model.provider counts too); rename one` }]),
     ...checkClasses(model),
   ];
 }
 
-/** The provider of the section itself may use any of its models; the others only those that they list. */
+/** `model.provider` may use any of its models. Other providers may only use the models that they list. */
 function checkClasses({ provider, name, providers, classes }: Settings['model']): ConfigConflict[] {
   const known = providers.flatMap((each) => each.models.map((model) => `${each.name}/${model.name}`));
   const all = [`${provider}/${name}`, ...known];
   return (['small', 'large'] as const).flatMap((modelClass) => {
     const isKnown = (model: string) => all.includes(model) || model.startsWith(`${provider}/`);
     const unknown = classes[modelClass]?.filter((model) => !isKnown(model)) ?? [];
-    const text = `names ${unknown.join(', ')}; known models are ${all.join(', ')}`;
+    const text = `lists the unknown model ${unknown.join(', ')}; known models are ${all.join(', ')}`;
     return unknown.length === 0 ? [] : [{ key: `model.classes.${modelClass}`, text }];
   });
 }
@@ -152,7 +150,7 @@ function checkAck({ ingest, mesh, overlay, node }: Settings): ConfigConflict[] {
   const canDiscoverPeers = mesh.join.length > 0 || overlay.tailscaled !== undefined || overlay.headscale !== undefined;
   if (ingest.ack === 'disk' || !node.roles.includes('aggregator') || mesh.peers.length > 0 || canDiscoverPeers)
     return [];
-  return [{ key: 'ingest.ack', text: 'is peer, but mesh.peers names no other node; add one, or set disk' }];
+  return [{ key: 'ingest.ack', text: 'is peer, but mesh.peers lists no other node; add a peer, or use disk' }];
 }
 
 /** One of two sources with the same path would never receive its webhooks. */
@@ -160,13 +158,13 @@ function checkWebhookPaths({ ingest }: Settings): ConfigConflict[] {
   const taken = new Map<string, Source>();
   return SOURCES.flatMap((source) => {
     const { path, secrets } = ingest[source];
-    // Released builds let another source have Gitea's default path.
+    // compat: 17d5b54b allowed another source to use Gitea's default path.
     if (source === 'gitea' && secrets.length === 0) return [];
     const other = taken.get(path);
     taken.set(path, source);
     return other === undefined
       ? []
-      : [{ key: `ingest.${source}.path`, text: `is ${path}, the same as that of ${other}` }];
+      : [{ key: `ingest.${source}.path`, text: `is ${path}, the same as ingest.${other}.path` }];
   });
 }
 
@@ -184,14 +182,16 @@ function checkEffects({ effects, github, gitea, node }: Settings): ConfigConflic
   const hasCredentials = (github.token ?? github.app ?? gitea.token) !== undefined;
   if (hasCredentials || !node.roles.includes('general')) return [];
   return listEnabledWrites(effects).map((name) => {
-    return { key: `effects.${name}`, text: 'is on, but requires github.token or github.app, or gitea.token' };
+    return { key: `effects.${name}`, text: 'is on, but requires github.token, github.app or gitea.token' };
   });
 }
 
 /** Without pull requests, nobody would notice the branches that agents push. */
 function checkRuns({ runs, effects, node }: Settings): ConfigConflict[] {
   if (runs.length === 0 || effects.pullRequests === 'on' || !node.roles.includes('general')) return [];
-  return [{ key: 'runs', text: 'requires effects.pullRequests: on, to open pull requests for what agents push' }];
+  return [
+    { key: 'runs', text: 'requires effects.pullRequests: on, to open pull requests for the branches that agents push' },
+  ];
 }
 
 /** A repository is polled with the credentials of its forge. Other roles may share the file, without the secrets. */
@@ -199,12 +199,12 @@ function checkPoll({ node, ingest, github, gitea }: Settings): ConfigConflict[] 
   const findProblem = (host: string | undefined): string | undefined => {
     if (host === undefined) return (github.token ?? github.app) ? undefined : 'requires github.token or github.app';
     if (gitea.url === undefined || host !== toForgeHost(gitea.url))
-      return 'is not at the host of gitea.url; one at GitHub is written OWNER/NAME';
+      return 'is not on the host of gitea.url; write a GitHub repository as OWNER/NAME';
     return gitea.token ? undefined : 'requires gitea.token';
   };
   return (node.roles.includes('aggregator') ? ingest.poll.repositories : []).flatMap((repository) => {
     const problem = findProblem(parseRepositoryName(repository).host);
-    return problem ? [{ key: 'ingest.poll.repositories', text: `names ${repository}, which ${problem}` }] : [];
+    return problem ? [{ key: 'ingest.poll.repositories', text: `lists ${repository}, which ${problem}` }] : [];
   });
 }
 
@@ -212,19 +212,19 @@ function checkPoll({ node, ingest, github, gitea }: Settings): ConfigConflict[] 
 function checkSweep({ ingest, github }: Settings): ConfigConflict[] {
   const { hooks = [] } = ingest.github.sweep;
   const key = 'ingest.github.sweep.hooks';
-  const lacksApp = hooks.some((hook) => 'app' in hook) && github.app === undefined;
-  if (lacksApp) return [{ key, text: 'names the webhook of the App, but github.app is not set' }];
+  const isAppMissing = hooks.some((hook) => 'app' in hook) && github.app === undefined;
+  if (isAppMissing) return [{ key, text: 'lists the webhook of the GitHub App, but github.app is not set' }];
   const hasCredentials = github.token !== undefined || github.app !== undefined;
   return hooks.length === 0 || hasCredentials
     ? []
     : [{ key, text: 'requires github.token or github.app, to list deliveries' }];
 }
 
-/** The key of another provider must not go to OpenAI's address. */
+/** The key of another provider must not be sent to OpenAI. */
 function checkEmbeddings({ embeddings, model }: Settings): ConfigConflict[] {
   const has = ({ baseUrl, apiKey }: Pick<Settings['embeddings'], 'baseUrl' | 'apiKey'>) => baseUrl ?? apiKey;
   const isReachable = has(embeddings) ?? (model.provider === 'openai' ? has(model) : undefined);
   if (embeddings.enabled === 'off' || isReachable !== undefined) return [];
-  const text = 'requires embeddings.apiKey or embeddings.baseUrl, or those of model with the provider openai';
+  const text = 'requires embeddings.apiKey or embeddings.baseUrl, unless model is configured with the provider openai';
   return [{ key: 'embeddings.enabled', text }];
 }

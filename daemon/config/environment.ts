@@ -8,7 +8,7 @@ export const OTHER_VARIABLES = [
   { name: 'MINDMESH_CONFIG', help: 'The configuration file; --config overrides it.' },
   {
     name: 'ORCHESTRATOR_API_URL',
-    help: 'Address of an orchestrator on another machine that commands talk to, like https://mindos.example.org; --api-url overrides it.',
+    help: 'URL of a remote orchestrator for commands to connect to, like https://mindos.example.org; --api-url overrides it.',
   },
   { name: 'MINDMESH_TOKEN', help: 'Bearer token of that orchestrator: the content of its `http.auth.tokenFile`.' },
 ] as const;
@@ -19,7 +19,7 @@ export const OTHER_VARIABLES = [
  */
 export const ENVIRONMENT: readonly Variable[] = SECTIONS.flatMap(({ variables }) => variables);
 
-/** Empty variables count as unset: compose files pass `NAME=` for values that nobody gave. */
+/** Empty variables count as unset, because Compose files pass `NAME=` for variables without a value. */
 export function readEnvironment(context: ProcessContext): { settings: Setting[]; problems: Problem[] } {
   const settings = new Map<string, Setting>();
   const problems: Problem[] = [];
@@ -32,7 +32,7 @@ export function readEnvironment(context: ProcessContext): { settings: Setting[];
     }
     const value = variable.parse(text, context);
     if (value === undefined || settings.has(variable.key)) continue;
-    settings.set(variable.key, { key: variable.key, value, source, ...serviceLinkHint(text) });
+    settings.set(variable.key, { key: variable.key, value, source, hint: findServiceLinkHint(text) });
   }
   return { settings: [...settings.values()], problems };
 }
@@ -46,9 +46,7 @@ function unquote(text: string): string {
   return /^(["'])([^\s"']*)\1$/.exec(trimmed)?.[2] ?? trimmed;
 }
 
-function serviceLinkHint(text: string): { hint?: string } {
-  if (!/^(tcp|udp):\/\//.test(text)) return {};
-  return {
-    hint: 'it looks like the variable that Kubernetes sets for a Service of that name; enableServiceLinks: false prevents that',
-  };
+function findServiceLinkHint(text: string): string | undefined {
+  if (!/^(tcp|udp):\/\//.test(text)) return undefined;
+  return 'Kubernetes probably set this variable for a Service of the same name; set enableServiceLinks: false on the Pod';
 }

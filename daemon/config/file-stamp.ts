@@ -6,7 +6,7 @@ const TIMESTAMP_GRANULARITY_MS = 2_500;
 const STAMP_TTL_MS = 30_000;
 
 /**
- * Returns a fingerprint that changes whenever the files or folders do; undefined if that cannot be determined.
+ * Returns a fingerprint that changes whenever the files or directories do; undefined if that cannot be determined.
  * Synchronous, because the kernel answers from its cache: a thread pool round trip costs ten times as much.
  */
 export function computeFileStamp(paths: readonly string[], now = Date.now()): string | undefined {

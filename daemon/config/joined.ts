@@ -1,13 +1,13 @@
 import { basename } from 'node:path';
 import { parseDocument } from 'yaml';
 
-/** File in `org.dir` with what `mindmesh join` learnt about the mesh. Any other source of a key takes precedence. */
+/** File in `org.dir` with the settings that `mindmesh join` received. Any other source of a key takes precedence. */
 export const JOINED_FILE = 'joined.yaml';
 
 /** File in `org.dir` with `mesh.secret`. */
 export const JOINED_SECRET_FILE = 'mesh-secret';
 
-/** Rewrites a joined file whose folder has moved: it refers to the secret by an absolute path. */
+/** Rewrites a joined file whose directory has moved: it refers to the secret by an absolute path. */
 export function withSecretFile(text: string, file: string): string {
   const document = parseDocument(text);
   const key = ['mesh', 'secret', 'file'];

@@ -45,7 +45,7 @@ export interface LoadedSettings {
 
 export interface LoadedConfig extends LoadedSettings {
   readonly config: Config;
-  /** Loads the settings again; undefined if the file is as it was at the last call, or at the start. */
+  /** Loads the settings again. Returns undefined if the file is unchanged since the last call or since startup. */
   readonly reloadSettings?: () => Promise<LoadedSettings | undefined>;
 }
 
@@ -61,7 +61,7 @@ const DISCOVERY_FILE = 'discovery.yml';
 export async function loadConfig(options: LoadOptions): Promise<LoadedConfig> {
   const loaded = await loadSettings(options);
   const reloadSettings = await createReloader(loaded, options);
-  return { ...loaded, config: await readSecrets(loaded.settings, options), ...(reloadSettings && { reloadSettings }) };
+  return { ...loaded, config: await readSecrets(loaded.settings, options), reloadSettings };
 }
 
 async function createReloader(loaded: LoadedSettings, options: LoadOptions): Promise<LoadedConfig['reloadSettings']> {
@@ -83,7 +83,7 @@ async function createReloader(loaded: LoadedSettings, options: LoadOptions): Pro
   };
 }
 
-/** The same for a process that is no node. It does without the secrets of a node if it cannot read them all. */
+/** Like `loadConfig`, for a process that is not a node. Omits the node's own secrets if any secret is unreadable. */
 export async function loadClientConfig(options: LoadOptions): Promise<LoadedConfig> {
   const loaded = await loadSettings(options);
   const config = await readSecrets(loaded.settings, options).catch(() =>
@@ -121,7 +121,7 @@ export async function loadSettings(options: LoadOptions): Promise<LoadedSettings
   const roots = { bases: [folder, options.cwd, settings.node.dataDir], home: getHomeDir(options.env) };
   const stranded = await findStrandedState(settings, roots, files);
   if (stranded.length > 0) throw invalidConfigError(withSources(stranded, sources));
-  return { settings, sources, ...(main && { file: main.path, text: main.text }) };
+  return { settings, sources, file: main?.path, text: main?.text };
 }
 
 /** Merges the layers, and returns a function that resolves them to settings. */
@@ -164,7 +164,7 @@ async function readMain(
   const text = await readText(path, files);
   if (text !== undefined) return { path, text, document: parseConfig(text, toDisplayPath(path, cwd)) };
   if (explicit === undefined) return undefined;
-  throw new MeshError('config-unreadable', { file: path, problem: 'there is no such file' });
+  throw new MeshError('config-unreadable', { file: path, problem: 'the file does not exist' });
 }
 
 async function readDiscovery(
@@ -189,7 +189,7 @@ async function readText(path: string, files: ConfigFileSystem): Promise<string |
 
 async function readSecrets(settings: Settings, options: LoadOptions): Promise<Config> {
   const { files = REAL_FILE_SYSTEM } = options;
-  const read: SecretReader = (name, ref, form) => readSecret(name, ref, options, { files, ...(form && { form }) });
+  const read: SecretReader = (name, ref, form) => readSecret(name, ref, options, { files, form });
   const { mesh, overlay, ingest, model, embeddings, discord, github } = settings;
   const { apiKey: overlayKey, ...overlayRest } = overlay;
   const { apiKey, ...embeddingsRest } = embeddings;
@@ -236,7 +236,7 @@ async function readMesh({ secret: ref, ...rest }: Settings['mesh'], read: Secret
   const secret = await read('mesh.secret', ref);
   const { length } = secret.reveal();
   if (length >= MIN_SECRET_CHARACTERS) return { ...rest, secret };
-  const problem = `it has ${length} characters, but needs ${MIN_SECRET_CHARACTERS}; create one with: openssl rand -hex 32`;
+  const problem = `it has ${length} characters, but needs at least ${MIN_SECRET_CHARACTERS}; generate one with: openssl rand -hex 32`;
   throw new MeshError('secret-unreadable', { name: 'mesh.secret', file: secret.origin, problem });
 }
 
@@ -275,7 +275,7 @@ function invalidConfigError(problems: readonly Problem[]): MeshError<'config-inv
   return new MeshError('config-invalid', { file: formatOrigin(problems), problem });
 }
 
-/** Names the files to fix if there are any, else the command. */
+/** Names the files to fix, or the command if no problem is in a file. */
 function formatOrigin(problems: readonly Problem[]): string {
   const files = problems.flatMap(({ source }) => (source.from === 'file' ? [source.file] : []));
   return [...new Set(files)].join(', ') || 'of this command';

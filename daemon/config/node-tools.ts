@@ -18,7 +18,7 @@ export const NO_TOOLS: ToolSettings = {
   mcp: [],
 };
 
-/** Returns the configured tools, as the card of a node names them. */
+/** Returns the names of the configured tools, as they appear in the node's card. */
 export function listToolNames({ kubernetes, prometheus, mcp }: ToolSettings | ToolsConfig): string[] {
   return [
     ...(kubernetes.enabled ? ['kubernetes'] : []),

@@ -13,7 +13,9 @@ export interface PathWithVariable {
   readonly folder: string;
 }
 
-/** Finds folders that are named like a variable; each once, with the first key whose path leads through it. */
+/**
+ * Finds directories that are named like a variable. Each is returned once, with the first key whose path contains it.
+ */
 export function findPathsWithVariables(settings: Settings): PathWithVariable[] {
   const found = collectStrings(settings, []).flatMap(([key, path]) => {
     const match = isAbsolute(path) ? SHELL_VARIABLE.exec(path) : null;

@@ -6,9 +6,7 @@ export function getHomeDir(env: ProcessContext['env']): string {
   return env.HOME || homedir();
 }
 
-/**
- * Resolves a user-written path. Expands `~` to this user's home, which a shell does only at the beginning of a word.
- */
+/** Resolves a user-written path. Expands `~`, which a shell does only at the beginning of a word. */
 export function resolveUserPath(base: string, path: string, home: string): string {
   return /^~($|[/\\])/.test(path) ? join(home, path.slice(1)) : resolve(base, path);
 }
@@ -18,7 +16,7 @@ export function resolveArgPath(path: string, { cwd, env }: ProcessContext): stri
   return resolveUserPath(cwd, path, getHomeDir(env));
 }
 
-/** Returns where a path below the home would be if `~` were the name of a folder. */
+/** Returns where a path below the home directory would be if `~` were not expanded. */
 export function toLiteralTildePath(
   path: string,
   { base, home }: { readonly base: string; readonly home: string },

@@ -71,12 +71,12 @@ interface SecretSourceKind {
 
 const ENV_SOURCE: SecretSourceKind = {
   display: (name) => `$${/^[A-Z]|_/.test(name) ? maskUnsafeName(name) : MASKED_NAME}`,
-  problem: 'it is not set',
+  problem: 'the variable is not set',
   hint: '`env` takes the name of a variable, not the secret itself',
 };
 const FILE_SOURCE: SecretSourceKind = {
   display: (path) => join(dirname(path), maskUnsafeName(basename(path))),
-  problem: 'there is no such file',
+  problem: 'the file does not exist',
   hint: '`file` takes the path of a file, not the secret itself',
 };
 
@@ -99,8 +99,8 @@ async function assertNotExposed(name: string, file: string, files: ConfigFileSys
 /** Shorter than the system's messages, which repeat the path. */
 const ERRNO_MESSAGES: Readonly<Record<string, string>> = {
   EACCES: 'permission denied',
-  EISDIR: 'it is a folder',
-  ENOTDIR: 'part of its path is a file',
+  EISDIR: 'it is a directory',
+  ENOTDIR: 'part of its path is not a directory',
   ENAMETOOLONG: FILE_SOURCE.hint,
 };
 
@@ -112,17 +112,17 @@ async function wrapFileError<T>(name: string, file: string, action: () => Promis
     const facts = {
       name,
       file: FILE_SOURCE.display(file),
-      problem: ERRNO_MESSAGES[code] ?? `the system reports ${code}`,
+      problem: ERRNO_MESSAGES[code] ?? `system error ${code}`,
     };
     throw new MeshError('secret-unreadable', facts, {
       cause: error,
-      ...(code === 'EACCES' && { fix: formatChownFix(facts.file) }),
+      fix: code === 'EACCES' ? formatChownFix(facts.file) : undefined,
     });
   }
 }
 
 function formatChownFix(file: string): string {
-  return `Give the file to the user that runs the node, who must also be able to enter its folder: chown ${userName()} ${file}`;
+  return `Make the user that runs the node the file’s owner, with access to its directory: chown ${userName()} ${file}`;
 }
 
 function userName(): string {

@@ -34,10 +34,10 @@ default, so an empty file is valid. \`mindmesh.example.yaml\` shows the most com
 **Values**
 
 - Durations have units: \`500ms\`, \`30s\`, \`1h30m\`, \`7d\`. Sizes are \`25MiB\`, \`25MB\` or a number of bytes.
-- Switches accept \`on\`, \`yes\`, \`true\`, \`off\`, \`no\` and \`false\`. Numbers may be quoted, and have no comma: \`1000\`, \`0.15\`.
-- A list may be a single value, or several names in one text: \`acme/api, acme/web\`.
+- Booleans accept \`on\`, \`yes\`, \`true\`, \`off\`, \`no\` and \`false\`. Numbers may be quoted, and have no comma: \`1000\`, \`0.15\`.
+- A list may be a single value, or several names in one string: \`acme/api, acme/web\`.
 - Unknown keys are errors that name the nearest known key. A known key without a value counts as not set.
-- The file may be UTF-8 or UTF-16, with any line endings. Slips that YAML would misread, like \`{port:8086}\` without a space, are errors with
+- The file may be UTF-8 or UTF-16, with any line endings. Mistakes that YAML would misread, like \`{port:8086}\` without a space, are errors with
   their line.
 
 **Secrets**
@@ -50,7 +50,7 @@ default, so an empty file is valid. \`mindmesh.example.yaml\` shows the most com
   use, and the log says why.
 
 **Paths** are relative to the configuration file; \`keyFile\`, \`socket\` and \`tokenFile\` to the data directory; paths in flags and variables to
-the working directory. \`~\` and \`$HOME\` are the home of the user that runs the node.
+the working directory. \`~\` and \`$HOME\` are the home directory of the user that runs the node.
 
 **Environment:** only the variables listed below are read. Empty ones count as not set.`;
 

@@ -2,7 +2,7 @@ import type { Settings } from './config.ts';
 
 type Route = Settings['routes'][number];
 
-/** Returns what keeps a route from splitting its subjects, or from weighing its generals. */
+/** Returns the problems of routes that have variants or the strategy `learned`. */
 export function checkLearningRoutes({ routes }: Pick<Settings, 'routes'>) {
   return routes.flatMap((route, i) => listProblems(route, routes).map((text) => ({ key: `routes[${i}]`, text })));
 }
@@ -12,18 +12,18 @@ function listProblems(route: Route, routes: readonly Route[]): string[] {
   const setups = variants?.map((variant) => ({ ...route, ...variant })) ?? [route];
   const isLearning = variants !== undefined || route.strategy === 'learned';
   const problems: readonly (readonly [isFound: boolean, text: string])[] = [
-    [variants !== undefined && name === undefined, 'has variants, so it needs a name: its position may change'],
+    [variants !== undefined && name === undefined, 'has variants, so it needs a name that identifies the experiment'],
     [
       isLearning && name !== undefined && routes.some((other) => other !== route && other.name === name),
-      'has the name of another route; give it one of its own',
+      'has the same name as another route; give it a unique name',
     ],
     [
       setups.some(({ strategy, generals }) => strategy === 'learned' && new Set(generals).size < 2),
-      'uses the strategy learned, which chooses among generals; name at least two, or use load_balanced',
+      'uses the strategy learned, which chooses among generals; list at least two, or use load_balanced',
     ],
     [
       orgs.some((org) => org !== 'self') && variants?.some(({ model }) => model !== undefined) === true,
-      'has a variant with a model, but a partner in orgs uses its own; remove one of the two',
+      'has a variant with a model, but partner orgs use their own models; remove the model, or the partners in orgs',
     ],
   ];
   return problems.flatMap(([isFound, text]) => (isFound ? [text] : []));
@@ -36,18 +36,19 @@ export function checkSchedules({ routes, node }: Pick<Settings, 'routes' | 'node
   return routes.flatMap((route, i) => {
     const { name, schedule, generals, strategy } = route;
     if (schedule === undefined) return [];
-    const conflict = (isSo: boolean, key: string, text: string) => (isSo ? [{ key: `routes[${i}].${key}`, text }] : []);
+    const conflict = (isFound: boolean, key: string, text: string) =>
+      isFound ? [{ key: `routes[${i}].${key}`, text }] : [];
     const isTaken = name !== undefined && routes.slice(0, i).some((each) => each.name === name && each.schedule);
     const isSet = ([key, value]: [string, unknown]) => !SCHEDULE_KEYS.has(key) && Object.keys(value ?? {}).length > 0;
-    const idle = Object.entries(route).filter(isSet);
+    const ignored = Object.entries(route).filter(isSet);
     return [
-      ...conflict(name === undefined, 'name', 'is missing: a route with a schedule needs one'),
-      ...conflict(isTaken, 'name', 'is that of two schedules; rename one'),
-      ...conflict(generals.length === 0, 'generals', 'is empty: a route with a schedule needs at least one'),
+      ...conflict(name === undefined, 'name', 'is missing: a route with a schedule needs a name'),
+      ...conflict(isTaken, 'name', 'is used by two schedules; rename one'),
+      ...conflict(generals.length === 0, 'generals', 'is empty: a route with a schedule needs at least one general'),
       ...conflict(strategy === 'learned', 'strategy', 'cannot be used with a schedule; use load_balanced'),
       // A time whose event has expired would be fired again.
       ...conflict(schedule.catchUp > node.retention, 'schedule.catchUp', 'is longer than node.retention; shorten it'),
-      ...idle.flatMap(([key]) => conflict(true, key, 'has no effect on a route with a schedule; remove it')),
+      ...ignored.flatMap(([key]) => conflict(true, key, 'has no effect on a route with a schedule; remove it')),
     ];
   });
 }

@@ -33,10 +33,10 @@ export function readSecretText(text: string, form: SecretForm = 'text'): SecretT
   return problem === undefined ? { value } : { problem };
 }
 
-/** Restores the lines of a key that a variable has joined, by `\n` as two characters or by spaces. */
+/** Restores the line breaks of a key that was put on one line, with a literal `\n` or with spaces. */
 function extractPrivateKey(text: string): SecretText {
   const [pem, body = ''] = PEM.exec(text) ?? [];
-  if (pem === undefined) return { problem: 'it has no PEM key: lines from -----BEGIN … to -----END …' };
+  if (pem === undefined) return { problem: 'it contains no PEM key (-----BEGIN … to -----END …)' };
   const lines = body.split(/(?:\s|\\r|\\n)+/).filter((line) => line !== '');
   const value = [pem.slice(0, pem.indexOf('-----', 5) + 5), ...lines, pem.slice(pem.lastIndexOf('-----END'))].join(
     '\n',
@@ -53,7 +53,7 @@ function findProblem(value: string, form: SecretForm): string | undefined {
   const lines = value.split(/\r\n|\r|\n/);
   if (lines.length > 1)
     return `it has ${lines.length} lines${describeLines(lines)}; keep only the secret itself, on one line`;
-  if (isAssignment(value)) return 'it begins with a name, like a line of an .env file; keep only the value';
+  if (isAssignment(value)) return 'it looks like NAME=VALUE; keep only the value';
   if (QUOTED.test(value)) return 'it is in quotes; remove them';
   if (value.startsWith('# ')) return 'it is a comment; write the secret instead';
   if (/^\$\{\w+\}$/.test(value)) return 'it is a variable that was not substituted; write the secret instead';

@@ -13,7 +13,7 @@ export const SecretRefSchema = z
     },
     { error: INLINE_SECRET_MESSAGE },
   )
-  .refine(({ file, env }) => (file === undefined) !== (env === undefined), 'needs either file or env')
+  .refine(({ file, env }) => (file === undefined) !== (env === undefined), 'must have either file or env')
   .register(TYPE_HINTS, { takes: SECRET_TYPE_HINT });
 export type SecretRef = z.infer<typeof SecretRefSchema>;
 
@@ -21,11 +21,11 @@ const MASK = '***';
 
 /** What a service has reported about one value of a secret. */
 export interface KeyState {
-  /** Why the service rejects the key; undefined if it accepts it, or the key has not been used. */
+  /** Why the service rejects the key. Undefined if the key is accepted or has not been used. */
   refusal?: string;
   /** Wall-clock milliseconds, if the service reports an expiry. */
   expiresAt?: number;
-  /** Repositories whose check runs the key may not read. `retryAt` is in monotonic milliseconds. */
+  /** Repositories whose check runs the key is not allowed to read. `retryAt` is in monotonic milliseconds. */
   checkRefusals?: Map<string, { readonly error: Error; readonly retryAt: number }>;
 }
 

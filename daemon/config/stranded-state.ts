@@ -6,14 +6,14 @@ import { findPathsWithVariables, isHomeVariable } from './path-variables.ts';
 import { toLiteralTildePath } from './paths.ts';
 
 interface SearchRoots {
-  /** Folders that the paths may have been relative to. */
+  /** Directories that the paths may have been relative to. */
   readonly bases: readonly string[];
   readonly home: string;
 }
 
 /**
- * Finds state in a folder literally called `~`, which earlier builds created. Starting over in the real home would lose
- * the log and the identity of the node.
+ * Finds state in a directory literally named `~`, which older versions created. Starting over in the real home directory
+ * would lose the node's log and identity.
  */
 export async function findStrandedState(
   { node, http }: Settings,
@@ -33,8 +33,7 @@ export async function findStrandedState(
 }
 
 /**
- * Whether a path leads through an existing folder literally called `$HOME`. A node that has its state there keeps using
- * it.
+ * Whether a path goes through an existing directory literally named `$HOME`. A node with state there keeps using it.
  */
 export async function usesLiteralHome(settings: Settings, files: ConfigFileSystem): Promise<boolean> {
   const homes = findPathsWithVariables(settings).filter(({ variable }) => isHomeVariable(variable));
@@ -55,7 +54,7 @@ async function findLiteralTildePath(
 
 function formatMoveHint(from: string, to: string): string {
   const move = `mkdir -p '${dirname(to)}' && mv '${from}' '${to}'`;
-  return `is ${to}, but the existing data of this node is in a folder called ~; stop the node, then run: ${move}`;
+  return `is ${to}, but this node’s existing data is in a directory literally named ~. Stop the node, then run: ${move}`;
 }
 
 function exists(path: string, files: ConfigFileSystem): Promise<boolean> {

@@ -9,7 +9,7 @@ const MS_PER_UNIT: Readonly<Record<string, number>> = {
 };
 
 /**
- * Returns the milliseconds in `500ms`, `30s`, `1.5h` or `1h30m`; undefined for anything else. A bare number is refused:
+ * Returns the milliseconds in `500ms`, `30s`, `1.5h` or `1h30m`; undefined for anything else. A bare number is rejected:
  * its unit would be a guess.
  */
 export function parseDuration(text: string): number | undefined {

@@ -14,15 +14,13 @@ import { parseDuration } from './units.ts';
 
 const INVALID_PORT = 'is not a port (0 to 65535)';
 
-/**
- * Building blocks of the schemas: the notation in the file on the left of each arrow, the parsed value on the right.
- */
+// Building blocks of the schemas. The comments read: notation in the file → parsed value.
 
 /** `30s`, `1h30m` → milliseconds. */
 export function duration(fallback: string) {
   return z
-    .string({ error: 'needs a time with its unit, like 30s, 5m or 24h' })
-    .transform((text, ctx) => parseDuration(text) ?? addIssue(ctx, 'is not a time like 500ms, 30s, 5m, 24h or 7d'))
+    .string({ error: 'must be a duration with a unit, like 30s, 5m or 24h' })
+    .transform((text, ctx) => parseDuration(text) ?? addIssue(ctx, 'is not a duration like 500ms, 30s, 5m, 24h or 7d'))
     .register(TYPE_HINTS, { takes: 'time' })
     .prefault(fallback);
 }
@@ -38,18 +36,21 @@ export const portNumber = z
   .max(65_535, INVALID_PORT)
   .register(TYPE_HINTS, { takes: 'port' });
 
-/** 0 picks a free one. */
+/** 0 picks a free port. */
 export function port(fallback: number) {
   return portNumber.default(fallback);
 }
 
-/** Names that become parts of slots, topics and file names: rule W6. */
-export function slug(what: string) {
+/**
+ * A name that becomes part of slots, topics and file names (W6).
+ * @param noun for the error message
+ */
+export function slug(noun: string) {
   return z
     .string()
     .regex(
       /^[a-z0-9][a-z0-9.-]{0,62}$/,
-      `is not a valid name of ${what}: use lowercase letters, digits, - and ., at most 63`,
+      `is not a valid ${noun} name: use at most 63 lowercase letters, digits, hyphens and dots`,
     );
 }
 
@@ -63,30 +64,28 @@ function repositorySchema(isValid: (pattern: string) => boolean) {
     .transform((text) => (text === '*' ? '**' : text));
 }
 
-/** `owner/name` with `*` and `**`; refuses names that no repository can have. */
+/** `owner/name` with `*` and `**`; rejects names that no repository can have. */
 export const repositoryPattern = repositorySchema(isOwnerAndName);
 export const eventRepositoryPattern = repositorySchema(isEventRepository);
 
-/** A login, after its host unless it is at GitHub; people may write it with an @. */
+/** A GitHub login, or `HOST/LOGIN` on another forge. A leading @ is allowed. */
 export const login = z
   .string()
-  .regex(/^@?(?:[\w-]+(\[bot\])?|[\w-]+\.[\w.-]+\/[\w.-]+)$/, 'is not a GitHub login, or HOST/LOGIN at Gitea')
+  .regex(/^@?(?:[\w-]+(\[bot\])?|[\w-]+\.[\w.-]+\/[\w.-]+)$/, 'is not a GitHub login, or HOST/LOGIN for Gitea')
   .transform((text) => text.replace(/^@/, ''));
 
-export const host = z
-  .string()
-  .regex(/^(?!\d+$)[\w.:%-]+$/, 'is not an address like 127.0.0.1, or a name of this machine');
+export const host = z.string().regex(/^(?!\d+$)[\w.:%-]+$/, 'is not an IP address like 127.0.0.1, or a host name');
 
 export const cidr = z
   .string()
-  .refine(isCidr, 'is not an address block like 10.0.0.0/8 or fd00::/8')
+  .refine(isCidr, 'is not a CIDR range like 10.0.0.0/8 or fd00::/8')
   .register(TYPE_HINTS, { takes: 'CIDR block' });
 
 export const multiaddr = z
   .string()
   .regex(
     /^\/(ip4|ip6|dns|dns4|dns6)\/[^/]+\/tcp\/\d{1,5}(\/p2p\/[1-9A-HJ-NP-Za-km-z]+)?$/,
-    'is not an address like /ip4/10.0.0.5/tcp/7946 or /dns4/node.example.org/tcp/7946',
+    'is not a multiaddr like /ip4/10.0.0.5/tcp/7946 or /dns4/node.example.org/tcp/7946',
   )
   .register(TYPE_HINTS, { takes: 'multiaddr' });
 
@@ -94,7 +93,7 @@ export const multiaddr = z
 export function hostAndPort(fallbackPort: number) {
   return z
     .string()
-    .regex(/^[a-zA-Z0-9]([\w.-]*\w)?\.?(:\d{1,5})?$/, 'is not a name like mindmesh-peers.ops or node.example.org:7946')
+    .regex(/^[a-zA-Z0-9]([\w.-]*\w)?\.?(:\d{1,5})?$/, 'is not a host like mindmesh-peers.ops or node.example.org:7946')
     .transform((text) => {
       const [host = '', port = fallbackPort] = text.split(':');
       return { host, port: Number(port) };
@@ -103,7 +102,7 @@ export function hostAndPort(fallbackPort: number) {
 }
 
 export const webUrl = z
-  .url({ protocol: /^https?$/, error: 'is not an http:// or https:// address' })
+  .url({ protocol: /^https?$/, error: 'is not an http:// or https:// URL' })
   .register(TYPE_HINTS, { takes: 'URL' });
 
 /** Parsers of variables and flags; lists are separated by commas. */

@@ -8,7 +8,7 @@ export interface FileOwner {
   readonly gid: number;
 }
 
-/** Default: mode 0600, and the user of this process. */
+/** Default: mode 0600, owned by the user of this process. */
 interface FileAccess {
   readonly mode?: number;
   readonly owner?: FileOwner;
@@ -23,7 +23,7 @@ export function writeFileAtomic(file: string, content: Content, access?: FileAcc
 }
 
 /**
- * Creates a file in the same way. Returns false if it exists: of several concurrent processes, one succeeds.
+ * Creates a file atomically. Returns false if it already exists, so exactly one of several concurrent processes succeeds.
  * @throws MeshError `file-unusable`
  */
 export async function createFileAtomic(file: string, content: Content): Promise<boolean> {

@@ -4,18 +4,15 @@ import * as z from 'zod';
  * Contents of effects, by kind: `target` says where the effect goes, `body` what is written. Roles build them, adapters
  * decode them. The body of a comment is its text.
  */
-const RepositorySchema = z.string().regex(/^(?:[^/]+\/)?[^/]+\/[^/]+$/, 'is not owner/name');
-const ShaSchema = z.string().regex(/^[0-9a-f]{40}$/, 'is not a full sha');
+const RepositorySchema = z.string().regex(/^(?:[^/]+\/)?[^/]+\/[^/]+$/, 'must be OWNER/NAME');
+const ShaSchema = z.string().regex(/^[0-9a-f]{40}$/, 'is not a full commit SHA');
 /** Name of a branch, without `refs/heads/`. https://git-scm.com/docs/git-check-ref-format */
 const BranchSchema = z
   .string()
   .min(1)
   .max(200)
-  .regex(
-    /^(?!\/|.*(?:\/\/|\/\.|\.\.|@\{|\/$|\.$|\.lock(?:\/|$)))(?!\.)[\x21-\x7e]+$/,
-    'is not a name git takes for a branch',
-  )
-  .refine((name) => !/[ ~^:?*[\\]/.test(name), 'is not a name git takes for a branch');
+  .regex(/^(?!\/|.*(?:\/\/|\/\.|\.\.|@\{|\/$|\.$|\.lock(?:\/|$)))(?!\.)[\x21-\x7e]+$/, 'is not a valid branch name')
+  .refine((name) => !/[ ~^:?*[\\]/.test(name), 'is not a valid branch name');
 
 /** An issue or a pull request. `since`: RFC 3339 time before which the effect cannot have happened. */
 export const ThreadTargetSchema = z.object({
@@ -24,7 +21,7 @@ export const ThreadTargetSchema = z.object({
   since: z.string().optional(),
 });
 
-/** The repository of a new issue. `since`: RFC 3339, no copy of the issue is older. */
+/** The repository of a new issue. `since`: RFC 3339 time before which the issue cannot have been created. */
 export const IssueTargetSchema = z.object({ repository: RepositorySchema, since: z.string() });
 export const IssueBodySchema = z.object({ title: z.string().min(1).max(256), text: z.string() });
 /** The issue that becomes a sub-issue of the target. */
@@ -121,8 +118,8 @@ const CommittedFileSchema = z.object({
 export type CommittedFile = z.input<typeof CommittedFileSchema>;
 
 /**
- * A commit on a parent. `author` and `at` (RFC 3339) do not count where the forge signs commits: it then names the
- * mesh's account and the present time.
+ * A commit on a parent. `author` and `at` (RFC 3339) are ignored if the forge signs commits: it then uses the mesh's
+ * account and the current time.
  */
 const CommitHeaderSchema = z.object({
   parent: ShaSchema,
@@ -140,7 +137,7 @@ const CommitBodySchema = CommitHeaderSchema.extend({
 }).refine(({ merged, files }) => merged !== undefined || files.length > 0, { error: 'changes nothing' });
 export type CommitBody = z.input<typeof CommitBodySchema>;
 
-/** A commit that reverts another one, file by file. Refused if a file has changed since. */
+/** A commit that reverts another one, file by file. Rejected if a file has changed since. */
 const RevertSchema = CommitHeaderSchema.extend({ commit: ShaSchema });
 
 /**
@@ -165,7 +162,7 @@ export const PullRequestBodySchema = z.object({
   title: z.string().min(1),
   text: z.string(),
   draft: z.boolean().default(false),
-  /** Logins that are asked for a review. One that the forge does not accept is left out. */
+  /** Logins to request a review from. A login that the forge rejects is skipped. */
   reviewers: z.array(z.string().min(1)).max(15).optional(),
 });
 export type PullRequestBody = z.input<typeof PullRequestBodySchema>;

@@ -17,7 +17,7 @@ export const NoticeTargetSchema = z.object({
   thread: z.string().optional(),
 });
 
-/** Fits a text that has grown by escaping into the limit of a chat, and marks the cut. */
+/** Truncates a text that has grown by escaping to a chat's limit. */
 export function clipNoticeText(text: string, limit: number): string {
   return text.length <= limit ? text : `${text.slice(0, limit - 1).toWellFormed()}…`;
 }

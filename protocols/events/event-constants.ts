@@ -41,7 +41,7 @@ export const KINDS = [
   'other',
 ] as const;
 
-/** GitHub's author_association as in the payload. The org of the repository later decides what it is worth (T6). */
+/** GitHub's author_association as in the payload. The repository's org later maps it to a trust level (T6). */
 export const ASSOCIATIONS = [
   'OWNER',
   'MEMBER',
@@ -57,7 +57,7 @@ export const ASSOCIATIONS = [
 /** How far the org of the repository trusts the actor; decided before routing and recorded (T6). */
 export const TRUST_LEVELS = ['owner', 'member', 'collaborator', 'stranger', 'bot'] as const;
 
-/** Who reads comments on an issue, a pull request or a discussion. */
+/** Who reads the comments on an issue, a pull request or a discussion. */
 export const READERS = ['people', 'bot', 'nobody'] as const;
 
 export const SEVERITIES = ['info', 'low', 'medium', 'high', 'critical'] as const;

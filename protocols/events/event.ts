@@ -133,8 +133,8 @@ export const EventDataSchema = z.object({
     .optional(),
   label: text.optional(),
   /**
-   * Who reads replies to the subject. `bot`: a program opened it and answers nothing · `nobody`: it was deleted,
-   * transferred, locked or archived, so that nothing can be written · absent: people. Later builds may add values.
+   * Who reads replies to the subject. `bot`: a program opened it and never replies · `nobody`: it was deleted,
+   * transferred, locked or archived, so nothing can be written · absent: people. Newer versions may add values.
    */
   readers: text.optional(),
   /** GitHub's id of the repository, which survives renames and transfers. */
@@ -162,13 +162,13 @@ export const EventDataSchema = z.object({
       priority: text.optional(),
     })
     .optional(),
-  /** What an operator or another general asks. Never set by a webhook. */
+  /** The question of an operator or another general. Never set by a webhook. */
   question: QuestionSchema.optional(),
   /** Set for events of another org, on which a general of this one works. Never set by a webhook. */
   lentTo: LentToSchema.optional(),
   /** The change of a pull request that another org sent. Ignored without `lentTo`. */
   diff: SharedDiffSchema.optional(),
-  /** Names of the fields that were truncated, because nothing is truncated silently. */
+  /** Names of the fields that were truncated. */
   truncated: z.array(text).optional(),
 });
 export type EventData = z.infer<typeof EventDataSchema>;

@@ -11,8 +11,8 @@ const MANAGER_BY_FILE: Readonly<Record<string, ScriptManager>> = {
 };
 
 /**
- * Returns the package manager of a JavaScript project: the one that its folder, or the nearest above it, names or has a
- * lock file of. Installation and tests must agree on it.
+ * Returns the package manager of a JavaScript project, from `packageManager` or a lock file in its directory or the
+ * nearest parent. Installation and tests must use the same one.
  * @param folder the root is the empty string
  */
 export function findScriptManager(

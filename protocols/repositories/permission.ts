@@ -11,13 +11,13 @@ export const PERMISSION_ASKED = 'permission-asked';
 export const PermissionLookupSchema = z.object({
   login: z.string(),
   repository: z.string(),
-  /** Absent: the lookup failed on every node, so only the event's own information about the account counts. */
+  /** Absent if the lookup failed on every node. Then only the author association in the event is used. */
   permission: z.enum(PERMISSIONS).optional(),
   /** Why it failed. */
   problem: z.string().optional(),
 });
 export type PermissionLookup = z.infer<typeof PermissionLookupSchema>;
 
-/** What was known about an author whose association says stranger when the event was routed (T6). */
+/** What was known at routing time about an author whose association alone makes them untrusted (T6). */
 export const AuthorPermissionSchema = PermissionLookupSchema.omit({ repository: true });
 export type AuthorPermission = z.infer<typeof AuthorPermissionSchema>;

@@ -22,7 +22,7 @@ export interface ParsedRepositorySettings {
   readonly lacksExclusions?: true;
 }
 
-/** Far above any real file. The text may come from a stranger's pull request. */
+/** Far above any real file. The text may come from an untrusted pull request. */
 const MAX_CHARS = 16_000;
 
 /** @param file name to use in problems */
@@ -44,11 +44,11 @@ export function unreadableSettings(problem: string, file = REPOSITORY_SETTINGS_F
   return { settings: DEFAULT_REPOSITORY_SETTINGS, problems: [`${file} ${problem}`], lacksExclusions: true };
 }
 
-const JOINED_MESSAGE = 'has several lines, which YAML joins into one command: begin each command with a dash';
+const JOINED_MESSAGE = 'has several lines, which YAML joins into one command: start each command with a dash';
 /** Between two lines of one command. */
 const CONTINUATION = /(?:&&|[|;\\])\n|\n(?:&&|[|;-])/;
 
-/** Finds lists of commands that lack their dashes. The value stays, because it may be one command after all. */
+/** Finds lists of commands without dashes. The value is kept, because it may be a single command after all. */
 function findJoinedCommands(text: string, { file, value, lineOf }: SettingsDocument): Problem[] {
   const lines = normalizeNewlines(text).split('\n');
   return ['setup', 'tests'].flatMap((key) => {

@@ -1,14 +1,14 @@
-/** A repository at GitHub is named `owner/name`, one at another forge `host/owner/name`. */
+/** A repository on GitHub is named `owner/name`, one on another forge `host/owner/name`. */
 export interface RepositoryName {
   readonly host?: string;
   readonly owner: string;
   readonly name: string;
 }
 
-/** A host has a dot, which an owner at GitHub cannot have. */
+/** A host has a dot, which a GitHub owner cannot have. */
 const HOST = /^[\w-]+(?:\.[\w-]+)+(?=\/[^/#@]+\/)/;
 
-/** Returns the host that begins a repository's name, a pattern or a subject; undefined for GitHub's. */
+/** Returns the host prefix of a repository name, a pattern or a subject. Undefined for GitHub. */
 export function parseForgeHost(text: string): string | undefined {
   return HOST.exec(text)?.[0];
 }
@@ -19,21 +19,21 @@ export function parseRepositoryName(repository: string): RepositoryName {
   return { ...(host !== undefined && { host }), owner, name };
 }
 
-/** Returns `owner/name`, by which the forge itself knows the repository. */
+/** Returns `owner/name`, the name that the forge itself uses. */
 export function withoutHost(repository: string): string {
   const host = parseForgeHost(repository);
   return host === undefined ? repository : repository.slice(host.length + 1);
 }
 
-/** Puts the host of a repository, if it has one, before another name at the same forge. */
+/** Prefixes `name` with the host of `repository`, if it has one. */
 export function withHostOf(repository: string, name: string): string {
   const host = parseForgeHost(repository);
   return host === undefined ? name : `${host}/${name}`;
 }
 
 /**
- * Returns what begins the names of a forge's repositories. These are also paths and patterns, so the port is left out,
- * and a host without a dot gets `.local`.
+ * Returns the host prefix of a forge's repository names. The names are also used as paths and patterns, so the port is
+ * omitted, and a host without a dot gets `.local`.
  */
 export function toForgeHost(siteUrl: string): string {
   const host = new URL(siteUrl).hostname.replaceAll(/[[\]]|\.$/g, '').replaceAll(':', '-');

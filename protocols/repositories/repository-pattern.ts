@@ -34,5 +34,4 @@ export function isEventRepository(pattern: string): boolean {
   return /^(?![/!])[^\s,:{}[\]]+(?<!\/)$/.test(pattern);
 }
 
-export const INVALID_REPOSITORY_MESSAGE =
-  'is not a repository like owner/name, owner/* for all of an owner, or * for all';
+export const INVALID_REPOSITORY_MESSAGE = 'must be OWNER/NAME, OWNER/* for all repositories of an owner, or * for all';

@@ -7,7 +7,7 @@ import { listOf } from '../settings/type-hints.ts';
 
 /** Read from the default branch of the repository. */
 export const REPOSITORY_SETTINGS_FILE = '.mindmesh.yaml';
-/** The first that exists counts; `.yml` is common too. */
+/** The first one that exists is used. */
 export const REPOSITORY_SETTINGS_FILES: readonly string[] = [REPOSITORY_SETTINGS_FILE, '.mindmesh.yml'];
 
 /** Limits the paths that one pattern with braces can expand to, so that no file can overload the mesh. */
@@ -58,7 +58,7 @@ const paths = patternListSchema(
 const labels = patternListSchema(/^!?\s*[^,\s][^,]*$/, 'is not a label; write each on its own line');
 const authors = patternListSchema(/^!?\s*@?[\w*.-]+(?:\[bot\])?$/, 'is not a login', (text) => text.replace(/^@/, ''));
 
-/** Ways to write that reviews never pause, or that there are none. */
+/** Spellings that disable reviews or pausing. */
 const NEVER = /^(?:off|no|never|false)$/i;
 const isNever = (value: unknown) => value === false || (typeof value === 'string' && NEVER.test(value));
 
@@ -66,7 +66,7 @@ const boundedPaths = paths.refine((all) => all.every((each) => countAlternatives
   error: `has braces that expand to more than ${MAX_ALTERNATIVES} paths`,
 });
 
-/** A text alone is for all files. */
+/** A plain string applies to all files. */
 const InstructionSchema = z.preprocess(
   (value) => (typeof value === 'string' ? { text: value } : value),
   z.strictObject({
@@ -90,7 +90,7 @@ const ReviewsSchema = z.strictObject({
   /** 0: never. */
   pauseAfterCommits: z.preprocess((value) => (isNever(value) ? 0 : value), z.int().nonnegative().default(0)),
   instructions: listOf(InstructionSchema).prefault([]),
-  /** Of remarks. It stands in the prompt without a fence, so it has no room for a sentence. */
+  /** Language of the remarks. It goes into the prompt unfenced, so it must be too short for an instruction. */
   language: z
     .string()
     .trim()
@@ -98,16 +98,16 @@ const ReviewsSchema = z.strictObject({
     .optional(),
 });
 
-const INVALID_FOLDER_MESSAGE = 'is not a folder of the repository, like web or services/api';
+const INVALID_FOLDER_MESSAGE = 'is not a directory in the repository, like web or services/api';
 
 const SWITCH_VALUE = /^(?:on|off|yes|no|none|never|auto)$/i;
 const NOT_A_COMMAND_MESSAGE =
-  'is not a command: tests cannot be switched on or off; without this key they are detected';
+  'is not a command: this key cannot enable or disable tests; omit it to detect them automatically';
 
 const MAX_SETUP_COMMANDS = 10;
 const CommandSchema = z.string().trim().min(1, 'must not be empty').max(2_000, 'is longer than 2000 characters');
 
-/** A command without a folder is for the whole repository. */
+/** A command without `folder` applies to the whole repository. */
 const TestSchema = z.preprocess(
   (value) => {
     if (typeof value === 'boolean') return { command: value ? 'on' : 'off' };
@@ -131,7 +131,7 @@ const TestSchema = z.preprocess(
   }),
 );
 
-/** Also accepts a mapping like `web: npm test`. A misspelled `comand` is not mistaken for a folder. */
+/** Also accepts a mapping like `web: npm test`. A misspelled `comand` is not mistaken for a directory. */
 function asTests(value: unknown): unknown {
   if (!isObject(value)) return value;
   const entries = Object.entries(value);
@@ -156,7 +156,7 @@ export type RepositorySettings = z.infer<typeof RepositorySettingsSchema>;
 
 export const DEFAULT_REPOSITORY_SETTINGS: RepositorySettings = RepositorySettingsSchema.parse({});
 
-/** Windows separates folders with a backslash. In `.gitignore` it escapes, as in `\#1`, `a\ b` and `app/\[id\]`. */
+/** Windows separates directories with a backslash. In `.gitignore` it escapes, as in `\#1`, `a\ b` and `app/\[id\]`. */
 function normalizeSlashes(pattern: string): string {
   const hasEscapes = /\/|\\[\])]/.test(pattern);
   return pattern.replaceAll(hasEscapes ? /\\+(?![\\[\]()!#? ])/g : /\\+(?![\\!#? ])/g, '/');
@@ -164,12 +164,12 @@ function normalizeSlashes(pattern: string): string {
 
 /** Finds patterns that are valid but would not match what their author intended. */
 function findPathProblem(pattern: string): string | undefined {
-  if (/\p{Cc}/u.test(pattern)) return 'has a line break, or a \\ in double quotes: separate folders with /';
+  if (/\p{Cc}/u.test(pattern)) return 'has a line break, or a \\ in double quotes: separate directories with /';
   // Names may contain spaces, but not after what ends a pattern.
   if (/(?:\/|\*\*|\*\.\w+)[\s;|]/.test(pattern.replaceAll(/\{[^{}]*\}/g, 'x'))) return SEVERAL_PATTERNS_MESSAGE;
-  if (/^!?\^|\w\$$|(?:\.\+|(?<!\*)\*)\\\./.test(pattern))
-    return 'is a regular expression: write a pattern like src/**/*.ts';
-  if (/^!?[A-Za-z]:[\\/]/.test(pattern)) return 'begins with a drive: write the path from the root of the repository';
+  if (/^!?\^|\w\$$|(?:\.\+|(?<!\*)\*)\\\./.test(pattern)) return 'is a regular expression: use a glob like src/**/*.ts';
+  if (/^!?[A-Za-z]:[\\/]/.test(pattern))
+    return 'starts with a drive letter: use a path relative to the repository root';
   return /(?<!\\)\[[^\]]*$/.test(pattern) ? 'has a [ without its ]: close it, or write \\[' : undefined;
 }
 

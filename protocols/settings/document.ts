@@ -27,7 +27,7 @@ import { extractPitfalls, isMergeKey } from './yaml-pitfalls.ts';
 /** A YAML file: its values, and the line of each. */
 export interface SettingsDocument {
   readonly file: string;
-  /** Normalized for the schema. Known keys without a value are left out, as if they were not in the file. */
+  /** Normalized for the schema. Known keys without a value are omitted, as if they were not in the file. */
   readonly value: Readonly<Record<string, unknown>>;
   /** Paths of the keys without a value. */
   readonly blanks: readonly (readonly PropertyKey[])[];
@@ -82,7 +82,7 @@ export function parseSettings(content: string, file: string, schema: z.ZodType):
   };
 }
 
-/** People close a file with `---`, as they would front matter. To YAML that begins a second, empty document. */
+/** People end a file with `---`, like front matter. In YAML that starts a second, empty document. */
 function stripClosingDashes(text: string): string {
   const lines = text.split('\n');
   const last = lines.findLastIndex((line) => !/^\s*(?:#.*)?$/.test(line));
@@ -91,7 +91,7 @@ function stripClosingDashes(text: string): string {
 
 function describeRoot(text: string): string {
   const [, key] = /^([A-Za-z]\w*):\S/.exec(text.trimStart()) ?? [];
-  return key === undefined ? 'is not a mapping of keys' : describeMissingSpace(key);
+  return key === undefined ? 'is not a YAML mapping' : describeMissingSpace(key);
 }
 
 /** Returns the syntax and value problems, sorted by line. */
@@ -115,7 +115,7 @@ function toValue(convert: () => unknown, report: (text: string) => void): unknow
   try {
     return convert();
   } catch (error) {
-    report(`is not readable as YAML: ${errorMessage(error)}`);
+    report(`cannot be parsed as YAML: ${errorMessage(error)}`);
     return {};
   }
 }
@@ -152,7 +152,7 @@ function stepInto(node: unknown, part: PropertyKey, document: Document): { node:
   return isNode(item) ? { node: item, offset: item.range?.[0] ?? 0 } : undefined;
 }
 
-/** YAML ends an unquoted sentence at ` #12`, as if that began a comment. Gives such sentences their end back. */
+/** YAML reads ` #12` in an unquoted sentence as the start of a comment. Restores the rest of such sentences. */
 function restoreProse(document: Document.Parsed, text: string): void {
   visit(document, {
     Scalar: (position, node, ancestors) => {

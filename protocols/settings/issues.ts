@@ -87,5 +87,5 @@ function suggest(schema: z.ZodType, path: readonly PropertyKey[], name: string):
   if (guess !== undefined) return `; did you mean ${formatPath([...path, guess])}?`;
   const elsewhere = listSchemaKeys('', schema).find(({ key }) => !key.includes('[]') && key.endsWith(`.${name}`));
   if (elsewhere !== undefined) return `; did you mean ${elsewhere.key}?`;
-  return known.length === 0 ? '' : `; known here: ${known.join(', ')}`;
+  return known.length === 0 ? '' : `; valid keys are ${known.join(', ')}`;
 }

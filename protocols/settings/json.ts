@@ -6,14 +6,14 @@ import { normalizeNewlines } from './text.ts';
 
 /** Common mistakes in hand-written JSON. Valid strings are blanked out before these are searched for. */
 const COMMON_MISTAKES: readonly (readonly [found: RegExp, problem: string])[] = [
-  [/```/, 'has a code fence of Markdown: remove it'],
+  [/```/, 'has a Markdown code fence: remove it'],
   [/\/\/|\/\*|#/, 'has a comment, which JSON does not allow: remove it'],
-  [/['“”„‘’]/, 'has single or typographic quotes: write "'],
-  [/"/, 'has a text without its closing ", or with a line break, a tab or a single \\: write \\n, \\t and \\\\'],
-  [/,(?=\s*[\]}])/, 'has a comma after the last entry: remove it'],
-  [/[^\S \t\n]|[\u200B\u2060]/, 'has a no-break space or an invisible character: type the spaces again'],
-  [/\b(?!(?:true|false|null)\b)[A-Za-z]/, 'has a word without quotes: only true, false and null need none'],
-  [/[\d\]}e§](?=\s+[§{[])/, 'lacks a comma or a colon'],
+  [/['“”„‘’]/, 'has single or typographic quotes: use "'],
+  [/"/, 'has a string without a closing ", or with a raw line break, tab or \\: escape them as \\n, \\t and \\\\'],
+  [/,(?=\s*[\]}])/, 'has a trailing comma: remove it'],
+  [/[^\S \t\n]|[\u200B\u2060]/, 'has a no-break space or an invisible character: replace it with a plain space'],
+  [/\b(?!(?:true|false|null)\b)[A-Za-z]/, 'has an unquoted word: quote everything except true, false and null'],
+  [/[\d\]}e§](?=\s+[§{[])/, 'is missing a comma or a colon'],
 ];
 
 const STRING_LITERAL = /"(?:[^"\\\n\t]|\\["\\/bfnrt]|\\u[\dA-Fa-f]{4})*"/g;
@@ -39,7 +39,7 @@ function describeSyntaxError(text: string, message: string): string {
   const [first] = found.sort((a, b) => a.at - b.at);
   if (first !== undefined) return `line ${bare.slice(0, first.at).split('\n').length} ${first.problem}`;
   const line = /\(line (\d+)/.exec(message)?.[1] ?? text.trimEnd().split('\n').length;
-  return `it is not valid JSON from line ${line} on: check its brackets, commas and colons`;
+  return `it is not valid JSON, starting at line ${line}: check its brackets, commas and colons`;
 }
 
 /** Validates a value that was read from a JSON file. @throws TypeError with the line of each problem */

@@ -14,7 +14,10 @@ function isPrefix(word: string, candidate: string): boolean {
   return word.length >= 3 && candidate.length > word.length && candidate.toLowerCase().startsWith(word.toLowerCase());
 }
 
-/** Number of edits between two words: insert, delete, replace or swap neighbours (optimal string alignment). */
+/**
+ * Number of edits between two words (optimal string alignment). Unlike in the Levenshtein distance, swapping neighbours
+ * is one edit, so that `prot` is close to `port`.
+ */
 function editDistance(a: string, b: string): number {
   let before: number[] = [];
   let last = Array.from({ length: b.length + 1 }, (_, j) => j);

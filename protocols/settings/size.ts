@@ -16,7 +16,7 @@ const BYTES_PER_UNIT: Readonly<Record<string, number>> = {
 
 /** `25MiB`, `64kB` or a number of bytes → bytes. */
 export const sizeInBytes = z
-  .union([z.string(), z.int().nonnegative()], { error: 'needs a size like 25MiB, or a number of bytes' })
+  .union([z.string(), z.int().nonnegative()], { error: 'must be a size like 25MiB, or a number of bytes' })
   .transform((value, ctx) => {
     const bytes = parseSize(value);
     if (bytes !== undefined) return bytes;

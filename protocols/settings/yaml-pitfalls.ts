@@ -22,15 +22,15 @@ export interface YamlPitfall {
 
 const NUMBER_MESSAGE = 'has a number with a comma, which ends a value between braces: write numbers like 1000 and 0.15';
 const ENCODING_MESSAGE = 'has characters that are neither UTF-8 nor UTF-16: save the file as UTF-8';
-const TAG_MESSAGE = 'begins with !, which YAML reads as a tag: quote the value';
-const ALIAS_MESSAGE = 'begins with *, which YAML reads as an alias: quote the value';
+const TAG_MESSAGE = 'starts with !, which YAML reads as a tag: quote the value';
+const ALIAS_MESSAGE = 'starts with *, which YAML reads as an alias: quote the value';
 const CYCLE_MESSAGE = 'is an alias inside its own anchor, so it would contain itself: write the value instead';
-const MERGE_MESSAGE = 'takes the alias of a mapping, like *base, or a list of them';
-const COMMENT_MESSAGE = 'has no value, because # begins a comment: quote the value';
+const MERGE_MESSAGE = 'must be an alias of a mapping, like *base, or a list of them';
+const COMMENT_MESSAGE = 'has no value, because # starts a comment: quote the value';
 
 /** Names of channels and labels may begin with `#`. */
 const HASH_PREFIXED_KEYS = /^(channel|label)$/;
-/** These need a value, so whatever follows their `#` at once was meant as that. */
+/** These keys require a value, so a comment directly after them was meant as the value. */
 const REQUIRED_HASH_PATHS = /channels\.(?:\d+\.)?(?:slack|discord)$|schedule\.ask$|instructions\.(?:\d+\.)?text$/;
 
 /** Removes pitfalls from the document and returns them, so that each is reported only once. */

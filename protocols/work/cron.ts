@@ -1,24 +1,24 @@
 import type { EventId } from '../ids.ts';
 import { buildQuestionId } from './question.ts';
 
-/** When a route fires by itself, and what its generals are asked then. */
+/** The schedule of a route, and the prompt for its generals. */
 export interface RouteSchedule {
   readonly cron: string;
   readonly timeZone: string;
   readonly ask: string;
   /** Absent: any cluster. */
   readonly clusters?: string[];
-  /** How late a time is still fired, milliseconds. */
+  /** How long after a missed time the route still fires, in milliseconds. */
   readonly catchUp: number;
 }
 
-/** The subject of all events of a schedule. They are questions, which older builds neither own nor get. */
+/** The subject of all events of a schedule. See `isQuestionSubject`. */
 export function buildCronSubject(route: string): string {
   return buildQuestionId(`cron-${route}`);
 }
 
 /**
- * Every node derives the same id for a time, so that it is one event (I2). Ids of a route sort by their time.
+ * Every node derives the same id for a scheduled time, so there is only one event (I2). A route's ids sort by time.
  * @param time wall clock
  */
 export function buildCronEventId(route: string, time: number): EventId {

@@ -19,19 +19,24 @@ export const RouteStrategySchema = z.enum([...STRATEGIES, 'learned']);
 export type RouteStrategy = z.infer<typeof RouteStrategySchema>;
 
 /**
- * What an event means for code that the mesh develops. begins: the text of an issue now has both label and approval,
- * which only one event of each text completes · reviewed: someone who may approve has commented on the pull request ·
- * approved: they have approved it, and that may merge it · fix: they have commented `/mindmesh fix` on any other one ·
- * repair: the records suggest that a developer's pull request needs a repair
+ * What an event means for the developer general.
+ * - begins: an issue's text now has both the label and an approval. Only one event per text has this step.
+ * - reviewed: an authorised person commented on the developer's pull request.
+ * - approved: an authorised person approved it, which may merge it.
+ * - fix: an authorised person commented `/mindmesh fix` on any other pull request.
+ * - repair: the records suggest that the developer's pull request needs a repair.
  */
 export const DevelopmentStepSchema = z.enum(['begins', 'reviewed', 'approved', 'fix', 'repair']);
 export type DevelopmentStep = z.infer<typeof DevelopmentStepSchema>;
 
 /**
- * What an event means for the reviews of a pull request. changed: there may be something new to review · asked: an
- * authorised person has requested a review by a comment · why: they ask why there is none · over: a review was
- * requested, but the pull request is closed · reply: a review has neither verdict nor text · question: a person
- * replies in a thread, or comments `/mindmesh ask`
+ * What an event means for the reviews of a pull request.
+ * - changed: there may be something new to review.
+ * - asked: an authorised person requested a review in a comment.
+ * - why: an authorised person asked why there is no review.
+ * - over: a review was requested, but the pull request is closed.
+ * - reply: a review has neither verdict nor text.
+ * - question: a person replied in a thread, or commented `/mindmesh ask`.
  */
 export const ReviewStepSchema = z.enum(['changed', 'asked', 'why', 'over', 'reply', 'question']);
 export type ReviewStep = z.infer<typeof ReviewStepSchema>;
@@ -82,7 +87,7 @@ export type Note = z.infer<typeof NoteSchema>;
 export const DispatchRequestSchema = z.discriminatedUnion('type', [OfferSchema, RunningNoteSchema, ResultHintSchema]);
 
 export const RUNNING_INTERVAL_MS = 30_000;
-/** After three missed `running` notes, the executor is considered gone. */
+/** After three missed `running` notes, the executor is considered unavailable. */
 export const LEASE_MS = 90_000;
 /** Timeout for the reply to an offer. Accepting takes one synced write, which a slow disk may delay. */
 export const OFFER_DEADLINE_MS = 10_000;

@@ -1,3 +1,4 @@
+import { plural } from '../../lib/plural.ts';
 import type { Incomplete, Result } from './result.ts';
 
 /** Maximum number of retries of an incomplete review (W10). */
@@ -7,17 +8,17 @@ export const MAX_REVIEW_RETRIES = 3;
 const CAUSES = {
   model: 'the model was not available',
   answer: 'the model gave no usable answer',
-  budget: 'the budget of the day or the month is used up',
+  budget: 'the daily or monthly model budget is used up',
   size: 'the change is too large for the model or for the limits of this general',
   diff: 'the diff could not be read',
   settings: '.mindmesh.yaml on the default branch could not be read, and it may exclude files',
   'no-model': 'no model is configured',
-  failures: 'it failed too often',
-  'shared-size': 'the change is larger than what is sent to a partner',
-  quota: 'the quota between the two organisations is used up for the day',
+  failures: 'the task failed too many times',
+  'shared-size': 'the change exceeds the size limit for sharing with a partner org',
+  quota: 'the quota between the two organisations is used up for today',
   'quota-size': 'the quota between the two organisations is too small for this task',
 } as const;
-/** Why a developer built nothing. No review has these causes. */
+/** Why the developer implemented nothing. Reviews never have these causes. */
 const DEVELOPER_CAUSES = {
   'not-here': 'the change cannot be made in this repository',
   question: 'a question must be answered first',
@@ -25,25 +26,25 @@ const DEVELOPER_CAUSES = {
 } as const;
 /** Why a question has no answer. */
 const QUESTION_CAUSES = {
-  limits: 'its tokens or turns were used up',
-  declined: 'the manifest of this general leaves such askers out',
+  limits: 'the general reached its token or turn limit',
+  declined: 'the general’s manifest does not allow questions at this trust level',
 } as const;
 /** What the investigation of an alert could not see. */
 const ALERT_CAUSES = {
-  elsewhere: 'no general of the cluster where the alert fires was available, so one of another cluster answered',
-  'no-tools': 'the node has no tools that see its cluster or its metrics',
-  'text-only': 'no tool showed the model the cluster or its metrics, so it judged the alert by its text',
+  elsewhere: 'no general was available in the cluster where the alert fired, so a general in another cluster answered',
+  'no-tools': 'the node has no tools to inspect its cluster or metrics',
+  'text-only': 'the model got no cluster data or metrics from its tools, so it used only the alert’s text',
 } as const;
 export type AlertCause = keyof typeof ALERT_CAUSES;
 export type IncompleteCause = keyof typeof CAUSES;
-/** Causes that only work for or at another org has. */
+/** Causes that only occur in work across orgs. */
 export type PartnerCause = Extract<IncompleteCause, 'shared-size' | 'quota' | 'quota-size'>;
 export type DeveloperCause = keyof typeof DEVELOPER_CAUSES;
 const ALL_CAUSES: ReadonlyMap<string, string> = new Map(
   Object.entries({ ...CAUSES, ...DEVELOPER_CAUSES, ...ALERT_CAUSES, ...QUESTION_CAUSES }),
 );
 
-/** Continues a sentence after "because". A later build may know more causes. */
+/** Continues a sentence after "because". A newer version may record causes that this one does not know. */
 export function formatCause({ cause }: Pick<Incomplete, 'cause'>): string {
   return ALL_CAUSES.get(cause) ?? 'of an error';
 }
@@ -71,5 +72,5 @@ export function formatUnreadFiles(
   if (unread === undefined || unread.files === 0) return '';
   const { files, of, paths } = unread;
   const more = files > paths.length ? [`and ${files - paths.length} more`] : [];
-  return `${files} of ${of} ${of === 1 ? 'file' : 'files'}: ${[...paths.map((path) => quote(path)), ...more].join(', ')}`;
+  return `${files} of ${plural(of, 'file')}: ${[...paths.map((path) => quote(path)), ...more].join(', ')}`;
 }

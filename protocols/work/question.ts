@@ -4,24 +4,24 @@ import { buildEventId, type EventId, SlotIdSchema } from '../ids.ts';
 /** Questions to a general, by an operator or by another general (W11). */
 
 export const MAX_QUESTION_CHARS = 4_000;
-/** Stands for every cluster that offers the general. */
+/** Wildcard for all clusters. */
 export const ALL_CLUSTERS = '*';
-/** Type of a question as another org gets it. Its kind there is `other`, and its text the body of a comment. */
+/** Type of a question that is shared with another org. There its kind is `other`, and its text is a comment body. */
 export const SHARED_QUESTION_TYPE = 'mindmesh.shared.question';
 
 export const QuestionSchema = z.object({
   text: z.string(),
-  /** The task that asks, of the event `causationid`. Absent: no task waits for the answer. */
+  /** The asking task, which belongs to the event `causationid`. Absent if no task waits for the answer. */
   parent: z.object({ slot: SlotIdSchema, cluster: z.string() }).optional(),
-  /** Wall-clock milliseconds at which the parent goes on without the answer. */
+  /** Wall-clock milliseconds at which the parent continues without the answer. */
   deadline: z.int().nonnegative().optional(),
-  /** The parent's tokens that the answer may use, with those of its own questions. */
+  /** How many of the parent's tokens the answer may use, including nested questions. */
   tokens: z.int().nonnegative().optional(),
 });
 
 const SOURCE = 'question';
 
-/** The id of a question is also its subject, so that it never waits in line behind the task that asked it (W2). */
+/** A question's id is also its subject, so that it is never queued behind the task that asked it (W2). */
 export function buildQuestionId(unique: string): EventId {
   return buildEventId(SOURCE, unique);
 }
@@ -39,7 +39,7 @@ interface QuestionCarrier {
   };
 }
 
-/** Returns what an event asks; undefined if it is no question. */
+/** Returns the question of an event, or undefined if the event is not a question. */
 export function getQuestionText({ type, data }: QuestionCarrier): string | undefined {
   return type === SHARED_QUESTION_TYPE ? data.comment?.body : data.question?.text;
 }

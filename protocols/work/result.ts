@@ -18,12 +18,12 @@ export const FindingSchema = z.object({
   endLine: z.int().positive().optional(),
   /** Code to put in place of the whole range. Empty: the range is deleted. */
   replacement: z.string().optional(),
-  /** defect, the default: something is wrong · test: a wish for a test. */
+  /** defect, the default: something is wrong · test: a suggested test. */
   kind: z.enum(['defect', 'test']).optional(),
 });
 export type Finding = z.infer<typeof FindingSchema>;
 
-/** A wish for a test blocks nothing, whatever its severity. */
+/** A suggested test never blocks a merge, whatever its severity. */
 export function isWish({ kind }: Pick<Finding, 'kind'>): boolean {
   return kind === 'test';
 }
@@ -54,13 +54,13 @@ export const UsageSchema = z.object({
 });
 export type Usage = z.infer<typeof UsageSchema>;
 
-/** What a result lacks, and why. */
+/** What is missing from a result, and why. */
 export const IncompleteSchema = z.object({
-  /** partial: a model read a part of the change · not-done: rules answered in its place, or it saw no line. */
+  /** partial: a model read part of the change · not-done: offline rules answered instead, or the model saw no line. */
   state: z.enum(['partial', 'not-done']),
   /** A key of the table in `incomplete.ts`. */
   cause: z.string(),
-  /** The error behind it. For operators of the mesh, not for the public. */
+  /** The underlying error. For operators of the mesh, not for the public. */
   problem: z.string().optional(),
   /** Number of files that were not read in full, the total, and the most relevant of them. */
   unread: z.object({ files: z.int().nonnegative(), of: z.int().nonnegative(), paths: z.array(z.string()) }).optional(),
@@ -69,7 +69,7 @@ export const IncompleteSchema = z.object({
 });
 export type Incomplete = z.infer<typeof IncompleteSchema>;
 
-/** What the node that publishes on a pull request for all generals needs to know about a review, besides its answer. */
+/** Metadata of a review, for the node that publishes the results of all generals on the pull request. */
 const ReviewNoteSchema = z.object({
   /** Display name of the general. */
   title: z.string(),
@@ -81,7 +81,7 @@ const ReviewNoteSchema = z.object({
   paths: z.string().optional(),
   /** Minimum severity of the findings that are published. */
   least: z.enum(SEVERITIES),
-  /** Whether findings may be attached to lines. They may not if a stranger wrote what was read. */
+  /** Whether findings may be posted as inline comments. False if an untrusted author wrote the input. */
   onLines: z.boolean(),
   /**
    * Index in the answer → id of the finding's remark, earlier or new. Without an entry, the id is derived from the
@@ -90,7 +90,7 @@ const ReviewNoteSchema = z.object({
   repeats: z.record(z.string(), z.string()).optional(),
   /** One sentence on what was not read: all that older nodes know of `incomplete`. */
   unread: z.string().optional(),
-  /** The review is about the results of other checks on that commit. Checks that it no longer names have passed. */
+  /** The review is about the results of other checks on that commit. Checks that it no longer lists have passed. */
   ofChecks: z.literal(true).optional(),
   /** The pull request, as `owner/name#7`, if the event is about its branch or commit. */
   subject: z.string().optional(),
@@ -131,21 +131,21 @@ export const ResultSchema = z.object({
   degraded: z.string().optional(),
   /** Absent: the result is complete. */
   incomplete: IncompleteSchema.optional(),
-  /** Changed files that a review left out as generated, vendored or binary. */
+  /** Changed files that a review skipped as generated, vendored or binary. */
   skipped: z.array(z.string()).optional(),
   /**
    * Setting of the repository that excludes the change, such as `reviews.drafts`, or `closed` if the pull request was
    * closed. Nothing was reviewed, so a new request is processed again.
    */
   leftOut: z.string().optional(),
-  /** Why no model was asked: the change is outside the field of the general. The result is complete. */
+  /** Why no model was called: the change has no files that are relevant to the general. The result is complete. */
   passed: z.string().optional(),
   /** Problems in the repository's settings. For operators of the mesh, not for the public. */
   notes: z.array(z.string()).optional(),
-  /** What the model did not get of the description, linked issues and house rules. For the author of the change. */
+  /** Parts of the description, linked issues and repository guidelines that the model did not get. For the author. */
   caveats: z.array(z.string()).optional(),
   usage: UsageSchema,
-  /** Tokens of its budget that went to the generals that it asked. They are not part of `usage`. */
+  /** Tokens of its budget that were used by the generals that it asked. They are not part of `usage`. */
   childTokens: z.int().nonnegative().optional(),
   /** Duration of the execution in milliseconds. */
   durationMs: z.number().nonnegative(),

@@ -3,14 +3,14 @@ import { EventIdSchema, SlotIdSchema } from '../ids.ts';
 import { REPOSITORY_SETTINGS_FILE } from '../repositories/repository-settings.ts';
 import { formatCause } from './incomplete.ts';
 
-/** Name of the check that stands for the whole review of a commit. */
+/** Name of the check that summarises the whole review of a commit. */
 export const REVIEW_CHECK = 'mindmesh';
 
-/** `leftOut` of a general whose manifest leaves out the trust level of the pull request. */
+/** `leftOut` of a general whose manifest excludes the trust level of the pull request. */
 export const UNTRUSTED = 'trust';
 
 const REASONS = [
-  /** Pending: the event is not routed yet, or its task waits for its turn. */
+  /** Pending: the event is not routed yet, or its task is queued. */
   'queued',
   /** Pending. */
   'running',
@@ -22,17 +22,17 @@ const REASONS = [
   'retry',
   /** Pending: no live node offers the general. */
   'no-node',
-  /** Pending, and given up after an hour: the tasks that should have reviewed this head ended without doing so. */
+  /** Pending, and failed after an hour: the tasks that should have reviewed this head ended without doing so. */
   'lost',
-  /** Given up: the review stayed incomplete because of `cause`. */
+  /** Failed permanently: the review stayed incomplete because of `cause`. */
   'incomplete',
-  /** Given up: the task is a dead letter. */
+  /** Failed permanently: the task is a dead letter. */
   'dead',
   /** Skipped: `cause` is the setting of the repository that excludes the pull request, `closed` or `trust`. */
   'excluded',
   /** Skipped: no route sends the pull request to a reviewer. */
   'no-route',
-  /** Skipped: no event has asked for a review of this head, as for one from before the repository was connected. */
+  /** Skipped: no event requested a review of this head, e.g. it was pushed before the repository was connected. */
   'not-requested',
 ] as const;
 
@@ -45,7 +45,7 @@ const ProgressSchema = z.object({
   since: z.int(),
   /** Wall-clock milliseconds by which the next attempt begins. Absent: as soon as possible, or never. */
   nextAttemptAt: z.int().optional(),
-  /** Whether an operator can have it retried now. */
+  /** Whether an operator can retry it now. */
   canRetry: z.boolean(),
 });
 export type ReviewProgress = z.infer<typeof ProgressSchema>;
@@ -60,7 +60,7 @@ const GeneralReviewSchema = ProgressSchema.extend({
 });
 export type GeneralReview = z.infer<typeof GeneralReviewSchema>;
 
-/** How far the review of a pull request's head is (W12). The reason is that of the general that is furthest behind. */
+/** The review progress of a pull request's head (W12). `reason` comes from the general that is furthest behind. */
 export const ReviewStateSchema = ProgressSchema.extend({
   subject: z.string(),
   base: z.string(),
@@ -69,7 +69,7 @@ export const ReviewStateSchema = ProgressSchema.extend({
 });
 export type ReviewState = z.infer<typeof ReviewStateSchema>;
 
-/** Returns why a review is in its state, in lower case. It has no model text and no error of a service. */
+/** Returns why a review is in its state, in lower case. Safe to publish: no model text and no service errors. */
 export function formatReviewReason({ reason, cause = '' }: Pick<ReviewProgress, 'reason' | 'cause'>): string {
   switch (reason) {
     case undefined:
@@ -90,9 +90,9 @@ export function formatReviewReason({ reason, cause = '' }: Pick<ReviewProgress, 
     case 'lost':
       return 'no task has reviewed this commit';
     case 'dead':
-      return 'the task failed too often';
+      return 'the task failed too many times';
     case 'excluded':
-      if (cause === UNTRUSTED) return 'the manifest of the reviewer leaves out the trust level of the author';
+      if (cause === UNTRUSTED) return 'the reviewer’s manifest excludes the author’s trust level';
       return cause === 'closed'
         ? 'the pull request was closed'
         : `${cause} in ${REPOSITORY_SETTINGS_FILE} excludes this pull request`;

@@ -13,7 +13,7 @@ import { computeDigest, type EventId, type SlotId } from '../ids.ts';
  */
 export const RunIdSchema = z
   .string()
-  .regex(/^mm-[0-9a-f]{20}$/, 'is not a run')
+  .regex(/^mm-[0-9a-f]{20}$/, 'is not a run id')
   .brand<'RunId'>();
 export type RunId = z.infer<typeof RunIdSchema>;
 
@@ -25,7 +25,7 @@ export const RUN_KINDS = ['docs', 'code'] as const;
 export type RunKind = (typeof RUN_KINDS)[number];
 
 /**
- * What starts a run automatically. issues: an issue that may be built starts a code run · merges: a merged pull request
+ * What starts a run automatically. issues: an issue that is ready for development starts a code run · merges: a merged pull request
  * starts a docs run
  */
 export const RUN_SOURCES = ['issues', 'merges'] as const;
@@ -44,10 +44,10 @@ const gitUrl = z
   .max(512)
   .regex(
     /^(git@[A-Za-z0-9][A-Za-z0-9.-]*:[A-Za-z0-9_.~][A-Za-z0-9_.~/-]*|(ssh:\/\/([a-z][a-z0-9_-]*@)?|https?:\/\/)[A-Za-z0-9][A-Za-z0-9.-]*(:[0-9]{1,5})?\/[A-Za-z0-9_.~][A-Za-z0-9_.~/-]*)$/,
-    'is not the address of a git repository like git@github.com:acme/api.git or https://github.com/acme/api.git',
+    'is not a git URL like git@github.com:acme/api.git or https://github.com/acme/api.git',
   );
 /**
- * Folder below the repository's root, never above it. Kubernetes validates the patterns in this file too. Its regular
+ * Directory below the repository's root, never above it. Kubernetes validates the patterns in this file too. Its regular
  * expressions (RE2) have no lookahead, so a pattern lists the allowed characters, and it requires a maximum length for
  * strings that it compares.
  */
@@ -56,15 +56,15 @@ const folder = z
   .max(512)
   .regex(
     /^(\.|\.?[\p{L}\p{M}\p{N}_@+=~-][\p{L}\p{M}\p{N}_.@+=~ -]*(\/\.?[\p{L}\p{M}\p{N}_@+=~-][\p{L}\p{M}\p{N}_.@+=~ -]*)*)$/u,
-    'is not a folder below the root of the repository',
+    'is not a directory inside the repository',
   );
-/** Stricter than git (git-check-ref-format): no name with another meaning in a shell or at a forge. */
+/** Stricter than git-check-ref-format: rejects names with a special meaning in a shell or on a forge. */
 export const RunBranchSchema = z
   .string()
   .max(200)
   .regex(
     /^[\p{L}\p{N}_][\p{L}\p{M}\p{N}_+=#@-]*(\.[\p{L}\p{M}\p{N}_+=#@-]+)*(\/[\p{L}\p{M}\p{N}_+=#@-]+(\.[\p{L}\p{M}\p{N}_+=#@-]+)*)*$/u,
-    'is not the name of a branch',
+    'is not a valid branch name',
   );
 const model = z.string().min(1).max(200);
 /** Part of the names of Secrets: `github-ssh-<user>`, `github-pat-<user>`. */
@@ -75,11 +75,11 @@ const githubUser = z
 const toolName = z
   .string()
   .max(128)
-  .regex(/^[A-Za-z0-9_.:-]+$/, 'is not the name of a tool');
+  .regex(/^[A-Za-z0-9_.:-]+$/, 'is not a valid tool name');
 const variable = z
   .string()
   .max(128)
-  .regex(/^[A-Za-z_][A-Za-z0-9_]*$/, 'is not the name of a variable');
+  .regex(/^[A-Za-z_][A-Za-z0-9_]*$/, 'is not a valid environment variable name');
 const objectName = z
   .string()
   .max(253)
@@ -87,7 +87,7 @@ const objectName = z
 const tag = z
   .string()
   .max(64)
-  .regex(/^[A-Za-z0-9_][A-Za-z0-9_-]*$/, 'is not a tag of Task Master: letters, digits, - and _')
+  .regex(/^[A-Za-z0-9_][A-Za-z0-9_-]*$/, 'is not a valid Task Master tag: use letters, digits, - and _')
   .optional()
   .describe('Tag of the task list in tasks.json. Default: master.');
 const MAX_VARIABLES = 100;
@@ -101,15 +101,15 @@ const titleAndBodyFields = { title: z.string().max(1_024), body: z.string().max(
 const commit = z
   .string()
   .max(64)
-  .regex(/^[0-9a-f]{40,64}$/, 'is not the hash of a commit');
+  .regex(/^[0-9a-f]{40,64}$/, 'is not a commit SHA');
 
 /** DocsRun.spec: documents the tasks of a repository, in a pull request to the branch from which the run started. */
 export const DocsRunSpecSchema = z.strictObject({
   repositoryUrl: gitUrl.describe('Repository with .taskmaster/tasks/tasks.json, which receives the documentation.'),
-  workingDirectory: folder.default('.').describe('Folder in the repository that contains .taskmaster.'),
+  workingDirectory: folder.default('.').describe('Directory in the repository that contains .taskmaster.'),
   tag,
-  sourceBranch: RunBranchSchema.describe('Branch from which the run starts and to which its pull request goes.'),
-  model: model.optional().describe('Model of the agent. Default: the one of the configuration.'),
+  sourceBranch: RunBranchSchema.describe('Branch that the run starts from and that its pull request targets.'),
+  model: model.optional().describe('Model of the agent. Default: the configured model.'),
   githubUser: githubUser.describe(
     'GitHub user whose Secret (github-ssh-<user> or github-pat-<user>) gives access to the repository.',
   ),
@@ -118,11 +118,11 @@ export const DocsRunSpecSchema = z.strictObject({
       number: z.int().positive().max(1_000_000_000),
       ...titleAndBodyFields,
       base: commit.describe('Commit of the base branch.'),
-      head: commit.describe('Newest commit of the pull request.'),
+      head: commit.describe('Head commit of the pull request.'),
     })
     .optional()
     .describe(
-      'A merged pull request. The run updates the documentation that it made outdated, and documents no tasks.',
+      'A merged pull request. If set, the run updates the documentation that the pull request made outdated, instead of documenting tasks.',
     ),
 });
 export type DocsRunSpec = z.infer<typeof DocsRunSpecSchema>;
@@ -142,7 +142,7 @@ export const CodeRunSpecSchema = z.strictObject({
     .positive()
     .max(1_000_000)
     .optional()
-    .describe('Only this subtask of the task is implemented: 2 for 3.2.'),
+    .describe('Implement only this subtask, e.g. 2 for subtask 3.2.'),
   tag,
   issue: z
     .strictObject(titleAndBodyFields)
@@ -151,17 +151,17 @@ export const CodeRunSpecSchema = z.strictObject({
   service: z
     .string()
     .max(63)
-    .regex(/^[a-z0-9]([a-z0-9-]*[a-z0-9])?$/, 'is not a name of a service')
+    .regex(/^[a-z0-9]([a-z0-9-]*[a-z0-9])?$/, 'is not a valid service name')
     .describe('Name of the service. Later runs for it continue in the same workspace.'),
   repositoryUrl: gitUrl.describe('Repository that receives the code.'),
   docsRepositoryUrl: gitUrl.describe('Platform repository with the description of the task.'),
-  docsProjectDirectory: folder.default('.').describe('Folder in the platform repository that contains .taskmaster.'),
+  docsProjectDirectory: folder.default('.').describe('Directory in the platform repository that contains .taskmaster.'),
   docsBranch: RunBranchSchema.default('main').describe('Branch of the platform repository.'),
   targetBranch: RunBranchSchema.optional().describe(
-    'Branch from which the run starts and to which its pull request goes. Default: that of the repository.',
+    'Branch that the run starts from and that its pull request targets. Default: the repository’s default branch.',
   ),
-  workingDirectory: folder.default('.').describe('Folder in the repository where the agent works.'),
-  model: model.optional().describe('Model of the agent. Default: the one of the configuration.'),
+  workingDirectory: folder.default('.').describe('Directory in the repository where the agent works.'),
+  model: model.optional().describe('Model of the agent. Default: the configured model.'),
   githubUser: githubUser.describe(
     'GitHub user whose Secrets (github-ssh-<user> or github-pat-<user>) give access to the repositories.',
   ),

@@ -8,8 +8,8 @@ const VerdictSchema = z.object({
   /** Id of the remark. */
   remark: z.string(),
   /**
-   * rejected: the code does not bear it out · merged: it is the same problem as the remark `into` · withdrawn: an
-   * objection was right · wrong-fix: it stands, but its replacement does not mend it
+   * rejected: the code does not support the remark · merged: it duplicates the remark `into` · withdrawn: an objection
+   * was right · wrong-fix: the remark is valid, but its suggested replacement does not fix the problem
    */
   outcome: z.enum(['rejected', 'merged', 'withdrawn', 'wrong-fix']),
   into: z.string().optional(),
@@ -19,12 +19,17 @@ const VerdictSchema = z.object({
 });
 export type Verdict = z.infer<typeof VerdictSchema>;
 
-/** The payload of such a record: a check of findings, or a withdrawal. An empty one says that a check has begun. */
+/**
+ * Payload of such a record: a verification of findings, or a withdrawal. An empty one marks the start of a
+ * verification.
+ */
 export const JudgementSchema = z.object({
-  /** Ids of the remarks that a check was asked about. Those without a verdict stand, and none is checked again. */
+  /**
+   * Ids of the remarks that were submitted for verification. Those without a verdict are kept. None is verified twice.
+   */
   remarks: z.array(z.string()),
   verdicts: z.array(VerdictSchema),
-  /** How many of them no model has judged, and why. */
+  /** How many of the remarks no model has verified, and why. */
   unchecked: z.object({ count: z.int().positive(), problem: z.string() }).optional(),
   model: z.string().optional(),
   usage: UsageSchema.optional(),

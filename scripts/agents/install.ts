@@ -4,13 +4,13 @@ import { cached } from '../cached.ts';
 import { runProgram } from '../run-program.ts';
 
 interface AgentSet {
-  /** Prefix of the cache folder. */
+  /** Prefix of the cache directory. */
   readonly kind: string;
   /**
    * Installed separately, not as dependencies: they take half a gigabyte each, and Claude Code is not free software.
    */
   readonly packages: Readonly<Record<string, string>>;
-  /** Scripts that put the program for this machine in place. No other install scripts of the packages run. */
+  /** Scripts that install the binary for this platform. No other install scripts run. */
   readonly setups: readonly string[];
 }
 
@@ -35,23 +35,23 @@ const OTHER_AGENTS: AgentSet = {
 /** pi under its former name, as in images of earlier releases. */
 const FORMER_PI: AgentSet = { kind: 'former-pi', packages: { '@mariozechner/pi-coding-agent': '0.73.1' }, setups: [] };
 
-/** Time limit for a registry that does not answer. */
-const LONGEST_MS = 1_800_000;
+/** Timeout for an unresponsive registry. */
+const INSTALL_TIMEOUT_MS = 1_800_000;
 
 /**
- * Installs the published coding agents into a cache folder outside the tree, once per machine.
- * @returns the folder; the programs are in its node_modules/.bin
+ * Installs the published coding agents into a cache directory outside the tree, once per machine.
+ * @returns the directory; the programs are in its node_modules/.bin
  */
 export function installAgents(): Promise<string> {
   return install(AGENTS);
 }
 
-/** Does the same for codex, opencode and qwen. */
+/** Like `installAgents`, for codex, opencode and qwen. */
 export function installOtherAgents(): Promise<string> {
   return install(OTHER_AGENTS);
 }
 
-/** Does the same for the former pi, whose program has the name of today's. */
+/** Like `installAgents`, for pi's former package, whose binary has the same name as the current one. */
 export function installFormerPi(): Promise<string> {
   return install(FORMER_PI);
 }
@@ -59,8 +59,8 @@ export function installFormerPi(): Promise<string> {
 function install({ kind, packages, setups }: AgentSet): Promise<string> {
   return cached(kind, [JSON.stringify(packages), process.platform, process.arch], (folder) => {
     writeFileSync(join(folder, 'package.json'), JSON.stringify({ private: true, dependencies: packages }));
-    const quietly = ['--no-audit', '--no-fund', '--no-package-lock'];
-    runProgram('npm', ['install', '--ignore-scripts', ...quietly], { cwd: folder, timeout: LONGEST_MS });
+    const quietFlags = ['--no-audit', '--no-fund', '--no-package-lock'];
+    runProgram('npm', ['install', '--ignore-scripts', ...quietFlags], { cwd: folder, timeout: INSTALL_TIMEOUT_MS });
     for (const setup of setups) runProgram(process.execPath, [join(folder, 'node_modules', setup)]);
   });
 }

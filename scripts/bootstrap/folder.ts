@@ -19,13 +19,13 @@ export interface OrgFolder extends FolderInfo {
 const MINDMESH = join(import.meta.dirname, '../../daemon/main.ts');
 
 /**
- * Creates the folder if it is missing, and writes the options into it.
+ * Creates the org directory if it is missing, and writes the options into it.
  * @param scratch where a dry run works on a copy
  */
 export async function prepareFolder(options: Options, scratch: string): Promise<OrgFolder> {
   const before = (await isOrgFolder(options.folder)) ? (await readFolderInfo(options.folder)).layout : undefined;
   const layout = overrideLayout(before ?? DEFAULT_LAYOUT, options);
-  if (before !== undefined) refuseMove(before, layout);
+  if (before !== undefined) rejectNamespaceChange(before, layout);
   const needsCopy = options.isDryRun && (options.image !== undefined || !isDeepStrictEqual(before, layout));
   const path = needsCopy ? scratch : options.folder;
   if (needsCopy && existsSync(options.folder)) {
@@ -37,19 +37,19 @@ export async function prepareFolder(options: Options, scratch: string): Promise<
     const { files } = await upgradeFolder(path, layout);
     const conflicts = files.filter(({ change }) => change === 'conflict').map(({ file }) => file);
     if (conflicts.length > 0)
-      throw new Error(`resolve the merge conflicts in ${conflicts.join(', ')}, then call this again`);
+      throw new Error(`resolve the merge conflicts in ${conflicts.join(', ')}, then run this script again`);
   }
   if (options.image !== undefined) await setImage(path, options.image);
-  refuseCarriageReturns(join(path, 'kubernetes'));
-  if (layout.volumes) refuseDeploymentPatches(join(path, 'kubernetes', options.environment, 'kustomization.yaml'));
+  rejectCarriageReturns(join(path, 'kubernetes'));
+  if (layout.volumes) rejectDeploymentPatches(join(path, 'kubernetes', options.environment, 'kustomization.yaml'));
   return { ...(await readFolderInfo(path)), path, key };
 }
 
-function refuseMove({ namespaces }: Layout, wanted: Layout): void {
+function rejectNamespaceChange({ namespaces }: Layout, wanted: Layout): void {
   if (isDeepStrictEqual(namespaces, wanted.namespaces)) return;
   if (getLive([coreObject('ConfigMap', namespaces.ops, 'mindmesh-org')]).length === 0) return;
   throw new Error(
-    `nodes run in ${namespaces.ops}, and their stores cannot change namespaces. To start anew, run undo.sh first`,
+    `cannot change the namespaces: nodes already run in ${namespaces.ops}, and their data cannot be moved. To start over, run undo.sh first`,
   );
 }
 
@@ -61,23 +61,23 @@ async function setImage(folder: string, image: string): Promise<void> {
   const hasImages = /^images:/m.test(text);
   const pattern = hasImages ? /^images: \[\{ name: mindmesh,[^{}\n]*\}\]/m : /^# images: .*/m;
   if (pattern.test(text)) return writeFileAtomic(file, text.replace(pattern, line));
-  if (hasImages) throw new Error(`${file} has your own list of images: name the image there, without --image`);
+  if (hasImages) throw new Error(`${file} has a custom list of images: set the image there, and omit --image`);
   await writeFileAtomic(file, `${text.trimEnd()}\n${line}\n`);
 }
 
-/** Kustomize skips such a patch without a word. */
-function refuseCarriageReturns(dir: string): void {
+/** Kustomize silently skips such a patch. */
+function rejectCarriageReturns(dir: string): void {
   const file = globSync('*/*.yaml', { cwd: dir }).find((each) =>
     /\r[^\n\0]/.test(readFileSync(join(dir, each), 'utf8')),
   );
-  if (file) throw new Error(`the lines of kubernetes/${file} end with CR alone: save it with LF`);
+  if (file) throw new Error(`kubernetes/${file} has CR line endings: save it with LF`);
 }
 
 /** Kustomize ignores a patch whose target matches nothing. */
-function refuseDeploymentPatches(file: string): void {
+function rejectDeploymentPatches(file: string): void {
   const { patches }: { patches?: { target?: { kind?: string } }[] } = parse(readFileSync(file, 'utf8')) ?? {};
   if (!patches?.some(({ target }) => target?.kind === 'Deployment')) return;
   throw new Error(
-    `${file} patches Deployments, but nodes with volumes are StatefulSets: write kind: Deployment|StatefulSet`,
+    `${file} patches Deployments, but nodes with volumes are StatefulSets: use kind: Deployment|StatefulSet`,
   );
 }

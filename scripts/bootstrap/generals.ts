@@ -8,13 +8,13 @@ import { containerOf, isWorkload, type Manifest, type Workload } from './manifes
 export interface OrgGenerals {
   /** By path below `generals/`. */
   readonly files: ReadonlyMap<string, string>;
-  /** Those that are not shipped. */
+  /** The generals that are not built in. */
   readonly custom: readonly { readonly name: string; readonly specialisations: readonly string[] }[];
 }
 
 const PROTOTYPE = 'general-purpose-general';
 
-/** @throws MeshError `general-invalid`, as a node would at its start */
+/** @throws MeshError `general-invalid`, as a node would at startup */
 export async function readGenerals(folder: string): Promise<OrgGenerals> {
   const dir = join(folder, 'generals');
   if (!existsSync(dir)) return { files: new Map(), custom: [] };
@@ -23,8 +23,9 @@ export async function readGenerals(folder: string): Promise<OrgGenerals> {
   const paths = globSync('*/**', { cwd: dir, exclude: ['*/eval.json'] }).filter((path) =>
     statSync(join(dir, path)).isFile(),
   );
-  const odd = paths.find((path) => !/^[\w./-]+$/.test(path));
-  if (odd) throw new Error(`generals/${odd}: rename it, a ConfigMap takes only letters, digits, ., _ and -`);
+  const invalid = paths.find((path) => !/^[\w./-]+$/.test(path));
+  if (invalid)
+    throw new Error(`rename generals/${invalid}: ConfigMap keys may only contain letters, digits, ., _ and -`);
   return {
     files: new Map(paths.sort().map((path) => [path, readText(join(dir, path))])),
     custom: [...manifests.values()]
@@ -33,7 +34,7 @@ export async function readGenerals(folder: string): Promise<OrgGenerals> {
   };
 }
 
-/** In the full profile each general has Pods of its own. Returns those for custom generals that have none. */
+/** In the full profile each general has its own Pods. Returns workloads for the custom generals that have none yet. */
 export function customWorkloads(objects: readonly Manifest[], { custom }: OrgGenerals): Workload[] {
   const workloads = objects.filter(isWorkload);
   const prototype = workloads.find(({ metadata }) => metadata.name === PROTOTYPE);

@@ -11,16 +11,16 @@ export function describePlan({ apply, create, adopt, prune }: Plan): void {
   for (const object of prune) console.log(`  would delete ${refOf(object)}`);
 }
 
-/** Each step can be repeated, so another call goes on after an interruption. */
+/** Each step is idempotent, so another run continues after an interruption. */
 export async function install(plan: Plan, folder: OrgFolder, orchestrator: Workload): Promise<void> {
   const owner = ownerOf(folder);
   const apply = (objects: readonly Manifest[]): void => {
     const before = getLive(objects);
     const missing = objects.filter((object) => findSame(plan.create, object)).map((object) => withOwner(object, owner));
-    // `create` never takes over what appeared meanwhile, and no later `apply` removes a label that it did not set.
+    // `create` never takes over an object that appeared in the meantime, and a later `apply` keeps the label.
     kubectl(['create'], missing);
     kubectl(['apply'], objects);
-    // kubectl also reports objects as configured that the API server left as they were.
+    // kubectl also reports unchanged objects as configured.
     for (const object of getLive(objects)) {
       const earlier = findSame(before, object);
       if (earlier === undefined) console.log(`  created ${refOf(object)}`);
@@ -34,18 +34,20 @@ export async function install(plan: Plan, folder: OrgFolder, orchestrator: Workl
   apply(plan.apply.filter(({ kind }) => kind === 'Namespace'));
   apply(plan.apply.filter((object) => object.kind !== 'Namespace' && !isWorkload(object)));
   // New Pods would read the Secrets, and two Pods must not be the same machine of the tailnet.
-  const inTheWay = plan.prune.filter(({ kind, metadata }) => kind === 'Secret' || metadata.name === 'mindmesh-border');
-  remove(inTheWay);
+  const conflicting = plan.prune.filter(
+    ({ kind, metadata }) => kind === 'Secret' || metadata.name === 'mindmesh-border',
+  );
+  remove(conflicting);
 
   console.log('\nNodes');
   const workloads = plan.apply.filter(isWorkload);
   apply(workloads);
   await awaitRollout(workloads);
-  const obsolete = plan.prune.filter((object) => !inTheWay.includes(object));
+  const obsolete = plan.prune.filter((object) => !conflicting.includes(object));
   const replaced = obsolete.filter(isWorkload);
   const successors = replaced.length === 0 ? [] : [orchestrator, ...workloads.filter(isAggregator)];
   for (const successor of successors) await awaitHandover(replaced, successor);
-  // The aggregators first: the others may still have to pass on their last events.
+  // Remove the aggregators first: the other nodes may still have to replicate their last events.
   const aggregators = replaced.filter(isAggregator);
   remove(aggregators);
   remove(obsolete.filter((object) => !findSame(aggregators, object)));

@@ -4,12 +4,12 @@ import { writeFileAtomic } from '../../daemon/config/write-file.ts';
 import type { OrgFolder } from './folder.ts';
 import { type Manifest, refOf } from './manifest.ts';
 
-/** Marks what the script made. A name in the log is not enough: one folder may serve several clusters. */
+/** Marks the objects that the script created. installed.log is not enough: one directory may serve several clusters. */
 export const OWNER_LABEL = 'mindmesh.dev/installed-by';
 
 const LOG = 'installed.log';
 
-/** The name of an org may end with a hyphen, the value of a label may not. */
+/** An org name may end with a hyphen, but a label value may not. */
 export function ownerOf({ org }: OrgFolder): string {
   return org.replace(/-+$/, '');
 }
@@ -18,7 +18,7 @@ export function readLog({ path }: OrgFolder): string {
   return existsSync(join(path, LOG)) ? readFileSync(join(path, LOG), 'utf8') : '';
 }
 
-/** Call it before the objects are created, so that undo.sh also finds those of an interrupted call. */
+/** Call this before the objects are created, so that undo.sh also finds those of an interrupted run. */
 export function recordInstalled(folder: OrgFolder, objects: readonly Manifest[]): void {
   const log = readLog(folder);
   const entries = objects.map((object) => ` installed ${refOf(object)}\n`).filter((entry) => !log.includes(entry));

@@ -6,7 +6,7 @@ import { decodeText, normalizeNewlines } from '../../protocols/settings/text.ts'
 /** Files that are not meant for Pods. */
 const LOCAL = /^(root\.json|talos-.*)$/;
 
-/** The files in `keys/` of an organisation's folder. */
+/** The files in `keys/` of an organisation's directory. */
 export class Keys {
   readonly #dir: string;
   readonly #isDryRun: boolean;
@@ -19,7 +19,7 @@ export class Keys {
     for (const name of readdirSync(dir).sort()) {
       if (name.startsWith('.') || !statSync(join(dir, name)).isFile()) continue;
       const text = readText(join(dir, name)).trim();
-      if (text === '') console.log(`  warning: keys/${name} is empty, and counts as missing`);
+      if (text === '') console.log(`  warning: keys/${name} is empty, and is ignored`);
       else this.#texts.set(name, text);
     }
   }
@@ -32,7 +32,7 @@ export class Keys {
     return this.#texts.has(name);
   }
 
-  /** Without the final newline, which tailscaled would take for a part of its key. */
+  /** Returns the key without its final newline, which tailscaled would treat as part of the key. */
   use(name: string): string | undefined {
     this.#used.add(name);
     return this.#texts.get(name);
@@ -42,7 +42,7 @@ export class Keys {
     return this.names().filter((name) => !this.#used.has(name) && !LOCAL.test(name));
   }
 
-  /** A dry run does not call `make`, which may create the key at a server. */
+  /** A dry run does not call `make`, which may create the key on a server. */
   async write(name: string, make: () => string | Promise<string>): Promise<void> {
     const text = this.#isDryRun ? 'x'.repeat(64) : (await make()).trim();
     if (!this.#isDryRun) await writeFileAtomic(join(this.#dir, name), text);

@@ -8,22 +8,22 @@ const TIMEOUT_MS = 300_000;
 
 export function requireCluster(): void {
   const { error, status } = spawnSync('kubectl', ['version'], { stdio: 'ignore' });
-  if (error) throw new Error('kubectl is missing: https://kubernetes.io/docs/tasks/tools');
-  if (status !== 0) throw new Error('kubectl reaches no cluster: kubectl version says why');
+  if (error) throw new Error('kubectl is not installed: see https://kubernetes.io/docs/tasks/tools');
+  if (status !== 0) throw new Error('kubectl cannot connect to a cluster: run `kubectl version` for details');
 }
 
 export function kustomize(folder: string): Manifest[] {
   return parseAllDocuments(runProgram('kubectl', ['kustomize', folder])).map((document) => document.toJS());
 }
 
-/** Runs a command on these objects. They travel by standard input, where other users see no secret. */
+/** Runs a command on these objects. They are passed on standard input, so that other users cannot see secrets. */
 export function kubectl(args: readonly string[], items: readonly Manifest[]): string {
   if (items.length === 0) return '';
   const input = JSON.stringify({ apiVersion: 'v1', kind: 'List', items });
   return runProgram('kubectl', [...args, '--filename=-'], { input, timeout: TIMEOUT_MS });
 }
 
-/** Returns those of the objects that exist, as the cluster has them. */
+/** Returns the live state of the objects that exist. */
 export function getLive<T extends Manifest>(objects: readonly T[]): T[] {
   const unique = new Map(objects.map((object) => [refOf(object), object]));
   return parseItems(kubectl(['get', '--ignore-not-found', '--output=json'], [...unique.values()]));
@@ -33,7 +33,7 @@ export function list<T = Manifest>(kinds: string, ...flags: readonly string[]): 
   return parseItems(runProgram('kubectl', ['get', kinds, ...flags, '--output=json'], { timeout: TIMEOUT_MS }));
 }
 
-/** Runs a command of mindmesh in a Pod, and returns its JSON. `doctor` prints that also when it fails. */
+/** Runs a mindmesh command in a Pod, and returns its JSON output. `doctor` also prints JSON when it fails. */
 export function mindmesh<T>({ kind, metadata }: Manifest, args: readonly string[], input = ''): T {
   // Always the same Pod, which continues with the Job of its last `doctor`.
   const target = kind === 'StatefulSet' ? `pod/${metadata.name}-0` : `${kind.toLowerCase()}/${metadata.name}`;
@@ -46,11 +46,11 @@ export function mindmesh<T>({ kind, metadata }: Manifest, args: readonly string[
     timeout: TIMEOUT_MS,
   });
   if (status === 0 || stdout.startsWith('[')) return JSON.parse(stdout);
-  throw new Error(`mindmesh ${args[0]} in ${target}: ${error?.message ?? (stdout + stderr).trim()}`);
+  throw new Error(`mindmesh ${args[0]} failed in ${target}: ${error?.message ?? (stdout + stderr).trim()}`);
 }
 
 function parseItems<T>(json: string): T[] {
   if (json.trim() === '') return [];
-  const answer = JSON.parse(json);
-  return answer.items ?? [answer];
+  const response = JSON.parse(json);
+  return response.items ?? [response];
 }

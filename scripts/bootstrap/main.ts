@@ -1,4 +1,4 @@
-// scripts/bootstrap-org.sh: brings a cluster to the state that an organisation's folder describes.
+// scripts/bootstrap-org.sh: brings a cluster to the state that an organisation's directory describes.
 import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -29,7 +29,7 @@ async function main(): Promise<number> {
     return 0;
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
-    console.error(`bootstrap-org: ${error.message}: see --help`);
+    console.error(`bootstrap-org: ${error.message} (see --help)`);
     return 2;
   }
 }
@@ -37,7 +37,7 @@ async function main(): Promise<number> {
 async function bootstrap(options: Options): Promise<void> {
   requireCluster();
   using scratch = mkdtempDisposableSync(join(tmpdir(), 'mindmesh-bootstrap-'));
-  console.log(`Folder and keys of ${options.org}: ${options.folder}`);
+  console.log(`Directory and keys of ${options.org}: ${options.folder}`);
   const folder = await prepareFolder(options, scratch.path);
   if (!options.isDryRun) await writeUndo(folder);
   const { namespaces } = folder.layout;
@@ -45,14 +45,14 @@ async function bootstrap(options: Options): Promise<void> {
   const keys = new Keys(join(folder.path, 'keys'), options.isDryRun);
   await addMissingKeys(keys, manifests, folder);
 
-  console.log('\nKey for the tailnet');
+  console.log('\nTailnet auth key');
   await prepareTailnet(options, keys);
   const hasTailnet = keys.has('tailnet-key') || hasOwnAuthKey(manifests, namespaces.border);
 
-  console.log('\nChecks of the folder and the cluster');
+  console.log('\nPreflight checks');
   await loadPolicy({ file: join(folder.path, 'orgs.yaml'), self: folder.org });
   const objects = await render(hasTailnet ? manifests : withoutBorder(manifests, namespaces.border), folder, keys);
-  for (const key of keys.unused()) console.log(`  warning: no setting names keys/${key}, so no node gets it`);
+  for (const key of keys.unused()) console.log(`  warning: keys/${key} is unused, because no setting refers to it`);
   const plan = makePlan(objects, folder);
   preflight(plan, folder);
   const nodes = await Promise.all(objects.filter(isWorkload).map((each) => validateNode(each, plan.inputs)));
@@ -66,7 +66,7 @@ async function bootstrap(options: Options): Promise<void> {
   printSummary(folder, { objects, nodes, gaps: await smokeTest(nodes, orchestrator) });
 }
 
-/** Whether the Secret with the tailnet's auth key is provided in another way than by `keys/`. */
+/** Whether the Secret with the tailnet's auth key comes from somewhere other than `keys/`. */
 function hasOwnAuthKey(manifests: readonly Manifest[], namespace: string): boolean {
   const secret = coreObject('Secret', namespace, 'tailnet');
   return (

@@ -32,7 +32,7 @@ export function coreObject(kind: string, namespace: string | undefined, name: st
   return { apiVersion: 'v1', kind, metadata: { name, ...(namespace && { namespace }) } };
 }
 
-/** The arguments by which kubectl finds an object: `deployment.apps/generals -n mindmesh-agents`. */
+/** Returns the kubectl arguments for an object: `deployment.apps/generals -n mindmesh-agents`. */
 export function refOf({ apiVersion, kind, metadata: { name, namespace } }: Manifest): string {
   const group = apiVersion.includes('/') ? `.${apiVersion.split('/')[0]}` : '';
   return `${kind.toLowerCase()}${group}/${name}${namespace ? ` -n ${namespace}` : ''}`;
@@ -50,7 +50,7 @@ export function isWorkload(object: Manifest): object is Workload {
 
 export function containerOf(workload: Workload): V1Container {
   const container = workload.spec.template.spec.containers.find(({ name }) => name === 'mindmesh');
-  if (container === undefined) throw new Error(`${refOf(workload)} needs a container called mindmesh`);
+  if (container === undefined) throw new Error(`${refOf(workload)} must have a container named mindmesh`);
   return container;
 }
 

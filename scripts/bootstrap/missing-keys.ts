@@ -5,7 +5,9 @@ import { getLive } from './kubectl.ts';
 import { coreObject, findSame, type Manifest, readField } from './manifest.ts';
 import { NodeSettings } from './settings.ts';
 
-/** Writes the keys that need no other service. Running nodes keep theirs: a new mesh secret would split the mesh. */
+/**
+ * Generates the keys that need no external service. Installed keys are reused: a new mesh secret would split the mesh.
+ */
 export async function addMissingKeys(keys: Keys, manifests: readonly Manifest[], folder: OrgFolder): Promise<void> {
   const { ops, border } = folder.layout.namespaces;
   const random = (): string => randomBytes(32).toString('hex');

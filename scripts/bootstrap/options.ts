@@ -3,33 +3,34 @@ import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { deriveNamespaces, type Layout, LayoutSchema } from '../../daemon/cli/commands/org/layout.ts';
 import { OrgNameSchema } from '../../protocols/orgs/credential.ts';
+import { describeZodError } from '../../protocols/zod-error.ts';
 
 export const USAGE = `usage: scripts/bootstrap-org.sh NAME [OPTIONS]
 
-Takes the organisation NAME from nothing to nodes that work, in the Kubernetes cluster that kubectl talks to. Another
-call brings the cluster up to date with the folder, or goes on where the last one was interrupted.
+Installs the organisation NAME in the Kubernetes cluster of the current kubectl context. Run it again to update the
+cluster from the organisation's directory, or to continue an interrupted install.
 
-  --folder FOLDER           for its configuration, policy, manifests and keys (default: NAME, beside this repository)
-  --environment NAME        staging or production, of FOLDER/kubernetes (default: production)
-  --dry-run                 only says what it would do
+  --folder FOLDER           directory for configuration, policy, manifests and keys (default: NAME, next to this repository)
+  --environment NAME        staging or production, in FOLDER/kubernetes (default: production)
+  --dry-run                 prints the changes without applying them
   -h, --help                shows this help
 
-The folder remembers these:
-  --image NAME:TAG          mindmesh in your registry; agents get NAME-agent:TAG. npm run image -- --push NAME:TAG
+These options are saved in the directory:
+  --image NAME:TAG          node image; agents use NAME-agent:TAG. Build both with npm run image -- --push NAME:TAG
   --namespace NAME          uses NAME, NAME-agents, NAME-jobs and NAME-border (default: mindmesh)
-  --namespace PART=NAME     names one of them: ops, agents, jobs or border. May be repeated
+  --namespace PART=NAME     sets one namespace: ops, agents, jobs or border. May be repeated
   --profile NAME            small: two Pods (default). full: Pods for each role and general, with autoscalers
-  --volumes, --no-volumes   keeps each node's store on a volume (default), or in its Pod, where a drain erases it
-  --storage-class NAME      for those volumes and the workspaces of runs (default: that of the cluster)
-  --tailnet-key FILE        auth key of the Tailscale or Headscale network where it meets other organisations
-  --headscale URL           your own Headscale server
-  --headscale-api-key FILE  creates the auth key there (headscale apikeys create)
+  --volumes, --no-volumes   keeps each node's store on a volume (default), or in its Pod, where a node drain erases it
+  --storage-class NAME      StorageClass of those volumes and of run workspaces (default: the cluster's default)
+  --tailnet-key FILE        auth key of the Tailscale or Headscale network that connects to other organisations
+  --headscale URL           URL of your own Headscale server
+  --headscale-api-key FILE  API key (headscale apikeys create) for generating the auth key on that server
 
 Nodes get the secrets that you write to FOLDER/keys, such as github-token and openai-api-key: docs/kubernetes.md#settings
 
 FOLDER/installed.log lists what was installed, and FOLDER/undo.sh removes it.`;
 
-/** A mistake in the arguments. */
+/** Invalid command line arguments. */
 export class UsageError extends Error {}
 
 export interface Options {
@@ -69,15 +70,15 @@ export function parseOptions(args: string[]): Options {
   });
   const [org, ...others] = positionals;
   const { environment, image, headscale } = values;
-  if (org === undefined || others.length > 0) throw new UsageError('name one organisation');
+  if (org === undefined || others.length > 0) throw new UsageError('specify exactly one organisation name');
   if (!OrgNameSchema.safeParse(org).success)
-    throw new UsageError(`NAME has small letters, digits and -, unlike ${org}`);
+    throw new UsageError(`${org} is not a valid organisation name: use lowercase letters, digits and -`);
   if (!['staging', 'production'].includes(environment)) {
-    throw new UsageError(`--environment is staging or production, not ${environment}`);
+    throw new UsageError(`--environment must be staging or production, not ${environment}`);
   }
-  if (image && !/^[\w.:/@-]+:[\w.-]+$/.test(image)) throw new UsageError(`--image is NAME:TAG, not ${image}`);
-  if (values['headscale-api-key'] && !headscale) throw new UsageError('--headscale-api-key needs --headscale');
-  // An empty value counts as none: scripts pass variables that may be unset.
+  if (image && !/^[\w.:/@-]+:[\w.-]+$/.test(image)) throw new UsageError(`--image must be NAME:TAG, not ${image}`);
+  if (values['headscale-api-key'] && !headscale) throw new UsageError('--headscale-api-key requires --headscale');
+  // An empty value counts as unset, because scripts pass variables that may be unset.
   return {
     org,
     folder: resolve(values.folder || resolve(import.meta.dirname, '../../..', org)),
@@ -104,8 +105,8 @@ export function overrideLayout(layout: Layout, { namespaces, profile, volumes, s
     volumes: volumes ?? layout.volumes,
     namespaces: { ...(base ? deriveNamespaces(base) : layout.namespaces), ...Object.fromEntries(single) },
   });
-  if (error) throw new UsageError(`${error.issues[0]?.path.join('.')}: ${error.issues[0]?.message}`);
-  if (storageClass && !data.volumes) throw new UsageError('--storage-class needs --volumes');
+  if (error) throw new UsageError(describeZodError(error));
+  if (storageClass && !data.volumes) throw new UsageError('--storage-class requires --volumes');
   return data;
 }
 
@@ -115,6 +116,6 @@ function requireReadable(file: string | undefined): string | undefined {
     accessSync(file, constants.R_OK);
     return file;
   } catch {
-    throw new UsageError(`${file} cannot be read`);
+    throw new UsageError(`cannot read ${file}`);
   }
 }

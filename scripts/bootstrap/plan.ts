@@ -5,21 +5,21 @@ import { OWNER_LABEL, ownerOf, readLog } from './inventory.ts';
 import { getLive, kustomize, list } from './kubectl.ts';
 import { coreObject, findSame, isWorkload, listInputs, type Manifest } from './manifest.ts';
 
-/** How a cluster differs from a folder. */
+/** The changes that bring a cluster to the state of an org directory. */
 export interface Plan {
-  /** Without namespaces that existed before. */
+  /** Excludes namespaces that existed before. */
   readonly apply: readonly Manifest[];
-  /** Those of `apply` that are missing. */
+  /** The objects of `apply` that do not exist yet. */
   readonly create: readonly Manifest[];
-  /** Made by this folder without the label of its owner. */
+  /** Installed from this directory, but without the owner label. */
   readonly adopt: readonly Manifest[];
-  /** Ours, but no longer in the folder. */
+  /** Owned by this org, but no longer in the directory. */
   readonly prune: readonly Manifest[];
   /** What undo.sh may remove afterwards. */
   readonly owned: readonly Manifest[];
-  /** Objects of others that have the name of one of ours, or that our Pods would read. */
+  /** Objects with another owner that have the name of one of ours, or that our Pods would read. */
   readonly foreign: readonly Manifest[];
-  /** What Pods will find afterwards. */
+  /** The Secrets and ConfigMaps as the Pods will see them afterwards. */
   readonly inputs: readonly Manifest[];
 }
 
@@ -36,7 +36,7 @@ export function makePlan(wanted: readonly Manifest[], folder: OrgFolder): Plan {
   const labelled = Object.values(folder.layout.namespaces).flatMap((namespace) =>
     list(PRUNED_KINDS, `--namespace=${namespace}`, `--selector=${OWNER_LABEL}=${ownerOf(folder)}`),
   );
-  // So does cert-manager, from an Ingress to what it makes for it: that has never been applied.
+  // cert-manager also copies labels, from an Ingress to its Secret. Such objects were never applied, so they are kept.
   const prune = [...labelled.filter(lastAppliedOf), ...adopt].filter((object) => !findSame(wanted, object));
   return {
     apply: wanted.filter((object) => object.kind !== 'Namespace' || !findSame(foreign, object)),
@@ -63,8 +63,8 @@ function withManualFields(wanted: Manifest, live: Manifest | undefined): Manifes
 }
 
 /**
- * Finds an install of this org whose objects lack the label: made by hand, or by a release that set none. Never
- * namespaces, because nothing tells whether they existed before.
+ * Finds objects of this org that have no owner label, because they were installed by hand or by a release that set
+ * none (compat: b05bbc6). Never returns namespaces, because they may have existed before.
  */
 function findUnlabelled(wanted: readonly Manifest[], live: readonly Manifest[], folder: OrgFolder): Manifest[] {
   const anchor = findSame(live, coreObject('ConfigMap', folder.layout.namespaces.ops, 'mindmesh-org'));
@@ -72,7 +72,9 @@ function findUnlabelled(wanted: readonly Manifest[], live: readonly Manifest[], 
   const log = readLog(folder);
   const isSameOrg = anchor.data?.keys?.includes(folder.key) || (log !== '' && anchor.data?.name === folder.org);
   if (!isSameOrg)
-    throw new Error(`${anchor.data?.name} runs in this cluster with another root key: name its folder with --folder`);
+    throw new Error(
+      `the org ${anchor.data?.name} already runs in this cluster with a different root key: pass its directory with --folder`,
+    );
   if (anchor.metadata.labels?.[OWNER_LABEL] !== undefined) return [];
   const isOurSecret = (secret: Manifest): boolean => {
     const { name, namespace } = secret.metadata;
@@ -80,7 +82,7 @@ function findUnlabelled(wanted: readonly Manifest[], live: readonly Manifest[], 
       return true;
     return isDeepStrictEqual(decode(secret), decode(findSame(wanted, secret)));
   };
-  // What the folder may no longer want: workloads of another profile or kind, and a border without a tailnet.
+  // Objects that may be obsolete now: workloads of another profile or kind, and a border without a tailnet.
   const { border } = folder.layout.namespaces;
   const former = [
     ...kustomize(join(folder.path, 'kubernetes/base')),
@@ -92,7 +94,7 @@ function findUnlabelled(wanted: readonly Manifest[], live: readonly Manifest[], 
     .filter(
       (object) => object.metadata.uid !== anchor.metadata.uid && (object.kind !== 'Secret' || isOurSecret(object)),
     );
-  // Last, so that an interrupted call is repeated.
+  // The anchor comes last, so that an interrupted adoption is repeated.
   return [...found, anchor];
 }
 

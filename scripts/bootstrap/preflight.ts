@@ -4,11 +4,11 @@ import { list } from './kubectl.ts';
 import { findSame, isWorkload, type Manifest, PART_OF, refOf } from './manifest.ts';
 import type { Plan } from './plan.ts';
 
-/** kubectl keeps a copy of what it applies in an annotation, and those have 256 KiB together. */
+/** kubectl copies each applied object into an annotation, and annotations are limited to 256 KiB in total. */
 const MAX_OBJECT_KIB = 250;
 const MAX_NAMED = 5;
 
-/** @throws Error with every reason why the plan must not be carried out */
+/** @throws Error with every reason why the plan must not be applied */
 export function preflight(plan: Plan, folder: OrgFolder): void {
   const problems = [
     ...checkNames(plan, folder),
@@ -25,21 +25,21 @@ function* checkNames({ apply, foreign }: Plan, folder: OrgFolder): Generator<str
   if (taken.length === 0) return;
   const fix = taken.every(({ metadata }) => metadata.namespace)
     ? 'Choose another --namespace'
-    : 'A cluster holds one install of mindmesh: remove the other';
-  yield `This script did not make ${summarize(taken)}. ${fix}, or hand each over: kubectl label … ${OWNER_LABEL}=${ownerOf(folder)}`;
+    : 'Uninstall the other mindmesh installation (a cluster supports only one)';
+  yield `These objects exist, but were not created by this script: ${summarize(taken)}. ${fix}, or let the script manage each object: kubectl label … ${OWNER_LABEL}=${ownerOf(folder)}`;
 }
 
 function* checkSharedNamespaces({ apply, foreign }: Plan, { version, layout }: OrgFolder): Generator<string> {
   const unrelated = foreign.filter(({ metadata }) => metadata.labels?.[PART_OF] !== 'mindmesh');
   const shared = unrelated.filter(({ kind }) => kind === 'Namespace').map(({ metadata }) => metadata.name);
   if (shared.length > 0 && version < 2) {
-    yield `This folder's NetworkPolicies cannot share ${shared.join(', ')} with others. Run \`mindmesh org upgrade\` in it, or choose another --namespace`;
+    yield `The NetworkPolicies in the org directory would affect other workloads in ${shared.join(', ')}. Run \`mindmesh org upgrade\` in the directory, or choose another --namespace`;
   }
   const read = unrelated.filter(
     (object) => shared.includes(object.metadata.namespace ?? '') && !findSame(apply, object),
   );
   if (read.length > 0) {
-    yield `Nodes would read ${summarize(read)}. Choose another --namespace, or allow each: kubectl label … ${PART_OF}=mindmesh`;
+    yield `Nodes would read objects that do not belong to mindmesh: ${summarize(read)}. Choose another --namespace, or allow each object: kubectl label … ${PART_OF}=mindmesh`;
   }
   const { jobs } = layout.namespaces;
   if (!shared.includes(jobs)) return;
@@ -49,7 +49,7 @@ function* checkSharedNamespaces({ apply, foreign }: Plan, { version, layout }: O
     '--selector=app.kubernetes.io/managed-by!=mindmesh',
   );
   if (others.length > 0) {
-    yield `The quota and the NetworkPolicy of coding agents would apply to ${summarize(others)}. Choose another --namespace jobs=NAME`;
+    yield `The quota and the NetworkPolicy of coding agents would also apply to ${summarize(others)}. Choose another --namespace jobs=NAME`;
   }
 }
 
@@ -68,7 +68,7 @@ function* checkStorage({ create }: Plan): Generator<string> {
   for (const name of new Set(claims.map(({ spec }) => spec?.storageClassName))) {
     if (name === undefined ? hasDefault : names.includes(name)) continue;
     const missing = name === undefined ? 'default StorageClass' : `StorageClass ${name}`;
-    yield `The cluster has no ${missing} for the stores of the nodes. ${fix}. With --no-volumes, a drain can erase all events`;
+    yield `The cluster has no ${missing} for the nodes' volumes. ${fix}. Or pass --no-volumes, but then a node drain can erase all events`;
   }
 }
 
@@ -76,7 +76,7 @@ function* checkSizes({ apply }: Plan): Generator<string> {
   for (const object of apply) {
     const kib = Math.ceil(Buffer.byteLength(JSON.stringify(object)) / 1024);
     if (kib > MAX_OBJECT_KIB)
-      yield `${refOf(object)} has ${kib} KiB, and may have ${MAX_OBJECT_KIB}: shorten its files`;
+      yield `${refOf(object)} has ${kib} KiB, more than the limit of ${MAX_OBJECT_KIB} KiB: make its files smaller`;
   }
 }
 

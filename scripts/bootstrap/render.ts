@@ -20,7 +20,7 @@ import { NodeSettings } from './settings.ts';
 
 export const CONFIG_DIR = '/etc/mindmesh';
 
-/** Adds the keys, policy and generals of a folder to the output of its kustomization. */
+/** Adds the keys, policy and generals of an org directory to the output of its kustomization. */
 export async function render(manifests: readonly Manifest[], folder: OrgFolder, keys: Keys): Promise<Manifest[]> {
   checkClusterKeys(keys);
   const { namespaces, storageClass } = folder.layout;
@@ -62,7 +62,7 @@ export async function render(manifests: readonly Manifest[], folder: OrgFolder, 
   return all;
 }
 
-/** Leaves out the privileged Pod, which cannot start without an auth key, and the right of its account to enrol. */
+/** Omits the privileged Pod, which cannot start without an auth key, and its service account's permission to enrol. */
 export function withoutBorder(manifests: readonly Manifest[], border: string): Manifest[] {
   const others = structuredClone(manifests).filter(
     ({ kind, metadata }) => (kind === 'Namespace' ? metadata.name : metadata.namespace) !== border,
@@ -92,12 +92,12 @@ function mountInputs(workload: Workload, objects: readonly Manifest[], { files }
   const project = (source: V1VolumeProjection): void => {
     const sources = pod.volumes?.find(({ name }) => name === 'config')?.projected?.sources;
     if (sources === undefined)
-      throw new Error(`${refOf(workload)} needs the projected volume config, for keys and generals`);
+      throw new Error(`${refOf(workload)} must have a projected volume named config, for keys and generals`);
     sources.push(source);
   };
   const keys = Object.keys(find('Secret', 'mindmesh-keys')?.data ?? {}).sort();
   if (keys.length > 0) {
-    // A node refuses a secret that others than its group can read.
+    // A node rejects a secret file that is readable outside its group.
     project({
       secret: { name: 'mindmesh-keys', items: keys.map((key) => ({ key, path: `keys/${key}`, mode: 0o440 })) },
     });
@@ -115,10 +115,10 @@ function mountInputs(workload: Workload, objects: readonly Manifest[], { files }
     pod.imagePullSecrets = [...(pod.imagePullSecrets ?? []), { name: 'mindmesh-registry' }];
 }
 
-/** Only a changed template restarts Pods. The mesh secret is among the inputs, so the hash gives no weak key away. */
+/** Pods restart only when their template changes. The mesh secret salts the hash, so weak keys cannot be guessed. */
 function addChecksum(workload: Workload, objects: readonly Manifest[]): void {
   const contents = listInputs(workload)
-    // Nodes follow this one while they run.
+    // Nodes reload this ConfigMap without a restart.
     .filter(({ source }) => source.metadata.name !== 'mindmesh-partners')
     .map(({ source, field }) => {
       const data = findSame(objects, source)?.data;
@@ -132,7 +132,7 @@ function addTls({ spec }: V1Ingress): void {
   if (spec) spec.tls ??= [{ secretName: 'mindmesh-tls', hosts: spec.rules?.flatMap(({ host }) => host ?? []) ?? [] }];
 }
 
-/** ConfigMaps have no folders. */
+/** ConfigMaps have no directories. */
 function flatten(path: string): string {
   return path.replaceAll('/', '__');
 }

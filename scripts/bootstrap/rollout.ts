@@ -14,11 +14,17 @@ export function awaitRollout(workloads: readonly Workload[]): Promise<void> {
     return [
       ...workloads.filter((workload) => !isRolledOut(findSame(live, workload))).map(refOf),
       // `kubectl exec` might still pick one of these.
-      ...pods.filter(({ metadata }) => metadata.deletionTimestamp).map(({ metadata }) => `${metadata.name} stops`),
+      ...pods
+        .filter(({ metadata }) => metadata.deletionTimestamp)
+        .map(({ metadata }) => `${metadata.name} is terminating`),
       ...pods.flatMap(diagnose),
     ];
   };
-  return waitUntil(listPending, 10, 'these do not run. kubectl describe says more; then call this again');
+  return waitUntil(
+    listPending,
+    10,
+    'these workloads are not ready. Check them with kubectl describe, then run this script again',
+  );
 }
 
 /**
@@ -33,15 +39,20 @@ export function awaitHandover(replaced: readonly Workload[], successor: Workload
     if (pod === undefined) return [`${refOf(successor)} has no Pod`];
     const peers = mindmesh<PeerView[]>(pod, ['peers']);
     const unknown = running.filter(({ metadata }) => !peers.some(({ name, live }) => live && name === metadata.name));
-    if (unknown.length > 0) return unknown.map(({ metadata }) => `${refOf(successor)} does not hear ${metadata.name}`);
+    if (unknown.length > 0)
+      return unknown.map(({ metadata }) => `${refOf(successor)} is not yet connected to ${metadata.name}`);
     // Each node has all logs, and copies each in order. The second list is longer, because events keep arriving.
     const expected = running[0] ? listNewestEvents(running[0], 500) : new Set();
     const hasRecords = listNewestEvents(pod, 1_000).isSupersetOf(expected);
     const { ready, pendingBodies } = mindmesh<StatusView>(pod, ['status']);
-    if (!hasRecords || !ready) return [`${refOf(successor)} copies the records`];
-    return pendingBodies === undefined ? [] : [`${refOf(successor)} copies the bodies of large webhooks`];
+    if (!hasRecords || !ready) return [`${refOf(successor)} is replicating the records`];
+    return pendingBodies === undefined ? [] : [`${refOf(successor)} is replicating large webhook bodies`];
   };
-  return waitUntil(listPending, 10, 'the old nodes stay, because the new ones lack their records. See mindmesh status');
+  return waitUntil(
+    listPending,
+    10,
+    'the new nodes have not replicated all records, so the old nodes were kept. Check mindmesh status',
+  );
 }
 
 function listNewestEvents(node: Manifest, limit: number): Set<string> {
@@ -70,9 +81,11 @@ function diagnose({ metadata, status }: Pod): string[] {
   const unscheduled = status?.conditions?.find(({ reason }) => reason === 'Unschedulable')?.message;
   const failures = (status?.containerStatuses ?? []).map(({ name, image, state, lastState }) => {
     const { reason = '', message } = state?.waiting ?? {};
-    if (/ImagePull/.test(reason)) return `cannot pull ${image}: push it, and see --image and keys/registry-auth`;
+    if (/ImagePull/.test(reason))
+      return `cannot pull ${image}: push the image, or check --image and keys/registry-auth`;
     if (reason !== 'CrashLoopBackOff') return message;
-    if (name === 'tailscale') return 'tailscale fails. If its auth key has expired, delete keys/tailnet-key';
+    if (name === 'tailscale')
+      return 'the tailscale container is crashing. If its auth key has expired, delete keys/tailnet-key';
     return lastState?.terminated?.message?.trim() ?? message;
   });
   return [unscheduled, ...failures].flatMap((problem) => (problem ? [`${metadata.name}: ${problem}`] : []));

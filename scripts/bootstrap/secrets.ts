@@ -1,12 +1,13 @@
 import { createSecureContext } from 'node:tls';
 import * as z from 'zod';
 import type { Namespaces } from '../../daemon/cli/commands/org/layout.ts';
+import { parseJson } from '../../lib/json.ts';
 import { KNOWN_KEYS, SECRET_TYPES } from '../deploy/known-keys.ts';
 import type { Keys } from './keys.ts';
 import { coreObject, type Manifest } from './manifest.ts';
 import type { NodeSettings } from './settings.ts';
 
-/** Whoever has these can admit nodes, so no setting hands them out. */
+/** Whoever has these keys can admit nodes, so settings must not refer to them. */
 const ORG_KEYS = ['root.json', 'issuer.json'];
 
 /** Returns the Secrets of one namespace: each gets only the keys that its Pods read. */
@@ -36,9 +37,11 @@ export function renderSecrets(
   }
   for (const key of settings?.referencedKeys() ?? []) {
     if (ORG_KEYS.includes(key))
-      throw new Error(`the settings in ${namespace} name keys/${key}, which nodes must not get: remove that`);
+      throw new Error(
+        `the settings in ${namespace} refer to keys/${key}, which nodes must not get: remove the reference`,
+      );
     if (!keys.has(key))
-      throw new Error(`the settings in ${namespace} name keys/${key}, which is missing or empty: write that file`);
+      throw new Error(`the settings in ${namespace} refer to keys/${key}, which is missing or empty: create that file`);
     add('mindmesh-keys', key, key);
   }
   return [...secrets].map(([name, data]) => ({
@@ -52,27 +55,26 @@ const RegistryAuthSchema = z.object({
   auths: z.record(z.string(), z.object({ auth: z.string().optional(), password: z.string().optional() })),
 });
 
-/** Checks the keys that no node reads, and whose mistakes would only show in the logs of others. */
+/** Checks the keys that no node reads. Mistakes in them would only show up in the logs of other programs. */
 export function checkClusterKeys(keys: Keys): void {
   const [cert, key, auth] = ['tls-cert', 'tls-key', 'registry-auth'].map((name) => keys.use(name));
-  if ((cert === undefined) !== (key === undefined)) throw new Error('TLS needs both keys/tls-cert and keys/tls-key');
+  if ((cert === undefined) !== (key === undefined)) throw new Error('TLS requires both keys/tls-cert and keys/tls-key');
   try {
     if (cert && key) createSecureContext({ cert, key });
   } catch (error) {
-    throw new Error('keys/tls-cert and keys/tls-key must be a certificate and its key, as PEM', { cause: error });
+    throw new Error('keys/tls-cert and keys/tls-key must be a certificate and its key, in PEM format', {
+      cause: error,
+    });
   }
   if (auth !== undefined && !hasPassword(auth)) {
     throw new Error(
-      'keys/registry-auth has no password of a registry: skopeo login --authfile keys/registry-auth REGISTRY',
+      'keys/registry-auth contains no registry credentials: run skopeo login --authfile keys/registry-auth REGISTRY',
     );
   }
 }
 
 /** Docker Desktop keeps passwords elsewhere, and leaves empty entries in its file. */
 function hasPassword(json: string): boolean {
-  try {
-    return Object.values(RegistryAuthSchema.parse(JSON.parse(json)).auths).some((each) => each.auth || each.password);
-  } catch {
-    return false;
-  }
+  const auths = RegistryAuthSchema.safeParse(parseJson(json)).data?.auths ?? {};
+  return Object.values(auths).some((each) => each.auth || each.password);
 }

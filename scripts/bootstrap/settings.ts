@@ -32,7 +32,7 @@ export class NodeSettings {
     this.#configMap.data = { ...this.#configMap.data, [FILE]: this.#document.toString({ lineWidth: 0 }) };
   }
 
-  /** Returns the files of `keys/` that are named below a key, by default anywhere. */
+  /** Returns the files of `keys/` that the settings refer to, below `key` or anywhere. */
   referencedKeys(key?: string): string[] {
     const json = JSON.stringify(this.#document.getIn(key?.split('.') ?? []) ?? null);
     return [...json.matchAll(/[fF]ile":"(?:\.\/)?keys\/([^"]+)"/g)].map(([, name = '']) => name);

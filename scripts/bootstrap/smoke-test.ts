@@ -9,8 +9,8 @@ import type { ConfiguredNode } from './validate.ts';
 import { waitUntil } from './wait.ts';
 
 /**
- * Proves that the nodes work: generals are offered, one answers a signed webhook, and a Job runs.
- * @returns what the folder or the cluster lacks for a full proof
+ * Verifies that the nodes work: generals are offered, one answers a signed webhook, and a Job runs.
+ * @returns the parts that could not be verified, and why
  * @throws Error if something does not work
  */
 export async function smokeTest(nodes: readonly ConfiguredNode[], orchestrator: ConfiguredNode): Promise<string[]> {
@@ -21,7 +21,7 @@ export async function smokeTest(nodes: readonly ConfiguredNode[], orchestrator: 
   const wanted = withRole('general').flatMap(({ settings }) => settings.generals.map(({ name }) => name));
   const offered = await awaitGenerals(wanted, orchestrator);
   const absent = GENERALS.map(({ name }) => name).filter((name) => !offered.includes(name));
-  const gaps = absent.length > 0 ? [`No node offers ${absent.join(', ')}: their tasks wait.`] : [];
+  const gaps = absent.length > 0 ? [`No node offers ${absent.join(', ')}, so their tasks stay queued.`] : [];
 
   // Before the webhook, which would only wait if a key is wrong.
   if (general) report(general, await runDoctor(general));
@@ -30,18 +30,18 @@ export async function smokeTest(nodes: readonly ConfiguredNode[], orchestrator: 
 
   const recipient = resolveGeneralName(orchestrator.settings.routing.unrouted);
   if (!aggregator?.settings.ingest.github.secrets.length) {
-    gaps.push('No aggregator accepts webhooks of GitHub: write keys/github-webhook-secret.');
+    gaps.push('No aggregator accepts GitHub webhooks: create keys/github-webhook-secret.');
   } else if (!offered.includes(recipient)) {
-    gaps.push(`No webhook was sent, because ${recipient} would have to answer it.`);
+    gaps.push(`The webhook test was skipped, because no node offers ${recipient}.`);
   } else if (!(await sendWebhook(aggregator, orchestrator))) {
-    gaps.push('The webhook was accepted, but your routes gave it to no general.');
+    gaps.push('The webhook was accepted, but your routes sent it to no general.');
   }
 
   if (!['auto', 'kubernetes'].includes(orchestrator.settings.jobs.host)) return gaps;
   const job = checks.find(({ name }) => name === 'Jobs');
   if (job === undefined)
-    return [...gaps, 'No Job was started, because the image is older than this script: see --image.'];
-  // A new org has no model yet, which the summary says.
+    return [...gaps, 'The Job test was skipped, because the image is older than this script: pass a newer --image.'];
+  // A new org has no model yet. The summary reports that.
   const hasRun = job.state === 'ok' || job.about.includes('but no model is configured');
   if (!hasRun) throw new Error(`coding agents cannot run: ${job.about}\n${job.fix}`);
   // A Job also starts where agents are not isolated, or where code runs would wait for a workspace.
@@ -69,11 +69,11 @@ async function runDoctor({ workload }: ConfiguredNode): Promise<CheckView[]> {
     checks = mindmesh<CheckView[]>(workload, ['doctor']);
     return checks.filter(isTransient).map(({ name, about }) => `${name}: ${about}`);
   };
-  await waitUntil(listPending, 10, 'mindmesh doctor still says');
+  await waitUntil(listPending, 10, 'mindmesh doctor still reports');
   return checks;
 }
 
-/** A Job may have to pull its image, and a node that started before its issuer asks again. */
+/** A Job may have to pull its image, and a node that started before its issuer retries. */
 function isTransient({ name, state, about }: CheckView): boolean {
   return about.startsWith('still starting') || (name === 'credential' && state === 'error');
 }
@@ -84,7 +84,9 @@ function report({ workload }: ConfiguredNode, checks: readonly CheckView[]): voi
     console.log(`    ${state.padEnd(8)}${name}: ${about}${fix ? `\n            ${fix}` : ''}`);
   }
   if (checks.some(({ state }) => state === 'error')) {
-    throw new Error('the nodes run, but something is missing: see above. Then call this again');
+    throw new Error(
+      'the nodes are running, but mindmesh doctor found errors. Fix the errors above, then run this script again',
+    );
   }
 }
 
@@ -92,8 +94,8 @@ function report({ workload }: ConfiguredNode, checks: readonly CheckView[]): voi
 async function sendWebhook(aggregator: ConfiguredNode, { workload }: ConfiguredNode): Promise<boolean> {
   const url = `http://gitlens-aggregator:${PORTS.aggregator}${aggregator.settings.ingest.github.path}`;
   const delivery = randomUUID();
-  // No built-in route knows this event, and it names no repository at which a general could write. The id in its action
-  // keeps a cached answer from standing in for the model.
+  // No built-in route matches this event, and it has no repository that a general could write to. The id in its action
+  // prevents a cached answer.
   const payload = JSON.stringify({
     action: `check_${delivery.slice(0, 8)}`,
     sender: { login: 'bootstrap-org', type: 'User' },
@@ -103,7 +105,7 @@ async function sendWebhook(aggregator: ConfiguredNode, { workload }: ConfiguredN
     const { event_id, message } = mindmesh<{ event_id?: string; message: string }>(aggregator.workload, emit, payload);
     return event_id === undefined ? [message] : [];
   };
-  await waitUntil(send, 2, `${url} accepts no signed webhook`);
+  await waitUntil(send, 2, `${url} still does not accept a signed webhook`);
 
   const event = `github:${delivery}`;
   let tasks: TaskView[] = [];
@@ -113,14 +115,14 @@ async function sendWebhook(aggregator: ConfiguredNode, { workload }: ConfiguredN
     if (view.settled !== undefined) return [];
     return [`an answer to ${event}`, ...tasks.flatMap(({ attempts }) => attempts.at(-1)?.error ?? [])];
   };
-  await waitUntil(listPending, 5, `no general has answered. mindmesh explain ${event} says why`);
+  await waitUntil(listPending, 5, `no general has answered. Run mindmesh explain ${event} for details`);
   for (const { general, result, dead, state } of tasks) {
     if (result === undefined || result.incomplete !== undefined) {
       const reason = result?.incomplete?.problem ?? result?.degraded ?? result?.incomplete?.cause ?? dead ?? state;
-      throw new Error(`${general} did not do its work: ${reason}. mindmesh explain ${event} says more`);
+      throw new Error(`${general} did not complete its task: ${reason}. Run mindmesh explain ${event} for details`);
     }
     console.log(
-      `  ${general} answered a signed webhook, ${result.engine === 'model' ? `with ${result.model}` : 'by fixed rules'}`,
+      `  ${general} answered a signed webhook, ${result.engine === 'model' ? `with ${result.model}` : 'with offline rules'}`,
     );
   }
   return tasks.length > 0;

@@ -7,41 +7,41 @@ import type { ConfiguredNode } from './validate.ts';
 export interface Outcome {
   readonly objects: readonly Manifest[];
   readonly nodes: readonly ConfiguredNode[];
-  /** Why the nodes are not known to work. */
+  /** What the smoke test could not verify. */
   readonly gaps: readonly string[];
 }
 
 export function printSummary({ org, key, layout }: OrgFolder, outcome: Outcome): void {
   const target = `-n ${layout.namespaces.ops} ${outcome.nodes[0]?.workload.kind.toLowerCase()}/mindos-orchestrator`;
-  console.log('\nThe dashboard: forward its port, and open the link of the second command');
+  console.log('\nTo open the dashboard, forward its port, then open the link that the second command prints:');
   console.log(`  kubectl port-forward ${target} 3000`);
   console.log(`  kubectl exec ${target} -- mindmesh ui`);
   const steps = [...outcome.gaps, ...listNextSteps(outcome)];
-  console.log(['\nLeft to do (docs/kubernetes.md#settings)', ...steps].join('\n  - '));
-  const verdict = outcome.gaps.length === 0 ? 'works' : 'is installed, with the gaps named above';
-  console.log(`\n${org} ${verdict}. Its partners add this to their orgs.yaml:\norgs:\n  ${org}: { keys: [${key}] }`);
+  console.log(['\nNext steps (docs/kubernetes.md#settings)', ...steps].join('\n  - '));
+  const verdict = outcome.gaps.length === 0 ? 'works' : 'is installed, but not fully verified (see above)';
+  console.log(`\n${org} ${verdict}. Partner orgs add this to their orgs.yaml:\norgs:\n  ${org}: { keys: [${key}] }`);
 }
 
 function* listNextSteps({ objects, nodes }: Outcome): Generator<string> {
   const generals = nodes.map(({ settings }) => settings).filter(({ node }) => node.roles.includes('general'));
-  const fix = 'write keys/openai-api-key, or name another provider in the settings.';
-  if (generals.some(lacksModel)) yield `Generals have no model, and answer by fixed rules: ${fix}`;
+  const fix = 'create keys/openai-api-key, or configure another provider in the settings.';
+  if (generals.some(hasNoModel)) yield `Generals have no model, so they use offline rules: ${fix}`;
   const launchers = nodes.filter(
     ({ settings }) => settings.node.roles.includes('orchestrator') && settings.jobs.host !== 'off',
   );
-  if (launchers.some(({ settings }) => lacksModel(settings))) yield `Coding agents have no model, so runs fail: ${fix}`;
+  if (launchers.some(({ settings }) => hasNoModel(settings))) yield `Coding agents have no model, so runs fail: ${fix}`;
   if (generals.some(({ github, gitea }) => !github.token && !github.app && !gitea.token)) {
-    yield 'Generals cannot read GitHub: write keys/github-token, or name an App in the settings.';
+    yield 'Generals cannot read GitHub: create keys/github-token, or configure a GitHub App in the settings.';
   }
   const ingress: V1Ingress | undefined = objects.find(
     ({ kind, metadata }) => kind === 'Ingress' && metadata.name === 'gitlens-aggregator',
   );
   const host = ingress?.spec?.rules?.[0]?.host;
   yield host?.endsWith('.example')
-    ? 'No webhook can come in from outside: write your host names into kubernetes/base/kustomization.yaml.'
-    : `The way from outside to ${host ?? 'the aggregator'} was not tried: send a delivery from GitHub (docs/github.md).`;
+    ? 'The Ingress has placeholder host names, so no webhook can reach it: set your host names in kubernetes/base/kustomization.yaml.'
+    : `External access to ${host ?? 'the aggregator'} was not tested: send a webhook delivery from GitHub (docs/github.md).`;
 }
 
-function lacksModel({ model }: Settings): boolean {
+function hasNoModel({ model }: Settings): boolean {
   return !model.apiKey && !model.baseUrl && model.providers.length === 0;
 }

@@ -7,17 +7,17 @@ import type { Options } from './options.ts';
 const MACHINE_PATCH = join(import.meta.dirname, '../../deploy/talos/machine/tailscale.yaml');
 const KEY_LIFETIME_MS = 86_400_000;
 
-/** Writes what the border Pod and the machines of Talos need to join the tailnet, as far as it is missing. */
+/** Writes the missing files that the border Pod and Talos machines need to join the tailnet. */
 export async function prepareTailnet(options: Options, keys: Keys): Promise<void> {
   const { org, tailnetKeyFile, headscale, headscaleKeyFile } = options;
   const loginServer = `--login-server=${headscale}`;
   if (headscale && keys.use('tailnet-options') !== loginServer) await keys.write('tailnet-options', () => loginServer);
   const api = headscale && headscaleKeyFile && { url: headscale, key: readText(headscaleKeyFile).trim() };
-  if (keys.has('tailnet-key')) console.log('  is there');
+  if (keys.has('tailnet-key')) console.log('  found keys/tailnet-key');
   else if (tailnetKeyFile) await keys.write('tailnet-key', () => readText(tailnetKeyFile));
   else if (api)
     await keys.write('tailnet-key', () => createAuthKey(api, false, ['mindmesh-orchestrator', `org-${org}`]));
-  else console.log('  none: without --tailnet-key or --headscale-api-key, it joins no tailnet');
+  else console.log('  skipped: pass --tailnet-key or --headscale-api-key to join a tailnet');
   if (!api) return;
   if (!keys.has('talos-tailscale.yaml')) {
     await keys.write('talos-tailscale.yaml', () =>
@@ -26,22 +26,26 @@ export async function prepareTailnet(options: Options, keys: Keys): Promise<void
         .replace(/--login-server=.*/, loginServer),
     );
   } else if (!keys.use('talos-tailscale.yaml')?.includes('validSubnets')) {
-    console.log('  warning: keys/talos-tailscale.yaml can move kubelet to the tailnet. Delete it, and call this again');
+    console.log(
+      '  warning: keys/talos-tailscale.yaml is outdated, and can make kubelet use its tailnet address. Delete it, and run this script again',
+    );
   }
-  console.log('  keys/talos-tailscale.yaml joins machines of Talos. Control planes need another patch first:');
+  console.log(
+    '  Apply keys/talos-tailscale.yaml to add Talos machines to the tailnet. Control planes need another patch first:',
+  );
   console.log('  deploy/headscale/README.md#talos-machines');
 }
 
-/** By curl, which knows the proxy and the certificate authorities of this machine. */
+/** Uses curl, which respects this machine's proxy and certificate authorities. */
 function createAuthKey(api: { url: string; key: string }, reusable: boolean, tags: readonly string[]): string {
   const expiration = new Date(Date.now() + KEY_LIFETIME_MS).toISOString();
   const body = JSON.stringify({ expiration, reusable, aclTags: tags.map((tag) => `tag:${tag}`) });
   const input = `Authorization: Bearer ${api.key}\nContent-Type: application/json\n`;
   const flags = ['--fail', '--silent', '--show-error', '--max-time', '60', '--header', '@-', '--data', body];
   try {
-    const answer = runProgram('curl', [...flags, `${api.url}/api/v1/preauthkey`], { input });
-    return z.object({ preAuthKey: z.object({ key: z.string() }) }).parse(JSON.parse(answer)).preAuthKey.key;
+    const response = runProgram('curl', [...flags, `${api.url}/api/v1/preauthkey`], { input });
+    return z.object({ preAuthKey: z.object({ key: z.string() }) }).parse(JSON.parse(response)).preAuthKey.key;
   } catch (error) {
-    throw new Error(`${api.url} created no auth key: check the address and the API key`, { cause: error });
+    throw new Error(`cannot create an auth key on ${api.url}: check the URL and the API key`, { cause: error });
   }
 }

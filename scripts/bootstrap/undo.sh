@@ -6,14 +6,14 @@ owner='{{owner}}' jobs='{{jobs}}'
 if [ $# -gt 0 ]; then
   echo "usage: undo.sh
 
-Removes from the cluster what installed.log lists and what has the label $owner:
-the nodes with everything that they know, and their runs. This folder and its keys stay."
+Deletes the objects that are listed in installed.log and have the label $owner from the cluster:
+the nodes, all their data, and their runs. This directory and its keys are kept."
   [[ $1 =~ ^(-h|--help)$ ]] && exit
   exit 2
 fi
 [ -s installed.log ] || { echo 'installed.log lists nothing, so nothing was removed. bootstrap-org.sh writes it again.'; exit; }
 
-# Lines like "secret/github -n NAMESPACE". The label tells ours from what has the same name in another cluster, or by now.
+# Lines like "secret/github -n NAMESPACE". The label distinguishes our objects from others of the same name.
 listed=$(tr -d '\r' <installed.log | sed -n 's/^[^ ]* installed //p' | sort -u)
 ours=''
 for kind in $(cut -d/ -f1 <<<"$listed" | sort -u); do
@@ -25,9 +25,9 @@ for kind in $(cut -d/ -f1 <<<"$listed" | sort -u); do
     exit 1
   fi
 done
-[[ $ours = */* ]] || { echo 'This cluster has nothing of installed.log, so nothing was removed.'; exit; }
+[[ $ours = */* ]] || { echo 'None of the objects in installed.log exist in this cluster, so nothing was removed.'; exit; }
 
-# remove GREP-ARGUMENTS...: deletes those of ours that match, in one call for each namespace
+# remove GREP-ARGUMENTS...: deletes our matching objects, with one call per namespace
 remove() {
   { grep "$@" <<<"$ours" || :; } |
     awk 'NF { names[$2 " " $3] = names[$2 " " $3] " " $1 } END { for (place in names) print place, names[place] }' |
@@ -36,7 +36,7 @@ remove() {
 
 remove -E '^(deployment|statefulset)\.'
 
-# What the nodes made. An unfinished run has a finalizer, which no orchestrator is left to remove.
+# Objects that the nodes created. An unfinished run has a finalizer, and no orchestrator is left to remove it.
 for namespace in $(sed -n 's|^serviceaccount/mindmesh -n ||p' <<<"$ours"); do
   nodes=$(sed -nE "s#^(deployment|statefulset)\.apps/(.*) -n $namespace\$#\2#p" <<<"$listed" | paste -sd '|' -)
   left=$(kubectl get pods,pvc -n "$namespace" --selector app.kubernetes.io/part-of=mindmesh --output name)
@@ -56,17 +56,17 @@ fi
 remove -vE '^(deployment\.|statefulset\.|namespace/)'
 
 for namespace in $(sed -n 's/.* -n //p' <<<"$ours" | sort -u); do
-  grep -qx "namespace/$namespace" <<<"$ours" || echo "The namespace $namespace stays, because it may have existed before."
+  grep -qx "namespace/$namespace" <<<"$ours" || echo "The namespace $namespace was kept, because it may have existed before."
 done
 
-# Deleting a namespace would also delete what others have put there.
+# Deleting a namespace would also delete other people's objects in it.
 kinds=$({ kubectl api-resources --namespaced --verbs=list,delete --output name || :; } |
   grep -vE '^(events|endpoints|endpointslices|leases|controllerrevisions|replicasets)(\.|$)' | paste -sd, -)
 empty=()
 for namespace in $(sed -n 's|^namespace/||p' <<<"$ours"); do
   left=$(kubectl get "$kinds" -n "$namespace" --output name)
   if left=$(grep -vxE 'serviceaccount/default|configmap/kube-root-ca.crt|' <<<"$left"); then
-    echo "The namespace $namespace stays, because installed.log does not list: ${left//$'\n'/, }"
+    echo "The namespace $namespace was kept, because it has objects that are not in installed.log: ${left//$'\n'/, }"
   else
     empty+=("$namespace")
   fi

@@ -4,8 +4,8 @@ import { errorMessage } from '../../protocols/errors.ts';
 const POLL_MS = 2_000;
 
 /**
- * Polls until nothing is pending, and prints each reason for the wait once. A poll that throws is repeated.
- * @param failure begins the error after the time limit
+ * Polls until nothing is pending, and prints each reason for waiting once. A poll that throws is retried.
+ * @param failure start of the error message after a timeout
  */
 export async function waitUntil(listPending: () => readonly string[], minutes: number, failure: string): Promise<void> {
   const deadline = performance.now() + minutes * 60_000;

@@ -11,9 +11,9 @@ interface LockEntry {
 }
 
 /**
- * Lists what a release contains, as CycloneDX: https://cyclonedx.org/docs/1.6/json/. It names the packages whose files
- * are in the release, not all that are installed to build it.
- * @param files paths relative to the repository or absolute; those outside of node_modules are ours
+ * Lists the contents of a release as CycloneDX: https://cyclonedx.org/docs/1.6/json/. Only packages with files in the
+ * release are included, not the build tools.
+ * @param files absolute, or relative to the repository; files outside of node_modules are ours
  */
 export function billOfMaterials(files: readonly string[]): string {
   const { name, version, license, optionalDependencies } = readJson('package.json');

@@ -12,14 +12,14 @@ export interface BundleOptions {
   readonly entry: string;
   /** Entry points of worker threads, as paths relative to the root. */
   readonly threads?: readonly string[];
-  /** Output folder. It is emptied first, and then contains everything that the bundle needs. */
+  /** Output directory. It is emptied first, and then contains everything that the bundle needs. */
   readonly outdir: string;
   /** Run after the bundle's own plugins. */
   readonly plugins?: readonly Plugin[];
 }
 
 /**
- * Bundles the daemon into a folder that starts without node_modules:
+ * Bundles the daemon into a directory that starts without node_modules:
  *
  *     bin/mindmesh    starts mindmesh.js on the Node that was installed with it
  *     mindmesh.js     checks Node's version and runs app/main.js
@@ -66,7 +66,7 @@ const OPTIONS = {
     define: { 'process.env.WS_NO_BUFFER_UTIL': '"1"', 'process.env.WS_NO_UTF_8_VALIDATE': '"1"' },
   },
   output: {
-    // V8 hands out the compiled code of a script after it has run, but not that of a module.
+    // V8 returns the compiled code of a script after it has run, but not that of a module.
     format: 'cjs',
     strict: true,
     // Minified because every process keeps its source in memory, with two bytes per character unless all are ASCII.
@@ -122,7 +122,7 @@ async function writeRest(root: string, outdir: string): Promise<void> {
   await copyGrammars(join(outdir, 'grammars'));
 }
 
-/** Packages of which the bundle has files that it does not import. */
+/** Packages whose files are copied into the bundle instead of being imported. */
 export const COPIED_PACKAGES = ['@vscode/tree-sitter-wasm', 'web-tree-sitter', 'classic-level'] as const;
 
 /** daemon/retrieval/grammars.ts looks for the grammars here first. */

@@ -1,18 +1,18 @@
 import * as fs from 'node:fs';
 import { dirname, join } from 'node:path';
 
-/** File name of a chunk → what V8 has compiled of it. */
+/** File name of a chunk → its V8 code cache. */
 export type Compiled = ReadonlyMap<string, Buffer>;
 
-/** The Debian package creates it for the service, whose home folder is its data directory. */
+/** The Debian package creates it for the service, whose home directory is its data directory. */
 const SERVICE_CACHE = '/var/cache/mindmesh';
 /** Number of builds whose files are kept, some 15 MB each. */
 const KEPT = 4;
 const LENGTH_BYTES = 4;
 
 /**
- * Returns the file for what one command of one build has compiled; undefined if this user has no folder for it. V8 runs
- * its contents unchecked, so a folder of another user does not count: `sudo` may have kept HOME.
+ * Returns the cache file for one command of one build, or undefined if this user has no cache directory. V8 runs its
+ * contents unchecked, so another user's directory is never used: `sudo` may have kept HOME.
  */
 export function cacheFile(build: string, command: string, env = process.env): string | undefined {
   if (env.NODE_DISABLE_COMPILE_CACHE) return undefined;
@@ -26,7 +26,7 @@ export function cacheFile(build: string, command: string, env = process.env): st
   return base && folder ? join(base, folder, `${build}-${process.version}-${process.arch}`, command) : undefined;
 }
 
-/** Returns nothing if the file is missing, unreadable or open to other users. */
+/** Returns an empty map if the file is missing, unreadable or writable by other users. */
 export function readCache(file: string): Compiled {
   try {
     if (!isOwn(file)) return new Map();
@@ -44,7 +44,7 @@ export function readCache(file: string): Compiled {
   }
 }
 
-/** Replaces the file, or leaves it as it was: a start without it is only slower. */
+/** Replaces the file atomically. Errors are ignored: without the cache, startup is only slower. */
 export function writeCache(file: string, compile: () => Compiled): void {
   const part = `${file}.${process.pid}`;
   try {

@@ -28,7 +28,7 @@ export function findCommit(root: string = ROOT): string | undefined {
   return changed === '' && added === '' ? head : `${head}-dirty`;
 }
 
-/** The commit is no part of the code, so that commits with the same sources share a bundle and its code cache. */
+/** The commit is not part of the code, so that commits with the same sources share a bundle and its code cache. */
 export function writeCommit(bundleFolder: string, commit: string): void {
   writeFileSync(join(bundleFolder, COMMIT_FILE), `${commit}\n`);
 }

@@ -8,7 +8,7 @@ import { bundlePage } from './page.ts';
 
 const ROOT = join(import.meta.dirname, '../..');
 
-/** In the folder of the bundle. */
+/** File name in the bundle's directory. */
 export const BILL_OF_MATERIALS = 'mindmesh.cdx.json';
 
 /** Bundles the daemon as released: for `npm run build`, end-to-end tests and benchmarks. */

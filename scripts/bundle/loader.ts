@@ -1,5 +1,5 @@
-// Loads the chunks of the bundle together with what V8 compiled of them in an earlier process. Node's own compile cache
-// is written before a module runs, so it lacks every function that is compiled at its first call: most of a start.
+// Loads the chunks of the bundle with the V8 code cache of an earlier process. Node's own compile cache is written
+// before a module runs, so it misses the lazily compiled functions, which take most of the startup time.
 import { subscribe } from 'node:diagnostics_channel';
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -30,7 +30,7 @@ class Chunks {
   readonly #require: NodeJS.Require;
   readonly #folder: string;
   readonly #modules = new Map<string, { exports: unknown }>();
-  /** Absent once it was saved: it takes megabytes, and a node changes V8's flags then, which makes it invalid. */
+  /** Released after saving: it takes megabytes, and a node then changes V8's flags, which invalidates it. */
   #cache: { readonly file: string; readonly found: Compiled; readonly scripts: Map<string, Script> } | undefined;
   #isOutdated = false;
 

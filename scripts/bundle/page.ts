@@ -5,7 +5,7 @@ import type { InlineConfig, Rollup } from 'vite';
 
 const ROOT = resolve(import.meta.dirname, '../..');
 
-/** How Vite sees the dashboard, whether it builds or serves it. */
+/** Vite configuration of the dashboard, for building and for serving. */
 export const PAGE_CONFIG: InlineConfig = {
   root: join(ROOT, 'daemon/dashboard/page'),
   base: '/ui/',
@@ -15,11 +15,11 @@ export const PAGE_CONFIG: InlineConfig = {
 };
 
 /**
- * Builds the dashboard into a folder, each file also compressed, because the node only hands them out.
+ * Builds the dashboard into a directory, with precompressed copies, because the node serves the files as they are.
  * @returns the paths of the sources, with those of packages
  */
 export async function bundlePage(outDir: string): Promise<readonly string[]> {
-  // Loaded on demand: who only starts a node needs no bundler.
+  // Imported lazily, because starting a node needs no bundler.
   const { build } = await import('vite');
   const built = await build({
     ...PAGE_CONFIG,

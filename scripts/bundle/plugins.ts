@@ -29,7 +29,7 @@ export function keepSourcePaths(root: string, entry: string, threads: readonly s
   return { name: 'keep-source-paths', transform: { filter, handler } };
 }
 
-/** The bundler would leave what it cannot find to Node, which finds no packages beside the bundle. */
+/** The bundler leaves unresolved imports to Node, which would find no packages next to the bundle. */
 export const refuseExternals: Plugin = {
   name: 'refuse-externals',
   buildEnd(error) {

@@ -13,7 +13,7 @@ import { tailnetPrograms } from '../tailnet/tailnet.ts';
 import { filesOf, SUITES, type SuiteName, usesCluster } from './suites.ts';
 import { installTools } from './tools.ts';
 
-/** Downloads and builds, which would otherwise count against the time limit of the first test that needs them. */
+/** Downloads and builds, which would otherwise count against the timeout of the first test that needs them. */
 const PROGRAMS: Partial<Record<SuiteName, readonly (() => unknown)[]>> = {
   journeys: [installGitea, installActionlint, () => daemonOfRelease(NEWEST_RELEASE)],
   host: [installCollector],
@@ -25,7 +25,7 @@ const PROGRAMS: Partial<Record<SuiteName, readonly (() => unknown)[]>> = {
 };
 
 /**
- * Installs what the suites need, as far as it is missing.
+ * Installs the missing dependencies of the suites.
  * @param files all test files of the repository
  */
 export async function install(names: readonly SuiteName[], files: readonly string[]): Promise<void> {

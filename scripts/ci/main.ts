@@ -28,7 +28,7 @@ process.exitCode = await withUsage(USAGE, async () => {
     allowPositionals: true,
   });
   const unknown = positionals.filter((name) => !isSuite(name));
-  if (unknown.length > 0) return fail(`no suite is named ${unknown.join(', ')}\n\n${USAGE}`, 2);
+  if (unknown.length > 0) return fail(`unknown suite: ${unknown.join(', ')}\n\n${USAGE}`, 2);
   const names = positionals.length > 0 ? positionals.filter(isSuite) : FULL_SUITES;
   if (values.list) {
     console.log(names.join('\n'));
@@ -50,7 +50,7 @@ process.exitCode = await withUsage(USAGE, async () => {
 function run([program = '', ...args]: readonly string[]): number {
   const { status, signal, error } = spawnSync(program, args, { stdio: 'inherit' });
   if (error) return fail(`cannot run ${program}: ${error.message}`, 1);
-  return status ?? fail(`${program} was ended by ${signal}`, 1);
+  return status ?? fail(`${program} was killed by ${signal}`, 1);
 }
 
 function fail(message: string, code: number): number {

@@ -2,9 +2,9 @@ import type { Tool } from './tools.ts';
 
 export interface Suite {
   readonly about: string;
-  /** Whether .ci/run has it. .ci/full has all others. */
+  /** Whether .ci/run runs it. .ci/full runs all others. */
   readonly isGate?: boolean;
-  /** Beginnings of paths below test/. A file belongs to the suite with the longest match, so none is left out. */
+  /** Path prefixes below test/. A file belongs to the suite with the longest match, so every file is in a suite. */
   readonly tests?: readonly string[];
   /** Calls of `npm run`, for a suite without test files. */
   readonly scripts?: readonly string[];
@@ -63,7 +63,7 @@ const TABLE = {
       ...(['prometheus', 'prometheus-alertmanager'] as const),
     ],
   },
-  gitea: { about: 'webhooks, polling and init at Gitea', tests: ['host/gitea/'], tools: ['bwrap'] },
+  gitea: { about: 'webhooks, polling and init on Gitea', tests: ['host/gitea/'], tools: ['bwrap'] },
   developer: {
     about: 'the developer in its sandbox, with real package managers',
     tests: inHost('developer-', 'fix-command', 'issue-', 'workspace-'),
@@ -82,7 +82,7 @@ const TABLE = {
     isSerial: true,
   },
   releases: {
-    about: 'every release beside this build, and upgrades from it',
+    about: 'each release in a mesh with this version, and upgrades from it',
     tests: inHost('upgrade', 'two-builds', 'asking', 'load-balancer'),
     tools: ['chromium'],
   },

@@ -7,11 +7,11 @@ export interface Batch {
   readonly cluster?: string;
 }
 
-/** They break their cluster, or reach into its network, so they start it themselves. */
+/** These tests break their cluster, or reach into its network, so they start it themselves. */
 const STARTS_CLUSTER = ['outages/', 'tailnet/'];
-/** They use the namespaces of the manual, drain the machine, or remove the CRDs. */
+/** These tests use the namespaces of the manual, drain the machine, or remove the CRDs. */
 const CHANGES_CLUSTER = ['installs/', 'journeys/'];
-/** They run nodes as Pods, which miss their probes if they share a processor with those of other files. */
+/** These tests run nodes as Pods, which fail their probes if they share a processor with the Pods of other tests. */
 const HEAVY = ['daemons.', 'agents.', 'incidents/', 'doctor.', 'editor.', 'partner-run.', 'enrolment.'];
 /** The longest first, so that no processor is idle at the end. */
 const ORDER = ['installs/script', 'installs/', 'outages/power', 'tailnet/', 'journeys/', ...HEAVY];
@@ -24,7 +24,7 @@ export function runsOnAnyCluster(file: string): boolean {
 
 /**
  * Divides files into batches that each need a processor. Those that mostly wait share one, and the checkout's cluster.
- * @param keep whether that cluster stays up; all files that can then use it
+ * @param keep whether that cluster stays up; all files that can use it then do
  */
 export function planBatches(files: readonly string[], keep: boolean): Batch[] {
   const shared = files.filter((file) => runsOnAnyCluster(file) && (keep || !isIn(HEAVY, file)));
@@ -34,7 +34,7 @@ export function planBatches(files: readonly string[], keep: boolean): Batch[] {
     .sort((a, b) => rank(a) - rank(b))
     .map((file) => ({
       files: [file],
-      ...(!isIn(STARTS_CLUSTER, file) && { cluster: `-${basename(file, '.test.ts')}` }),
+      cluster: isIn(STARTS_CLUSTER, file) ? undefined : `-${basename(file, '.test.ts')}`,
     }));
   return shared.length > 0 ? [{ files: shared, cluster: '' }, ...alone] : alone;
 }

@@ -37,7 +37,7 @@ const NEW_KEY = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes
 
 /**
  * Creates a certificate authority, and `NAME.crt`, `NAME.key` and `NAME.kubeconfig` for each identity, in the `pki`
- * folder of the cluster.
+ * directory of the cluster.
  */
 export function issueCertificates({ name, dir }: Cluster): void {
   const pki = join(dir, 'pki');

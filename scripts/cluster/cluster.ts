@@ -5,7 +5,7 @@ import { CACHE } from '../cached.ts';
 /** A cluster on this machine. Its name is also that of its network namespace and its control group. */
 export interface Cluster {
   readonly name: string;
-  /** Folder with everything that the cluster writes. */
+  /** Directory with everything that the cluster writes. */
   readonly dir: string;
   /** File in /run/netns of the network namespace. */
   readonly network: string;

@@ -16,9 +16,9 @@ import { bringUp } from './up.ts';
 const USAGE = `usage: npm run cluster -- COMMAND
 
   up               starts a real Kubernetes cluster of one node on this machine; each checkout has its own
-  down             ends it and removes what it wrote
-  status           tells its processes; ends with 1 where it is not up
-  load ARCHIVE...  gives it images, each a docker archive
+  down             stops the cluster and removes its files
+  status           lists its processes; exits with 1 if the cluster is not up
+  load ARCHIVE...  loads images from docker archives
   exec COMMAND...  runs a command in its network with its KUBECONFIG: npm run -s cluster -- exec kubectl get pods -A
 
 It needs Linux, root, Debian's packages, and micromamba or conda. See docs/testing.md.`;
@@ -29,7 +29,7 @@ const COMMANDS: Record<string, (args: string[]) => Promise<number>> = {
   async up() {
     const started = await bringUp(cluster, await openToolbox(), untilInterrupted());
     console.log(
-      `${started ? 'the cluster is up' : 'the cluster was up'}: npm run -s cluster -- exec kubectl get pods -A`,
+      `${started ? 'the cluster is up' : 'the cluster is already up'}: npm run -s cluster -- exec kubectl get pods -A`,
     );
     return 0;
   },
@@ -42,18 +42,20 @@ const COMMANDS: Record<string, (args: string[]) => Promise<number>> = {
     for (const { name, pid } of statusOf(cluster)) console.log(`${name.padEnd(24)}  ${pid ?? '-'}`);
     const up = isUp(cluster);
     console.log(
-      up ? `up; KUBECONFIG=${cluster.kubeconfig}, inside ${cluster.network}` : 'not up: npm run cluster -- up',
+      up
+        ? `up; KUBECONFIG=${cluster.kubeconfig}, inside ${cluster.network}`
+        : 'the cluster is not up: start it with npm run cluster -- up',
     );
     return up ? 0 : 1;
   },
   async load(archives) {
-    needCluster();
+    requireCluster();
     const load = loadCommandOf(cluster, await openToolbox());
     for (const archive of archives) loadImage(load, archive);
     return 0;
   },
   async exec(args) {
-    needCluster();
+    requireCluster();
     const [program = '', ...rest] = commandInside(cluster, args);
     const env = { ...process.env, ...environmentOf(cluster, await openToolbox()) };
     return spawnSync(program, rest, { stdio: 'inherit', env }).status ?? 1;
@@ -76,6 +78,6 @@ async function main(): Promise<number> {
   });
 }
 
-function needCluster(): void {
-  if (!isUp(cluster)) throw new Error('the cluster is not up: npm run cluster -- up');
+function requireCluster(): void {
+  if (!isUp(cluster)) throw new Error('the cluster is not up: start it with npm run cluster -- up');
 }

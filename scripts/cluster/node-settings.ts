@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { BUSYBOX_IMAGE } from './base-images.ts';
 import { type Cluster, DNS_ADDRESS, NODE_ADDRESS, POD_NETWORK } from './cluster.ts';
 
-/** Returns the configuration files of containerd, its network plugins and kubelet, by path in the cluster's folder. */
+/** Returns the configuration files of containerd, its network plugins and kubelet, by path in the cluster's directory. */
 export function nodeSettings(cluster: Cluster, packages: string): Record<string, string> {
   return {
     'containerd.toml': containerdSettings(cluster, packages),

@@ -14,7 +14,7 @@ export async function killComponent(cluster: Cluster, name: Component): Promise<
   await endProcesses(() => pidsOf(cluster, [name]));
 }
 
-/** Ends the node and all its pods at once, without any shutdown. The disk keeps its contents. */
+/** Kills the node and all its pods at once, without a shutdown. The disk keeps its contents. */
 export async function cutPower(cluster: Cluster): Promise<void> {
   await endProcesses(() => [...pidsOf(cluster, ON_THE_NODE), ...podPidsOf(cluster)]);
   rmSync(cluster.runtime);
@@ -28,7 +28,7 @@ export async function restorePower(cluster: Cluster, toolbox: Toolbox): Promise<
 
 const KUBELET_TRIES = 120;
 
-/** kubelet ends while containerd still recovers its containers; on a real node systemd starts it again. */
+/** kubelet exits while containerd is still recovering its containers. On a real node, systemd restarts it. */
 function startKubelet(cluster: Cluster, toolbox: Toolbox, tries: number): void {
   startComponent(cluster, toolbox, 'kubelet').once('exit', (code) => {
     if (code === 1 && tries > 1) setTimeout(() => startKubelet(cluster, toolbox, tries - 1), 500).unref();

@@ -1,5 +1,5 @@
-import { existsSync, globSync, readFileSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
+import { globSync, readFileSync } from 'node:fs';
+import { hasTool } from '../ci/tools.ts';
 import { selectTests } from '../collect-tests.ts';
 import { agentImage } from '../images/agent-image.ts';
 import { daemonImage } from '../images/daemon-image.ts';
@@ -10,7 +10,7 @@ import { tailnetPrograms } from '../tailnet/tailnet.ts';
 import { gatewayKinds } from './gateway-kinds.ts';
 
 interface Need {
-  /** Text that shows that a test has this need. */
+  /** Text in a test file that indicates this dependency. */
   readonly sign: string;
   /** Program → the Debian package that contains it. */
   readonly tools: Readonly<Record<string, string>>;
@@ -27,9 +27,9 @@ interface Need {
 export async function prepareTests(filters: readonly string[]): Promise<void> {
   const files = selectTests(globSync('test/**/*.test.ts'), filters);
   const wanted = needsOf(files.map((file) => readFileSync(file, 'utf8')));
-  const packages = missingPackages(wanted, isHere);
+  const packages = missingPackages(wanted, hasTool);
   if (packages.length > 0) {
-    const advice = 'or name the tests that can do without: npm run test:cluster -- PATH';
+    const advice = 'or run only the tests that do not need them: npm run test:cluster -- PATH';
     throw new Error(
       `cluster tests need more packages on this machine: apt-get install ${packages.join(' ')}; ${advice}`,
     );
@@ -59,9 +59,4 @@ function needsOf(texts: readonly string[]): readonly Need[] {
 export function missingPackages(needs: readonly Pick<Need, 'tools'>[], has: (tool: string) => boolean): string[] {
   const missing = needs.flatMap(({ tools }) => Object.entries(tools).filter(([tool]) => !has(tool)));
   return [...new Set(missing.map(([, name]) => name))];
-}
-
-function isHere(tool: string): boolean {
-  if (tool.startsWith('/')) return existsSync(tool);
-  return (process.env.PATH ?? '').split(delimiter).some((folder) => existsSync(join(folder, tool)));
 }

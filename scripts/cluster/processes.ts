@@ -5,8 +5,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { runProgram } from '../run-program.ts';
 import type { Cluster } from './cluster.ts';
 
-/** A process that waits for a disk takes long to end. */
-const LONGEST_END_MS = 30_000;
+/** A process that is blocked on disk I/O takes long to exit. */
+const KILL_TIMEOUT_MS = 30_000;
 
 export interface Process {
   readonly pid: number;
@@ -51,9 +51,9 @@ export function controlGroupsOf({ name }: Cluster): string[] {
 
 /** Kills the processes that `find` returns until there are none, because they may start others meanwhile. */
 export async function endProcesses(find: () => readonly number[]): Promise<void> {
-  const end = Date.now() + LONGEST_END_MS;
+  const end = Date.now() + KILL_TIMEOUT_MS;
   for (let pids = find(); pids.length > 0; pids = find()) {
-    if (Date.now() > end) throw new Error(`these processes do not end: ${pids.join(' ')}`);
+    if (Date.now() > end) throw new Error(`these processes did not exit after SIGKILL: ${pids.join(' ')}`);
     for (const pid of pids) kill(pid);
     await delay(50);
   }
@@ -67,7 +67,7 @@ function kill(pid: number): void {
   }
 }
 
-/** For programs in Go: memory is plenty, and processors are not. */
+/** Makes Go programs collect garbage less often: memory is plentiful, and processor time is not. */
 export const RARE_COLLECTIONS = { GOGC: '400' } as const;
 
 interface StartOptions {
@@ -79,7 +79,7 @@ interface StartOptions {
 
 /**
  * Starts a program in the cluster's network that outlives this process. Its output goes to `log/NAME.log` in the
- * cluster's folder.
+ * cluster's directory.
  */
 export function startProcess(
   { dir, network }: Pick<Cluster, 'dir' | 'network'>,
@@ -103,5 +103,5 @@ export function startProcess(
 /** Returns the last lines of a program's log, for an error message. */
 export function lastWords({ dir }: Pick<Cluster, 'dir'>, name: string): string {
   const file = join(dir, 'log', `${name}.log`);
-  return `${readFileSync(file, 'utf8').trimEnd().split('\n').slice(-5).join('\n')}\n(all of it: ${file})`;
+  return `${readFileSync(file, 'utf8').trimEnd().split('\n').slice(-5).join('\n')}\n(full log: ${file})`;
 }

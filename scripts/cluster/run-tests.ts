@@ -22,9 +22,9 @@ import { bringUp } from './up.ts';
 
 const USAGE = `usage: npm run test:cluster [-- [--keep] PATH...]
 
-  --keep   leaves the cluster up, for the next call; one that was up before is left up anyway
+  --keep   leaves the cluster up, for the next run; a cluster that was already up always stays up
 
-With KUBECONFIG the tests run on that cluster. To it CLUSTER_LOAD_IMAGE brings images: a shell command that takes a docker archive, like
+With KUBECONFIG the tests run on that cluster. Set CLUSTER_LOAD_IMAGE to a shell command that loads a docker archive into it, like
 "kind load image-archive". See docs/testing.md.`;
 
 /** Images are built and a dozen Pods started before a test begins, on a machine that may be busy. */

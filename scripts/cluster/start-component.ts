@@ -34,7 +34,7 @@ export function startComponent(cluster: Cluster, toolbox: Toolbox, name: Compone
   }
 }
 
-/** kube-proxy calls nft, which the machine may lack. */
+/** kube-proxy calls nft, which may not be installed. */
 function nftablesOf(packages: string): Record<string, string> {
   const libraries = readdirSync(join(packages, 'usr/lib')).find((name) => name.endsWith('-linux-gnu')) ?? '';
   return {

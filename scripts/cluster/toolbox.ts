@@ -14,7 +14,7 @@ const KUBERNETES = {
 };
 
 /**
- * The container runtime and its network plugins, a shell for images, and nft with libraries that the machine may lack.
+ * The container runtime and its network plugins, a shell for images, and nft with libraries that may not be installed.
  */
 const PACKAGES = [
   ...['containerd', 'runc', 'containernetworking-plugins', 'busybox-static'],
@@ -31,11 +31,11 @@ const ADD_ONS: GoModule = {
 
 /** What all clusters on this machine share. */
 export interface Toolbox {
-  /** Folder with kube-apiserver, kubectl, … */
+  /** Directory with kube-apiserver, kubectl, … */
   readonly programs: string;
-  /** Folder with `policies` and `volumes`. */
+  /** Directory with `policies` and `volumes`. */
   readonly addOns: string;
-  /** Debian packages, unpacked as if this folder were `/`: containerd, runc, CNI plugins, nft, busybox. */
+  /** Debian packages, unpacked as if this directory were `/`: containerd, runc, CNI plugins, nft, busybox. */
   readonly packages: string;
   /** Archives of the images that every cluster has. */
   readonly images: readonly string[];

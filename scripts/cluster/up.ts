@@ -16,8 +16,8 @@ import { startComponent } from './start-component.ts';
 import { isUp, markReady } from './status.ts';
 import type { Toolbox } from './toolbox.ts';
 
-/** Time limit per step, on a machine that may be busy. */
-const PATIENCE_MS = 180_000;
+/** Timeout per step, on a machine that may be busy. */
+const STEP_TIMEOUT_MS = 180_000;
 
 /**
  * Starts the cluster unless it runs. Removes the remains of a killed one first.
@@ -55,29 +55,29 @@ class Startup {
     writeFiles(this.#cluster, this.#toolbox);
     makeNetwork(this.#cluster);
     this.#start('containerd', 'etcd', 'kube-apiserver');
-    await this.#until('the API server', () => this.#ask('get', '--raw=/readyz'));
+    await this.#until('the API server', () => this.#kubectl('get', '--raw=/readyz'));
     this.#start('kube-controller-manager', 'kube-scheduler', 'kube-proxy', 'policies', 'volumes');
     await this.#until('containerd', () => existsSync(this.#cluster.runtime));
     for (const archive of this.#toolbox.images) loadImage(loadCommandOf(this.#cluster, this.#toolbox), archive);
     this.#start('kubelet');
-    await this.#until('kube-system', () => this.#ask('get', 'namespace', 'kube-system'));
-    this.#ask('apply', '--filename', join(import.meta.dirname, 'system.yaml'));
-    await this.#until('the node', () => this.#ask('wait', '--for=condition=Ready', `node/${NODE}`, '--timeout=1s'));
+    await this.#until('kube-system', () => this.#kubectl('get', 'namespace', 'kube-system'));
+    this.#kubectl('apply', '--filename', join(import.meta.dirname, 'system.yaml'));
+    await this.#until('the node', () => this.#kubectl('wait', '--for=condition=Ready', `node/${NODE}`, '--timeout=1s'));
     const dns = ['deployment/coredns', '--namespace=kube-system', '--timeout=1s'];
-    await this.#until('the DNS', () => this.#ask('rollout', 'status', ...dns));
+    await this.#until('the DNS', () => this.#kubectl('rollout', 'status', ...dns));
   }
 
   #start(...names: Component[]): void {
     for (const name of names) this.#started.set(name, startComponent(this.#cluster, this.#toolbox, name));
   }
 
-  #ask(...args: string[]): string {
+  #kubectl(...args: string[]): string {
     return kubectl(this.#cluster, this.#toolbox, args);
   }
 
   /** @param probe succeeds once it returns a truthy value without throwing */
   async #until(what: string, probe: () => unknown): Promise<void> {
-    const end = Date.now() + PATIENCE_MS;
+    const end = Date.now() + STEP_TIMEOUT_MS;
     let cause: unknown;
     while (Date.now() < end) {
       try {
@@ -86,15 +86,17 @@ class Startup {
         cause = error;
       }
       await delay(200, undefined, { signal: this.#signal });
-      this.#failWhereOneEnded();
+      this.#throwIfAnyExited();
     }
-    throw new Error(`${what} was not ready within ${PATIENCE_MS / 1000} s: see ${this.#cluster.dir}/log`, { cause });
+    throw new Error(`${what} was not ready within ${STEP_TIMEOUT_MS / 1000} s: see ${this.#cluster.dir}/log`, {
+      cause,
+    });
   }
 
-  #failWhereOneEnded(): void {
+  #throwIfAnyExited(): void {
     for (const [name, { exitCode, signalCode }] of this.#started) {
       if (exitCode === null && signalCode === null) continue;
-      throw new Error(`${name} ended with ${exitCode ?? signalCode}:\n${lastWords(this.#cluster, name)}`);
+      throw new Error(`${name} exited with ${exitCode ?? signalCode}:\n${lastWords(this.#cluster, name)}`);
     }
   }
 }

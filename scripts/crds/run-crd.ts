@@ -42,7 +42,10 @@ const COMMON: readonly Column[] = [
 ];
 
 /** The log contains the task as requested, so a changed object would be misleading. */
-const UNCHANGED = { rule: 'self == oldSelf', message: 'a run cannot be changed: delete it and apply another' };
+const UNCHANGED = {
+  rule: 'self == oldSelf',
+  message: 'the spec of a run is immutable: delete the run and create a new one',
+};
 
 export function runCrd(kind: RunKind): JsonObject {
   const { description, spec, columns } = SHAPES[kind];

@@ -38,7 +38,8 @@ function adapt(node: JsonObject, schema: z.core.$ZodType): void {
 function patternRules({ pattern, format }: JsonObject, schema: z.core.$ZodType): CelRule[] {
   if (typeof pattern !== 'string' || format !== undefined) return [];
   const issue = z.safeParse(schema, '').error?.issues.find(({ code }) => code === 'invalid_format');
-  if (issue === undefined) throw new Error(`an empty text fits ${pattern}, so there is no message for other texts`);
+  if (issue === undefined)
+    throw new Error(`the empty string matches ${pattern}, so its error message cannot be determined`);
   return [{ rule: `self.matches(${celText(pattern)})`, message: issue.message }];
 }
 
@@ -46,7 +47,7 @@ function patternRules({ pattern, format }: JsonObject, schema: z.core.$ZodType):
 function keyRules({ keyType }: z.ZodRecord): CelRule[] {
   return rulesOf(structuralSchema(keyType as z.ZodType)).map(({ rule, message }) => ({
     rule: `self.all(name, ${rule.replace(/^self\./, 'name.')})`,
-    message: `a name in it ${message}`,
+    message: `has a key that ${message}`,
   }));
 }
 

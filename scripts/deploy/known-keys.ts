@@ -1,11 +1,11 @@
 import type { Namespaces } from '../../daemon/cli/commands/org/layout.ts';
 
-/** A key that reaches Pods by its name alone: a file in `keys/` of an org's folder, or an entry of the chart's `keys`. */
+/** A key that is passed to Pods by name: a file in `keys/` of an org directory, or an entry of the chart's `keys`. */
 export interface KnownKey {
   readonly secret: string;
   readonly field: string;
   readonly namespaces: readonly (keyof Namespaces)[];
-  /** The key is left out where this setting names one of its own, because its variable would override the setting. */
+  /** The key is omitted if this setting refers to a key file, because its variable would override the setting. */
   readonly setting?: string;
 }
 

@@ -30,7 +30,7 @@ export interface SecretVariable {
 const PART = { 'app.kubernetes.io/part-of': 'mindmesh' };
 const DATA = '/var/lib/mindmesh';
 const CONFIG = '/etc/mindmesh';
-/** ConfigMaps have no folders, so there is one for each kind of run. */
+/** ConfigMaps have no directories, so there is one for each kind of run. */
 const TEMPLATES = RUN_KINDS.map((kind) => ({
   name: `claude-templates-${kind}`,
   mountPath: `/claude-templates/${kind}`,
@@ -126,7 +126,7 @@ function deploymentOf(workload: Workload, metadata: object) {
   };
 }
 
-/** The data folder lives as long as the Pod, unless deploy/volumes replaces it. */
+/** The data directory lives as long as the Pod, unless deploy/volumes replaces it. */
 function podOf({ labels, ...workload }: Workload) {
   return {
     serviceAccountName: workload.serviceAccount,
@@ -192,7 +192,7 @@ function containerOf(workload: Pick<Workload, 'role' | 'env' | 'secrets' | 'mode
     env: [
       { name: 'MINDMESH_NAME', valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } },
       ...Object.entries(variables).map(([name, value]) => ({ name, value })),
-      // Without it the other nodes refuse this one, so the Pod must not start.
+      // Without it the other nodes reject this one, so the Pod must not start.
       { name: 'MINDMESH_SECRET', valueFrom: { secretKeyRef: { name: 'mindmesh', key: 'secret' } } },
       ...secrets.map(({ variable, secret, key }) => ({
         name: variable,

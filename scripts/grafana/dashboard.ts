@@ -1,3 +1,4 @@
+import { sumBy } from '../../lib/sum.ts';
 import type { Panel, PanelRow } from './panels.ts';
 
 /** The grid of Grafana has 24 columns. */
@@ -15,7 +16,7 @@ export function dashboardOf(rows: readonly PanelRow[]): object {
     timezone: 'browser',
     time: { from: 'now-6h', to: 'now' },
     refresh: '1m',
-    // One pointer for all graphs.
+    // Shares the crosshair between all graphs.
     graphTooltip: 1,
     templating: { list: [dataSourceVariable(), nodeVariable()] },
     panels: numbered(rows.flatMap((row, i) => placed(row, rows.slice(0, i)))),
@@ -45,7 +46,7 @@ function nodeVariable(): object {
 
 /** Returns the title of a row and its panels side by side, below the rows before it. */
 function placed({ title, panels, isNumbers = false }: PanelRow, above: readonly PanelRow[]): object[] {
-  const y = above.reduce((sum, row) => sum + HEIGHTS.title + heightOf(row), 0);
+  const y = sumBy(above, (row) => HEIGHTS.title + heightOf(row));
   const below = y + HEIGHTS.title;
   const edge = (i: number) => Math.round((i * COLUMNS) / panels.length);
   return [

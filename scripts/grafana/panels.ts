@@ -1,13 +1,13 @@
 import { queries } from './query.ts';
 
-/** The dashboard: what somebody on call wants to see first comes first. */
+// The dashboard's panels, in the order in which someone on call needs them.
 
 /** Units of Grafana. */
 type Unit = 'short' | 's' | 'bytes' | 'percentunit' | 'currencyUSD' | 'cpm';
 
 export interface Panel {
   readonly title: string;
-  /** Shown when the pointer is on the title: what the numbers mean, or what to do. */
+  /** Tooltip of the title: what the numbers mean, or what to do. */
   readonly help: string;
   readonly unit: Unit;
   /** Query → legend, in which `{{label}}` stands for the value of a label. */
@@ -33,35 +33,35 @@ export const ROWS: readonly PanelRow[] = [
     isNumbers: true,
     panels: [
       {
-        title: 'Webhooks refused',
-        help: '403: a wrong signature. 429: too many from one sender. 503: `mindmesh status` names the cause.',
+        title: 'Webhooks rejected',
+        help: '403: invalid signature. 429: rate limit exceeded. 503: run `mindmesh status` for the cause.',
         unit: 'short',
         series: [[increase('http_requests_total', { ...selected, where: { ...webhooks, status: /403|429|503/ } }), '']],
         redFrom: 1,
       },
       {
         title: 'Events missing',
-        help: 'GitHub sent them, but the log lacks them. They are requested again.',
+        help: 'Events that GitHub sent, but that no node has stored. Their redelivery is requested automatically.',
         unit: 'short',
         series: [[max('mindmesh_sweep_missing_events'), '']],
         redFrom: 1,
       },
       {
-        title: 'Tasks given up',
-        help: 'List them with `mindmesh dlq ls`, and retry one with `mindmesh dlq retry EVENT`.',
+        title: 'Dead letters',
+        help: 'Tasks that failed permanently. List them with `mindmesh dlq ls`, and retry one with `mindmesh dlq retry EVENT`.',
         unit: 'short',
         series: [[max('mindmesh_dead_tasks'), '']],
         redFrom: 1,
       },
       {
         title: 'Tasks waiting',
-        help: 'No node has taken them yet. `mindmesh tasks` has the reasons.',
+        help: 'Tasks that no node has accepted yet. `mindmesh tasks` shows why.',
         unit: 'short',
         series: [[sum('mindmesh_tasks', { where: { state: 'waiting' } }), '']],
       },
       {
-        title: 'Nodes short of disk space',
-        help: 'They make no offers, accept no work, or refuse webhooks.',
+        title: 'Nodes low on disk space',
+        help: 'Nodes that have stopped dispatching tasks, accepting tasks or accepting webhooks.',
         unit: 'short',
         series: [[sum('mindmesh_overload_stages', { where: { stage: /hold|busy|closed/ } }), '']],
         redFrom: 1,
@@ -73,17 +73,17 @@ export const ROWS: readonly PanelRow[] = [
     panels: [
       {
         title: 'Webhooks by status',
-        help: '202: stored. 200: known already.',
+        help: '202: stored. 200: duplicate.',
         unit: 'cpm',
         series: [[perMinute(rate('http_requests_total', { where: webhooks, by: 'status' })), '{{status}}']],
       },
       {
-        title: 'Time to answer a webhook',
-        help: 'An event is on disk before its webhook is answered.',
+        title: 'Webhook latency',
+        help: 'An event is on disk before its webhook is acknowledged.',
         unit: 's',
         series: [
-          [quantile(0.5, 'http_request_duration_seconds', { where: webhooks }), 'half'],
-          [quantile(0.99, 'http_request_duration_seconds', { where: webhooks }), '99 %'],
+          [quantile(0.5, 'http_request_duration_seconds', { where: webhooks }), 'p50'],
+          [quantile(0.99, 'http_request_duration_seconds', { where: webhooks }), 'p99'],
         ],
       },
     ],
@@ -93,7 +93,7 @@ export const ROWS: readonly PanelRow[] = [
     panels: [
       {
         title: 'Open work',
-        help: 'Events that are not settled, and their tasks by state.',
+        help: 'Events that are still being processed, and their tasks by state.',
         unit: 'short',
         series: [
           [max('mindmesh_open_events'), 'events'],
@@ -102,7 +102,7 @@ export const ROWS: readonly PanelRow[] = [
       },
       {
         title: 'Tasks ended',
-        help: 'Dead: given up, or cancelled by a person.',
+        help: 'Dead: failed permanently, or cancelled by a person.',
         unit: 'cpm',
         series: [
           [
@@ -120,8 +120,8 @@ export const ROWS: readonly PanelRow[] = [
         series: [[perMinute(rate('mindmesh_run_transitions_total', { by: 'phase' })), '{{phase}}']],
       },
       {
-        title: 'Duration of a task, 95 %',
-        help: 'Time that a general works on one event, without waiting.',
+        title: 'Task duration, p95',
+        help: 'Time that a general works on one event, excluding waits.',
         unit: 's',
         series: [[quantile(0.95, 'mindmesh_execution_duration_seconds', { by: 'general' }), '{{general}}']],
       },
@@ -132,7 +132,7 @@ export const ROWS: readonly PanelRow[] = [
     panels: [
       {
         title: 'Calls by outcome',
-        help: 'Calls over budget are not made; their work waits.',
+        help: 'Calls that would exceed a budget are not sent, and their tasks wait.',
         unit: 'cpm',
         series: [
           [perMinute(rate('mindmesh_model_calls_total', { by: ['provider', 'outcome'] })), '{{provider}}: {{outcome}}'],
@@ -146,7 +146,7 @@ export const ROWS: readonly PanelRow[] = [
         series: [[`3600 * ${rate('mindmesh_model_cost_usd_total', { by: 'provider' })}`, '{{provider}}']],
       },
       {
-        title: 'Duration of a call, 95 %',
+        title: 'Call duration, p95',
         help: 'Durations above a minute are shown as one minute.',
         unit: 's',
         series: [[quantile(0.95, 'mindmesh_model_call_duration_seconds', { by: 'provider' }), '{{provider}}']],
@@ -158,7 +158,7 @@ export const ROWS: readonly PanelRow[] = [
     panels: [
       {
         title: 'Peers by state',
-        help: 'As the best connected node sees them. Nodes that left stay known for a day.',
+        help: 'As seen by the node with the most peers. Nodes that left remain known for a day.',
         unit: 'short',
         series: [[max('mindmesh_mesh_peers', { by: 'state' }), '{{state}}']],
       },
@@ -175,7 +175,7 @@ export const ROWS: readonly PanelRow[] = [
         series: [[gauge('process_resident_memory_bytes'), '{{instance}}']],
       },
       {
-        title: 'Processor time',
+        title: 'CPU usage',
         help: '100 % is one core.',
         unit: 'percentunit',
         series: [[rate('process_cpu_seconds_total', { by: 'instance' }), '{{instance}}']],

@@ -8,12 +8,12 @@ const SCRAPED = { ...METRICS, up: { kind: 'gauge', labels: [] } } as const;
 type Name = keyof typeof SCRAPED;
 type Label<N extends Name> = (typeof SCRAPED)[N]['labels'][number] | 'job' | 'instance';
 
-/** One value, or a regular expression for all of it. */
+/** An exact value, or a regular expression for the whole value. */
 type Matcher = string | RegExp;
 
 interface Selection<N extends Name> {
   readonly where?: { readonly [L in Label<N>]?: Matcher };
-  /** Keeps these labels apart. Absent: one series of all. */
+  /** Labels to group by. Absent: aggregate into one series. */
   readonly by?: Label<N> | readonly Label<N>[];
   /** Only for counters and histograms. */
   readonly over?: string;
@@ -22,7 +22,7 @@ interface Selection<N extends Name> {
 interface QueryOptions {
   /** Selects the nodes of every query. */
   readonly nodes?: RegExp;
-  /** Time over which changes are seen, unless a query names another one. */
+  /** Default range for rates and increases. */
   readonly over: string;
 }
 
@@ -30,7 +30,7 @@ export interface Queries {
   /** The series as they are. */
   gauge<N extends GaugeName | 'up'>(name: N, selection?: Pick<Selection<N>, 'where'>): string;
   sum<N extends GaugeName>(name: N, selection?: Selection<N>): string;
-  /** For what every node knows of the whole org. */
+  /** For org-wide values, which every node reports. */
   max<N extends GaugeName>(name: N, selection?: Selection<N>): string;
   /** Per second. */
   rate<N extends CounterName>(name: N, selection?: Selection<N>): string;

@@ -7,7 +7,7 @@ import { REPRODUCIBLE, runProgram } from '../run-program.ts';
 export interface Image {
   /** Includes the tag, e.g. `mindmesh.test/agent:1`. */
   readonly name: string;
-  /** Folder that becomes `/`. */
+  /** Directory that becomes `/`. */
   readonly root: string;
   readonly entrypoint: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
@@ -17,7 +17,7 @@ export interface Image {
   readonly user?: string;
   /** Default: / */
   readonly workdir?: string;
-  /** Command that succeeds while the container is well. Docker and Podman call it, Kubernetes does not. */
+  /** Command that succeeds while the container is healthy. Docker and Podman call it, Kubernetes does not. */
   readonly healthCheck?: readonly string[];
 }
 

@@ -4,13 +4,13 @@ import { cached, keepNewest } from '../cached.ts';
 import { buildImage, type Image } from './build-image.ts';
 import { makeRoot } from './gather-program.ts';
 
-/** Of an image that often changes; each takes some 300 MB. */
+/** Number of cached archives of an image that changes often. Each takes about 300 MB. */
 const KEPT = 2;
 
 /**
  * Returns the docker archive of an image that is built once per machine.
  * @param inputs everything that determines the result of `fill`
- * @param fill puts files into the folder that becomes `/`
+ * @param fill puts files into the directory that becomes `/`
  * @param changing for an image whose inputs often change: its own kind in the cache, of which only the newest are kept
  * @returns the path of the archive
  */

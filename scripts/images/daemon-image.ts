@@ -39,7 +39,7 @@ export async function daemonImage(name = DAEMON_IMAGE, commit?: string): Promise
     const command = join(root, 'usr/local/bin/mindmesh');
     writeFileSync(command, `#!/bin/sh\nexec /usr/local/bin/node ${APP}/mindmesh.js "$@"\n`);
     chmodSync(command, 0o755);
-    // A new volume gets the mode of this folder. The archive has no owners, so everybody may write here, as in /tmp.
+    // A new volume gets the mode of this directory. The archive has no owners, so everybody may write here, as in /tmp.
     mkdirSync(join(root, DATA), { recursive: true });
     chmodSync(join(root, DATA), 0o1777);
     writeInventory(root);

@@ -13,7 +13,7 @@ import { listPackageVersions, writeInventory } from './inventory.ts';
 export const EDITOR_IMAGE = `mindmesh-editor:${packageJson.version}`;
 
 const EDITOR = '/opt/editor';
-/** The build of conda-forge looks for authorities where it was installed. */
+/** conda-forge's build looks for CA certificates under its original install prefix. */
 const COMMAND = `#!/bin/sh
 export SSL_CERT_FILE="\${SSL_CERT_FILE:-${CERTIFICATES}}"
 exec ${EDITOR}/bin/node ${EDITOR}/share/code-server/out/node/entry.js "$@"

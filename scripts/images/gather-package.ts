@@ -4,7 +4,7 @@ import { runProgram } from '../run-program.ts';
 import { gatherProgram, MERGED } from './gather-program.ts';
 
 /** Documentation, and files for programs that the images do not contain. */
-const LEFT_OUT =
+const EXCLUDED =
   /^\/usr\/share\/(?!git-core|ca-certificates)|^\/etc\/(bash_completion\.d|init\.d|systemd)\/|^\/usr\/lib\/systemd\//;
 const PROGRAM = /^(\/usr)?(\/s?bin|\/lib\/git-core|\/lib\/openssh)\//;
 
@@ -12,7 +12,7 @@ const PROGRAM = /^(\/usr)?(\/s?bin|\/lib\/git-core|\/lib\/openssh)\//;
 export function gatherPackage(root: string, name: string): void {
   const files = runProgram('dpkg', ['--listfiles', name]).split('\n');
   const folders = ['/.', '', ...MERGED.map((folder) => `/${folder}`)];
-  for (const file of files.filter((each) => !folders.includes(each) && !LEFT_OUT.test(each))) {
+  for (const file of files.filter((each) => !folders.includes(each) && !EXCLUDED.test(each))) {
     const kind = lstatSync(file, { throwIfNoEntry: false });
     if (kind === undefined || kind.isDirectory()) continue;
     if (kind.isFile() && PROGRAM.test(file)) gatherProgram(root, file);

@@ -2,10 +2,10 @@ import { spawnSync } from 'node:child_process';
 import { chmodSync, copyFileSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-/** Root folders that link to those in /usr: https://wiki.debian.org/UsrMerge */
+/** Root directories that link to those in /usr: https://wiki.debian.org/UsrMerge */
 export const MERGED: readonly string[] = ['bin', 'sbin', 'lib', 'lib64'];
 
-/** Creates the folders and accounts that programs expect in `root`. */
+/** Creates the directories and accounts that programs expect in `root`. */
 export function makeRoot(root: string): void {
   for (const folder of ['etc', 'home/agent', 'tmp']) mkdirSync(join(root, folder), { recursive: true });
   // Same layout as Debian, so that programs are found by either path.

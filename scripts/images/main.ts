@@ -15,7 +15,7 @@ npm run image -- [daemon|agent|editor] [--name NAME:TAG] [--out FILE.tar]
 Builds images for this machine's architecture from its Debian packages and Node, without a container engine.
   daemon   ${DAEMON_IMAGE}, the nodes of the mesh
   agent    ${AGENT_IMAGE}, in which coding agents work: Claude Code, pi and a file server, as their makers publish them
-  editor   ${EDITOR_IMAGE}, the editor beside them (jobs.editor): code-server from conda-forge
+  editor   ${EDITOR_IMAGE}, the editor for those agents (jobs.editor): code-server from conda-forge
 
 --push pushes NAME:TAG and NAME-agent:TAG with skopeo. \`editor\` adds NAME-editor:TAG; \`daemon\` or \`agent\` pushes only that one.
   skopeo login registry.example.org
@@ -49,12 +49,12 @@ async function main(): Promise<number> {
   });
   const [kind, ...rest] = positionals;
   if (rest.length > 0 || (kind !== undefined && !isImageKind(kind))) {
-    return refuse('name at most one of daemon, agent and editor');
+    return refuse('specify at most one of daemon, agent and editor');
   }
   if (!isInstalled('dpkg-query')) return fail('images are made of dpkg packages: build them on Debian or Ubuntu');
   if (values.push === undefined) return writeArchive(kind ?? 'daemon', values.name, values.out);
   if (values.name !== undefined || values.out !== undefined) {
-    return refuse('--push names the images and writes no archive: leave out --name and --out');
+    return refuse('--push cannot be combined with --name or --out');
   }
   if (kind === undefined) return push(PUSHED_BY_DEFAULT, values.push);
   return push(kind === 'editor' ? [...PUSHED_BY_DEFAULT, kind] : [kind], values.push);

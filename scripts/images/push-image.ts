@@ -35,7 +35,7 @@ export function pushImage(archive: string, target: ImageReference): string | und
   });
   if (status === 0) return undefined;
   const reason = error?.message ?? stderr.trim();
-  return `${name} was not pushed: ${reason}\n${suggestFix(reason, target)}`;
+  return `cannot push ${name}: ${reason}\n${suggestFix(reason, target)}`;
 }
 
 function suggestFix(reason: string, { registry, repository }: ImageReference): string {
@@ -49,5 +49,5 @@ function suggestFix(reason: string, { registry, repository }: ImageReference): s
     const entry = `[[registry]]\nlocation = "${registry}"\ninsecure = true`;
     return `The registry has no TLS. To accept that, add to ~/.config/containers/registries.conf:\n${entry}`;
   }
-  return `Check that https://${registry}/v2/ answers and accepts the repository ${repository}, then repeat the command.`;
+  return `Check that https://${registry}/v2/ is reachable and accepts the repository ${repository}, then repeat the command.`;
 }

@@ -15,8 +15,8 @@ const SUITES = ['testing', 'sid'] as const;
 const PACKAGE = 'llama.cpp-tools';
 const KEYRING = '/usr/share/keyrings/debian-archive-keyring.gpg';
 const ARCHIVE = 'http://deb.debian.org/debian';
-/** For an archive that does not answer. */
-const LONGEST = { timeout: 300_000 };
+/** For an unresponsive archive. */
+const TIMEOUT = { timeout: 300_000 };
 
 /** For each architecture, the loader and the backend that every processor supports. */
 const MACHINES: Readonly<Record<string, { arch: string; triple: string; loader: string; backend: string }>> = {
@@ -33,8 +33,7 @@ const LLAMA_DIR = resolve(import.meta.dirname, '../../node_modules/.cache/llama-
 
 /**
  * Installs Debian's llama-server with all its dependencies, including the loader and the C library, into a separate
- * folder. The packages of the machine are neither used nor changed, and root is not needed. Runs once, and downloads 20
- * MB.
+ * directory. System packages are neither used nor changed, and root is not needed. Runs once, and downloads 20 MB.
  */
 export function installLlamaServer(): void {
   if (!existsSync(rootOf(LLAMA_DIR))) install(LLAMA_DIR, thisMachine().arch);
@@ -73,20 +72,20 @@ function install(dir: string, arch: string): void {
     );
   }
   const archives = SUITES.reduce<string | undefined>((found, suite) => found ?? download(dir, suite, arch), undefined);
-  if (archives === undefined) throw new Error(`no suite of Debian has ${PACKAGE}: ${SUITES.join(', ')}`);
+  if (archives === undefined) throw new Error(`cannot download ${PACKAGE} from Debian ${SUITES.join(' or ')}`);
   const part = join(dir, 'root.part');
   rmSync(part, { recursive: true, force: true });
   mkdirSync(part, { recursive: true });
   for (const file of readdirSync(archives).filter((name) => name.endsWith('.deb'))) {
-    runProgram('dpkg-deb', ['-x', join(archives, file), part], LONGEST);
+    runProgram('dpkg-deb', ['-x', join(archives, file), part], TIMEOUT);
   }
-  // The folder is either complete or absent, so an interrupted installation starts again.
+  // The directory is either complete or absent, so an interrupted installation starts again.
   renameSync(part, rootOf(dir));
 }
 
 /**
  * Makes apt assume that nothing is installed, so that it downloads all dependencies. Returns undefined if the suite
- * lacks the package.
+ * does not have the package.
  */
 function download(dir: string, suite: string, arch: string): string | undefined {
   const apt = join(dir, `apt-${suite}`);
@@ -109,8 +108,8 @@ function download(dir: string, suite: string, arch: string): string | undefined 
     'Acquire::IndexTargets::deb::DEP-11::DefaultEnabled': 'false',
   };
   const given = Object.entries(options).flatMap(([name, value]) => ['-o', `${name}=${value}`]);
-  runProgram('apt-get', [...given, 'update'], LONGEST);
+  runProgram('apt-get', [...given, 'update'], TIMEOUT);
   const wanted = ['install', '--download-only', '--yes', PACKAGE];
-  const { status } = spawnSync('apt-get', [...given, ...wanted], { encoding: 'utf8', ...LONGEST });
+  const { status } = spawnSync('apt-get', [...given, ...wanted], { encoding: 'utf8', ...TIMEOUT });
   return status === 0 ? join(apt, 'cache/archives') : undefined;
 }

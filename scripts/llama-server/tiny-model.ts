@@ -80,10 +80,10 @@ function tensors(seed: number): Tensor[] {
     matrix(`blk.${i}.ffn_down`, [HIDDEN, WIDTH]),
   ];
   return [
-    leaning(matrix('token_embd', [WIDTH, TOKENS.length]), () => LEAN),
+    withBias(matrix('token_embd', [WIDTH, TOKENS.length]), () => BIAS),
     ...Array.from({ length: LAYERS }, (_, i) => layer(i)).flat(),
     ones('output_norm'),
-    leaning(matrix('output', [WIDTH, TOKENS.length]), wishFor),
+    withBias(matrix('output', [WIDTH, TOKENS.length]), tokenBias),
   ];
 }
 
@@ -91,21 +91,21 @@ function tensors(seed: number): Tensor[] {
  * Larger than anything that the layers add. This channel is the same for every token, so the last matrix can rely on
  * it.
  */
-const LEAN = 8;
+const BIAS = 8;
 
 /**
  * Makes letters and punctuation likelier than bytes that are not text, and the ends of strings and lists likelier than
  * letters.
  */
-function wishFor(token: number): number {
+function tokenBias(token: number): number {
   if (TOKENS[token] === BLANK) return 0;
   const byte = token - SPECIAL.length;
   if (byte < 0x20 || byte > 0x7e) return -2;
   return '"}],'.includes(String.fromCharCode(byte)) ? 0.25 : 0;
 }
 
-function leaning(tensor: Tensor, wish: (row: number) => number): Tensor {
-  const values = tensor.values.map((value, i) => (i % WIDTH === 0 ? wish(i / WIDTH) : value));
+function withBias(tensor: Tensor, bias: (row: number) => number): Tensor {
+  const values = tensor.values.map((value, i) => (i % WIDTH === 0 ? bias(i / WIDTH) : value));
   return { ...tensor, values };
 }
 

@@ -23,13 +23,13 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
   tailnet: ['tailnet/border'],
 };
 
-/** Returns what the chart's templates take from deploy/ and from the source, by file name. */
+/** Returns the files that the chart's templates read, generated from deploy/ and the source, by file name. */
 export function chartFiles(): Record<string, string> {
   const groups = Object.entries(GROUPS).map(([group, files]) => [`${group}.yaml`, listObjects(files)]);
   return { ...Object.fromEntries(groups), 'shipped.json': JSON.stringify(shippedFacts(), null, 2) };
 }
 
-/** Without the settings of nodes, which come from the values. */
+/** Omits the nodes' settings, which come from the values. */
 function listObjects(files: readonly string[]): string {
   const markers = {
     ops: 'NAMESPACE_ops',

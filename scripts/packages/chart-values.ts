@@ -4,7 +4,7 @@ import { LayoutSchema } from '../../daemon/cli/commands/org/layout.ts';
 const text = z.string();
 const mapping = z.record(text, z.unknown());
 
-/** Helm refuses values that do not fit. Unknown ones pass at the top, where a parent chart adds its own. */
+/** Helm rejects values that do not match. Unknown top-level keys are allowed, because a parent chart adds its own. */
 export const ChartValuesSchema = z
   .looseObject({
     image: text,

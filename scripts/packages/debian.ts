@@ -8,7 +8,7 @@ import { fillReleaseFolder } from './release-folder.ts';
 const ROOT = join(import.meta.dirname, '../..');
 
 /**
- * Writes a Debian package with the daemon, its own Node, a systemd unit and a first configuration.
+ * Writes a Debian package with the daemon, its own Node, a systemd unit and an initial configuration.
  * @param compression default: xz, which takes ten seconds
  */
 export async function writeDebianPackage(
@@ -30,7 +30,7 @@ export async function writeDebianPackage(
     }
     cpSync(join(ROOT, 'LICENSE'), join(manual, 'copyright'));
     writeControl(join(dir, 'DEBIAN'), version, platform);
-    // Higher levels take four times as long for a tenth less.
+    // Higher levels take four times as long and save only a tenth.
     runProgram('dpkg-deb', ['--build', '--root-owner-group', `-Z${compression}`, '-z1', dir, file]);
   } finally {
     rmSync(dir, { recursive: true, force: true });
@@ -55,7 +55,7 @@ function writeControl(folder: string, version: string, { debian }: Platform): vo
     Depends: 'libc6 (>= 2.28), libstdc++6, libatomic1, adduser',
     Recommends: 'git, bubblewrap',
     Description:
-      'peer-to-peer mesh of agents\n Takes in webhooks, agrees on who handles each event, and runs agents for it.',
+      'peer-to-peer mesh of agents\n Receives webhooks, assigns each event to a node, and runs agents for it.',
   };
   const lines = Object.entries(fields).map(([name, value]) => `${name}: ${value}\n`);
   writeFileSync(join(folder, 'control'), lines.join(''));
@@ -85,7 +85,7 @@ const SCRIPTS = {
   fi
 fi
 `,
-  // A node loads parts of its code late, so it finishes its work before its files are replaced.
+  // A node loads parts of its code lazily, so it is stopped before its files are replaced.
   prerm: `if [ -d /run/systemd/system ] && [ "$1" = upgrade ]; then
   if systemctl --quiet is-active mindmesh; then touch /run/mindmesh-was-running; fi
   systemctl stop mindmesh

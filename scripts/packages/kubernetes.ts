@@ -8,7 +8,7 @@ import { chartFiles } from './chart-files.ts';
 import { ChartValuesSchema } from './chart-values.ts';
 
 const TALOS = join(import.meta.dirname, '../../deploy/talos');
-/** As the manifests name it. */
+/** The image name in the manifests. */
 const IMAGE = /\bmindmesh:\d+\.\d+\.\d+\b/g;
 
 /** Returns everything of deploy/talos as one file, for `kubectl apply -f`. */
@@ -34,7 +34,7 @@ export function writeChart(archive: string, version: string, image: string): voi
     for (const [name, text] of Object.entries({ ...chartFiles(), 'defaults.yaml': values })) {
       writeFileSync(join(chart, 'files', name), text);
     }
-    writeFileSync(join(chart, 'Chart.yaml'), stringify(aboutOf(version)));
+    writeFileSync(join(chart, 'Chart.yaml'), stringify(chartMetadata(version)));
     runProgram('tar', ['--create', '--gzip', '--file', archive, ...REPRODUCIBLE, '--directory', dir, 'mindmesh']);
   } finally {
     rmSync(dir, { recursive: true });
@@ -46,7 +46,7 @@ function resources(): readonly string[] {
   return parse(readFileSync(join(TALOS, 'kustomization.yaml'), 'utf8')).resources;
 }
 
-function aboutOf(version: string) {
-  const description = 'Nodes of a mesh that puts agents to work on what happens in repositories and clusters';
+function chartMetadata(version: string) {
+  const description = 'A peer-to-peer mesh that runs agents on events from repositories and clusters';
   return { apiVersion: 'v2', name: 'mindmesh', type: 'application', version, appVersion: version, description };
 }

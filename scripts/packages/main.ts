@@ -12,12 +12,12 @@ import { HERE, type Platform, platformOf } from './platforms.ts';
 
 const USAGE = `npm run package -- [--for PLATFORM]... [--image IMAGE] [--out FOLDER]
 
-Writes what can be installed without Node or npm, with checksums and a list of all parts, into release/ or FOLDER:
-  mindmesh-VERSION-PLATFORM    one file that runs
+Builds packages that install without Node or npm, with checksums and an SBOM, into release/ or FOLDER:
+  mindmesh-VERSION-PLATFORM    self-contained executable
   mindmesh_VERSION_ARCH.deb    Debian package with a systemd unit, for Linux
   mindmesh-chart-VERSION.tgz   Helm chart
   install.yaml                 the same for kubectl apply -f
-  mindmesh-VERSION.cdx.json    names, versions and licences of all parts (CycloneDX)
+  mindmesh-VERSION.cdx.json    names, versions and licences of all components (CycloneDX)
   SHA256SUMS                   sha256sum --check SHA256SUMS
 
   --for    linux-x64, linux-arm64, darwin-x64 or darwin-arm64. Default: this machine's
@@ -55,7 +55,7 @@ async function writePackages(out: string, version: string, platform: Platform): 
   await write(out, name, (file) => writeDebianPackage(file, version, platform));
 }
 
-/** The file gets its name once it is complete. */
+/** Writes under a temporary name, so that an incomplete file is never published. */
 async function write(out: string, name: string, make: (file: string) => Promise<void> | void): Promise<void> {
   const part = join(out, `.${name}`);
   await make(part);

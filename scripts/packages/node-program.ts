@@ -8,7 +8,7 @@ import { type Platform, stripOf } from './platforms.ts';
 const ROOT = join(import.meta.dirname, '../..');
 
 /**
- * Returns a folder with `node` and `LICENSE`, from the npm package that the lockfile names for the platform. It is
+ * Returns a directory with `node` and `LICENSE`, from the npm package that the lockfile names for the platform. It is
  * downloaded once.
  */
 export function nodeProgram(platform: Platform): Promise<string> {
@@ -19,7 +19,7 @@ export function nodeProgram(platform: Platform): Promise<string> {
     const archive = runProgram('npm', ['pack', '--silent', '--pack-destination', folder, spec], { cwd: folder }).trim();
     const file = join(folder, archive);
     const found = `sha512-${createHash('sha512').update(readFileSync(file)).digest('base64')}`;
-    if (found !== integrity) throw new Error(`${spec} is not what package-lock.json names: ${found}`);
+    if (found !== integrity) throw new Error(`${spec} does not match its checksum in package-lock.json: got ${found}`);
     runProgram('tar', ['--extract', '--file', file, '--directory', folder, 'package/bin/node', 'package/LICENSE']);
     copyFileSync(join(folder, 'package/bin/node'), join(folder, 'node'));
     copyFileSync(join(folder, 'package/LICENSE'), join(folder, 'LICENSE'));

@@ -21,7 +21,7 @@ export async function writeOneFile(file: string, platform: Platform): Promise<vo
   }
 }
 
-/** Length of the script in the file: where the archive begins. unpack.sh names it too. */
+/** Length of the script, which is the offset of the archive. unpack.sh has the same number. */
 const SCRIPT_BYTES = 4096;
 
 function unpackerFor(id: string): string {

@@ -1,4 +1,4 @@
-// Programs with which tests check and install what is released.
+// Programs that tests use to check and install the release artifacts.
 import { join } from 'node:path';
 import { condaPrograms } from '../conda.ts';
 

@@ -7,7 +7,7 @@ import type { Platform } from './platforms.ts';
 
 const ROOT = join(import.meta.dirname, '../..');
 
-/** Fills a new folder with the bundle and the Node that runs it: everything that `bin/mindmesh` needs. */
+/** Fills a new directory with the bundle and the Node that runs it: everything that `bin/mindmesh` needs. */
 export async function fillReleaseFolder(folder: string, platform: Platform): Promise<void> {
   const [entry = ''] = (await releasedDaemon(findCommit())).args;
   cpSync(dirname(entry), folder, { recursive: true });

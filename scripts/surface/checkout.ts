@@ -8,8 +8,8 @@ const PACKAGES = 'node_modules';
 const LOCK = 'package-lock.json';
 
 /**
- * Writes the files of a commit into an empty folder, with the packages that they need. @throws Error if this clone
- * lacks the commit
+ * Writes the files of a commit into an empty directory, with the packages that they need.
+ * @throws Error if the commit is not in this clone
  */
 export async function checkOut(commit: string, folder: string): Promise<void> {
   execFileSync('tar', ['x', '-C', folder], { input: archiveOf(commit) });
@@ -22,7 +22,7 @@ function archiveOf(commit: string): Buffer {
   try {
     return execFileSync('git', args, { cwd: ROOT, maxBuffer: 1e9, stdio: ['ignore', 'pipe', 'pipe'] });
   } catch (error) {
-    const fix = 'a shallow clone gets it by `git fetch --unshallow`';
+    const fix = 'in a shallow clone, run `git fetch --unshallow`';
     throw new Error(`commit ${commit} is not in this clone: ${fix}`, { cause: error });
   }
 }

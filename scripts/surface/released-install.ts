@@ -18,7 +18,7 @@ const [folder, image] = process.argv.slice(1);
 writeChart(folder + '/chart.tgz', '0.1.0', image);
 copyFileSync(await daemonImage(image), folder + '/image.tar');`;
 
-/** Returns a folder with `chart.tgz` and `image.tar` of that release, built by its own scripts. */
+/** Returns a directory with `chart.tgz` and `image.tar` of that release, built by its own scripts. */
 export async function releasedInstall(): Promise<string> {
   // With other packages here, a checkout of the release needs its own, which a test in a cluster cannot download.
   const lock = readFileSync(join(import.meta.dirname, '../../package-lock.json'), 'utf8');

@@ -2,12 +2,12 @@ import { resolve } from 'node:path';
 
 export const NEWEST_RELEASE = '17d5b54b';
 
-/** Oldest first. Later builds must remain compatible with the nodes, data directories and surface of each. */
+/** Oldest first. Later versions must remain compatible with the nodes, data directories and surface of each. */
 export const RELEASES = ['1b75ea3', 'b05bbc6', NEWEST_RELEASE] as const;
 
 export type Release = (typeof RELEASES)[number];
 
-/** Returns the folder with the recorded surface and data directory of a release. */
+/** Returns the directory with the recorded surface and data directory of a release. */
 export function goldenOf(release: Release): string {
   return resolve(import.meta.dirname, '../../test/golden/surface', release);
 }

@@ -8,7 +8,7 @@ export const SERVER_URL = `http://${HUB_ADDRESS}:8080`;
 
 const DEPLOY = join(import.meta.dirname, '../../deploy/headscale');
 
-/** Returns the files of deploy/headscale by name, changed only where they need a public name or root's folders. */
+/** Returns the files of deploy/headscale by name, changed only where they need a public name or root's directories. */
 export function headscaleFiles(dir: string): Record<string, string> {
   const config = parse(readFileSync(join(DEPLOY, 'config.yaml'), 'utf8'));
   const { server } = config.derp;

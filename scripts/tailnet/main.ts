@@ -11,7 +11,7 @@ const USAGE = `usage: npm run tailnet -- COMMAND
                           a machine with these tags, separated by commas. Default: one machine for each role
   status                  lists the machines
   exec NUMBER COMMAND...  runs a command on a machine: npm run -s tailnet -- exec 1 ping 100.64.0.2
-  down                    ends everything and removes what it wrote
+  down                    stops everything and removes its files
 
 It needs Linux, root, iproute2 and Go 1.26. The first start builds Headscale and Tailscale: about 8 minutes. See docs/testing.md.`;
 
@@ -27,7 +27,7 @@ const ROLES = ['mindmesh-aggregator', 'mindmesh-orchestrator', 'mindmesh-general
 const COMMANDS: Record<string, (tailnet: Tailnet, args: string[]) => Promise<number> | number> = {
   async up(tailnet, args) {
     if (tailnet.isUp()) {
-      console.log('the tailnet was up');
+      console.log('the tailnet is already up');
       return 0;
     }
     await tailnet.start();
@@ -44,7 +44,7 @@ const COMMANDS: Record<string, (tailnet: Tailnet, args: string[]) => Promise<num
   },
   status(tailnet) {
     if (!tailnet.isUp()) {
-      console.log('not up: npm run tailnet -- up');
+      console.log('the tailnet is not up: start it with npm run tailnet -- up');
       return 1;
     }
     const nodes: ListedNode[] = JSON.parse(tailnet.headscale('nodes', 'list', '--output=json'));
@@ -55,7 +55,8 @@ const COMMANDS: Record<string, (tailnet: Tailnet, args: string[]) => Promise<num
   },
   exec(tailnet, [number, ...command]) {
     const machine = tailnet.machines().find((each) => String(each.number) === number);
-    if (machine === undefined) throw new Error(`there is no machine ${number}: npm run -s tailnet -- status`);
+    if (machine === undefined)
+      throw new Error(`there is no machine ${number}: list them with npm run -s tailnet -- status`);
     return spawnSync('nsenter', [`--net=${machine.network}`, '--', ...command], { stdio: 'inherit' }).status ?? 1;
   },
 };

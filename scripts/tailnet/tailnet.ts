@@ -8,7 +8,7 @@ import { buildPrograms, type GoModule, readModule } from '../go-programs.ts';
 import { runProgram } from '../run-program.ts';
 import { HUB_ADDRESS, headscaleFiles, SERVER_URL } from './headscale-files.ts';
 
-/** A network namespace with a folder for what its programs write. */
+/** A network namespace, with a directory for the files of its programs. */
 interface Place {
   readonly name: string;
   readonly dir: string;
@@ -34,16 +34,16 @@ const PROGRAMS: GoModule = {
 
 /** Variables of tailscaled. The relay has no certificate here. */
 const ENV = { TS_DEBUG_USE_DERP_HTTP: 'true', TS_NO_LOGS_NO_SUPPORT: 'true', TS_DEBUG_FIREWALL_MODE: 'nftables' };
-const PATIENCE_MS = 60_000;
-/** Of the network namespace that `attach` connects. */
+const STARTUP_TIMEOUT_MS = 60_000;
+/** Address of the network namespace that `attach` connects. */
 const GUEST_ADDRESS = '10.77.0.250';
 
-/** Returns the folder with headscale, tailscale, tailscaled and containerboot, built once per machine. */
+/** Returns the directory with headscale, tailscale, tailscaled and containerboot, built once per machine. */
 export function tailnetPrograms(): Promise<string> {
   return cached('tailnet-programs', readModule(FOLDER), (to) => buildPrograms(PROGRAMS, to));
 }
 
-/** A Headscale server and machines that it connects, in network namespaces of this machine without a way out. */
+/** A Headscale server and its machines, in local network namespaces without external connectivity. */
 export class Tailnet {
   readonly hub: Place;
   readonly #programs: string;
@@ -132,8 +132,8 @@ export class Tailnet {
   /** A machine without tags belongs to a person. */
   #logIn(machine: Machine, tags: readonly string[]): void {
     const owner = tags.length > 0 ? ['--tags', tags.map((tag) => `tag:${tag}`).join(',')] : ['--user', this.#person()];
-    const answer = this.headscale('preauthkeys', 'create', '--expiration=1h', '--output=json', ...owner);
-    const { key }: { key: string } = JSON.parse(answer);
+    const output = this.headscale('preauthkeys', 'create', '--expiration=1h', '--output=json', ...owner);
+    const { key }: { key: string } = JSON.parse(output);
     this.tailscale(
       machine,
       ...['up', `--login-server=${SERVER_URL}`, `--auth-key=${key}`, `--hostname=machine-${machine.number}`],
@@ -163,12 +163,12 @@ export class Tailnet {
       .map((number) => this.#machine(number));
   }
 
-  /** Pulls the cable of a machine, or plugs it in again. */
+  /** Disconnects a machine from the network, or reconnects it. */
   connect({ number }: Machine, isConnected: boolean): void {
     runProgram('ip', ['-netns', this.hub.name, 'link', 'set', `m${number}`, isConnected ? 'up' : 'down']);
   }
 
-  /** Leaves a machine only the relay of the server as a way to others that are cut off too, or the direct one again. */
+  /** Blocks or restores direct connections between isolated machines, which then have to use the server's relay. */
   cutDirectWay({ number }: Machine, isCut: boolean): void {
     const state = isCut ? 'on' : 'off';
     runProgram('ip', ['-netns', this.hub.name, 'link', 'set', `m${number}`, 'type', 'bridge_slave', 'isolated', state]);
@@ -194,7 +194,7 @@ export class Tailnet {
     return processesOf(this.hub).some(({ program }) => program === 'headscale');
   }
 
-  /** Ends every process and removes everything, even if only half of it exists. */
+  /** Kills all processes and removes all files, even after an incomplete start. */
   async takeDown(): Promise<void> {
     const places = [...this.machines(), this.hub];
     await endProcesses(() => places.flatMap((place) => processesOf(place).map(({ pid }) => pid)));
@@ -213,7 +213,7 @@ export class Tailnet {
 
   /** @param probe succeeds once it returns a truthy value without throwing */
   async #until(what: string, place: Place, log: string, probe: () => unknown): Promise<void> {
-    const end = Date.now() + PATIENCE_MS;
+    const end = Date.now() + STARTUP_TIMEOUT_MS;
     let cause: unknown;
     while (Date.now() < end) {
       try {
@@ -223,7 +223,9 @@ export class Tailnet {
       }
       await delay(100);
     }
-    throw new Error(`${what} was not ready within ${PATIENCE_MS / 1_000} s:\n${lastWords(place, log)}`, { cause });
+    throw new Error(`${what} was not ready within ${STARTUP_TIMEOUT_MS / 1_000} s:\n${lastWords(place, log)}`, {
+      cause,
+    });
   }
 }
 

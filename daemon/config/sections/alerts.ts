@@ -8,7 +8,7 @@ import { repositoryPattern } from '../values.ts';
 const repository = z
   .string()
   .transform(readRepositoryPattern)
-  .refine((name) => isOwnerAndName(name) && !/[*?]/.test(name), 'is not one repository, like owner/name');
+  .refine((name) => isOwnerAndName(name) && !/[*?]/.test(name), 'must be a single repository, like owner/name');
 
 const schema = z
   .strictObject({
@@ -16,13 +16,13 @@ const schema = z
       .string()
       .min(1)
       .default(DEFAULT_CLUSTER_LABEL)
-      .describe('Label of an alert whose value is the `node.cluster` where it is investigated.'),
+      .describe('Alert label that selects the cluster (`node.cluster`) that investigates the alert.'),
     issues: z
       .strictObject({
         repositories: listOf(repositoryPattern)
           .default([])
           .describe(
-            'An alert whose label `repository` names one of these gets an issue there: `owner/name` with * and **. Only in private repositories; requires `effects.issues: on` where the triage general runs.',
+            'Repositories in which alerts open issues: `owner/name` with * and **. The alert’s `repository` label selects one. Only private repositories are used. Requires `effects.issues: on` on the node of the triage general.',
           ),
         fallback: repository.optional().describe('Private repository for the issues of all other alerts.'),
       })
@@ -33,7 +33,7 @@ const schema = z
 export const alertsSection = {
   name: 'alerts',
   about:
-    'Where alerts of Alertmanager and Grafana are investigated, and whether they get an issue (docs/alerts.md). Used by orchestrators and generals.',
+    'Where Alertmanager and Grafana alerts are investigated, and whether they get an issue (docs/alerts.md). Used by orchestrators and generals.',
   schema,
   variables: [],
   flags: [],

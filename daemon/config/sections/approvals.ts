@@ -8,27 +8,27 @@ const schema = z
     wanted: listOf(repositoryPattern)
       .default(['**'])
       .describe(
-        'Repositories, `owner/name` with * and **, where an issue is developed only after somebody has approved its exact text. Elsewhere the label ready-for-dev is enough; an empty list requires approval nowhere.',
+        'Repositories (`owner/name` with * and **) in which an issue is implemented only after a person has approved its exact text. In other repositories the label ready-for-dev is enough. An empty list disables approvals.',
       ),
     autoMerge: listOf(repositoryPattern)
       .default([])
       .describe(
-        'Repositories, `owner/name` with * and **, where pull requests opened by a developer of the mesh are merged automatically: once all checks have passed (at least one) and somebody in `approvals.by` has approved the newest commit. Requires `effects.merges: on` where the deployment general runs.',
+        'Repositories (`owner/name` with * and **) in which the developer general’s pull requests are merged automatically when all checks have passed (at least one) and a person in `approvals.by` has approved the latest commit. Requires `effects.merges: on` on the node of the deployment general.',
       ),
     by: listOf(z.enum(['owner', 'member', 'collaborator']))
       .default(['owner', 'member'])
       .describe(
-        'Roles whose `/mindmesh …` comments and reviews are accepted. A node with credentials asks the forge: anyone with write access is authorised, or only administrators if just `owner` is listed. If it cannot be queried, the author association in the event is used, which omits private memberships. Bots are never authorised.',
+        'Roles whose `/mindmesh …` comments and reviews are accepted. A node with credentials queries the forge: anyone with write access is authorised, or only administrators if just `owner` is listed. If the forge cannot be queried, the author association in the event is used, which omits private memberships. Bots are never authorised.',
       ),
     always: listOf(login)
       .default([])
       .describe(
-        'Logins that are always authorised, whatever GitHub reports: members with private membership where no node can ask GitHub, or people who approve without write access. An account at Gitea is `HOST/LOGIN`.',
+        'Logins that are always authorised, regardless of their permission on the forge. Use this for private members when no node can query GitHub, or for approvers without write access. Write a Gitea account as `HOST/LOGIN`.',
       ),
     never: listOf(login)
       .default([])
       .describe(
-        'Logins whose comments are always ignored, whatever their role in the repository: accounts whose keys the mesh holds. The account of this node’s credentials for a forge need not be listed.',
+        'Logins whose comments are always ignored, regardless of their role in the repository. List the accounts whose credentials the mesh holds. This node’s own forge account is ignored automatically.',
       ),
   })
   .prefault({});
@@ -36,7 +36,7 @@ const schema = z
 export const approvalsSection = {
   name: 'approvals',
   about:
-    'When a person must approve before an agent continues, and who may approve. Used by orchestrators and generals. `mindmesh approvals ls` lists what is waiting.',
+    'When a person must approve before an agent continues, and who may approve. Used by orchestrators and generals. `mindmesh approvals ls` lists pending approvals.',
   schema,
   variables: [],
   flags: [],

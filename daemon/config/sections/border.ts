@@ -11,18 +11,18 @@ const schema = z
     announce: listOf(hostAndPort(BORDER_PORT))
       .default([])
       .describe(
-        'Addresses that other orgs should write into their `orgs.yaml`, as NAME or NAME:PORT, if they reach this node through a load balancer or NAT.',
+        'Addresses that other orgs should put in their `orgs.yaml`, as NAME or NAME:PORT, if they reach this node through a load balancer or NAT.',
       ),
     networks: listOf(cidr)
       .optional()
-      .describe('CIDR ranges from which other orgs may connect. Default: those of `mesh.networks`.'),
+      .describe('CIDR ranges from which other orgs may connect. Default: `mesh.networks`.'),
   })
   .prefault({});
 
 export const borderSection = {
   name: 'border',
   about:
-    'How orchestrators talk to other orgs. The port is open only while `orgs.yaml` names an org and this node has a credential.',
+    'How orchestrators connect to other orgs. The port is open only while `orgs.yaml` names an org and this node has a credential.',
   schema,
   variables: [
     { name: 'MINDMESH_BORDER_HOST', key: 'border.host', parse: asText },

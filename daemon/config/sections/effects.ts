@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import type { Section } from '../section.ts';
 
-/** A switch for each permission of a token or App; all are off by default. */
+/** One setting per permission of a token or App. All are off by default. */
 function permissionSwitch(what: string) {
   return z.enum(['off', 'on']).default('off').describe(`${what} Requires credentials for a forge.`);
 }
@@ -15,14 +15,14 @@ const schema = z
       .enum(['off', 'on', 'verdicts'])
       .default('off')
       .describe(
-        'on lets generals review pull requests with comments on lines, but without a verdict. With verdicts, they request changes when a model is sure of a serious problem; they never approve. Requires github.token or github.app.',
+        'on lets generals review pull requests with inline comments, but without a verdict. With verdicts, they also request changes when a model is confident about a serious problem. They never approve. Requires github.token or github.app.',
       ),
     labels: permissionSwitch('on lets generals add and remove labels on issues and pull requests.'),
     issues: permissionSwitch(
-      'on lets the product owner propose to split a large issue, and open the sub-issues of a plan that a person has approved; and the triage general open those of `alerts.issues`.',
+      'on lets the product owner propose splitting a large issue and open the sub-issues of an approved plan, and lets the triage general open issues for alerts (`alerts.issues`).',
     ),
     checks: permissionSwitch(
-      'on writes the check mindmesh, which branch protection can require, and the checks of single generals: as check runs with github.app, as commit statuses with a token, because GitHub lets only Apps write check runs.',
+      'on publishes the `mindmesh` check, which branch protection can require, and the checks of individual generals. They are check runs with github.app, and commit statuses with a token, because only GitHub Apps can write check runs.',
     ),
     pullRequests: permissionSwitch(
       'on lets generals create branches with commits, open pull requests from them, and mark drafts as ready for review.',
@@ -32,12 +32,12 @@ const schema = z
       .enum(['off', 'findings', 'all'])
       .default('findings')
       .describe(
-        'What offline-rules publish when no model is available. findings: only facts about changed lines, like a secret or a workflow that runs untrusted code, and nothing if there are none. all: everything that the rules observe about the event. The product owner asks its questions either way.',
+        'What offline-rules publish when no model is available. findings: only problems in changed lines, such as a leaked secret or a workflow that runs untrusted code. all: everything that the rules observe about the event. The product owner asks its questions in either case.',
       ),
   })
   .prefault({});
 
-/** Returns the names of the enabled switches that write to GitHub. */
+/** Returns the names of the enabled settings that write to a forge. */
 export function listEnabledWrites({ offline: _, ...switches }: z.infer<typeof schema>): string[] {
   return Object.entries(switches).flatMap(([name, state]) => (state === 'off' ? [] : [name]));
 }

@@ -8,11 +8,11 @@ const schema = z
     enabled: z
       .enum(['off', 'on'])
       .default('off')
-      .describe('on adds semantic code search. The beginning of each file is sent to the server; off sends nothing.'),
+      .describe('on enables semantic code search, which sends the beginning of each file to the server.'),
     baseUrl: webUrl
       .optional()
       .describe(
-        'Address of a server with `/embeddings`, including its `/v1`. Default: the address and key of `model`, if apiKey is not set either.',
+        'Base URL of a server with `/embeddings`, including `/v1`. Default: the URL and key of `model`, if apiKey is not set either.',
       ),
     apiKey: SecretRefSchema.optional().describe('API key. A local server may not need one.'),
     name: z.string().min(1).default('text-embedding-3-small').describe('Name of the model.'),

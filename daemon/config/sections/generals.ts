@@ -7,24 +7,24 @@ import { asList, asText } from '../values.ts';
 
 const DEFAULT_CONCURRENCY = 2;
 
-/** A name alone offers a shipped general unchanged; with its own specialisations, an item may have any name. */
+/** A plain name offers a built-in general unchanged. An item with its own specialisations may have any name. */
 const OfferSchema = z.preprocess(
   (value) => (typeof value === 'string' ? { name: value } : value),
   z
     .strictObject({
       name: z
         .string()
-        .regex(/^[a-z0-9][a-z0-9-]*$/, 'is not a valid name of a general: use lowercase letters, digits and -')
+        .regex(/^[a-z0-9][a-z0-9-]*$/, 'is not a valid general name: use lowercase letters, digits and -')
         .describe('`code-review-general`, or `code-review` for short.'),
       specialisations: listOf(z.string().min(1))
         .optional()
-        .describe('What the general is good at. Default: the specialisations of the shipped general with this name.'),
+        .describe('Capabilities of the general. Default: those of the built-in general with this name.'),
       capacity: z
         .int()
         .positive()
         .default(DEFAULT_CAPACITY)
         .describe(
-          'Maximum number of tasks, running and queued together. A larger value means longer waits behind one node.',
+          'Maximum number of running and queued tasks. With a larger value, tasks may queue longer on one node.',
         ),
       concurrency: z
         .int()
@@ -53,7 +53,7 @@ interface Offer {
 export const generalsSection = {
   name: 'generals',
   about:
-    'Generals that a node with the role general offers. Each is a name or {name, specialisations, capacity, concurrency}. Default: all thirteen shipped ones.',
+    'Generals that a node with the role general offers. Each is a name or {name, specialisations, capacity, concurrency}. Default: all thirteen built-in generals.',
   schema: listOf(OfferSchema).prefault(GENERALS.map(({ name }) => name)),
   variables: [
     {
@@ -92,6 +92,6 @@ function completeOffer(offer: Offer) {
 function describeUnknownGeneral(name: string): string {
   const known = GENERALS.map((general) => general.name);
   const guess = findNearest(name, known) ?? findNearest(`${name}-general`, known);
-  const hint = guess === undefined ? `the shipped ones are ${known.join(', ')}` : `did you mean ${guess}?`;
-  return `is not a shipped general (${hint}); a custom one needs specialisations`;
+  const hint = guess === undefined ? `the built-in generals are ${known.join(', ')}` : `did you mean ${guess}?`;
+  return `is not a built-in general (${hint}); a custom general needs specialisations`;
 }

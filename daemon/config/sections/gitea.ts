@@ -8,15 +8,15 @@ const schema = z
     url: webUrl
       .optional()
       .describe(
-        'Web address of the server, the same on every node. Its host begins the names of its repositories: git.example.com/acme/app.',
+        'Base URL of the server, which must be the same on every node. Its host is the prefix of repository names: git.example.com/acme/app.',
       ),
-    token: SecretRefSchema.optional().describe('Access token of an account for the mesh alone.'),
+    token: SecretRefSchema.optional().describe('Access token of a dedicated account for mindmesh.'),
   })
   .prefault({});
 
 export const giteaSection = {
   name: 'gitea',
-  about: 'Access to a Gitea or Forgejo server, beside GitHub or in its place.',
+  about: 'Access to a Gitea or Forgejo server, in addition to or instead of GitHub.',
   schema,
   // Gitea's own tools and its Actions set GITEA_TOKEN, which must not reconfigure a node.
   variables: [],

@@ -6,9 +6,11 @@ import { webUrl } from '../values.ts';
 
 const appSchema = z.strictObject({
   id: z
-    .union([z.int().positive(), z.string().min(1)], { error: 'is not the id of an App: use its number or client id' })
+    .union([z.int().positive(), z.string().min(1)], {
+      error: 'is not a GitHub App id: use the App id or the client id',
+    })
     .register(TYPE_HINTS, { takes: 'number or text' })
-    .describe('Number or client id of the GitHub App.'),
+    .describe('App id or client id of the GitHub App.'),
   privateKey: SecretRefSchema.describe('Private key of the App, as downloaded from GitHub (PEM).'),
   installation: z
     .int()
@@ -23,14 +25,14 @@ const schema = z
   .strictObject({
     baseUrl: webUrl
       .default('https://api.github.com')
-      .describe('Address of the REST API. A GitHub Enterprise Server has it at https://HOST/api/v3.'),
+      .describe('URL of the REST API. For GitHub Enterprise Server, use https://HOST/api/v3.'),
     token: SecretRefSchema.optional().describe('Token for the GitHub API. Ignored if an App is configured.'),
     app: appSchema.optional(),
     throttle: z
       .boolean()
       .default(true)
       .describe(
-        'Throttle requests to the rates that github.com recommends: one write a second, 500 new comments an hour, a few hundred reads a minute. A GitHub Enterprise Server has no such limits unless its owner set some. Rate limits that GitHub reports are always respected.',
+        'Throttle requests to the rates that github.com recommends: one write a second, 500 new comments an hour, a few hundred reads a minute. A GitHub Enterprise Server has no such limits unless an administrator configured them. Rate limits that GitHub reports are always respected.',
       ),
   })
   .prefault({});

@@ -10,14 +10,14 @@ const roleServerSchema = (role: 'aggregator' | 'orchestrator' | 'general') =>
 const schema = z
   .strictObject({
     host: host.default('0.0.0.0').describe('Address on which the HTTP servers of all roles listen.'),
-    port: portNumber.optional().describe('Fallback port, used if exactly one role of the node has no port of its own.'),
+    port: portNumber.optional().describe('Fallback port, used if exactly one role of the node has no port configured.'),
     aggregator: roleServerSchema('aggregator'),
     orchestrator: roleServerSchema('orchestrator'),
     general: roleServerSchema('general'),
     dashboard: z
       .strictObject({
         port: port(PORTS.dashboard).describe(
-          'Dashboard port of an orchestrator; 0 picks a free one. If the port is taken, the dashboard stays available on the API port.',
+          'Dashboard port of an orchestrator; 0 picks a free one. If the port is in use, the dashboard stays available on the API port.',
         ),
         certFile: z
           .string()
@@ -38,7 +38,7 @@ const schema = z
           .min(1)
           .default('token')
           .describe(
-            'File with the initial bearer token, which has all permissions. Created at the first start, mode 0600. Relative to node.dataDir. People and programs get their own with `mindmesh token create`.',
+            'File with the initial bearer token, which has all permissions. Created at the first start, mode 0600. Relative to node.dataDir. Create tokens for people and programs with `mindmesh token create`.',
           ),
         openLoopbackReads: z
           .boolean()
@@ -48,7 +48,7 @@ const schema = z
           .record(z.string().min(1), AccessRoleSchema)
           .default({})
           .describe(
-            'Tailnet users who need no token: login as in `tailscale whois` → role. They must connect to this node directly, at its address or name on the tailnet. Requires `overlay.tailscaled`.',
+            'Tailnet users who need no token, as a mapping from login (see `tailscale whois`) to role. They must connect directly to this node’s tailnet address or name. Requires `overlay.tailscaled`.',
           ),
       })
       .prefault({}),

@@ -12,8 +12,10 @@ function senderSchema(sender: string, path: string) {
     .strictObject({
       secrets: listOf(SecretRefSchema)
         .default([])
-        .describe(`Webhook secrets of ${sender}; all are valid at once. Without one, the route is not served.`),
-      path: webhookPath(path).describe(`Path for webhooks of ${sender}.`),
+        .describe(
+          `Webhook secrets for ${sender}. Any of them is accepted. Without a secret, the endpoint is disabled.`,
+        ),
+      path: webhookPath(path).describe(`URL path for webhooks from ${sender}.`),
     })
     .prefault({});
 }
@@ -39,16 +41,18 @@ const schema = z
       .enum(['disk', 'peer'])
       .default('disk')
       .describe(
-        'When a webhook is answered 202: once it is synced to the disk of this node (disk), or also to that of another node (peer). If no other node has a copy within 5 s, the answer is 503 and the event is kept; a redelivery is answered 200 once there is a copy.',
+        'When a webhook is acknowledged with 202: after it is synced to this node’s disk (disk), or also to another node’s (peer). If no other node has a copy within 5 s, the response is 503 and the event is kept. A redelivery gets 200 when there is a copy.',
       ),
     github: z
       .strictObject({
         secrets: listOf(SecretRefSchema)
           .default([])
           .describe(
-            'Webhook secrets; all are valid at once. During a rotation, list the new and the old one; changed files are read without a restart. Without a secret, the route is not served.',
+            'Webhook secrets. Any of them is accepted, so list the new and the old one during a rotation. Changed files are reloaded without a restart. Without a secret, the endpoint is disabled.',
           ),
-        path: webhookPath('/webhook/github').describe('Path for webhooks of GitHub. /api/webhooks is served as well.'),
+        path: webhookPath('/webhook/github').describe(
+          'URL path for webhooks from GitHub. /api/webhooks is served as well.',
+        ),
         sweep: sweepSchema,
       })
       .prefault({}),
@@ -89,16 +93,16 @@ const schema = z
       .max(0.9)
       .default(0.1)
       .describe(
-        'The same limit as a share of the disk, 0.1 for 10 %. The larger of the two applies; with 0, only minFreeBytes does.',
+        'The same limit as a fraction of the disk size, 0.1 for 10 %. The larger of the two limits applies. With 0, only minFreeBytes applies.',
       ),
     maxStoreBytes: size('16GiB').describe(
-      'Webhooks get 503 while the store is larger than this, until retention has made it smaller.',
+      'Webhooks get 503 while the store is larger than this, until old events expire.',
     ),
     maxOpenEvents: z
       .int()
       .positive()
       .default(1_000_000)
-      .describe('Webhooks get 503 while more events than this are open, which means not settled.'),
+      .describe('Webhooks get 503 while more events than this are still being processed.'),
     forwardTo: webUrl
       .optional()
       .describe(
@@ -118,7 +122,7 @@ export const ingestSection = {
     { name: 'MINDOS_URL', key: 'ingest.forwardTo', parse: asText },
   ],
   flags: [
-    { name: 'ack', key: 'ingest.ack', parse: asText, value: 'disk|peer', help: 'when a webhook is answered 202' },
+    { name: 'ack', key: 'ingest.ack', parse: asText, value: 'disk|peer', help: 'when a webhook is acknowledged' },
     {
       name: 'webhook-secret-file',
       key: 'ingest.github.secrets',

@@ -24,7 +24,7 @@ const schema = z
       .enum(['auto', 'kubernetes', 'node', 'off'])
       .default('auto')
       .describe(
-        'Where coding agents run: in Kubernetes Jobs, in processes of this node (in bubblewrap; without it they run only tasks given to this node with `mindmesh task`), or nowhere. auto: Kubernetes if this node is a Pod with a service account, else this node. kubernetes: also from outside, in the cluster that kubectl talks to.',
+        'Where coding agents run. kubernetes: in Jobs, also from outside the cluster that kubectl is configured for. node: in processes of this node, sandboxed by bubblewrap (without bubblewrap, only tasks given to this node with `mindmesh task` run). auto: kubernetes if this node is a Pod with a service account, otherwise node. off: nowhere.',
       ),
     agent: z
       .string()
@@ -45,7 +45,7 @@ const schema = z
       .min(1)
       .optional()
       .describe(
-        'Folder with docs/ and code/ for custom templates: a file there replaces the shipped one of the same name in templates/docs-run or templates/code-run. Default: /claude-templates, if it exists. Relative to the configuration file.',
+        'Directory with custom templates in docs/ and code/. A file there replaces the built-in one of the same name in templates/docs-run or templates/code-run. Default: /claude-templates, if it exists. Relative to the configuration file.',
       ),
     tools: z
       .strictObject({
@@ -56,14 +56,14 @@ const schema = z
           z.strictObject({
             name: z
               .string()
-              .regex(/^[a-z0-9][a-z0-9-]*$/, 'is not a valid name of a server: use lowercase letters, digits and -')
+              .regex(/^[a-z0-9][a-z0-9-]*$/, 'is not a valid server name: use lowercase letters, digits and -')
               .describe('Name for --local-tools, and the prefix of its tools: NAME_TOOL.'),
             command: z.string().min(1).describe('Program in the image.'),
             args: listOf(z.string()).default([]).describe('Arguments of the program.'),
           }),
         )
           .default([])
-          .describe('MCP servers that run beside the agent, in addition to `filesystem`.'),
+          .describe('MCP servers that run alongside the agent, in addition to `filesystem`.'),
         allow: listOf(z.string().min(1))
           .default([])
           .describe('Additional permissions of Claude Code, in its own syntax: `Bash(npm test:*)`, `WebFetch`.'),
@@ -75,18 +75,20 @@ const schema = z
         port: port(0).describe('Port of the model gateway, the only one that agents must reach; 0 picks a free one.'),
         url: webUrl
           .optional()
-          .describe('Address of the gateway for Kubernetes Jobs, without /v1: that of a Service. Default: this node.'),
+          .describe(
+            'URL at which Kubernetes Jobs reach the gateway, without /v1, usually of a Service. Default: this node.',
+          ),
       })
       .prefault({}),
-    clusters: listOf(slug('a cluster'))
+    clusters: listOf(slug('cluster'))
       .default([])
       .describe(
-        'Clusters that can be the home of repositories: runs that write are sent there. Must be the same on every node. Default: the clusters that have an orchestrator.',
+        'Clusters that can be a repository’s home cluster, which executes all runs that write to it. Must be the same on every node. Default: the clusters that have an orchestrator.',
       ),
     homes: listOf(
       z.strictObject({
         repository: repositoryPattern.describe('`owner/name`, with `*` for any part.'),
-        cluster: slug('a cluster').describe('Cluster where its runs work.'),
+        cluster: slug('cluster').describe('Cluster that executes the repository’s runs.'),
       }),
     )
       .default([])
@@ -97,21 +99,19 @@ const schema = z
       .min(1)
       .optional()
       .describe(
-        'Replaces Kubernetes Secrets for processes of this node: a folder for each Secret, like github-pat-LOGIN, with a file for each key, like token. Relative to the configuration file.',
+        'Replaces Kubernetes Secrets for processes of this node: a directory for each Secret, like github-pat-LOGIN, with a file for each key, like token. Relative to the configuration file.',
       ),
     namespace: z
       .string()
-      .regex(/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/, 'is not a valid name of a namespace')
+      .regex(/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/, 'is not a valid namespace name')
       .default('default')
       .describe('Namespace of the Jobs.'),
     image: z.string().min(1).default(`mindmesh-agent:${packageJson.version}`).describe('Image of the coding agent.'),
-    imagePullSecrets: listOf(
-      z.string().regex(/^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$/, 'is not a valid name of a Secret'),
-    )
+    imagePullSecrets: listOf(z.string().regex(/^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$/, 'is not a valid Secret name'))
       .default([])
       .describe('Secrets in `jobs.namespace` with the credentials of private registries, for agents and editors.'),
     ttl: duration('1800s').describe(
-      'How long a Job is kept after its run has ended. The leading orchestrator then deletes it. The TTL of the Job itself is 7 days longer, for when no orchestrator leads.',
+      'How long a Job is kept after its run has ended. The leading orchestrator then deletes it. The TTL of the Job itself is 7 days longer, as a fallback when there is no leader.',
     ),
     deadline: duration('7200s').describe(
       'How long a Job may run. In a cluster, this includes the time that it waits for capacity, such as a quota.',
@@ -119,19 +119,22 @@ const schema = z
     memoryRequest: memory.default('2Gi').describe('Requested memory.'),
     memoryLimit: memory.default('4Gi').describe('Memory limit.'),
     cpuRequest: cores.default('1').describe('Requested CPU cores.'),
-    cpuLimit: cores.default('2').describe('Limit of CPU cores.'),
-    workspaceSize: memory.default('10Gi').describe('Disk space for its repositories, on a volume or on the machine.'),
+    cpuLimit: cores.default('2').describe('CPU limit, in cores.'),
+    workspaceSize: memory.default('10Gi').describe('Disk space for a run’s repositories, on a volume or local disk.'),
     storageClass: z
       .string()
       .min(1)
       .optional()
-      .describe('StorageClass of the volumes that code runs work on. Default: that of the cluster.'),
+      .describe('StorageClass of the workspace volumes of code runs. Default: the cluster’s default.'),
     priorityClass: z
       .string()
-      .regex(/^(?!system-)[a-z0-9*]([a-z0-9.*-]*[a-z0-9*])?$/, 'is not a PriorityClass for work that may wait')
+      .regex(
+        /^(?!system-)[a-z0-9*]([a-z0-9.*-]*[a-z0-9*])?$/,
+        'must be a PriorityClass name that does not start with system-',
+      )
       .optional()
       .describe(
-        'PriorityClass of the Jobs, which must exist. `*` stands for the role of the person who caused the event (owner, member, collaborator, stranger, bot), so that a ResourceQuota can limit each. Default: that of the cluster.',
+        'PriorityClass of the Jobs, which must exist. `*` is replaced by the role of the person who caused the event (owner, member, collaborator, stranger, bot), so that a ResourceQuota can limit each role. Default: the cluster’s default.',
       ),
     editor: z
       .strictObject({
@@ -139,7 +142,7 @@ const schema = z
           .enum(['off', 'on'])
           .default('off')
           .describe(
-            'on puts an editor beside each agent that works in a Job, with its own password: `mindmesh runs editor RUN` opens it.',
+            'on adds a password-protected editor to each agent’s Job. Open it with `mindmesh runs editor RUN`.',
           ),
         image: z.string().min(1).default(`mindmesh-editor:${packageJson.version}`).describe('Image with code-server.'),
         memoryLimit: memory.default('1Gi').describe('Memory limit of an editor, in addition to that of its agent.'),

@@ -26,7 +26,7 @@ export const logSection = {
       name: 'RUST_LOG',
       key: 'log.level',
       parse: parseRustLogLevel,
-      help: 'In `info,mindmesh=debug`, the directive for mindmesh applies, else the one without a name.',
+      help: 'In `info,mindmesh=debug`, the directive for mindmesh applies, otherwise the global level.',
     },
   ],
   flags: [
@@ -37,7 +37,13 @@ export const logSection = {
       value: 'LEVEL',
       help: 'trace, debug, info, warn, error or silent',
     },
-    { name: 'log', key: 'log.format', parse: asText, value: 'FORMAT', help: 'json or text; default: by the terminal' },
+    {
+      name: 'log',
+      key: 'log.format',
+      parse: asText,
+      value: 'FORMAT',
+      help: 'json or text; default: text on a terminal',
+    },
   ],
 } as const satisfies Section;
 

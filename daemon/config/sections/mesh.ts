@@ -25,7 +25,7 @@ const PeerSchema = z.preprocess(
     addresses: listOf(multiaddr)
       .default([])
       .describe(
-        'Addresses of the peer, e.g. /ip4/10.0.0.5/tcp/7946. Without any, the peer connects to this node, or is dialled at the addresses that it announces.',
+        'Addresses of the peer, e.g. /ip4/10.0.0.5/tcp/7946. Without any, the peer connects to this node, or this node connects to the addresses that the peer announces.',
       ),
     name: z.string().optional().describe('Display name, until the peer reports its own.'),
   }),
@@ -33,9 +33,9 @@ const PeerSchema = z.preprocess(
 
 const schema = z
   .strictObject({
-    network: slug('a network')
+    network: slug('network')
       .default('mindmesh')
-      .describe('Name of the mesh. Nodes of different networks do not talk to each other.'),
+      .describe('Name of the mesh. Nodes of different networks do not connect to each other.'),
     host: host.default('0.0.0.0').describe('Address on which to listen for peers.'),
     port: port(PORTS.peers).describe('TCP port for peers; 0 picks a free one.'),
     announce: listOf(multiaddr)
@@ -44,10 +44,10 @@ const schema = z
     peers: listOf(PeerSchema)
       .default([])
       .describe(
-        'Peers of this node. Others are refused, unless they know `secret`. Each is {peer, addresses, name}, or one address ending in /p2p/PEER.',
+        'Peers of this node. Unlisted peers are rejected, unless they know `secret`. Each is {peer, addresses, name}, or one address ending in /p2p/PEER.',
       ),
     secret: SecretRefSchema.optional().describe(
-      'Every node that knows this secret is accepted as a peer, listed or not: for nodes of one cluster, whose keys are created at their start. Either all nodes of the network have the same secret, with at least 32 characters, or none has one.',
+      'Shared secret. Every node that knows it is accepted as a peer, even if it is not listed. Use it for nodes that generate their keys at startup. Either all nodes of the network have the same secret, of at least 32 characters, or none has one.',
     ),
     join: listOf(hostAndPort(PORTS.peers))
       .default([])

@@ -5,9 +5,9 @@ const price = z.number().nonnegative().optional();
 
 export const pricesSchema = z.strictObject({
   input: price.describe(
-    'US dollars per million input tokens. Default: the price in the table of models. With 0, costs are not counted.',
+    'US dollars per million input tokens. Default: the price in the model catalog. With 0, costs are not counted.',
   ),
-  output: price.describe('US dollars per million output tokens. Default: the price in the table of models.'),
+  output: price.describe('US dollars per million output tokens. Default: the price in the model catalog.'),
   cachedInput: price.describe(
     'US dollars per million input tokens that the provider read from its cache. Default: `input`, if that is set.',
   ),
@@ -17,7 +17,7 @@ export const pricesSchema = z.strictObject({
 });
 
 const tokens = z.int().positive().optional();
-const day = z.iso.date('is not a day like 2027-01-14').optional();
+const day = z.iso.date('is not a date like 2027-01-14').optional();
 
 export const catalogSchema = listOf(
   z
@@ -36,6 +36,4 @@ export const catalogSchema = listOf(
     }),
 )
   .default([])
-  .describe(
-    'Additions to and overrides of the built-in table of models; `*` in a name matches anything. docs/models.md has the table.',
-  );
+  .describe('Additions to and overrides of the built-in model catalog (docs/models.md). `*` in a name is a wildcard.');

@@ -13,19 +13,14 @@ export const DEFAULT_MODELS = {
 
 const HOSTS = { openai: 'api.openai.com', anthropic: 'api.anthropic.com' } as const;
 
-/**
- * Whether the URL is the provider's own: the default, the same written out, or a regional one (`eu.api.openai.com`).
- */
+/** Whether the URL is the provider's own: the default, or a regional one such as `eu.api.openai.com`. */
 export function isOfficialEndpoint({ provider, baseUrl }: Provider): boolean {
   if (baseUrl === undefined) return true;
   const { hostname } = new URL(baseUrl);
   return hostname === HOSTS[provider] || hostname.endsWith(`.${HOSTS[provider]}`);
 }
 
-/**
- * Adds the provider's models if none is named: a small one, and a large one for large tasks. Other servers may have
- * only one.
- */
+/** If no model is configured, adds the provider's small and large defaults. Other servers may have only one model. */
 export function withDefaultModels(model: ModelSectionValue): Settings['model'] {
   const { provider, name, classes, providers } = model;
   const { small, large } = DEFAULT_MODELS[provider];

@@ -4,25 +4,25 @@ import { SecretRefSchema } from '../secret.ts';
 import { duration, slug, webUrl } from '../values.ts';
 import { pricesSchema } from './model-catalog.ts';
 
-/** Keys that the section `model` has for its provider and an item of `model.providers` has for another. */
+/** Keys shared by the section `model` and the items of `model.providers`. */
 
 export const PROVIDER_KEYS = {
   provider: z
     .enum(['openai', 'anthropic'])
     .default('openai')
     .describe(
-      'API whose address is the default for baseUrl. Any OpenAI-compatible server works with openai and a baseUrl.',
+      'Provider, which determines the default baseUrl. Any OpenAI-compatible server works with openai and a baseUrl.',
     ),
-  baseUrl: webUrl.optional().describe("Address of the OpenAI-compatible server. Default: the provider's."),
+  baseUrl: webUrl.optional().describe("URL of the OpenAI-compatible server. Default: the provider's."),
   protocol: z
     .enum(['responses', 'chat', 'messages'])
     .optional()
     .describe(
-      'API to use: responses, chat completions or messages. Default: responses at the address of OpenAI, messages at that of Anthropic and below /anthropic/v1, chat at any other baseUrl.',
+      'API to use: responses, chat (chat completions) or messages. Default: responses for OpenAI, messages for Anthropic and for URLs below /anthropic/v1, chat for any other baseUrl.',
     ),
   apiKey: SecretRefSchema.optional().describe('API key. A local server may not need one.'),
   timeout: duration('15m').describe(
-    'Idle timeout while waiting for a response; ten times as long for code. Some servers send nothing while the model reasons.',
+    'Idle timeout while waiting for a response. Code generation gets ten times as long. Some servers send nothing while the model reasons.',
   ),
   requestsPerMinute: z
     .int()
@@ -43,34 +43,36 @@ export const MODEL_KEYS = {
     .positive()
     .optional()
     .describe(
-      'Maximum tokens in one answer, reasoning included. Default: 2048, or 16384 for code, plus up to 30720 for models that may reason; more after an answer was cut off.',
+      'Maximum tokens in one answer, reasoning included. Default: 2048, or 16384 for code, plus up to 30720 for models that may reason. It is raised after a truncated answer.',
     ),
   effort: z
     .enum(['low', 'medium', 'high'])
     .optional()
-    .describe('Reasoning effort of a reasoning model. Default: that of the provider.'),
+    .describe('Reasoning effort of a reasoning model. Default: the provider’s default.'),
   prices: pricesSchema.prefault({}),
 };
 
 const ModelSchema = z.strictObject({
-  name: z.string().min(1).describe('Name of the model at the provider.'),
+  name: z.string().min(1).describe('The provider’s name for the model.'),
   ...MODEL_KEYS,
 });
 
 const ProviderSchema = z.strictObject({
-  name: slug('a provider').describe('Name of the provider in `model.classes`: `NAME/MODEL`.'),
+  name: slug('provider').describe('Name of the provider in `model.classes`: `NAME/MODEL`.'),
   ...PROVIDER_KEYS,
   models: listOf(ModelSchema)
-    .refine((models) => models.length > 0, 'names no model')
+    .refine((models) => models.length > 0, 'must list at least one model')
     .describe('Models of this provider that may be used.'),
 });
 
 export const providersSchema = listOf(ProviderSchema)
   .default([])
-  .describe('Additional providers, besides the one of this section: {name, provider, baseUrl, apiKey, …, models}.');
+  .describe(
+    'Additional providers, besides the one configured in this section: {name, provider, baseUrl, apiKey, …, models}.',
+  );
 
 /** `NAME/MODEL`; the name of the model may contain slashes too. */
-const chain = listOf(z.string().regex(/^[^/]+\/.+/, 'is not a model of a provider, like openai/gpt-6-luna'));
+const chain = listOf(z.string().regex(/^[^/]+\/.+/, 'must be PROVIDER/MODEL, like openai/gpt-6-luna'));
 
 export const classesSchema = z
   .strictObject({
@@ -89,7 +91,9 @@ export const classesSchema = z
       .min(0)
       .max(1)
       .default(0.5)
-      .describe('Escalate to a large model if the confidence of a small one is below this value. 0 turns this off.'),
+      .describe(
+        'Escalate to a large model if the confidence of a small one is below this value. 0 disables escalation.',
+      ),
   })
   .prefault({});
 

@@ -10,7 +10,7 @@ const schema = z
     enabled: z
       .enum(['auto', 'off'])
       .default('auto')
-      .describe('auto uses a model if a key or an address is set, else offline-rules; off always uses offline-rules.'),
+      .describe('auto uses a model if a key or a URL is set, otherwise offline-rules. off always uses offline-rules.'),
     provider: PROVIDER_KEYS.provider,
     baseUrl: PROVIDER_KEYS.baseUrl,
     apiKey: PROVIDER_KEYS.apiKey,

@@ -12,29 +12,32 @@ const schema = z
       .string()
       .regex(
         /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/,
-        'is not a valid name of a node: use letters, digits, . _ -, at most 63',
+        'is not a valid node name: use at most 63 letters, digits, dots, underscores and hyphens',
       )
       .optional()
       .describe('Display name of this node. Default: the host name.'),
-    org: slug('an org').default('local').describe('Organisation that this node belongs to.'),
-    cluster: slug('a cluster')
+    org: slug('org').default('local').describe('Organisation that this node belongs to.'),
+    cluster: slug('cluster')
       .default('local')
       .describe('Cluster that this node runs in. A broadcast goes to each cluster once.'),
-    region: slug('a region').default('local').describe('Region of the cluster.'),
+    region: slug('region').default('local').describe('Region of the cluster.'),
     roles: listOf(z.enum(ROLES))
-      .refine((roles) => roles.length > 0 && new Set(roles).size === roles.length, 'needs at least one role, each once')
+      .refine(
+        (roles) => roles.length > 0 && new Set(roles).size === roles.length,
+        'must list at least one role, without duplicates',
+      )
       .default([...ROLES])
-      .describe('aggregator receives webhooks, orchestrator decides which node does the work, general does it.'),
+      .describe('aggregator receives webhooks, orchestrator assigns tasks to nodes, general runs the tasks.'),
     dataDir: z
       .string()
       .min(1)
       .default(DEFAULT_DATA_DIR)
-      .describe('Folder for the state of the node, created if missing. Relative to the configuration file.'),
+      .describe('Directory for the node’s state, created if missing. Relative to the configuration file.'),
     keyFile: z
       .string()
       .min(1)
       .default('node.key')
-      .describe('Private key of the node, its identity. Created at the first start. Relative to node.dataDir.'),
+      .describe('Private key that identifies the node. Created at the first start. Relative to node.dataDir.'),
     socket: z
       .string()
       .min(1)
@@ -53,7 +56,7 @@ const schema = z
       .min(1)
       .optional()
       .describe(
-        'Folder with a folder for each custom general and for each shipped one that you change (docs/generals.md). Relative to the configuration file.',
+        'Directory with a subdirectory for each custom general and each built-in general that you override (docs/generals.md). Relative to the configuration file.',
       ),
     environment: z
       .string()
@@ -101,7 +104,7 @@ export const nodeSection = {
       help: 'aggregator, orchestrator or general',
       many: true,
     },
-    { name: 'data-dir', key: 'node.dataDir', parse: asPath, value: 'DIR', help: 'folder for the state of the node' },
+    { name: 'data-dir', key: 'node.dataDir', parse: asPath, value: 'DIR', help: 'directory for the node’s state' },
     { name: 'socket', key: 'node.socket', parse: asPath, value: 'PATH', help: 'unix socket for the command line' },
   ],
 } as const satisfies Section;

@@ -26,9 +26,15 @@ const ChannelSchema = z
     schedules: listOf(z.string().min(1))
       .default(['*'])
       .describe('Names of the scheduled routes whose answers are posted. * matches any part.'),
-    waiting: z.boolean().default(true).describe('Post what waits for a person: approvals, questions and dead letters.'),
+    waiting: z
+      .boolean()
+      .default(true)
+      .describe('Post items that need a person: approvals, questions and dead letters.'),
   })
-  .refine(({ slack, discord }) => (slack === undefined) !== (discord === undefined), 'needs either slack or discord');
+  .refine(
+    ({ slack, discord }) => (slack === undefined) !== (discord === undefined),
+    'must have either slack or discord',
+  );
 
 const notices = z
   .strictObject({
@@ -36,7 +42,7 @@ const notices = z
       .refine((channels) => channels.length <= MAX_CHANNELS, `has more than ${MAX_CHANNELS} channels`)
       .refine(
         (channels) => new Set(channels.map(({ slack, discord }) => `${slack} ${discord}`)).size === channels.length,
-        'names a channel twice; join the two entries',
+        'lists a channel twice: merge the two entries',
       )
       .default([])
       .describe(`Chat channels, at most ${MAX_CHANNELS}, and what each one gets.`),
@@ -45,7 +51,7 @@ const notices = z
 
 export const noticesSection = {
   name: 'notices',
-  about: 'Messages to Slack and Discord. Used by aggregators, which need the same list: docs/notices.md.',
+  about: 'Messages to Slack and Discord. Used by aggregators, which must all have the same list (docs/notices.md).',
   schema: notices,
   variables: [],
   flags: [],
@@ -53,8 +59,8 @@ export const noticesSection = {
 
 const slack = z
   .strictObject({
-    baseUrl: webUrl.default('https://slack.com/api').describe('Address of the Web API.'),
-    token: SecretRefSchema.optional().describe('Token of the bot, which begins with xoxb-.'),
+    baseUrl: webUrl.default('https://slack.com/api').describe('URL of the Web API.'),
+    token: SecretRefSchema.optional().describe('Bot token, which starts with xoxb-.'),
   })
   .prefault({});
 
@@ -71,11 +77,14 @@ export const slackSection = {
 
 const discord = z
   .strictObject({
-    baseUrl: webUrl.default('https://discord.com/api').describe('Address of the REST API.'),
-    token: SecretRefSchema.optional().describe('Token of the bot.'),
+    baseUrl: webUrl.default('https://discord.com/api').describe('URL of the REST API.'),
+    token: SecretRefSchema.optional().describe('Bot token.'),
     channelId: z
       .string()
-      .regex(/^\d{5,25}$/, 'is not a channel id (digits only); put a name into git.gitlens.notify_to_discord.channel')
+      .regex(
+        /^\d{5,25}$/,
+        'is not a channel id (digits only): to use a name, set git.gitlens.notify_to_discord.channel',
+      )
       .optional()
       .describe('Id of the channel. Takes precedence over the name in git.gitlens.notify_to_discord.channel.'),
   })
@@ -121,7 +130,7 @@ const git = z
 export const gitSection = {
   name: 'git',
   about:
-    'Another way to write one Discord channel of `notices.channels` that gets only events. The same keys are also read from a `discovery.yml` beside the configuration file; the rest of that file is ignored.',
+    'Alternative syntax for one Discord channel in `notices.channels` that gets only events. The same keys are also read from a `discovery.yml` next to the configuration file. The rest of that file is ignored.',
   schema: git,
   variables: [],
   flags: [],

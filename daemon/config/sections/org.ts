@@ -18,7 +18,7 @@ const schema = z
       .min(1)
       .default('org')
       .describe(
-        'Folder with the credential of this node (`credential.json`), which `mindmesh join` writes and the node renews, and with the revocation lists of the org (`revoked-*.json`). Changes are read within a minute. Relative to node.dataDir.',
+        'Directory with the credential of this node (`credential.json`), which `mindmesh join` writes and the node renews, and with the revocation lists of the org (`revoked-*.json`). Changes are read within a minute. Relative to node.dataDir.',
       ),
     issuerFile: z
       .string()
@@ -35,13 +35,13 @@ const schema = z
     issuerUrl: webUrl
       .optional()
       .describe(
-        'Address of an issuer in the same Kubernetes cluster, e.g. http://mindos-orchestrator.ops:8090/enrol: a Pod gets its credential there with the token of its service account. Requires org.keys and mesh.secret (docs/kubernetes.md).',
+        'URL of an issuer in the same Kubernetes cluster, e.g. http://mindos-orchestrator.ops:8090/enrol. A Pod exchanges its service account token for a credential there. Requires org.keys and mesh.secret (docs/kubernetes.md).',
       ),
     requireCredentials: z
       .boolean()
       .default(false)
       .describe(
-        'On an issuer: once every node has a credential, the org requires them. Nodes without one are rejected, and records are ignored unless the credential of their writer allows them. This persists after the setting is removed (docs/organisations.md).',
+        'On an issuer: require credentials in the whole org as soon as every node has one. Nodes without a credential are then rejected, and records are ignored unless their writer’s credential allows them. This persists after the setting is removed (docs/organisations.md).',
       ),
     pods: listOf(
       z.strictObject({
@@ -67,7 +67,7 @@ const asPods: ParseText = (text) =>
 
 export const orgSection = {
   name: 'org',
-  about: 'Work with other organisations. A single organisation needs none of this.',
+  about: 'Settings for working with other organisations. Not needed for a single organisation.',
   schema,
   variables: [
     { name: 'MINDMESH_ORG_DIR', key: 'org.dir', parse: asPath, help: 'Relative to the working directory.' },

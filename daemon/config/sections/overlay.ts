@@ -14,16 +14,16 @@ const schema = z
       .min(1)
       .optional()
       .describe(
-        'Socket of the tailscaled of this machine, usually /var/run/tailscale/tailscaled.sock. With it, this node looks for peers among the machines of the tailnet.',
+        'Path of the local tailscaled socket, usually /var/run/tailscale/tailscaled.sock. Enables peer discovery among the machines of the tailnet.',
       ),
     headscale: webUrl
       .optional()
-      .describe('Address of a Headscale server that is queried for machines if this node cannot reach tailscaled.'),
+      .describe('URL of a Headscale server that is queried for machines if this node cannot reach tailscaled.'),
     apiKey: SecretRefSchema.optional().describe('API key of the Headscale server: `headscale apikeys create`.'),
     tags: listOf(z.string().regex(TAG, 'is not a tag like tag:mindmesh-general'))
       .default(ROLES.map((role) => `tag:mindmesh-${role}`))
       .describe(
-        'Machines with one of these tags are dialled at `mesh.port`. Those with a tag like tag:org-acme are dialled only by nodes of that org, and by partners at the port `border.port` if they are tagged tag:mindmesh-orchestrator.',
+        'This node connects to machines with one of these tags, on `mesh.port`. A machine with an org tag, like tag:org-acme, is contacted only by nodes of that org, and by partners on `border.port` if it is also tagged tag:mindmesh-orchestrator.',
       ),
   })
   .prefault({});

@@ -19,13 +19,16 @@ export const pollSchema = z
         (names) => names.length <= MAX_POLLED_REPOSITORIES,
         `has more than ${MAX_POLLED_REPOSITORIES} entries: use webhooks`,
       )
-      .refine((names) => new Set(names.map((name) => name.toLowerCase())).size === names.length, 'names one twice')
+      .refine(
+        (names) => new Set(names.map((name) => name.toLowerCase())).size === names.length,
+        'lists a repository twice',
+      )
       .default([])
       .describe(
-        'Repositories that this aggregator polls for events, so that it needs no public address: OWNER/NAME at GitHub, HOST/OWNER/NAME at Gitea. Webhooks may be on as well. A change in the file applies within seconds, without a restart.',
+        'Repositories that this aggregator polls for events, so that it needs no public URL: OWNER/NAME on GitHub, HOST/OWNER/NAME on Gitea. Webhooks can be enabled as well. Changes apply within seconds, without a restart.',
       ),
     interval: duration('30s')
-      .refine((ms) => ms >= MIN_INTERVAL_MS && ms <= HOUR_MS, 'is not between 100ms and 1h')
-      .describe('Pause between two rounds over all repositories. A shorter one sends the forge more requests.'),
+      .refine((ms) => ms >= MIN_INTERVAL_MS && ms <= HOUR_MS, 'must be between 100ms and 1h')
+      .describe('Pause between polling rounds. A shorter interval sends more requests to the forge.'),
   })
   .prefault({});

@@ -16,40 +16,44 @@ import { findCronProblem, isTimeZone } from '../cron.ts';
 import type { Section } from '../section.ts';
 import { asText, duration, eventRepositoryPattern } from '../values.ts';
 
-/** Each further variant makes every comparison need more subjects. */
+/** Each additional variant increases the sample size that a comparison needs. */
 const MAX_VARIANTS = 8;
 
 const generalNameSchema = z
   .string()
-  .regex(/^[a-z0-9][a-z0-9-]*$/, 'is not a valid name of a general: use lowercase letters, digits and -')
+  .regex(/^[a-z0-9][a-z0-9-]*$/, 'is not a valid general name: use lowercase letters, digits and -')
   .transform(resolveGeneralName);
 
 const glob = z.string().min(1).transform(normalizePattern);
 
-const orgName = z.string().regex(/^[a-z0-9][a-z0-9-]{0,62}$/, 'is not the name of an org');
+const orgName = z.string().regex(/^[a-z0-9][a-z0-9-]{0,62}$/, 'is not a valid org name');
 
 const MatchSchema = z
   .strictObject({
     kind: listOf(KindSchema).optional().describe('Kinds of event, e.g. pr_created.'),
     type: listOf(glob)
       .optional()
-      .describe('Types of event, finer than kinds, e.g. com.github.check_suite.completed. * matches any part.'),
+      .describe(
+        'Event types, which are more specific than kinds, e.g. com.github.check_suite.completed. * matches any part.',
+      ),
     repository: listOf(eventRepositoryPattern)
       .optional()
       .describe('`owner/name`; * matches any part of a name, e.g. acme/*.'),
     label: listOf(glob).optional().describe('Label of the pull request or issue.'),
-    branch: listOf(glob).optional().describe('Branch of the event, or base branch of the pull request; * as above.'),
+    branch: listOf(glob)
+      .optional()
+      .describe('Branch of the event, or base branch of the pull request. * is a wildcard.'),
     trust: listOf(TrustSchema).optional().describe('Role of the actor in the repository.'),
     severity: listOf(SeveritySchema).optional().describe('Severity of an alert.'),
     development: listOf(DevelopmentStepSchema)
       .optional()
       .describe(
-        'begins: the event completes the label ready-for-dev and the approval of an issue’s text (docs/people.md). reviewed: an authorised person commented on a pull request opened by a developer of the mesh. approved: an authorised person approved it, and `approvals.autoMerge` names the repository. fix: an authorised person commented `/mindmesh fix` on any other pull request. repair: a check of a developer’s pull request failed, a finding blocks it, or its base moved.',
+        'begins: an issue now has both the label ready-for-dev and an approved text (docs/people.md). reviewed: an authorised person commented on a pull request of the developer general. approved: an authorised person approved such a pull request, and `approvals.autoMerge` lists the repository. fix: an authorised person commented `/mindmesh fix` on any other pull request. repair: a pull request of the developer general has a failed check, a blocking finding, or an updated base branch.',
       ),
     review: listOf(ReviewStepSchema)
       .optional()
       .describe(
-        'changed: a pull request has new commits or another base, was reopened or is ready for review. asked: an authorised person commented `/mindmesh review`. why: an authorised person commented `/mindmesh why`. over: a review is requested or written, but the pull request is closed. reply: a review has neither verdict nor text, as GitHub sends one for each reply in a thread. question: a person replied in a thread or commented `/mindmesh ask`, which a shipped general may answer (docs/conversations.md).',
+        'changed: a pull request has new commits or another base, was reopened or is ready for review. asked: an authorised person commented `/mindmesh review`. why: an authorised person commented `/mindmesh why`. over: a review is requested or written, but the pull request is closed. reply: a review has neither verdict nor text, as GitHub sends one for each reply in a thread. question: a person replied in a thread or commented `/mindmesh ask`, which a built-in general may answer (docs/conversations.md).',
       ),
     readers: listOf(z.enum(READERS))
       .optional()
@@ -70,7 +74,7 @@ const ScheduleSchema = z.strictObject({
     .describe('Minute, hour, day, month and weekday, such as "0 8 * * MON-FRI".'),
   timeZone: z
     .string()
-    .refine(isTimeZone, 'is not the name of a time zone, such as Europe/Berlin; abbreviations like BST are ambiguous')
+    .refine(isTimeZone, 'is not a time zone like Europe/Berlin (abbreviations like BST are ambiguous)')
     .default('UTC')
     .describe('Time zone of the expression, such as Europe/Berlin.'),
   ask: z
@@ -78,35 +82,37 @@ const ScheduleSchema = z.strictObject({
     .trim()
     .min(1)
     .max(MAX_QUESTION_CHARS)
-    .describe(`What the generals are asked, in at most ${MAX_QUESTION_CHARS} characters.`),
+    .describe(`Prompt for the generals, at most ${MAX_QUESTION_CHARS} characters.`),
   clusters: listOf(z.string().min(1))
-    .refine((clusters) => clusters.length > 0, 'names no cluster; leave it out to allow any')
+    .refine((clusters) => clusters.length > 0, 'is empty: omit it to allow any cluster')
     .optional()
     .describe('Clusters whose generals may answer. Default: any.'),
   catchUp: duration('1h')
     .refine((ms) => ms >= 60_000 && ms <= DAY_MS, 'must be between 1m and 24h')
-    .describe('How late a time is still fired, if no orchestrator was running then: 1m to 24h.'),
+    .describe('How long after a missed time the route still fires, if no orchestrator was running: 1m to 24h.'),
 });
 
 const RouteSchema = z.strictObject({
   name: z
     .string()
-    .regex(/^[\w.-]{1,63}$/, 'is not a valid name of a route: use letters, digits, . _ -, at most 63')
+    .regex(/^[\w.-]{1,63}$/, 'is not a valid route name: use at most 63 letters, digits, dots, underscores and hyphens')
     .optional()
-    .describe('Shown by explain. A route with the name of a built-in one replaces it. Default: route-1, route-2, …'),
+    .describe(
+      'Shown by `mindmesh explain`. A route with the name of a built-in one replaces it. Default: route-1, route-2, …',
+    ),
   match: MatchSchema.describe('Every condition must match; for a list, any item. Empty matches every event.'),
   schedule: ScheduleSchema.optional().describe(
-    'Fires the route at set times, in place of `match`: once for each time in the whole mesh (docs/scheduling.md).',
+    'Fires the route on a schedule instead of on `match`, once per scheduled time across the whole mesh (docs/scheduling.md).',
   ),
   generals: listOf(generalNameSchema)
     .default([])
-    .describe('Generals that get the event. With none, this route sends it nowhere.'),
+    .describe('Generals that get the event. If empty, this route sends the event to no general.'),
   orgs: listOf(orgName)
     .optional()
     .describe(
-      'Organisations whose generals may do the work, e.g. [self, globex]. Own generals come first; if none can take the work, the others are compared by load, speed and failures. The policy must share the event (docs/organisations.md). Default: [self].',
+      'Organisations whose generals may do the work, e.g. [self, globex]. This org’s generals are preferred. If none can take the work, the other orgs are compared by load, speed and failures. The policy must share the event (docs/organisations.md). Default: [self].',
     ),
-  alsoAsk: listOf(orgName.refine((name) => name !== 'self', 'is not a partner: own generals are asked by `orgs`'))
+  alsoAsk: listOf(orgName.refine((name) => name !== 'self', 'must be a partner org: list self in `orgs` instead'))
     .optional()
     .describe(
       'Partners whose generals get the event in addition, for a second opinion, if the policy shares it (docs/organisations.md).',
@@ -125,7 +131,7 @@ const RouteSchema = z.strictObject({
 export const routesSection = {
   name: 'routes',
   about:
-    'Which generals get which events: custom rules, in addition to the built-in ones. `mindmesh routes` lists all, `mindmesh routes test` tries them. Used by orchestrators.',
+    'Which generals get which events: custom rules, in addition to the built-in ones. `mindmesh routes` lists all, `mindmesh routes test` tests them. Used by orchestrators.',
   schema: listOf(RouteSchema).default([]),
   variables: [],
   flags: [],
@@ -141,10 +147,12 @@ const routingSchema = z
       .boolean()
       .default(false)
       .describe(
-        "Prefer nodes in the orchestrator's own region (`node.region`); use others only while those are full or offline. By default, `load_balanced` prefers the own region only among equally loaded nodes.",
+        "Prefer nodes in the orchestrator's region (`node.region`), and use other regions only while those nodes are full or offline. By default, `load_balanced` prefers the local region only among equally loaded nodes.",
       ),
     deadline: duration('24h').describe('How long a task is retried before it becomes a dead letter.'),
-    waitingDeadline: duration('7d').describe('The same limit while no node offers the general.'),
+    waitingDeadline: duration('7d').describe(
+      'How long a task waits for a node to offer its general before it becomes a dead letter.',
+    ),
   })
   .prefault({});
 
@@ -168,21 +176,24 @@ function createVariantsSchema(generalNameSchema: z.ZodType<string, string>) {
   const variant = z.strictObject({
     name: z
       .string()
-      .regex(/^[\w.-]{1,63}$/, 'is not a valid name of a variant: use letters, digits, . _ -, at most 63')
-      .describe('Shown by explain and experiments.'),
-    weight: z.int().min(1).max(1_000).default(1).describe('Its share of the subjects, relative to the other weights.'),
-    generals: listOf(generalNameSchema).optional().describe('Default: those of the route.'),
-    strategy: RouteStrategySchema.optional().describe('Default: that of the route.'),
+      .regex(
+        /^[\w.-]{1,63}$/,
+        'is not a valid variant name: use at most 63 letters, digits, dots, underscores and hyphens',
+      )
+      .describe('Shown by `mindmesh explain` and `mindmesh experiments`.'),
+    weight: z.int().min(1).max(1_000).default(1).describe('Relative share of the subjects that this variant gets.'),
+    generals: listOf(generalNameSchema).optional().describe('Default: the route’s generals.'),
+    strategy: RouteStrategySchema.optional().describe('Default: the route’s strategy.'),
     model: z
       .string()
-      .regex(/^[^/\s]{1,63}\/\S{1,200}$/, 'is not a model of a provider, like openai/gpt-6-luna')
+      .regex(/^[^/\s]{1,63}\/\S{1,200}$/, 'must be PROVIDER/MODEL, like openai/gpt-6-luna')
       .optional()
       .describe(
-        '`PROVIDER/MODEL`: the only model that its generals ask. Tasks go only to nodes that have it in `model`. Default: the models of the node.',
+        '`PROVIDER/MODEL`: the only model that this variant’s generals use. Tasks go only to nodes that have it in `model`. Default: the models of the node.',
       ),
   });
   return listOf(variant)
-    .refine(({ length }) => length >= 2 && length <= MAX_VARIANTS, `needs 2 to ${MAX_VARIANTS} variants`)
+    .refine(({ length }) => length >= 2 && length <= MAX_VARIANTS, `must have 2 to ${MAX_VARIANTS} variants`)
     .refine((all) => new Set(all.map(({ name }) => name)).size === all.length, 'has two variants with the same name')
     .optional()
     .describe(

@@ -15,13 +15,13 @@ const RuleSchema = z.strictObject({
     .string()
     .regex(/^[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?$/, 'is not a GitHub login')
     .describe(
-      'Login of the commit author. Without a GitHub App, its Secret gives access to the repository: github-pat-LOGIN, or github-ssh-LOGIN.',
+      'Login of the commit author. Without a GitHub App, the Secret github-pat-LOGIN or github-ssh-LOGIN gives access to the repository.',
     ),
   signIn: z
     .enum(['token', 'key'])
     .default('token')
-    .describe('token: by https, with github-pat-LOGIN or a token of the App. key: by SSH, with github-ssh-LOGIN.'),
-  model: z.string().min(1).optional().describe('Model of the agents. Default: that of `jobs`.'),
+    .describe('token: HTTPS, with github-pat-LOGIN or an App token. key: SSH, with github-ssh-LOGIN.'),
+  model: z.string().min(1).optional().describe('Model of the agents. Default: `jobs.model`.'),
 });
 
 export const runsSection = {

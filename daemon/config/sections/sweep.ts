@@ -14,10 +14,10 @@ const repositoryHook = z.strictObject({
   repository: z.string().regex(/^[\w.-]+\/[\w.-]+$/, 'is not a repository like owner/name'),
   hook,
 });
-const orgHook = z.strictObject({ org: z.string().regex(/^[\w-]+$/, 'is not the name of an organisation'), hook });
+const orgHook = z.strictObject({ org: z.string().regex(/^[\w-]+$/, 'is not a valid organisation name'), hook });
 const appHook = z.strictObject({ app: z.literal(true) });
 
-/** A webhook of a repository, of an organisation at GitHub, or the one of the GitHub App. */
+/** A repository webhook, an organisation webhook, or the GitHub App's webhook. */
 const hookSchema = z.union([repositoryHook, orgHook, appHook], {
   error: 'is not {repository: OWNER/NAME, hook: NUMBER}, {org: NAME, hook: NUMBER} or {app: true}',
 });
@@ -28,7 +28,7 @@ export const sweepSchema = z
     hooks: listOf(hookSchema)
       .optional()
       .describe(
-        'Webhooks whose missed deliveries are recovered: {repository: OWNER/NAME, hook: NUMBER}, {org: NAME, hook: NUMBER} or {app: true}. GitHub never retries a delivery automatically; this node requests those that did not arrive. The number is in the URL of the webhook’s page. List the webhooks on every aggregator: one of them at a time does the sweep. Without this key, an aggregator with github.app sweeps the webhook of the App, back to when it first did so; [] switches that off.',
+        'Webhooks whose missed deliveries are recovered: {repository: OWNER/NAME, hook: NUMBER}, {org: NAME, hook: NUMBER} or {app: true}. GitHub never retries a delivery automatically, so this node requests the missing ones. NUMBER is in the URL of the webhook’s settings page. List the webhooks on every aggregator: only one sweeps at a time. Default: an aggregator with github.app sweeps the App’s webhook, back to the time of its first sweep. [] disables that.',
       ),
     every: duration('5m').describe(
       'Interval between sweeps. A shorter one finds missed deliveries sooner, but sends GitHub more requests.',
@@ -36,7 +36,7 @@ export const sweepSchema = z
     horizon: duration('3d')
       .refine((ms) => ms <= DELIVERY_RETENTION_MS, 'is longer than the 3d for which GitHub keeps deliveries')
       .describe(
-        'How far back the first sweep goes, at most node.retention. A shorter time skips what an older service at the same webhook missed.',
+        'How far back the first sweep goes, at most node.retention. Use a shorter time to skip deliveries that a previous receiver of the same webhook missed.',
       ),
   })
   .prefault({});

@@ -4,46 +4,47 @@ import { SecretRefSchema } from '../secret.ts';
 import type { Section } from '../section.ts';
 import { asText, duration, slug, webUrl } from '../values.ts';
 
-/** An address appears in errors and in `config view`. */
+/** URLs appear in errors and in `config view`, so they must not contain credentials. */
 const serviceUrl = webUrl
   .refine((url) => !URL.parse(url)?.password && !URL.parse(url)?.username, 'must not contain credentials: use token')
   .register(TYPE_HINTS, { takes: 'URL' });
 
-/** A model reads the description of each in every turn. */
+/** Every tool's description is sent to the model in every turn. */
 const MAX_TOOLS = 40;
 
-const toolNames = listOf(z.string().regex(/^[\w./-]{1,128}$/, 'is not the exact name of a tool')).default([]);
+const toolNames = listOf(z.string().regex(/^[\w./-]{1,128}$/, 'must be the exact name of a tool')).default([]);
 
 const McpServerSchema = z
   .strictObject({
-    name: slug('an MCP server').describe('Models see its tools as `mcp__NAME__TOOL`.'),
-    url: serviceUrl.optional().describe('Address of a server with Streamable HTTP.'),
+    name: slug('MCP server').describe('Models see its tools as `mcp__NAME__TOOL`.'),
+    url: serviceUrl.optional().describe('URL of a server with the Streamable HTTP transport.'),
     token: SecretRefSchema.optional().describe('Bearer token for url.'),
     command: z
       .array(z.string())
       .min(1)
       .optional()
-      .describe('Instead of url: a program and its arguments, which speaks over stdio. It is not sandboxed.'),
+      .describe('Instead of url: the program and arguments of a server with the stdio transport. It is not sandboxed.'),
     env: z
       .record(z.string(), z.string())
       .register(TYPE_HINTS, { takes: 'mapping' })
       .default({})
-      .describe('Variables of the program.'),
+      .describe('Environment variables of the program.'),
     secrets: z
       .record(z.string(), SecretRefSchema)
       .register(TYPE_HINTS, { takes: 'mapping' })
       .default({})
-      .describe('Its secret variables: `NAME: {file: PATH}` or `NAME: {env: NAME}`.'),
-    allow: toolNames.describe('Tools that generals may call without asking. List only those that read.'),
-    approval: toolNames.describe('Tools whose every call needs the approval of a person.'),
+      .describe('Secret environment variables of the program: `NAME: {file: PATH}` or `NAME: {env: NAME}`.'),
+    allow: toolNames.describe('Tools that generals may call without approval. List only read-only tools.'),
+    approval: toolNames.describe('Tools that need a person’s approval for every call.'),
     timeout: duration('30s').describe('Timeout of one call.'),
   })
   .superRefine(({ url, token, command, env, secrets, allow, approval }, ctx) => {
     const issue = (path: string, message: string) => ctx.addIssue({ code: 'custom', path: [path], message });
     if ((url === undefined) === (command === undefined)) issue('name', 'needs either url or command');
-    if (token !== undefined && url === undefined) issue('token', 'needs url; a program gets its token from secrets');
+    if (token !== undefined && url === undefined)
+      issue('token', 'requires url: with command, pass the token in secrets');
     if (command === undefined && Object.keys({ ...env, ...secrets }).length > 0)
-      issue('name', 'has env or secrets, which need command');
+      issue('name', 'has env or secrets, which require command');
     const count = new Set([...allow, ...approval]).size;
     if (count === 0) issue('name', 'has no tools: list them under allow or approval');
     if (count > MAX_TOOLS) issue('allow', `lists more than ${MAX_TOOLS} tools`);
@@ -56,26 +57,29 @@ const schema = z
         enabled: z
           .boolean()
           .default(false)
-          .describe('Generals may read the cluster of KUBECONFIG, of ~/.kube/config, or of this Pod. Never Secrets.'),
-        namespaces: listOf(z.string().regex(/^[a-z0-9][a-z0-9-]{0,62}$/, 'is not the name of a namespace'))
+          .describe('Let generals read the cluster of KUBECONFIG, ~/.kube/config or this Pod. Secrets are never read.'),
+        namespaces: listOf(z.string().regex(/^[a-z0-9][a-z0-9-]{0,62}$/, 'is not a valid namespace name'))
           .default([])
-          .describe('The only namespaces that they may read. Default: all.'),
+          .describe('Namespaces that generals may read. Default: all.'),
       })
       .prefault({}),
     prometheus: z
       .strictObject({
-        url: serviceUrl.optional().describe('Address of a server with the API of Prometheus, without `/api/v1`.'),
-        token: SecretRefSchema.optional().describe('Bearer token, or the password of username.'),
+        url: serviceUrl.optional().describe('URL of a Prometheus-compatible server, without `/api/v1`.'),
+        token: SecretRefSchema.optional().describe('Bearer token, or the password if username is set.'),
         username: z.string().min(1).optional().describe('For basic authentication.'),
         headers: z
           .record(z.string().regex(/^[\w-]+$/), z.string())
           .register(TYPE_HINTS, { takes: 'mapping' })
           .default({})
-          .describe('Further headers that are no secrets, like X-Scope-OrgID.'),
+          .describe('Additional headers that are not secret, like X-Scope-OrgID.'),
       })
       .prefault({}),
     mcp: listOf(McpServerSchema)
-      .refine((servers) => new Set(servers.map(({ name }) => name)).size === servers.length, 'has a name twice')
+      .refine(
+        (servers) => new Set(servers.map(({ name }) => name)).size === servers.length,
+        'has two servers with the same name',
+      )
       .default([])
       .describe('MCP servers: {name, url or command, allow, approval}.'),
   })
@@ -86,7 +90,7 @@ export type ToolSettings = z.output<typeof schema>;
 export const toolsSection = {
   name: 'tools',
   about:
-    'What the generals of this node may see for alerts, schedules and questions of operators: docs/cluster-tools.md.',
+    'Tools that the generals of this node may use for alerts, schedules and operators’ questions (docs/cluster-tools.md).',
   schema,
   variables: [
     { name: 'MINDMESH_TOOLS_KUBERNETES', key: 'tools.kubernetes.enabled', parse: asText },

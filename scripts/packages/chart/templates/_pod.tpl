@@ -1,4 +1,4 @@
-{{/* (list $ WORKLOAD): the Pod of a node. What no value changes comes from the manifests of deploy/. */}}
+{{/* (list $ WORKLOAD): the Pod of a node. Parts that no value changes come from the manifests in deploy/. */}}
 {{- define "mindmesh.pod" }}
 {{- $root := first . }}
 {{- $w := last . }}

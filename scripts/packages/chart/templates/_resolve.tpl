@@ -1,6 +1,6 @@
 {{/*
-Sets .Values.resolved: the values with their defaults, what an upgrade keeps, and what follows from them. It does so
-once, so that all templates see the same random secret.
+Sets .Values.resolved: the values with their defaults, the values kept from the last upgrade, and derived values. Runs
+only once, so that all templates see the same random secret.
 */}}
 {{- define "mindmesh.resolve" }}
 {{- if not .Values.resolved }}
@@ -26,7 +26,7 @@ once, so that all templates see the same random secret.
   {{- if and (eq (get $notes "meta.helm.sh/release-name") $release.Name) (eq (get $notes "meta.helm.sh/release-namespace") $release.Namespace) }}true{{ end }}
 {{- end }}
 
-{{/* An upgrade with any value forgets all others. Those whose loss would cost data come from a Secret of the release. */}}
+{{/* An upgrade that sets any value resets all others. Values whose loss would lose data are kept in a Secret. */}}
 {{- define "mindmesh.resolveKept" }}
   {{- $v := .Values.resolved }}
   {{- $name := eq .Release.Namespace "default" | ternary "mindmesh" .Release.Namespace }}
@@ -37,7 +37,7 @@ once, so that all templates see the same random secret.
   {{- if $stored }}
     {{- $kept = $stored.data.values | b64dec | fromJson }}
   {{- else if or $isInOps (not $v.seesCluster) }}
-    {{- /* A release of a chart without these values, or one that may be. */}}
+    {{- /* compat: b05bbc6, whose chart had none of these values. Without cluster access, assume such a release. */}}
     {{- $_ = set $kept "profile" "full" }}
     {{- $_ = set $kept "namespaces" (deepCopy $v.shipped.namespaces) }}
     {{- $_ = set $kept.volumes "enabled" false }}
@@ -45,7 +45,7 @@ once, so that all templates see the same random secret.
   {{- range $part := list "ops" "agents" "jobs" }}
     {{- $before := get $kept.namespaces $part }}
     {{- if and (or $stored $isInOps) (ne (get $v.namespaces $part | default $before) $before) }}
-      {{- fail (printf "namespaces.%s must stay %s: what is stored there cannot move. To start anew, uninstall first" $part $before) }}
+      {{- fail (printf "namespaces.%s must stay %s, because the data in that namespace cannot be moved. To start over, uninstall first" $part $before) }}
     {{- end }}
   {{- end }}
   {{- $_ = set $kept "profile" ($v.profile | default $kept.profile) }}
@@ -58,7 +58,7 @@ once, so that all templates see the same random secret.
   {{- $_ = set $v "issuer" ($v.org.issuer | default "{}" | fromJson) }}
 {{- end }}
 
-{{/* Sets `config`, the mindmesh.yaml of each namespace with nodes, and `custom`, the generals that are not shipped. */}}
+{{/* Sets `config`, the mindmesh.yaml of each namespace with nodes, and `custom`, the generals that are not built in. */}}
 {{- define "mindmesh.resolveSettings" }}
   {{- $v := .Values.resolved }}
   {{- $names := $v.shipped.generals }}
@@ -66,7 +66,7 @@ once, so that all templates see the same random secret.
   {{- range $name, $files := $v.generals }}
     {{- if not (or (has $name $names) (hasPrefix "_" $name)) }}
       {{- $manifest := get $files "manifest.json" | fromJson }}
-      {{- $specialisations := required (printf "generals.%s needs a manifest.json with specialisations" $name) $manifest.specialisations }}
+      {{- $specialisations := required (printf "generals.%s requires a manifest.json with specialisations" $name) $manifest.specialisations }}
       {{- $custom = append $custom (dict "name" $name "specialisations" $specialisations) }}
     {{- end }}
   {{- end }}
@@ -91,7 +91,7 @@ once, so that all templates see the same random secret.
       {{- $_ = set $defaults.node "generalsDir" "generals" }}
     {{- end }}
     {{- $config := eq $part "agents" | ternary $v.settings.agents $v.settings.ops | default dict | deepCopy | mergeOverwrite $defaults }}
-    {{- /* Under a forgotten name, new nodes would refuse those that have the events. */}}
+    {{- /* If an upgrade reset the org name, new nodes would reject the old ones, which have the events. */}}
     {{- if or $v.issuer.org (eq ($config.node.org | default "local") "local") }}
       {{- $_ = set $config.node "org" (coalesce $v.issuer.org $v.liveOrg "local") }}
     {{- end }}
@@ -134,7 +134,7 @@ once, so that all templates see the same random secret.
     {{- end }}
     {{- range regexFindAll $reference (toJson $config) -1 }}
       {{- $key := base . }}
-      {{- $text := required (printf "the settings name keys/%s: add --set-file keys.%s=FILE" $key $key) (get $v.keys $key) }}
+      {{- $text := required (printf "the settings refer to keys/%s: add --set-file keys.%s=FILE" $key $key) (get $v.keys $key) }}
       {{- $fields = append $fields (list "mindmesh-keys" $key $text) }}
       {{- $used = append $used $key }}
     {{- end }}
@@ -148,8 +148,8 @@ once, so that all templates see the same random secret.
 {{- end }}
 
 {{/*
-Sets `workloads`, and `replaced`: installed ones that are no longer wanted. Helm would delete those at once, with the only
-copies of the events, so they stay until an upgrade finds their successors ready. `pending` names those that are not.
+Sets `workloads`, and `replaced`: installed workloads that are obsolete. Helm would delete them at once, with the only
+copies of the events, so they are kept until an upgrade finds their successors ready. `pending` lists the unready ones.
 */}}
 {{- define "mindmesh.resolveWorkloads" }}
   {{- $v := .Values.resolved }}
