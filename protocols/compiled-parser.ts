@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { describeZodError } from './zod-error.ts';
 
 /** A valid value, or why it was rejected. */
 export type ParseResult<T> =

@@ -1,4 +1,4 @@
-import type { z } from 'zod';
+import type * as z from 'zod';
 import { plural } from '../lib/plural.ts';
 
 const MAX_ISSUES = 3;

@@ -7,6 +7,7 @@ import { PresenceSchema } from '../../../protocols/presence.ts';
 import { type MeshRecord, parseRecord, RecordSchema, type RecordType } from '../../../protocols/records/record.ts';
 import { HeadsSchema, LogFrameSchema } from '../../../protocols/wire/log-sync.ts';
 import { OfferSchema } from '../../../protocols/work/dispatch.ts';
+import { describeZodError } from '../../../protocols/zod-error.ts';
 import { ROWS } from '../../../roles/replica/tables/rows.ts';
 import * as agent from '../../fakes/agent-records.ts';
 import { cardOf, epochNumber, peerNamed, presenceOf } from '../../fakes/cards.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { z } from 'zod';
+import * as z from 'zod';
 import { describeZodError } from '../../../protocols/zod-error.ts';
 
 const CASES: readonly (readonly [schema: z.ZodType, value: unknown, expected: string])[] = [
