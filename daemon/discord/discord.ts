@@ -75,12 +75,12 @@ export class Discord {
     });
     const parsed = schema.safeParse(reply);
     if (parsed.success) return parsed.data;
-    throw new MeshError('discord-unavailable', { request, problem: 'its response does not have the documented form' });
+    throw new MeshError('discord-unavailable', { request, problem: 'the response has an unexpected format' });
   }
 
   #rateLimitError(request: string, remainingMs: number, cause?: unknown): MeshError {
     const retryAt = Math.ceil(this.#clock.wall() + remainingMs);
-    const problem = `its rate limit ends at ${new Date(retryAt).toISOString()}`;
+    const problem = `rate limited until ${new Date(retryAt).toISOString()}`;
     return new MeshError('discord-unavailable', { request, problem }, { retryAt, cause });
   }
 }

@@ -21,15 +21,15 @@ const MessageSchema = z.object({
 });
 const NamedSchema = z.object({ id: IdSchema, name: z.string().nullish() });
 
-/** Number of recent messages that are searched: the maximum of one request. */
+/** Number of recent messages to search: the most that one request returns. */
 const MAX_MESSAGES = '100';
 /** https://discord.com/developers/docs/resources/message#embed-object-embed-limits */
 const MAX_TITLE_CHARS = 256;
 const MAX_TEXT_CHARS = 4_096;
 
 /**
- * Posts messages to a Discord channel (E2). The key is the nonce, which keeps Discord from creating a duplicate for
- * some minutes. It is also in the footer, where it is found later.
+ * Posts messages to a Discord channel (E2). The effect key is the nonce, so Discord deduplicates the message for a few
+ * minutes. The key is also in the footer, where later lookups find it.
  * https://discord.com/developers/docs/resources/message#create-message
  */
 class NoticeEffect implements ConvergingAdapter {
@@ -76,7 +76,7 @@ class NoticeEffect implements ConvergingAdapter {
     return this.#change('delete', target, id, { signal });
   }
 
-  /** Does nothing if the message is gone. */
+  /** Does nothing if the message was deleted. */
   async #change(method: 'patch' | 'delete', target: EffectTarget, id: string, call: DiscordCall): Promise<void> {
     const path = `${messagesPath(await this.#resolveChannel(target, call.signal))}/${id}` as const;
     await this.#discord.request(method, path, z.unknown(), call).catch((error: unknown) => {

@@ -7,7 +7,7 @@ export function hasBinaryName({ path }: Pick<ChangedFile, 'path'>): boolean {
   return BINARY_NAME.test(path);
 }
 
-/** Returns about how many bytes a comparison takes in a cache. */
+/** Estimates the size of a cached comparison in bytes. */
 export function estimateSize({ files, commits }: Comparison): number {
   const texts = [...files.items.map(({ path, patch = '' }) => path + patch), ...commits.items.map((c) => c.message)];
   return texts.reduce((sum, text) => sum + text.length + 200, 0);

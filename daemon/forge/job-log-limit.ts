@@ -1,5 +1,5 @@
 const LOG_PATH = /\/actions\/jobs\/\d+\/logs$/;
-/** A log may have gigabytes, and says at its end why the job failed. */
+/** A log can be gigabytes long, and the cause of a failure is at its end. */
 const MAX_LOG_BYTES = 256 * 2 ** 10;
 
 /** Returns a `fetch` that holds only the last lines of a job's log in memory. */
@@ -12,7 +12,7 @@ export function limitJobLogs(send: typeof fetch): typeof fetch {
       isCut ||= tail.length + chunk.length > MAX_LOG_BYTES;
       tail = Buffer.concat([tail, chunk]).subarray(-MAX_LOG_BYTES);
     }
-    // Half a line may hold half a secret, which no mask recognises.
+    // Drop the partial first line: it may hold part of a secret, which masking would miss.
     const text = tail.subarray(isCut ? tail.indexOf('\n') + 1 : 0).toString();
     return new Response(text, { headers: { 'content-type': 'text/plain; charset=utf-8' } });
   };

@@ -1,6 +1,6 @@
 import type { RestApi } from './rest.ts';
 
-/** What an effect needs to recognise its own earlier writes. */
+/** The API and identity that an effect needs to recognise its own earlier writes. */
 export interface OwnAccount {
   readonly api: RestApi;
   /** Returns the login; undefined if the forge does not reveal it. */

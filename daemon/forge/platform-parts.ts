@@ -4,10 +4,10 @@ import type { Runtime } from '../../roles/ports/runtime.ts';
 
 export interface PlatformParts {
   readonly runtime: Pick<Runtime, 'monotonic' | 'log'>;
-  /** Version of this build, for the user agent. */
+  /** The mindmesh version, for the user agent. */
   readonly version: string;
   /** Registers a token as a secret of this node, so that it is masked. Returns the token. */
   readonly learnSecret: (secret: string) => string;
-  /** Creates what reads the diffs that the API omits. */
+  /** Creates the git reader for diffs that the API omits. */
   readonly createDiffs: (siteUrl: string, git: GitAuth) => Diffs;
 }

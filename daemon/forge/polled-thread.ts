@@ -9,7 +9,7 @@ import { IdSchema } from './rest.ts';
 export const POLL_LIMITS = { openPulls: 1_000, updates: 10_000, entries: 3_000, checks: 1_000 } as const;
 
 export const TimeSchema = z.iso.datetime({ offset: true });
-/** Null for an account that was deleted. */
+/** Null for a deleted account. */
 export const AccountSchema = z.looseObject({ login: z.string() }).nullish();
 export type Account = z.infer<typeof AccountSchema>;
 
@@ -57,7 +57,7 @@ export interface Push {
   readonly by: Account;
   /** Whether it came after the pull request was opened. */
   readonly isAfterOpening: boolean;
-  /** Absent if the forge does not show its record of the push. */
+  /** Absent if the forge has no visible record of the push. */
   readonly at?: number;
 }
 
@@ -99,7 +99,7 @@ export function toStatusAct(status: z.infer<typeof StatusSchema>, getRepository:
   };
 }
 
-/** What a thread was like right after an act, as far as the act itself tells. */
+/** The state of a thread right after each change, as far as the change implies it. */
 const STATE_AFTER = {
   labeled: {},
   unlabeled: {},
@@ -143,7 +143,7 @@ export class ThreadActs {
   reviewComment(comment: Comment, publishedAt: number): Act {
     const webhook = { name: 'pull_request_review_comment', payload: { pull_request: this.#thread } };
     const at = Math.max(publishedAt, Date.parse(comment.created_at));
-    // A push that outdates the comment may update it too, so later updates are no acts.
+    // A push that outdates the comment may update it too, so later updates are not reported.
     return { ...this.#toCommentAct(webhook, comment, at), id: `review comment ${comment.id}`, at };
   }
 
@@ -163,16 +163,17 @@ export class ThreadActs {
     return {
       ...entries,
       describeOpening: async () => {
-        // The event carries the current head. Who may push to a member's fork does not get the member's standing (T6).
+        // The event carries the current head. Someone who pushes to a member's fork does not inherit the member's
+        // association (T6).
         const push = isFork ? await findPush() : undefined;
-        const standing = push?.isAfterOpening && push.by?.login !== user?.login && { author_association: 'UNKNOWN' };
-        return this.#describe({ action: 'opened', sender: user }, { updated_at: created_at, ...standing });
+        const association = push?.isAfterOpening && push.by?.login !== user?.login && { author_association: 'UNKNOWN' };
+        return this.#describe({ action: 'opened', sender: user }, { updated_at: created_at, ...association });
       },
       describePush: async (before) => {
         const { by } = await findPush();
         const fields = { action: 'synchronize', before, after: head?.sha, sender: by };
-        const standing = isFork && by?.login !== user?.login && { author_association: 'UNKNOWN' };
-        return { ...this.#describe(fields, { ...standing }), isPusherKnown: Boolean(by) };
+        const association = isFork && by?.login !== user?.login && { author_association: 'UNKNOWN' };
+        return { ...this.#describe(fields, { ...association }), isPusherKnown: Boolean(by) };
       },
       describeHead: async () => {
         const { by, isAfterOpening, at } = await findPush();
@@ -196,7 +197,7 @@ export class ThreadActs {
     return { name, payload: { ...fields, [part]: { ...this.#thread, ...overrides }, repository: this.#repository } };
   }
 
-  /** The first text of an edited comment is gone, and others than its author can edit it: it is never a command. */
+  /** An edited comment is never a command: its original text is lost, and people other than its author can edit it. */
   #toCommentAct({ name, payload }: Webhook, comment: Comment, publishedAt: number): Act {
     const updatedAt = Date.parse(comment.updated_at);
     const isEdited = updatedAt > publishedAt;
@@ -211,7 +212,7 @@ export class ThreadActs {
   }
 }
 
-/** The API does not say who edited a text. That of a bot stays a bot's, so that no general answers it. */
+/** The API does not report who edited a text. An edit of a bot's text counts as the bot's, so no general responds. */
 function toUnknownEditor(author: Account): JsonObject {
   return author?.type === 'Bot' ? { sender: { type: 'Bot' } } : {};
 }

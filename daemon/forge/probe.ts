@@ -1,6 +1,6 @@
 import { hasCategory, type MeshError } from '../../protocols/errors.ts';
 
-/** Awaits a request that only tests a token, and returns the forge's refusal, if any. An outage is thrown. */
+/** Awaits a request that only tests a token, and returns the forge's rejection, if any. Throws on an outage. */
 export async function probe(request: Promise<unknown>): Promise<MeshError | undefined> {
   try {
     await request;

@@ -32,8 +32,8 @@ export const IdSchema = z.union([z.int(), z.bigint()]);
 export type Id = z.infer<typeof IdSchema>;
 
 /**
- * Validates what other parts of mindmesh pass to an effect. A failure is a bug, so a retry does not help. @throws
- * MeshError `effect-invalid`
+ * Validates the input of an effect. A failure is a bug, so a retry does not help.
+ * @throws MeshError `effect-invalid`
  */
 export function decodeInput<T>(kind: string, schema: z.ZodType<T>, value: unknown): T {
   const parsed = schema.safeParse(value);
@@ -62,7 +62,7 @@ export function toIssueParameters({ repository, number }: IssueRef) {
   return { ...splitRepository(repository), issue_number: number };
 }
 
-/** Returns undefined if the forge answers that the object does not exist. */
+/** Returns undefined if the object does not exist. */
 export async function ifFound<T>(request: Promise<T>): Promise<T | undefined> {
   try {
     return await request;
@@ -83,7 +83,7 @@ export function byId(a: { readonly id: Id }, b: { readonly id: Id }): number {
 
 const MAX_MESSAGE_CHARS = 300;
 
-/** Makes one short line of a server's message. */
+/** Collapses a server's message into one short line. */
 export function truncateMessage(text: string): string {
   const line = text.replaceAll(/\s+/g, ' ').trim();
   return line.length <= MAX_MESSAGE_CHARS ? line : `${line.slice(0, MAX_MESSAGE_CHARS)}…`;

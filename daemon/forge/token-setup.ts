@@ -18,11 +18,11 @@ const HookSchema = z.object({
   config: z.object({ url: z.string().default('') }),
 });
 
-/** What differs between forges. */
+/** The forge-specific parts of the setup. */
 interface SetupDialect {
   /** Fields of a new webhook. */
   readonly webhook: RestParameters;
-  /** Events without which pull requests or commands are missed, as the list of webhooks names them. */
+  /** Events needed to receive pull requests and commands, named as in the webhook list. */
   readonly requiredEvents: readonly string[];
   readonly checkToken: TokenCheck;
 }

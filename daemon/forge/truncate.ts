@@ -18,5 +18,5 @@ export function truncateCheckSummary(text: string): string {
 
 /** Code is not sanitized, so truncation must never turn it into prose. */
 function truncate(text: string, maxChars: number): string {
-  return text.length <= maxChars ? text : `${clipMarkdown(text, maxChars).slice(0, -1).trimEnd()}\n\n… (cut)`;
+  return text.length <= maxChars ? text : `${clipMarkdown(text, maxChars).slice(0, -1).trimEnd()}\n\n… (truncated)`;
 }

@@ -9,8 +9,8 @@ const BranchSchema = z.object({ effective_branch_protection_name: z.string() });
 const ProtectionSchema = z.object({ block_on_outdated_branch: z.boolean() });
 
 /**
- * Gitea also calls a draft unmergeable, and what it is still checking. So a conflict is believed only if both sides
- * changed the same part of a file.
+ * Gitea also reports drafts and pull requests that it is still checking as unmergeable. So a conflict counts only if
+ * both sides changed the same part of a file.
  */
 export async function readBaseLag(
   { api, diffs }: { readonly api: RestApi; readonly diffs: GiteaDiffs },
@@ -31,7 +31,7 @@ export async function readBaseLag(
   return isConflict || isStrict ? { isConflict, tip, mergeBase } : undefined;
 }
 
-/** Only administrators see the rule of a branch. */
+/** Only administrators can read branch protection rules. */
 async function requiresUpToDate(
   api: RestApi,
   repository: string,

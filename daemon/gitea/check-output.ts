@@ -16,7 +16,7 @@ const JobSchema = z.object({ id: z.int(), name: z.string(), conclusion: z.string
 const MAX_RUNS = 50;
 const MAX_JOBS = 256;
 
-/** Reads the end of the log of a failed job of Actions. Other statuses have nothing more than their summary. */
+/** Reads the end of the log of a failed Actions job. Other statuses have only a summary. */
 export async function readCheckOutput(api: RestApi, check: CheckName, signal: AbortSignal): Promise<CheckOutput> {
   const log = await ifVisible(readJobLog(api, check, signal));
   return { text: '', annotations: [], ...(log && { log: log.replaceAll(/^\d{4}-\d\d-\d\dT[\d:.]+Z /gm, '') }) };

@@ -12,11 +12,11 @@ import { MAX_PAGES, readPageSize, toTooManyPagesError } from './pages.ts';
 import { UserSchema } from './shapes.ts';
 
 export interface GiteaOptions {
-  /** Web address of the server. */
+  /** Base URL of the server. */
   readonly url: string;
-  /** Absent: only what is public can be read. */
+  /** Without a token, only public data can be read. */
   readonly token?: Secret;
-  /** Timeout of one attempt. Milliseconds, default 60 000: Gitea runs git while it answers. */
+  /** Timeout of one attempt. Milliseconds, default 60 000, because Gitea runs git during requests. */
   readonly timeoutMs?: number;
   /** Base delay of the retry backoff. Milliseconds, default 1 000. */
   readonly retryBaseMs?: number;
@@ -40,7 +40,7 @@ export class GiteaClient implements RestApi {
   readonly #options: GiteaOptions;
   readonly #apiUrl: string;
   readonly #version: string;
-  /** By the state of the token, which is replaced with it: a new token may be another account's. */
+  /** Keyed by the token's state, which is replaced with the token: a new token may belong to another account. */
   readonly #logins = new WeakMap<object, string>();
 
   constructor(options: GiteaOptions, { version }: { readonly version: string }) {
@@ -78,8 +78,8 @@ export class GiteaClient implements RestApi {
   }
 
   /**
-   * Gitea drops hidden items after it has cut the page. Some lists ignore paging, and some count only their page. So
-   * neither a short page nor the total alone proves the end. A timeline has both faults: see `listTimelineEntries`.
+   * Gitea filters hidden items after paginating. Some lists ignore pagination, and some count only the current page. So
+   * neither a short page nor the total alone proves the end. Timelines have both quirks: see `listTimelineEntries`.
    */
   async fetchAll<T>(options: PaginationOptions<T>, signal?: AbortSignal): Promise<Listing<T>> {
     const { route, parameters, schema, limit = Number.POSITIVE_INFINITY, listField } = options;
@@ -103,7 +103,7 @@ export class GiteaClient implements RestApi {
   async isPublic(route: string, parameters: RestParameters, signal: AbortSignal): Promise<boolean> {
     const anonymous = new GiteaClient({ ...this.#options, token: undefined }, { version: this.#version });
     try {
-      // A sign-in page is text.
+      // A sign-in page is returned as text.
       return typeof (await ifVisible(anonymous.request(route, parameters, signal)))?.data === 'object';
     } catch (error) {
       if (hasCode(error, 'gitea-unauthorized')) return false;
@@ -148,9 +148,12 @@ export class GiteaClient implements RestApi {
 function buildRequest(route: string, parameters: RestParameters): RequestInit & { readonly path: string } {
   const [method = '', template = ''] = route.split(' ');
   const path = template.replaceAll(/\{(\w+)\}/g, (_, name: string) => encodeURIComponent(String(parameters[name])));
-  // A URL would resolve these to another route.
+  // URL normalisation would turn these into another route.
   if (/\/\.\.?(\/|$)/.test(path)) {
-    throw new MeshError('gitea-not-found', { request: `${method} ${path}`, problem: '. and .. are no names' });
+    throw new MeshError('gitea-not-found', {
+      request: `${method} ${path}`,
+      problem: '"." and ".." are not valid names',
+    });
   }
   const rest = Object.entries(parameters).filter(
     ([name, value]) => value !== undefined && !template.includes(`{${name}}`),
@@ -167,7 +170,7 @@ async function readBody(response: Response, request: string): Promise<unknown> {
   for await (const chunk of response.body ?? []) {
     bytes += chunk.length;
     if (bytes > MAX_REPLY_BYTES) {
-      throw new MeshError('gitea-nonsense', { request, problem: `it has more than ${MAX_REPLY_BYTES} bytes` });
+      throw new MeshError('gitea-nonsense', { request, problem: `the response exceeds ${MAX_REPLY_BYTES} bytes` });
     }
     chunks.push(chunk);
   }

@@ -3,12 +3,12 @@ import { isUnavailable } from '../../roles/policy/failure.ts';
 import type { Clone } from '../../roles/ports/forge/clones.ts';
 import type { GitObjects, ListedCommit, NewCommit, TreeEntry } from '../forge/branches/git-objects.ts';
 
-/** How far below a tip an earlier commit is looked for. */
+/** How many commits below a tip are searched for an earlier commit. */
 const MAX_DEPTH = 1_000;
 const NO_OBJECT = '0'.repeat(40);
 const PUSH_REFUSED = /failed to push some refs|returned error: 403/;
 
-/** Builds commits in a clone that has trees but no files, and pushes them. */
+/** Builds commits in a blobless clone, and pushes them. */
 export class CloneObjects implements GitObjects {
   readonly #clone: Clone;
   readonly #fetched = new Set<string>();
@@ -21,7 +21,7 @@ export class CloneObjects implements GitObjects {
 
   async commit(sha: string): ReturnType<GitObjects['commit']> {
     await this.#fetch(sha);
-    // Only the raw text has the parents that a shallow clone lacks.
+    // In a shallow clone, only the raw object lists the parents.
     const [header = ''] = (await this.#clone.run(['cat-file', 'commit', sha])).split('\n\n', 1);
     const [tree = '', ...parents] = header.match(/(?<=^(?:tree|parent) )\w+$/gm) ?? [];
     return { tree: { sha: tree }, parents: parents.map((parent) => ({ sha: parent })) };
@@ -144,12 +144,11 @@ export class CloneObjects implements GitObjects {
 function invalidPathError(path: string): MeshError {
   return new MeshError('effect-invalid', {
     kind: 'branch',
-    problem: `git does not take the path ${JSON.stringify(path)}`,
+    problem: `git rejects the path ${JSON.stringify(path)}`,
   });
 }
 
 function refusedPushError(branch: string, problem: string): MeshError {
-  const fix =
-    'Check that the account of gitea.token may write to the repository, and that no rule protects the branch.';
+  const fix = 'Grant the account of gitea.token write access to the repository, and check the branch protection rules.';
   return new MeshError('gitea-forbidden', { request: `a push to ${branch}`, problem }, { fix });
 }

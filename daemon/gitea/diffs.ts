@@ -15,7 +15,7 @@ const CACHE_BYTES = 32 * 2 ** 20;
 const SHA = /^[0-9a-f]{40}$/;
 const NewestCommitSchema = z.tuple([z.object({ sha: z.string() })]);
 
-/** Compares commits with git. Gitea's API has patches only for what a pull request shows at the moment. */
+/** Compares commits with git, because Gitea's API has patches only for the current diff of a pull request. */
 export class GiteaDiffs {
   readonly #api: RestApi;
   readonly #git: Diffs;

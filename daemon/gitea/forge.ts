@@ -63,7 +63,7 @@ const MAX_FILE_BYTES = 2 ** 20;
 /** A page has 1 000 entries by default. */
 const MAX_TREE_PAGES = 100;
 
-/** For a folder, Gitea returns a list. */
+/** For a directory, Gitea returns a list. */
 const ContentSchema = z.union([
   z.object({ type: z.string(), size: z.int(), content: z.string().nullish(), target: z.string().nullish() }),
   z.array(z.unknown()).transform(() => undefined),
@@ -120,7 +120,7 @@ export class GiteaForge implements Forge {
     return this.#diffs.compare(range, signal);
   }
 
-  /** Finds the pull request that a commit has merged, else the open ones whose head it is. */
+  /** Finds the pull request that was merged as this commit, or else the open ones whose head it is. */
   async pullRequestsOf(
     { repository, sha }: InRepository & { sha: string },
     signal: AbortSignal,
@@ -168,7 +168,7 @@ export class GiteaForge implements Forge {
   }
 
   async comments({ repository, number }: IssueRef, signal: AbortSignal): Promise<Listing<ForgeComment>> {
-    // This list has no pages.
+    // This list is not paginated.
     const comments = await this.#get(
       '/issues/{number}/comments',
       { repository, number },
@@ -217,7 +217,7 @@ export class GiteaForge implements Forge {
     return this.#permissions.permission(account, signal);
   }
 
-  /** Its owner or the whole server may hide a repository that is not marked private, so the public's view decides. */
+  /** The owner or the server may hide a repository that is not marked private, so anonymous access decides. */
   async isPrivate({ repository }: InRepository, signal: AbortSignal): Promise<boolean> {
     const found = await ifFound(this.#get('', { repository }, RepositorySchema, signal));
     if (found === undefined) return false;

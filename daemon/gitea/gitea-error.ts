@@ -3,7 +3,7 @@ import { errorMessage, hasCategory, hasCode, MeshError } from '../../protocols/e
 import { truncateMessage } from '../forge/rest.ts';
 
 const MessageSchema = z.object({ message: z.string().min(1) });
-/** Gitea's answer to the second of two simultaneous edits of a text. */
+/** Gitea's response to the second of two concurrent edits of a text. */
 const LOST_RACE = /is already changed/;
 const DEFAULT_WAIT_SECONDS = 60;
 const MAX_WAIT_SECONDS = 3_600;
@@ -40,7 +40,7 @@ export async function ifVisible<T>(request: Promise<T>): Promise<T | undefined> 
   }
 }
 
-/** Returns undefined if this server lacks the route. It answers 405 where the path matches another method's. */
+/** Returns undefined if the server does not support the route. It returns 405 if the path exists for another method. */
 export async function ifSupported<T>(request: Promise<T>): Promise<T | undefined> {
   try {
     return await request;

@@ -1,8 +1,8 @@
 import { parseEffectKey } from '../../protocols/effects/marker.ts';
 
 /**
- * What Gitea cannot store is kept in the marker of a text:
- * - attempt: names the request that wrote a review and its comments
+ * Data that Gitea cannot store is kept in the marker of a text:
+ * - attempt: identifies the request that wrote a review and its comments
  * - reply: id of the first comment of the thread
  * - resolved: the mesh has resolved the thread
  */

@@ -7,7 +7,7 @@ const MAX_PAGE_SIZE = 100;
 const SettingsSchema = z.object({ max_response_items: z.int().positive() });
 const pageSizes = new WeakMap<RestApi, number>();
 
-/** Gitea caps the size of a page without saying so in the response. Asks once for each client. */
+/** Gitea silently caps the page size. The limit is requested once per client. */
 export async function readPageSize(api: RestApi, signal = new AbortController().signal): Promise<number> {
   const size =
     pageSizes.get(api) ?? (await api.fetchOne('GET /settings/api', {}, SettingsSchema, signal)).max_response_items;
@@ -16,5 +16,5 @@ export async function readPageSize(api: RestApi, signal = new AbortController().
 }
 
 export function toTooManyPagesError(request: string): MeshError {
-  return new MeshError('gitea-nonsense', { request, problem: `it has more than ${MAX_PAGES} pages` });
+  return new MeshError('gitea-nonsense', { request, problem: `the list has more than ${MAX_PAGES} pages` });
 }

@@ -36,8 +36,8 @@ const ASSOCIATION_TTL_MS = 60_000;
 const CACHE_BYTES = 2 ** 20;
 
 /**
- * Finds out who may write to a repository. Gitea tells that only to its administrators, and even to them reports
- * `read` for a team that may write code. So the answer is deduced from what is visible; in doubt it is `read`.
+ * Determines who may write to a repository. Gitea reports that only to administrators, and even then reports `read`
+ * for a team that may write code. So the permission is deduced from what is visible, and is `read` when in doubt.
  */
 export class GiteaPermissions {
   readonly #parts: PermissionsParts;
@@ -47,7 +47,7 @@ export class GiteaPermissions {
     this.#parts = parts;
   }
 
-  /** Never cached: it decides who has a say. */
+  /** Never cached, because it decides who may approve. */
   async permission(account: Account, signal: AbortSignal): Promise<Permission | undefined> {
     const { api } = this.#parts;
     const place = splitRepository(account.repository);
@@ -63,7 +63,7 @@ export class GiteaPermissions {
     return !repository.private || (await this.#isListed('reviewers', account, signal)) ? 'read' : 'none';
   }
 
-  /** Only those who may write have an association. */
+  /** Only accounts with write permission have an association. */
   async association(account: Account, signal: AbortSignal): Promise<Association> {
     if (isSameLogin(account.login, splitRepository(account.repository).owner)) return 'OWNER';
     const key = `${account.repository} ${account.login}`;
@@ -78,7 +78,7 @@ export class GiteaPermissions {
 
   /**
    * Issues can be assigned to those who may write, but also to members of teams that may only read.
-   * @param isReported whether Gitea says `write`, which it also does for a team that may only write issues
+   * @param isReported whether Gitea reports `write`, which it also does for a team that may only write issues
    */
   async #deduceWriting(account: Account, isReported: boolean, signal: AbortSignal): Promise<WritingMode | undefined> {
     const { api, runtime } = this.#parts;
@@ -93,14 +93,14 @@ export class GiteaPermissions {
     for (const team of teams) memberships.set(team, await this.#isInTeam(team.id, account.login, signal));
     const proven = teams.flatMap((team) => (memberships.get(team) && toWritingMode(team)) || []);
     if (proven.length > 0) return proven.includes('admin') ? 'admin' : 'write';
-    // Teams that would explain what Gitea says of the account, though they may not write code.
+    // Teams without write access to code that would also explain what Gitea reports for the account.
     const doubts = teams.filter(
       (team) => !toWritingMode(team) && memberships.get(team) !== false && (!isReported || team.permission === 'write'),
     );
     if (doubts.length === 0 || (await this.#isOutsider(member, signal))) return 'write';
     if (!doubts.some((team) => memberships.get(team))) {
-      const fix = 'add the account of gitea.token to the teams that may write';
-      runtime.log.warn({ ...account, fix }, 'Gitea hides whether this account may write, so it counts as a reader');
+      const fix = 'add the account of gitea.token to the teams with write access';
+      runtime.log.warn({ ...account, fix }, 'cannot determine the permission of a Gitea account; assuming read-only');
     }
     return undefined;
   }

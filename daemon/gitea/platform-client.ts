@@ -15,11 +15,11 @@ export interface GiteaPlatformOptions extends Pick<Config, 'effects'> {
 }
 
 export interface GiteaPlatformParts extends PlatformParts {
-  /** Creates what pushes commits. Absent: this process writes no branches. */
+  /** Creates the clones that push commits. Absent if this process does not write branches. */
   readonly createClones?: (siteUrl: string, git: GitAuth) => Clones;
 }
 
-/** A process has only one, so that a diff is fetched once and reviews are written in turn. */
+/** Create only one per process, so that each diff is fetched once and reviews are written sequentially. */
 export function createPlatformClient(
   { gitea, effects }: GiteaPlatformOptions,
   token: Secret,
@@ -31,7 +31,7 @@ export function createPlatformClient(
   const git: GitAuth = {
     // Gitea accepts any user name with a token.
     credentials: async () => ({ username: 'x-access-token', password: parts.learnSecret(token.reveal()) }),
-    // No token can be limited to one repository.
+    // Gitea cannot limit a token to one repository.
     issueToken: async () => undefined,
   };
   const forge = new GiteaForge({ siteUrl }, { api, diffs: parts.createDiffs(siteUrl, git), runtime: parts.runtime });

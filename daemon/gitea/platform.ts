@@ -2,7 +2,7 @@ import type { Platform } from '../../roles/ports/forge/platform.ts';
 import { createGiteaAddresses } from './addresses.ts';
 import type { GiteaPlatformOptions, GiteaPlatformParts } from './platform-client.ts';
 
-/** Without a token, no module of the client is loaded. */
+/** The client's modules are loaded only if a token is configured. */
 export async function createGiteaPlatform(options: GiteaPlatformOptions, parts: GiteaPlatformParts): Promise<Platform> {
   const { url, token } = options.gitea;
   const platform = { name: 'Gitea', addresses: createGiteaAddresses(url) };

@@ -6,7 +6,7 @@ import { type GiteaPull, isFromFork, PullSchema } from './shapes.ts';
 
 export const REPOSITORY_PATH = '/repos/{owner}/{repo}';
 export const PULL_PATH = `${REPOSITORY_PATH}/pulls/{pull_number}`;
-/** Limit of lists. */
+/** Maximum length of a list. */
 export const MAX_ITEMS = 1_000;
 /** Otherwise Gitea runs git several times for each commit that it lists. */
 export const BARE_COMMITS = { stat: false, verification: false, files: false };
@@ -50,7 +50,7 @@ export async function listPullsBetween(
   filter: RestParameters,
   signal: AbortSignal,
 ): Promise<readonly GiteaPull[]> {
-  // The list has no filter for the head. This route returns only one, open or not, but often saves reading the list.
+  // The list cannot be filtered by head. This route returns only one match, but often saves reading the list.
   const pair = { ...splitRepository(repository), head, base };
   const any = await ifFound(api.fetchOne(`GET ${REPOSITORY_PATH}/pulls/{base}/{head}`, pair, z.object({}), signal));
   if (any === undefined) return [];

@@ -66,7 +66,7 @@ function toReviewThread({ root, replies, sha }: Thread, remark: string, self: st
     remark,
     isResolved: isResolvedByUs || Boolean(root.resolver),
     isAnswered: replies.some(({ user }) => !isSameLogin(user?.login, self)),
-    // Folding a thread that says it is resolved is no opinion about the remark.
+    // Collapsing a thread that is already marked as resolved is not feedback on the remark.
     ...(!isResolvedByUs && isPerson(root.resolver, self) && { isResolvedByPerson: true }),
     path: root.path,
     ...(root.position > 0 && { line: root.position }),

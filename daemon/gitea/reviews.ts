@@ -9,7 +9,7 @@ import { CommentSchema, type GiteaReview, ReviewSchema, UserSchema } from './sha
 import { listTimelineEntries } from './timeline-entries.ts';
 
 export const REVIEW_PATH = `${PULL_PATH}/reviews/{id}`;
-/** Also of comments on lines, and of the texts of reviews. */
+/** Also addresses line comments and review texts. */
 export const COMMENT_PATH = `${REPOSITORY_PATH}/issues/comments/{id}`;
 
 const LineCommentSchema = CommentSchema.extend({
@@ -33,7 +33,7 @@ export interface Thread {
 const TimelineEntrySchema = CommentSchema.extend({ type: z.string(), review_id: z.int() });
 export type ReviewText = z.infer<typeof TimelineEntrySchema>;
 
-/** Lowest id first. Includes requests for reviews, and our own pending one. */
+/** Lowest id first. Includes review requests and our own pending review. */
 export async function listReviews(api: RestApi, ref: IssueRef, signal: AbortSignal): Promise<readonly GiteaReview[]> {
   const pages = { route: `GET ${PULL_PATH}/reviews`, parameters: toPullParameters(ref), schema: ReviewSchema };
   return (await api.fetchAll(pages, signal)).items.toSorted(byId);
@@ -76,7 +76,7 @@ export async function listLineComments(
   );
 }
 
-/** Returns the threads of a pull request, oldest first. Gitea has none: it shows the comments on one line together. */
+/** Returns the threads of a pull request, oldest first. Gitea has no threads: it groups comments by line. */
 export async function listThreads(api: RestApi, ref: IssueRef, signal: AbortSignal): Promise<Listing<Thread>> {
   const reviews = (await listReviews(api, ref, signal)).filter((each) => !isPending(each) && each.comments_count > 0);
   const comments: (LineComment & { readonly sha: string })[] = [];
@@ -93,7 +93,7 @@ export async function listThreads(api: RestApi, ref: IssueRef, signal: AbortSign
   return { items: threads, cut: reviews.length > MAX_ITEMS };
 }
 
-/** Each remark of the mesh begins a thread. A reply from the web page joins the review that it answers. */
+/** Each of our remarks starts a thread. A reply from the web UI joins the review that it replies to. */
 function findThread(threads: readonly Thread[], comment: LineComment): Thread | undefined {
   if (parseRemarkId(comment.body) !== undefined) return undefined;
   const { path, position, original_position: oldLine, pull_request_review_id: review } = comment;

@@ -10,7 +10,7 @@ import type {
 
 // Schemas for the fields that are read from Gitea's responses, and their conversion to the port's types.
 
-/** No response of Gitea says how its author relates to the repository. */
+/** Gitea's responses have no author association. */
 type Unassociated<T> = Omit<T, 'association'>;
 
 /** Gitea's name for a deleted account, which nobody can register. */
@@ -24,7 +24,7 @@ const AuthoredSchema = z.object({
   body: z.string(),
 });
 
-/** What was migrated from another forge is listed under the account that migrated it, whoever wrote it. */
+/** Migrated content is listed under the account that migrated it, not under its real author. */
 export function toAuthor({ user, original_author: original }: Omit<z.infer<typeof AuthoredSchema>, 'body'>) {
   return { author: original ? GHOST : (user?.login ?? GHOST), isBot: user?.id === ACTIONS_USER_ID };
 }
@@ -32,7 +32,7 @@ export function toAuthor({ user, original_author: original }: Omit<z.infer<typeo
 export const RepositorySchema = z.object({
   private: z.boolean(),
   owner: UserSchema,
-  /** Of our own account. */
+  /** The permissions of our own account. */
   permissions: z.object({ admin: z.boolean() }).optional(),
 });
 
@@ -66,7 +66,7 @@ const BranchSchema = z.object({
 });
 export const PullSchema = ThreadSchema.extend({
   draft: z.boolean().default(false),
-  /** Also false for a draft, and while Gitea checks. */
+  /** Also false for a draft, and while Gitea checks for conflicts. */
   mergeable: z.boolean(),
   merged: z.boolean(),
   merge_commit_sha: z.string().nullish(),
@@ -84,7 +84,7 @@ export function toPullRequest(repository: string, pull: GiteaPull): Unassociated
     ...(base.repo?.archived === true && { locked: true }),
     draft,
     merged,
-    // `base.sha` follows its branch, which after the merge has the whole change.
+    // `base.sha` follows the base branch, which contains the whole change after the merge.
     base: { ref: base.ref, sha: merged || base.sha === '' ? pull.merge_base : base.sha },
     head: { ref: head.label || head.ref, sha: head.sha, ...(head.repo && !isAgit(pull) && { repository: source }) },
     ...(merged && mergeSha && { mergeSha }),
@@ -95,7 +95,7 @@ export function isFromFork({ base, head }: GiteaPull): boolean {
   return head.repo?.full_name !== base.repo?.full_name;
 }
 
-/** Any reader can open a pull request by a push to `refs/for/…`. It names the repository, but has no branch there. */
+/** Any reader can open a pull request by pushing to `refs/for/…`. Its head is in the repository, but is no branch. */
 function isAgit({ head }: GiteaPull): boolean {
   return head.label === '';
 }
@@ -113,7 +113,7 @@ export function toComment(comment: z.infer<typeof CommentSchema>): Unassociated<
   return { id: String(id), ...toAuthor(comment), body, createdAt, ...(editedAt !== createdAt && { editedAt }) };
 }
 
-/** Gitea writes times in the zone of its server, and roles compare them as texts. */
+/** Gitea uses the server's time zone, and roles compare times as strings. */
 function toUtc(time: string): string {
   return new Date(time).toISOString().replace('.000Z', 'Z');
 }
@@ -134,7 +134,7 @@ const REVIEW_STATES: Readonly<Record<string, ForgeReview['state']>> = {
   COMMENT: 'commented',
 };
 
-/** Returns undefined for a pending review, and for a request for one. */
+/** Returns undefined for a pending review or a review request. */
 export function toReview(review: GiteaReview): Unassociated<ForgeReview> | undefined {
   const { id, body, dismissed, commit_id: sha } = review;
   const state = REVIEW_STATES[review.state];
@@ -151,7 +151,7 @@ const CONCLUSIONS: Readonly<Record<string, string>> = { error: 'failure', warnin
 
 export function toCheck(siteUrl: string, check: z.infer<typeof StatusSchema>): ForgeCheck {
   const { context: name, status, description: summary, target_url: target } = check;
-  // The links of Actions are relative.
+  // Links to Actions are relative.
   const url = target && URL.parse(target, siteUrl)?.href;
   const details = { ...(summary && { summary }), ...(url && { url }) };
   if (status === 'pending') return { name, status: 'in_progress', ...details };

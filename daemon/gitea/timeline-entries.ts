@@ -18,9 +18,9 @@ const ROUTE = `GET ${REPOSITORY_PATH}/issues/{issue_number}/timeline`;
 const SPARE_PAGES = 2;
 
 /**
- * Returns the timeline of an issue or pull request, oldest first. Gitea cuts a page first and then drops the hidden
- * entries, among them all comments on lines, and its total counts only that page. So an empty page is the end only
- * once the pages have had more gaps than hidden entries can explain.
+ * Returns the timeline of an issue or pull request, oldest first. Gitea paginates first and then drops hidden entries,
+ * including all line comments, and its total counts only the current page. So an empty page marks the end only when
+ * the pages have had more gaps than hidden entries can explain.
  */
 export async function listTimelineEntries<T>(
   api: RestApi,
@@ -48,7 +48,7 @@ export async function listTimelineEntries<T>(
   throw toTooManyPagesError(ROUTE);
 }
 
-/** An issue has no such route. */
+/** Returns 0 for an issue, which has no reviews. */
 async function countLineComments(api: RestApi, ref: IssueRef, signal: AbortSignal): Promise<number> {
   const pages = { route: `GET ${PULL_PATH}/reviews`, parameters: toPullParameters(ref), schema: ReviewSchema };
   const reviews = await ifVisible(api.fetchAll(pages, signal));

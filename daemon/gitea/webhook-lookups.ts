@@ -9,7 +9,7 @@ const EntrySchema = z.object({
   id: z.int(),
   type: z.string(),
   user: UserSchema.nullish(),
-  /** Of a label: `1` if it was added. */
+  /** For a label: `1` if it was added. */
   body: z.string(),
   created_at: z.string(),
   html_url: z.string(),

@@ -12,12 +12,12 @@ export function createGitHubAddresses(apiUrl: string): ForgeAddresses {
 }
 
 /**
- * Returns the address of the site that belongs to a REST API: `/api/v3` is GitHub Enterprise Server's, `api.` the
- * cloud's. https://docs.github.com/enterprise-server/rest/quickstart
+ * Returns the URL of the site that belongs to a REST API: GitHub Enterprise Server uses the path `/api/v3`, the cloud
+ * the subdomain `api.`. https://docs.github.com/enterprise-server/rest/quickstart
  */
 export function toSiteUrl(apiUrl: string): string {
   const { protocol, host, pathname } = new URL(apiUrl);
-  const folder = pathname.replace(/\/$/, '');
-  if (folder.endsWith('/api/v3')) return `${protocol}//${host}${folder.slice(0, -'/api/v3'.length)}`;
-  return `${protocol}//${host.replace(/^api\./, '')}${folder}`;
+  const path = pathname.replace(/\/$/, '');
+  if (path.endsWith('/api/v3')) return `${protocol}//${host}${path.slice(0, -'/api/v3'.length)}`;
+  return `${protocol}//${host.replace(/^api\./, '')}${path}`;
 }

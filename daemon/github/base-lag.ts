@@ -18,7 +18,7 @@ const PullSchema = z.object({
 const ComparisonSchema = z.object({ base_commit: ShaSchema, merge_base_commit: ShaSchema });
 
 /**
- * The state is `behind` only if a rule of the base demands an up-to-date branch.
+ * The state is `behind` only if a rule of the base branch requires an up-to-date branch.
  * https://docs.github.com/rest/guides/using-the-rest-api-to-interact-with-your-git-database#checking-mergeability-of-pull-requests
  */
 export async function readBaseLag(

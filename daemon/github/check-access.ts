@@ -11,7 +11,7 @@ const CHECKS_ROUTE = /^GET .*\/check-(?:runs|suites)$/;
 
 /**
  * Returns a client that remembers where GitHub refuses to list check runs and suites, as it does for every fine-grained
- * token in a private repository. It repeats the refusal without a request, until a new key or `RETRY_MS`.
+ * token in a private repository. It rethrows the error without a request until the key changes or `RETRY_MS` passes.
  */
 export function rememberCheckRefusals(
   github: GitHub,
@@ -22,7 +22,7 @@ export function rememberCheckRefusals(
     key.state.checkRefusals ??= new Map();
     const refusals = key.state.checkRefusals;
     if (!refusals.has(repository))
-      runtime.log.warn({ repository, problem: error.message }, 'cannot read check runs: only commit statuses count');
+      runtime.log.warn({ repository, problem: error.message }, 'cannot read check runs; using only commit statuses');
     refusals.set(repository, { error, retryAt: runtime.monotonic() + RETRY_MS });
     const [oldest] = refusals.keys();
     if (oldest !== undefined && refusals.size > MAX_REPOSITORIES) refusals.delete(oldest);

@@ -29,7 +29,7 @@ const AnnotationsSchema = z.array(
 );
 
 /**
- * Reads what a check run says besides its summary. A status has nothing more.
+ * Reads the text, annotations and log of a check run. A commit status has none of them.
  * https://docs.github.com/rest/checks/runs#list-check-run-annotations
  */
 export async function readCheckOutput(
@@ -48,7 +48,7 @@ export async function readCheckOutput(
   const annotations = decodeReply(AnnotationsSchema, reply, ANNOTATIONS)
     .toSorted((a, b) => Number(b.annotation_level === 'failure') - Number(a.annotation_level === 'failure'))
     .map(({ path, start_line: line, message }) => ({ path, line, message: message ?? '' }));
-  // A job of Actions has the id of its check run.
+  // An Actions job has the same id as its check run.
   const isJob = run.app?.slug === 'github-actions';
   const log = isJob ? await readJobLog(github, { ...place, job_id: run.id }, signal) : undefined;
   return { text: run.output?.text ?? '', annotations, ...(log !== undefined && { log }) };
@@ -56,7 +56,7 @@ export async function readCheckOutput(
 
 /**
  * Returns the log up to its last error, after which the runner only cleans up. Undefined if it cannot be read: that
- * needs a permission of its own, and a way to the storage that GitHub redirects to.
+ * needs its own permission, and network access to the storage that GitHub redirects to.
  * https://docs.github.com/rest/actions/workflow-jobs#download-job-logs-for-a-workflow-run
  */
 async function readJobLog(github: GitHub, job: GitHubParameters, signal: AbortSignal): Promise<string | undefined> {

@@ -75,7 +75,7 @@ export class GitHubClient implements GitHub {
   readonly #parts: OctokitParts;
   /** Owner of repositories → the App's installation for that owner. */
   readonly #installations = new Map<string, Promise<number>>();
-  /** By installation; undefined for the token, or the App itself. */
+  /** Keyed by installation id; undefined for a token or the App itself. */
   readonly #octokits = new Map<number | undefined, { readonly secret: string; readonly octokit: Octokit }>();
 
   constructor(options: GitHubOptions, parts: GitHubParts) {
@@ -97,7 +97,7 @@ export class GitHubClient implements GitHub {
   }
 
   /**
-   * Returns a token for git. The token of an App opens only the contents of this repository and is valid for at least
+   * Returns a token for git. An App's token is limited to the contents of this repository and is valid for at least
    * half an hour (T7). A configured token is returned unchanged, because it cannot be restricted.
    * @param repository `owner/name`
    * @throws MeshError as `request`, and `github-permission-missing`

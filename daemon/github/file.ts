@@ -25,8 +25,8 @@ const DirectorySchema = z.object({ tree: z.array(EntrySchema) });
 const BlobSchema = z.object({ content: z.string() });
 
 /**
- * Reads a file without following a symbolic link. GitHub answers for a link to a file with the content of that file,
- * under the id of the link: https://docs.github.com/rest/repos/contents#get-repository-content
+ * Reads a file without following symbolic links. For a link to a file, GitHub returns the content of the target with
+ * the id of the link: https://docs.github.com/rest/repos/contents#get-repository-content
  */
 export async function readFile(
   github: GitHub,

@@ -56,12 +56,12 @@ export class GitData implements GitObjects {
 
   async writeTree(parent: string, entries: readonly TreeEntry[]): Promise<string> {
     const { tree: base } = await this.commit(parent);
-    // GitHub refuses an empty list of entries.
+    // GitHub rejects an empty list of entries.
     return entries.length === 0 ? base.sha : (await this.#createTree(base.sha, entries)).sha;
   }
 
   /**
-   * Creates a commit. Without an author GitHub names the caller, and signs the commit if that is an App.
+   * Creates a commit. Without an author, GitHub uses the caller, and signs the commit if the caller is an App.
    * https://docs.github.com/authentication/managing-commit-signature-verification/about-commit-signature-verification#signature-verification-for-bots
    */
   writeCommit({ author, ...commit }: NewCommit): Promise<z.infer<typeof CreatedCommitSchema>> {
@@ -70,7 +70,7 @@ export class GitData implements GitObjects {
   }
 
   /**
-   * Lists the commits that `tip` has and `base` lacks, oldest first.
+   * Lists the commits in `base..tip`, oldest first.
    * https://docs.github.com/rest/commits/commits#compare-two-commits
    */
   async listCommitsSince(base: string, tip: string): Promise<readonly ListedCommit[]> {
@@ -85,7 +85,7 @@ export class GitData implements GitObjects {
     try {
       return await this.#request('POST /repos/{owner}/{repo}/git/trees', { base_tree: base, tree: entries }, ShaSchema);
     } catch (error) {
-      // GitHub answers 403 to an App and 404 to a token without the scope `workflow`.
+      // GitHub returns 403 to an App and 404 to a token without the scope `workflow`.
       const isDenied = hasCode(error, 'github-forbidden') || hasCode(error, 'github-not-found');
       if (!isDenied || !entries.some(({ path }) => path.startsWith(WORKFLOWS_DIR))) throw error;
       throw workflowsPermissionError(`${this.#repoRef.owner}/${this.#repoRef.repo}`, error);
@@ -98,7 +98,7 @@ export class GitData implements GitObjects {
   }
 
   /**
-   * Whether the tip contains the commit and further ones after it.
+   * Whether the commit is a proper ancestor of the tip.
    * https://docs.github.com/rest/commits/commits#compare-two-commits
    */
   async isAncestor(sha: string, tip: string): Promise<boolean> {

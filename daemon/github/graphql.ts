@@ -11,7 +11,7 @@ const MUTATION_INPUT_TYPES = {
   resolveReviewThread: 'ResolveReviewThreadInput',
 } as const;
 
-/** A timeout comes as 502, or as 200 with this error. Errors in the query itself have no type either. */
+/** A timeout arrives as 502, or as 200 with this message. Query errors have no type either, so the text decides. */
 const TIMEOUT_MESSAGE = /something went wrong while executing|respond to your request in time/i;
 
 const ErrorsSchema = z.object({

@@ -10,7 +10,7 @@ const QueuedSchema = z.object({ data: z.object({ node: z.object({ isInMergeQueue
 /** There is no commit yet: the queue merges later, or not at all. */
 const QUEUED = { id: 'in the merge queue' };
 
-/** Whether GitHub refused a merge because its branch accepts changes only from a queue. */
+/** Whether GitHub rejected a merge because the branch requires a merge queue. */
 export function isQueueRequired(error: unknown): boolean {
   return hasCode(error, 'github-refused') && error.facts.status === 405 && /merge queue/i.test(error.message);
 }

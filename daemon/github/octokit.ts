@@ -17,18 +17,18 @@ export type Credential =
 
 export interface OctokitParts {
   readonly log: Logger;
-  /** Version of this build, for the user agent that GitHub requires. */
+  /** The mindmesh version, for the user agent that GitHub requires. */
   readonly version: string;
   readonly clock: Pick<Runtime, 'after' | 'monotonic' | 'wall'>;
   readonly etags: ConditionalFetch;
 }
 
 /**
- * Later versions lack fields that are read here, such as `merge_commit_sha`. Every Enterprise Server with versions (3.9
+ * Later versions drop fields that are read here, such as `merge_commit_sha`. Every Enterprise Server with versions (3.9
  * and later) has this one, and older ones ignore the header. https://docs.github.com/rest/about-the-rest-api/api-versions
  */
 const API_VERSION = '2022-11-28';
-/** GitHub times out a request after 10 s; a slow connection needs some more. */
+/** GitHub times out a request after 10 s. The rest is for slow connections. */
 const TIMEOUT_MS = 30_000;
 /** Backoff delays for retrying a failed read, in multiples of `retryBaseMs`. */
 const BACKOFF_FACTORS = [1, 4];

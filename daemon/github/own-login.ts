@@ -9,10 +9,10 @@ import { decodeReply } from './reply.ts';
 const UserSchema = z.object({ login: z.string() });
 const AppSchema = z.object({ slug: z.string() });
 
-/** Returns the login of our own account at GitHub. */
+/** Returns the login of our own account on GitHub. */
 export type OwnLogin = () => Promise<string | undefined>;
 
-/** What an effect needs to recognise its own earlier writes. */
+/** The client and identity that an effect needs to recognise its own earlier writes. */
 export interface OwnParts {
   readonly github: GitHub;
   readonly self: OwnLogin;

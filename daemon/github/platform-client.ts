@@ -13,7 +13,7 @@ export interface PlatformOptions extends Pick<Config, 'github' | 'effects'> {
   readonly sweptHooks: readonly SweepTarget[];
 }
 
-/** A process has only one, so that rate limits are shared and a diff is fetched once. */
+/** Create only one per process, so that rate limits are shared and each diff is fetched once. */
 export function createPlatformClient(
   options: PlatformOptions,
   { runtime, version, learnSecret, createDiffs }: PlatformParts,

@@ -3,7 +3,7 @@ import type { PlatformParts } from '../forge/platform-parts.ts';
 import { createGitHubAddresses } from './addresses.ts';
 import type { PlatformOptions } from './platform-client.ts';
 
-/** Without a token or an App, no module of the client is loaded. */
+/** The client's modules are loaded only if a token or an App is configured. */
 export async function createGitHubPlatform(options: PlatformOptions, parts: PlatformParts): Promise<Platform> {
   const { baseUrl, token, app } = options.github;
   const platform = { name: 'GitHub', addresses: createGitHubAddresses(baseUrl) };

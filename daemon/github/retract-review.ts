@@ -46,11 +46,11 @@ async function retract(github: GitHub, review: ReviewParameters, signal: AbortSi
     );
   }
   await minimizeReview(github, { owner, repo }, node_id, signal);
-  // Must be the last step: without its marker the review is not looked at again.
+  // Must be the last step: without its marker, the review is no longer listed.
   await github.request(`PUT ${REVIEW_PATH}`, { ...review, body: RETRACTION_NOTE }, signal);
 }
 
-/** Servers that cannot minimise the review show it with the text that explains it. */
+/** If the server cannot minimise the review, it stays visible with the retraction note. */
 async function minimizeReview(
   github: GitHub,
   repoRef: { readonly owner: string; readonly repo: string },

@@ -16,7 +16,7 @@ const CommentSchema = z.object({
   author: z.object({ login: z.string() }).nullable(),
   originalCommit: z.object({ oid: z.string() }).nullish(),
 });
-/** https://docs.github.com/graphql/reference/objects#reactiongroup: only a `User` is asked for its login. */
+/** https://docs.github.com/graphql/reference/objects#reactiongroup: the query selects the login only of a `User`. */
 const ReactionGroupSchema = z.object({
   content: z.string(),
   reactors: z.object({ nodes: z.array(z.object({ login: z.string().optional() }).nullable()) }),
@@ -44,7 +44,7 @@ const ThreadsSchema = z.object({
   }),
 });
 
-/** Reactions are asked of the first comment alone: of all twenty, they would cost seven times the points. */
+/** Reactions are queried only for the first comment: for all twenty, the query would cost seven times the points. */
 const QUERY = `query($owner: String!, $name: String!, $number: Int!, $after: String) {
   repository(owner: $owner, name: $name) {
     pullRequest(number: $number) {

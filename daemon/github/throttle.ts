@@ -28,7 +28,7 @@ export class Throttle {
   }
 
   /**
-   * Runs the work once it is its turn.
+   * Runs the work when it reaches the front of the queue and the limits allow it.
    * @param signal aborts the wait with its reason, but does not stop work that has started
    */
   async run<T>(work: () => Promise<T>, signal: AbortSignal): Promise<T> {

@@ -29,7 +29,7 @@ declare module 'fastify' {
     access?: AccessRole;
     /** Returns credentials, or text that must stay unchanged: responses are not redacted. */
     reveals?: boolean;
-    /** Programs call it for each event, so its requests are logged only at debug level. */
+    /** The route is called for every event, so its requests are logged only at debug level. */
     isFrequent?: boolean;
   }
   interface FastifyInstance {
@@ -86,7 +86,8 @@ export function createApp(options: AppOptions, parts: AppParts): App {
   app.decorateRequest('caller');
   app.decorate('upgrades', new Upgrades(app.server, (request, response) => app.routing(request, response)));
   app.addHook('onRoute', ({ method, url, config }) => {
-    if (config?.open !== true && config?.access === undefined) throw new TypeError(`${method} ${url} names no role`);
+    if (config?.open !== true && config?.access === undefined)
+      throw new TypeError(`${method} ${url} has no access role`);
   });
   app.addHook('onRequest', async (request, reply) => {
     reply.header('x-request-id', request.id);

@@ -53,8 +53,8 @@ export class DashboardPort {
       runtime.log.info({ surface: 'dashboard', url: this.#url }, 'listening');
     } catch (error) {
       const { message } = asMeshError(error);
-      const fix = `The dashboard is at ${upstream.url}. Set http.dashboard.port for another port of its own.`;
-      runtime.log.warn({ problem: message, fix }, 'the dashboard has no port of its own');
+      const fix = `Open the dashboard at ${upstream.url}, or set http.dashboard.port to a free port.`;
+      runtime.log.warn({ problem: message, fix }, 'cannot open the dashboard port');
     }
   }
 
@@ -75,7 +75,7 @@ export class DashboardPort {
     this.#cancel = runtime.after(CERTIFICATE_RELOAD_MS, () => {
       reload().catch((error: unknown) => {
         const { message, fix } = asMeshError(error);
-        runtime.log.warn({ problem: message, fix }, 'the new certificate is unusable: the old one stays in use');
+        runtime.log.warn({ problem: message, fix }, 'cannot load the new certificate; keeping the old one');
         this.#scheduleReload(server, current);
       });
     });

@@ -19,7 +19,7 @@ interface SocketAddress {
 export type Address = TcpAddress | SocketAddress;
 
 /**
- * @param surface what listens, for the message
+ * @param surface the name of the server, for error messages
  * @returns the address as a URL, or the path of the socket
  * @throws MeshError `port-in-use`, `address-unusable` or `socket-unusable`.
  */
@@ -92,7 +92,7 @@ function formatHost(host: string): string {
 
 function toListenError(error: unknown, address: Address, surface: string): MeshError {
   const isInUse = getErrorCode(error) === 'EADDRINUSE';
-  const problem = isInUse ? 'another process is listening there' : errorMessage(error);
+  const problem = isInUse ? 'the address is already in use' : errorMessage(error);
   if ('path' in address) {
     return new MeshError('socket-unusable', { path: address.path, surface, problem }, { cause: error });
   }

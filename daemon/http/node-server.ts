@@ -48,7 +48,7 @@ export interface NodeServerParts {
   readonly certificate?: Certificate;
 }
 
-/** Creates a Node.js server with limits, which answers invalid HTTP with a problem document. */
+/** Creates a Node.js server with limits, which responds to invalid HTTP with a problem document. */
 export function createNodeServer({
   limits,
   front,
@@ -78,13 +78,13 @@ export function createNodeServer({
       ? createServer(options, onRequest)
       : process.getBuiltinModule('node:https').createServer({ ...options, ...certificate }, onRequest);
   server.maxConnections = limits.connections;
-  // `Expect: 100-continue`: the front may refuse the body unread, the routes accept it.
+  // `Expect: 100-continue`: the front may reject the body unread, the routes accept it.
   server.on('checkContinue', (request: IncomingMessage, response: ServerResponse) => {
     if (tryFront(request, response)) return;
     response.writeContinue();
     handle(request, response);
   });
-  // Node would answer 417. GitHub's delivery page shows an empty `Expect` header, and people replay what it shows.
+  // Node would return 417. GitHub's delivery page shows an empty `Expect` header, and people replay what it shows.
   server.on('checkExpectation', onRequest);
   server.on('clientError', (error: NodeJS.ErrnoException, socket) => handleClientError(error, socket, limits));
   return server;

@@ -6,7 +6,7 @@ import { DAY_MS } from '../../protocols/time.ts';
 import { writeFileAtomic } from '../config/write-file.ts';
 import type { Certificate } from './certificate.ts';
 
-/** Browsers refuse certificates that are valid for longer than 398 days. */
+/** Browsers reject certificates that are valid for longer than 398 days. */
 const VALID_DAYS = 365;
 const RENEW_BEFORE_DAYS = 30;
 /** Kinds of names in a certificate (RFC 5280, GeneralName). */

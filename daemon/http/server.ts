@@ -11,7 +11,7 @@ export interface HttpServerOptions {
   /** `aggregator`, `orchestrator`, `general` or `operator socket`: named in errors, logs and the API description. */
   readonly surface: string;
   readonly address: Address;
-  /** Build version. */
+  /** The mindmesh version. */
   readonly version: string;
   readonly limits?: Partial<HttpLimits>;
 }
@@ -21,7 +21,7 @@ export interface HttpServerParts {
   readonly authenticate: Authenticate;
   readonly log: Logger;
   readonly meter: Meter;
-  /** Redacts secrets in responses. Default: everything that looks like one. */
+  /** Masks secrets in responses. */
   readonly redact: Redact;
   /** Sees every request first. */
   readonly front?: FrontHandler;

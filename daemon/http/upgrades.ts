@@ -37,7 +37,7 @@ export class Upgrades {
 
 type ResponseSocket = Parameters<ServerResponse['assignSocket']>[0];
 
-/** Creates the response for a route that declines the upgrade and answers with plain HTTP. */
+/** Creates the response for a route that declines the upgrade and responds with plain HTTP. */
 function createResponse(socket: Duplex, request: IncomingMessage): ServerResponse {
   const response = new ServerResponse(request);
   response.shouldKeepAlive = false;

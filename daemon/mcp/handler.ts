@@ -1,7 +1,7 @@
 import { createMcpHandler } from '@modelcontextprotocol/server';
 import { createMcpServer, type McpBackend } from './tools.ts';
 
-/** Handles one HTTP request with the rights of `backend`. */
+/** Handles one HTTP request with the permissions of `backend`. */
 export function handleMcpRequest(
   backend: McpBackend,
   version: string,

@@ -7,7 +7,7 @@ const MAX_TITLE_CHARS = 256;
 const MAX_TEXT_CHARS = 4_000;
 /** https://docs.slack.dev/reference/block-kit/blocks/rich-text-block */
 const MAX_URL_CHARS = 3_000;
-/** Each link repeats its address, and Slack refuses blocks that are too long in total. */
+/** Each link repeats its URL, and Slack rejects blocks that are too long in total. */
 const MAX_LINKS = 10;
 
 /** Ends before the punctuation of the sentence around it. */
@@ -37,17 +37,17 @@ export function buildMessage({ title, text, url }: Notice, key: EffectKey): Reco
   };
 }
 
-/** Makes addresses clickable. Each shows itself, so none can pose as another. */
+/** Makes URLs clickable. Each link shows its own URL, so none can be disguised. */
 function splitLinks(text: string): readonly object[] {
   return text.split(BARE_URL).flatMap((part, i): object[] => {
     const url = i % 2 === 1 && i < 2 * MAX_LINKS ? toWebUrl(part) : undefined;
     if (url !== undefined) return [{ type: 'link', url }];
-    // Slack refuses an empty element.
+    // Slack rejects an empty element.
     return part === '' ? [] : [{ type: 'text', text: part }];
   });
 }
 
-/** Slack refuses a whole message for one invalid link. */
+/** Slack rejects a whole message for one invalid link. */
 function toWebUrl(text: string): string | undefined {
   const href = URL.parse(text)?.href;
   return href !== undefined && /^https?:/.test(href) && href.length <= MAX_URL_CHARS ? href : undefined;

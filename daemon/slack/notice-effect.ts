@@ -10,7 +10,7 @@ import { buildMessage } from './message.ts';
 import { type Clock, getSlackErrorCode, Slack, type SlackOptions } from './slack.ts';
 
 export interface SlackNoticesOptions extends SlackOptions {
-  /** Least time between two posts to a channel. Default 1 s, which is Slack's limit. */
+  /** Minimum time between two posts to a channel. Default 1 s, which is Slack's limit. */
   readonly postIntervalMs?: number;
 }
 
@@ -27,9 +27,9 @@ type Message = z.infer<typeof MessagesSchema>['messages'][number];
 const ChannelsSchema = PageSchema.extend({ channels: z.array(z.object({ id: z.string(), name: z.string() })) });
 const FooterSchema = z.object({ type: z.literal('context'), elements: z.tuple([z.object({ text: z.string() })]) });
 
-/** Number of recent messages that are searched. Slack may return fewer than a request asks for. */
+/** Number of recent messages to search. Slack may return fewer than requested. */
 const MAX_RECENT_MESSAGES = 100;
-/** Fewer than Slack allows in a minute for the list of channels. */
+/** Stays below Slack's per-minute rate limit for listing channels. */
 const MAX_PAGES = 15;
 const MAX_PAGE_SIZE = 999;
 
@@ -58,7 +58,7 @@ class NoticeEffect implements ConvergingAdapter {
       thread === undefined ? this.#readRecent(channel, signal) : this.#readThread(channel, thread, signal),
     );
     const own = messages.filter((message) => message.user === this.#userId && readKey(message) === key);
-    // Each page of a thread begins with its first message. Timestamps have a fixed width.
+    // Each page of a thread starts with its first message. Timestamps have a fixed width.
     return [...new Set(own.map(({ ts }) => ts))].sort(compareText).map((id) => ({ id }));
   }
 
@@ -67,7 +67,7 @@ class NoticeEffect implements ConvergingAdapter {
       ...buildMessage(NoticeSchema.parse(body), key),
       thread_ts: NoticeTargetSchema.parse(target).thread,
       mrkdwn: false,
-      // Slack would fetch any address that a model wrote.
+      // Slack would fetch any URL that a model wrote.
       unfurl_links: false,
       unfurl_media: false,
     };
@@ -89,7 +89,7 @@ class NoticeEffect implements ConvergingAdapter {
     return this.#change('chat.delete', target, { ts }, signal);
   }
 
-  /** Does nothing if the message is gone. */
+  /** Does nothing if the message was deleted. */
   async #change(method: string, target: EffectTarget, args: object, signal: AbortSignal): Promise<void> {
     await this.#withChannel(target, signal, (channel) =>
       this.#slack.call(method, { channel, ...args }, z.unknown(), signal),
@@ -134,7 +134,7 @@ class NoticeEffect implements ConvergingAdapter {
     }
   }
 
-  /** Looks a name up again if its channel is gone: another one may have the name now. */
+  /** Resolves a name again if its channel was deleted or archived: another channel may have the name now. */
   async #withChannel<T>(target: EffectTarget, signal: AbortSignal, send: (id: string) => Promise<T>): Promise<T> {
     const { channel } = NoticeTargetSchema.parse(target);
     const id = await this.#resolveChannel(channel, signal);

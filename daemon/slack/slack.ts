@@ -21,17 +21,17 @@ export type Clock = Pick<Runtime, 'monotonic' | 'wall'>;
 /** Request timeout. Retrying is up to the caller. */
 const TIMEOUT_MS = 15_000;
 
-/** Slack reports most failures with status 200, `ok: false` and one of these words. Any other word is a refusal. */
+/** Slack reports most failures as status 200 with `ok: false` and an error code. Unlisted codes are rejections. */
 const UNAUTHORIZED = /^(not_authed|invalid_auth|token_revoked|token_expired|account_inactive)$/;
 const UNAVAILABLE =
   /^(ratelimited|rate_limited|internal_error|fatal_error|service_unavailable|request_timeout|team_added_to_org|org_login_required)$/;
 
 const FIXES: ReadonlyMap<string, string> = new Map([
-  ['not_in_channel', 'Invite the app to the channel: type /invite there.'],
-  ['is_archived', 'Unarchive the channel, or name another one in notices.channels.'],
+  ['not_in_channel', 'Invite the app to the channel: run /invite in the channel.'],
+  ['is_archived', 'Unarchive the channel, or set another one in notices.channels.'],
 ]);
 
-/** The library would write to the console. What matters is also in its errors. */
+/** The library would log to the console. Everything relevant is also in its errors. */
 const SILENT: Logger = {
   debug: () => {},
   info: () => {},
@@ -46,7 +46,7 @@ const SILENT: Logger = {
 export class Slack {
   readonly #options: SlackOptions;
   readonly #clock: Clock;
-  /** Method → monotonic time when its rate limit ends. Slack limits each method by itself. */
+  /** Method → monotonic time when its rate limit ends. Slack limits each method separately. */
   readonly #limitEnds = new Map<string, number>();
 
   constructor(options: SlackOptions, clock: Clock) {
@@ -79,21 +79,21 @@ export class Slack {
       // The library would repeat a post that may have arrived, and its waits could not be cancelled.
       retryConfig: { retries: 0 },
       rejectRateLimitedCalls: true,
-      // The process-wide fetch knows the node's proxies and authorities.
+      // The global fetch has the node's proxy settings and CA certificates.
       fetch: (url, init) => fetch(url, { ...init, signal: AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MS)]) }),
     });
   }
 
   #rateLimitError(request: string, remainingMs: number): MeshError {
     const retryAt = Math.ceil(this.#clock.wall() + remainingMs);
-    const problem = `its rate limit ends at ${new Date(retryAt).toISOString()}`;
+    const problem = `rate limited until ${new Date(retryAt).toISOString()}`;
     return new MeshError('slack-unavailable', { request, problem }, { retryAt });
   }
 }
 
-const MALFORMED = 'its response does not have the documented form';
+const MALFORMED = 'the response has an unexpected format';
 
-/** Returns Slack's word for why a request failed, such as `message_not_found`. */
+/** Returns Slack's error code, such as `message_not_found`. */
 export function getSlackErrorCode(error: unknown): string | undefined {
   return error instanceof MeshError && error.cause instanceof WebAPIPlatformError ? error.cause.data.error : undefined;
 }
@@ -106,12 +106,12 @@ function toSlackError(cause: unknown, request: string): MeshError {
     return new MeshError('slack-unavailable', { request, problem: errorMessage(reason) || String(reason) }, { cause });
   }
   const { error: code = '' } = cause.data;
-  // The library reports a body that is no JSON, such as the page of a proxy, in the place of the word.
+  // The library reports a non-JSON body, such as a proxy's error page, in place of the error code.
   if (!/^\w{1,80}$/.test(code)) return new MeshError('slack-unavailable', { request, problem: MALFORMED });
   const facts = { request, problem: code };
   if (UNAUTHORIZED.test(code)) return new MeshError('slack-unauthorized', facts, { cause });
   if (UNAVAILABLE.test(code)) return new MeshError('slack-unavailable', facts, { cause });
   const needed = 'needed' in cause.data ? String(cause.data.needed) : undefined;
-  const fix = needed === undefined ? FIXES.get(code) : `Grant the app the scope ${needed}, and install it again.`;
+  const fix = needed === undefined ? FIXES.get(code) : `Grant the app the scope ${needed}, and reinstall the app.`;
   return new MeshError('slack-refused', facts, { cause, fix });
 }

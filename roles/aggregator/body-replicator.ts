@@ -11,7 +11,7 @@ export interface BodyReplicatorParts {
   readonly runtime: Pick<Runtime, 'after' | 'log'>;
 }
 
-/** A record may arrive by way of another node, before there is a connection to the one that has the body. */
+/** A record may arrive through another node, before there is a connection to the node that has the body. */
 const RETRY_DELAYS_MS = [1_000, 4_000, 15_000, 30_000, 60_000, 60_000];
 
 /** Replicates the bodies of truncated events from other aggregators: this one may be about to replace them. */
@@ -34,7 +34,7 @@ export class BodyReplicator {
     });
   }
 
-  /** Number of bodies that are neither here nor given up. */
+  /** Number of bodies that are still being fetched. */
   get pending(): number {
     return this.#pending;
   }
@@ -48,7 +48,7 @@ export class BodyReplicator {
         const delayMs = RETRY_DELAYS_MS[failures];
         if (delayMs !== undefined) return void runtime.after(delayMs, () => this.#enqueue(blob, eventId, failures + 1));
         // It can still be fetched on demand.
-        runtime.log.warn({ eventId, blob, problem: errorMessage(error) }, 'body not copied');
+        runtime.log.warn({ eventId, blob, problem: errorMessage(error) }, 'cannot replicate the body of an event');
       }
       this.#pending--;
     });

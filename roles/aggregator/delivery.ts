@@ -27,7 +27,7 @@ export function readDelivery(request: DeliveryRequest, options: DeliveryOptions)
   if (verification.status === 'wrong') return refuse('signature-wrong', {});
   // The signature covers the form, but the JSON in it is what is read and kept.
   const body = isForm(request.headers['content-type'] ?? '') ? parseFormPayload(request.body) : request.body;
-  if (body === undefined) return refuse('body-not-json', { problem: 'the form has no field payload' });
+  if (body === undefined) return refuse('body-not-json', { problem: 'the form has no `payload` field' });
   const payload = readBody(body);
   if (typeof payload === 'string') return refuse('body-not-json', { problem: payload });
   const identity = identify(request, payload);
@@ -79,10 +79,10 @@ export function attachFullBody(event: MeshEvent, body: Uint8Array): Pick<EventDe
 /** Returns the parsed object, or the reason why the body is invalid. */
 function readBody(body: Uint8Array): JsonObject | string {
   // A decoder would silently replace invalid UTF-8, and the text read would differ from the text signed.
-  if (!isUtf8(body)) return 'it is not valid UTF-8';
+  if (!isUtf8(body)) return 'invalid UTF-8';
   try {
     const json: unknown = JSON.parse(Buffer.from(body.buffer, body.byteOffset, body.byteLength).toString('utf8'));
-    return isObject(json) ? json : 'it is a JSON value of another type';
+    return isObject(json) ? json : 'expected an object';
   } catch (error) {
     return errorMessage(error).slice(0, MAX_PROBLEM_CHARACTERS);
   }

@@ -5,7 +5,7 @@ import { parseHops } from '../../protocols/effects/marker.ts';
  * webhook that comes back is read here:
  *
  * - texts (a comment, a body, a commit message) carry the hidden marker of `protocols/effects/marker.ts`;
- * - a push or a check carries no text, so the name of its branch says it: `mindmesh/hops-2/…`.
+ * - a push or a check carries no text, so its branch name carries the count: `mindmesh/hops-2/…`.
  *
  * An effect has one hop more than the event that caused it. The number is untrusted, but a forged marker can only raise
  * it, and a high number stops work, never starts it.

@@ -12,7 +12,7 @@ export const normalizeGitlens: Normalizer = (_name, id, payload, options) => {
   const eventType = getString(payload, 'event_type');
   const kind = KINDS.find((known) => known === eventType && known !== 'question');
   if (kind === undefined)
-    throw new MeshError('payload-invalid', { event: 'gitlens', problem: 'event_type is no known kind' });
+    throw new MeshError('payload-invalid', { event: 'gitlens', problem: 'event_type is not a known event kind' });
   const event = buildEvent({ event: '', id, payload, kind, type: `com.gitlens.${kind}` }, options);
   // GitHub does not vouch for the association. Otherwise anyone with this secret could give approvals that only members
   // may give.

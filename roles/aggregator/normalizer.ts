@@ -7,13 +7,13 @@ import type { Webhook } from '../ports/ingest.ts';
 export interface NormalizeOptions {
   /** Org of the node that received the event. */
   readonly org: string;
-  /** Host that begins the names of a Gitea's repositories. Default: the one that the payload names. */
+  /** The host that prefixes the names of Gitea repositories. Default: the host in the payload. */
   readonly host?: string;
   /** Wall-clock milliseconds. */
   readonly receivedAt: number;
   /**
-   * True for a verified delivery, which nobody sends again: it is kept even if it lacks what defines its event.
-   * Default: such an event is refused.
+   * True for a verified delivery, which is never resent: it is kept even if a required object is missing. By default
+   * such an event is rejected.
    */
   readonly isDelivery?: boolean;
 }

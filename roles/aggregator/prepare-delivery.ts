@@ -12,7 +12,7 @@ export function prepareDelivery(request: DeliveryRequest, options: DeliveryOptio
   try {
     return encodeDelivery(readDelivery(request, options), request.receivedAt);
   } catch (error) {
-    // A bug in the reader of one field fails this request alone.
+    // A bug in a field reader fails only this request.
     return { status: 'refused', code: 'internal', facts: { problem: errorMessage(error) } };
   }
 }

@@ -1,7 +1,7 @@
 const RFC_3339 = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d)$/;
 
 /**
- * Returns a payload's time, given in milliseconds or as text, in RFC 3339 form; undefined if it is no time. Always
+ * Returns a payload's time, given in milliseconds or as text, in RFC 3339 form; undefined if it is invalid. Always
  * formats it again, because a text may look like a time without being one (30 February, an offset of 99 hours).
  */
 export function toRfc3339(time: unknown): string | undefined {

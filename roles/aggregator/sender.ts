@@ -14,7 +14,7 @@ export interface DeliveryIdentity {
   readonly id: EventId;
 }
 
-/** How a source authenticates itself, and how its deliveries are told apart. */
+/** How a source authenticates itself, and how its deliveries are identified. */
 export interface WebhookSender {
   readonly verify: (request: DeliveryRequest, secrets: readonly string[]) => Verification;
   /** @returns the name of a header instead if that header is missing or malformed */

@@ -30,10 +30,7 @@ function toIdentity(source: Source, digest: string): DeliveryIdentity {
   return { event: '', id: `${source}:${digest}` as EventId };
 }
 
-/**
- * Accepts a signature if there is one. Otherwise the secret itself must be sent, as other senders and older versions
- * do.
- */
+/** Verifies the signature if there is one, otherwise the bearer secret, for senders that cannot sign. */
 function createSignedOrBearerVerifier(header: string): WebhookSender['verify'] {
   return (request, secrets) => {
     const signature = request.headers[header];

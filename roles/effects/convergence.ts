@@ -107,7 +107,7 @@ export class Convergence {
       }
     } catch (error) {
       if (this.#stopping.signal.aborted) return;
-      runtime.log.warn({ ...act, problem: errorMessage(error) }, 'cannot check effect');
+      runtime.log.warn({ ...act, problem: errorMessage(error) }, 'cannot check an effect for duplicates');
       this.#postpone(act, error);
     }
   }

@@ -150,7 +150,7 @@ export class Effects implements EffectService {
     return survivor;
   }
 
-  /** Retries a few times, unless the service refused or gave a retry-after time. */
+  /** Retries a few times, unless the service rejected the request or gave a retry-after time. */
   async #withRetries<T>({ act, signal }: EffectCall, step: () => Promise<T>): Promise<T> {
     for (let tries = 1; ; tries++) {
       try {
@@ -159,7 +159,10 @@ export class Effects implements EffectService {
         const isFutile = isRefusal(error) || detectOutage(error)?.until !== undefined;
         if (isFutile || signal.aborted || tries >= (this.#options.tries ?? DEFAULT_TRIES)) throw error;
         const { code, message } = asMeshError(error);
-        this.#parts.runtime.log.warn({ ...act, code, problem: message }, 'effect may not have arrived');
+        this.#parts.runtime.log.warn(
+          { ...act, code, problem: message },
+          'effect failed with an unknown outcome; retrying',
+        );
         await sleep(this.#parts.runtime, backoffMs(tries, this.#parts.runtime.random()), signal);
       }
     }
@@ -170,7 +173,7 @@ function deriveEffectKey({ eventId, slot, name, target, isStanding, key }: Effec
   return key ?? (isStanding === true ? standingKey(target, name) : effectKey(eventId, slot, name));
 }
 
-/** True if the service, or this node, refused. An unexpected error says nothing about whether the request arrived. */
+/** True if the service or this node rejected the effect. After an unexpected error, the outcome is unknown. */
 function isRefusal(error: unknown): boolean {
   return error instanceof MeshError && !error.retryable && !hasCode(error, 'internal');
 }

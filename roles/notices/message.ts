@@ -7,29 +7,29 @@ import { type Tables, tableKey } from '../ports/store/tables.ts';
 import type { EventHistoryParts } from '../replica/queries/event-histories.ts';
 import { getRow, type Row } from '../replica/tables/rows.ts';
 
-/** Older news is dropped: what could not be sent, and what a node finds after a long downtime. */
+/** Older notices are dropped, for example after failed sends or a long downtime. */
 export const MAX_NOTICE_AGE_MS = HOUR_MS;
 
 export const NOTICE_SLOT = buildSlotId('notice');
 
-/** Something that a channel is told once. */
+/** A message that is posted to a channel once. */
 export interface Message {
   readonly eventId: EventId;
-  /** Name of its effect, which begins with that of the channel. */
+  /** Name of its effect, which starts with the channel's name. */
   readonly name: string;
   /** Set if several events may lead to the same message. */
   readonly key?: EffectKey;
   readonly notice: Notice;
   /** The message that it replies to. */
   readonly root?: Message;
-  /** What the root says from now on. */
+  /** New content for the root message. */
   readonly rootUpdate?: Notice;
 }
 
-/** What is needed to find the messages that a channel is owed. */
+/** The context for finding the messages that are due in a channel. */
 export interface MessageScope extends EventHistoryParts {
   readonly channel: NoticeChannel;
-  /** Wall clock of the oldest news that is still told. */
+  /** Wall-clock time of the oldest change that is still posted. */
   readonly since: number;
   /** Whether development in a repository requires approval. */
   readonly needsApproval: (repository: string) => boolean;
@@ -41,7 +41,7 @@ export function deriveMessageKey({ eventId, name, key }: MessageName): EffectKey
   return key ?? effectKey(eventId, NOTICE_SLOT, name);
 }
 
-/** Returns what the records say about a message; undefined if no node has tried to post it. */
+/** Returns the recorded state of a message; undefined if no node has tried to post it. */
 export function getMessageRow(message: MessageName, tables: Pick<Tables, 'get'>): Row<'effects'> | undefined {
   return getRow(tables, 'effects', tableKey(message.eventId, NOTICE_SLOT, deriveMessageKey(message)));
 }

@@ -33,13 +33,13 @@ export interface NoticesParts {
 }
 
 /**
- * Two aggregators may receive one act from two hooks, and the decision says whose event counts. Without an orchestrator
- * there is no decision, so the notice waits only this long.
+ * Two aggregators may receive one act from two hooks, and the decision determines whose event counts. Without an
+ * orchestrator there is no decision, so the notice waits only this long.
  */
 const DECISION_TIMEOUT_MS = 3_000;
 const DECISION_POLL_MS = 100;
 
-/** What the messages about one event are posted with. */
+/** Effect fields that all messages about one event share. */
 interface Posting {
   readonly hops: number;
   /** Another node or boot may have posted them, although no record here says so. */
@@ -54,7 +54,7 @@ export class Notices {
   readonly #options: NoticesOptions;
   readonly #parts: NoticesParts;
   readonly #shutdown = new AbortController();
-  /** Events that may have news, oldest first → whether a scan found them. */
+  /** Events that may have due messages, oldest first → whether a scan found them. */
   readonly #queue = new Map<EventId, boolean>();
   /** Events that this process stored, for a channel without an id. Another node's copy may be the one that counts. */
   readonly #received = new Set<EventId>();
@@ -106,7 +106,7 @@ export class Notices {
     this.#wake();
   }
 
-  /** With other posters, other subjects are this node's. */
+  /** When the posters change, subjects are reassigned, so a scan is due. */
   #refreshPosters(): void {
     const { id } = this.#options.channel;
     const posters = id === undefined ? [] : listPosters(id, this.#parts.roster.members());
@@ -188,7 +188,7 @@ export class Notices {
     if (known?.done !== undefined) return String(known.target.thread ?? known.done.ref.id);
     const rootId = root && (await this.#post(root, posting));
     if (rootId !== undefined) await this.#updateRoot(message, rootId, posting);
-    // An earlier attempt is found only where it was made.
+    // An earlier attempt can be found only in the thread where it was posted.
     const thread = known === undefined ? rootId : known.target.thread;
     const { effect: kind, target: channel } = this.#options.channel;
     const target = { ...channel, ...(thread !== undefined && { thread }) };
@@ -198,7 +198,7 @@ export class Notices {
     return String(thread ?? ref.id);
   }
 
-  /** Comes before the reply, whose record then stands for both. */
+  /** Runs before the reply is posted, whose record then covers both. */
   async #updateRoot({ root, rootUpdate, eventId }: Message, id: string, { hops }: Posting): Promise<void> {
     if (root === undefined || rootUpdate === undefined) return;
     const marker = { hops, key: deriveMessageKey(root) };
@@ -206,7 +206,7 @@ export class Notices {
       await this.#parts.adapter.rewrite?.(this.#options.channel.target, id, marker, rootUpdate, this.#shutdown.signal);
     } catch (error) {
       if (asMeshError(error).retryable) throw error;
-      // A workspace may forbid edits. The reply still tells the news.
+      // A workspace may forbid edits. The reply still shows the change.
       this.#report(error, eventId);
     }
   }
@@ -220,7 +220,7 @@ export class Notices {
 }
 
 /**
- * Returns the nodes that share the subjects of a channel between them. One that has not caught up is left out: it does
+ * Returns the nodes that share the subjects of a channel between them. One that has not caught up is excluded: it does
  * not know yet what has been posted.
  */
 function listPosters(channelId: string, members: readonly Member[]): PeerId[] {

@@ -36,46 +36,46 @@ export interface CommandRepliesParts {
 }
 
 const COMMANDS: readonly (readonly [usage: string, effect: string, only?: Place])[] = [
-  ['review', 'Reviews what is new', 'pull request'],
+  ['review', 'Reviews the changes since the last review', 'pull request'],
   ['review full', 'Reviews the whole change again', 'pull request'],
   ['why', 'Explains why there was no review', 'pull request'],
   ['ask QUESTION', 'Answers a question. You can also mention this account in your question', 'pull request'],
   ['fix [WHAT]', 'Pushes a fix, or suggests one', 'pull request'],
-  ['ok [HASH]', 'Approves a commit, or what an agent asks about', 'pull request'],
+  ['ok [HASH]', 'Approves a commit, or an agent’s pending request', 'pull request'],
   ['ok [CODE]', 'Approves this issue for development', 'issue'],
   ['deny [REASON]', 'Denies or withdraws an approval'],
-  ['steer TEXT', 'Sends a message to the agents that work on this'],
-  ['pause', 'Pauses their work'],
-  ['resume', 'Resumes their work'],
-  ['cancel', 'Cancels their work'],
-  ['forget ID', 'Forgets a lesson of this repository'],
+  ['steer TEXT', 'Sends a message to the agents that are working here'],
+  ['pause', 'Pauses the agents'],
+  ['resume', 'Resumes the agents'],
+  ['cancel', 'Cancels the agents’ work'],
+  ['forget ID', 'Deletes a lesson learned in this repository'],
 ];
 
 const SLOT = buildSlotId('commands');
-/** By then the previous node has recorded what it wrote. */
+/** Long enough for the previous node to have recorded its reply. */
 const TURN_MS = 60_000;
-/** Later than this a reply is of no use. */
+/** A later reply would be useless. */
 const MAX_REPLY_AGE_MS = HOUR_MS;
 /** A reply is never older than its comment; clocks may differ by this much. */
 const MAX_CLOCK_SKEW_MS = DAY_MS;
-/** Newest events that a node looks through when it starts. */
+/** Number of recent events that a node scans at startup. */
 const STARTUP_SCAN_LIMIT = 1_000;
 const COMMENT_KINDS: readonly string[] = ['issue_commented', 'pr_commented', 'review_commented'];
 
 /**
- * Replies to commands of members: a reaction if the command was accepted, else the reason, once for each comment.
- * Strangers get no reply. Commands are executed with the decision about their event, so the reply waits for it.
+ * Replies once to each comment with commands from a member: with a reaction if they were accepted, otherwise with the
+ * reason. Untrusted authors get no reply. Commands run when their event is decided, so the reply waits for that.
  */
 export class CommandReplies {
   readonly #options: CommandRepliesOptions;
   readonly #parts: CommandRepliesParts;
-  readonly #turns: StandbyRunner;
+  readonly #runner: StandbyRunner;
   readonly #undecided = new Set<EventId>();
 
   constructor(options: CommandRepliesOptions, parts: CommandRepliesParts) {
     this.#options = options;
     this.#parts = parts;
-    this.#turns = new StandbyRunner(
+    this.#runner = new StandbyRunner(
       { self: options.self, turnMs: TURN_MS, failure: 'cannot reply to a command' },
       parts,
     );
@@ -95,7 +95,7 @@ export class CommandReplies {
     });
   }
 
-  /** Catches up with what an earlier boot left undone. */
+  /** Schedules the replies that an earlier boot did not post. */
   async start(): Promise<void> {
     for (const [, line] of await rangeRows(this.#parts.tables, 'events', { limit: STARTUP_SCAN_LIMIT })) {
       if (COMMENT_KINDS.includes(line.kind)) this.#scheduleReply(line.eventId, line.at);
@@ -103,14 +103,14 @@ export class CommandReplies {
   }
 
   stop(): Promise<void> {
-    return this.#turns.stop();
+    return this.#runner.stop();
   }
 
   #scheduleReply(eventId: EventId, at: number): void {
     const { roster, runtime, service, tables } = this.#parts;
     if (at < runtime.wall() - MAX_REPLY_AGE_MS || !service.serves('reaction')) return;
     const subject = getEventRow(eventId, tables)?.subject ?? '';
-    this.#turns.add({
+    this.#runner.add({
       key: eventId,
       order: rankWriters(eventId, { kind: 'comment', subject }, roster.members()),
       facts: { eventId },
@@ -172,7 +172,9 @@ export class CommandReplies {
     });
   }
 
-  /** A mention that goes to no general gets no explanation: answers may be switched off, and the account a person's. */
+  /**
+   * A mention that reaches no general gets no explanation: answers may be disabled, and the account may be a person's.
+   */
   #acknowledgeMention({ event, distribution }: DecidedComment): CommandReply | undefined {
     const isApprover = canActorApprove(event, { author: event.actor }, this.#parts.tables, this.#options.approvers);
     return isApprover && distribution.isQuestion === true ? { react: 'eyes' } : undefined;

@@ -11,20 +11,20 @@ export interface CommentCommands {
   readonly help?: string;
   /** Whether the comment approved or denied a text. */
   readonly isDecisionRecorded: boolean;
-  /** Ids that it asks to forget, and that are not those of forgotten lessons. */
+  /** Ids that the comment asks to forget, and that match no forgotten lesson. */
   readonly unforgotten?: readonly string[];
   /** Code that approves the issue in its current form; absent if nothing can be approved. */
   readonly code?: string;
-  /** Why one of the commands starts or changes nothing. */
+  /** Why one of the commands has no effect. */
   readonly unmet?: string;
 }
 
 const COMMAND_LIST =
   '`ok CODE`, `deny`, `pause`, `resume`, `cancel`, `steer TEXT`, `review`, `review full`, `why`, `ask QUESTION`, `fix [WHAT]`, `forget ID`, `help`';
 
-/** For somebody who runs the mesh with a token of their own account. */
+/** For someone who runs the mesh with a token of their personal account. */
 export const OWN_ACCOUNT_REPLY: CommandReply = {
-  say: 'Commands of this account are ignored: the mesh writes as it, or `approvals.never` lists it. Comment from another account, or give the mesh a GitHub App or an account of its own.',
+  say: 'Commands from this account are ignored, because mindmesh posts as this account or `approvals.never` lists it. Comment from another account, or give mindmesh its own GitHub App or account.',
 };
 
 export function chooseReply({ help, ...comment }: CommentCommands): CommandReply | undefined {
@@ -46,11 +46,11 @@ function chooseCommandReply({
   const isApproval = commands.some(({ name }) => name === 'ok');
   if (isApproval && !isDecisionRecorded) return { say: `Nothing was approved. ${describeNextStep(code)}` };
   if (commands.some(({ name }) => name === 'deny') && !isDecisionRecorded)
-    return { say: 'Nothing was denied: no text that waits for an approval here matches.' };
+    return { say: 'Nothing was denied: no pending approval here matches.' };
   if (unmet !== undefined) return { say: unmet };
   if (unforgotten.length > 0) {
     const ids = unforgotten.map((id) => `\`${id}\``).join(', ');
-    return { say: `Not forgotten: ${ids}. \`mindmesh lessons\` lists the ids of this repository’s lessons.` };
+    return { say: `Lesson not found: ${ids}. Run \`mindmesh lessons\` to list this repository’s lessons.` };
   }
   // Answers to these follow later.
   const isQuestion = commands.every(({ name }) => ['review', 'why', 'ask', 'fix'].includes(name));
@@ -58,8 +58,8 @@ function chooseCommandReply({
 }
 
 function describeNextStep(code: string | undefined): string {
-  if (code === undefined) return 'As soon as something here can be approved, a comment says so and gives the code.';
-  return `This approves the issue as it is now: \`/mindmesh ok ${code}\`.`;
+  if (code === undefined) return 'Wait for the comment that asks for approval; it contains the code.';
+  return `To approve the current text of this issue, comment \`/mindmesh ok ${code}\`.`;
 }
 
 /** Echoes at most one plain word of what a person wrote. */

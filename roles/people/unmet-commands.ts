@@ -17,7 +17,7 @@ export interface DecidedComment {
   readonly receivedAt: number;
 }
 
-/** Says why the first valid command of a comment that starts or changes nothing does not; undefined if all do. */
+/** Explains the first command of a comment that has no effect; undefined if all have one. */
 export async function explainUnmetCommands(
   commands: readonly CommentCommand[],
   comment: DecidedComment,
@@ -53,7 +53,7 @@ async function explainUnmet(name: CommentCommand['name'], comment: DecidedCommen
     case 'ask':
       if (event.kind === 'issue_commented') return `\`/mindmesh ${name}\` works on pull requests, not on issues.`;
       if (generals.length > 0 || distribution.reviewedFor !== undefined) return undefined;
-      return `No agent is available for \`/mindmesh ${name}\` here. Its operators see why with \`mindmesh explain ${event.id}\`.`;
+      return describeNoAgent(name, event);
     default:
       return undefined;
   }
@@ -61,32 +61,39 @@ async function explainUnmet(name: CommentCommand['name'], comment: DecidedCommen
 
 function explainFix(event: MeshEvent, generals: readonly string[], { tables }: EventHistoryParts) {
   if (event.kind === 'issue_commented')
-    return '`/mindmesh fix` works on pull requests. An issue is built once it is approved with `/mindmesh ok`.';
+    return '`/mindmesh fix` works on pull requests. To have an issue implemented, approve it with `/mindmesh ok`.';
   // A comment on a line reaches the developer of that pull request with its review.
   const comesLater = event.kind === 'review_commented' && isFeedbackOnOwnPull(event, tables);
   if (generals.some((general) => hasTrait(general, 'develops')) || comesLater) return undefined;
-  return `No agent is available for \`/mindmesh fix\` here. Its operators see why with \`mindmesh explain ${event.id}\`.`;
+  return describeNoAgent('fix', event);
 }
 
-/** Explains an approval of an issue's text with which no development begins. */
+function describeNoAgent(command: string, { id }: MeshEvent): string {
+  return `No agent is available for \`/mindmesh ${command}\` here. An operator can see why with \`mindmesh explain ${id}\`.`;
+}
+
+/** Explains why the approval of an issue does not start development. */
 async function explainApproval({ event, distribution }: DecidedComment, parts: EventHistoryParts) {
   const { subject } = event;
   const textHash = computeEventTextHash(event);
   if (textHash === undefined || distribution.development !== undefined) return undefined;
   const approval = getRow(parts.tables, 'approvals', tableKey(subject, textHash));
   if (approval?.eventId !== event.id || approval.verdict !== 'approved') return undefined;
-  if (event.data.issue?.state !== 'open') return 'Nothing is built while this issue is closed. Reopen it first.';
+  if (event.data.issue?.state !== 'open')
+    return 'This issue is closed, so development does not start. Reopen it first.';
   if (approval.plan !== undefined) {
     const isRepeated = (approval.counted?.length ?? 0) > 1;
-    return isRepeated ? 'The plan is approved. The comment that lists its sub-issues shows the progress.' : undefined;
+    return isRepeated
+      ? 'The plan is already approved. See the comment that lists its sub-issues for progress.'
+      : undefined;
   }
   const text = { subject, textHash };
   if (countDevelopments(text, parts.tables) <= (approval.round ?? 0))
-    return `Approved. Development begins once this issue has the label \`${READY_LABEL}\`.`;
+    return `Approved. Development starts when this issue has the label \`${READY_LABEL}\`.`;
   const state = await loadDevelopmentState(text, parts);
-  if (state.is === 'building') return 'This text is being built already.';
+  if (state.is === 'building') return 'This issue is already being implemented.';
   if (state.is !== 'proposed') return undefined;
-  return `This text is built already: #${state.pull}. Ask for changes there, or close it and approve again.`;
+  return `This issue is already implemented in #${state.pull}. Request changes there, or close it and approve again.`;
 }
 
 /** Explains an approval of a commit that no agent has asked for. */
@@ -95,7 +102,7 @@ async function explainCommitApproval({ id, subject }: MeshEvent, { tables }: Eve
   const own = approvals.filter(([, { eventId }]) => eventId === id).map(([key]) => key);
   const asked = await rangeRows(tables, 'approvals_asked');
   if (own.length === 0 || asked.some(([, row]) => own.includes(tableKey(row.subject, row.textHash)))) return undefined;
-  return 'No agent is waiting for this approval; it holds if one asks. A merge needs an approving review instead.';
+  return 'The approval is recorded, but no agent is waiting for it. To allow a merge, submit an approving review.';
 }
 
 /** Whether a session of the subject got an order with this comment, or a later one that replaced it. */

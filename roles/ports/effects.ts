@@ -5,7 +5,7 @@ import type { EventId, SlotId } from '../../protocols/ids.ts';
 /**
  * Class of each kind of effect outside the mesh (E1, E2; see docs/delivery.md).
  *
- * - exact: the service itself refuses a duplicate, by name or by the expected old value.
+ * - exact: the service itself rejects a duplicate, by name or by the expected old value.
  * - converging: the service stores whatever it is sent. So each item is written with a hidden marker and listed by it,
  * and all but the lowest id are removed.
  */
@@ -46,7 +46,7 @@ export type EffectKind = keyof typeof EFFECT_CLASSES;
 
 /**
  * A service that creates duplicates unless the caller checks. Every method throws a `MeshError`: a final one if the
- * service refused, and a retryable one (like any other error) if it is unknown whether the request arrived.
+ * service rejected the request, and a retryable one (like any other error) if it is unknown whether the request arrived.
  */
 export interface ConvergingAdapter {
   readonly class: 'converging';
@@ -56,7 +56,7 @@ export interface ConvergingAdapter {
   write(target: EffectTarget, marker: Marker, body: unknown, signal: AbortSignal): Promise<EffectRef>;
   /** Does nothing if the item no longer exists. */
   remove(target: EffectTarget, id: string, signal: AbortSignal): Promise<void>;
-  /** Replaces the text of an item. Absent: items cannot be changed. */
+  /** Replaces the text of an item. Absent if items cannot be changed. */
   rewrite?(target: EffectTarget, id: string, marker: Marker, body: unknown, signal: AbortSignal): Promise<void>;
 }
 
@@ -103,8 +103,8 @@ export interface Effect {
    */
   readonly key?: EffectKey;
   /**
-   * Summary of its text. A standing effect that was recorded with a different one is rewritten; without this field it
-   * never is.
+   * Digest of its text. A standing effect that was recorded with a different digest is rewritten; without this field
+   * it never is.
    */
   readonly says?: string;
   /** Hops from a person's action: one more than the event has (T6). */
@@ -126,7 +126,7 @@ export interface EffectService {
   serves(kind: EffectKind): boolean;
   /**
    * Resolves once the effect exists and is recorded.
-   * @throws MeshError `effect-unserved`, `effect-conflict`, the refusal of the service, or the last error if all tries
+   * @throws MeshError `effect-unserved`, `effect-conflict`, the service's rejection, or the last error if all tries
    * failed
    */
   perform(effect: Effect, signal: AbortSignal): Promise<EffectResult>;

@@ -25,7 +25,7 @@ export interface DeliveryOptions {
   readonly secrets: readonly string[];
   /** Org of the node that receives the event. */
   readonly org: string;
-  /** Host that begins the names of a Gitea's repositories. Default: the one that the payload names. */
+  /** The host that prefixes the names of Gitea repositories. Default: the host in the payload. */
   readonly host?: string;
 }
 
@@ -49,11 +49,11 @@ interface EncodedEvent {
   readonly bytes: Uint8Array;
 }
 
-/** What tells a polled act from earlier repeats of it (I5). */
+/** Distinguishes a polled act from earlier repeats of it (I5). */
 export interface PollOrigin {
   /** Ids of the events that stand for other acts. */
   readonly paired: readonly string[];
-  /** For an act whose time is unknown, such as an edit: when the state before it held, by the forge's clock. */
+  /** For an act whose time is unknown, such as an edit: the time of the previous state, by the forge's clock. */
   readonly changedAfter: number | undefined;
 }
 
@@ -74,7 +74,7 @@ export type Delivery =
       readonly written?: EncodedEvent;
       /** The full body, if the event is truncated. `event.dataref` names it. */
       readonly whole?: Uint8Array;
-      /** What the event was read from, if its forge leaves facts out. They are looked up before it is stored. */
+      /** The source webhook, if its forge omits facts. They are looked up before the event is stored. */
       readonly partial?: Webhook;
       /** Absent for a webhook. */
       readonly polled?: PollOrigin;
@@ -84,7 +84,7 @@ export type Delivery =
   | { readonly status: 'not-ours'; readonly event: string }
   | DeliveryRefusal;
 
-/** Result of a request. Answered with 202, 200, 200, 204, and the status of the error code. */
+/** Result of a request. The HTTP statuses are 202, 200, 200, 204, and the status of the error code. */
 export type IngestOutcome =
   | { readonly status: 'accepted'; readonly eventId: EventId }
   | { readonly status: 'duplicate'; readonly eventId: EventId }
@@ -117,7 +117,7 @@ export interface IngestStats {
 
 export interface Ingest {
   /**
-   * Why no events are accepted at the moment; undefined if they are. The server may answer 503 before it reads a body.
+   * Why no events are accepted at the moment; undefined if they are. The server may return 503 before it reads a body.
    */
   readonly closed: string | undefined;
   /** Resolves to `accepted` only once the record is synced (I1). Never rejects because of a sender or the store. */
@@ -125,7 +125,7 @@ export interface Ingest {
   stats(): Promise<IngestStats>;
 }
 
-/** A webhook whose last deliveries were refused. */
+/** A webhook whose last deliveries were rejected. */
 export interface FailingHook {
   readonly source: Source;
   /** The source, and the number of the webhook if its sender names one. */

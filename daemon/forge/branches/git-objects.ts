@@ -25,7 +25,7 @@ export interface ListedCommit extends ObjectRef {
   readonly parents: readonly ObjectRef[];
 }
 
-/** The objects and branches of one repository. A branch that is not written throws `refused` or `forbidden`. */
+/** The objects and branches of one repository. A rejected branch update throws `refused` or `forbidden`. */
 export interface GitObjects {
   commit(sha: string): Promise<{ readonly tree: ObjectRef; readonly parents: readonly ObjectRef[] }>;
   /** Returns the entry of every file by path, or undefined if the forge truncates the list. */
@@ -35,7 +35,7 @@ export interface GitObjects {
   writeCommit(
     commit: NewCommit,
   ): Promise<ObjectRef & { readonly author: { readonly name: string; readonly email: string } }>;
-  /** Lists the commits that `tip` has and `base` lacks, oldest first. */
+  /** Lists the commits in `base..tip`, oldest first. */
   listCommitsSince(base: string, tip: string): Promise<readonly ListedCommit[]>;
   /** Returns the sha of a branch's tip, or undefined if the branch does not exist. */
   tip(branch: string): Promise<string | undefined>;

@@ -7,9 +7,9 @@ import { buildRevertEntries } from './revert-entries.ts';
 export type BranchBody = z.infer<typeof BranchBodySchema>;
 type CommitHeader = Omit<Extract<BranchBody, { commit: unknown }>['commit'], 'files'>;
 
-/** The commit that a branch is to get. */
+/** The commit that a branch should point to. */
 export interface NewTip {
-  /** Creates the commit, on no branch. @returns its sha */
+  /** Creates the commit without updating a branch. @returns its sha */
   write(): Promise<string>;
   /** Returns the sha of the commit if an earlier attempt has put it into the history of this tip. */
   findIn(tip: string): Promise<string | undefined>;
@@ -37,7 +37,7 @@ export async function prepareTip(
   return 'problem' in reverted ? reverted : prepareCommit(body.revert, reverted.entries, signing, git);
 }
 
-/** A signed commit has another sha each time, so a commit is recognised by its key, its parents and its tree. */
+/** A signed commit gets a different sha each time, so a commit is identified by its key, parents and tree. */
 async function prepareCommit(
   { parent, merged, message, author, at, signOff }: CommitHeader,
   entries: readonly TreeEntry[],
@@ -46,9 +46,9 @@ async function prepareCommit(
 ): Promise<NewTip> {
   const tree = await git.writeTree(merged ?? parent, entries);
   const parents = merged === undefined ? [parent] : [parent, merged];
-  const named = isSigned ? undefined : { ...author, date: new Date(at).toISOString() };
+  const explicitAuthor = isSigned ? undefined : { ...author, date: new Date(at).toISOString() };
   const create = (text: string) =>
-    git.writeCommit({ message: withTrailer(text, marker), tree, parents, author: named });
+    git.writeCommit({ message: withTrailer(text, marker), tree, parents, author: explicitAuthor });
   const isOurs = (listed: ListedCommit) =>
     parseEffectKey(listed.commit.message) === marker.key &&
     listed.commit.tree.sha === tree &&
@@ -56,8 +56,9 @@ async function prepareCommit(
   return {
     write: async () => {
       if (signOff !== true) return (await create(message)).sha;
-      // Checks compare the sign-off with the author, and only a commit shows the address that GitHub gives an App.
-      const { name, email } = named ?? (await create(message)).author;
+      // DCO checks compare the sign-off with the author, and only a commit reveals the email that GitHub assigns to an
+      // App.
+      const { name, email } = explicitAuthor ?? (await create(message)).author;
       return (await create(appendTrailer(message, `Signed-off-by: ${name} <${email}>`))).sha;
     },
     findIn: async (tip) => (await git.listCommitsSince(parent, tip)).find(isOurs)?.sha,

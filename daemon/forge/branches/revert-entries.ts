@@ -11,24 +11,24 @@ export type RevertResult =
  */
 export async function buildRevertEntries(git: GitObjects, commit: string, parent: string): Promise<RevertResult> {
   const [before] = (await git.commit(commit)).parents;
-  if (before === undefined) return { problem: `${commit} is the first commit` };
-  // In turn: a clone cannot fetch twice at once.
+  if (before === undefined) return { problem: `${commit} is the root commit` };
+  // Sequentially: a clone cannot run two fetches at once.
   const filesBefore = await readCommitFiles(git, before.sha);
   const filesAfter = await readCommitFiles(git, commit);
   const filesNow = await readCommitFiles(git, parent);
   if (filesBefore === undefined || filesAfter === undefined || filesNow === undefined) {
-    return { problem: 'the repository has more files than the forge lists at once' };
+    return { problem: 'the repository has too many files for the forge to list' };
   }
   const entries: TreeEntry[] = [];
   for (const path of new Set([...filesBefore.keys(), ...filesAfter.keys()])) {
     const [original, changed, current] = [filesBefore.get(path), filesAfter.get(path), filesNow.get(path)];
     if (isSameEntry(original, changed) || isSameEntry(original, current)) continue;
-    if (!isSameEntry(changed, current)) return { problem: `${path} was changed again since` };
+    if (!isSameEntry(changed, current)) return { problem: `${path} was modified by a later commit` };
     // At least one of them exists, or they would be the same.
     const { mode, type } = original ?? changed ?? { mode: '100644', type: 'blob' };
     entries.push({ path, mode, type, sha: original?.sha ?? null });
   }
-  return entries.length > 0 ? { entries } : { problem: 'nothing of it is there any more' };
+  return entries.length > 0 ? { entries } : { problem: 'the changes of the commit are already reverted' };
 }
 
 async function readCommitFiles(git: GitObjects, sha: string) {

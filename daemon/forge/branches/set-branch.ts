@@ -34,5 +34,5 @@ export async function setBranch(
 
 function describeTip(branch: string, tip: string | undefined, expected: string | null): string {
   const state = tip === undefined ? 'does not exist' : `is at ${tip}`;
-  return `the branch ${branch} ${state}, and ${expected === null ? 'nothing' : expected} was expected`;
+  return `the branch ${branch} ${state}, but was expected ${expected === null ? 'not to exist' : `at ${expected}`}`;
 }

@@ -1,7 +1,7 @@
 import type { EffectAdapters, EffectKind } from '../../../roles/ports/effects.ts';
 import type { Config } from '../../config/config.ts';
 
-/** The kinds of effects at a forge, by the key of `effects` that allows them. */
+/** The effect kinds on a forge, grouped by the `effects` key that enables them. */
 const KINDS_BY_KEY = [
   ['comments', ['comment', 'reply', 'reaction']],
   ['reviews', ['review', 'resolved-thread', 'dismissal']],

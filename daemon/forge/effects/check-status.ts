@@ -14,9 +14,9 @@ export interface CheckStatusOptions {
 }
 
 /**
- * Replaces check runs where there are none: Gitea lacks them, and GitHub lets only Apps write them. Creates a commit
- * status of the same name, with the key in the fragment of its URL, which browsers do not send to servers. Statuses
- * cannot be deleted, which is no problem: only the latest of a context is shown.
+ * Fallback for check runs: Gitea has none, and GitHub lets only Apps write them. Creates a commit status of the same
+ * name, with the effect key in the URL fragment, which browsers do not send to servers. Statuses cannot be deleted,
+ * but only the latest one of each context is shown.
  * https://docs.github.com/rest/commits/statuses
  */
 export class CheckStatusEffect implements ConvergingAdapter {

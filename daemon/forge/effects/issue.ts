@@ -36,7 +36,7 @@ export class IssueEffect implements ConvergingAdapter {
     const parameters = { ...repository, since, state: 'all' };
     const { items } = await this.#parts.api.fetchAll({ route: LIST, parameters, schema: IssueSchema }, signal);
     const own = items.filter(({ body, user }) => parseEffectKey(body ?? '') === key && isSameLogin(user?.login, login));
-    // A new issue shifts the pages, which then list one twice.
+    // A new issue shifts the pages, so an issue may be listed twice.
     const byNumber = new Map(own.map((issue) => [issue.number, issue]));
     return [...byNumber.values()].sort((a, b) => a.number - b.number).map(toIssueRef);
   }
@@ -48,10 +48,14 @@ export class IssueEffect implements ConvergingAdapter {
     return toIssueRef(await this.#parts.api.fetchOne(CREATE, issue, IssueSchema, signal));
   }
 
-  /** Only administrators can delete an issue, so a duplicate is closed and loses its marker. */
+  /** Only administrators can delete an issue, so a duplicate is closed and its marker removed. */
   async remove(target: EffectTarget, id: string, signal: AbortSignal): Promise<void> {
     const { owner, repo } = decodeTarget(target);
-    const change = { state: 'closed', state_reason: 'not_planned', body: 'This issue was opened twice.' };
+    const change = {
+      state: 'closed',
+      state_reason: 'not_planned',
+      body: 'Closed as a duplicate: mindmesh opened this issue twice.',
+    };
     await ifFound(this.#parts.api.request(UPDATE, { owner, repo, issue_number: id, ...change }, signal));
   }
 }

@@ -3,7 +3,7 @@ import type { CreationOutcome } from '../../../roles/ports/effects.ts';
 interface LabelPlan<L> {
   readonly missing: readonly string[];
   readonly surplus: readonly L[];
-  /** Of the effect, once the plan is carried out. */
+  /** The outcome of the effect after the plan is applied. */
   readonly outcome: CreationOutcome;
 }
 

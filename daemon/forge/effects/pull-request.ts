@@ -5,7 +5,7 @@ import type { IssueRef } from '../../../roles/ports/forge/forge.ts';
 import { isSameLogin } from '../own-account.ts';
 import { type RestApi, toPullParameters } from '../rest.ts';
 
-// Steps of opening and merging a pull request that are the same at all forges.
+// Steps of opening and merging a pull request that all forges share.
 
 interface MergeState {
   readonly state: string;
@@ -28,7 +28,7 @@ export function formatTitle(title: string, maxChars: number): string {
 }
 
 /**
- * Asking twice changes nothing, unless the person has reviewed meanwhile.
+ * Requests reviews from those who have not reviewed yet. Repeating a pending request has no effect.
  * https://docs.github.com/rest/pulls/review-requests
  */
 export async function requestReviews(
@@ -45,7 +45,7 @@ export async function requestReviews(
     try {
       await api.request(`POST ${PULL_PATH}/requested_reviewers`, { ...parameters, reviewers: [login] }, signal);
     } catch (error) {
-      // The forge refuses the author and whoever is no collaborator. The pull request is open all the same.
+      // The forge rejects the author and non-collaborators as reviewers. The pull request stays open regardless.
       if (signal.aborted || asMeshError(error).retryable) throw error;
     }
   }
@@ -58,7 +58,7 @@ export function findClosedOutcome(
   sha: string,
 ): CreationOutcome | undefined {
   if (state === 'open') return undefined;
-  if (!merged) return { outcome: 'conflict', problem: `#${number} was closed` };
+  if (!merged) return { outcome: 'conflict', problem: `#${number} was closed without merging` };
   if (head.sha !== sha) return { outcome: 'conflict', problem: `#${number} was merged at ${head.sha}, not at ${sha}` };
   return { outcome: 'exists', ref: { id: merge_commit_sha ?? sha } };
 }

@@ -3,13 +3,13 @@ import type { ReviewBodySchema } from '../../../protocols/effects/effect-bodies.
 
 export type ReviewBody = z.infer<typeof ReviewBodySchema>;
 
-/** Replaces the text of a duplicate review. Without a marker no node looks at the review again. */
-export const RETRACTION_NOTE = 'Posted twice by mistake: the other review says the same.';
+/** Replaces the text of a duplicate review. It has no marker, so nodes ignore the review from then on. */
+export const RETRACTION_NOTE = 'Duplicate review, posted by mistake. See the other review.';
 
-/** Returns the text of a review with comments that cannot stand on their lines. */
+/** Returns the review text with the comments that cannot be attached to their lines appended as a list. */
 export function inlineLineComments({ text, comments }: ReviewBody): string {
   const lines = comments.map(({ path, line, startLine, text: commentText }) => {
-    // Away from its lines, a suggestion is only code.
+    // A suggestion cannot be applied outside a line comment.
     const plain = commentText.replaceAll(/^(`{3,})suggestion$/gm, '$1');
     const range = startLine === undefined ? line : `${startLine}-${line}`;
     return `- \`${path}:${range}\` ${plain.replaceAll('\n', '\n  ')}`;

@@ -16,7 +16,7 @@ const StatusFieldsSchema = z.object({
 });
 export const StatusSchema = z.union([
   StatusFieldsSchema.extend({ state: z.string() }),
-  // Gitea takes `state` and returns `status`.
+  // Gitea accepts `state` but returns `status`.
   StatusFieldsSchema.extend({ status: z.string() }).transform(({ status, ...fields }) => ({
     ...fields,
     state: status,

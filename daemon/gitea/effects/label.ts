@@ -35,7 +35,7 @@ export class LabelEffect implements ExactAdapter {
     return outcome;
   }
 
-  /** Names are not unique: of two writers' labels the lowest id stays. */
+  /** Label names are not unique: if two writers create the same label, the lowest id wins. */
   async #findOrCreate(repository: string, name: string, signal: AbortSignal): Promise<number> {
     const parameters = splitRepository(repository);
     const find = async (path: string) => {

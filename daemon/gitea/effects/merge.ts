@@ -19,11 +19,11 @@ import { ifVisible } from '../gitea-error.ts';
 import { PULL_PATH, REPOSITORY_PATH, readPull } from '../pulls.ts';
 
 const REACTIONS_PATH = `${REPOSITORY_PATH}/issues/{issue_number}/reactions`;
-/** After this time the holder counts as dead. It may wait 30 s for Gitea's check, and 60 s for the merge. */
+/** After this time the lease expires. Its holder may wait 30 s for Gitea's check, and 60 s for the merge. */
 const LEASE_MS = 90_000;
 const POLL_MS = 1_000;
 
-/** Gitea's styles of merging in the order of preference, each with the setting that allows it. */
+/** Gitea's merge styles in order of preference, each with the setting that enables it. */
 const STYLES = [
   ['merge', 'allow_merge_commits'],
   ['squash', 'allow_squash_merge'],
@@ -33,7 +33,7 @@ const STYLES = [
 ] as const;
 /** 405: the pull request cannot be merged now; 409: its head has changed, or git found a conflict. */
 const CONFLICT_STATUSES: readonly unknown[] = [405, 409];
-/** Gitea's answer while it checks a pull request after a push, and also once it has found a conflict. */
+/** Gitea's response while it checks a pull request after a push, and also after it has found a conflict. */
 const NOT_MERGEABLE = /try again later/i;
 const RETRY_DELAYS_MS = [500, 1_000, 2_000, 4_000, 8_000, 15_000];
 
@@ -58,21 +58,24 @@ export class MergeEffect implements ExactAdapter {
       MergeTitleField: title,
     };
     const merge = () => this.#merge({ ...toPullParameters(ref), ...fields }, RETRY_DELAYS_MS, signal);
-    // Git itself refuses a second merge commit.
+    // Git itself rejects a second merge commit.
     const merging = fields.Do === 'merge' ? merge() : withMergeLease(this.#api, ref, signal, merge);
     const problem = await merging.catch(async (error: unknown) => {
-      // Gitea answers 500 to the second of two writers.
+      // Gitea returns 500 to the second of two concurrent writers.
       if ((await findOutcome()) === undefined) throw error;
       return errorMessage(error);
     });
     const outcome = await findOutcome();
     if (problem !== undefined) return outcome ?? { outcome: 'conflict', problem };
     if (outcome === undefined)
-      throw new MeshError('gitea-nonsense', { request: `the merge of #${ref.number}`, problem: 'it is still open' });
+      throw new MeshError('gitea-nonsense', {
+        request: `the merge of #${ref.number}`,
+        problem: 'the pull request is still open',
+      });
     return outcome.outcome === 'exists' ? { ...outcome, outcome: 'created' } : outcome;
   }
 
-  /** Returns why Gitea does not merge, or undefined if it did. */
+  /** Returns the reason if Gitea rejects the merge, or undefined if it merged. */
   async #merge(
     parameters: RestParameters,
     [delayMs, ...later]: readonly number[],
@@ -84,7 +87,7 @@ export class MergeEffect implements ExactAdapter {
     } catch (error) {
       if (!hasCode(error, 'gitea-refused') || !CONFLICT_STATUSES.includes(error.facts.status)) throw error;
       if (!NOT_MERGEABLE.test(error.message)) return String(error.facts.problem);
-      if (delayMs === undefined) return 'it has conflicts with its base, or Gitea is still checking that';
+      if (delayMs === undefined) return 'the pull request has merge conflicts, or Gitea is still checking for them';
       await wait(delayMs, undefined, { signal });
       return this.#merge(parameters, later, signal);
     }
@@ -103,7 +106,7 @@ export class MergeEffect implements ExactAdapter {
 
 /**
  * Lets one node at a time merge a pull request: Gitea squashes once for each of two simultaneous requests. The lease
- * is a reaction, which an account can add only once. After an error it stays, because Gitea may still be merging.
+ * is a reaction, which an account can add only once. It is kept after an error, because Gitea may still be merging.
  */
 async function withMergeLease<T>(
   api: RestApi,
@@ -112,10 +115,10 @@ async function withMergeLease<T>(
   merge: () => Promise<T>,
 ): Promise<T> {
   const reaction = { ...toIssueParameters(pull), content: 'rocket' };
-  // A server that forbids this reaction has no lease.
+  // If the server forbids this reaction, merge without a lease.
   const send = (method: string) => ifVisible(api.request(`${method} ${REACTIONS_PATH}`, reaction, signal));
   const deadline = performance.now() + LEASE_MS;
-  // 201 if it is new.
+  // 201 means that the lease was acquired.
   while ((await send('POST'))?.status === 200 && performance.now() < deadline) {
     await wait(POLL_MS, undefined, { signal });
   }

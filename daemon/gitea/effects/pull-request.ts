@@ -13,8 +13,8 @@ import { type GiteaPull, PullSchema } from '../shapes.ts';
 const MAX_TITLE_CHARS = 255;
 
 /**
- * Opens pull requests (E1); a draft has a title that begins with `WIP:`. Gitea refuses a second open one between two
- * branches, unless both requests arrive together. Then the lowest number stays, and the others are closed.
+ * Opens pull requests (E1); the title of a draft starts with `WIP:`. Gitea rejects a second open pull request between
+ * two branches, unless both requests arrive together. Then the lowest number wins, and the others are closed.
  */
 export class PullRequestEffect implements ExactAdapter {
   readonly class = 'exact';
@@ -46,7 +46,7 @@ export class PullRequestEffect implements ExactAdapter {
     return { outcome: number === created?.number ? 'created' : 'exists', ref: { id: String(number), url } };
   }
 
-  /** Returns undefined if one is open already. */
+  /** Returns undefined if a pull request is already open. */
   async #open(parameters: RestParameters, signal: AbortSignal): Promise<GiteaPull | undefined> {
     try {
       return await this.#account.api.fetchOne(`POST ${REPOSITORY_PATH}/pulls`, parameters, PullSchema, signal);
@@ -56,7 +56,7 @@ export class PullRequestEffect implements ExactAdapter {
     }
   }
 
-  /** Closed ones count by default: that of an earlier attempt may have been merged since. */
+  /** Includes closed pull requests by default: the one from an earlier attempt may have been merged. */
   async #keepLowest(
     pair: BranchPair,
     { key }: Marker,
@@ -70,7 +70,7 @@ export class PullRequestEffect implements ExactAdapter {
       ({ body, user }) => parseEffectKey(body) === key && isSameLogin(user?.login, poster),
     );
     for (const { number } of surplus.filter((pull) => pull.state === 'open')) {
-      const change = { state: 'closed', body: 'This pull request was opened twice.' };
+      const change = { state: 'closed', body: 'Closed as a duplicate: mindmesh opened this pull request twice.' };
       await api.request(`PATCH ${PULL_PATH}`, { ...toPullParameters({ ...pair, number }), ...change }, signal);
     }
     return first;

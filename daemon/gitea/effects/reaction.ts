@@ -5,7 +5,7 @@ import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects
 import { decodeInput, type RestApi, splitRepository } from '../../forge/rest.ts';
 import { COMMENT_PATH } from '../reviews.ts';
 
-/** Adds a reaction to a comment (E1). It has no id; Gitea answers 200 instead of 201 if it exists already. */
+/** Adds a reaction to a comment (E1). Reactions have no id; Gitea returns 200 instead of 201 for an existing one. */
 export class ReactionEffect implements ExactAdapter {
   readonly class = 'exact';
   readonly #api: RestApi;

@@ -11,7 +11,7 @@ import { COMMENT_PATH, listThreads } from '../reviews.ts';
 
 const RESOLVE = `POST ${REPOSITORY_PATH}/pulls/comments/{id}/resolve`;
 
-/** Edits a remark to say that it is resolved, and resolves its thread where the API can: from Gitea 1.26 on (E1). */
+/** Marks a remark as resolved in its text, and also resolves its thread on Gitea 1.26 and later (E1). */
 export class ReviewThreadEffect implements ExactAdapter {
   readonly class = 'exact';
   readonly #api: RestApi;

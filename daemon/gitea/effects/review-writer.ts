@@ -27,7 +27,7 @@ export interface ReviewWriterOptions {
   readonly abandonAfterMs?: number;
 }
 
-/** A review as Gitea takes it. Every body ends with a marker. */
+/** A review in Gitea's request format. Every body ends with a marker. */
 export interface NewReview {
   readonly event: 'COMMENT' | 'APPROVED' | 'REQUEST_CHANGES';
   /** Default: the head. */
@@ -45,14 +45,14 @@ const POLL_MS = 500;
 
 /**
  * Writes reviews (E2). Gitea adds the comments of a request one by one to the account's pending review, and then
- * submits that. So a broken request leaves a pending review, which the next one would publish, and the comments of
- * simultaneous requests end up in each other's reviews. A write therefore waits until nothing is pending, and names its
- * attempt in every marker: the comments of a duplicate are found wherever they are.
+ * submits it. So an interrupted request leaves a pending review, which the next one would publish, and the comments of
+ * concurrent requests end up in each other's reviews. A write therefore waits until nothing is pending, and tags every
+ * marker with its attempt, so that the comments of a duplicate can be found in any review.
  */
 export class ReviewWriter {
   readonly #abandonAfterMs: number;
   readonly #account: OwnAccount;
-  readonly #turns = new KeyedMutex();
+  readonly #mutex = new KeyedMutex();
 
   constructor({ abandonAfterMs = 20_000 }: ReviewWriterOptions, account: OwnAccount) {
     this.#abandonAfterMs = abandonAfterMs;
@@ -63,14 +63,14 @@ export class ReviewWriter {
     const texts = (await listOwnReviewTexts(this.#account, pull, signal)).filter(
       ({ body }) => parseEffectKey(body) === key,
     );
-    // A review that two requests submitted at once has two texts, and is no duplicate of itself.
+    // A review that two requests submitted concurrently has two texts, but counts once.
     const distinct = texts.filter((text, i) => text.review_id !== texts[i - 1]?.review_id);
     return distinct.map(({ review_id: id, html_url }) => toEffectRef({ id, html_url }));
   }
 
-  /** A review notifies people, so one that another node has written meanwhile is returned instead. */
+  /** Returns the existing review if another node has written it meanwhile, because every review notifies people. */
   write(pull: IssueRef, key: EffectKey, review: NewReview, signal: AbortSignal): Promise<EffectRef> {
-    return this.#turns.run(`${pull.repository}#${pull.number}`, async () => {
+    return this.#mutex.run(`${pull.repository}#${pull.number}`, async () => {
       await this.#clearPending(pull, key, signal);
       const [existing] = await this.list(pull, key, signal);
       if (existing !== undefined) return existing;
@@ -98,7 +98,7 @@ export class ReviewWriter {
     const duplicate = reviews.find((review) => String(review.id) === id);
     const attempt = duplicate && parseField(duplicate.body, 'attempt');
     if (duplicate === undefined || attempt === undefined) return;
-    // Only the last verdict of an account counts, and deleting it does not revive the one before.
+    // Only an account's latest verdict counts, and deleting it does not restore the previous one.
     let isNeeded = duplicate.state !== 'COMMENT';
     for (const review of reviews) {
       for (const comment of await listLineComments(api, pull, review, signal)) {
@@ -113,7 +113,7 @@ export class ReviewWriter {
     else await this.#delete(REVIEW_PATH, pull, duplicate.id, signal);
   }
 
-  /** Waits while another writer makes progress, and deletes what a broken request left. */
+  /** Waits while another writer makes progress, and deletes the pending review of an interrupted request. */
   async #clearPending(pull: IssueRef, key: EffectKey, signal: AbortSignal): Promise<void> {
     let seen = { progress: '', at: 0 };
     for (;;) {
@@ -122,7 +122,7 @@ export class ReviewWriter {
       const progress = `${pending.id} ${pending.comments_count}`;
       if (progress !== seen.progress) seen = { progress, at: performance.now() };
       const comments = await listLineComments(this.#account.api, pull, pending, signal);
-      // A person who shares the account is writing it.
+      // A person who shares the account is writing this review.
       if (comments.some(({ body }) => parseEffectKey(body) === undefined)) {
         const problem = 'the account has an unsubmitted review on this pull request';
         throw new MeshError('effect-conflict', { kind: 'review', key, problem });
@@ -133,7 +133,7 @@ export class ReviewWriter {
     }
   }
 
-  /** Forgejo answers 204 to Gitea's route but keeps the comment. */
+  /** Forgejo returns 204 for Gitea's route but keeps the comment. */
   async #deleteLineComment(pull: IssueRef, comment: LineComment, signal: AbortSignal): Promise<void> {
     const forgejoPath = `${PULL_PATH}/reviews/${comment.pull_request_review_id}/comments/{id}`;
     await ifSupported(this.#delete(forgejoPath, pull, comment.id, signal));

@@ -21,7 +21,7 @@ interface ReviewParts extends OwnAccount {
 type LineComment = ReviewBody['comments'][number];
 
 const NO_VERDICT_NOTE =
-  'This review does not block the merge: only an administrator of the repository could lift the block again.';
+  'This review does not block the merge, because only a repository administrator could dismiss a blocking review.';
 
 /** Writes reviews of pull requests (E2). Gitea accepts any commit and any line, so both are checked here. */
 export class ReviewEffect implements ConvergingAdapter {
@@ -44,7 +44,7 @@ export class ReviewEffect implements ConvergingAdapter {
     return this.#parts.writer.write(ref, marker.key, await this.#compose(ref, marker, body, signal), signal);
   }
 
-  /** Changes only the text; line comments stay as people have read them. */
+  /** Updates only the text. Line comments are not changed, because people may have read them. */
   async rewrite(target: EffectTarget, id: string, marker: Marker, body: unknown, signal: AbortSignal): Promise<void> {
     const ref = decodeTarget(target);
     await this.#parts.writer.rewrite(ref, id, (await this.#compose(ref, marker, body, signal)).body, signal);
@@ -75,7 +75,9 @@ export class ReviewEffect implements ConvergingAdapter {
     throw new MeshError('gitea-head-gone', { repository: ref.repository, number: ref.number, sha });
   }
 
-  /** Gitea puts a comment on the newest diff, whichever commit was reviewed. That must show the same line. */
+  /**
+   * Gitea attaches comments to the latest diff, whichever commit was reviewed, so that diff must show the same line.
+   */
   async #selectPlaceable(
     pull: ForgePullRequest,
     { sha, comments }: ReviewBody,
@@ -97,7 +99,7 @@ export class ReviewEffect implements ConvergingAdapter {
     signal: AbortSignal,
   ): Promise<Pick<NewReview, 'event'> & { readonly note?: string }> {
     const { api, self } = this.#parts;
-    // Gitea refuses a verdict on the account's own pull request, and on a closed one.
+    // Gitea rejects a verdict on the account's own pull request, and on a closed one.
     const isAllowed = this.#hasVerdicts && state === 'open' && !isSameLogin(author, await self());
     if (!isAllowed || verdict === 'comment') return { event: 'COMMENT' };
     if (verdict === 'approve') return { event: 'APPROVED' };
@@ -111,13 +113,13 @@ export class ReviewEffect implements ConvergingAdapter {
   }
 }
 
-/** Gitea has no ranges of lines, and shows a suggestion as plain code. So a caption says what that replaces. */
+/** Gitea has no line ranges and shows a suggestion as plain code, so a caption names the lines to replace. */
 function toGiteaComment(
   { path, line, startLine, side, text, remark }: LineComment,
   marker: Marker,
 ): NewReview['comments'][number] {
   const lines = startLine === undefined ? `line ${line}` : `lines ${startLine}–${line}`;
-  const shown = truncateBody(text.replace(/^`{3,}suggestion$/m, `Suggested in place of ${lines}:\n\n$&`));
+  const shown = truncateBody(text.replace(/^`{3,}suggestion$/m, `Suggested replacement for ${lines}:\n\n$&`));
   const body = remark === undefined ? withMarker(shown, marker) : withRemarkMarker(shown, marker, remark);
   return side === 'LEFT' ? { path, body, old_position: line } : { path, body, new_position: line };
 }

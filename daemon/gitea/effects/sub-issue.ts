@@ -5,11 +5,11 @@ import type { Marker } from '../../../protocols/effects/marker.ts';
 import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects.ts';
 import { decodeInput, type RestApi, splitRepository } from '../../forge/rest.ts';
 
-/** The body has an `owner` and a `repo` of its own. */
+/** Uses other placeholder names, because the body has its own `owner` and `repo`. */
 const DEPENDENCIES_PATH = '/repos/{parent_owner}/{parent_repo}/issues/{parent}/dependencies';
 const IssueSchema = z.object({ number: z.int(), repository: z.object({ full_name: z.string() }).nullish() });
 
-/** Gitea has no sub-issues, so the parent is made to depend on its part (E1). */
+/** Gitea has no sub-issues, so the sub-issue becomes a dependency of its parent (E1). */
 export class SubIssueEffect implements ExactAdapter {
   readonly class = 'exact';
   readonly #api: RestApi;
@@ -33,7 +33,7 @@ export class SubIssueEffect implements ExactAdapter {
       await this.#api.request(`POST ${DEPENDENCIES_PATH}`, { ...parameters, owner, repo, index: number }, signal);
       return { outcome: 'created', ref };
     } catch (error) {
-      // Gitea answers 500 to the second of two writers.
+      // Gitea returns 500 to the second of two concurrent writers.
       if (await isLinked()) return { outcome: 'exists', ref };
       throw error;
     }

@@ -10,7 +10,7 @@ import { withField } from '../marker-fields.ts';
 import { listThreads } from '../reviews.ts';
 import type { ReviewWriter } from './review-writer.ts';
 
-/** Writes replies in review threads (E2). The API has none, so a reply is a review with one comment on the same line. */
+/** Replies in review threads (E2). The API has no replies, so each is a review with one comment on the same line. */
 export class ThreadReplyEffect implements ConvergingAdapter {
   readonly class = 'converging';
   readonly #api: RestApi;
@@ -31,7 +31,10 @@ export class ThreadReplyEffect implements ConvergingAdapter {
     const { items } = await listThreads(this.#api, pull, signal);
     const root = items.find((thread) => [thread.root, ...thread.replies].some((each) => each.id === id))?.root;
     if (root === undefined)
-      throw new MeshError('gitea-not-found', { request: `a reply to comment ${id}`, problem: 'it was deleted' });
+      throw new MeshError('gitea-not-found', {
+        request: `a reply to comment ${id}`,
+        problem: 'the comment was deleted',
+      });
     const place = { path: root.path, new_position: root.position, old_position: root.original_position };
     const comments = [{ ...place, body: withField(text, 'reply', root.id) }];
     const heading = withMarker(`In reply to [this thread](${root.html_url}):`, marker);

@@ -57,7 +57,7 @@ export function createGiteaFeed(repository: string, { api, runtime }: FeedParts)
     listOpenPulls: async (signal) => {
       const now = await readTime(signal);
       const request = toRequest('/pulls', { state: 'open', sort: 'recentupdate' });
-      // An empty repository has no such route.
+      // For an empty repository this route returns 404.
       const pulls = await ifFound(
         api.fetchAll({ ...request, schema: StateSchema, limit: POLL_LIMITS.openPulls }, signal),
       );
@@ -89,7 +89,7 @@ export function createGiteaFeed(repository: string, { api, runtime }: FeedParts)
   };
 }
 
-/** Marking a pull request as ready changes its title, but is no edit. */
+/** Marking a pull request as ready changes its title, which must not count as an edit. */
 function withoutDraftPrefix(thread: Thread): Thread {
   return thread.head ? { ...thread, title: thread.title.replace(DRAFT_PREFIX, '') } : thread;
 }

@@ -21,14 +21,14 @@ export const DRAFT_PREFIX = /^(?:WIP:|\[WIP\])\s*/i;
 const EntrySchema = CommentSchema.extend({
   id: z.int(),
   type: z.string(),
-  /** Of a label: `1` if it was added. Of a push: JSON with its commits. */
+  /** For a label: `1` if it was added. For a push: JSON with its commits. */
   body: z.string(),
   old_title: z.string(),
   new_title: z.string(),
   review_id: z.int(),
 });
 type Entry = z.infer<typeof EntrySchema>;
-/** A forced push lists the old head and the new one. */
+/** A force push lists the old head and the new one. */
 const PushSchema = z
   .object({ is_force_push: z.boolean(), commit_ids: z.array(z.string()) })
   .transform(({ is_force_push, commit_ids }) => (is_force_push ? commit_ids.slice(1) : commit_ids));
@@ -48,7 +48,7 @@ interface TimelineQuery {
   readonly signal: AbortSignal;
 }
 
-/** Labels, reviews and comments on lines get the keys that their webhooks get in roles/aggregator/gitea/find-acts.ts. */
+/** Labels, reviews and line comments get the same keys as their webhooks in roles/aggregator/gitea/find-acts.ts. */
 export async function readTimeline(thread: Thread, repository: JsonObject, query: TimelineQuery): Promise<Timeline> {
   const { since } = query;
   const entries = await listEntries(thread, query);
@@ -61,7 +61,7 @@ export async function readTimeline(thread: Thread, repository: JsonObject, query
     if (entry.type === 'comment') items.push(acts.comment(await withAssociation(entry, query)));
   }
   const reviews = await listReviewActs(entries, acts, query);
-  // A new title is an edit, and must not explain the update away.
+  // Title changes are excluded, so that their update is reported as an edit.
   const times = [thread, ...entries.filter(({ type }) => type !== 'change_title')].map((each) =>
     Date.parse(each.created_at),
   );
@@ -102,7 +102,7 @@ async function listReviewActs(
   query: TimelineQuery,
 ): Promise<Listing<Act>> {
   const { api, ref, since, signal } = query;
-  // The `submitted_at` of a review is when it was begun. Its last entry tells when it was submitted.
+  // `submitted_at` is when the review was started. Its last timeline entry has the actual submission time.
   const submissions = new Map(entries.filter(({ type }) => type === 'review').map((each) => [each.review_id, each]));
   if (submissions.size === 0) return { items: [], cut: false };
   const items: Act[] = [];
@@ -136,12 +136,12 @@ async function toLineActs(
   const comment = await withAssociation({ ...found, line: position || undefined }, query);
   const written = { ...acts.reviewComment(comment, publishedAt), key: `comment ${id}` };
   if (id < submission.id || updated_at !== created_at) return [written];
-  // A reply from the web page joins an older review. As at GitHub, it is wrapped in a review without text.
+  // A reply from the web UI joins an older review. As on GitHub, it is wrapped in a review without text.
   const wrapper = acts.review({ id: 0, user, state: 'commented', submitted_at: created_at, html_url }, { comment });
   return [written, { ...wrapper, id: `reply ${id}`, key: `reply ${id}` }];
 }
 
-/** What was migrated from another forge is listed under the account that migrated it, and gets no standing from that. */
+/** Migrated content is listed under the account that migrated it, and must not inherit that account's association. */
 async function withAssociation<T extends { readonly user?: Account; readonly original_author?: unknown }>(
   part: T,
   { permissions, ref: { repository }, signal }: TimelineQuery,

@@ -4,8 +4,8 @@ import { probe } from '../../forge/probe.ts';
 import { type RestApi, splitRepository } from '../../forge/rest.ts';
 
 /**
- * Gitea does not tell a token its scopes, but checks them before all else. The writes lack required fields, so they
- * create nothing. Reading the repository has already proved `read:repository`.
+ * Gitea does not report a token's scopes, but checks them before validating a request. The writes omit required
+ * fields, so they create nothing. Reading the repository has already proved `read:repository`.
  */
 const PROBES = {
   'read:issue': 'GET /repos/{owner}/{repo}/labels',
@@ -33,7 +33,7 @@ export function createGiteaTokenCheck(api: RestApi, signal: AbortSignal): TokenC
   const granted = new Set<Scope>();
   return async ({ name }, effects) => {
     const { owner, repo } = splitRepository(name);
-    const lacks = async (scope: Scope) => {
+    const isMissing = async (scope: Scope) => {
       if (granted.has(scope)) return false;
       const route = PROBES[scope];
       const refusal = await probe(api.request(route, route.includes('{repo}') ? { owner, repo } : { owner }, signal));
@@ -44,8 +44,8 @@ export function createGiteaTokenCheck(api: RestApi, signal: AbortSignal): TokenC
     const needed = new Set(effects.flatMap((effect) => EFFECT_SCOPES[effect] ?? []));
     if (!needed.has('write:issue')) needed.add('read:issue');
     const missing: string[] = [];
-    for (const scope of needed) if (await lacks(scope)) missing.push(scope);
-    const warning = 'The token lacks read:organization, so members of teams may count as strangers';
-    return { missing, warnings: (await lacks('read:organization')) ? [warning] : [] };
+    for (const scope of needed) if (await isMissing(scope)) missing.push(scope);
+    const warning = 'The token has no read:organization scope, so team members may be treated as external contributors';
+    return { missing, warnings: (await isMissing('read:organization')) ? [warning] : [] };
   };
 }

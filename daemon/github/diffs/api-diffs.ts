@@ -36,7 +36,7 @@ const ComparisonSchema = z.object({
 });
 const PullSchema = z.object({ base: ShaSchema, head: ShaSchema, changed_files: z.int().optional() });
 
-/** @param maxCommits no further page of commits is requested after this many */
+/** @param maxCommits pagination stops after this many commits */
 export async function readComparison(
   github: GitHub,
   { repository, base, head }: RepositoryRange,
@@ -105,7 +105,7 @@ export async function readPullFilesInRange(
   return { items: items.map(toChangedFile), cut: items.length >= MAX_PULL_FILES };
 }
 
-/** True for a file without counted lines that may have only a new name or mode. */
+/** True for a file without counted lines, of which perhaps only the name or mode changed. */
 export function mayBeUnchanged({ isOmitted, status, additions, deletions }: ChangedFile): boolean {
   return isOmitted === true && additions + deletions === 0 && status !== 'added' && status !== 'removed';
 }

@@ -19,8 +19,8 @@ export const FileSchema = z.object({
 export type FileEntry = z.infer<typeof FileSchema>;
 
 /**
- * GitHub shows no patch and counts no lines for a binary, for a very large text and for a file that only moved. Unless
- * its name or id tells which it is, such a file counts as omitted.
+ * GitHub returns no patch and no line counts for binary, very large and merely renamed files. Unless its name or blob
+ * id shows which of these it is, such a file counts as omitted.
  */
 export function toChangedFile(entry: FileEntry): ChangedFile {
   const { filename: path, additions, deletions, patch, previous_filename: previousPath } = entry;

@@ -24,7 +24,7 @@ import { toChangedFile } from './file-shape.ts';
 
 export interface GitHubDiffsParts {
   readonly github: GitHub;
-  /** Fills the gaps of the API. Without it they stay, and are flagged. */
+  /** Fills the gaps in the API's diffs. Without it, the gaps are only flagged. */
   readonly git?: GitParts;
 }
 
@@ -53,7 +53,7 @@ const GIT_OUTAGE_TIMEOUT_MS = 600_000;
 const OUTAGE_GAP_MS = HOUR_MS;
 const SHA = /^[0-9a-f]{40}$/;
 
-/** Reads diffs from GitHub's API, and from git what the API omits, cuts or withholds. */
+/** Reads diffs from GitHub's API, and falls back to git for what the API omits, truncates or withholds. */
 export class GitHubDiffs {
   readonly #parts: GitHubDiffsParts;
   readonly #cache = new BoundedCache<CacheEntry>(CACHE_BYTES);
@@ -86,7 +86,7 @@ export class GitHubDiffs {
     return clearUnchanged(github, { repository: ref.repository, base: base.sha, head: head.sha }, files, signal);
   }
 
-  /** @param number of the pull request whose files are wanted; undefined if the commits are wanted too */
+  /** @param number the pull request, if only its files are needed; undefined to read the commits too */
   async #readCached(range: RepositoryRange, number: number | undefined, signal: AbortSignal): Promise<Comparison> {
     const { repository, base, head } = range;
     if (!SHA.test(base) || !SHA.test(head)) return (await this.#read(range, number, signal)).comparison;
@@ -137,7 +137,7 @@ export class GitHubDiffs {
   ): Promise<PartialComparison | undefined> {
     const { git } = this.#parts;
     const { repository, base, head } = range;
-    // A branch may have moved since the API answered.
+    // A branch may have moved since the API responded.
     if (git === undefined || !SHA.test(head) || !SHA.test(draft.mergeBase ?? base)) return undefined;
     try {
       const filled = await fillGaps(git.diffs, range, draft, signal);
@@ -171,7 +171,7 @@ function hasGaps(files: Listing<ChangedFile> | undefined): boolean {
   );
 }
 
-/** Git lists the files. GitHub's patches stay where it has them, because it accepts comments only on their lines. */
+/** Lists the files with git, but keeps GitHub's patches, because GitHub accepts comments only on their lines. */
 async function fillGaps(
   git: Diffs,
   range: RepositoryRange,
@@ -199,7 +199,7 @@ async function fillGaps(
     : { ...draft, files };
 }
 
-/** Git and GitHub may differ on what is a rename. */
+/** Git and GitHub may detect renames differently. */
 function fileKey({ path, previousPath = '' }: FileName): string {
   return `${previousPath}\0${path}`;
 }

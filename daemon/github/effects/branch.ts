@@ -13,10 +13,9 @@ export interface BranchEffectOptions {
 }
 
 /**
- * Creates or moves a branch, together with its commit (E1). The ref is created, or moved from the expected tip, only
- * once: if the branch has the commit already, the effect is done. REST cannot compare the old sha, but it moves a ref
- * only forwards, and new commits are always based on the expected tip, so no one's commits are lost, and of two nodes
- * that each made the commit only one succeeds.
+ * Creates or moves a branch, together with its commit (E1). If the branch already has the commit, the effect is done.
+ * REST cannot compare the old sha, but it only fast-forwards a ref, and new commits are always based on the expected
+ * tip. So no commits are lost, and if two nodes each create the commit, only one succeeds.
  * https://docs.github.com/rest/git/refs
  */
 export class BranchEffect implements ExactAdapter {

@@ -21,7 +21,7 @@ const CheckRunSchema = z.object({
 });
 type CheckRun = z.infer<typeof CheckRunSchema>;
 
-/** Prefixed to the key of a run that has released it. */
+/** Prefixed to the key of a run that is no longer used. */
 const RELEASED_PREFIX = 'again ';
 
 const CREATE = 'POST /repos/{owner}/{repo}/check-runs';
@@ -30,8 +30,8 @@ const LIST = 'GET /repos/{owner}/{repo}/commits/{ref}/check-runs';
 
 /**
  * Creates check runs of a commit (E2) as an App. Their key is the `external_id`, which only Apps can set. A check run
- * cannot be deleted or, once completed, be in progress again, and of an App's runs with one name the newest is shown and
- * counts. So a write changes the newest run or adds a newer one, and a run that is no longer needed gives up its key.
+ * cannot be deleted or reopened, and of an App's runs with the same name only the newest counts. So a write updates
+ * the newest run or adds a newer one, and a run that is no longer needed releases its key.
  * https://docs.github.com/rest/checks/runs
  */
 export class CheckRunEffect implements ConvergingAdapter {

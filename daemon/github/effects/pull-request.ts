@@ -23,7 +23,7 @@ const PullSchema = z.object({
 
 const PULLS_PATH = '/repos/{owner}/{repo}/pulls';
 const MAX_TITLE_CHARS = 256;
-const NO_DRAFTS_NOTE = 'This is no draft, because this repository has none: it is open for review already.';
+const NO_DRAFTS_NOTE = 'This repository does not support draft pull requests, so this one is already open for review.';
 
 /**
  * Opens pull requests (E1). At most one can be open from a head to a base. Before opening one, the effect looks for its

@@ -14,7 +14,7 @@ const REACTIONS = {
 const ReactionSchema = z.object({ id: IdSchema });
 
 /**
- * Adds a reaction to a comment (E1). An account has each reaction once; GitHub answers 200 instead of 201 if it exists
+ * Adds a reaction to a comment (E1). An account has each reaction once; GitHub returns 200 instead of 201 if it exists
  * already.
  * https://docs.github.com/rest/reactions/reactions#create-reaction-for-an-issue-comment
  */

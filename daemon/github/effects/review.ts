@@ -16,10 +16,7 @@ import { retractReview } from '../retract-review.ts';
 export interface ReviewEffectOptions {
   /** Whether reviews may approve and request changes. If false, they only comment, whatever the verdict. */
   readonly verdicts: boolean;
-  /**
-   * How long another pending review of our account may exist before it counts as abandoned. Milliseconds, default 20
-   * 000.
-   */
+  /** Age at which another pending review of our account counts as abandoned. Milliseconds, default 20 000. */
   readonly abandonAfterMs?: number;
   /** Poll interval for a pending review. Milliseconds, default 1 000. */
   readonly pollMs?: number;
@@ -50,8 +47,8 @@ export class ReviewEffect implements ConvergingAdapter {
   readonly class = 'converging';
   readonly #options: ReviewEffectOptions;
   readonly #parts: OwnParts;
-  /** Writes of one node take turns at a pull request, so that only different nodes contend at GitHub. */
-  readonly #turns = new KeyedMutex();
+  /** Serialises this node's writes to a pull request, so that only different nodes contend on GitHub. */
+  readonly #mutex = new KeyedMutex();
 
   constructor(options: ReviewEffectOptions, parts: OwnParts) {
     this.#options = options;
@@ -67,10 +64,10 @@ export class ReviewEffect implements ConvergingAdapter {
     const pull = decodeTarget(target);
     const review = decodeInput('review', ReviewBodySchema, body);
     const name = `${pull.owner}/${pull.repo}#${pull.pull_number}`;
-    return toEffectRef(await this.#turns.run(name, () => this.#write(pull, marker, review, signal)));
+    return toEffectRef(await this.#mutex.run(name, () => this.#write(pull, marker, review, signal)));
   }
 
-  /** Changes only the text; line comments stay as people have read them. */
+  /** Updates only the text. Line comments are not changed, because people may have read them. */
   async rewrite(target: EffectTarget, id: string, marker: Marker, body: unknown, signal: AbortSignal): Promise<void> {
     const pull = { ...decodeTarget(target), review_id: id };
     const text = withMarker(truncateBody(decodeInput('review', ReviewBodySchema, body).text), marker);
@@ -174,14 +171,15 @@ export class ReviewEffect implements ConvergingAdapter {
       // An account cannot approve its own pull request or request changes on it, so the findings are posted as a
       // comment.
       if (event !== 'COMMENT') return this.#submit(pull, current, { ...body, verdict: 'comment' }, signal);
-      // The content was refused. The pending review must not block others.
+      // GitHub rejected the content. Delete the pending review, so that it does not block others.
       await this.#delete(pull, pending, signal);
       throw error;
     }
   }
 
   /**
-   * Waits for the other review, or deletes it once it counts as abandoned. @returns the time waited, in milliseconds
+   * Waits for the other review, or deletes it if it counts as abandoned.
+   * @returns the time waited, in milliseconds
    */
   async #waitForPending(
     pull: PullParameters,

@@ -13,7 +13,7 @@ const SUB_ISSUES_PATH = '/repos/{owner}/{repo}/issues/{issue_number}/sub_issues'
 const IssueSchema = z.object({ id: IdSchema });
 
 /**
- * Makes an issue a sub-issue of another one of its repository (E1). GitHub takes its id, not its number.
+ * Makes an issue a sub-issue of another one of its repository (E1). GitHub expects its id, not its number.
  * https://docs.github.com/rest/issues/sub-issues
  */
 export class SubIssueEffect implements ExactAdapter {

@@ -18,7 +18,7 @@ import { readTimeline } from './timeline.ts';
 const NEWEST_FIRST = { sort: 'updated', direction: 'desc' } as const;
 const CommitTimeSchema = z.object({ committer: z.object({ date: TimeSchema }) });
 
-/** GitHub's own feed of events is not used: it lags by up to six hours, and keeps only 300 events. */
+/** GitHub's events API is not used: it lags by up to six hours, and keeps only 300 events. */
 export function createGitHubFeed(github: GitHub, repository: string): Feed {
   const read = (signal: AbortSignal) => new RepositoryReader(github, repository, signal);
   return {

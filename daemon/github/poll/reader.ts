@@ -46,7 +46,7 @@ export class RepositoryReader {
   }
 }
 
-/** GitHub takes whole seconds, and documents `since` as exclusive. */
+/** GitHub accepts whole seconds, and documents `since` as exclusive. */
 export function formatSince(since: number): string {
   return `${new Date(since - 1_000).toISOString().slice(0, 19)}Z`;
 }

@@ -42,7 +42,7 @@ export async function readTimeline(reader: RepositoryReader, thread: Thread, sin
     ...reviews.items,
     ...toChanges(events.items, acts),
   ];
-  // A new title is an edit, and must not explain the update away.
+  // Title changes are excluded, so that their update is reported as an edit.
   const others = events.items.filter(({ event }) => event !== 'renamed').map((each) => Date.parse(each.created_at));
   const lastEntryAt = Math.max(Date.parse(thread.created_at), ...others, ...items.map(({ at }) => at));
   const cut = events.cut || comments.cut || reviews.cut;
@@ -76,8 +76,8 @@ async function listReviewActs(reader: RepositoryReader, acts: ThreadActs, number
 }
 
 /**
- * A commit can name anybody as its author; only the repository's activity says who pushed it. An App cannot read that
- * of a fork where it is not installed. https://docs.github.com/rest/repos/repos#list-repository-activities
+ * A commit can name anybody as its author; only the repository's activity shows who pushed it. An App cannot read the
+ * activity of a fork where it is not installed. https://docs.github.com/rest/repos/repos#list-repository-activities
  */
 async function findPush(reader: RepositoryReader, { head, created_at }: Thread): Promise<Push> {
   if (!head?.repo) return { by: undefined, isAfterOpening: true };

@@ -35,7 +35,7 @@ export type App = z.infer<typeof AppSchema>;
 export type NewApp = z.infer<typeof NewAppSchema>;
 export type Installation = z.infer<typeof InstallationSchema>;
 
-/** Creates and inspects an App. `isOrganisation` and `redeem` need no credential, the rest that of the App. */
+/** Creates and inspects an App. `isOrganisation` and `redeem` need no credential; the rest need the App's. */
 export class AppSetup {
   readonly #github: GitHub;
   readonly #signal: AbortSignal;
@@ -45,7 +45,7 @@ export class AppSetup {
     this.#signal = signal;
   }
 
-  /** Undefined if GitHub does not tell strangers: in private mode, for managed users, or beyond their rate limit. */
+  /** Undefined if GitHub rejects the anonymous request: in private mode, for managed users, or when rate limited. */
   async isOrganisation(username: string): Promise<boolean | undefined> {
     try {
       return (await this.#read(OwnerSchema, 'GET /users/{username}', { username })).isOrganisation;
@@ -55,13 +55,13 @@ export class AppSetup {
     }
   }
 
-  /** Ignores the signal, because the answer is the only copy of the key. */
+  /** Ignores the signal, because the response holds the only copy of the key. */
   async redeem(code: string): Promise<NewApp> {
     const route = 'POST /app-manifests/{code}/conversions';
     try {
       return decodeReply(NewAppSchema, await this.#github.request(route, { code }), route);
     } catch (error) {
-      // An unused code is worth as much as the key.
+      // An unused code is as sensitive as the key.
       const problem = errorMessage(error).replaceAll(code, 'CODE');
       throw new MeshError('setup-failed', { problem, fix: 'Reload the page in the browser.' });
     }
@@ -74,18 +74,18 @@ export class AppSetup {
   /** @param repository default: any installation */
   async findInstallation(repository?: string): Promise<Installation | undefined> {
     if (repository === undefined) return (await this.#read(z.array(InstallationSchema), 'GET /app/installations'))[0];
-    // With `owner` and `repo`, the client would send this as the installation, which GitHub refuses.
+    // With `owner` and `repo`, the client would send this as the installation, which GitHub rejects.
     const { owner: account, repo: name } = splitRepository(repository);
     return ifFound(this.#read(InstallationSchema, 'GET /repos/{account}/{name}/installation', { account, name }));
   }
 
-  /** Returns the present name of a repository on which the App is installed. */
+  /** Returns the current name of a repository on which the App is installed. */
   async fetchName(repository: string): Promise<string> {
     const schema = z.object({ full_name: z.string() });
     return (await this.#read(schema, 'GET /repos/{owner}/{repo}', splitRepository(repository))).full_name;
   }
 
-  /** Undefined if the App has no webhook, which only a person can switch on. */
+  /** Undefined if the App has no webhook. Only a person can enable one. */
   async webhookUrl(): Promise<string | undefined> {
     return (
       (await ifFound(this.#read(z.object({ url: z.string().nullish() }), 'GET /app/hook/config')))?.url || undefined
@@ -93,7 +93,7 @@ export class AppSetup {
   }
 
   async setWebhook(target: WebhookTarget): Promise<void> {
-    // Outside `data`, Octokit would take `url` for the address of the request.
+    // Outside `data`, Octokit would use `url` as the URL of the request.
     await this.#github.request('PATCH /app/hook/config', { data: { ...target, content_type: 'json' } }, this.#signal);
   }
 

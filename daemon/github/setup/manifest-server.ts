@@ -9,7 +9,7 @@ import { type AppRequest, buildManifest, toAppsUrl } from './manifest.ts';
 export interface ManifestServer {
   /** The page that a person opens. Its path is random, because it reveals the state. */
   readonly url: URL;
-  /** Waits for a code that is being redeemed: GitHub hands out the key only once. */
+  /** Waits for a redemption in progress, because GitHub returns the key only once. */
   close(): Promise<void>;
 }
 
@@ -17,8 +17,8 @@ const CALLBACK_PATH = '/created';
 const CODE = /^[\w-]{1,200}$/;
 
 /**
- * Serves, on loopback, the page that takes a manifest to GitHub, and the one that GitHub sends the browser back to.
- * @param redeem stores the App of a code, and returns where the browser goes next. A reload calls it again if it failed.
+ * Serves, on loopback, the page that posts a manifest to GitHub, and the callback that GitHub redirects to.
+ * @param redeem stores the App for a code, and returns the browser's next URL. After a failure, a reload retries it.
  */
 export async function serveManifest(
   app: AppRequest,
@@ -30,10 +30,14 @@ export async function serveManifest(
   const state = randomBytes(16).toString('hex');
   let redeeming: Promise<string> | undefined;
 
-  async function answerCallback(query: URLSearchParams, response: ServerResponse): Promise<void> {
+  async function handleCallback(query: URLSearchParams, response: ServerResponse): Promise<void> {
     const code = query.get('code') ?? '';
     if (query.get('state') !== state || !CODE.test(code))
-      return sendPage(response, 403, 'This is not GitHub’s answer to the running <code>mindmesh init</code>.');
+      return sendPage(
+        response,
+        403,
+        'This link does not belong to the running <code>mindmesh init</code>. Open the URL that it printed.',
+      );
     redeeming ??= redeem(code);
     try {
       response.writeHead(303, { location: await redeeming }).end();
@@ -44,10 +48,10 @@ export async function serveManifest(
   }
 
   server.on('request', (request, response) => {
-    const asked = URL.parse(request.url ?? '', url.href);
-    if (asked?.pathname === CALLBACK_PATH) void answerCallback(asked.searchParams, response);
-    else if (asked?.pathname === url.pathname) sendPage(response, 200, renderForm(app, url.origin, state));
-    else sendPage(response, 404, 'Open the whole address that <code>mindmesh init</code> has printed.');
+    const requested = URL.parse(request.url ?? '', url.href);
+    if (requested?.pathname === CALLBACK_PATH) void handleCallback(requested.searchParams, response);
+    else if (requested?.pathname === url.pathname) sendPage(response, 200, renderForm(app, url.origin, state));
+    else sendPage(response, 404, 'Page not found. Open the full URL that <code>mindmesh init</code> printed.');
   });
   return {
     url,
@@ -63,11 +67,11 @@ function renderForm(app: AppRequest, origin: string, state: string): string {
   const manifest = JSON.stringify(buildManifest(app, `${origin}${CALLBACK_PATH}`));
   const permissions = Object.entries(app.permissions).map(([name, level]) => `<li>${name}: ${level}`);
   return `<h1>Create a GitHub App for ${escapeHtml(app.owner.login)}</h1>
-<p>Its key goes only to the machine on which <code>mindmesh init</code> runs. It gets these permissions:
+<p>The App’s private key is sent only to the machine that runs <code>mindmesh init</code>. The App gets these permissions:
 <ul>${permissions.join('')}</ul>
 <form method="post" action="${escapeHtml(toAppsUrl(app.siteUrl, app.owner))}/new?state=${state}">
 <input type="hidden" name="manifest" value="${escapeHtml(manifest)}">
-<button autofocus style="font: inherit">Continue at GitHub</button>
+<button autofocus style="font: inherit">Continue on GitHub</button>
 </form>`;
 }
 

@@ -24,12 +24,12 @@ export function buildManifest({ siteUrl, owner, permissions, webhookUrl }: AppRe
     redirect_url: redirectUrl,
     public: false,
     default_permissions: permissions,
-    // GitHub refuses events without a webhook, and a webhook without an address even if it is inactive.
+    // GitHub rejects events without a webhook, and a webhook without a URL even if it is inactive.
     ...(webhookUrl !== undefined && { hook_attributes: { url: webhookUrl }, default_events: WEBHOOK_EVENTS }),
   };
 }
 
-/** Returns the address below which an account's Apps are created and changed. */
+/** Returns the base URL of the settings pages for an account's Apps. */
 export function toAppsUrl(siteUrl: string, { login, isOrganisation }: AppOwner): string {
   return `${siteUrl}${isOrganisation ? `/organizations/${login}` : ''}/settings/apps`;
 }

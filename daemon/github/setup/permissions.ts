@@ -15,7 +15,7 @@ const READING: Permissions = {
 /** https://docs.github.com/rest/authentication/permissions-required-for-github-apps */
 const EFFECT_PERMISSIONS: Readonly<Record<keyof Effects, Permissions>> = {
   comments: { issues: 'write', pull_requests: 'write' },
-  // Resolving a thread would take the right to push, which a reviewer should not have.
+  // Resolving a thread would require push permission, which a reviewer should not have.
   reviews: { pull_requests: 'write' },
   labels: { issues: 'write', pull_requests: 'write' },
   issues: { issues: 'write' },
@@ -25,7 +25,7 @@ const EFFECT_PERMISSIONS: Readonly<Record<keyof Effects, Permissions>> = {
   merges: { contents: 'write', pull_requests: 'write' },
 };
 
-/** GitHub refuses a manifest with an event whose subject the App may not read. `READING` covers all of these. */
+/** GitHub rejects a manifest with an event whose subject the App may not read. `READING` covers all of these. */
 export const WEBHOOK_EVENTS: readonly string[] = [
   'pull_request',
   'pull_request_review',
@@ -42,7 +42,7 @@ export function derivePermissions(effects: Readonly<Record<string, string>>): Pe
   return Object.assign({}, READING, ...needed.map(([, permissions]) => permissions));
 }
 
-/** Returns what is needed and not granted, like `contents: write`. */
+/** Returns the permissions that are needed but not granted, like `contents: write`. */
 export function listMissingPermissions(needed: Permissions, granted: Permissions): string[] {
   return Object.entries(needed)
     .filter(([name, level]) => granted[name] !== level && granted[name] !== 'write')

@@ -6,8 +6,8 @@ import type { GitHub } from '../client.ts';
 import { derivePermissions } from './permissions.ts';
 
 /**
- * GitHub does not tell a fine-grained token its permissions, but checks them before the body. The writes lack required
- * fields, so they create nothing: 403 means that the permission is missing, 422 that it is there.
+ * GitHub does not report a fine-grained token's permissions, but checks them before the body. The writes omit required
+ * fields, so they create nothing: 403 means that the permission is missing, 422 that it is granted.
  */
 const PROBES: Readonly<Record<string, string>> = {
   'contents: read': 'GET /repos/{owner}/{repo}/commits',
@@ -31,7 +31,7 @@ export function createGitHubTokenCheck(github: GitHub, signal: AbortSignal): Tok
 
     const needed = listTokenPermissions(effects);
     // Permissions are the same in all repositories of a token, and writes have a low rate limit. But every token reads
-    // a public repository, so there a write must show that it was selected.
+    // a public repository, so there only a write proves that the repository was selected for the token.
     const selection = repository.isPrivate ? undefined : needed.find((each) => each.endsWith('write'));
     const [missing, unknown]: [string[], string[]] = [[], []];
     for (const permission of needed.filter((each) => !granted.has(each) || each === selection)) {
@@ -40,7 +40,7 @@ export function createGitHubTokenCheck(github: GitHub, signal: AbortSignal): Tok
       else if (hasCategory(refusal, 'not-found') && permission.endsWith('write')) unknown.push(permission);
       else granted.add(permission);
     }
-    return { missing, warnings: unknown.map((each) => `GitHub does not tell whether the token has ${each}`) };
+    return { missing, warnings: unknown.map((each) => `Cannot verify that the token has the permission ${each}`) };
   };
 }
 

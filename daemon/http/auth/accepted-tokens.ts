@@ -5,7 +5,7 @@ import { parseBrowserUser } from './browser-tokens.ts';
 import type { Caller } from './caller.ts';
 import type { SignInsParts } from './sign-ins.ts';
 
-/** A valid token. That of a browser has the `user` who signed in. */
+/** A valid token. A browser token has the `user` who signed in. */
 export type KnownToken = Pick<Caller, 'name' | 'role'> & { readonly user?: string };
 
 /** The named tokens of this node and the browser tokens of its org, as one list. */
@@ -31,7 +31,7 @@ export class AcceptedTokens {
     return this.#parts.named.create(request);
   }
 
-  /** A named token takes along the sign-ins for which it was entered. @throws MeshError `not-found`, `file-unusable` */
+  /** Revoking a named token also revokes the sign-ins made with it. @throws MeshError `not-found`, `file-unusable` */
   async revoke(name: string): Promise<RevokedToken> {
     const { named, browsers } = this.#parts;
     const rows = browsers.all().filter((row) => row.name === name);
@@ -44,13 +44,13 @@ export class AcceptedTokens {
     return { ...line, ...outcome };
   }
 
-  /** Revokes the sign-ins whose named token is gone. */
+  /** Revokes the sign-ins whose named token no longer exists. */
   revokeOrphans(): Promise<Pick<RevokedToken, 'unreached'>> {
     const { named, browsers } = this.#parts;
     return this.#revokeEverywhere(browsers.listOrphans((hash) => named.has(hash)));
   }
 
-  /** Revokes a browser's token. Any other stays valid for its other uses. */
+  /** Revokes a browser token. Other tokens stay valid, because they have other uses. */
   async signOut(token: string): Promise<void> {
     const name = this.find(token)?.name;
     if (name !== undefined && parseBrowserUser(name) !== undefined) await this.revoke(name);

@@ -33,16 +33,16 @@ function getProcessUserName(): string {
 }
 
 export interface TokenOptions {
-  /** The token of `http.auth.tokenFile`, with all rights. */
+  /** The token of `http.auth.tokenFile`, which has the admin role. */
   readonly token: Secret;
   /** Tokens with names and roles. */
   readonly tokens?: Pick<AcceptedTokens, 'find'>;
 }
 
 export interface BearerOptions extends TokenOptions {
-  /** Names of the cookies in which browsers send a token. Default: none do. */
+  /** Names of the cookies in which browsers send a token. Default: none. */
   readonly cookies?: readonly string[];
-  /** Answers GET and HEAD from this machine without a token. `mindmesh dev` sets it. */
+  /** Allows GET and HEAD from this machine without a token. `mindmesh dev` sets it. */
   readonly openLoopbackReads: boolean;
 }
 
@@ -62,7 +62,7 @@ export function createTokenResolver({ token: first, tokens }: TokenOptions): (to
     const { name, role, user } = known;
     const proof = `token ${name}`;
     if (user !== undefined) return { name: user, role, proof, isBrowser: true };
-    // Older builds stored the tokens of browsers among the named ones.
+    // compat: b05bbc6 stored browser tokens among the named ones.
     return { name: parseBrowserUser(name) ?? name, role, proof };
   };
 }

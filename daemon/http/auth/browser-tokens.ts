@@ -9,9 +9,9 @@ import { writeFileAtomic } from '../../config/write-file.ts';
 import { hashToken, type TokenStoreParts } from './token-store.ts';
 
 export const BROWSER_TOKEN_TTL_MS = 7 * DAY_MS;
-/** An issuer whose clock is further ahead would make tokens that last too long. */
+/** Tokens from an issuer whose clock is further ahead would last too long, and are rejected. */
 const MAX_CLOCK_SKEW_MS = DAY_MS;
-/** Leaves room for what other nodes issue during a partition. */
+/** Leaves capacity for the tokens that other nodes issue during a partition. */
 const MAX_ISSUED = 1_000;
 /** Keeps one person from locking out the others. */
 const MAX_ISSUED_PER_USER = 250;
@@ -20,7 +20,7 @@ const FileSchema = z.object({ tokens: z.array(BrowserTokenSchema) });
 
 export interface BrowserTokensParts extends TokenStoreParts {
   readonly identity: Identity;
-  /** Asked at each use, so that the tokens of a node end when it is revoked. */
+  /** Called on each use, so that a node's tokens become invalid when the node is revoked. */
   readonly mayIssue: (peer: PeerId) => boolean;
 }
 
@@ -60,7 +60,7 @@ export class BrowserTokens {
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === 'ENOENT') return;
       const facts = { file: this.#file, problem: errorMessage(error) };
-      this.#parts.runtime.log.warn(facts, 'cannot read the sign-ins: people may have to sign in again');
+      this.#parts.runtime.log.warn(facts, 'cannot read the browser sessions; users may have to sign in again');
     }
   }
 
@@ -93,7 +93,7 @@ export class BrowserTokens {
   /** @throws MeshError `overloaded`, `file-unusable` */
   async issue({ notAfter = Number.POSITIVE_INFINITY, ...grant }: TokenGrant): Promise<BrowserToken> {
     const { identity, runtime } = this.#parts;
-    this.#assertRoom(grant.user);
+    this.#assertBelowLimits(grant.user);
     const createdAt = timestamp(runtime);
     const claims = {
       ...grant,
@@ -140,7 +140,7 @@ export class BrowserTokens {
     this.#listeners.push(listener);
   }
 
-  /** Serialises writes, and repeats one that failed. @throws MeshError `file-unusable` */
+  /** Serialises writes. The next call retries a failed one. @throws MeshError `file-unusable` */
   flush(): Promise<void> {
     const saved = this.#writing.then(async () => {
       if (!this.#isDirty) return;
@@ -153,7 +153,7 @@ export class BrowserTokens {
     return saved;
   }
 
-  /** Does not ask whether the issuer may issue: its card may not have arrived yet. */
+  /** Does not check whether the issuer may issue tokens, because its card may not have arrived yet. */
   #admits(row: BrowserToken): boolean {
     const { identity, runtime } = this.#parts;
     const leftMs = row.expiresAt - runtime.wall();
@@ -162,14 +162,16 @@ export class BrowserTokens {
     return identity.verify(row.issuer, encodeClaims(row), Buffer.from(row.signature, 'base64url'));
   }
 
-  #assertRoom(user: string): void {
+  #assertBelowLimits(user: string): void {
     const all = this.all();
     const own = all.filter((row) => row.user === user).length;
     if (all.length < MAX_ISSUED && own < MAX_ISSUED_PER_USER) return;
     throw new MeshError(
       'overloaded',
-      { reason: `there were ${all.length} sign-ins within 7 days, ${own} of them by ${user}` },
-      { fix: 'Until older ones expire, enter the token of http.auth.tokenFile. Programs should send a bearer token.' },
+      { reason: `too many sign-ins: ${all.length} within 7 days, ${own} of them by ${user}` },
+      {
+        fix: 'Sign in with the token in http.auth.tokenFile until older sign-ins expire. Use bearer tokens in scripts.',
+      },
     );
   }
 

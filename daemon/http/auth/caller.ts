@@ -1,14 +1,14 @@
 import { type AccessRole, includesRole } from '../../../protocols/api/access.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 
-/** Who sent a request, as far as the node can prove it. */
+/** The authenticated sender of a request. */
 export interface Caller {
   readonly role: AccessRole;
   /** The name that is recorded for its actions. */
   readonly name: string;
   /** How the caller was authenticated, like `token ci`. */
   readonly proof: string;
-  /** Has a browser's token, which any orchestrator of the org may revoke. */
+  /** Authenticated with a browser token, which any orchestrator of the org may revoke. */
   readonly isBrowser?: true;
 }
 

@@ -7,13 +7,17 @@ export type CookieNames = readonly [current: string, ...earlier: string[]];
 
 /**
  * Unique per org and mesh: cookies are not isolated by port, and one browser may be signed in to several meshes of one
- * machine. Older builds set one cookie per node.
+ * machine.
  */
 export function listCookieNames({ org, peer }: Pick<NodeCard, 'org' | 'peer'>, network: string): CookieNames {
-  return [`mindmesh-${computeDigest([org, network], 12)}`, `mindmesh-${peer.slice(-8)}`];
+  return [
+    `mindmesh-${computeDigest([org, network], 12)}`,
+    // compat: b05bbc6 set one cookie per node.
+    `mindmesh-${peer.slice(-8)}`,
+  ];
 }
 
-/** Returns those of the cookies that the request has, in the order of `names`. */
+/** Returns the named cookies that the request has, in the order of `names`. */
 export function readCookies({ headers }: IncomingMessage, names: readonly string[]): { name: string; value: string }[] {
   const pairs = (headers.cookie ?? '').split(';').map((pair) => pair.trim());
   return names.flatMap((name) => {

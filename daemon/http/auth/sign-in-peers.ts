@@ -25,12 +25,12 @@ export interface SignInPeersParts {
 
 const MIN_SYNC_DELAY_MS = 200;
 const MAX_SYNC_DELAY_MS = 5_000;
-/** Anyone can send made-up codes, and each one fans out. The other streams of the protocol stay free for revocations. */
+/** Anyone can send made-up codes, and each one fans out. The limit keeps streams free for revocations. */
 const MAX_CONCURRENT_LOOKUPS = 4;
 
 /**
- * Replicates browser tokens between the orchestrators of an org, and finds the one that made a link. Only hashes are
- * sent. Nodes of older builds are skipped.
+ * Replicates browser tokens between the orchestrators of an org, and finds the one that created a link. Only hashes
+ * are sent.
  */
 export class SignInPeers {
   readonly #parts: SignInPeersParts;
@@ -61,7 +61,8 @@ export class SignInPeers {
     mesh.serve(PROTOCOLS.signIn, (link) =>
       respondOnce(link, async (bytes) => {
         const { peer } = link;
-        if (!mayIssue(peer)) throw new MeshError('credential-refused', { peer, problem: 'it is no orchestrator' });
+        if (!mayIssue(peer))
+          throw new MeshError('credential-refused', { peer, problem: 'the node is not an orchestrator' });
         return encodeFrame({ type: 'tokens', tokens: await answer(decodeSignInFrame(bytes, peer)) });
       }),
     );
@@ -83,14 +84,17 @@ export class SignInPeers {
     this.#cancelSync?.();
   }
 
-  /** Exchanges entries with each orchestrator that may lack some. Returns the names of those that were not reached. */
+  /** Exchanges entries with each orchestrator that may be out of date. Returns the names of the unreachable ones. */
   async sync(): Promise<string[]> {
     const behind = this.#listBehind();
     const results = await Promise.all(behind.map((member) => this.#exchange(member)));
     return behind.filter((_, at) => !results[at]).map(({ presence }) => presence.card.name);
   }
 
-  /** Returns what the node that has the link or token issued; undefined if none answers. @throws MeshError `overloaded` */
+  /**
+   * Returns the token issued by the node that owns the link or named token; undefined if no node responds with one.
+   * @throws MeshError `overloaded`
+   */
   async redeem(request: Redemption): Promise<BrowserToken | undefined> {
     if (this.#lookups >= MAX_CONCURRENT_LOOKUPS) {
       throw new MeshError('overloaded', { reason: 'too many sign-ins are in progress' });
@@ -124,7 +128,7 @@ export class SignInPeers {
       upToDate.add(bootKey(member));
       return true;
     } catch (error) {
-      runtime.log.debug({ peer: member.peer, problem: errorMessage(error) }, 'sign-ins were not exchanged');
+      runtime.log.debug({ peer: member.peer, problem: errorMessage(error) }, 'cannot sync browser sessions');
       return false;
     }
   }
@@ -140,7 +144,7 @@ export class SignInPeers {
     const bytes = mayAsk ? await requestOnce(this.#parts, PROTOCOLS.signIn, peer, encodeFrame(request)) : undefined;
     const reply = bytes && decodeSignInFrame(bytes, peer);
     if (reply?.type === 'tokens') return reply.tokens;
-    throw new MeshError('peer-unreachable', { peer, problem: 'it does not answer as an orchestrator' });
+    throw new MeshError('peer-unreachable', { peer, problem: 'the node did not respond to the sign-in request' });
   }
 
   #listBehind(): Member[] {
@@ -149,6 +153,7 @@ export class SignInPeers {
 
   #listOthers(): Member[] {
     const { roster, self } = this.#parts;
+    // compat: b05bbc6 does not share sign-ins.
     return roster.members().filter(({ peer, presence }) => peer !== self && presence.card.sharesSignIns);
   }
 }

@@ -26,7 +26,7 @@ export interface SignInsParts {
 
 /**
  * Exchanges a link or a named token for a browser's own token, which every orchestrator of the org accepts. Only the
- * node that made a link redeems it, so that it works once even during a partition.
+ * node that created a link redeems it, so that it works once even during a partition.
  */
 export class SignIns {
   readonly #parts: SignInsParts;
@@ -48,7 +48,7 @@ export class SignIns {
   }
 
   /**
-   * Resolves with a new token, once the orchestrators that can be reached know it; undefined if the secret is unknown,
+   * Resolves with a new token after all reachable orchestrators have stored it; undefined if the secret is unknown,
    * used or expired.
    * @throws MeshError `overloaded`, `file-unusable`
    */
@@ -63,7 +63,7 @@ export class SignIns {
     return token;
   }
 
-  /** Returns undefined unless the link or token is a valid one of this node. */
+  /** Returns undefined unless the link or token is valid and belongs to this node. */
   async redeemHere({ kind, secretHash, sha256 }: Redemption): Promise<BrowserToken | undefined> {
     const { named, browsers } = this.#parts;
     if (kind === 'token') {

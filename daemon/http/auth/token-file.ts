@@ -33,7 +33,7 @@ export async function readTokenFile(file: string): Promise<readonly TokenRow[]> 
 }
 
 /**
- * Replaces the file atomically and syncs its folder: a revoked token must not return after a power cut.
+ * Replaces the file atomically and syncs its directory: a revoked token must not return after a power cut.
  * @throws MeshError `file-unusable`
  */
 export async function writeTokenFile(file: string, tokens: readonly TokenRow[]): Promise<void> {

@@ -67,7 +67,10 @@ export class TokenStore {
       .sort((a, b) => (a.name < b.name ? -1 : 1));
   }
 
-  /** Resolves once the token is on disk. An expired token frees its name. @throws MeshError `token-exists`, `file-unusable` */
+  /**
+   * Resolves when the token is on disk. The name of an expired token can be reused.
+   * @throws MeshError `token-exists`, `file-unusable`
+   */
   async create({ name, role, expiresIn }: NewTokenRequest): Promise<NewToken> {
     const others = this.#all().filter((row) => row.name !== name || !this.#isExpired(row));
     if (others.some((row) => row.name === name)) throw new MeshError('token-exists', { name });
@@ -86,7 +89,10 @@ export class TokenStore {
     return { ...toTokenLine(row), token };
   }
 
-  /** The token is refused at once. Resolves once the file no longer has it. @throws MeshError `not-found`, `file-unusable` */
+  /**
+   * Invalidates the token immediately, and resolves when it is removed from the file.
+   * @throws MeshError `not-found`, `file-unusable`
+   */
   async revoke(name: string): Promise<TokenLine> {
     const row = this.#all().find((each) => each.name === name);
     if (row === undefined) throw new MeshError('not-found', { what: 'token', id: name });
@@ -121,7 +127,7 @@ export class TokenStore {
     });
   }
 
-  /** Serialises writes; each one saves the state as of its turn. */
+  /** Serialises writes; each one saves the state at the time it runs. */
   #save(): Promise<void> {
     const saved = this.#writing.then(() => writeTokenFile(this.#file, this.#all()));
     this.#writing = saved.catch(() => undefined);

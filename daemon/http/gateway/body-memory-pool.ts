@@ -37,7 +37,7 @@ export class BodyMemoryPool {
       };
       const onAbort = () => cancel(signal.reason);
       const onTimeout = () =>
-        cancel(new MeshError('overloaded', { reason: 'the requests in progress use all memory for bodies' }));
+        cancel(new MeshError('overloaded', { reason: 'the memory limit for request bodies is reached' }));
       const timer = setTimeout(onTimeout, this.#waitMs);
       const admit = () => {
         clearTimeout(timer);

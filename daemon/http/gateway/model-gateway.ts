@@ -19,9 +19,9 @@ export interface ModelGatewayParts {
   readonly models: RunModels;
   /**
    * Returns the git token for a repository of a run; undefined if no App has one.
+   * @param hasWorkflows the push changes workflow files, for which GitHub requires a separate permission
    * @throws MeshError `run-token-refused`, `repository-refused`
    */
-  /** @param hasWorkflows the push changes workflow files, for which GitHub requires a separate permission */
   gitToken(runToken: string, url: string, hasWorkflows: boolean): Promise<string | undefined>;
   readonly log: Logger;
   /** Handles CONNECT. Default: such connections are closed. */
@@ -33,7 +33,7 @@ export interface ModelGatewayOptions extends TcpAddress {
   readonly bodies?: BodyMemoryPoolOptions;
 }
 
-/** Enough for a conversation of a million tokens, with pictures. */
+/** Enough for a conversation of a million tokens, with images. */
 const MAX_BODY_BYTES = 32 * 2 ** 20;
 /**
  * Fits one request of maximum size and many typical ones. Each takes three to four times its size while it is read and
@@ -46,7 +46,7 @@ const KEEP_ALIVE_MS = 30_000;
 const FORWARDED_HEADERS = /^(accept|openai-beta|anthropic-.*)$/;
 
 /**
- * `git-token.mjs` of a job asks here whenever git needs credentials: each repository has its own token, which expires
+ * `git-token.mjs` in a job calls this whenever git needs credentials: each repository has its own token, which expires
  * before the run ends.
  */
 const GIT_TOKEN_ROUTE = 'GET /v1/git-token';
@@ -114,7 +114,7 @@ export class ModelGateway {
       if (disconnected.signal.aborted) return;
       if (response.headersSent) {
         // The agent must see an aborted response, not a complete one.
-        this.#parts.log.info({ problem: errorMessage(error) }, 'the answer of a model was interrupted');
+        this.#parts.log.info({ problem: errorMessage(error) }, 'the model’s response was interrupted');
         response.destroy();
       } else sendError(asMeshError(error), protocol, response);
     }
@@ -168,7 +168,7 @@ async function readJson(request: IncomingMessage): Promise<Pick<WireRequest, 'bo
   } catch (error) {
     throw new MeshError('body-not-json', { problem: errorMessage(error) });
   }
-  throw new MeshError('body-not-json', { problem: 'it is not an object' });
+  throw new MeshError('body-not-json', { problem: 'expected an object' });
 }
 
 /** Streams the response with backpressure. Always consumes it, because usage is recorded at its end. */

@@ -26,25 +26,25 @@ const StatsSchema = z.object({
   deliveries: z.record(z.string(), count),
 });
 
-/** What the aggregator's port needs besides its webhooks. */
+/** The API behind the aggregator's port, apart from webhooks. */
 export interface AggregatorApi {
   stats(): Promise<IngestStats>;
   /**
-   * Resolves once the event is as durable as one that came as a webhook.
-   * @throws MeshError with the reason for a refusal
+   * Resolves when the event is as durable as one from a webhook.
+   * @throws MeshError if the event is rejected
    */
   take(
     event: SourceEvent,
   ): Promise<{ readonly eventId: EventId; readonly isNew: boolean; readonly truncated?: string[] }>;
 }
 
-/** @param webhooks path → source, of the webhooks that `WebhookFront` serves: only for the list of routes */
+/** @param webhooks path → source of the webhooks that `WebhookFront` serves; only used to document them */
 export function aggregatorRoutes(api: AggregatorApi, webhooks: Readonly<Record<string, Source>> = {}): Routes {
   return (app) => {
     for (const [path, source] of Object.entries(webhooks)) describeWebhook(app, path, source);
     registerEventsRoute(app, api);
     const schema = {
-      summary: 'Number of events received, by kind, and the newest ones',
+      summary: 'Counts of received events by kind, and the latest events',
       response: { 200: StatsSchema },
     };
     app.get('/stats', { schema, config: { access: 'viewer' } }, async () => {
@@ -57,7 +57,7 @@ export function aggregatorRoutes(api: AggregatorApi, webhooks: Readonly<Record<s
 /** For scripts and gateways that have a token of this node but cannot send webhooks. */
 function registerEventsRoute(app: App, api: AggregatorApi): void {
   const schema = {
-    summary: 'Take in an event that happened elsewhere; answers 202 once the event is synced to disk',
+    summary: 'Submit an external event; returns 202 when the event is synced to disk',
     body: SourceEventSchema,
     response: { 200: AcceptedSchema.describe('Duplicate: already received.'), 202: AcceptedSchema },
   };

@@ -4,7 +4,7 @@ import { BackupQuerySchema } from '../../../protocols/backup.ts';
 import type { Routes } from '../app.ts';
 
 export interface BackupApi {
-  /** Returns the bytes of `protocols/backup.ts`. @param key with the private keys of the node and its org */
+  /** Returns the bytes of `protocols/backup.ts`. @param key whether to include the private keys of the node and its org */
   backup(key: boolean): Promise<AsyncIterable<Uint8Array>>;
 }
 
@@ -14,7 +14,7 @@ export interface BackupApi {
  */
 export function backupRoutes(api: BackupApi): Routes {
   return (app) => {
-    const schema = { summary: 'A backup of this node, as a stream', querystring: BackupQuerySchema };
+    const schema = { summary: 'Stream a backup of this node', querystring: BackupQuerySchema };
     app.get(STREAM_PATHS.backup, { schema, config: { access: 'admin' } }, async (request, reply) => {
       const bytes = await api.backup(request.query.key === 'true');
       reply.type('application/octet-stream');

@@ -24,7 +24,7 @@ export function renderDocs({ info, paths = {} }: OpenApiDocument, root: string):
 </style></head><body>
 <h1>${title}</h1>
 <p>Machine-readable: <a href="${root}docs/openapi.json">OpenAPI 3.1</a>. Errors are problems (RFC 9457) with a <code>code</code> and a <code>fix</code>.</p>
-<table><thead><tr><th>Route</th><th>What it does</th><th>Role</th></tr></thead><tbody>
+<table><thead><tr><th>Route</th><th>Description</th><th>Role</th></tr></thead><tbody>
 ${rows.join('\n')}
 </tbody></table></body></html>
 `;

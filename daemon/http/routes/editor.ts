@@ -24,7 +24,7 @@ export interface EditorApi {
 export function editorRoutes(api: EditorApi): Routes {
   return (app) => {
     const schema = {
-      summary: 'Password of a run’s editor. With `Upgrade: mindmesh-editor`, the connection becomes one to the editor',
+      summary: 'Password of a run’s editor. With `Upgrade: mindmesh-editor`, opens a tunnel to the editor',
       querystring: RunEditorQuerySchema,
       response: { 200: RunEditorSchema },
     };

@@ -14,7 +14,7 @@ const MAX_BODY_BYTES = 96 * 1_024;
 export function enrolmentRoutes(enrol: (request: EnrolmentRequest) => Promise<EnrolmentReply>): Routes {
   return (app) => {
     const schema = {
-      summary: 'Give a node of this org its credential, for an invite or for the one it has',
+      summary: 'Issue a credential to a node of this org, in exchange for an invite or its current credential',
       body: EnrolmentRequestSchema,
       response: { 200: EnrolmentReplySchema },
     };

@@ -7,7 +7,7 @@ import { maskSecrets, redactTexts } from '../../../roles/text/secrets/redact.ts'
 const HEARTBEAT_MS = 15_000;
 /** A reader that is this far behind is disconnected. */
 export const MAX_BACKLOG_BYTES = 1024 * 1024;
-export const TOO_SLOW_REASON = 'too slow: more than 1 MiB was waiting';
+export const TOO_SLOW_REASON = 'client too slow: the backlog exceeded 1 MiB';
 /** How long a slow reader gets to receive the reason for its disconnection. */
 const CLOSE_TIMEOUT_MS = 10_000;
 

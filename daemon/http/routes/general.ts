@@ -8,25 +8,28 @@ import {
 } from '../../../protocols/api/mindos.ts';
 import type { Routes } from '../app.ts';
 
-/** What the general's port needs. */
+/** The API behind the general's port. */
 export interface GeneralApi {
   /** Processes an event at once and resolves with the result. @throws MeshError `general-not-here`, `queue-full` */
   process(request: ProcessRequest): Promise<ProcessReply>;
-  /** @param url at which this node was reached */
+  /** @param url the URL at which this node was reached */
   card(url: string): AgentCard;
 }
 
 export function generalRoutes(api: GeneralApi): Routes {
   return (app) => {
     const process = {
-      summary: 'Have a general process an event at once',
+      summary: 'Process an event with a general immediately',
       body: ProcessRequestSchema,
       response: { 200: ProcessReplySchema },
     };
     app.post('/process', { schema: process, config: { access: 'operator', isFrequent: true } }, (request) =>
       api.process(request.body),
     );
-    const card = { summary: 'What the generals of this node can do', response: { 200: AgentCardSchema } };
+    const card = {
+      summary: 'Agent card with the capabilities of this node’s generals',
+      response: { 200: AgentCardSchema },
+    };
     app.get('/.well-known/agent-card.json', { schema: card, config: { access: 'viewer' } }, (request) =>
       api.card(`${request.protocol}://${request.host}`),
     );

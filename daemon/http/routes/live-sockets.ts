@@ -27,7 +27,7 @@ export class LiveSockets {
   ): Promise<void> {
     // Imported lazily: most nodes never serve a browser, and the package loads TLS.
     const ws = await import('ws');
-    // Not inline: the package's types lack `closeTimeout`.
+    // Not inline: the package's types omit `closeTimeout`.
     const options = {
       noServer: true,
       maxPayload: MAX_RECEIVED_BYTES,

@@ -5,7 +5,7 @@ import { LiveSockets } from './live-sockets.ts';
 import { matchesEventFilter, type StreamFilters } from './operator-streams.ts';
 
 export interface LiveApi extends StreamFilters {
-  /** Calls back with what follows the message `after`, or from now on. The returned function unsubscribes. */
+  /** Calls back with each message after `after`, or from now on. The returned function unsubscribes. */
   follow(after: string | undefined, listener: (message: LiveMessage) => void): () => void;
 }
 
@@ -19,7 +19,7 @@ export function liveRoutes(api: LiveApi): Routes {
       sockets.end();
     });
     const schema = {
-      summary: 'What happens in the mesh, as it happens: server-sent events, or a WebSocket',
+      summary: 'Stream live updates of the mesh, as server-sent events or over a WebSocket',
       querystring: LiveQuerySchema,
     };
     app.get(LIVE_PATH, { schema, config: { access: 'viewer' } }, async (request, reply) => {

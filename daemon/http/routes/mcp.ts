@@ -4,7 +4,7 @@ import { type Caller, requireCaller } from '../auth/caller.ts';
 import { isSameOrigin } from '../auth/same-origin.ts';
 
 export interface McpApi {
-  /** Answers a request of the Model Context Protocol, with the rights of its caller. */
+  /** Handles a Model Context Protocol request with the caller's role. */
   mcp(request: Request, body: unknown, caller: Caller): Promise<Response>;
 }
 
@@ -13,12 +13,12 @@ const MCP_PATH = '/mcp';
 /** The Model Context Protocol over HTTP: tools for agents of project managers and others. */
 export function mcpRoutes(api: McpApi): Routes {
   return (app: App) => {
-    const schema = { summary: 'Tools for agents, by the Model Context Protocol' };
+    const schema = { summary: 'Model Context Protocol (MCP) endpoint with tools for agents' };
     app.post(MCP_PATH, { schema, config: { access: 'viewer' } }, async (request, reply) => {
       // The protocol requires this check, against DNS rebinding. Editors have origins of other schemes.
       if (/^https?:/.test(request.headers.origin ?? '') && !isSameOrigin(request.raw)) {
-        const fix = 'Call it from a program, without the header Origin.';
-        throw new MeshError('not-allowed', { who: 'a page of another site', action: `call ${MCP_PATH}` }, { fix });
+        const fix = 'Call the endpoint from an MCP client, without an Origin header.';
+        throw new MeshError('not-allowed', { who: 'a cross-origin web page', action: `call ${MCP_PATH}` }, { fix });
       }
       const headers = new Headers();
       for (const [name, value] of Object.entries(request.headers)) {

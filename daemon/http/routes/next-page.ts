@@ -1,7 +1,7 @@
 import type { FastifyReply } from 'fastify';
 import { NEXT_CURSOR } from '../../../protocols/api/page.ts';
 
-/** Tells the caller how to get the next page of a list, if there is one. */
+/** Sets the headers that point to the next page of a list, if there is one. */
 export function setNextPageHeaders(reply: FastifyReply, next: string | undefined): void {
   if (next === undefined) return;
   const query = new URL(reply.request.url, 'http://localhost').searchParams;

@@ -17,7 +17,7 @@ import type { App } from '../app.ts';
 import { EventStreams, NO_BUFFERING_HEADERS } from './event-stream.ts';
 
 export interface StreamFilters {
-  /** Replaces URLs and short names in a filter by the mesh's names. Absent: they are compared as they are. */
+  /** Replaces URLs and short names in a filter with canonical names. If absent, they are compared literally. */
   resolveNames?<Filter extends NamingFields>(filter: Filter): Promise<Filter>;
 }
 
@@ -25,7 +25,7 @@ export interface StreamFilters {
 export interface OperatorStreams extends StreamFilters {
   /** Calls back with each new event and each event whose state changes; the returned function unsubscribes. */
   onEvent(listener: (line: EventLine) => void): () => void;
-  /** Calls back with each conversation that begins or changes its state; the returned function unsubscribes. */
+  /** Calls back with each conversation that starts or changes its state; the returned function unsubscribes. */
   onConversation(listener: (line: ConversationLine) => void): () => void;
   /**
    * Returns the body of an event as its sender posted it, from whichever node has it.
@@ -55,7 +55,7 @@ export function streamRoutes(app: App, api: OperatorStreams, redact: Redact | 'u
 function tailRoutes(app: App, api: OperatorStreams): void {
   const streams = new EventStreams();
   app.addHook('preClose', async () => streams.end());
-  const events = { summary: 'Events as they come (server-sent events)', querystring: EventsQuerySchema };
+  const events = { summary: 'Stream new and changed events (server-sent events)', querystring: EventsQuerySchema };
   app.get(STREAM_PATHS.eventsTail, { schema: events, config: VIEWER }, async (request, reply) => {
     const query = (await api.resolveNames?.(request.query)) ?? request.query;
     reply.hijack();
@@ -66,7 +66,7 @@ function tailRoutes(app: App, api: OperatorStreams): void {
     );
   });
   const conversations = {
-    summary: 'Conversations as they change (server-sent events)',
+    summary: 'Stream new and changed conversations (server-sent events)',
     querystring: ConversationsQuerySchema,
   };
   app.get(STREAM_PATHS.conversationsTail, { schema: conversations, config: VIEWER }, async (request, reply) => {
@@ -114,7 +114,7 @@ function matchesRepository(line: Pick<EventLine, 'repository' | 'subject'>, name
 
 function eventBodyRoute(app: App, api: OperatorStreams, redact: Redact | 'unmasked'): void {
   const schema = {
-    summary: 'The whole body of an event that was cut to fit its record',
+    summary: 'Full body of an event that was truncated in its record',
     querystring: ExplainQuerySchema,
   };
   app.get(STREAM_PATHS.eventBody, { schema, config: VIEWER }, async ({ query }, reply) => {
@@ -130,7 +130,7 @@ function eventBodyRoute(app: App, api: OperatorStreams, redact: Redact | 'unmask
 
 function runLogsRoute(app: App, api: OperatorStreams): void {
   const schema = {
-    summary: 'Output of a run’s job; with `follow` until the run has ended',
+    summary: 'Output of a run’s job; with `follow`, streams until the run ends',
     querystring: RunLogsQuerySchema,
   };
   const readers = new Set<AbortController>();
@@ -156,7 +156,7 @@ async function* withLineFeeds(lines: AsyncIterable<string>): AsyncGenerator<stri
 
 function runOutputRoute(app: App, api: OperatorStreams): void {
   const schema = {
-    summary: 'The end of a run’s output, all of it, or its changes',
+    summary: 'Stored output of a run: the tail, the full output, or the changes',
     querystring: RunOutputQuerySchema,
   };
   app.get(STREAM_PATHS.runOutput, { schema, config: VIEWER }, async ({ query }, reply) => {

@@ -6,7 +6,7 @@ import { type EndpointOptions, serveEndpoints } from './endpoints.ts';
 import { type LiveApi, liveRoutes } from './live.ts';
 import { type OperatorStreams, streamRoutes } from './operator-streams.ts';
 
-/** What an operator can ask of a node. */
+/** Everything that an operator can request from a node. */
 export type OperatorApi = Handlers<typeof OPERATOR_API> & OperatorStreams & LiveApi & EndpointOptions;
 
 /**

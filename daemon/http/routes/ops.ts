@@ -13,7 +13,7 @@ export interface ReadinessCheck {
 
 /** Facts for the routes that every role has. */
 export interface OpsApi {
-  /** Build version. */
+  /** The mindmesh version. */
   readonly version: string;
   /** Monotonic: milliseconds since the start. */
   uptimeMs(): number;
@@ -79,7 +79,7 @@ function readyRoutes(app: App, ops: OpsApi): void {
     return { ready, checks };
   });
   const text = {
-    summary: 'Whether the node is ready for work, as text; one line for each check with ?verbose',
+    summary: 'Whether the node is ready for work, as text; ?verbose adds one line per check',
     querystring: z.object({ verbose: z.string().optional() }),
   };
   app.get('/readyz', { config: open, schema: text }, async (request, reply) => {

@@ -34,7 +34,7 @@ const UNVERSIONED_ENDPOINTS = {
   schedule: { ...OPERATOR_API.schedule, path: '/schedule' },
 } as const;
 
-/** What the orchestrator's port needs. */
+/** The API behind the orchestrator's port. */
 export interface OrchestratorApi extends Handlers<typeof UNVERSIONED_ENDPOINTS>, EndpointOptions {
   /** Resolves once the decision is recorded. */
   distribute(request: DistributeRequest): Promise<DistributeResult>;
@@ -59,7 +59,7 @@ export function orchestratorRoutes(api: OrchestratorApi): Routes {
 
 function distributionRoutes(app: App, api: OrchestratorApi): void {
   const distribute = {
-    summary: 'Give an event to generals',
+    summary: 'Distribute an event to generals',
     body: DistributeRequestSchema,
     response: { 200: DistributeResultSchema },
   };
@@ -71,7 +71,7 @@ function distributionRoutes(app: App, api: OrchestratorApi): void {
   const status = { summary: 'Generals and distributions of the org', response: { 200: MindosStatusSchema } };
   app.get('/status', { schema: status, config: { access: 'viewer' } }, () => api.status());
   const history = {
-    summary: 'The newest distributions',
+    summary: 'Latest distributions',
     querystring: z.object(pageFields(DEFAULT_DISTRIBUTIONS_LIMIT)),
     response: { 200: DistributionsSchema },
   };
@@ -92,7 +92,7 @@ function generalRoutes(app: App, api: OrchestratorApi): void {
     requireGeneral(api, params),
   );
   const change = {
-    summary: 'Set whether a general takes work; every orchestrator obeys',
+    summary: 'Set whether a general accepts work; applies to all orchestrators',
     params: GeneralParamsSchema,
     body: z.object({ status: GeneralStatusSchema }),
     response: { 200: GeneralViewSchema },

@@ -34,8 +34,11 @@ const SECURITY_HEADERS = {
 
 const YEAR_SECONDS = 31_536_000;
 
-/** The dashboard: static files without any data, so they need no authentication. @param folder with the built page */
-export function pageRoutes(folder: string): Routes {
+/**
+ * The dashboard: static files without any data, so they need no authentication.
+ * @param directory contains the built page
+ */
+export function pageRoutes(directory: string): Routes {
   return (app) => {
     const config = { open: true };
     app.get('/', { config, schema: { hide: true } }, async (_, reply) => reply.redirect(`.${PAGE_PATH}/`));
@@ -50,12 +53,12 @@ export function pageRoutes(folder: string): Routes {
       reply.type(CONTENT_TYPES[extname(name)] ?? 'application/octet-stream');
       const acceptsBrotli = /\bbr\b/.test(String(headers['accept-encoding'] ?? ''));
       if (acceptsBrotli) reply.header('content-encoding', 'br');
-      return readPageFile(folder, join('assets', acceptsBrotli ? `${name}.br` : name));
+      return readPageFile(directory, join('assets', acceptsBrotli ? `${name}.br` : name));
     });
     for (const url of [PAGE_PATH, `${PAGE_PATH}/*`]) {
       app.get(url, { config, schema: { hide: true } }, async (request, reply) => {
         reply.headers({ ...SECURITY_HEADERS, 'cache-control': 'no-cache' }).type('text/html; charset=utf-8');
-        const page = String(await readPageFile(folder, 'index.html'));
+        const page = String(await readPageFile(directory, 'index.html'));
         return page.replaceAll('"./assets/', `"${relativeRoot(request.url)}${PAGE_PATH.slice(1)}/assets/`);
       });
     }
@@ -63,12 +66,11 @@ export function pageRoutes(folder: string): Routes {
 }
 
 /** @throws MeshError `page-missing` */
-async function readPageFile(folder: string, file: string): Promise<Buffer> {
+async function readPageFile(directory: string, file: string): Promise<Buffer> {
   try {
-    return await readFile(join(folder, file));
+    return await readFile(join(directory, file));
   } catch (error) {
-    const fix =
-      'Reload the page: the node may have been upgraded. When it runs from the sources, call `npm run build:page`.';
+    const fix = 'Reload the page: the node may have been upgraded. If it runs from source, run `npm run build:page`.';
     throw new MeshError('page-missing', { problem: `${file} does not exist`, fix }, { cause: error });
   }
 }

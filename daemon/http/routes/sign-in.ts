@@ -24,7 +24,7 @@ export interface SignInApi {
   readonly tokens: Pick<AcceptedTokens, 'signOut'>;
   /** Returns the caller that a token belongs to. */
   readonly resolveToken: (token: string) => Caller | undefined;
-  /** Address of the dashboard. @throws MeshError `run-elsewhere` if this node has none */
+  /** URL of the dashboard. @throws MeshError `run-elsewhere` if this node has none */
   readonly page: () => string;
 }
 
@@ -40,13 +40,16 @@ export function signInRoutes({ cookies, signIns, tokens, resolveToken, page }: S
     const session = { response: { 200: SessionSchema } };
     app.get(
       SIGN_IN_PATHS.session,
-      { schema: { summary: 'Who the caller is', ...session }, config: { access: 'viewer' } },
+      { schema: { summary: 'Name and role of the caller', ...session }, config: { access: 'viewer' } },
       async (request) => {
         const { name, role } = requireCaller(request);
         return { name, role, isSignedIn: readCookies(request.raw, cookies).length > 0 };
       },
     );
-    const signIn = { summary: 'Sign a browser in, by a token or the code of a link', body: SignInRequestSchema };
+    const signIn = {
+      summary: 'Sign a browser in with a token or the code of a sign-in link',
+      body: SignInRequestSchema,
+    };
     app.post(
       SIGN_IN_PATHS.session,
       { schema: { ...signIn, ...session, querystring: SessionQuerySchema }, config: { open: true } },
@@ -79,7 +82,7 @@ export function signInRoutes({ cookies, signIns, tokens, resolveToken, page }: S
       },
     );
     const link = {
-      summary: 'A link that signs a browser in, once',
+      summary: 'Create a single-use sign-in link',
       body: LinkRequestSchema,
       response: { 200: LinkSchema },
     };

@@ -69,7 +69,7 @@ export class DeliveryReader {
   #startThread(): ReaderThread {
     const { entry, options, runtime } = this.#parts;
     const died = (problem: string) => {
-      runtime.log.error({ problem }, 'the reader thread died');
+      runtime.log.error({ problem }, 'the webhook reader thread crashed');
       this.#dropThread();
     };
     this.#stopWhenIdle();

@@ -21,7 +21,7 @@ interface BodyLimits {
 }
 
 export interface WebhookOptions {
-  /** Path → source. A path without a secret is left out, and answered with 404 (T8). */
+  /** Path → source. A path without a secret is omitted, and returns 404 (T8). */
   readonly paths: Readonly<Record<string, Source>>;
   readonly body: BodyLimits;
   /** Bytes of all bodies in progress; above it senders get 503. Default: 256 MiB. */
@@ -42,7 +42,7 @@ export interface WebhookParts {
 
 const DEFAULT_BUDGET_BYTES = 256 * 1024 * 1024;
 /**
- * How long a refused sender may take to read the response. Closing a socket with unread bytes would discard the
+ * How long a rejected sender may take to read the response. Closing a socket with unread bytes would discard the
  * response.
  */
 const LINGER_MS = 1_000;
@@ -50,8 +50,8 @@ const LINGER_MS = 1_000;
 function describeWrongPath(source: Source): Pick<MeshError, 'http' | 'message' | 'fix'> {
   return {
     http: 404,
-    message: 'nothing is served at the path of its address',
-    fix: `End the address with ingest.${source}.path, by default /webhook/${source}, and set ingest.${source}.secrets.`,
+    message: 'no webhook endpoint exists at the requested path',
+    fix: `End the webhook URL with ingest.${source}.path (default: /webhook/${source}), and set ingest.${source}.secrets.`,
   };
 }
 
@@ -272,7 +272,7 @@ function toReply(outcome: IngestOutcome): HttpReply | MeshError {
   }
 }
 
-/** Removes the query, and a trailing slash, which people type. */
+/** Removes the query and a trailing slash. */
 function normalizePath(url: string): string {
   const query = url.indexOf('?');
   const path = query === -1 ? url : url.slice(0, query);

@@ -67,7 +67,7 @@ export function readBody(request: IncomingMessage, rules: BodyRules, callbacks: 
     if (isDone) return;
     if (bytes + chunk.length > maxBytes) return fail(new MeshError('body-too-large', { limit: maxBytes }));
     if (!budget.tryAcquire(chunk.length))
-      return fail(new MeshError('overloaded', { reason: 'too many bodies in progress' }));
+      return fail(new MeshError('overloaded', { reason: 'the memory limit for request bodies is reached' }));
     bytes += chunk.length;
     chunks.push(chunk);
   });

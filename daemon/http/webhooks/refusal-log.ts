@@ -4,7 +4,7 @@ import type { Runtime } from '../../../roles/ports/runtime.ts';
 /** Without this limit, a sender with a wrong secret could fill the log. */
 const LOG_THROTTLE_MS = 10_000;
 
-/** Logs refused webhooks: the first of each kind at once, then at most one line every ten seconds with their number. */
+/** Logs rejected webhooks: the first of each error code at once, then at most one line with a count every 10 s. */
 export class RefusalLog {
   readonly #runtime: Pick<Runtime, 'monotonic' | 'log'>;
   readonly #kinds = new Map<ErrorCode, { until: number; unsaid: number }>();

@@ -8,7 +8,7 @@ export interface McpServerOptions extends McpEndpoint {
   readonly name: string;
   readonly allow: readonly string[];
   readonly approval: readonly string[];
-  /** Of one request, in milliseconds. */
+  /** Timeout of one request, in milliseconds. */
   readonly timeout: number;
 }
 
@@ -16,7 +16,7 @@ export interface McpServerOptions extends McpEndpoint {
 const LIST_TTL_MS = 60_000;
 const CLOSED_SOCKET = /other side closed|ECONNRESET|EPIPE/;
 
-/** An MCP server of the node. It is connected, or started, at the first use and again after a failure. */
+/** An MCP server of the node. It is connected or started on first use, and again after a failure. */
 export class LazyMcpConnection implements McpConnection {
   readonly name: string;
   readonly allowed: readonly string[];
@@ -67,7 +67,7 @@ export class LazyMcpConnection implements McpConnection {
     await this.#drop(this.#session);
   }
 
-  /** @param isRepeatable try once more if the session or its idle socket is gone, as after a restart of the server */
+  /** @param isRepeatable retry once if the session or its idle socket was closed, for example by a server restart */
   async #request<T>(send: (client: Client) => Promise<T>, isRepeatable: boolean): Promise<T> {
     const isReused = this.#session !== undefined;
     this.#session ??= this.#open();
@@ -79,7 +79,7 @@ export class LazyMcpConnection implements McpConnection {
       return await send(client);
     } catch (cause) {
       const problem = describeFailure(cause);
-      if (!isOpen || !isOfOneRequest(cause)) {
+      if (!isOpen || !isRequestError(cause)) {
         await this.#drop(session);
         const isStale = (isOpen && isReused) || CLOSED_SOCKET.test(problem);
         if (isStale && isRepeatable) return this.#request(send, false);
@@ -100,15 +100,15 @@ export class LazyMcpConnection implements McpConnection {
   }
 }
 
-/** The error of fetch only says that it failed, and the library wraps it. */
+/** Unwraps the cause, because fetch only reports "fetch failed". */
 function describeFailure(error: unknown): string {
   const message = errorMessage(error);
   const cause = error instanceof Error ? error.cause : undefined;
   return message.endsWith('fetch failed') && cause !== undefined ? describeFailure(cause) : message;
 }
 
-/** Whether the session, which other tasks share, is still good: the server refused, or one request was given up. */
-function isOfOneRequest(error: unknown): boolean {
+/** True if only one request failed or was cancelled, so that the session, which other tasks share, is still usable. */
+function isRequestError(error: unknown): boolean {
   if (!(error instanceof Error)) return false;
   const code = 'code' in error ? error.code : undefined;
   return error.name === 'ProtocolError' || error.name === 'AbortError' || code === 'REQUEST_TIMEOUT';
@@ -119,7 +119,7 @@ function toText({ content, structuredContent }: CallToolResult): string {
   const texts = content.map((part) => {
     if (part.type === 'text') return part.text;
     if (part.type === 'resource_link') return part.uri;
-    return part.type === 'resource' && 'text' in part.resource ? part.resource.text : `[${part.type} left out]`;
+    return part.type === 'resource' && 'text' in part.resource ? part.resource.text : `[${part.type} omitted]`;
   });
   return texts.join('\n');
 }

@@ -32,7 +32,7 @@ export async function openSession(endpoint: McpEndpoint, version: string, signal
   } catch (cause) {
     await transport.close().catch(() => {});
     const lastLine = stderr.trim().split('\n').at(-1);
-    throw lastLine ? new Error(`it did not start: ${lastLine}`, { cause }) : cause;
+    throw lastLine ? new Error(`the server failed to start: ${lastLine}`, { cause }) : cause;
   }
 }
 

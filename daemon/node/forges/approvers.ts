@@ -15,7 +15,7 @@ export type ApprovalPolicy = PeopleOptions & Required<Pick<PeopleOptions, 'isWan
 /** Reads from the configuration who may approve in comments, and where an approval is required. */
 export function buildApprovalPolicy({ approvals }: Config, core: Core): ApprovalPolicy {
   const own = new Set<string>();
-  /** By the prefix of their forge's accounts. */
+  /** Our own mentionable login, keyed by the forge's account prefix. */
   const mentionable = new Map<string, string>();
   const never = new Set(approvals.never.map((login) => login.toLowerCase()));
   const always = new Set(approvals.always.map((login) => login.toLowerCase()));
@@ -28,7 +28,7 @@ export function buildApprovalPolicy({ approvals }: Config, core: Core): Approval
   };
   void learn(github, '');
   for (const [host, platform] of others) void learn(platform, `${host}/`);
-  // A restriction without a host holds at every forge.
+  // An entry without a host applies to every forge.
   const isOwn = (account: string) => own.has(account) || never.has(account) || never.has(account.replace(/^.*\//, ''));
   const isAskable = (account: string) => {
     if (!canAllAnswerMentions(core)) return false;
@@ -45,9 +45,10 @@ export function buildApprovalPolicy({ approvals }: Config, core: Core): Approval
   };
 }
 
-/** Any node that answers questions may get the task. */
+/** Checks all nodes that answer questions, because any of them may get the task. */
 function canAllAnswerMentions({ card: { org }, roster }: Core): boolean {
   const cards = roster.members().flatMap(({ live, presence: { card } }) => (live && card.org === org ? card : []));
+  // compat: 17d5b54b answers questions, but not mentions.
   return cards.every(({ answersQuestions, answersMentions }) => answersMentions === true || answersQuestions !== true);
 }
 
@@ -61,6 +62,7 @@ export function createCodeKeyLoader({ card, roster, store }: Core): () => Promis
       .members()
       .filter(({ live, presence }) => live && presence.card.org === card.org)
       .filter(({ presence }) => presence.card.roles.includes('orchestrator'));
+    // compat: 1b75ea3 knows only text hashes.
     const allKnowCodes = orchestrators.every(({ presence }) => presence.card.knowsCodes === true);
     return allKnowCodes ? loadCodeKey(store.tables) : undefined;
   };
@@ -93,7 +95,7 @@ async function loadOwnLogin(platform: Platform, { runtime }: Core): Promise<stri
   } catch (error) {
     runtime.log.warn(
       { problem: errorMessage(error) },
-      `cannot read own login at ${platform.name}: add it to approvals.never`,
+      `cannot look up the login of the ${platform.name} account; add the login to approvals.never`,
     );
     return undefined;
   }

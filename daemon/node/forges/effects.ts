@@ -10,11 +10,11 @@ import type { Config } from '../../config/config.ts';
 import type { Core } from '../core.ts';
 
 export interface ComposedEffects extends AssembledEffects {
-  /** Why findings do not reach people at the forge; undefined if they do. */
+  /** Why findings cannot be published on the forge; undefined if they can. */
   problem(): { readonly text: string; readonly fix: string } | undefined;
 }
 
-/** Builds what this node writes outside the mesh; undefined if the configuration allows nothing. */
+/** Composes the effects, this node's writes outside the mesh; undefined if the configuration enables none. */
 export async function composeEffects(
   config: Config,
   core: Core,
@@ -30,7 +30,7 @@ export async function composeEffects(
   const parts = { journal: replica, tables: store.tables, runtime, meter: metrics };
   const masked = withMasking(adapters, redact);
   const { service, start, stop } = assembleEffects({ self: card.peer }, { adapters: masked, ...parts });
-  const unbuilt = new DevelopmentFailureNotifier(
+  const failureNotifier = new DevelopmentFailureNotifier(
     { self: card.peer, cluster: card.cluster },
     { ...parts, roster, service, redact },
   );
@@ -45,18 +45,18 @@ export async function composeEffects(
     ? new MergeChecks({ self: card }, { ...publishing, isReady: () => core.isReady() })
     : undefined;
   return {
-    service: service,
+    service,
     problem: () => publisher.problem ?? checks?.problem,
     start: async () => {
       await start();
-      await unbuilt.start();
+      await failureNotifier.start();
       await replies.start();
       await settings.start();
       publisher.start();
       await checks?.start();
     },
     stop: async () => {
-      await Promise.all([unbuilt.stop(), replies.stop(), settings.stop(), publisher.stop(), checks?.stop()]);
+      await Promise.all([failureNotifier.stop(), replies.stop(), settings.stop(), publisher.stop(), checks?.stop()]);
       await stop();
     },
   };

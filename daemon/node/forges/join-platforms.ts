@@ -11,7 +11,7 @@ type Select<T> = (repository: string) => T;
 /** By host; GitHub has none. */
 type ByHost<T> = ReadonlyMap<string | undefined, T>;
 
-/** Joins forges, so that each call goes to the one that its repository's name tells. */
+/** Joins forges, so that each call goes to the forge that hosts its repository. */
 export function joinPlatforms(github: Platform, others: ReadonlyMap<string, Platform> = new Map()): Platforms {
   const byHost: ByHost<Platform> = new Map([[undefined, github], ...others]);
   const of = (repository: string) => byHost.get(parseForgeHost(repository)) ?? github;
@@ -94,7 +94,7 @@ function joinEffects(byHost: ByHost<Readonly<Record<string, EffectAdapter>>>): E
   const of = createSelector(byHost);
   const samples = new Map([...byHost.values()].flatMap((adapters) => Object.entries(adapters)));
   const joined = [...samples].map(([kind, sample]) => {
-    // A kind has the same class at every forge.
+    // A kind has the same class on every forge.
     const select = <A extends EffectAdapter>({ repository = '' }: EffectTarget): A => {
       const adapter = of(String(repository))[kind];
       if (adapter === undefined) throw new MeshError('effect-unserved', { kind });
@@ -109,7 +109,7 @@ function joinExact(of: (target: EffectTarget) => ExactAdapter): ExactAdapter {
   return { class: 'exact', create: async (target, ...rest) => of(target).create(target, ...rest) };
 }
 
-/** @param sample tells whether items of this kind can be rewritten, which is the same at every forge */
+/** @param sample shows whether items of this kind can be rewritten, which is the same on every forge */
 function joinConverging(of: (target: EffectTarget) => ConvergingAdapter, sample: ConvergingAdapter): ConvergingAdapter {
   return {
     class: 'converging',

@@ -15,12 +15,12 @@ interface PlatformParts {
   readonly learnSecret: (secret: string) => string;
 }
 
-/** Builds this node's forges. No other file of the composition imports a forge's folder. */
+/** Builds this node's forges. No other file of the composition imports a forge's directory. */
 export async function composePlatform(config: Config, parts: PlatformParts): Promise<Platforms> {
   const { github, gitea, effects, node } = config;
-  const diffsIn = (folder: string) => (baseUrl: string, git: GitAuth) =>
+  const diffsIn = (name: string) => (baseUrl: string, git: GitAuth) =>
     new GitDiffs(
-      { dir: join(node.dataDir, folder), baseUrl },
+      { dir: join(node.dataDir, name), baseUrl },
       { credentials: (repository) => git.credentials(repository, 'read'), clock: parts.runtime },
     );
   const first = await createGitHubPlatform(

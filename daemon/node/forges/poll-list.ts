@@ -15,7 +15,7 @@ interface PollListParts {
 /** Applies changes of `ingest.poll.repositories` in the configuration file. All other keys need a restart. */
 export class PollListWatch implements LifecycleStep {
   readonly name = 'poll list';
-  /** The configuration of the start, whose `settings` and `sources` follow the list. */
+  /** The configuration loaded at startup, whose `settings` and `sources` reflect the current list. */
   readonly loaded: LoadedConfig;
   readonly #parts: PollListParts;
   #current: LoadedSettings;
@@ -59,9 +59,9 @@ export class PollListWatch implements LifecycleStep {
     const { settings, sources } = this.#current;
     const { repositories } = next.settings.ingest.poll;
     if (isDeepStrictEqual(repositories, settings.ingest.poll.repositories)) return;
-    // The clients of the forges keep their address and credential.
+    // Forge clients cannot change their URL or credential at runtime.
     if (!isDeepStrictEqual([next.settings.github, next.settings.gitea], [settings.github, settings.gitea]))
-      return this.#warn('the section github or gitea has changed too, which needs a restart');
+      return this.#warn('the github or gitea section also changed; restart the node');
     await this.#parts.apply(repositories);
     this.#current = {
       settings: { ...settings, ingest: { ...settings.ingest, poll: { ...settings.ingest.poll, repositories } } },

@@ -26,7 +26,7 @@ export function composePoller(config: Config, core: Core, ingest: Ingest): Polle
   );
 }
 
-/** Announces the list first, so that all aggregators pair their webhooks with the polled acts (I5). */
+/** Announces the list first, so that all aggregators match their webhooks with polled events (I5). */
 export async function changePolledRepositories(
   { card, replica, announcer, runtime }: Core,
   poller: Poller,
@@ -39,7 +39,7 @@ export async function changePolledRepositories(
   poller.setRepositories(repositories);
 }
 
-/** Every aggregator needs one, because another may poll what it receives webhooks for. */
+/** Every aggregator needs a matcher, because another node may poll a repository whose webhooks this one receives. */
 export async function composeActMatcher({ card, roster, replica, store: { tables } }: Core): Promise<ActMatcher> {
   return new ActMatcher({
     journal: replica,

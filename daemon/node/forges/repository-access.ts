@@ -47,7 +47,7 @@ export async function composeRepositoryAccess(
   return { search, git, retrieval, syntax, workspaces };
 }
 
-/** Composes what reads and parses code. Nothing is fetched or indexed before it is asked for. */
+/** Composes the code readers and parsers. Nothing is fetched or indexed before it is needed. */
 export async function composeCodeReaders(
   config: Config,
   directories: GitDirectories,
@@ -61,7 +61,7 @@ export async function composeCodeReaders(
   const grammars = new Grammars();
   const embedder = await composeEmbedder(config);
   const onDegraded = (problem: string) =>
-    runtime.log.warn({ problem }, 'embeddings not available: searching code without them');
+    runtime.log.warn({ problem }, 'embeddings are unavailable; searching code without them');
   const retrieval = new CodeRetrieval(
     {},
     { grammars, ...(embedder && { embeddings: { embedder, redact }, onDegraded }) },
@@ -70,10 +70,7 @@ export async function composeCodeReaders(
   return { search, git: new CommitReader(directories), retrieval, syntax: new GrammarSyntax({ grammars }) };
 }
 
-/**
- * Undefined if nothing would run in a sandbox because this node opens no pull requests, if it is switched off, or if
- * the machine does not support it.
- */
+/** Undefined if this node opens no pull requests, the sandbox is disabled, or the machine does not support it. */
 export async function composeSandbox(
   { effects, sandbox: { enabled, time, memory, disk, processes }, node }: Config,
   log: Logger,
@@ -86,15 +83,15 @@ export async function composeSandbox(
     await sandbox.check();
     return sandbox;
   } catch (error) {
-    log.warn({ problem: errorMessage(error) }, 'no sandbox: the developer cannot build');
+    log.warn({ problem: errorMessage(error) }, 'the sandbox is unavailable; the developer cannot run builds or tests');
     return undefined;
   }
 }
 
-/** OpenAI's address, the default of `model`. */
+/** OpenAI's URL, the default of `model.baseUrl`. */
 const DEFAULT_BASE_URL = 'https://api.openai.com/v1';
 
-/** Undefined unless embeddings are switched on. Without an address or a key of their own they use those of `model`. */
+/** Undefined unless embeddings are enabled. Without their own URL or key, they use those of `model`. */
 export async function composeEmbedder({
   embeddings,
   model,

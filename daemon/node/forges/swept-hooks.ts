@@ -40,7 +40,7 @@ export function withSweeps(card: NodeCard, config: Config, { platform, tables, n
   return { ...card, sweeps, sweepsSince: getRow(tables, 'cards', card.peer)?.card.sweepsSince ?? Math.round(now) };
 }
 
-/** Reads the cards of nodes that are gone too: a new Pod has to recover what was missed while it replaced the old one. */
+/** Includes the cards of removed nodes: a new Pod must recover what was missed while it replaced the old one. */
 export async function loadSweepStart({ org, sweepsSince: own }: NodeCard, tables: Tables): Promise<number> {
   if (own === undefined) return 0;
   const cards = (await rangeRows(tables, 'cards', {})).map(([, { card }]) => card).filter((card) => card.org === org);

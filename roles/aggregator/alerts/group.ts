@@ -43,7 +43,7 @@ export function hashContent(payload: JsonObject): string {
 /** Maximum number of alerts that are tracked individually; any others count as one. They take 5 KB of a record. */
 const MAX_TRACKED_ALERTS = 400;
 
-/** Returns the current state of a group, for comparison with the next notification. Resolved alerts are left out. */
+/** Returns the current state of a group, for comparison with the next notification. Resolved alerts are omitted. */
 export function computeAlertsState(payload: JsonObject): AlertsState {
   const { firing } = readGroup(payload);
   const on = [...new Set(firing.map((alert) => shortHash([identifyAlert(alert), normalizeStartTime(alert)])))].sort();
@@ -53,7 +53,7 @@ export function computeAlertsState(payload: JsonObject): AlertsState {
 }
 
 /**
- * Alerts left out by Alertmanager's `max_alerts`:
+ * Alerts omitted by Alertmanager's `max_alerts`:
  * https://prometheus.io/docs/alerting/latest/configuration/#webhook_config
  */
 function countTruncated(payload: JsonObject): number {

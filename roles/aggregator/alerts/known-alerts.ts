@@ -34,8 +34,8 @@ export function dedupeAlerts(delivery: AlertsDelivery, { last, isKnown, now }: K
   return { ...rest, at, mac: mac.replace(event.id, id), event: { ...event, id, correlationid: id, kind } };
 }
 
-/** An event of an older build has no state, but its id is derived from the content. */
 function isSameState({ event, alerts }: AlertsDelivery, last: Row<'alert_groups'>): boolean {
+  // compat: 1b75ea3 records no state of the group, but derives the event id from the content.
   if (last.alerts === undefined) return last.eventId === event.id;
   const { on, leftOut } = last.alerts;
   return leftOut === alerts.leftOut && on.length === alerts.on.length && on.every((each, i) => each === alerts.on[i]);
@@ -43,7 +43,7 @@ function isSameState({ event, alerts }: AlertsDelivery, last: Row<'alert_groups'
 
 /** True if some alerts ended and the remaining ones were known before, so that nobody must be alerted again. */
 function hasNoNewAlerts(current: AlertsState, previous: AlertsState): boolean {
-  // With all listed alerts resolved, those that were left out are all that remains, and nobody has seen them.
+  // With all listed alerts resolved, the omitted ones are all that remains, and nobody has seen them.
   if (current.on.length === 0 && previous.on.length > 0) return false;
   return current.leftOut <= previous.leftOut && current.on.every((each) => previous.on.includes(each));
 }

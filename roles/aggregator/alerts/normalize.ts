@@ -24,7 +24,7 @@ function createNormalizer(sender: string, type: string): Normalizer {
   return (_name, id, payload, { org, receivedAt }) => {
     const group = readGroup(payload);
     if (group.alerts.length === 0)
-      throw new MeshError('payload-invalid', { event: sender, problem: 'it has no alerts' });
+      throw new MeshError('payload-invalid', { event: sender, problem: 'the payload has no alerts' });
     const clip = new EventTruncator();
     const { isFiring } = group;
     const severity = findWorstSeverity(group);
@@ -102,7 +102,7 @@ const MAX_DIFFERING = 20;
 
 /**
  * Lists the values of labels that not all alerts share, such as the clusters of a group. Those with few values come
- * first, and one with too many is left out: a part of them would look like all.
+ * first. A label with too many values is omitted, because a partial list would look complete.
  */
 function readDifferingLabels(
   payload: JsonObject,

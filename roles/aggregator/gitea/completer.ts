@@ -12,8 +12,8 @@ import { type Act, type ActParts, findActs } from './find-acts.ts';
 import { normalizeTranslated } from './normalize.ts';
 
 /**
- * Gitea hangs up after 5 s, but never sends a webhook again, so a late event is better than an incomplete one. A
- * shutdown waits for it.
+ * Gitea disconnects after 5 s but never retries a webhook, so a late event is better than an incomplete one. A
+ * shutdown waits this long.
  */
 const DEADLINE_MS = 15_000;
 
@@ -25,10 +25,10 @@ export interface GiteaCompleterParts {
   readonly runtime: Pick<Runtime, 'after' | 'random' | 'log'>;
 }
 
-/** Asks Gitea for what its payloads leave out. Without an answer the event is kept, and its author is not trusted. */
+/** Fetches the data that Gitea's payloads omit. If that fails, the event is kept and its author is untrusted. */
 export class GiteaCompleter implements Completer {
   readonly #parts: GiteaCompleterParts;
-  /** By subject: the last delivery under way. */
+  /** The last delivery in progress for each subject. */
   readonly #last = new Map<string, Promise<unknown>>();
 
   constructor(parts: GiteaCompleterParts) {
@@ -37,10 +37,10 @@ export class GiteaCompleter implements Completer {
 
   async complete(delivery: EventDelivery): Promise<Deliveries> {
     const { subject } = delivery.event;
-    const inTurn = Promise.all([this.#completeInTime(delivery), this.#last.get(subject)]).then(([own]) => own);
-    this.#last.set(subject, inTurn);
-    const deliveries = await inTurn;
-    if (this.#last.get(subject) === inTurn) this.#last.delete(subject);
+    const inOrder = Promise.all([this.#completeInTime(delivery), this.#last.get(subject)]).then(([own]) => own);
+    this.#last.set(subject, inOrder);
+    const deliveries = await inOrder;
+    if (this.#last.get(subject) === inOrder) this.#last.delete(subject);
     return deliveries;
   }
 
@@ -48,7 +48,7 @@ export class GiteaCompleter implements Completer {
     if (partial === undefined) return [delivery];
     const { runtime } = this.#parts;
     const deadline = new AbortController();
-    const cancel = runtime.after(DEADLINE_MS, () => deadline.abort(new Error(`no answer within ${DEADLINE_MS} ms`)));
+    const cancel = runtime.after(DEADLINE_MS, () => deadline.abort(new Error(`no response within ${DEADLINE_MS} ms`)));
     try {
       const acts = await this.#retry(() => this.#lookUp(delivery, partial, deadline.signal), deadline.signal);
       const [first = delivery, ...others] = acts.flatMap((act, i) => toDelivery(act, delivery, i === 0) ?? []);
@@ -56,7 +56,7 @@ export class GiteaCompleter implements Completer {
     } catch (error) {
       const fix = 'check gitea.url and gitea.token of this node';
       const facts = { eventId: delivery.event.id, problem: errorMessage(error), fix };
-      runtime.log.warn(facts, 'cannot complete an event of Gitea: its author counts as a stranger');
+      runtime.log.warn(facts, 'cannot fetch the details of a Gitea event; treating its author as untrusted');
       return [markIncomplete(delivery)];
     } finally {
       cancel();
@@ -95,7 +95,7 @@ function listAuthoredParts({ payload }: Webhook): { readonly key: string; readon
   return AUTHORED_PARTS.flatMap((key) => {
     const part = getObject(payload, key);
     const author = getString(getObject(part, 'user'), 'login');
-    // What was migrated from another forge is attributed to whoever migrated it.
+    // Migrated content is attributed to the account that migrated it.
     return author === '' || getString(part, 'original_author') !== '' ? [] : [{ key, author }];
   });
 }
@@ -108,7 +108,7 @@ function withAssociations(act: Act, associations: ReadonlyMap<string, string>): 
   return { ...act, payload: { ...act.payload, ...Object.fromEntries(parts) } };
 }
 
-/** The first event keeps the id of the delivery, by which people look for it. */
+/** The first event keeps the delivery id, which people search for. */
 function toDelivery(act: Act, delivery: EventDelivery, isFirst: boolean): EventDelivery | undefined {
   const { id, org, time, repository, dataref } = delivery.event;
   const digest = act.key && computeDigest([repository, act.key], 32);
@@ -119,7 +119,7 @@ function toDelivery(act: Act, delivery: EventDelivery, isFirst: boolean): EventD
   return { ...delivery, event, ...(digest && { mac: digest, act: digest }) };
 }
 
-/** `mindmesh explain` shows what an event lacks. */
+/** Marks the association as missing, which `mindmesh explain` shows. */
 function markIncomplete(delivery: EventDelivery): EventDelivery {
   const { event } = delivery;
   const truncated = [...(event.data.truncated ?? []), 'authorassociation'];

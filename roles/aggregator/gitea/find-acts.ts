@@ -10,7 +10,7 @@ const TOLERANCE_MS = 10_000;
 
 /** One thing that somebody did, as GitHub would report it. */
 export interface Act extends Webhook {
-  /** Identifies it in its repository, if several deliveries may lead to it. */
+  /** Identifies the act within its repository, if several deliveries may report it. */
   readonly key?: string;
 }
 
@@ -20,14 +20,14 @@ export interface ActParts {
 }
 
 interface ActQuery extends ActParts, Webhook {
-  /** What the payload alone gives. */
+  /** The event derived from the payload alone. */
   readonly event: MeshEvent;
   readonly signal: AbortSignal;
 }
 
 /**
- * Asks the forge which acts a webhook stands for. Two webhooks can be identical, so each yields all recent acts that fit
- * it, and their keys make each one event. Returns none if there is nothing to add.
+ * Looks up which acts a webhook stands for. Two webhooks can be identical, so each yields all recent matching acts,
+ * which are deduplicated by key. Returns none if there is nothing to add.
  * @throws MeshError with a category
  */
 export async function findActs(query: ActQuery): Promise<readonly Act[]> {
@@ -52,7 +52,7 @@ async function findLabelChanges(query: ActQuery): Promise<Act[]> {
   }));
 }
 
-/** Returns each review, followed by its comments on lines. */
+/** Returns each review, followed by its line comments. */
 async function findReviews(query: ActQuery): Promise<Act[]> {
   const { name, payload, event, forge, signal } = query;
   const sent = getObject(payload, 'review');

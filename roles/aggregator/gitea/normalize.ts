@@ -14,8 +14,8 @@ import { translateWebhook } from './translate.ts';
 const WORKFLOW_EVENT = /^(?:workflow_|action_run_)/;
 
 /**
- * Turns a webhook of Gitea or Forgejo into the event that GitHub's would give, as far as its payload tells. The
- * aggregator asks the forge for the rest.
+ * Turns a Gitea or Forgejo webhook into the event that GitHub's webhook would produce, as far as the payload allows.
+ * The aggregator fetches the rest from the forge.
  * @throws MeshError `payload-invalid`
  */
 export function normalizeGitea(
@@ -36,7 +36,7 @@ export function normalizeTranslated(
   id: EventId,
   options: NormalizeOptions,
 ): NormalizeResult {
-  // A comment below a pull request has it as `issue` alone.
+  // In a comment on a pull request, GitHub sends the pull request only as `issue`.
   const read = name === 'issue_comment' ? { ...payload, pull_request: undefined } : payload;
   const result = normalizeGithub(name, id, read, options);
   if (result.status !== 'event') return result;
@@ -52,7 +52,7 @@ function withCommitCount(data: EventData, commitCount: number): EventData {
   return { ...data, push: { ...push, commitCount }, truncated: [...new Set([...truncated, 'push.commits'])] };
 }
 
-/** A name without a host would be that of a repository at GitHub. */
+/** A name without a host would refer to a repository on GitHub. */
 function readHost(payload: JsonObject): string {
   const page = getString(getObject(payload, 'repository'), 'html_url');
   return (URL.canParse(page) && toForgeHost(page)) || 'gitea.invalid';

@@ -12,13 +12,13 @@ const REVIEW_STATES: ReadonlyMap<string, string> = new Map([
 /** The default of Gitea's WORK_IN_PROGRESS_PREFIXES. */
 const DRAFT_TITLE = /^(?:WIP:|\[WIP\])/i;
 const NO_COMMIT = /^0+$/;
-/** The built-in account as which Actions write. */
+/** The built-in account that Actions use. */
 const ACTIONS_USER_ID = -2;
 
 /**
- * Rewrites a webhook of Gitea as GitHub would have sent it, as far as its payload tells. What has GitHub's form already
- * stays as it is.
- * @param host begins the names of repositories
+ * Rewrites a Gitea webhook into GitHub's format, as far as the payload allows. Fields that already have that format
+ * are unchanged.
+ * @param host the prefix of repository names
  */
 export function translateWebhook({ name, payload: sent }: Webhook, host: string): Webhook {
   const payload = translateParts(sent, host);

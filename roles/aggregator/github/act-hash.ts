@@ -9,7 +9,7 @@ const [BYTES_BEFORE, BYTES_AFTER] = [16, 256];
 
 /**
  * Hashes what happened. If an App and a repository both have a hook, both get the same bytes, except for the App's
- * installation, which is cut out here. Serialising the parsed payload again takes three times as long.
+ * installation, which is excluded here. Serialising the parsed payload again takes three times as long.
  */
 export function hashAct(event: string, body: Uint8Array, { installation, ...rest }: JsonObject): string {
   const digest = createHash('sha256').update(`${event} `);
@@ -19,7 +19,7 @@ export function hashAct(event: string, body: Uint8Array, { installation, ...rest
 }
 
 /**
- * Returns the bytes before and after the field; undefined if it is no object of plain values, as in events that only
+ * Returns the bytes before and after the field; undefined if it is not an object of plain values, as in events that only
  * Apps receive.
  */
 function splitAroundField(installation: unknown, body: Uint8Array): readonly Uint8Array[] | undefined {

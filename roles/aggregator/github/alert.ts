@@ -44,9 +44,7 @@ export function readAlert(event: string, payload: JsonObject, clip: EventTruncat
   };
 }
 
-/**
- * Returns what identifies an alert within its repository for as long as it exists; empty for events that are no alert.
- */
+/** Returns the stable identifier of an alert within its repository; empty for other events. */
 export function readFingerprint(event: string, payload: JsonObject): string {
   return READERS[event]?.(payload).fingerprint ?? '';
 }

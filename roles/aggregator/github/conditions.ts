@@ -28,7 +28,7 @@ export function isOnPullRequest(payload: JsonObject): boolean {
   return isObject(getObject(payload, 'issue').pull_request);
 }
 
-/** `cancelled`, `skipped`, `neutral` and `stale` are nobody's fault. `action_required` waits for a certain person. */
+/** `cancelled`, `skipped`, `neutral` and `stale` are not failures. `action_required` needs someone to act. */
 const FAILED_CONCLUSIONS = new Set(['failure', 'timed_out', 'startup_failure', 'action_required', 'error']);
 
 export function hasFailed(conclusion: string): boolean {

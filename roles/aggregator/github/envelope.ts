@@ -49,8 +49,8 @@ export function isBot(account: JsonObject): boolean {
 export const AUTHORED_PARTS = ['comment', 'review', 'pull_request', 'issue', 'discussion'] as const;
 
 /**
- * Returns GitHub's association of the author of what the event is about: a stranger's pull request stays a stranger's
- * when a member labels it. If the payload leaves it out there, uses another part by the same author.
+ * Returns GitHub's association of the author of the event's subject: an external contributor's pull request stays
+ * external when a member labels it. If that part has no association, uses another part by the same author.
  */
 export function readAssociation(payload: JsonObject): Association {
   const [first, ...others] = AUTHORED_PARTS.map((key) => payload[key]).filter(isObject);
@@ -62,8 +62,8 @@ export function readAssociation(payload: JsonObject): Association {
 }
 
 /**
- * A person who may push to a member's fork is not a member because of that. Anything else that others do to a pull
- * request requires rights in the repository.
+ * Pushing to a member's fork does not make someone a member. Any other change to someone else's pull request requires
+ * permissions in the repository.
  */
 function isPushedByOther(payload: JsonObject): boolean {
   const pull = getObject(payload, 'pull_request');

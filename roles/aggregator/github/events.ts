@@ -11,7 +11,7 @@ import {
   when,
 } from './conditions.ts';
 
-/** A kind, a function that derives the kind from the payload, or `not-ours`, which is answered with 204 and counted. */
+/** A kind, a function that derives the kind from the payload, or `not-ours`, which gets a 204 and counted. */
 export type KindRule = Kind | 'not-ours' | ((payload: JsonObject) => Kind);
 
 export interface EventRule {

@@ -2,7 +2,7 @@ import { isObject, type JsonObject } from '../../../lib/json.ts';
 import type { EventData } from '../../../protocols/events/event.ts';
 import type { EventTruncator } from '../../text/truncate.ts';
 
-/** The envelope has the association of the comment's author. The thread itself may be by a stranger. */
+/** The envelope has the association of the comment's author. The thread may be by an external contributor. */
 const OPENER = {
   pull: { openerAssociation: 'pull_request.author_association' },
   issue: { openerAssociation: 'issue.author_association' },
@@ -11,7 +11,7 @@ const OPENER = {
 
 /**
  * Facts without a field of their own in the event: name → path in the payload. A fact is a text, a number or a flag;
- * anything else is left out.
+ * anything else is omitted.
  */
 const FACTS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   branch_protection_rule: { rule: 'rule.name', enforcement: 'rule.admin_enforced' },

@@ -10,7 +10,7 @@ export function parseFormPayload(body: Uint8Array): Uint8Array | undefined {
   try {
     return Buffer.from(decodeURIComponent(field.slice('payload='.length).replaceAll('+', ' ')));
   } catch {
-    // The escapes are no valid UTF-8, which GitHub never sends.
+    // The escapes are not valid UTF-8, which GitHub never sends.
     return undefined;
   }
 }

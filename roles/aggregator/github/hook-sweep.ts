@@ -46,7 +46,7 @@ export class HookSweep {
     this.#missing = [];
   }
 
-  /** Makes one pass. @throws MeshError if GitHub failed to answer a request; the next pass repeats it */
+  /** Runs one pass. @throws MeshError if a request to GitHub failed; the next pass repeats it */
   async run(signal: AbortSignal): Promise<void> {
     const now = this.#parts.runtime.wall();
     const oldest = Math.max(now - this.#options.horizonMs, (await this.#parts.notBefore?.()) ?? 0);
@@ -92,14 +92,14 @@ export class HookSweep {
     try {
       await deliveries.redeliver(newestDeliveryId(event), signal);
       meter.count('mindmesh_sweep_redeliveries_total', { outcome: 'asked' });
-      runtime.log.info(facts, 'missing delivery requested again');
+      runtime.log.info(facts, 'requested redelivery of a missed webhook');
       return undefined;
     } catch (error) {
       meter.count('mindmesh_sweep_redeliveries_total', { outcome: 'refused' });
       if (hasCategory(error, 'unavailable')) return error;
       // GitHub no longer has this delivery, but may still have the others.
       if (!hasCategory(error, 'not-found') && !hasCategory(error, 'refused')) throw error;
-      runtime.log.warn({ ...facts, problem: errorMessage(error) }, 'cannot request missing delivery');
+      runtime.log.warn({ ...facts, problem: errorMessage(error) }, 'cannot request redelivery of a missed webhook');
       return undefined;
     }
   }

@@ -14,9 +14,9 @@ import { readGithubSeverity } from './severity.ts';
 import { deriveSubject, findThread, readBranch, type Thread } from './subject.ts';
 
 /**
- * Turns a GitHub webhook into an event, or says that it is not ours. Reads everything else leniently, because GitHub
+ * Turns a GitHub webhook into an event, or reports that it is not ours. Reads everything else leniently, because GitHub
  * adds and drops fields without notice.
- * @throws MeshError `payload-invalid` if the payload lacks what defines its event and is no delivery
+ * @throws MeshError `payload-invalid` if a required object is missing and the payload is not a verified delivery
  */
 export function normalizeGithub(
   event: string,
@@ -29,7 +29,7 @@ export function normalizeGithub(
   const isIncomplete = rule.needs !== undefined && !isObject(payload[rule.needs]);
   const kind = isIncomplete && options.isDelivery ? 'repository_changed' : classifyEvent(rule, action, payload);
   if (kind === 'not-ours') return { status: 'not-ours', event: action === '' ? event : `${event}.${action}` };
-  if (isIncomplete && !options.isDelivery) throw invalidPayloadError(event, `it has no ${rule.needs}`);
+  if (isIncomplete && !options.isDelivery) throw invalidPayloadError(event, `the payload has no ${rule.needs}`);
   const repeats = rule.repeats !== undefined && Object.hasOwn(payload, rule.repeats);
   const type = `${GITHUB.typePrefix}${event}${action === '' ? '' : `.${action}`}`;
   return { status: 'event', event: buildEvent({ event, id, payload, kind, type }, options), repeats };
@@ -48,7 +48,7 @@ export function buildEvent(parts: EventInput, { org, receivedAt }: NormalizeOpti
   const { event, id, payload, kind, type } = parts;
   const thread = findThread(event, payload);
   if (thread !== undefined && thread.number === undefined)
-    throw invalidPayloadError(event, 'its issue or pull request has no number');
+    throw invalidPayloadError(event, 'the issue or pull request has no number');
   const clip = new EventTruncator();
   const repository = clip.text(getString(getObject(payload, 'repository'), 'full_name'), 'name', 'repository');
   const source = clip.text(readSource(payload), 'url', 'source');

@@ -38,7 +38,7 @@ function readCommit(commit: JsonObject, clip: EventTruncator): Commit {
   };
 }
 
-/** Returns the login if GitHub knows the address, otherwise the author's name in git. */
+/** Returns the login if GitHub knows the email address, otherwise the author's name in git. */
 function readAuthor(commit: JsonObject): string {
   const author = getObject(commit, 'author');
   return getString(author, 'username') || getString(author, 'name');

@@ -10,7 +10,7 @@ const SHA = /^[0-9a-f]{40,64}$/;
 
 /**
  * Returns the branch of a check if it is in this repository; a fork may have its own `main`. GitHub names the fork of a
- * workflow run, or nothing once the fork is deleted. For suites it mostly leaves the branch out.
+ * workflow run, or nothing once the fork is deleted. For suites it mostly omits the branch.
  * @param check a check suite, a workflow run, or anything else with a `head_branch`
  */
 export function readOwnBranch(check: JsonObject, payload: JsonObject): string {

@@ -34,7 +34,7 @@ export function findThread(event: string, payload: JsonObject): Thread | undefin
   return isObject(issue) ? { part: issue, isPullRequest: false, number: getCount(issue, 'number') } : undefined;
 }
 
-/** A relation names both issues. The action tells which one belongs to the repository of the payload. */
+/** A relation names both issues. The action shows which one belongs to the repository of the payload. */
 function findRelatedIssue(event: string, payload: JsonObject): unknown {
   const action = getString(payload, 'action');
   if (event === 'sub_issues') return action.startsWith('sub_issue') ? payload.parent_issue : payload.sub_issue;

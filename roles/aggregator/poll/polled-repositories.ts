@@ -10,7 +10,7 @@ export function withPolls({ polls: _, ...card }: NodeCard, repositories: readonl
   return isPolling ? { ...card, polls: repositories.map(digestName) } : card;
 }
 
-/** Returns a test for whether a node of the org polls a repository. One that is down counts: it will catch up. */
+/** Returns a test for whether any node of the org polls a repository. A node that is down counts: it will catch up. */
 export async function watchPolledRepositories(
   self: NodeCard,
   { roster, tables }: { readonly roster: Roster; readonly tables: Tables },

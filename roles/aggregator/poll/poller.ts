@@ -4,7 +4,7 @@ import type { Meter } from '../../ports/runtime.ts';
 import type { ReporterParts } from './reporter.ts';
 import { RepositoryPoll, type RepositoryPollOptions } from './repository-poll.ts';
 
-/** Requests that fail count against the rate limit, so a repository that keeps failing sits out up to so many rounds. */
+/** Failed requests count against the rate limit, so a repository that keeps failing skips up to this many rounds. */
 const MAX_SKIPPED_ROUNDS = 4;
 
 export interface PollerOptions extends Omit<RepositoryPollOptions, 'repository'> {
@@ -34,7 +34,7 @@ interface Watch {
   failure?: (Omit<PollProblem, 'repository'> & { readonly count: number; readonly retryAt: number }) | undefined;
 }
 
-/** Polls repositories in rounds, one after the other, as forges ask of their clients (I5). */
+/** Polls repositories in rounds, sequentially, as forges recommend (I5). */
 export class Poller {
   readonly #options: PollerOptions;
   readonly #parts: PollerParts;
@@ -69,7 +69,7 @@ export class Poller {
     });
   }
 
-  /** Replaces the list. The next round has no pause before it, because a new repository reports only later acts. */
+  /** Replaces the list and polls at once, because a new repository reports only acts after its first poll. */
   setRepositories(repositories: readonly string[]): void {
     const known = new Map(this.#watches.map((watch) => [watch.repository, watch]));
     this.#watches = repositories.map((repository) => known.get(repository) ?? { repository });
@@ -146,8 +146,8 @@ export class Poller {
 
 function suggestFix(error: unknown): string {
   if (hasCategory(error, 'not-found'))
-    return 'Check its name in ingest.poll.repositories, and give the App or token of this node access to it.';
+    return 'Check the repository name in ingest.poll.repositories, and grant this node’s App or token access to it.';
   if (hasCategory(error, 'forbidden'))
-    return 'Let the App or token of this node read its issues, pull requests, checks and statuses: docs/polling.md.';
+    return 'Grant this node’s App or token read access to issues, pull requests, checks and statuses. See docs/polling.md.';
   return asMeshError(error).fix;
 }

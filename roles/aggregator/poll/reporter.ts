@@ -35,7 +35,7 @@ interface DuplicateAct {
 /**
  * Stores the event of an act durably, and adds the act to `reported`.
  * @param changedAfter see `PollOrigin`
- * @throws MeshError if the aggregator refuses it
+ * @throws MeshError if the aggregator rejects it
  */
 export type Reporter = (act: Act, reported: ReportedActs, changedAfter?: number) => Promise<DuplicateAct | undefined>;
 

@@ -10,7 +10,7 @@ import { isUpToDate, OVERLAP_MS, pollThread } from './thread-poll.ts';
 const ACTIVE_MS = HOUR_MS;
 const MAX_ACTIVE_PULLS = 20;
 const MAX_REMEMBERED_ISSUES = 2_000;
-/** One thread that the forge cannot serve must not hold up the others; after this many, the forge itself is down. */
+/** One failing thread must not block the others. After this many failures, the forge itself counts as down. */
 const MAX_OUTAGES = 3;
 
 export interface RepositoryPollOptions {
@@ -53,7 +53,7 @@ export class RepositoryPoll {
       .map(({ state }) => state.number);
   }
 
-  /** Loads the cursor, or begins at the forge's present time. */
+  /** Loads the cursor, or starts at the forge's current time. */
   async open(): Promise<Cursor> {
     this.#cursor ??= (await this.#load()) ?? (await this.#begin());
     await this.#save();
@@ -61,8 +61,9 @@ export class RepositoryPoll {
   }
 
   /**
-   * Reports what is new. @param idlePull a pull request whose checks are read besides the active ones
-   * @returns the failures of single threads and checks, which are tried again in the next round
+   * Reports new acts.
+   * @param idlePull a pull request whose checks are read in addition to the active ones
+   * @returns the failures of individual threads and checks, which are retried in the next round
    */
   async run(idlePull?: number): Promise<readonly unknown[]> {
     const cursor = await this.open();
@@ -70,7 +71,8 @@ export class RepositoryPoll {
     this.#now = now;
     const since = Math.max(cursor.since, now - this.#options.horizonMs);
     const updates = items.filter(({ updatedAt }) => updatedAt >= since).sort((a, b) => a.updatedAt - b.updatedAt);
-    if (cut || updates.length < items.length) this.#log.warn({}, 'updates are skipped: too old, or too many');
+    if (cut || updates.length < items.length)
+      this.#log.warn({}, 'skipping updates that are too old or exceed the limit');
     const failures = await this.#tryEach(updates, (update) => this.#pollThread(update, cursor, since));
     if (updates.every((update) => isUpToDate(cursor.threads[update.number], update))) advance(cursor, items, now);
     const idle = this.#listOpenPulls().filter(({ state }) => state.number === idlePull);
@@ -85,14 +87,14 @@ export class RepositoryPoll {
     this.#saved = await this.#parts.cursors.load(this.#options.repository);
     if (this.#saved === undefined) return undefined;
     const cursor = parseCursor(this.#saved);
-    if (cursor === undefined) this.#log.warn({}, 'cursor is damaged: acts since the last poll are skipped');
+    if (cursor === undefined) this.#log.warn({}, 'the poll cursor is corrupt; skipping events since the last poll');
     return cursor;
   }
 
   async #begin(): Promise<Cursor> {
     const { items, now, cut } = await this.#parts.feed.listOpenPulls(this.#parts.signal);
-    if (cut) this.#log.warn({ followed: items.length }, 'too many open pull requests to follow all their heads');
-    this.#log.info({ since: new Date(now).toISOString() }, 'polling begins');
+    if (cut) this.#log.warn({ followed: items.length }, 'too many open pull requests; tracking only the latest');
+    this.#log.info({ since: new Date(now).toISOString() }, 'polling started');
     const threads = items.map((state) => [state.number, { state, readAt: 0, activeAt: 0, acts: {}, checks: {} }]);
     return { startedAt: now, since: now, threads: Object.fromEntries(threads) };
   }
@@ -152,8 +154,8 @@ function listByActivity(threads: Cursor['threads']): ThreadCursor[] {
 }
 
 /**
- * Moves the cursor past the updates that have left the overlap, and forgets what is behind it. In a quiet repository
- * it stays, so that the request stays the same and can be conditional.
+ * Moves the cursor past the updates that have left the overlap window, and drops the state behind it. In a quiet
+ * repository the cursor does not move, so that the request stays the same and can be conditional.
  */
 function advance(cursor: Cursor, updates: readonly ThreadUpdate[], now: number): void {
   for (const { updatedAt } of updates) {

@@ -70,7 +70,7 @@ function isUnchanged(first: FeedThread, second: FeedThread, known: ThreadCursor 
   return JSON.stringify(toContent(first)) === JSON.stringify(toContent(second));
 }
 
-/** Returns the thread as the event of its opening shows it, which a webhook or an earlier poll may have brought. */
+/** Returns the thread's state in its opening event, which may have come from a webhook or an earlier poll. */
 async function reportOpening(at: number, { state, timeline, acts, report }: ThreadRead): Promise<ThreadState> {
   const duplicate = await report({ id: `opened ${state.number}`, at, describe: timeline.describeOpening }, acts);
   if (duplicate === undefined) return state;
@@ -84,10 +84,10 @@ async function reportOpening(at: number, { state, timeline, acts, report }: Thre
   return { number: state.number, updatedAt: at, isOpen: true, text: isSameText ? state.text : '', pull };
 }
 
-/** Reports a new head, if there is one. Returns false while the forge may still come to name its pusher. */
+/** Reports a new head, if there is one. Returns false while waiting for the forge to report the pusher. */
 async function reportPush(before: ThreadState | undefined, seenAt: number, read: ThreadRead): Promise<boolean> {
   const { pull } = read.state;
-  // A pull request that is reopened brings its head with that event.
+  // The reopening event already carries the new head.
   if (!before?.isOpen || before.pull?.head === pull?.head) return true;
   const push = await read.timeline.describePush(before.pull?.head);
   // The branch of a closed pull request may move on.
@@ -107,7 +107,7 @@ async function reportEdit(before: ThreadState | undefined, read: ThreadRead): Pr
   await reportChange(`edited ${text} ${pull?.base}`, timeline.describeEdit(oldBase), before, read);
 }
 
-/** Reports an act that has no id at the forge. It is named after its result, which may recur within a second. */
+/** Reports an act that has no id on the forge. Its id is derived from its result, which may recur within a second. */
 async function reportChange(
   result: string,
   webhook: Webhook,

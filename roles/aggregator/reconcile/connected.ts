@@ -18,13 +18,13 @@ export interface ConnectedRepository {
 export interface ConnectedParts {
   readonly tables: Tables;
   readonly roster: Pick<Roster, 'members'>;
-  /** Absent: this node polls nothing. */
+  /** Absent if this node polls nothing. */
   readonly polling?: { readonly cursors: Pick<CursorStore, 'load'>; repositories(): readonly string[] };
 }
 
 /**
  * Returns the repositories that this node reconciles: those that it polls, and its share of those with a webhook.
- * @param webhookCutoff wall clock; older webhooks connect nothing
+ * @param webhookCutoff wall clock; older webhooks are ignored
  */
 export async function listConnected(
   self: NodeCard,
@@ -50,5 +50,6 @@ export async function listConnected(
 
 /** Only these roles may write events. */
 export function canReconcile({ roles, reconcilesSince }: NodeCard): boolean {
+  // compat: 17d5b54b does not reconcile, and has no `reconcilesSince`.
   return reconcilesSince !== undefined && (roles.includes('aggregator') || roles.includes('orchestrator'));
 }

@@ -2,12 +2,12 @@ import { HOUR_MS } from '../../../protocols/time.ts';
 import type { DatedListing, Feed, ThreadState, ThreadUpdate } from '../../ports/forge/feed.ts';
 import { OVERLAP_MS, SETTLE_MS } from '../poll/thread-poll.ts';
 
-/** In case a change has left the time of its pull request as it was. */
+/** Maximum age of the cached list, in case a change did not update the time of its pull request. */
 const MAX_AGE_MS = HOUR_MS;
 
 /**
- * The open pull requests of a repository, listed again only if one was updated. Their list is large: Gitea takes long
- * to make it, and those of many repositories do not fit into the cache that makes GitHub's answers free.
+ * The open pull requests of a repository, listed again only if one was updated. The list is large: Gitea is slow to
+ * build it, and the lists of many repositories do not fit into the ETag cache that makes GitHub's responses free.
  */
 export class OpenPulls {
   #last: { readonly listing: DatedListing<ThreadState>; readonly updates: readonly ThreadUpdate[] } | undefined;

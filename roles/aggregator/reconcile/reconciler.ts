@@ -16,7 +16,7 @@ import { RepositoryReconciler, type RoundBudget } from './repository-reconciler.
 
 export interface ReconcilerOptions {
   readonly self: NodeCard;
-  /** `node.retention`: of older heads, the records may have expired. */
+  /** `node.retention`: the records of older heads may have expired. */
   readonly horizonMs: number;
 }
 
@@ -30,7 +30,7 @@ export interface ReconcilerParts extends ConnectedParts, ReviewStateParts {
 export const RECONCILE_INTERVAL_MS = 5 * MINUTE_MS;
 /** Time for a node to meet its peers, and for the first poll to report what it has missed. */
 const START_DELAY_MS = 15_000;
-/** Before a repository is compared again that has work left. */
+/** Delay before a repository with unfinished work is compared again. */
 const FOLLOW_UP_MS = 30_000;
 /** The tasks of one event end within moments of each other. */
 const DEBOUNCE_MS = 3_000;
@@ -47,13 +47,13 @@ interface Watch {
 
 /**
  * Compares the open pull requests of connected repositories with their states, and requests the reviews that are
- * missing (W12). Events make a review fast; this makes it certain.
+ * missing (W12). Events trigger reviews quickly; reconciliation guarantees them.
  */
 export class Reconciler {
   readonly #options: ReconcilerOptions;
   readonly #parts: ReconcilerParts;
   readonly #watches = new Map<string, Watch>();
-  /** Repositories, as subjects name them, in which a review may just have gone missing. */
+  /** Repositories, by their name in subjects, in which a review may have just been missed. */
   readonly #suspects = new Set<string>();
   readonly #shutdown = new AbortController();
   #round: Promise<void> = Promise.resolve();
@@ -99,7 +99,7 @@ export class Reconciler {
     this.#schedule(DEBOUNCE_MS);
   }
 
-  /** Returns the pull request whose review a record may leave undone. */
+  /** Returns the pull request that a record may leave without a review. */
   #findSuspect(record: MeshRecord): string | undefined {
     const { tables } = this.#parts;
     if (record.type === 'done') {
@@ -175,7 +175,7 @@ export class Reconciler {
     } catch (error) {
       if (this.#shutdown.signal.aborted) return;
       const { message, fix, retryAt = 0 } = asMeshError(error);
-      const problem = `its open pull requests cannot be compared with their reviews: ${message}`;
+      const problem = `cannot check open pull requests for missing reviews: ${message}`;
       if (problem !== watch.problem?.problem) runtime.log.warn({ repository: name, problem, fix }, 'cannot reconcile');
       // The poller reports its own repositories, and one that was deleted has no pull requests.
       watch.problem = repository.key === undefined || hasCategory(error, 'not-found') ? undefined : { problem, fix };

@@ -19,7 +19,7 @@ import type { PollProblem } from '../poll/poller.ts';
 import type { ConnectedRepository } from './connected.ts';
 import { OpenPulls } from './open-pulls.ts';
 
-/** What is left for this round. */
+/** The remaining budget of this round. */
 export interface RoundBudget {
   /** Reviews to request. */
   requests: number;
@@ -38,7 +38,7 @@ export interface Comparison {
   readonly problem?: Omit<PollProblem, 'repository'>;
 }
 
-/** Time for the webhook or the poll of an update to arrive. Its event says more than a comparison can. */
+/** Time for the webhook or the poll of an update to arrive. Its event has more detail than a comparison. */
 const GRACE_MS = MINUTE_MS;
 /** The owner of a pull request requests its retries. One that is this late was dropped. */
 const RETRY_GRACE_MS = 3 * MINUTE_MS;
@@ -48,7 +48,7 @@ interface Round {
   readonly feed: Feed;
   readonly repository: FeedRepository;
   readonly now: number;
-  /** Older heads are left alone. */
+  /** Older heads are ignored. */
   readonly since: number;
   readonly budget: RoundBudget;
   isUnfinished: boolean;
@@ -126,7 +126,7 @@ export class RepositoryReconciler {
     }
     const mayRequest = updatedAt >= round.since && this.#dismissed.get(number) !== updatedAt;
     if (mayRequest && isMissing(review) && (await this.#request(open, review, row, round))) return;
-    // Without this, `status` and the check would speak of an earlier state.
+    // Without this, `status` and the check would show an outdated state.
     const isWorthKnowing = row !== undefined || review.generals.length > 0;
     if (!isReported && isWorthKnowing) await this.#report(subject, row, round);
   }
@@ -139,7 +139,7 @@ export class RepositoryReconciler {
     return isWaiting;
   }
 
-  /** @returns false if the head is too old for a request, or has had this one */
+  /** @returns false if the head is too old for a request, or this request was already made */
   async #request(open: OpenPull, review: HeadReview, row: Row<'pulls'> | undefined, round: Round): Promise<boolean> {
     const { signal, runtime, tables } = this.#parts;
     const { number, pull, updatedAt } = open;
@@ -166,7 +166,7 @@ export class RepositoryReconciler {
     }
     spend(round, 'requests');
     await this.#append(id, head, { row, isFirst: getRow(tables, 'reviews', open.subject) === undefined }, round);
-    runtime.log.info({ subject: open.subject, head: pull.head, eventId: id }, 'missing review requested');
+    runtime.log.info({ subject: open.subject, head: pull.head, eventId: id }, 'requested a missing review');
     return true;
   }
 
@@ -205,7 +205,7 @@ export class RepositoryReconciler {
     const normalized = NORMALIZERS[feed.source](name, id, payload, options);
     if (normalized.status !== 'event' || tables.get('ids', id) !== undefined) return;
     const { data, ...envelope } = withKnownName(normalized.event, tables);
-    // `reviews.pauseAfterCommits` spares the first review of a pull request.
+    // `reviews.pauseAfterCommits` does not apply to the first review of a pull request.
     const pullRequest = data.pullRequest && { ...data.pullRequest, ...(isFirst && { commits: undefined }) };
     // The forge has just been read, so this is newer than any event before it.
     const time = new Date(Math.max(Date.parse(envelope.time), row?.time ?? 0)).toISOString();
@@ -224,8 +224,9 @@ function isDescribedBy(row: Row<'pulls'>, { base, head, isDraft }: PullState): b
   return row.isOpen && row.base === base && row.head === head && row.isDraft === (isDraft === true);
 }
 
-/** A head that was given up, or that an older node has reviewed, is not missing. */
+/** A head whose review failed permanently is not missing. */
 function isMissing({ commit, generals }: HeadReview): boolean {
+  // compat: 17d5b54b reviews a head without recording it as a commit of the pull request.
   const isRequested = commit === undefined ? generals.length > 0 : commit.isForAll;
   return !isRequested || generals.some(({ reason }) => reason === 'lost');
 }
@@ -241,7 +242,7 @@ function spend({ budget }: Round, kind: keyof RoundBudget): boolean {
   return true;
 }
 
-/** One pull request that the forge cannot serve holds up no other. Returns the failures. */
+/** Continues after a failure, so that one pull request cannot block the others. Returns the failures. */
 async function tryEach<T>(items: readonly T[], run: (item: T) => Promise<void>): Promise<unknown[]> {
   const failures: unknown[] = [];
   for (const item of items) {
@@ -254,13 +255,13 @@ async function tryEach<T>(items: readonly T[], run: (item: T) => Promise<void>):
 function findProblem(connected: ConnectedRepository, { name }: FeedRepository, cutAt: number): Comparison['problem'] {
   if (connected.key === undefined && name.toLowerCase() !== connected.name.toLowerCase()) {
     return {
-      problem: `it is now called ${name}. The node follows it until another repository takes the old name`,
+      problem: `renamed to ${name}. Polling continues until another repository takes the old name`,
       fix: `Replace ${connected.name} with ${name} in ingest.poll.repositories.`,
     };
   }
   if (cutAt === 0) return undefined;
   return {
-    problem: `only the ${cutAt} most recently updated of its open pull requests are compared with their reviews`,
-    fix: 'Close the pull requests that nobody works on.',
+    problem: `too many open pull requests: only the ${cutAt} most recently updated are checked for missing reviews`,
+    fix: 'Close stale pull requests.',
   };
 }

@@ -9,7 +9,7 @@ import { type AlertState, buildAlertNotice } from '../messages/alert-notice.ts';
 
 type Line = Row<'events'>;
 
-/** Whether an event is a notification of a monitor itself. A replay says nothing about the state of the alert. */
+/** Whether an event comes directly from a monitoring system. A replay says nothing about the state of the alert. */
 export function isAlertNotification(eventId: string): boolean {
   return /^(?:alertmanager|grafana):/.test(eventId);
 }
@@ -30,7 +30,7 @@ export async function loadAlertThread(event: MeshEvent, scope: MessageScope): Pr
   const opening = first && (await loadEventHistory(first.eventId, scope)).event;
   if (thread === undefined || first === undefined || opening === undefined) return [];
   const root = { eventId: opening.id, name: channel.name, notice: buildAlertNotice(opening, 'firing') };
-  // The newest state, whichever reply brings it: logs arrive in any order.
+  // The latest state, whichever reply carries it, because logs arrive in any order.
   const rootUpdate = buildAlertNotice(opening, isResolved(thread.at(-1) ?? first) ? 'resolved' : 'firing');
   const messages: Message[] = [root];
   for (const [i, line] of thread.entries()) {

@@ -12,7 +12,7 @@ import { isAlertNotification, loadAlertThread } from './alert-thread.ts';
 import { hasResults } from './recent-news.ts';
 import { listOpenRequests } from './waiting.ts';
 
-/** Returns what a channel should have been told about an event by now, in order. Some of it may have been posted. */
+/** Returns the messages about an event that are due in a channel, in order. Some may already have been posted. */
 export async function listDueMessages(history: EventHistory, scope: MessageScope): Promise<readonly Message[]> {
   const { event, tasks, distribution } = history;
   if (event === undefined || distribution?.rule === SAME_ACT_RULE) return [];
@@ -26,7 +26,7 @@ async function listAnnouncements(event: MeshEvent, at: number, scope: MessageSco
   const { channel, since, tables } = scope;
   const hasThreads = channel.id !== undefined;
   if (hasThreads && isAlertNotification(event.id)) return loadAlertThread(event, scope);
-  // A replay or a retry is no news.
+  // Replays and retries are not announced.
   const isDerived = hasThreads && event.causationid !== undefined;
   if (!channel.events.includes(event.kind) || isDerived || isFromOtherOrg(event)) return [];
   const message = { eventId: event.id, name: channel.name, notice: buildNotice(event) };
@@ -56,7 +56,7 @@ function listTaskMessages(
   return [{ ...place, name, notice: buildDeadLetterNotice(event, slot, dead.reason) }];
 }
 
-/** What another org sent is not shown outside. */
+/** Content from another org is never posted. */
 function isFromOtherOrg({ id }: MeshEvent): boolean {
   return parseRequestingOrg(id) !== undefined;
 }

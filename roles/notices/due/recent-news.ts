@@ -10,11 +10,11 @@ import { eachRow, getRow, type Row } from '../../replica/tables/rows.ts';
 import { matchesGlob } from '../../text/patterns/glob.ts';
 import { isAlertNotification } from './alert-thread.ts';
 
-/** How far before the oldest news events are searched for late results: the default deadline of a task. */
+/** How much further back events are searched for late results: the default deadline of a task. */
 const LOOKBACK_MS = DAY_MS;
 const MAX_SCANNED_EVENTS = 20_000;
 
-/** Returns the event about which a record may bring news for a channel. Cheap: it is asked about every record. */
+/** Returns the event for which a record may make a message due. Must be cheap: it runs for every record. */
 export function findNewsEventId(
   record: MeshRecord,
   channel: NoticeChannel,
@@ -23,7 +23,7 @@ export function findNewsEventId(
   switch (record.type) {
     case 'event': {
       const { id, kind } = record.event;
-      // Records of the work on it may have come first, in another log.
+      // Records of the work on the event may have arrived first, in another log.
       const isLate = channel.waiting && Object.keys(getRow(tables, 'facts', id) ?? {}).length > 1;
       return isLate || isOfInterest({ eventId: id, kind }, channel) ? id : undefined;
     }
@@ -43,7 +43,7 @@ export function findNewsEventId(
   }
 }
 
-/** Returns the events that may have had news since a wall-clock time, oldest first. */
+/** Returns the events for which a message may have become due since a wall-clock time, oldest first. */
 export async function loadRecentEventIds(channel: NoticeChannel, since: number, tables: Tables): Promise<EventId[]> {
   const ids: EventId[] = [];
   let scanned = 0;

@@ -12,7 +12,7 @@ import { buildApprovalNotice, buildQuestionsNotice } from '../messages/waiting-n
 
 const QuestionsSchema = z.object({ questions: z.array(z.string()) });
 
-/** Returns a message for each approval and answer that the work on an event has asked for and still lacks. */
+/** Returns a message for each pending approval and unanswered question of an event. */
 export async function listOpenRequests(event: MeshEvent, scope: MessageScope): Promise<readonly Message[]> {
   return [...(await listAskedApprovals(event, scope)), ...listIssueRequests(event, scope)];
 }
@@ -46,7 +46,7 @@ function listIssueRequests(event: MeshEvent, scope: MessageScope): readonly Mess
   return [toMessage(event, ['development', textHash, code, String(wanted.round ?? 0)], notice, scope)];
 }
 
-/** @param request what makes it a new request. Several events of a subject may lead to the same one. */
+/** @param request the values that identify the request. Several events of a subject may lead to the same one. */
 function toMessage(event: MeshEvent, request: readonly string[], notice: Notice, { channel }: MessageScope): Message {
   const name = `${channel.name} waiting ${computeDigest(request, 20)}`;
   return { eventId: event.id, name, key: sharedKey(event.subject, name), notice };

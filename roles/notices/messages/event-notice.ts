@@ -7,7 +7,7 @@ import { COLOURS, shorten } from './style.ts';
 
 /** Titles and colours of the kinds that get a notice of their own. */
 const STYLES: Readonly<Partial<Record<Kind, { readonly title: string; readonly colour: number }>>> = {
-  review_started: { title: 'Review wanted', colour: COLOURS.blue },
+  review_started: { title: 'Review requested', colour: COLOURS.blue },
   review_submitted: { title: 'Reviewed', colour: COLOURS.green },
   needs_attention: { title: 'Needs attention', colour: COLOURS.red },
   commit_graph: { title: 'Pushed', colour: COLOURS.purple },
@@ -31,7 +31,7 @@ export function buildNotice(event: MeshEvent): Notice {
   };
 }
 
-/** Returns what people call the subject of an event. */
+/** Returns the display name of an event's subject. */
 export function formatTopic(event: MeshEvent): string {
   const route = parseCronRoute(event.id);
   return route === undefined ? formatCurrentSubject(event) : `schedule ${route}`;
@@ -47,7 +47,7 @@ function pickBodyText({ review, comment, pullRequest, issue, alert }: EventData)
   return review?.body || comment?.body || pullRequest?.body || issue?.body || alert?.summary || '';
 }
 
-/** Returns the page of the text, else of what the event is about, else of where it happened. */
+/** Links to the event's text, or else to its subject, or else to its source. */
 export function linkTo({ source, data }: MeshEvent): Pick<Notice, 'url'> {
   const { review, comment, pullRequest, issue, check, release, push, alert } = data;
   const pages = [review, comment, pullRequest, issue, check, release, push].map((part) => part?.url);

@@ -13,8 +13,8 @@ const MAX_SUMMARY_CHARACTERS = 1_200;
 const MAX_ITEM_CHARACTERS = 600;
 
 /**
- * Builds the notice of an answer. If not all fits, the summary and the first recommendation stay, then the findings by
- * severity, then the other recommendations.
+ * Builds the notice of a result. If it is too long, the summary and the first recommendation take priority, then the
+ * findings by severity, then the other recommendations.
  */
 export function buildResultNotice(event: MeshEvent, result: Result): Notice {
   const { answer, general, cluster, lentBy } = result;
@@ -36,16 +36,16 @@ export function buildResultNotice(event: MeshEvent, result: Result): Notice {
   };
 }
 
-/** An answer of the rules is never passed off as one of a model (W9). */
+/** A rule-based result is never presented as a model's (W9). */
 function describeShortfall({ incomplete, engine }: Result): readonly string[] {
-  if (incomplete === undefined) return engine === 'model' ? [] : ['Answered by rules, without a model.'];
+  if (incomplete === undefined) return engine === 'model' ? [] : ['Only fixed rules were applied; no model was used.'];
   return [`${incomplete.state === 'partial' ? 'Partly done' : 'Not done'}, because ${formatCause(incomplete)}.`];
 }
 
 function describeMissedTimes({ id, data }: MeshEvent): readonly string[] {
   const missed = parseCronRoute(id) && data.facts?.missed;
   if (typeof missed !== 'number') return [];
-  return [`Times of this schedule that were missed before: ${missed}${missed < MAX_COUNTED_MISSES ? '' : ' or more'}.`];
+  return [`Earlier missed runs of this schedule: ${missed}${missed < MAX_COUNTED_MISSES ? '' : ' or more'}.`];
 }
 
 interface Item {

@@ -1,4 +1,4 @@
-/** Short-lived clones, for what the API of a forge cannot do. */
+/** Short-lived clones, for operations that a forge's API does not support. */
 export interface Clones {
   /**
    * Runs work in an empty clone whose `origin` is the repository, and deletes that afterwards.

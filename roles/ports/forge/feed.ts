@@ -3,7 +3,7 @@ import type { Webhook } from '../ingest.ts';
 import type { Listing } from './forge.ts';
 
 /**
- * What happens in one repository, read from its forge's API. A thread is an issue or a pull request. Times are
+ * The activity of one repository, read from its forge's API. A thread is an issue or a pull request. Times are
  * milliseconds by the forge's clock. Methods throw a `MeshError` with a category.
  */
 export interface Feed {
@@ -15,7 +15,7 @@ export interface Feed {
   /** Lists the threads that were updated at `since` or later. */
   listUpdated(since: number, signal: AbortSignal): Promise<DatedListing<ThreadUpdate>>;
   readThread(thread: ThreadUpdate, signal: AbortSignal): Promise<FeedThread>;
-  /** Returns when a commit was made, which is before its push. Absent: the forge records every push. */
+  /** Returns when a commit was created, which is before its push. Absent if the forge records every push. */
   readCommitTime?(sha: string, signal: AbortSignal): Promise<number>;
   /** Lists the finished checks of a pull request, in one list for each permission that they need. */
   listChecks(pull: PullState, signal: AbortSignal): readonly Promise<readonly Act[]>[];
@@ -39,7 +39,7 @@ export interface ThreadUpdate {
   readonly updatedAt: number;
 }
 
-/** What is compared between two reads of a thread. */
+/** The fields that are compared between two reads of a thread. */
 export interface ThreadState {
   readonly number: number;
   readonly updatedAt: number;
@@ -66,7 +66,7 @@ export interface FeedThread {
 }
 
 export interface Timeline extends Listing<Act> {
-  /** Time of the newest entry, including those that are no act, such as assignments. */
+  /** Time of the newest entry, including those that are not acts, such as assignments. */
   readonly lastEntryAt: number;
   describeOpening(): Promise<Webhook>;
   /** Describes the push of the current head. */
@@ -89,7 +89,7 @@ interface HeadTimes {
 export interface Act {
   /** Unique in the repository, and the same for every reader. */
   readonly id: string;
-  /** Set if its webhook is traced to the same entry at the forge, so that the two need no matching. */
+  /** Set if its webhook is traced to the same entry on the forge, so that the two need no matching. */
   readonly key?: string;
   readonly at: number;
   /** Returns it as a webhook would report it. Called only for new acts, because it may cost requests. */

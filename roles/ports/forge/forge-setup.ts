@@ -1,4 +1,4 @@
-/** What connecting a node needs of a forge, as the account of a token. Repositories are named `owner/name`. */
+/** The forge operations needed to connect a node, using a token. Repositories are named `owner/name`. */
 export interface ForgeSetup {
   ownLogin(): Promise<string>;
   /** @throws MeshError of the category `not-found` if the account cannot see the repository */
@@ -10,7 +10,7 @@ export interface ForgeSetup {
 }
 
 export interface RepositoryAccess {
-  /** Its present name, which differs after a rename. */
+  /** Its current name, which differs after a rename. */
   readonly name: string;
   readonly isPrivate: boolean;
   readonly isArchived: boolean;
@@ -18,13 +18,15 @@ export interface RepositoryAccess {
   readonly mayPush: boolean;
 }
 
-/** Finds what the token lacks for reading a repository and for these keys of `effects`. Writes nothing. */
+/**
+ * Finds the permissions that the token is missing to read a repository and for these `effects` keys. Writes nothing.
+ */
 export type TokenCheck = (repository: RepositoryAccess, effects: readonly string[]) => Promise<TokenGaps>;
 
 export interface TokenGaps {
   /** Scopes or permissions. */
   readonly missing: readonly string[];
-  /** What the mesh can do without, or what could not be verified. */
+  /** Optional permissions that are missing, and permissions that could not be verified. */
   readonly warnings: readonly string[];
 }
 

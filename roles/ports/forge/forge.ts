@@ -13,12 +13,14 @@ export interface Forge {
   changedFiles(ref: IssueRef & { readonly commits?: CommitRange }, signal: AbortSignal): Promise<Listing<ChangedFile>>;
   /** Commits of a pull request, oldest first. */
   commits(ref: IssueRef, signal: AbortSignal): Promise<Listing<ForgeCommit>>;
-  /** Returns the newest commits of a branch, by default of the default one, newest first. Absent: there is no history. */
+  /**
+   * Returns the latest commits of a branch (default: the default branch), newest first. Absent if there is no history.
+   */
   history?(
     query: { repository: string; branch?: string; limit: number },
     signal: AbortSignal,
   ): Promise<readonly ForgeCommit[]>;
-  /** Returns what `head` has and `base` lacks: commits, oldest first, and changed files. */
+  /** Returns the commits in `base..head`, oldest first, and the changed files. */
   compare(query: { repository: string; base: string; head: string }, signal: AbortSignal): Promise<Comparison>;
   /** Returns the pull requests associated with a commit. */
   pullRequestsOf(query: { repository: string; sha: string }, signal: AbortSignal): Promise<Listing<ForgePullRequest>>;
@@ -43,11 +45,11 @@ export interface Forge {
    * the credential may read only the statuses.
    */
   checks(query: { repository: string; sha: string }, signal: AbortSignal): Promise<Listing<ForgeCheck>>;
-  /** Returns what a failed check says besides its summary. Absent: the forge has nothing more. */
+  /** Returns the details of a failed check. Absent if the forge has only summaries. */
   checkOutput?(query: { repository: string; sha: string; name: string }, signal: AbortSignal): Promise<CheckOutput>;
   /**
-   * Returns how a pull request lags behind its base, if that keeps it from being merged. `unknown`: the forge is still
-   * working it out.
+   * Returns how a pull request lags behind its base, if that blocks its merge. `unknown` means that the forge is still
+   * computing it.
    */
   baseLag?(ref: IssueRef, signal: AbortSignal): Promise<BaseLag | 'unknown' | undefined>;
   /**
@@ -55,7 +57,7 @@ export interface Forge {
    * undefined if the forge does not know the account or hides the repository from us.
    */
   permission(query: { repository: string; login: string }, signal: AbortSignal): Promise<Permission | undefined>;
-  /** Whether the public cannot read a repository; false if it is unknown or hidden from us. Absent: none is private. */
+  /** Whether a repository is private; false if it is unknown or hidden from us. Absent if none is private. */
   isPrivate?(query: { repository: string }, signal: AbortSignal): Promise<boolean>;
   /** Returns the sha at the tip of a branch; undefined if the branch does not exist. */
   tip(query: { repository: string; branch: string }, signal: AbortSignal): Promise<string | undefined>;
@@ -82,7 +84,7 @@ export interface Comparison {
 
 /** An issue or a pull request. */
 export interface IssueRef {
-  /** `owner/name` at GitHub, else `host/owner/name`. */
+  /** `owner/name` on GitHub, otherwise `host/owner/name`. */
   readonly repository: string;
   readonly number: number;
 }
@@ -133,7 +135,7 @@ export interface ChangedFile {
   readonly isBinary?: true;
   /** It has or may have changed lines, but no complete patch was available. `patch` is absent. */
   readonly isOmitted?: true;
-  /** The forge did not show this patch, so it may refuse a comment on one of its lines. */
+  /** The forge did not show this patch, so it may reject a comment on one of its lines. */
   readonly isFromGit?: true;
 }
 
@@ -190,7 +192,7 @@ export interface ForgeReview {
 export interface BaseLag {
   /** False: it could be merged, but the base accepts only branches that are up to date. */
   readonly isConflict: boolean;
-  /** Newest commit of the base, and its last one that the pull request has. */
+  /** The tip of the base branch, and its merge base with the pull request. */
   readonly tip: string;
   readonly mergeBase: string;
 }

@@ -5,7 +5,7 @@ import type { Forge, IssueRef } from './forge.ts';
 import type { ReviewThreads } from './review-threads.ts';
 import type { WebhookLookups } from './webhook-lookups.ts';
 
-/** Everything that a node uses of one forge. Each forge implements it in its own folder of daemon/. */
+/** Everything that a node uses of one forge. Each forge implements it in its own directory in daemon/. */
 export interface Platform {
   /** For messages. */
   readonly name: string;
@@ -17,7 +17,7 @@ export interface Platform {
 /** All forges of a node. `addresses` and `client` choose one by the name of the repository. */
 export interface Platforms {
   readonly github: Platform;
-  /** By the host that begins the names of their repositories. */
+  /** Keyed by the host that prefixes their repository names. */
   readonly others: ReadonlyMap<string, Platform>;
   of(repository: string): Platform;
   readonly addresses: RepositoryAddresses;
@@ -33,7 +33,7 @@ export interface ForgeAddresses {
   readonly siteUrl: string;
   repositoryUrl(repository: string): string;
   pullRequestUrl(at: IssueRef): string;
-  /** Returns an author address by which the forge attributes a commit to the account. */
+  /** Returns an author email by which the forge attributes a commit to the account. */
   commitEmail(login: string): string;
 }
 
@@ -43,7 +43,7 @@ export interface PlatformClient {
   readonly git: GitAuth;
   /** The webhooks that this node sweeps. */
   readonly webhooks: readonly Deliveries[];
-  /** Absent if the forge's webhooks leave nothing out. */
+  /** Absent if the forge's webhooks are complete. */
   readonly lookups?: WebhookLookups;
   /** Returns the account that this node writes as; undefined if the forge does not reveal it. */
   ownLogin(): Promise<string | undefined>;
@@ -64,7 +64,7 @@ export interface PlatformClient {
 export type GitAccess = 'read' | 'write' | 'workflows';
 
 export interface GitAuth {
-  /** Returns credentials for this node's own use. They may open more than was asked for. */
+  /** Returns credentials for this node's own use. They may grant more access than requested. */
   credentials(repository: string, access: GitAccess): Promise<{ readonly username: string; readonly password: string }>;
   /**
    * Returns a short-lived token for this repository alone, which may be given to a job (T7); undefined if this node's

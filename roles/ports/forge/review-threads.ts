@@ -1,7 +1,7 @@
 import type { EffectKey } from '../../../protocols/effects/effects.ts';
 import type { IssueRef } from './forge.ts';
 
-/** A thread on lines of a pull request that began with a remark of the mesh. */
+/** A review thread that starts with one of our remarks. */
 export interface ReviewThread {
   readonly id: string;
   /** Short id of the remark. */
@@ -23,7 +23,7 @@ export interface ReviewThread {
   readonly text: string;
 }
 
-/** Reads back what our own account wrote at a pull request. Resolving a thread is an effect. */
+/** Reads back what our own account wrote on a pull request. Resolving a thread is an effect. */
 export interface ReviewThreads {
   /** Returns the login of our own account; undefined if the forge does not reveal it. @throws MeshError */
   ownLogin?(repository: string): Promise<string | undefined>;

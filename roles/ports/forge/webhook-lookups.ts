@@ -1,6 +1,8 @@
 import type { IssueRef } from './forge.ts';
 
-/** What a forge's webhooks leave out, and `Forge` does not tell. Methods throw a `MeshError` with a category. */
+/**
+ * Looks up data that a forge's webhooks omit and `Forge` does not provide. Methods throw a `MeshError` with a category.
+ */
 export interface WebhookLookups {
   /** Returns `OWNER`, `MEMBER`, …, as `Forge` reports it for authors. */
   association(query: { repository: string; login: string }, signal: AbortSignal): Promise<string>;
