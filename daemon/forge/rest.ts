@@ -1,7 +1,9 @@
 import * as z from 'zod';
+import { truncate } from '../../lib/truncate.ts';
 import type { EffectRef } from '../../protocols/effects/effects.ts';
 import { hasCategory, MeshError } from '../../protocols/errors.ts';
 import { parseRepositoryName } from '../../protocols/repositories/repository-name.ts';
+import { describeZodError } from '../../protocols/zod-error.ts';
 import type { IssueRef, Listing } from '../../roles/ports/forge/forge.ts';
 
 /** Values for the placeholders in the route. The others become the query of a GET or the body. */
@@ -38,7 +40,7 @@ export type Id = z.infer<typeof IdSchema>;
 export function decodeInput<T>(kind: string, schema: z.ZodType<T>, value: unknown): T {
   const parsed = schema.safeParse(value);
   if (parsed.success) return parsed.data;
-  throw new MeshError('effect-invalid', { kind, problem: z.prettifyError(parsed.error) });
+  throw new MeshError('effect-invalid', { kind, problem: describeZodError(parsed.error) });
 }
 
 /** Returns the route parameters `{owner}` and `{repo}`. */
@@ -85,6 +87,5 @@ const MAX_MESSAGE_CHARS = 300;
 
 /** Collapses a server's message into one short line. */
 export function truncateMessage(text: string): string {
-  const line = text.replaceAll(/\s+/g, ' ').trim();
-  return line.length <= MAX_MESSAGE_CHARS ? line : `${line.slice(0, MAX_MESSAGE_CHARS)}…`;
+  return truncate(text.replaceAll(/\s+/g, ' ').trim(), MAX_MESSAGE_CHARS);
 }

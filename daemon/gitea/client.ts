@@ -2,6 +2,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import * as z from 'zod';
 import { errorMessage, hasCode, MeshError } from '../../protocols/errors.ts';
+import { describeZodError } from '../../protocols/zod-error.ts';
 import type { Listing } from '../../roles/ports/forge/forge.ts';
 import type { Secret } from '../config/secret.ts';
 import { limitJobLogs } from '../forge/job-log-limit.ts';
@@ -186,5 +187,5 @@ async function readBody(response: Response, request: string): Promise<unknown> {
 function decode<T>(schema: z.ZodType<T>, data: unknown, request: string): T {
   const parsed = schema.safeParse(data);
   if (parsed.success) return parsed.data;
-  throw new MeshError('gitea-nonsense', { request, problem: z.prettifyError(parsed.error) });
+  throw new MeshError('gitea-nonsense', { request, problem: describeZodError(parsed.error) });
 }

@@ -1,9 +1,9 @@
+import { LRUCache } from 'lru-cache';
 import * as z from 'zod';
 import { SingleFlight } from '../../lib/single-flight.ts';
 import { withoutHost } from '../../protocols/repositories/repository-name.ts';
 import type { Diffs } from '../../roles/ports/forge/diffs.ts';
 import type { ChangedFile, CommitRange, Comparison } from '../../roles/ports/forge/forge.ts';
-import { BoundedCache } from '../forge/bounded-cache.ts';
 import { estimateSize, hasBinaryName } from '../forge/changed-files.ts';
 import { type RestApi, splitRepository } from '../forge/rest.ts';
 import { BARE_COMMITS, REPOSITORY_PATH } from './pulls.ts';
@@ -19,7 +19,7 @@ const NewestCommitSchema = z.tuple([z.object({ sha: z.string() })]);
 export class GiteaDiffs {
   readonly #api: RestApi;
   readonly #git: Diffs;
-  readonly #cache = new BoundedCache<BasedComparison>(CACHE_BYTES);
+  readonly #cache = new LRUCache<string, BasedComparison>({ maxSize: CACHE_BYTES, sizeCalculation: estimateSize });
   readonly #flights = new SingleFlight<BasedComparison>();
 
   constructor({ api, diffs }: { readonly api: RestApi; readonly diffs: Diffs }) {
@@ -35,7 +35,7 @@ export class GiteaDiffs {
     const key = `${repository} ${base} ${head}`;
     const read = async (shared: AbortSignal) => {
       const comparison = await this.#read({ repository, base, head }, shared);
-      this.#cache.set(key, comparison, estimateSize(comparison));
+      this.#cache.set(key, comparison);
       return comparison;
     };
     return this.#cache.get(key) ?? this.#flights.run(key, read, signal);

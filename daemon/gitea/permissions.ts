@@ -1,9 +1,9 @@
+import { LRUCache } from 'lru-cache';
 import * as z from 'zod';
 import { hasCode } from '../../protocols/errors.ts';
 import type { Association } from '../../protocols/events/event.ts';
 import type { Permission } from '../../protocols/repositories/permission.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
-import { BoundedCache } from '../forge/bounded-cache.ts';
 import { isSameLogin } from '../forge/own-account.ts';
 import { ifFound, type RestParameters, splitRepository } from '../forge/rest.ts';
 import type { GiteaClient } from './client.ts';
@@ -33,7 +33,7 @@ type WritingMode = 'admin' | 'write';
 
 const WRITING_MODES: Readonly<Record<string, WritingMode>> = { owner: 'admin', admin: 'admin', write: 'write' };
 const ASSOCIATION_TTL_MS = 60_000;
-const CACHE_BYTES = 2 ** 20;
+const MAX_ASSOCIATIONS = 1_024;
 
 /**
  * Determines who may write to a repository. Gitea reports that only to administrators, and even then reports `read`
@@ -41,7 +41,9 @@ const CACHE_BYTES = 2 ** 20;
  */
 export class GiteaPermissions {
   readonly #parts: PermissionsParts;
-  readonly #associations = new BoundedCache<{ readonly value: Association; readonly at: number }>(CACHE_BYTES);
+  readonly #associations = new LRUCache<string, { readonly value: Association; readonly at: number }>({
+    max: MAX_ASSOCIATIONS,
+  });
 
   constructor(parts: PermissionsParts) {
     this.#parts = parts;

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { sumBy } from '../../lib/sum.ts';
 import type { IssueRef } from '../../roles/ports/forge/forge.ts';
 import { type RestApi, type RestParameters, toIssueParameters, toPullParameters } from '../forge/rest.ts';
 import { ifVisible } from './gitea-error.ts';
@@ -52,5 +53,5 @@ export async function listTimelineEntries<T>(
 async function countLineComments(api: RestApi, ref: IssueRef, signal: AbortSignal): Promise<number> {
   const pages = { route: `GET ${PULL_PATH}/reviews`, parameters: toPullParameters(ref), schema: ReviewSchema };
   const reviews = await ifVisible(api.fetchAll(pages, signal));
-  return reviews?.items.reduce((sum, { comments_count }) => sum + comments_count, 0) ?? 0;
+  return sumBy(reviews?.items ?? [], ({ comments_count }) => comments_count);
 }

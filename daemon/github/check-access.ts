@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../lib/bounded-map.ts';
 import { hasCode, type MeshError } from '../../protocols/errors.ts';
 import type { Listing } from '../../roles/ports/forge/forge.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
@@ -19,13 +20,11 @@ export function rememberCheckRefusals(
   runtime: Pick<Runtime, 'monotonic' | 'log'>,
 ): GitHub {
   const remember = (repository: string, error: MeshError) => {
-    key.state.checkRefusals ??= new Map();
+    key.state.checkRefusals ??= new BoundedMap(MAX_REPOSITORIES);
     const refusals = key.state.checkRefusals;
     if (!refusals.has(repository))
       runtime.log.warn({ repository, problem: error.message }, 'cannot read check runs; using only commit statuses');
     refusals.set(repository, { error, retryAt: runtime.monotonic() + RETRY_MS });
-    const [oldest] = refusals.keys();
-    if (oldest !== undefined && refusals.size > MAX_REPOSITORIES) refusals.delete(oldest);
   };
   return {
     request: async (route, parameters, signal) => {

@@ -9,6 +9,7 @@ import { ConditionalFetch } from './conditional-fetch.ts';
 import { toGitHubError } from './github-error.ts';
 import type { GitHubOptions } from './github-options.ts';
 import { createOctokit, type OctokitParts } from './octokit.ts';
+import { decodeReply } from './reply.ts';
 import { workflowsPermissionError } from './workflows.ts';
 
 export interface GitHubParts extends Omit<OctokitParts, 'clock' | 'etags'> {
@@ -108,9 +109,10 @@ export class GitHubClient implements GitHub {
     const { owner, repo } = splitRepository(repository);
     const authOptions = { type: 'installation', repositoryNames: [repo], permissions: PERMISSIONS[access] };
     const createToken = async (octokit: Octokit) => {
-      const cached = parseToken(await octokit.auth(authOptions), ACCESS_TOKENS);
+      const cached = decodeReply(TokenSchema, { data: await octokit.auth(authOptions) }, ACCESS_TOKENS);
       if (Date.parse(cached.expiresAt) - Date.now() >= MIN_TOKEN_LIFETIME_MS) return cached.token;
-      return parseToken(await octokit.auth({ ...authOptions, refresh: true }), ACCESS_TOKENS).token;
+      return decodeReply(TokenSchema, { data: await octokit.auth({ ...authOptions, refresh: true }) }, ACCESS_TOKENS)
+        .token;
     };
     try {
       const request = `the App’s access token for ${repository}`;
@@ -200,10 +202,7 @@ export class GitHubClient implements GitHub {
       typeof repo === 'string'
         ? (['GET /repos/{owner}/{repo}/installation', { owner, repo }] as const)
         : (['GET /orgs/{org}/installation', { org: owner }] as const);
-    const { data } = await this.#getOctokit().request<string>(route, parameters);
-    const installation = InstallationSchema.safeParse(data);
-    if (installation.success) return installation.data.id;
-    throw new MeshError('github-nonsense', { request: route, problem: z.prettifyError(installation.error) });
+    return decodeReply(InstallationSchema, await this.#getOctokit().request<string>(route, parameters), route).id;
   }
 
   /** A changed token or key gets a new client. @param installationId default: the token, or the App itself */
@@ -227,12 +226,6 @@ export class GitHubClient implements GitHub {
 function findOwner({ owner, repo, org }: GitHubParameters): string {
   if (typeof owner === 'string' && typeof repo === 'string') return owner;
   return typeof org === 'string' ? org : '';
-}
-
-function parseToken(reply: unknown, request: string): z.infer<typeof TokenSchema> {
-  const parsed = TokenSchema.safeParse(reply);
-  if (parsed.success) return parsed.data;
-  throw new MeshError('github-nonsense', { request, problem: z.prettifyError(parsed.error) });
 }
 
 /** Reads `2027-01-31 12:00:00 UTC` or `2027-01-31 13:00:00 +0100`, which GitHub sends for tokens that expire. */

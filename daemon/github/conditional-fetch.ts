@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { BoundedCache } from '../forge/bounded-cache.ts';
+import { LRUCache } from 'lru-cache';
 
 interface CachedResponse {
   readonly etag: string;
@@ -8,6 +8,8 @@ interface CachedResponse {
 }
 
 const CACHE_BYTES = 8 * 2 ** 20;
+/** Added to the size of each entry, so that the number of small entries is bounded too. */
+const ENTRY_OVERHEAD_BYTES = 1_024;
 const MAX_RESPONSE_BYTES = 2 * 2 ** 20;
 /** All other headers, such as those of rate limits, are taken from the latest response. */
 const CACHED_HEADERS = ['content-type', 'link'];
@@ -18,7 +20,10 @@ const CACHED_HEADERS = ['content-type', 'link'];
  * https://docs.github.com/rest/using-the-rest-api/best-practices-for-using-the-rest-api#use-conditional-requests-if-appropriate
  */
 export class ConditionalFetch {
-  readonly #cache = new BoundedCache<CachedResponse>(CACHE_BYTES);
+  readonly #cache = new LRUCache<string, CachedResponse>({
+    maxSize: CACHE_BYTES,
+    sizeCalculation: ({ body }) => body.length + ENTRY_OVERHEAD_BYTES,
+  });
 
   /** Returns a `fetch` for one credential. All share the cache, but none sees the responses of another. */
   wrap(send: typeof fetch): typeof fetch {
@@ -38,7 +43,7 @@ export class ConditionalFetch {
       if (response.status !== 200 || etag === null) return response;
       const body = new Uint8Array(await response.arrayBuffer());
       const cachedHeaders = Object.fromEntries([...response.headers].filter(([name]) => CACHED_HEADERS.includes(name)));
-      if (body.length <= MAX_RESPONSE_BYTES) this.#cache.set(key, { etag, headers: cachedHeaders, body }, body.length);
+      if (body.length <= MAX_RESPONSE_BYTES) this.#cache.set(key, { etag, headers: cachedHeaders, body });
       return new Response(body, { headers: response.headers });
     };
   }

@@ -1,15 +1,14 @@
 import * as z from 'zod';
-import { MeshError } from '../../protocols/errors.ts';
 import type { Deliveries, DeliveryPage, HookDelivery } from '../../roles/ports/forge/deliveries.ts';
 import type { SweepTarget } from '../config/sections/sweep.ts';
+import { IdSchema } from '../forge/rest.ts';
 import type { GitHub, GitHubParameters, GitHubReply } from './client.ts';
-
-/** The maximum page size of GitHub. */
-const PER_PAGE = 100;
+import { PER_PAGE } from './pages.ts';
+import { decodeReply } from './reply.ts';
 
 /** https://docs.github.com/rest/repos/webhooks#list-deliveries-for-a-repository-webhook; current ids are beyond 2⁵³. */
 const DeliverySchema = z.object({
-  id: z.union([z.int(), z.bigint()]).transform(String),
+  id: IdSchema.transform(String),
   guid: z.string().regex(/^[\x21-\x7e]{1,200}$/),
   delivered_at: z.iso.datetime({ offset: true }).transform((text) => Date.parse(text)),
   event: z.string(),
@@ -57,11 +56,9 @@ function buildRoutes(hook: string, path: string, parameters: GitHubParameters): 
   return { hook, list: `GET ${path}`, redeliver: `POST ${path}/{delivery_id}/attempts`, parameters };
 }
 
-function parsePage({ data, headers }: GitHubReply, request: string): DeliveryPage {
-  const parsed = PageSchema.safeParse(data);
-  if (!parsed.success) throw new MeshError('github-nonsense', { request, problem: z.prettifyError(parsed.error) });
-  const cursor = parseNextCursor(String(headers.link ?? ''));
-  return { deliveries: parsed.data.map(toDelivery), ...(cursor !== undefined && { cursor }) };
+function parsePage(reply: GitHubReply, request: string): DeliveryPage {
+  const deliveries = decodeReply(PageSchema, reply, request).map(toDelivery);
+  return { deliveries, cursor: parseNextCursor(String(reply.headers.link ?? '')) };
 }
 
 function toDelivery({ id, guid, delivered_at, event, status_code }: z.infer<typeof DeliverySchema>): HookDelivery {

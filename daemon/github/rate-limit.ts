@@ -1,9 +1,10 @@
 import * as z from 'zod';
+import { exponentialBackoff } from '../../lib/backoff.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import { HOUR_MS } from '../../protocols/time.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 
-/** A response, or the error that `@octokit/request` makes of one. */
+/** A response, or the error that `@octokit/request` wraps it in. */
 const HeadersSchema = z.record(z.string(), z.union([z.string(), z.number(), z.undefined()]));
 const ResponseSchema = z.object({
   status: z.int(),
@@ -76,8 +77,8 @@ export class RateLimit {
   }
 
   /**
-   * Reads the limits from a response or an error. @throws MeshError `github-rate-limited` if the request was refused
-   * because of a limit
+   * Reads the limits from a response or an error.
+   * @throws MeshError `github-rate-limited` if the request was rejected because of a limit
    */
   update(response: unknown, request: string): void {
     const parsed = ResponseSchema.safeParse(response);
@@ -87,7 +88,7 @@ export class RateLimit {
     const scope = findLimitScope(parsed.data, headers, request);
     if (scope !== undefined) {
       const closed = this.#gates[scope];
-      this.#close(closed, seconds ?? Math.min(MAX_WAIT_S, DEFAULT_WAIT_S * 2 ** closed.backoffCount));
+      this.#close(closed, seconds ?? exponentialBackoff(closed.backoffCount, DEFAULT_WAIT_S, MAX_WAIT_S));
       closed.backoffCount = seconds === undefined ? closed.backoffCount + 1 : 0;
       this.#throwIfLimited(closed.endsAt, request);
     } else if (parsed.data.status < 400) {
@@ -146,7 +147,7 @@ function isExhausted(headers: Headers): boolean {
   return String(headers['x-ratelimit-remaining']) === '0';
 }
 
-/** Returns how long a limit lasts, if GitHub says so. */
+/** Returns how long a limit lasts, if GitHub reports it. */
 function parseWaitSeconds(headers: Headers, wall: number): number | undefined {
   const retryAfter = Number(headers['retry-after']);
   if (retryAfter > 0) return retryAfter;

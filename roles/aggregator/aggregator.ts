@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../lib/bounded-map.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import type { EventId, Position } from '../../protocols/ids.ts';
 import type { Source } from '../../protocols/names.ts';
@@ -20,11 +21,11 @@ import { readStats } from './stats.ts';
 
 /**
  * Maximum number of events that wait for their sync. Each takes about 3 kB. If the disk falls further behind, the node
- * answers 503 instead of filling its memory.
+ * returns 503 instead of filling its memory.
  */
 const IN_FLIGHT_LIMIT = 4_096;
 
-/** GitHub waits 10 s for an answer; a running node stores a record within milliseconds (I1). */
+/** GitHub waits 10 s for a response; a running node stores a record within milliseconds (I1). */
 const REPLICATION_TIMEOUT_MS = 5_000;
 
 /** Size of the cache of repository names, 100 bytes each. */
@@ -51,15 +52,15 @@ export interface AggregatorParts {
    * disk`).
    */
   readonly copies?: Copies;
-  /** Absent: a partial delivery is stored as it is. */
+  /** If absent, a partial delivery is stored as it is. */
   readonly completer?: Completer;
-  /** Absent: nothing is polled. */
+  /** Absent if nothing is polled. */
   readonly matcher?: ActMatcher;
 }
 
 export interface Completer {
   /**
-   * Returns the events that a partial delivery stands for, with what its payload lacks. Deliveries of one subject
+   * Returns the events that a partial delivery stands for, with the missing data added. Deliveries of one subject
    * resolve in the order of the calls. Never rejects.
    */
   complete(delivery: EventDelivery): Promise<readonly [EventDelivery, ...EventDelivery[]]>;
@@ -85,10 +86,10 @@ export class Aggregator implements Ingest {
   readonly #inFlight = new Map<string, InFlightEvent>();
   #writing = 0;
   /** Repositories whose current name is also the one in their subjects, which is true for most events. */
-  readonly #names = new Map<string, string>();
+  readonly #names = new BoundedMap<string, string>(MAX_CACHED_NAMES);
   /** Deliveries that are on this disk and await replication to another node. */
   readonly #unreplicated = new Set<Promise<boolean>>();
-  /** Partial deliveries that are not answered yet. */
+  /** Partial deliveries that are still being completed. */
   readonly #completing = new Set<Promise<unknown>>();
   readonly #workflows = new ReportedWorkflows();
   readonly #closeReasons = new Set<string>();
@@ -103,8 +104,9 @@ export class Aggregator implements Ingest {
   get closed(): string | undefined {
     const [reason] = this.#closeReasons;
     if (reason !== undefined) return reason;
-    if (this.#unreplicated.size >= this.#inFlightLimit) return 'the other nodes are behind with their copies';
-    return this.#writing >= this.#inFlightLimit ? 'the disk is behind' : undefined;
+    if (this.#unreplicated.size >= this.#inFlightLimit)
+      return 'too many events are waiting for replication to other nodes';
+    return this.#writing >= this.#inFlightLimit ? 'too many events are waiting for the disk' : undefined;
   }
 
   /** Deliveries that are not acknowledged yet. */
@@ -112,7 +114,7 @@ export class Aggregator implements Ingest {
     return { disk: this.#writing, copy: this.#unreplicated.size };
   }
 
-  /** Refuses all events until `open` is called with the same reason, such as a full disk or a shutdown. */
+  /** Rejects all events until `open` is called with the same reason, such as a full disk or a shutdown. */
   close(reason: string): void {
     this.#closeReasons.add(reason);
   }
@@ -205,7 +207,7 @@ export class Aggregator implements Ingest {
     return position ? this.#acknowledge(position, { status: 'duplicate', eventId }) : this.#admitEvent(delivery);
   }
 
-  /** The same body was stored before: answers with the id that it has here. */
+  /** The same body was stored before: responds with the id of the stored event. */
   async #acknowledgeDuplicate(position: Position, fallbackId: EventId): Promise<IngestOutcome> {
     const decoded = await this.#parts.journal.read(position);
     const isEvent = decoded?.ok && decoded.record.type === 'event';
@@ -262,7 +264,6 @@ export class Aggregator implements Ingest {
 
   #cacheName(repository: string, name: string): void {
     if (getRow(this.#parts.tables, 'repositories', repository) === undefined) return;
-    if (this.#names.size >= MAX_CACHED_NAMES) this.#names.clear();
     this.#names.set(repository, name);
   }
 

@@ -19,5 +19,5 @@ export async function keepLowest(
 ): Promise<DeduplicationResult> {
   const [ref, ...surplus] = await adapter.list(act.target, act.key, signal);
   for (const { id } of surplus) await adapter.remove(act.target, id, signal);
-  return { removed: surplus.length, ...(ref && { ref }) };
+  return { removed: surplus.length, ref };
 }

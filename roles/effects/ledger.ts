@@ -24,7 +24,7 @@ export interface EffectStatus {
   readonly by: readonly PeerId[];
   /** Set if some node recorded that it exists. */
   readonly ref?: EffectRef;
-  /** Summary of its content, if recorded. */
+  /** Digest of its content, if recorded. */
   readonly says?: string;
 }
 
@@ -61,7 +61,7 @@ export class LogLedger implements EffectLedger {
     const row = getRow(this.#parts.tables, 'effects', tableKey(eventId, slot, key));
     if (row === undefined) return { intents: 0, by: [] };
     const { ref, says } = row.done ?? {};
-    return { intents: row.intents, by: row.by, ...(ref && { ref }), ...(says !== undefined && { says }) };
+    return { intents: row.intents, by: row.by, ref, says };
   }
 
   async intend(act: EffectDescriptor): Promise<void> {
@@ -69,14 +69,13 @@ export class LogLedger implements EffectLedger {
   }
 
   async record(act: EffectDescriptor, ref: EffectRef, removed: number, says?: string): Promise<void> {
-    const summaryField = says === undefined ? {} : { says };
     await this.#parts.journal.append({
       ...this.#recordHeader(),
       type: 'effect',
       ...toRecordFields(act),
       ref,
       removed,
-      ...summaryField,
+      says,
     });
   }
 

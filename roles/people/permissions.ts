@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../lib/bounded-map.ts';
 import { asMeshError } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import { type EventId, EventIdSchema, type PeerId } from '../../protocols/ids.ts';
@@ -43,32 +44,34 @@ interface Lookup {
 }
 
 /**
- * An answer takes less than a second. Older nodes let their turn for trust pass, and a review waits for it, so those
- * turns are short.
+ * A lookup takes less than a second.
+ * compat: 17d5b54b skips its turn in trust lookups while a review waits, so those turns are short.
  */
 const TURN_MS: Readonly<Record<LookupPurpose, number>> = { approval: 5_000, trust: 2_000 };
-/** Longer than any owner waits for an answer. */
+/** Longer than any owner waits for a lookup. */
 const MAX_EVENT_AGE_MS = HOUR_MS;
 /** Several events in a row about one author cost one request. Approvals never read the cache. */
 const CACHE_TTL_MS = 60_000;
 const MAX_CACHE_ENTRIES = 1_000;
 
 /**
- * Asks the forge what the person behind an event may do in its repository, and records the answer, so that every owner
- * decides alike. The live nodes of the org that can ask take turns: the next one replaces a node that ends meanwhile,
- * or whose token does not cover the repository.
+ * Looks up the repository permission of the person behind an event, and records it, so that every owner decides alike.
+ * The org's live nodes with forge access take turns: the next one steps in if a node stops, or if its token does not
+ * cover the repository.
  */
 export class Permissions {
   readonly #options: PermissionsOptions;
   readonly #parts: PermissionsParts;
   readonly #turns: Readonly<Record<LookupPurpose, StandbyRunner>>;
-  readonly #cache = new Map<string, { readonly answer: PermissionLookup; readonly until: number }>();
+  readonly #cache = new BoundedMap<string, { readonly answer: PermissionLookup; readonly until: number }>(
+    MAX_CACHE_ENTRIES,
+  );
 
   constructor(options: PermissionsOptions, parts: PermissionsParts) {
     this.#options = options;
     this.#parts = parts;
     const createTurns = (turnMs: number) =>
-      new StandbyRunner({ self: options.self, turnMs, failure: 'cannot ask GitHub for a permission' }, parts);
+      new StandbyRunner({ self: options.self, turnMs, failure: 'cannot look up a repository permission' }, parts);
     this.#turns = { approval: createTurns(TURN_MS.approval), trust: createTurns(TURN_MS.trust) };
     parts.journal.onCommit((entries) => {
       for (const { decoded } of entries) {
@@ -104,7 +107,7 @@ export class Permissions {
     const lookup: Lookup = { event, purpose: isApproval ? 'approval' : 'trust', login };
     this.#turns[lookup.purpose].add({
       key: event.id,
-      // The events of one author, which a poll brings together, then share an answer.
+      // A poll may bring several events of one author together, which then share a lookup.
       ...(!isApproval && { group: toCacheKey(lookup) }),
       order: this.#turnOrder(lookup),
       facts: { eventId: event.id },
@@ -125,7 +128,7 @@ export class Permissions {
     await journal.append(buildPermissionRecord(event, purpose, answer, timestamp(runtime)));
   }
 
-  /** Returns the problem if the forge refuses this node's request. @throws MeshError a transient one */
+  /** Returns the problem if the forge rejects this node's request. @throws MeshError if the failure is transient */
   async #fetchPermission({ event: { repository }, login }: Lookup, signal: AbortSignal): Promise<PermissionLookup> {
     const { forge, runtime } = this.#parts;
     try {
@@ -134,7 +137,7 @@ export class Permissions {
     } catch (error) {
       const { retryable, message: problem } = asMeshError(error);
       if (retryable) throw error;
-      runtime.log.warn({ repository, problem }, 'GitHub refuses to tell this node permissions');
+      runtime.log.warn({ repository, problem }, 'the forge rejected a permission lookup');
       return { login, repository, problem };
     }
   }
@@ -145,15 +148,11 @@ export class Permissions {
   }
 
   #addToCache(lookup: Lookup, answer: PermissionLookup): PermissionLookup {
-    const key = toCacheKey(lookup);
-    this.#cache.delete(key);
-    const [oldest] = this.#cache.keys();
-    if (oldest !== undefined && this.#cache.size >= MAX_CACHE_ENTRIES) this.#cache.delete(oldest);
-    this.#cache.set(key, { answer, until: this.#parts.runtime.monotonic() + CACHE_TTL_MS });
+    this.#cache.set(toCacheKey(lookup), { answer, until: this.#parts.runtime.monotonic() + CACHE_TTL_MS });
     return answer;
   }
 
-  /** Nodes that can ask, in the order of their turns. */
+  /** The nodes with access to the forge, in the order of their turns. */
   #turnOrder({ event: { id, repository }, purpose }: Lookup): PeerId[] {
     const eligible = this.#parts.roster
       .members()

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { truncate } from '../../../lib/truncate.ts';
 import { CommitTargetSchema, StatusBodySchema } from '../../../protocols/effects/effect-bodies.ts';
 import type { EffectTarget } from '../../../protocols/effects/effects.ts';
 import type { Marker } from '../../../protocols/effects/marker.ts';
@@ -63,5 +64,5 @@ export class StatusEffect implements ExactAdapter {
  */
 export function truncateDescription(text: string): string {
   const cleaned = text.replaceAll(/\s*[\u{10000}-\u{10FFFF}][\uFE0F\u200D]*/gu, '').trimStart();
-  return cleaned.length <= MAX_DESCRIPTION_CHARS ? cleaned : `${cleaned.slice(0, MAX_DESCRIPTION_CHARS - 1)}…`;
+  return truncate(cleaned, MAX_DESCRIPTION_CHARS);
 }

@@ -1,3 +1,4 @@
+import { LRUCache } from 'lru-cache';
 import { SingleFlight } from '../../../lib/single-flight.ts';
 import { errorMessage, type MeshError } from '../../../protocols/errors.ts';
 import { HOUR_MS } from '../../../protocols/time.ts';
@@ -6,7 +7,6 @@ import type { Diffs } from '../../../roles/ports/forge/diffs.ts';
 import type { ChangedFile, CommitRange, Comparison, IssueRef, Listing } from '../../../roles/ports/forge/forge.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import { classifyGenerated } from '../../../roles/text/diff/rank.ts';
-import { BoundedCache } from '../../forge/bounded-cache.ts';
 import { estimateSize, hasBinaryName } from '../../forge/changed-files.ts';
 import type { GitHub } from '../client.ts';
 import {
@@ -51,15 +51,19 @@ const INCOMPLETE_DIFF_TTL_MS = 60_000;
 const GIT_OUTAGE_TIMEOUT_MS = 600_000;
 /** A failure this long after the last one is a new outage. */
 const OUTAGE_GAP_MS = HOUR_MS;
+const MAX_OUTAGES = 1_024;
 const SHA = /^[0-9a-f]{40}$/;
 
 /** Reads diffs from GitHub's API, and falls back to git for what the API omits, truncates or withholds. */
 export class GitHubDiffs {
   readonly #parts: GitHubDiffsParts;
-  readonly #cache = new BoundedCache<CacheEntry>(CACHE_BYTES);
+  readonly #cache = new LRUCache<string, CacheEntry>({
+    maxSize: CACHE_BYTES,
+    sizeCalculation: ({ comparison }) => estimateSize(comparison),
+  });
   readonly #flights = new SingleFlight<Comparison>();
   /** By repository. */
-  readonly #outages = new BoundedCache<{ readonly first: number; readonly last: number }>(2 ** 20);
+  readonly #outages = new LRUCache<string, { readonly first: number; readonly last: number }>({ max: MAX_OUTAGES });
 
   constructor(parts: GitHubDiffsParts) {
     this.#parts = parts;
@@ -95,7 +99,7 @@ export class GitHubDiffs {
     if (cached !== undefined && cached.expiresAt > this.#now()) return cached.comparison;
     const read = async (shared: AbortSignal) => {
       const entry = await this.#read(range, number, shared);
-      this.#cache.set(key, entry, estimateSize(entry.comparison));
+      this.#cache.set(key, entry);
       return entry.comparison;
     };
     return this.#flights.run(key, read, signal);

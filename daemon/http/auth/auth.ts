@@ -81,7 +81,7 @@ export function createBearerAuth({ cookies = [], openLoopbackReads, ...options }
   };
 }
 
-function parseBearer(header: string | undefined): string | undefined {
+export function parseBearer(header: string | undefined): string | undefined {
   return /^bearer +(\S+) *$/i.exec(header ?? '')?.[1];
 }
 

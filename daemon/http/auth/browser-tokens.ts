@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import * as z from 'zod';
+import { KeyedMutex } from '../../../lib/keyed-mutex.ts';
 import { errorMessage, MeshError } from '../../../protocols/errors.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
 import { DAY_MS, formatUtcDay, timestamp } from '../../../protocols/time.ts';
@@ -45,7 +46,7 @@ export class BrowserTokens {
   readonly #seen = new Set<string>();
   readonly #listeners: (() => void)[] = [];
   #isDirty = false;
-  #writing: Promise<unknown> = Promise.resolve();
+  readonly #writes = new KeyedMutex();
 
   constructor(file: string, parts: BrowserTokensParts) {
     this.#file = file;
@@ -142,15 +143,16 @@ export class BrowserTokens {
 
   /** Serialises writes. The next call retries a failed one. @throws MeshError `file-unusable` */
   flush(): Promise<void> {
-    const saved = this.#writing.then(async () => {
+    return this.#writes.run(this.#file, async () => {
       if (!this.#isDirty) return;
       this.#isDirty = false;
-      await writeFileAtomic(this.#file, `${JSON.stringify({ tokens: this.all() })}\n`);
+      try {
+        await writeFileAtomic(this.#file, `${JSON.stringify({ tokens: this.all() })}\n`);
+      } catch (error) {
+        this.#isDirty = true;
+        throw error;
+      }
     });
-    this.#writing = saved.catch(() => {
-      this.#isDirty = true;
-    });
-    return saved;
   }
 
   /** Does not check whether the issuer may issue tokens, because its card may not have arrived yet. */

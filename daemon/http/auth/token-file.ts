@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises';
 import * as z from 'zod';
 import { AccessRoleSchema } from '../../../protocols/api/access.ts';
 import { errorMessage, MeshError } from '../../../protocols/errors.ts';
+import { describeZodError } from '../../../protocols/zod-error.ts';
 import { writeFileAtomic } from '../../config/write-file.ts';
 
 const TokenRowSchema = z.object({
@@ -26,7 +27,7 @@ export async function readTokenFile(file: string): Promise<readonly TokenRow[]> 
     return TokenFileSchema.parse(JSON.parse(await readFile(file, 'utf8'))).tokens;
   } catch (error) {
     if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return [];
-    const problem = error instanceof z.ZodError ? z.prettifyError(error) : errorMessage(error);
+    const problem = error instanceof z.ZodError ? describeZodError(error) : errorMessage(error);
     const fix = 'Restore the file, or delete it, which revokes all named tokens of this node.';
     throw new MeshError('file-unusable', { file, problem }, { cause: error, fix });
   }

@@ -1,4 +1,5 @@
 import { createHash, randomBytes } from 'node:crypto';
+import { KeyedMutex } from '../../../lib/keyed-mutex.ts';
 import type { NewToken, NewTokenRequest, TokenLine } from '../../../protocols/api/token.ts';
 import { errorMessage, MeshError } from '../../../protocols/errors.ts';
 import { formatUtcDay, timestamp } from '../../../protocols/time.ts';
@@ -23,7 +24,7 @@ export class TokenStore {
   /** By hash. */
   #rows: ReadonlyMap<string, TokenRow>;
   readonly #seen = new Set<string>();
-  #writing: Promise<unknown> = Promise.resolve();
+  readonly #writes = new KeyedMutex();
 
   private constructor(file: string, rows: readonly TokenRow[], parts: TokenStoreParts) {
     this.#file = file;
@@ -129,9 +130,7 @@ export class TokenStore {
 
   /** Serialises writes; each one saves the state at the time it runs. */
   #save(): Promise<void> {
-    const saved = this.#writing.then(() => writeTokenFile(this.#file, this.#all()));
-    this.#writing = saved.catch(() => undefined);
-    return saved;
+    return this.#writes.run(this.#file, () => writeTokenFile(this.#file, this.#all()));
   }
 }
 

@@ -5,9 +5,9 @@ import { errorMessage, MeshError } from '../../../protocols/errors.ts';
 import { REAL_FILE_SYSTEM } from '../../config/files.ts';
 import { readSecretFile } from '../../config/read-secret.ts';
 import type { Secret } from '../../config/secret.ts';
+import { generateToken } from './token-store.ts';
 
 const CONFIG_KEY = 'http.auth.tokenFile';
-const TOKEN_BYTES = 32;
 
 /**
  * Loads the first bearer token of a node, which is created at the first start. If several processes share the file and
@@ -29,7 +29,7 @@ function exists(file: string): Promise<boolean> {
 async function createTokenFile(file: string): Promise<void> {
   try {
     await mkdir(dirname(file), { recursive: true, mode: 0o700 });
-    await writeIfAbsent(file, `${randomBytes(TOKEN_BYTES).toString('base64url')}\n`);
+    await writeIfAbsent(file, `${generateToken()}\n`);
   } catch (error) {
     throw new MeshError(
       'secret-unreadable',

@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
+import { isObject } from '../../../lib/json.ts';
 import { asMeshError, errorMessage, MeshError } from '../../../protocols/errors.ts';
 import {
   type RunModels,
@@ -10,6 +11,7 @@ import {
 } from '../../../roles/ports/models/run-models.ts';
 import type { Logger } from '../../../roles/ports/runtime.ts';
 import type { ProxyRelay } from '../../network/relay.ts';
+import { parseBearer } from '../auth/auth.ts';
 import { closeServer, listen, type TcpAddress } from '../listen.ts';
 import { createNodeServer, HTTP_LIMITS } from '../node-server.ts';
 import { getRetryAfter } from '../problems.ts';
@@ -142,8 +144,7 @@ const PROTOCOLS = new Map(Object.entries(WIRE_PATHS).map(([protocol, path]) => [
 
 /** Returns the token, which agents send in either header, depending on their protocol. */
 function readRunToken({ headers }: IncomingMessage): string {
-  const bearer = /^bearer +(\S+) *$/i.exec(headers.authorization ?? '')?.[1];
-  return bearer ?? String(headers['x-api-key'] ?? '');
+  return parseBearer(headers.authorization) ?? String(headers['x-api-key'] ?? '');
 }
 
 function pickForwardedHeaders({ headers }: IncomingMessage): Record<string, string> {
@@ -164,7 +165,7 @@ async function readJson(request: IncomingMessage): Promise<Pick<WireRequest, 'bo
   }
   try {
     const body: unknown = JSON.parse(Buffer.concat(chunks).toString());
-    if (typeof body === 'object' && body !== null && !Array.isArray(body)) return { body: { ...body }, bytes };
+    if (isObject(body)) return { body: { ...body }, bytes };
   } catch (error) {
     throw new MeshError('body-not-json', { problem: errorMessage(error) });
   }

@@ -1,3 +1,5 @@
+import { BoundedMap } from '../../../lib/bounded-map.ts';
+
 export interface RateLimitOptions {
   /** Requests a second from one source, on average. */
   readonly perSource: number;
@@ -19,12 +21,10 @@ const MAX_SOURCES = 16_384;
  */
 export function createRateLimit({ perSource, burst }: RateLimitOptions, now: () => number): RateLimit {
   const windowMs = Math.ceil((burst / perSource) * 1_000);
-  const windows = new Map<string, { readonly end: number; requests: number }>();
+  const windows = new BoundedMap<string, { readonly end: number; requests: number }>(MAX_SOURCES);
   const startWindow = (source: string, time: number) => {
     const window = { end: time + windowMs, requests: 0 };
-    windows.delete(source);
     windows.set(source, window);
-    if (windows.size > MAX_SOURCES) windows.delete(windows.keys().next().value ?? source);
     return window;
   };
   return {

@@ -1,4 +1,5 @@
 import type { MessagePort } from 'node:worker_threads';
+import { sumBy } from '../../../lib/sum.ts';
 import type { Source } from '../../../protocols/names.ts';
 import type { EventRecord } from '../../../protocols/records/record.ts';
 import type { Delivery, DeliveryOptions, DeliveryRequest } from '../../../roles/ports/ingest.ts';
@@ -57,12 +58,12 @@ export function serveReads(port: MessagePort, prepare: PrepareDelivery): void {
 }
 
 function packResults(deliveries: readonly Delivery[]): ReadResults {
-  // A delivery with more than its record holds is sent as it is.
+  // A delivery that holds more than its record is sent unpacked.
   const written = deliveries.map((each) =>
     each.status === 'event' && !each.whole && !each.partial ? each.written?.bytes : undefined,
   );
   // A dedicated buffer, because posting a view of a larger one copies all of it.
-  const records = Buffer.allocUnsafeSlow(written.reduce((sum, bytes) => sum + (bytes?.length ?? 0), 0));
+  const records = Buffer.allocUnsafeSlow(sumBy(written, (bytes) => bytes?.length ?? 0));
   let offset = 0;
   for (const bytes of written.filter((each) => each !== undefined)) {
     records.set(bytes, offset);

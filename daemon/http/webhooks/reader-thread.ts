@@ -1,11 +1,12 @@
 import { Worker } from 'node:worker_threads';
+import { sumBy } from '../../../lib/sum.ts';
 import { errorMessage } from '../../../protocols/errors.ts';
 import type { Delivery, DeliveryRequest } from '../../../roles/ports/ingest.ts';
 import { type OptionsBySource, packReads, type ReadResults, unpackResults } from './reader-messages.ts';
 
 export interface ReaderThreadParts {
   readonly options: () => OptionsBySource;
-  /** Called if the thread exits unexpectedly. Its pending requests are refused. */
+  /** Called if the thread exits unexpectedly. Its pending requests are rejected. */
   readonly died: (problem: string) => void;
 }
 
@@ -34,8 +35,8 @@ export class ReaderThread {
     this.#parts = parts;
     this.#worker = new Worker(entry);
     this.#worker.on('message', (results: ReadResults) => this.#handleResults(results));
-    this.#worker.on('error', (error) => this.#fail(`the reader thread failed: ${errorMessage(error)}`));
-    this.#worker.on('exit', (code) => this.#fail(`the reader thread ended with ${code}`));
+    this.#worker.on('error', (error) => this.#fail(`the webhook reader thread failed: ${errorMessage(error)}`));
+    this.#worker.on('exit', (code) => this.#fail(`the webhook reader thread exited with code ${code}`));
   }
 
   get isReading(): boolean {
@@ -60,7 +61,7 @@ export class ReaderThread {
     if (reads.length === 0) return;
     this.#batch = [];
     const requests = reads.map(({ request }) => request);
-    const bytes = requests.reduce((sum, { body }) => sum + body.length, 0);
+    const bytes = sumBy(requests, ({ body }) => body.length);
     const slab = (bytes <= SLAB_BYTES && this.#slabs.pop()) || new SharedArrayBuffer(Math.max(bytes, SLAB_BYTES));
     this.#inFlight.push({ reads, slab });
     this.#worker.postMessage(packReads(requests, this.#parts.options(), slab));

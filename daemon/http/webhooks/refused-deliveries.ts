@@ -1,4 +1,5 @@
 import type { IncomingHttpHeaders } from 'node:http';
+import { BoundedMap } from '../../../lib/bounded-map.ts';
 import type { MeshError } from '../../../protocols/errors.ts';
 import type { Source } from '../../../protocols/names.ts';
 import { DAY_MS, HOUR_MS } from '../../../protocols/time.ts';
@@ -14,25 +15,23 @@ interface RefusedHookEntry extends FailingHook {
 /** Anybody can forge webhook ids, so only the newest are kept. */
 const MAX_HOOKS = 8;
 
-/** Remembers each webhook whose last delivery was refused, until one of its deliveries is accepted. */
+/** Remembers each webhook whose last delivery was rejected, until one of its deliveries is accepted. */
 export class RefusedDeliveries {
   readonly #now: () => number;
-  readonly #hooks = new Map<string, RefusedHookEntry>();
+  readonly #hooks = new BoundedMap<string, RefusedHookEntry>(MAX_HOOKS);
 
   /** @param now monotonic milliseconds */
   constructor(now: () => number) {
     this.#now = now;
   }
 
-  /** Ignores requests of scanners, and errors of this node, which have their own concerns. */
+  /** Ignores requests from scanners, and this node's own errors, which are reported separately. */
   refused(source: Source, headers: IncomingHttpHeaders, error: Pick<MeshError, 'http' | 'message' | 'fix'>): void {
     if (error.http >= 500 || !isFromKnownSender(source, headers)) return;
     const hook = getHookKey(source, headers);
     const count = (this.#hooks.get(hook)?.count ?? 0) + 1;
     const { message: problem, fix } = error;
-    this.#hooks.delete(hook);
     this.#hooks.set(hook, { source, hook, count, problem, fix, at: this.#now(), isOvertaken: false });
-    for (const oldest of [...this.#hooks.keys()].slice(0, -MAX_HOOKS)) this.#hooks.delete(oldest);
   }
 
   accepted(source: Source, headers: IncomingHttpHeaders): void {

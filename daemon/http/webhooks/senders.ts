@@ -7,6 +7,7 @@ export type SenderResolver = (request: Pick<IncomingMessage, 'socket' | 'headers
 /**
  * Behind proxies, resolves the last address in X-Forwarded-For that is not a trusted proxy. All addresses before it can
  * be spoofed.
+ * Not @fastify/proxy-addr: it returns a hop that is not an IP address as the sender, and rejects `/0` ranges.
  * @param proxies CIDR blocks; without any, the header is ignored
  */
 export function createSenderResolver(proxies: readonly string[]): SenderResolver {

@@ -6,7 +6,8 @@ import { timestamp } from '../../../protocols/time.ts';
 import { ActMatcher } from '../../../roles/aggregator/poll/act-matcher.ts';
 import { watchPolledRepositories, withPolls } from '../../../roles/aggregator/poll/polled-repositories.ts';
 import { Poller } from '../../../roles/aggregator/poll/poller.ts';
-import type { CursorStore } from '../../../roles/ports/forge/feed.ts';
+import type { CursorStore, Feed } from '../../../roles/ports/forge/feed.ts';
+import type { Platforms } from '../../../roles/ports/forge/platform.ts';
 import type { Ingest } from '../../../roles/ports/ingest.ts';
 import type { Config } from '../../config/config.ts';
 import { writeFileAtomic } from '../../config/write-file.ts';
@@ -16,9 +17,7 @@ import type { Core } from '../core.ts';
 export function composePoller(config: Config, core: Core, ingest: Ingest): Poller {
   const { repositories, interval } = config.ingest.poll;
   const { card, replica, store, runtime, metrics, platform, isReady } = core;
-  const openFeed = (repository: string) =>
-    platform.of(repository).client?.openFeed?.(repository) ??
-    Promise.reject(new MeshError('forge-unconfigured', { repository }));
+  const openFeed = createFeedOpener(platform);
   const cursors = openCursorStore(config);
   return new Poller(
     { org: card.org, repositories, intervalMs: interval, horizonMs: config.node.retention },
@@ -46,6 +45,12 @@ export async function composeActMatcher({ card, roster, replica, store: { tables
     tables,
     isPolled: await watchPolledRepositories(card, { roster, tables }),
   });
+}
+
+export function createFeedOpener(platform: Platforms): (repository: string) => Promise<Feed> {
+  return (repository) =>
+    platform.of(repository).client?.openFeed?.(repository) ??
+    Promise.reject(new MeshError('forge-unconfigured', { repository }));
 }
 
 export function openCursorStore(config: Config): CursorStore {

@@ -1,18 +1,15 @@
-import { MeshError } from '../../../protocols/errors.ts';
 import type { Poller } from '../../../roles/aggregator/poll/poller.ts';
 import { canReconcile } from '../../../roles/aggregator/reconcile/connected.ts';
 import { Reconciler } from '../../../roles/aggregator/reconcile/reconciler.ts';
 import type { Config } from '../../config/config.ts';
 import type { Core } from '../core.ts';
-import { openCursorStore } from './poller.ts';
+import { createFeedOpener, openCursorStore } from './poller.ts';
 
 /** Builds the reconciler; undefined if this node may write no events, or has credentials for no forge. */
 export function composeReconciler(config: Config, core: Core, poller: Poller | undefined): Reconciler | undefined {
   const { card, replica, store, roster, runtime, platform, isReady } = core;
   if (!canReconcile(card) || platform.client === undefined) return undefined;
-  const openFeed = (repository: string) =>
-    platform.of(repository).client?.openFeed?.(repository) ??
-    Promise.reject(new MeshError('forge-unconfigured', { repository }));
+  const openFeed = createFeedOpener(platform);
   const polling = poller && { cursors: openCursorStore(config), repositories: () => poller.repositories() };
   return new Reconciler(
     { self: card, horizonMs: config.node.retention },

@@ -1,3 +1,4 @@
+import { sumBy } from '../../../lib/sum.ts';
 import { Sweeper } from '../../../roles/aggregator/github/sweeper.ts';
 import type { Config } from '../../config/config.ts';
 import type { Core } from '../core.ts';
@@ -22,6 +23,6 @@ export function composeSweeper(config: Config, core: Core): Sweeper | undefined 
       isReady,
     },
   );
-  metrics.gauge('mindmesh_sweep_missing_events', () => sweeper.report().reduce((sum, { missing }) => sum + missing, 0));
+  metrics.gauge('mindmesh_sweep_missing_events', () => sumBy(sweeper.report(), ({ missing }) => missing));
   return sweeper;
 }

@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../../lib/bounded-map.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 
 const MAX_REPOSITORIES = 10_000;
@@ -7,15 +8,12 @@ const MAX_REPOSITORIES = 10_000;
  * ends, so where runs are reported the suite raises no alarm. For a hook without them the suite is the only report.
  */
 export class ReportedWorkflows {
-  readonly #repositories = new Set<string>();
+  readonly #repositories = new BoundedMap<string, true>(MAX_REPOSITORIES);
 
   /** Returns the event, or a downgraded copy if another event raises the alarm. */
   dedupeAlarm(event: MeshEvent): MeshEvent {
     const { type, kind, repository, data } = event;
-    if (type.startsWith('com.github.workflow_run.')) {
-      if (this.#repositories.size >= MAX_REPOSITORIES) this.#repositories.clear();
-      this.#repositories.add(repository);
-    }
+    if (type.startsWith('com.github.workflow_run.')) this.#repositories.set(repository, true);
     const isAlarm = kind === 'needs_attention' && type === 'com.github.check_suite.completed';
     const isRepeat = isAlarm && data.facts?.app === 'github-actions' && this.#repositories.has(repository);
     return isRepeat ? { ...event, kind: 'check_completed' } : event;

@@ -1,3 +1,4 @@
+import { exponentialBackoff } from '../../../lib/backoff.ts';
 import type { HookDelivery } from '../../ports/forge/deliveries.ts';
 
 /** An event that was sent to a webhook but is not in the log. */
@@ -10,7 +11,7 @@ export interface MissingEvent {
 export interface SweepLimits {
   /** Wall clock, milliseconds. */
   readonly now: number;
-  /** Events first sent longer ago than this are given up. Milliseconds. */
+  /** Events first sent longer ago than this are no longer requested. Milliseconds. */
   readonly horizonMs: number;
 }
 
@@ -53,7 +54,7 @@ export function findMissingEvents(
 
 /** True if the event should be requested (again) now. */
 export function isDue({ attempts }: MissingEvent, now: number): boolean {
-  const wait = Math.min(MIN_DELIVERY_AGE_MS * 2 ** (attempts.length - 1), MAX_BACKOFF_MS);
+  const wait = exponentialBackoff(attempts.length - 1, MIN_DELIVERY_AGE_MS, MAX_BACKOFF_MS);
   const age = now - lastAttempt(attempts).at;
   // The delivery lies in the future because our clock was set back, so its age is unknown. Requesting it too early only
   // causes a harmless repeat.

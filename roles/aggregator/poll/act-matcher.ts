@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../../lib/bounded-map.ts';
 import { isObject } from '../../../lib/json.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { compareText, computeDigest, type EventId } from '../../../protocols/ids.ts';
@@ -10,7 +11,7 @@ import { listRepositoryNames } from '../../replica/tables/connections.ts';
 import { getRow } from '../../replica/tables/rows.ts';
 import type { EventDelivery } from '../prepare-delivery.ts';
 
-/** How far the time in a webhook may be from the time that the API gives for the same act. */
+/** Maximum difference between the time in a webhook and the API's time for the same act. */
 const TOLERANCE_MS = 10_000;
 /** How long before its webhook a busy forge may show a new head. */
 const STATE_LEAD_MS = 120_000;
@@ -51,21 +52,21 @@ export async function loadStoredEvent(
 
 /**
  * Pairs webhooks with polled acts, one to one (I5). The two share neither an id nor their bytes, so in a polled
- * repository the key of an act is its signature and the ordinal of its repeat. Aggregators that take in both reports at
+ * repository the key of an act is its signature and the ordinal of its repeat. Aggregators that receive both reports at
  * the same moment choose the same key, and the orchestrator drops one.
  */
 export class ActMatcher {
   readonly #parts: ActMatcherParts;
-  /** By subject: the last admission under way. Each must see the one before it stored. */
+  /** The last admission in progress for each subject. Each must see the previous one stored. */
   readonly #queues = new Map<string, Promise<unknown>>();
   /** Polled event → digest of the webhook that was its duplicate. A different webhook is a repeat of the act. */
-  readonly #pairs = new Map<EventId, string>();
+  readonly #pairs = new BoundedMap<EventId, string>(MAX_PAIRS);
 
   constructor(parts: ActMatcherParts) {
     this.#parts = parts;
   }
 
-  /** Admits the delivery under the key of its act. Those of repositories that nobody polls pass unchanged. */
+  /** Admits the delivery under the key of its act. Deliveries from repositories that are not polled pass unchanged. */
   run(delivery: EventDelivery, admit: Admit): ReturnType<Admit> {
     const signature = this.#isPolled(delivery) ? computeActSignature(delivery.event) : undefined;
     if (signature === undefined) return admit(delivery);
@@ -92,7 +93,7 @@ export class ActMatcher {
   }
 
   async #chooseKey({ event, polled, act, mac }: EventDelivery, { digest, nature }: ActSignature): Promise<string> {
-    // An act that was traced to its entry at the forge has that as its only key.
+    // An act that was traced to its timeline entry has that entry as its only key.
     if (act === mac) return act;
     if (nature === 'unique') return digest;
     const { stored, nextKey } = await this.#loadRepeats(digest);
@@ -128,7 +129,6 @@ export class ActMatcher {
       const laterMs = Date.parse(time) - Date.parse(event.time);
       return isUnpaired && (nature === 'state' ? laterMs >= -STATE_LEAD_MS : Math.abs(laterMs) <= TOLERANCE_MS);
     });
-    if (this.#pairs.size >= MAX_PAIRS) this.#pairs.clear();
     if (match !== undefined) this.#pairs.set(match.event.id, webhook);
     return match;
   }

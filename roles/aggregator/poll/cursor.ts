@@ -1,6 +1,7 @@
 import * as z from 'zod';
+import { parseJson } from '../../../lib/json.ts';
 
-/** Ids of reported acts → their time, and the event that stands for each. */
+/** Id of a reported act → its time and its event. */
 const ReportedSchema = z.record(z.string(), z.object({ at: z.number(), eventId: z.string() }));
 export type ReportedActs = z.infer<typeof ReportedSchema>;
 
@@ -25,7 +26,7 @@ const ThreadCursorSchema = z.object({
   checks: ReportedSchema,
   /** When the thread or one of its checks was last seen to change. */
   activeAt: z.number(),
-  /** When a new head was first seen whose pusher the forge does not name yet. */
+  /** When a new head was first seen whose pusher the forge does not report yet. */
   pushSeenAt: z.number().optional(),
 });
 export type ThreadCursor = z.infer<typeof ThreadCursorSchema>;
@@ -40,11 +41,7 @@ const CursorSchema = z.object({
 });
 export type Cursor = z.infer<typeof CursorSchema>;
 
-/** Returns undefined if the text is damaged. */
+/** Returns undefined if the text is corrupt. */
 export function parseCursor(text: string): Cursor | undefined {
-  try {
-    return CursorSchema.parse(JSON.parse(text));
-  } catch {
-    return undefined;
-  }
+  return CursorSchema.safeParse(parseJson(text)).data;
 }

@@ -7,7 +7,7 @@ import type { Row } from '../../replica/tables/rows.ts';
 import { getMessageRow, type Message, type MessageScope } from '../message.ts';
 import { type AlertState, buildAlertNotice } from '../messages/alert-notice.ts';
 
-type Line = Row<'events'>;
+type EventRow = Row<'events'>;
 
 /** Whether an event comes directly from a monitoring system. A replay says nothing about the state of the alert. */
 export function isAlertNotification(eventId: string): boolean {
@@ -20,12 +20,12 @@ export function isAlertNotification(eventId: string): boolean {
  */
 export async function loadAlertThread(event: MeshEvent, scope: MessageScope): Promise<readonly Message[]> {
   const { channel, since, tables } = scope;
-  const getRow = ({ eventId }: Line) => getMessageRow({ eventId, name: channel.name }, tables);
-  const thread = splitThreads(await loadNotifications(event.subject, scope)).find((lines) =>
-    lines.some(({ eventId }) => eventId === event.id),
+  const findMessageRow = ({ eventId }: EventRow) => getMessageRow({ eventId, name: channel.name }, tables);
+  const thread = splitThreads(await loadNotifications(event.subject, scope)).find((rows) =>
+    rows.some(({ eventId }) => eventId === event.id),
   );
-  const opensThread = (line: Line) =>
-    !isResolved(line) && channel.events.includes(line.kind) && (line.at >= since || getRow(line) !== undefined);
+  const opensThread = (row: EventRow) =>
+    !isResolved(row) && channel.events.includes(row.kind) && (row.at >= since || findMessageRow(row) !== undefined);
   const first = thread?.find(opensThread);
   const opening = first && (await loadEventHistory(first.eventId, scope)).event;
   if (thread === undefined || first === undefined || opening === undefined) return [];
@@ -33,11 +33,11 @@ export async function loadAlertThread(event: MeshEvent, scope: MessageScope): Pr
   // The latest state, whichever reply carries it, because logs arrive in any order.
   const rootUpdate = buildAlertNotice(opening, isResolved(thread.at(-1) ?? first) ? 'resolved' : 'firing');
   const messages: Message[] = [root];
-  for (const [i, line] of thread.entries()) {
-    if (i <= thread.indexOf(first) || line.at < since || getRow(line)?.done !== undefined) continue;
-    const { event: later } = await loadEventHistory(line.eventId, scope);
+  for (const [i, row] of thread.entries()) {
+    if (i <= thread.indexOf(first) || row.at < since || findMessageRow(row)?.done !== undefined) continue;
+    const { event: later } = await loadEventHistory(row.eventId, scope);
     if (later === undefined) continue;
-    const state = classify(line, thread[i - 1]);
+    const state = classify(row, thread[i - 1]);
     const notice = buildAlertNotice(later, state);
     messages.push({ eventId: later.id, name: channel.name, notice, root, ...(state !== 'changed' && { rootUpdate }) });
   }
@@ -45,7 +45,7 @@ export async function loadAlertThread(event: MeshEvent, scope: MessageScope): Pr
 }
 
 /** Returns the oldest first. */
-async function loadNotifications(subject: string, { tables }: MessageScope): Promise<readonly Line[]> {
+async function loadNotifications(subject: string, { tables }: MessageScope): Promise<readonly EventRow[]> {
   // Open ones first: an event that is decided and settled in between is then in the second list.
   const open = await loadOpenSubjectEventIds(subject, tables);
   return [...new Set([...open, ...(await loadDecidedEventIds(subject, tables))])]
@@ -55,21 +55,21 @@ async function loadNotifications(subject: string, { tables }: MessageScope): Pro
 }
 
 /** An alert that fires again soon after its end keeps its thread. */
-function splitThreads(lines: readonly Line[]): readonly (readonly Line[])[] {
-  const threads: Line[][] = [];
-  for (const line of lines) {
+function splitThreads(rows: readonly EventRow[]): readonly (readonly EventRow[])[] {
+  const threads: EventRow[][] = [];
+  for (const row of rows) {
     const last = threads.at(-1)?.at(-1);
-    if (last === undefined || (isResolved(last) && line.at - last.at > FLAP_WINDOW_MS)) threads.push([]);
-    threads.at(-1)?.push(line);
+    if (last === undefined || (isResolved(last) && row.at - last.at > FLAP_WINDOW_MS)) threads.push([]);
+    threads.at(-1)?.push(row);
   }
   return threads;
 }
 
-function classify(line: Line, previous: Line | undefined): AlertState {
-  if (isResolved(line)) return 'resolved';
+function classify(row: EventRow, previous: EventRow | undefined): AlertState {
+  if (isResolved(row)) return 'resolved';
   return previous !== undefined && isResolved(previous) ? 'again' : 'changed';
 }
 
-function isResolved({ type }: Line): boolean {
+function isResolved({ type }: EventRow): boolean {
   return type.endsWith('.resolved');
 }
