@@ -5,12 +5,14 @@ import { truncateMessage } from '../forge/rest.ts';
 const MessageSchema = z.object({ message: z.string().min(1) });
 /** Gitea's response to the second of two concurrent edits of a text. */
 const LOST_RACE = /is already changed/;
+const REPOSITORY_NAME = /\/repos\/([\w.-]{1,100}\/[\w.-]{1,100})(?:[/?]|$)/;
 const DEFAULT_WAIT_SECONDS = 60;
 const MAX_WAIT_SECONDS = 3_600;
 
 /** @param request the request that failed, e.g. `GET /repos/acme/app` */
 export function toGiteaError({ status, statusText, headers }: Response, data: unknown, request: string): MeshError {
   const problem = truncateMessage(MessageSchema.safeParse(data).data?.message ?? statusText);
+  if (status < 400) return toRedirectError(status, headers.get('location') ?? '', request, problem);
   if (status === 401) return new MeshError('gitea-unauthorized', { request, problem });
   // 423: the repository is archived.
   if (status === 403 || status === 423) return new MeshError('gitea-forbidden', { request, problem });
@@ -21,6 +23,17 @@ export function toGiteaError({ status, statusText, headers }: Response, data: un
   if (status !== 429) return new MeshError('gitea-refused', { request, status, problem });
   const seconds = Math.min(Number(headers.get('retry-after')) || DEFAULT_WAIT_SECONDS, MAX_WAIT_SECONDS);
   return new MeshError('gitea-rate-limited', { request, seconds }, { retryAt: Date.now() + seconds * 1_000 });
+}
+
+/** For a redirect that the client does not follow, because it leaves `gitea.url` or is the second in a row. */
+function toRedirectError(status: number, location: string, request: string, problem: string): MeshError {
+  const [from, to] = [request, location].map((text) => REPOSITORY_NAME.exec(text)?.[1]);
+  if (from === undefined || to === undefined || from.toLowerCase() === to.toLowerCase()) {
+    const fix = 'Set gitea.url to the URL that the server redirects to (its ROOT_URL).';
+    return new MeshError('gitea-refused', { request, status, problem }, { fix });
+  }
+  const fix = `Replace ${from} with ${to} in the configuration, and check that gitea.url matches the server’s ROOT_URL.`;
+  return new MeshError('gitea-refused', { request, status, problem: `${from} is now ${to}` }, { fix });
 }
 
 /** `fetch` names the reason only in the cause of its error. */

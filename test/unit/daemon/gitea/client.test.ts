@@ -57,6 +57,21 @@ test('gitea client / a write follows one redirect, and only to a repository of t
   assert.deepEqual([asked.length, other.asked.length], [4, 0]);
 });
 
+test('gitea client / a redirect that is not followed names the renamed repository, or else gitea.url', async (t) => {
+  const other = await scriptedHttp(t, () => ({}));
+  const location = `${other.url}/api/v1/repos/acme/store/issues`;
+  const { api } = await connect(t, () => ({ status: 301, headers: { location } }));
+  await assert.rejects(api.request('POST /repos/acme/shop/issues'), {
+    code: 'gitea-refused',
+    message: /acme\/shop is now acme\/store$/,
+    fix: /^Replace acme\/shop with acme\/store /,
+  });
+  await assert.rejects(api.request('POST /repos/acme/store/issues'), {
+    code: 'gitea-refused',
+    fix: /^Set gitea\.url /,
+  });
+});
+
 test('gitea client / an edit that lost a race is repeated', async (t) => {
   const answers = [{ status: 400, json: '{"message":"the issue is already changed"}' }];
   const { api } = await connect(t, () => answers.shift() ?? { status: 201 });
