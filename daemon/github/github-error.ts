@@ -37,3 +37,8 @@ export function toGitHubError(error: unknown, request: string, { wall, hasKey }:
   const retryAt = seconds > 0 ? wall + seconds * 1_000 : undefined;
   return new MeshError('github-unavailable', { request, problem: `${status} ${problem}` }, { ...cause, retryAt });
 }
+
+/** Whether GitHub responded with the error, as opposed to a broken connection or a timeout. */
+export function hasResponse({ cause }: MeshError): boolean {
+  return FailureSchema.safeParse(cause).data?.response !== undefined;
+}

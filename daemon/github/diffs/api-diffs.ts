@@ -5,6 +5,7 @@ import { CommitSchema } from '../../forge/commit-shape.ts';
 import { splitRepository, toPullParameters } from '../../forge/rest.ts';
 import type { GitHub } from '../client.ts';
 import { TreeSchema } from '../forge-shapes.ts';
+import { hasResponse } from '../github-error.ts';
 import { fetchAllPages, PER_PAGE } from '../pages.ts';
 import { decodeReply } from '../reply.ts';
 import { type FileEntry, FileSchema, toChangedFile } from './file-shape.ts';
@@ -137,9 +138,7 @@ export async function clearUnchanged(
 /** True if GitHub responded without the diff: it does not know a commit yet, or timed out (422 or 5xx). */
 export function isDiffWithheld(error: unknown): error is MeshError {
   if (hasCode(error, 'github-not-found') || hasCode(error, 'github-refused')) return true;
-  return (
-    hasCode(error, 'github-unavailable') && error.retryAt === undefined && /^5\d\d /.test(String(error.facts.problem))
-  );
+  return hasCode(error, 'github-unavailable') && error.retryAt === undefined && hasResponse(error);
 }
 
 async function ifDiffAvailable<T>(request: Promise<T>): Promise<T | undefined> {
