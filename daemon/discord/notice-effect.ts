@@ -136,7 +136,7 @@ function buildEmbed({ title, text, url, colour }: Notice, key: EffectKey) {
     description: clipNoticeText(escapeMarkdown(escapeControls(text)), MAX_TEXT_CHARS),
     color: colour,
     footer: { text: key },
-    ...(url !== undefined && { url }),
+    url,
   };
 }
 

@@ -51,7 +51,7 @@ export async function readCheckOutput(
   // An Actions job has the same id as its check run.
   const isJob = run.app?.slug === 'github-actions';
   const log = isJob ? await readJobLog(github, { ...place, job_id: run.id }, signal) : undefined;
-  return { text: run.output?.text ?? '', annotations, ...(log !== undefined && { log }) };
+  return { text: run.output?.text ?? '', annotations, log };
 }
 
 /**

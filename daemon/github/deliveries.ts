@@ -29,7 +29,7 @@ export function createDeliveries(hook: SweepTarget, github: GitHub): Deliveries 
   return {
     hook: name,
     list: async (cursor, signal) => {
-      const query = { ...parameters, per_page: PER_PAGE, ...(cursor !== undefined && { cursor }) };
+      const query = { ...parameters, per_page: PER_PAGE, cursor };
       return parsePage(await github.request(list, query, signal), list);
     },
     redeliver: async (id, signal) => {

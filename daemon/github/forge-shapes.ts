@@ -77,8 +77,7 @@ export function toIssue(repository: string, issue: z.infer<typeof IssueSchema>):
 }
 
 function toThreadFields(repository: string, thread: z.infer<z.ZodObject<typeof Thread>>) {
-  const { number, title, body, state, user, author_association: association, labels, html_url: url } = thread;
-  const { locked } = thread;
+  const { number, title, body, state, user, author_association: association, labels, html_url: url, locked } = thread;
   return {
     repository,
     number,
@@ -89,7 +88,7 @@ function toThreadFields(repository: string, thread: z.infer<z.ZodObject<typeof T
     association,
     labels,
     url,
-    ...(locked !== undefined && { locked }),
+    locked,
   };
 }
 
@@ -129,7 +128,7 @@ export const CommentSchema = z
         fields.updated_at !== fields.created_at && { editedAt: fields.updated_at }),
       ...(fields.pull_request_review_id && { reviewId: String(fields.pull_request_review_id) }),
       ...(fields.in_reply_to_id && { inReplyTo: String(fields.in_reply_to_id) }),
-      ...(path !== undefined && { path }),
+      path,
       ...(typeof line === 'number' && { line }),
       ...(typeof fields.start_line === 'number' && { startLine: fields.start_line }),
     }),

@@ -92,7 +92,7 @@ export class GitHubForge implements Forge {
     { repository, branch, limit }: { repository: string; branch?: string; limit: number },
     signal: AbortSignal,
   ): Promise<readonly ForgeCommit[]> {
-    const query = { ...splitRepository(repository), ...(branch && { sha: branch }), per_page: limit };
+    const query = { ...splitRepository(repository), sha: branch, per_page: limit };
     return this.#fetchOne('GET /repos/{owner}/{repo}/commits', query, z.array(CommitSchema), signal);
   }
 
@@ -224,10 +224,6 @@ export class GitHubForge implements Forge {
     signal: AbortSignal,
     { listField }: { readonly listField?: string } = {},
   ): Promise<Listing<T>> {
-    return fetchAllPages(
-      this.#github,
-      { route, parameters, schema, limit: MAX_ITEMS, ...(listField !== undefined && { listField }) },
-      signal,
-    );
+    return fetchAllPages(this.#github, { route, parameters, schema, limit: MAX_ITEMS, listField }, signal);
   }
 }

@@ -148,7 +148,7 @@ function recordRequest(request: FastifyRequest, reply: FastifyReply, { meter, lo
   const { access = 'viewer', isFrequent = false } = request.routeOptions.config;
   const isAction = access !== 'viewer' && !isFrequent;
   const by = request.caller?.proof;
-  const facts = { requestId: request.id, method, endpoint, status: reply.statusCode, seconds, ...(by && { by }) };
+  const facts = { requestId: request.id, method, endpoint, status: reply.statusCode, seconds, by };
   log[isAction ? 'info' : 'debug'](facts, 'request answered');
 }
 

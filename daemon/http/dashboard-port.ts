@@ -88,7 +88,7 @@ export class DashboardPort {
       isStopping: () => false,
       upgrades: ['websocket'],
       handle: (request, response) => upstream.receive('request', request, response),
-      ...(certificate && { certificate }),
+      certificate,
     });
     server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) =>
       upstream.receive('upgrade', request, socket, head),

@@ -56,5 +56,5 @@ function readErrorFields(thrown: unknown): { code?: string; message: string; sta
   if (!(thrown instanceof Error)) return { message: String(thrown) };
   const code = 'code' in thrown && typeof thrown.code === 'string' ? thrown.code : undefined;
   const statusCode = 'statusCode' in thrown && typeof thrown.statusCode === 'number' ? thrown.statusCode : undefined;
-  return { message: thrown.message, ...(code && { code }), ...(statusCode && { statusCode }) };
+  return { message: thrown.message, code, statusCode };
 }

@@ -4,7 +4,7 @@ import { getRetryAfter, PROBLEM_TYPE, toProblem } from './problems.ts';
 
 /** Returns a complete HTTP response that closes the connection, for a socket whose request was not read to the end. */
 export function formatRawProblem(error: MeshError, instance?: string): string {
-  const body = JSON.stringify(toProblem(error, instance === undefined ? {} : { instance }));
+  const body = JSON.stringify(toProblem(error, { instance }));
   const retryAfter = getRetryAfter(error);
   return [
     `HTTP/1.1 ${error.http} ${STATUS_CODES[error.http] ?? ''}`,

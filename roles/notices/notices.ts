@@ -1,3 +1,4 @@
+import { omitUndefined } from '../../lib/omit-undefined.ts';
 import { sleep } from '../../lib/sleep.ts';
 import { asMeshError } from '../../protocols/errors.ts';
 import type { EventId, PeerId } from '../../protocols/ids.ts';
@@ -191,8 +192,8 @@ export class Notices {
     // An earlier attempt can be found only in the thread where it was posted.
     const thread = known === undefined ? rootId : known.target.thread;
     const { effect: kind, target: channel } = this.#options.channel;
-    const target = { ...channel, ...(thread !== undefined && { thread }) };
-    const effect = { eventId, slot: NOTICE_SLOT, name, kind, target, body: notice, ...(key && { key }), ...posting };
+    const target = { ...channel, ...omitUndefined({ thread }) };
+    const effect = { eventId, slot: NOTICE_SLOT, name, kind, target, body: notice, key, ...posting };
     const { ref } = await this.#parts.service.perform(effect, this.#shutdown.signal);
     this.#problem = undefined;
     return String(thread ?? ref.id);

@@ -36,9 +36,7 @@ export class CommentEffect implements ConvergingAdapter {
   }
 
   async list(target: EffectTarget, key: EffectKey, signal: AbortSignal): Promise<readonly EffectRef[]> {
-    const { since, ...issue } = decodeTarget(target);
-    const parameters = { ...issue, ...(since !== undefined && { since }) };
-    return (await listOwnComments(this.#parts, parameters, key, signal)).map(toEffectRef);
+    return (await listOwnComments(this.#parts, decodeTarget(target), key, signal)).map(toEffectRef);
   }
 
   async write(target: EffectTarget, marker: Marker, body: unknown, signal: AbortSignal): Promise<EffectRef> {

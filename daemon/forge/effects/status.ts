@@ -53,7 +53,7 @@ export class StatusEffect implements ExactAdapter {
     if (isSame && isSameLogin(latest.creator?.login, await this.#parts.self())) {
       return { outcome: 'exists', ref: { id: String(latest.id) } };
     }
-    const parameters = { ...repoRef, sha, context, state, description, ...(url !== undefined && { target_url: url }) };
+    const parameters = { ...repoRef, sha, context, state, description, target_url: url };
     const { id } = await this.#parts.api.fetchOne(CREATE_STATUS, parameters, StatusSchema, signal);
     return { outcome: 'created', ref: { id: String(id) } };
   }

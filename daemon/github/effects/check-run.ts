@@ -124,7 +124,7 @@ function buildFields(marker: Marker, body: unknown) {
     name,
     // Any conclusion would complete the run.
     ...(unfinished === 'pending' ? { status: 'in_progress' } : { status: 'completed', conclusion }),
-    ...(url !== undefined && { details_url: url }),
+    details_url: url,
     // GitHub sends an event for the check run. Its marker carries the number of hops since a person's action (T6).
     output: { title, summary: withMarker(truncateCheckSummary(summary), marker) },
   };

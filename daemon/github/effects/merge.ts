@@ -68,7 +68,7 @@ export class MergeEffect implements ExactAdapter {
     const pull = await this.#readPull(pullRef, signal);
     const result = findClosedOutcome(pull, pullRef.pull_number, sha);
     if (result !== undefined) return result;
-    const mergeParameters = { sha, ...(title !== undefined && { commit_title: title }) };
+    const mergeParameters = { sha, commit_title: title };
     const settings = await this.#readSettings(pullRef, signal);
     const attempts = (method ? [method] : allowedMethods(settings)).map((attempt) => ({
       merge_method: attempt,

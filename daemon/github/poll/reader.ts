@@ -41,7 +41,7 @@ export class RepositoryReader {
       return reply;
     };
     const parameters = { ...this.#where, ...query };
-    const pages = { route: ROUTE + path, parameters, schema, limit, ...(listField && { listField }) };
+    const pages = { route: ROUTE + path, parameters, schema, limit, listField };
     return { ...(await fetchAllPages({ request }, pages, this.#signal)), now: parseForgeTime(date) };
   }
 }

@@ -65,5 +65,5 @@ export class AcceptedTokens {
 }
 
 function toTokenLine({ name, role, createdAt, expiresAt, lastUsed }: BrowserToken): TokenLine {
-  return { name, role, createdAt, expiresAt, ...(lastUsed !== undefined && { lastUsed }) };
+  return { name, role, createdAt, expiresAt, lastUsed };
 }

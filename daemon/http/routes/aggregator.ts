@@ -65,6 +65,6 @@ function registerEventsRoute(app: App, api: AggregatorApi): void {
     const { eventId, isNew, truncated } = await api.take(request.body);
     reply.status(isNew ? 202 : 200);
     const message = isNew ? 'accepted' : 'already received';
-    return { message, event_id: eventId, ...(!isNew && { duplicate: true }), ...(truncated && { truncated }) };
+    return { message, event_id: eventId, ...(!isNew && { duplicate: true }), truncated };
   });
 }

@@ -101,5 +101,5 @@ export async function composeEmbedder({
   const hasOwn = embeddings.baseUrl !== undefined || embeddings.apiKey !== undefined;
   const { baseUrl = DEFAULT_BASE_URL, apiKey } = hasOwn ? embeddings : model;
   const { name, timeout: timeoutMs } = embeddings;
-  return new OpenAiEmbedder({ baseUrl, model: name, timeoutMs, ...(apiKey && { apiKey }) });
+  return new OpenAiEmbedder({ baseUrl, model: name, timeoutMs, apiKey });
 }

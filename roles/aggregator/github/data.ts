@@ -1,4 +1,5 @@
 import { isObject, type JsonObject } from '../../../lib/json.ts';
+import { omitUndefined } from '../../../lib/omit-undefined.ts';
 import type { EventData, Issue } from '../../../protocols/events/event.ts';
 import type { EventTruncator } from '../../text/truncate.ts';
 import { getCount, getFlag, getObject, getString } from '../json.ts';
@@ -59,7 +60,7 @@ function readCommon(payload: JsonObject, clip: EventTruncator): CommonData {
   return {
     ...(action !== '' && { action: clip.text(action, 'name', 'action') }),
     ...(label !== '' && { label: clip.text(label, 'name', 'label') }),
-    ...(repositoryId !== undefined && { repositoryId }),
+    ...omitUndefined({ repositoryId }),
     ...(branch !== '' && { defaultBranch: clip.text(branch, 'name', 'defaultBranch') }),
     ...(typeof repository.private === 'boolean' && { private: repository.private }),
   };
@@ -82,8 +83,7 @@ function readComment(comment: JsonObject, clip: EventTruncator): NonNullable<Eve
     author: clip.text(getString(getObject(comment, 'user'), 'login'), 'name', 'comment.author'),
     url: clip.text(getString(comment, 'html_url'), 'url', 'comment.url'),
     ...(path !== '' && { path: clip.text(path, 'url', 'comment.path') }),
-    ...(line !== undefined && { line }),
-    ...(inReplyTo !== undefined && { inReplyTo }),
+    ...omitUndefined({ line, inReplyTo }),
     body: clip.text(getString(comment, 'body'), 'body', 'comment.body'),
   };
 }

@@ -1,4 +1,5 @@
 import type { JsonObject } from '../../../lib/json.ts';
+import { omitUndefined } from '../../../lib/omit-undefined.ts';
 import type { PullRequest } from '../../../protocols/events/event.ts';
 import { LIST_LIMITS } from '../../../protocols/events/event-constants.ts';
 import type { EventTruncator } from '../../text/truncate.ts';
@@ -57,14 +58,10 @@ function readReviewers(pull: JsonObject, clip: EventTruncator): string[] {
 }
 
 function readSizes(pull: JsonObject): Pick<PullRequest, 'additions' | 'deletions' | 'changedFiles' | 'commits'> {
-  const additions = getCount(pull, 'additions');
-  const deletions = getCount(pull, 'deletions');
-  const changedFiles = getCount(pull, 'changed_files');
-  const commits = getCount(pull, 'commits');
-  return {
-    ...(additions !== undefined && { additions }),
-    ...(deletions !== undefined && { deletions }),
-    ...(changedFiles !== undefined && { changedFiles }),
-    ...(commits !== undefined && { commits }),
-  };
+  return omitUndefined({
+    additions: getCount(pull, 'additions'),
+    deletions: getCount(pull, 'deletions'),
+    changedFiles: getCount(pull, 'changed_files'),
+    commits: getCount(pull, 'commits'),
+  });
 }
