@@ -1,4 +1,5 @@
 import { errorMessage } from '../../../protocols/errors.ts';
+import { hasFeature } from '../../../protocols/presence.ts';
 import type { PeopleOptions } from '../../../roles/orchestrator/people.ts';
 import { Permissions } from '../../../roles/people/permissions.ts';
 import type { ApproverOptions } from '../../../roles/policy/approvers.ts';
@@ -49,7 +50,7 @@ export function buildApprovalPolicy({ approvals }: Config, core: Core): Approval
 function canAllAnswerMentions({ card: { org }, roster }: Core): boolean {
   const cards = roster.members().flatMap(({ live, presence: { card } }) => (live && card.org === org ? card : []));
   // compat: 17d5b54b answers questions, but not mentions.
-  return cards.every(({ answersQuestions, answersMentions }) => answersMentions === true || answersQuestions !== true);
+  return cards.every((card) => card.answersQuestions !== true || hasFeature(card, 'mentions'));
 }
 
 /**

@@ -3,11 +3,12 @@ import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Core } from '../../../../../daemon/node/core.ts';
 import { buildApprovalPolicy } from '../../../../../daemon/node/forges/approvers.ts';
+import { NODE_LEVEL } from '../../../../../protocols/presence.ts';
 import type { Member } from '../../../../../roles/ports/mesh/roster.ts';
 import { memberOf } from '../../../../fakes/members.ts';
 import { configOf } from '../../config/loading.ts';
 
-const NEW = memberOf('new', { answersQuestions: true, answersMentions: true });
+const NEW = memberOf('new', { answersQuestions: true, level: NODE_LEVEL });
 
 /** The node is an App at GitHub, has a token for one Gitea and none for another. */
 async function listAskable(members: readonly Member[], accounts: readonly string[]) {
