@@ -114,12 +114,16 @@ test('http / reader / a changed secret is valid in the thread at once', async (t
 
 test('http / reader / a thread that dies refuses what it had, and another one takes its place', async (t) => {
   const { reader, runtime } = build(t, MORTAL, inMain);
-  const refused = { status: 'refused', code: 'overloaded', facts: { reason: 'the reader thread ended with 7' } };
+  const refused = {
+    status: 'refused',
+    code: 'overloaded',
+    facts: { reason: 'the webhook reader thread exited with code 7' },
+  };
   const lost = [reader.read(requestOf(`die${LARGE}`)), reader.read(requestOf('a'))];
   assert.deepEqual(await Promise.all(lost), [refused, refused]);
   assert.deepEqual(
     runtime.lines.map(({ phrase }) => phrase),
-    ['the reader thread died'],
+    ['the webhook reader thread crashed'],
   );
   assert.equal(whereOf(await reader.read(requestOf(`b${LARGE}`))), 'thread b');
 });

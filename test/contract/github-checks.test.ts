@@ -155,7 +155,7 @@ describe('effects / checks at GitHub', () => {
       .write(target, markerOf(1), { ...bodyOf('failure'), summary: 'x価格🙂'.repeat(8_000) }, SIGNAL);
     const { items } = await new GitHubForge({ github: lab.client('bob') }).checks(target, SIGNAL);
     const summary = items[0]?.summary ?? '';
-    assert.match(summary, /^(x価格🙂){5000,}x?価?格?\n\n… \(cut\)\n/u);
+    assert.match(summary, /^(x価格🙂){5000,}x?価?格?\n\n… \(truncated\)\n/u);
     assert.equal(parseEffectKey(summary), keyNumber(1));
   });
 

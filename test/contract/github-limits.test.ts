@@ -69,6 +69,6 @@ describe('github / limits', () => {
     const { at, sha } = await opened();
     const body = { sha, text: 'One remark.', comments: [{ path: 'a.txt', line: 1, text: 'Why? '.repeat(14_000) }] };
     await new ReviewEffect({ verdicts: false }, partsOf()).write(at, MARKER, body, SIGNAL);
-    assert.match(lab.reviews.comments.find(({ number }) => number === at.number)?.body ?? '', /… \(cut\)$/);
+    assert.match(lab.reviews.comments.find(({ number }) => number === at.number)?.body ?? '', /… \(truncated\)$/);
   });
 });

@@ -75,7 +75,7 @@ test('http / live / who does not read is let go, and is told why', async (t) => 
   const closed = once(socket, 'close');
   socket.resume();
   const [code, reason] = await closed;
-  assert.deepEqual([code, String(reason)], [1013, 'too slow: more than 1 MiB was waiting']);
+  assert.deepEqual([code, String(reason)], [1013, 'client too slow: the backlog exceeded 1 MiB']);
 });
 
 test('http / live / server-sent events go on after the last id that a reader names', async (t) => {

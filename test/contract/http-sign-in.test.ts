@@ -135,7 +135,7 @@ test('http / dashboard port / if another program has it, the node starts and say
   const { port, runtime } = await portBefore(t, { address: { host: '127.0.0.1', port: taken } });
   assert.equal(port.url, undefined);
   const [warning] = runtime.lines.filter(({ level }) => level === 'warn');
-  assert.match(JSON.stringify(warning?.facts), /already in use.*The dashboard is at http:\/\/127/);
+  assert.match(JSON.stringify(warning?.facts), /already in use.*Open the dashboard at http:\/\/127/);
 });
 
 /** Returns the certificate that a server shows, and its status. */

@@ -94,7 +94,7 @@ test('gitea client / silence, a web page and a huge reply are errors', async (t)
   const page = await connect(t, () => ({ headers: { 'content-type': 'text/html' }, json: '<p>Sign in' }));
   await assert.rejects(page.api.ownLogin(), { code: 'gitea-nonsense' });
   const huge = await connect(t, () => ({ json: ' '.repeat(33 * 2 ** 20) }));
-  await assert.rejects(huge.api.ownLogin(), /more than \d+ bytes/);
+  await assert.rejects(huge.api.ownLogin(), /exceeds \d+ bytes/);
 });
 
 test('gitea client / a rotated token is used at once, with its own login and its own refusal', async (t) => {

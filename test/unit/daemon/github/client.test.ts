@@ -93,7 +93,7 @@ const FAILURES: readonly {
     id: '404',
     answer: { status: 404, json: '{"message":"Not Found"}' },
     code: 'github-not-found',
-    says: /404 to GET \/repos\/o\/r:/,
+    says: /404 for GET \/repos\/o\/r:/,
   },
   {
     id: '422',
@@ -107,19 +107,19 @@ const FAILURES: readonly {
     id: '429',
     answer: { status: 429, headers: { 'retry-after': '77' } },
     code: 'github-rate-limited',
-    says: /for 77 s/,
+    says: /for the next 77 s/,
   },
   {
     id: '403 with nothing remaining',
     answer: { status: 403, headers: { 'x-ratelimit-remaining': '0', 'x-ratelimit-reset': SOON } },
     code: 'github-rate-limited',
-    says: /for (5\d\d|600) s/,
+    says: /for the next (5\d\d|600) s/,
   },
   {
     id: '403 of the secondary limit',
     answer: { status: 403, json: '{"message":"You have exceeded a secondary rate limit."}' },
     code: 'github-rate-limited',
-    says: /for 60 s/,
+    says: /for the next 60 s/,
   },
 ];
 for (const { id, answer, code, says = /./ } of FAILURES) {
@@ -162,7 +162,7 @@ for (const throttle of [true, false]) {
     await clock.advance(2_999_999);
     const { code, message } = await failureOf(github);
     assert.deepEqual([code, server.asked.length], ['github-rate-limited', sent]);
-    assert.match(message, /for 1 s/);
+    assert.match(message, /for the next 1 s/);
     await clock.advance(1);
     await github.request('GET /user');
     assert.equal(server.asked.length, sent + 1);
@@ -339,7 +339,7 @@ test('github / client / requests the permission for workflows when a push needs 
   isGranted = false;
   await assert.rejects(github.gitToken('one/b', 'workflows'), (error) => {
     assert.ok(error instanceof MeshError && error.code === 'github-permission-missing');
-    assert.match(`${error.message} ${error.fix}`, /one\/b.*Workflows: read and write.*installed/);
+    assert.match(`${error.message} ${error.fix}`, /one\/b.*Workflows: read and write.*installation/);
     return true;
   });
   assert.equal(await github.gitToken('one/b'), 'ghs_11');

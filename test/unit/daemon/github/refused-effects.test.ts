@@ -40,7 +40,7 @@ test('github / pull requests / opens a normal one where drafts are not supported
   assert.deepEqual(made, { outcome: 'created', ref: { id: '5' } });
   const [first, second] = written();
   assert.deepEqual([first.draft, second.draft], [true, false]);
-  assert.match(second.body, /^This is no draft, because this repository has none.*\n\nWhat it does\./);
+  assert.match(second.body, /^This repository does not support draft pull requests.*\n\nWhat it does\./);
 });
 
 const TITLES = [

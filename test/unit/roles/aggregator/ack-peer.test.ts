@@ -117,7 +117,7 @@ test('aggregator / ack peer / while too many events wait for copies, no more are
   await settled();
   await settled();
   assert.deepEqual(aggregator.waiting, { disk: 0, copy: 3 });
-  assert.equal(aggregator.closed, 'the other nodes are behind with their copies');
+  assert.equal(aggregator.closed, 'too many events are waiting for replication to other nodes');
   const fourth = await aggregator.admit(delivery('d'), 'github');
   assert.ok(fourth.status === 'refused' && fourth.code === 'overloaded');
   for (const { answer } of asked) answer(true);

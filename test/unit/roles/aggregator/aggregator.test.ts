@@ -166,7 +166,7 @@ test('aggregator / overload / each reason for closing must be lifted on its own'
   assert.equal(aggregator.closed, 'leaving');
 });
 
-test('aggregator / overload / while the disk is behind, events are refused as overloaded', async () => {
+test('aggregator / overload / while too many events are waiting for the disk, events are refused as overloaded', async () => {
   const { aggregator, journal } = build(true, { inFlightLimit: 2 });
   const waiting = ['a', 'b'].map((id) => aggregator.admit(delivery(id), 'github'));
   const third = await aggregator.admit(delivery('c'), 'github');

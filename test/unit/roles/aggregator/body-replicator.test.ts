@@ -36,5 +36,5 @@ test('aggregator / bodies / one that nobody has is given up with a warning', asy
   const { replicator, runtime } = await hearOfBody(Number.POSITIVE_INFINITY);
   await runtime.advance(600_000);
   assert.equal(replicator.pending, 0);
-  assert.match(JSON.stringify(runtime.lines), /body not copied/);
+  assert.match(JSON.stringify(runtime.lines), /cannot replicate the body of an event/);
 });

@@ -159,7 +159,7 @@ test('notices / whichever request is the last of a boot, the next boot completes
       await scene.write(approvalAskedRecord(1, await scene.receive({ id: records.eventId(1) })));
       isCut = requests > last;
       await scene.boot();
-      const expected = ['- Approval wanted: acme/app#7', '- Resolved: CrashLoop', '1 Resolved: CrashLoop', ANSWERED];
+      const expected = ['- Approval required: acme/app#7', '- Resolved: CrashLoop', '1 Resolved: CrashLoop', ANSWERED];
       assert.deepEqual([scene.titles().sort(), scene.world.writes], [expected, 4], `request ${last}, ${arrives}`);
     }
   }
@@ -207,7 +207,7 @@ test('notices / a channel gets the answers to the schedules that it names, and n
     records.doneRecord(1, await scene.receive({ id: buildEventId('question', '1'), kind: 'question', data })),
   );
   assert.deepEqual(scene.titles(), ['- security-general (prod-us) on schedule nightly-db']);
-  assert.match(scene.notices()[0]?.text ?? '', /missed before: 2\./);
+  assert.match(scene.notices()[0]?.text ?? '', /missed runs of this schedule: 2\./);
 });
 
 test('notices / a result that arrives before its decision is posted with it', async () => {
@@ -231,7 +231,7 @@ test('notices / questions and approvals are posted once each, and only while the
   await talk(4, { status: 'ready_for_dev', conversationId: 'acme/free#1', repoFullName: 'acme/free' });
   await scene.write(approvalRecord(5, { textHash: 'b'.repeat(64) }));
   await talk(5, { status: 'ready_for_dev', textHash: 'b'.repeat(64) });
-  assert.deepEqual(scene.titles(), ['- Answers wanted: acme/app#7', '- Approval wanted: acme/app#7']);
+  assert.deepEqual(scene.titles(), ['- Answers needed: acme/app#7', '- Approval required: acme/app#7']);
   assert.match(scene.notices()[0]?.text ?? '', /• Which page\?/);
 });
 
@@ -242,7 +242,7 @@ test('notices / a dead letter is posted for each round, but cancelled work is no
   await scene.write(records.deadRecord(1), records.retriedRecord(1), records.deadRecord(1, { round: 1 }));
   const task = { ...(await scene.receive({ id: records.eventId(2) })), slot: records.SLOT, round: 0 };
   await scene.write(...buildOrderRecords(task, { order: 'cancel', by: 'ada', at: 0 }));
-  assert.deepEqual(scene.titles(), ['- Given up: acme/app#7', '- Given up: acme/app#7']);
+  assert.deepEqual(scene.titles(), ['- Task failed: acme/app#7', '- Task failed: acme/app#7']);
   assert.match(scene.notices()[0]?.text ?? '', /the deadline passed\n.*\n.*mindmesh dlq retry github:event-1$/);
 });
 
@@ -260,7 +260,9 @@ test('notices / of the task of another org, a channel learns only that it waits'
   const task = await scene.receive({ id: lentEventId('globex', '1') });
   await scene.write(approvalAskedRecord(1, { ...task, what: 'their text' }), records.doneRecord(1, task));
   const shown = scene.notices().map(({ title, text, url }) => [title, text, url]);
-  assert.deepEqual(shown, [['Approval wanted: a task of globex', 'Read it: mindmesh approvals ls -o yaml', undefined]]);
+  assert.deepEqual(shown, [
+    ['Approval required: a task from globex', 'Review the request: mindmesh approvals ls -o yaml', undefined],
+  ]);
 });
 
 test('notices / where edits are forbidden, the reply still tells that an alert has ended', async () => {

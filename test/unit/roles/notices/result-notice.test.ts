@@ -43,7 +43,7 @@ test('notices / a long result keeps the worst finding and the first step, and co
 });
 
 test('notices / a result says first what was not done', () => {
-  assert.equal(render({}, {})[0], 'Answered by rules, without a model.');
+  assert.equal(render({}, {})[0], 'Only fixed rules were applied; no model was used.');
   const incomplete = { state: 'not-done', cause: 'model' } as const;
   assert.equal(render({}, { incomplete })[0], 'Not done, because the model was not available.');
 });

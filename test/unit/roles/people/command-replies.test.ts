@@ -49,8 +49,8 @@ test('people / replies / who writes with the account of the mesh is told why com
     const said = { id: 51, body: '/mindmesh review', author: 'own', url: '' };
     await takeIn({ ...event, data: { ...event.data, comment: said } });
     await decide();
-    const told = effects.done.map(({ body }) => String(body).split(':')[0]);
-    assert.deepEqual(told, hops === 0 ? ['Commands of this account are ignored'] : []);
+    const told = effects.done.map(({ body }) => String(body).split(',')[0]);
+    assert.deepEqual(told, hops === 0 ? ['Commands from this account are ignored'] : []);
   }
 });
 
@@ -148,7 +148,7 @@ for (const isAsked of [false, true]) {
     await takeIn(comment('/mindmesh ok aaaaaaa', { kind: 'pr_commented', subject: text.subject }));
     await replica.append({ ...text, type: 'approval', verdict: 'approved', by: 'ada', via: 'comment', eventId: ID });
     await decide();
-    assert.match(JSON.stringify(effects.done.map(({ body }) => body)), isAsked ? /"\+1"/ : /No agent is waiting/);
+    assert.match(JSON.stringify(effects.done.map(({ body }) => body)), isAsked ? /"\+1"/ : /no agent is waiting/);
   });
 }
 

@@ -12,8 +12,8 @@ interface Case extends Partial<CommentCommands> {
 
 const CASES: readonly Case[] = [
   { text: '/mindmesh ok', isDecisionRecorded: true, gets: '+1' },
-  { text: '/mindmesh ok', code: CODE, gets: /^Nothing was approved\. .*: `\/mindmesh ok c0dec0dec0de`\.$/ },
-  { text: '/mindmesh ok', gets: /^Nothing was approved\. As soon as something here can be approved/ },
+  { text: '/mindmesh ok', code: CODE, gets: /^Nothing was approved\. .* comment `\/mindmesh ok c0dec0dec0de`\.$/ },
+  { text: '/mindmesh ok', gets: /^Nothing was approved\. Wait for the comment that asks for approval/ },
   { text: '/mindmesh pause', gets: '+1' },
   { text: '/mindmesh review full\n/mindmesh why', gets: 'eyes' },
   { text: '/mindmesh aprove', gets: /^`\/mindmesh aprove` is not a command\. Commands: `ok CODE`/ },
