@@ -1,5 +1,6 @@
 import type { ConnectionGater, PeerId as Libp2pPeerId } from '@libp2p/interface';
 import type { Multiaddr } from '@multiformats/multiaddr';
+import { BoundedMap } from '../../lib/bounded-map.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import { type PeerId, parsePeerId } from '../../protocols/ids.ts';
 import type { Meter, Runtime } from '../../roles/ports/runtime.ts';
@@ -49,9 +50,9 @@ export class Admission {
   readonly #options: AdmissionOptions;
   readonly #parts: AdmissionParts;
   readonly #bannedUntil = new Map<PeerId, number>();
-  readonly #foreign = new Map<PeerId, ForeignPeer>();
-  readonly #unverified = new Map<PeerId, { readonly at: number; readonly problem: string }>();
-  readonly #lastLogged = new Map<string, number>();
+  readonly #foreign = new BoundedMap<PeerId, ForeignPeer>(MAX_FOREIGN_PEERS);
+  readonly #unverified = new BoundedMap<PeerId, { readonly at: number; readonly problem: string }>(MAX_FOREIGN_PEERS);
+  readonly #lastLogged = new BoundedMap<string, number>(MAX_LOG_THROTTLE_ENTRIES);
   #listed: ReadonlySet<string> = new Set();
 
   constructor(options: AdmissionOptions, parts: AdmissionParts) {
@@ -94,8 +95,6 @@ export class Admission {
   refuseForeign(peer: PeerId, org: string): void {
     const previous = this.#foreign.get(peer);
     this.#foreign.set(peer, { peer, org, at: this.#parts.runtime.monotonic() });
-    const [oldest] = this.#foreign.keys();
-    if (this.#foreign.size > MAX_FOREIGN_PEERS && oldest !== undefined) this.#foreign.delete(oldest);
     if (previous?.org === org) return;
     this.#parts.meter.count('mindmesh_mesh_refused_total', { reason: 'org' });
     const { message, fix } = new MeshError('peer-foreign', { peer, org });
@@ -106,8 +105,6 @@ export class Admission {
   refuseUnproven(peer: PeerId, problem: string): void {
     const previous = this.#unverified.get(peer);
     this.#unverified.set(peer, { at: this.#parts.runtime.monotonic(), problem });
-    const [oldest] = this.#unverified.keys();
-    if (this.#unverified.size > MAX_FOREIGN_PEERS && oldest !== undefined) this.#unverified.delete(oldest);
     this.#parts.meter.count('mindmesh_mesh_refused_total', { reason: 'credential' });
     if (previous?.problem === problem) return;
     const { message, fix } = new MeshError('credential-refused', { peer, problem });
@@ -185,11 +182,10 @@ export class Admission {
     this.#parts.meter.count('mindmesh_mesh_refused_total', { reason });
     const now = this.#parts.runtime.monotonic();
     if (now - (this.#lastLogged.get(remote) ?? Number.NEGATIVE_INFINITY) < LOG_THROTTLE_MS) return false;
-    if (this.#lastLogged.size >= MAX_LOG_THROTTLE_ENTRIES) this.#lastLogged.clear();
     this.#lastLogged.set(remote, now);
     const { fix } = new MeshError('peer-refused', { peer: remote });
     this.#parts.runtime.log.warn(
-      { peer: remote, reason, ...facts, ...(reason === 'unlisted' ? { fix } : {}) },
+      { peer: remote, reason, ...facts, fix: reason === 'unlisted' ? fix : undefined },
       'peer refused',
     );
     return false;

@@ -1,3 +1,5 @@
+import { exponentialBackoff, withEqualJitter } from '../../lib/backoff.ts';
+
 const INITIAL_BACKOFF_MS = 100;
 /** A listed peer that comes back is dialled within this time, even if it does not dial this node. */
 export const LISTED_MAX_BACKOFF_MS = 2_000;
@@ -9,6 +11,5 @@ export const LEARNT_MAX_BACKOFF_MS = 15_000;
  * jitter over its upper half.
  */
 export function computeDialBackoffMs(failures: number, random: number, capMs = LISTED_MAX_BACKOFF_MS): number {
-  const ceilingMs = Math.min(capMs, INITIAL_BACKOFF_MS * 2 ** Math.min(failures, 10));
-  return ceilingMs / 2 + (ceilingMs / 2) * random;
+  return withEqualJitter(exponentialBackoff(failures, INITIAL_BACKOFF_MS, capMs), random);
 }

@@ -1,6 +1,7 @@
 import { createPrivateKey, createPublicKey, type KeyObject, sign, verify } from 'node:crypto';
 import type { Ed25519PrivateKey } from '@libp2p/interface';
 import { peerIdFromPrivateKey, peerIdFromString } from '@libp2p/peer-id';
+import { BoundedMap } from '../../lib/bounded-map.ts';
 import { type PeerId, parsePeerId } from '../../protocols/ids.ts';
 import type { Identity } from '../../roles/ports/runtime.ts';
 
@@ -26,9 +27,10 @@ export function createIdentity(privateKey: Ed25519PrivateKey): Identity {
 
 /** Verifies signatures of any peer; needs no private key. */
 export function createVerifier(): Identity['verify'] {
-  const keys = new Map<PeerId, KeyObject | undefined>();
+  const keys = new BoundedMap<PeerId, KeyObject | undefined>(MAX_CACHED_KEYS);
   return (peer, bytes, signature) => {
-    const key = getCachedKey(keys, peer);
+    if (!keys.has(peer)) keys.set(peer, toPublicKeyObject(peer));
+    const key = keys.get(peer);
     return key !== undefined && verify(null, bytes, key, signature);
   };
 }
@@ -46,14 +48,6 @@ export function isConsistentKeyPair(raw: Uint8Array): boolean {
 function toPrivateKeyObject(raw: Uint8Array): KeyObject {
   const der = Buffer.concat([PKCS8_PREFIX, raw.subarray(0, SEED_BYTES)]);
   return createPrivateKey({ key: der, format: 'der', type: 'pkcs8' });
-}
-
-function getCachedKey(cache: Map<PeerId, KeyObject | undefined>, peer: PeerId): KeyObject | undefined {
-  if (cache.has(peer)) return cache.get(peer);
-  if (cache.size >= MAX_CACHED_KEYS) cache.clear();
-  const key = toPublicKeyObject(peer);
-  cache.set(peer, key);
-  return key;
 }
 
 /**

@@ -1,4 +1,5 @@
 import type { StreamMessageEvent } from '@libp2p/interface';
+import { sumBy } from '../../lib/sum.ts';
 
 /**
  * Each frame is preceded by its length, big-endian. The prefix has a fixed size: with libp2p's varint, eleven bytes of
@@ -31,7 +32,8 @@ export class FrameSplitter {
   push(chunk: StreamMessageEvent['data']): Uint8Array[] {
     this.#chunks.push(chunk.subarray());
     this.#bytes += chunk.byteLength;
-    if (this.#bytes > this.#limits.bufferedBytes) throw new RangeError(`${this.#bytes} buffered bytes exceed the limit`);
+    if (this.#bytes > this.#limits.bufferedBytes)
+      throw new RangeError(`${this.#bytes} buffered bytes exceed the limit`);
     return this.#bytes < this.#needed ? [] : this.#split();
   }
 
@@ -59,7 +61,7 @@ export class FrameSplitter {
 
 /** Joins frames into one buffer, so that they are sent in one write. */
 export function joinFrames(frames: readonly Uint8Array[]): Uint8Array {
-  const bytes = Buffer.allocUnsafe(frames.reduce((sum, frame) => sum + PREFIX_BYTES + frame.length, 0));
+  const bytes = Buffer.allocUnsafe(sumBy(frames, (frame) => PREFIX_BYTES + frame.length));
   let offset = 0;
   for (const frame of frames) {
     bytes.writeUInt32BE(frame.length, offset);

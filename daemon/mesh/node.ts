@@ -1,6 +1,7 @@
 import type { Connection, PrivateKey } from '@libp2p/interface';
 import { multiaddr } from '@multiformats/multiaddr';
 import { createLibp2p, type Libp2p } from 'libp2p';
+import { withTimeout } from '../../lib/timeout.ts';
 import { errorMessage } from '../../protocols/errors.ts';
 import { type PeerId, parsePeerId } from '../../protocols/ids.ts';
 import { TOPICS } from '../../protocols/names.ts';
@@ -158,7 +159,7 @@ class Libp2pNode implements MeshNode {
     const admission = new Admission(membership, { networks, discovery, runtime, meter });
     const isProven = (peer: PeerId) => this.#members.isProven(peer);
     const orgs = new PeerOrgs({ org: options.org }, { remembered: parts.orgOf, isProven });
-    const connections = new Connections(self, { runtime, ...(options.org !== undefined && { orgs }) });
+    const connections = new Connections(self, { runtime, orgs: options.org === undefined ? undefined : orgs });
     orgs.onNamed((peer, org) => {
       if (orgs.isOwn(org)) return admission.admitAgain(peer);
       admission.refuseForeign(peer, org);
@@ -271,13 +272,10 @@ class Libp2pNode implements MeshNode {
     this.#repair.stop();
     this.#streams.stop();
     this.#members.stop();
-    const { promise: deadline, resolve } = Promise.withResolvers<void>();
-    const cancel = this.#parts.runtime.after(STOP_DEADLINE_MS, () => {
-      this.#parts.runtime.log.warn({ afterMs: STOP_DEADLINE_MS }, 'mesh did not stop in time');
-      resolve();
+    const { runtime } = this.#parts;
+    await withTimeout(runtime, STOP_DEADLINE_MS, this.#stopLibp2p(), () => {
+      runtime.log.warn({ afterMs: STOP_DEADLINE_MS }, 'mesh did not stop in time');
     });
-    await Promise.race([this.#stopLibp2p(), deadline]);
-    cancel();
   }
 
   addresses(): readonly string[] {

@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../lib/bounded-map.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 
 export interface PeerOrgsOptions {
@@ -27,7 +28,7 @@ export class PeerOrgs {
   readonly #org: string | undefined;
   readonly #remembered: NonNullable<PeerOrgsParts['remembered']>;
   readonly #isProven: NonNullable<PeerOrgsParts['isProven']>;
-  readonly #named = new Map<PeerId, string>();
+  readonly #named = new BoundedMap<PeerId, string>(MAX_PEERS);
   readonly #listeners: ((peer: PeerId, org: string) => void)[] = [];
 
   constructor({ org }: PeerOrgsOptions, { remembered, isProven }: PeerOrgsParts = {}) {
@@ -45,8 +46,6 @@ export class PeerOrgs {
   record(peer: PeerId, org: string): void {
     if (this.#org === undefined) return;
     this.#named.set(peer, org);
-    const [oldest] = this.#named.keys();
-    if (this.#named.size > MAX_PEERS && oldest !== undefined) this.#named.delete(oldest);
     for (const listener of this.#listeners) listener(peer, org);
   }
 

@@ -99,8 +99,9 @@ export async function composeGeneral(
   return {
     general,
     nodeTools,
-    ...(model && { model, models: formatModelNames(config.model) }),
-    ...(effects && { effects }),
+    model,
+    models: model && formatModelNames(config.model),
+    effects,
   };
 }
 

@@ -1,5 +1,7 @@
+import { withTimeout } from '../../lib/timeout.ts';
 import { errorMessage, hasCode } from '../../protocols/errors.ts';
 import type { Logger } from '../../roles/ports/runtime.ts';
+import { SYSTEM_TIMERS } from '../network/timers.ts';
 
 /** Part of a node that is started and stopped. Steps start in order and stop in reverse. */
 export interface LifecycleStep {
@@ -83,11 +85,9 @@ async function stopAll(started: LifecycleStep[], log: Logger, stopMs: number): P
 
 async function withDeadline(work: Promise<void> | void, ms: number): Promise<void> {
   if (work === undefined) return;
-  let timer: NodeJS.Timeout | undefined;
-  const timeout = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(new Error(`timed out after ${Math.round(ms)} ms`)), ms);
+  await withTimeout(SYSTEM_TIMERS, ms, work, () => {
+    throw new Error(`timed out after ${Math.round(ms)} ms`);
   });
-  await Promise.race([work, timeout]).finally(() => clearTimeout(timer));
 }
 
 /** Exit code after a second signal, as shells report SIGINT. */

@@ -26,9 +26,9 @@ export async function composeNotices(config: Config, core: Core): Promise<Notice
   if (configured.length === 0) return undefined;
   const name = 'notices';
   const channels = configured.filter(({ chat }) => config[chat].token !== undefined);
-  const lacking = configured.find((each) => !channels.includes(each))?.chat;
+  const chatWithoutToken = configured.find((each) => !channels.includes(each))?.chat;
   const text = 'notices are enabled, but no bot token is configured';
-  const misconfigured = lacking && { text, fix: TOKEN_FIXES[lacking] };
+  const misconfigured = chatWithoutToken && { text, fix: TOKEN_FIXES[chatWithoutToken] };
   if (channels.length === 0) return { name, problem: () => misconfigured };
   const parts = { journal: replica, tables: store.tables, runtime, meter: metrics };
   const adapters = withMasking(await loadAdapters(new Set(channels.map(({ chat }) => chat)), config, core), redact);

@@ -51,7 +51,9 @@ export interface Roles {
   /** Human-readable names of the models. */
   readonly models?: string;
   /** Returns why findings are not published on the forge, or undefined if they are. */
-  readonly publishProblem?: () => { readonly text: string; readonly fix: string } | undefined;
+  readonly publishProblem?: () =>
+    | { readonly subject?: string; readonly text: string; readonly fix: string }
+    | undefined;
   /** Absent without a border. */
   readonly partnerServices?: Pick<PartnerServices, 'partners' | 'awaitedPartner'>;
   /** Routes that an orchestrator with this configuration follows. */

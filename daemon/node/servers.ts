@@ -1,3 +1,4 @@
+import { plural } from '../../lib/plural.ts';
 import type { RoleName } from '../../protocols/names.ts';
 import { Queries } from '../../roles/operator/queries.ts';
 import type { Config } from '../config/config.ts';
@@ -139,7 +140,9 @@ function createOps({ card, runtime, metrics, logSync, isReady, store: { damage }
     uptimeMs: () => runtime.monotonic() - startedAt,
     checks: () => {
       const detail =
-        damage.problem === undefined ? `${logSync.stats().behind} logs are behind` : 'the store is damaged';
+        damage.problem === undefined
+          ? `${plural(logSync.stats().behind, 'log is', 'logs are')} behind`
+          : 'the store is damaged';
       return [{ name: 'log', ok: isReady(), ...(!isReady() && { detail }) }];
     },
     metrics,

@@ -4,6 +4,7 @@ import type { SignedHead } from '../../protocols/records/log-chain.ts';
 import type { Batch, CommitGroup, Disk } from '../../roles/ports/store/disk.ts';
 import type { AbsenceFilters } from './absence.ts';
 import { toReadError, toWriteError } from './failures.ts';
+import { isFileBacked } from './files/live-files.ts';
 import { encodeFloorRow, readFloor } from './floor-row.ts';
 import { measureFolder } from './folder-size.ts';
 import { readLastRows } from './last-rows.ts';
@@ -154,7 +155,7 @@ export class LevelDisk implements Disk {
     this.#newFloors.clear();
     const segmentKey = (floor: SignedHead, seq: number) =>
       sublevels.segments.prefixKey(segmentRowKey(floor, seq), 'utf8', false);
-    if (!('compactRange' in db) || typeof db.compactRange !== 'function') return;
+    if (!isFileBacked(db)) return;
     for (const floor of floors) await db.compactRange(segmentKey(floor, 0), segmentKey(floor, floor.length));
   }
 

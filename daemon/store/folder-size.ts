@@ -1,5 +1,6 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { sumBy } from '../../lib/sum.ts';
 
 /** Returns the files directly in a directory, and their total size. */
 export async function measureFolder(
@@ -7,7 +8,7 @@ export async function measureFolder(
 ): Promise<{ readonly names: readonly string[]; readonly bytes: number }> {
   const names = await readdir(dir);
   const sizes = await Promise.all(names.map((name) => readFileSize(join(dir, name))));
-  return { names, bytes: sizes.reduce((sum, size) => sum + size, 0) };
+  return { names, bytes: sumBy(sizes, (size) => size) };
 }
 
 /** Returns 0 for a missing file, because LevelDB deletes files at any time. */

@@ -1,9 +1,9 @@
 import * as z from 'zod';
-import { createParser, type ParseResult } from '../compiled-parser.ts';
+import { createParser } from '../compiled-parser.ts';
 import { MeshError } from '../errors.ts';
 import { BORDER_LIMITS, BorderReplySchema, BorderRequestSchema, HelloSchema } from '../orgs/border.ts';
 import { type Credential, SignedRevocationsSchema } from '../orgs/credential.ts';
-import { decodeFrame, encodeFrame } from './frames.ts';
+import { decodeHeader, encodeFrame } from './frames.ts';
 
 /**
  * Frames on `/mindmesh/border/1`. After the two hellos both sides send requests on the same stream. A reply has the id
@@ -29,9 +29,12 @@ export function encodeHello(credential: Credential): Uint8Array {
 /** @throws MeshError `frame-malformed`, `version-unknown` */
 export function decodeHello(bytes: Uint8Array, peer: string): Credential {
   if (bytes.length > BORDER_LIMITS.helloBytes) {
-    throw new MeshError('frame-malformed', { peer, problem: `the hello frame of ${bytes.length} bytes exceeds the limit` });
+    throw new MeshError('frame-malformed', {
+      peer,
+      problem: `the hello frame of ${bytes.length} bytes exceeds the limit`,
+    });
   }
-  return unwrapParsed(parseHello(decodeFrame(bytes, peer).header), peer).credential;
+  return decodeHeader(bytes, peer, parseHello).credential;
 }
 
 /** @throws MeshError `record-too-large` */
@@ -44,10 +47,5 @@ export function encodeBorderFrame(frame: BorderFrame): Uint8Array {
 
 /** @throws MeshError `frame-malformed`, `version-unknown`; the connection is then closed */
 export function decodeBorderFrame(bytes: Uint8Array, peer: string): BorderFrame {
-  return unwrapParsed(parseFrame(decodeFrame(bytes, peer).header), peer);
-}
-
-function unwrapParsed<T>(parsed: ParseResult<T>, peer: string): T {
-  if (parsed.success) return parsed.data;
-  throw new MeshError('frame-malformed', { peer, problem: parsed.problem });
+  return decodeHeader(bytes, peer, parseFrame);
 }

@@ -1,6 +1,5 @@
 import * as z from 'zod';
-import { createParser, type ParseResult } from '../compiled-parser.ts';
-import { MeshError } from '../errors.ts';
+import { createParser } from '../compiled-parser.ts';
 import {
   type Note,
   type Offer,
@@ -10,7 +9,7 @@ import {
   ResultHintSchema,
   RunningNoteSchema,
 } from '../work/dispatch.ts';
-import { decodeFrame, encodeFrame } from './frames.ts';
+import { decodeHeader, encodeFrame } from './frames.ts';
 
 /**
  * Frames on `/mindmesh/dispatch/1`. The requesting side opens the stream and keeps it open: requests and notes go out
@@ -46,15 +45,10 @@ export function encodeDispatchReply(requestId: number, reply: OfferReply): Uint8
 
 /** @throws MeshError `frame-malformed`, `version-unknown`; the stream is then closed */
 export function decodeDispatchRequest(bytes: Uint8Array, peer: string): DispatchRequestFrame {
-  return unwrapParsed(parseRequest(decodeFrame(bytes, peer).header), peer);
+  return decodeHeader(bytes, peer, parseRequest);
 }
 
 /** @throws MeshError `frame-malformed`, `version-unknown` */
 export function decodeDispatchReply(bytes: Uint8Array, peer: string): DispatchReplyFrame {
-  return unwrapParsed(parseReply(decodeFrame(bytes, peer).header), peer);
-}
-
-function unwrapParsed<T>(parsed: ParseResult<T>, peer: string): T {
-  if (parsed.success) return parsed.data;
-  throw new MeshError('frame-malformed', { peer, problem: parsed.problem });
+  return decodeHeader(bytes, peer, parseReply);
 }

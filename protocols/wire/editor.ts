@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { MeshError } from '../errors.ts';
 import { RunIdSchema } from '../work/run.ts';
+import { describeZodError } from '../zod-error.ts';
 import { decodeFrame, encodeFrame } from './frames.ts';
 
 /**
@@ -34,6 +35,6 @@ export function decodeEditorFrame(
 ): { readonly frame: EditorFrame; readonly bytes: Uint8Array } {
   const { header, parts } = decodeFrame(frame, peer);
   const parsed = EditorFrameSchema.safeParse(header);
-  if (!parsed.success) throw new MeshError('frame-malformed', { peer, problem: z.prettifyError(parsed.error) });
+  if (!parsed.success) throw new MeshError('frame-malformed', { peer, problem: describeZodError(parsed.error) });
   return { frame: parsed.data, bytes: parts[0] ?? new Uint8Array() };
 }

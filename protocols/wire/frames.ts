@@ -1,3 +1,4 @@
+import type { ParseResult } from '../compiled-parser.ts';
 import { errorMessage, MeshError } from '../errors.ts';
 import { LIMITS, OLDEST_WIRE_VERSION, WIRE_VERSION } from '../names.ts';
 
@@ -60,6 +61,16 @@ export function decodeFrame(bytes: Uint8Array, peer: string): Frame {
   }
   if (offset !== buffer.length) throw malformed('trailing bytes after the last part');
   return { version, header: parseHeader(buffer.subarray(start, start + headerLength), malformed), parts };
+}
+
+/**
+ * Decodes a frame without binary parts, and validates its header.
+ * @throws MeshError `frame-malformed`, `version-unknown`
+ */
+export function decodeHeader<T>(bytes: Uint8Array, peer: string, parse: (header: unknown) => ParseResult<T>): T {
+  const parsed = parse(decodeFrame(bytes, peer).header);
+  if (parsed.success) return parsed.data;
+  throw new MeshError('frame-malformed', { peer, problem: parsed.problem });
 }
 
 function parseHeader(bytes: Buffer, malformed: (problem: string) => MeshError): unknown {

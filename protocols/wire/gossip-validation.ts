@@ -1,3 +1,4 @@
+import { parseJson } from '../../lib/json.ts';
 import { createParser, type ParseResult } from '../compiled-parser.ts';
 import { LIMITS, TOPICS, type Topic, WIRE_VERSION } from '../names.ts';
 import { type Presence, PresenceSchema } from '../presence.ts';
@@ -28,7 +29,7 @@ export function validateGossip<T extends Topic>(
   bytes: Uint8Array,
 ): GossipVerdict<GossipMessages[T]> {
   if (bytes.length > LIMITS.gossipBytes) return { verdict: 'reject', reason: 'the message exceeds the size limit' };
-  const json = tryParseJson(bytes);
+  const json = parseJson(Buffer.from(bytes).toString('utf8'));
   if (json === undefined) return { verdict: 'reject', reason: 'the message is not JSON' };
   const version = readVersion(json);
   if (version === undefined) return { verdict: 'reject', reason: 'the message has no version' };
@@ -39,15 +40,6 @@ export function validateGossip<T extends Topic>(
     return { verdict: 'reject', reason: 'the card belongs to another peer' };
   }
   return { verdict: 'accept', message: parsed.data };
-}
-
-function tryParseJson(bytes: Uint8Array): unknown {
-  try {
-    return JSON.parse(Buffer.from(bytes).toString('utf8'));
-  } catch {
-    // The caller rejects the message.
-    return undefined;
-  }
 }
 
 function readVersion(json: unknown): number | undefined {

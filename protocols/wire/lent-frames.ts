@@ -1,9 +1,8 @@
 import * as z from 'zod';
-import { createParser, type ParseResult } from '../compiled-parser.ts';
-import { MeshError } from '../errors.ts';
+import { createParser } from '../compiled-parser.ts';
 import { PeerIdSchema } from '../ids.ts';
 import { type BorderReply, BorderReplySchema, BorderRequestSchema } from '../orgs/border.ts';
-import { decodeFrame, encodeFrame } from './frames.ts';
+import { decodeHeader, encodeFrame } from './frames.ts';
 
 /**
  * Frames on `/mindmesh/lent/1`, between nodes of one org: an offer of another org, and the reply of the node that
@@ -29,20 +28,15 @@ export function encodeLentFrame(frame: ForwardedOffer | CodeRequest | BorderRepl
 
 /** @throws MeshError `frame-malformed`, `version-unknown` */
 export function decodeForwardedOffer(bytes: Uint8Array, peer: string): ForwardedOffer {
-  return unwrapParsed(parseOffer(decodeFrame(bytes, peer).header), peer);
+  return decodeHeader(bytes, peer, parseOffer);
 }
 
 /** @throws MeshError `frame-malformed`, `version-unknown` */
 export function decodeCodeRequest(bytes: Uint8Array, peer: string): CodeRequest {
-  return unwrapParsed(parseCodeRequest(decodeFrame(bytes, peer).header), peer);
+  return decodeHeader(bytes, peer, parseCodeRequest);
 }
 
 /** @throws MeshError `frame-malformed`, `version-unknown` */
 export function decodeLentReply(bytes: Uint8Array, peer: string): BorderReply {
-  return unwrapParsed(parseReply(decodeFrame(bytes, peer).header), peer);
-}
-
-function unwrapParsed<T>(parsed: ParseResult<T>, peer: string): T {
-  if (parsed.success) return parsed.data;
-  throw new MeshError('frame-malformed', { peer, problem: parsed.problem });
+  return decodeHeader(bytes, peer, parseReply);
 }

@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { MeshError } from '../errors.ts';
+import { createParser } from '../compiled-parser.ts';
 import { CredentialSchema, SignedRevocationsSchema } from '../orgs/credential.ts';
-import { decodeFrame, encodeFrame } from './frames.ts';
+import { decodeHeader, encodeFrame } from './frames.ts';
 
 /**
  * Protocol by which a node requests the credential of another node of its org, where the org requires credentials. The
@@ -24,13 +24,13 @@ const MemberFrameSchema = z.discriminatedUnion('type', [
 ]);
 export type MemberFrame = z.infer<typeof MemberFrameSchema>;
 
+const parseFrame = createParser(MemberFrameSchema);
+
 export function encodeMemberFrame(frame: MemberFrame): Uint8Array {
   return encodeFrame(frame);
 }
 
 /** @throws MeshError `frame-malformed`, `version-unknown` */
 export function decodeMemberFrame(bytes: Uint8Array, peer: string): MemberFrame {
-  const parsed = MemberFrameSchema.safeParse(decodeFrame(bytes, peer).header);
-  if (parsed.success) return parsed.data;
-  throw new MeshError('frame-malformed', { peer, problem: z.prettifyError(parsed.error) });
+  return decodeHeader(bytes, peer, parseFrame);
 }

@@ -1,9 +1,8 @@
 import * as z from 'zod';
-import { createParser, type ParseResult } from '../compiled-parser.ts';
-import { MeshError } from '../errors.ts';
+import { createParser } from '../compiled-parser.ts';
 import { SignedRevocationsSchema } from '../orgs/credential.ts';
 import { EnrolmentReplySchema, EnrolmentRequestSchema } from '../orgs/enrolment.ts';
-import { decodeFrame, encodeFrame } from './frames.ts';
+import { decodeHeader, encodeFrame } from './frames.ts';
 
 /**
  * Frames on `/mindmesh/org/1`, between nodes of one org. A stream carries one request and its reply, and the requester
@@ -34,15 +33,10 @@ export function encodeOrgFrame(frame: OrgRequest | OrgReply): Uint8Array {
 
 /** @throws MeshError `frame-malformed`, `version-unknown` */
 export function decodeOrgRequest(bytes: Uint8Array, peer: string): OrgRequest {
-  return unwrapParsed(parseRequest(decodeFrame(bytes, peer).header), peer);
+  return decodeHeader(bytes, peer, parseRequest);
 }
 
 /** @throws MeshError `frame-malformed`, `version-unknown` */
 export function decodeOrgReply(bytes: Uint8Array, peer: string): OrgReply {
-  return unwrapParsed(parseReply(decodeFrame(bytes, peer).header), peer);
-}
-
-function unwrapParsed<T>(parsed: ParseResult<T>, peer: string): T {
-  if (parsed.success) return parsed.data;
-  throw new MeshError('frame-malformed', { peer, problem: parsed.problem });
+  return decodeHeader(bytes, peer, parseReply);
 }

@@ -1,9 +1,9 @@
 import * as z from 'zod';
 import { AccessRoleSchema } from '../api/access.ts';
 import { TokenNameSchema } from '../api/token.ts';
-import { MeshError } from '../errors.ts';
+import { createParser } from '../compiled-parser.ts';
 import { PeerIdSchema } from '../ids.ts';
-import { decodeFrame } from './frames.ts';
+import { decodeHeader } from './frames.ts';
 
 /** This many fit into one frame. */
 export const MAX_BROWSER_TOKENS = 1_500;
@@ -51,9 +51,9 @@ const SignInFrameSchema = z.discriminatedUnion('type', [
 ]);
 export type SignInFrame = z.infer<typeof SignInFrameSchema>;
 
+const parseFrame = createParser(SignInFrameSchema);
+
 /** @throws MeshError `frame-malformed`, `version-unknown` */
 export function decodeSignInFrame(bytes: Uint8Array, peer: string): SignInFrame {
-  const parsed = SignInFrameSchema.safeParse(decodeFrame(bytes, peer).header);
-  if (parsed.success) return parsed.data;
-  throw new MeshError('frame-malformed', { peer, problem: z.prettifyError(parsed.error) });
+  return decodeHeader(bytes, peer, parseFrame);
 }

@@ -1,6 +1,5 @@
 import { hasCode, MeshError } from '../../protocols/errors.ts';
 import type { Epoch, EventId, LogId, PeerId, Position } from '../../protocols/ids.ts';
-import { LIMITS } from '../../protocols/names.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
 import type { SignedHead } from '../../protocols/records/log-chain.ts';
 import type { DecodedRecord, MeshRecord } from '../../protocols/records/record.ts';
@@ -13,7 +12,7 @@ import type { BulkTables, TableOp } from '../ports/store/tables.ts';
 import type { Redact } from '../text/secrets/redact.ts';
 import { ArrivingEvents } from './log/arriving-events.ts';
 import { Backlog } from './log/backlog.ts';
-import { totalRecordBytes } from './log/check-batch.ts';
+import { BATCH_LIMITS, totalRecordBytes } from './log/check-batch.ts';
 import { CommitQueue } from './log/commit-group.ts';
 import { Floors } from './log/floors.ts';
 import { FlushRule } from './log/flush-rule.ts';
@@ -66,7 +65,6 @@ const DEFAULT_KEEP_MS = 7 * DAY_MS;
 /** Flushing this many blocks the log for about 10 ms. A larger buffer would save little. */
 const MAX_BUFFERED_ROWS = 4_096;
 const FLUSH_ITEM: CommitItem = { kind: 'note', ops: [], records: 0, bytes: 0 };
-const READ_LIMITS = { records: LIMITS.groupRecords, bytes: LIMITS.groupBytes };
 
 /** Holds every log that this node has, including its own, and the tables made from them (L1–L9). */
 export class Replica implements Journal {
@@ -338,7 +336,7 @@ export class Replica implements Journal {
 
   /** Reads the next synced batch of a log, at most one frame; undefined if there is none. */
   async readBatch(log: LogId, from: number): Promise<Batch | undefined> {
-    return from < this.lengthOf(log) ? this.#parts.disk.read(log, from, READ_LIMITS) : undefined;
+    return from < this.lengthOf(log) ? this.#parts.disk.read(log, from, BATCH_LIMITS) : undefined;
   }
 
   stats(): ReplicaStats {

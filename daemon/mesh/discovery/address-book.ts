@@ -1,4 +1,5 @@
 import { isIP } from 'node:net';
+import { BoundedMap } from '../../../lib/bounded-map.ts';
 import { computeDigest, type PeerId } from '../../../protocols/ids.ts';
 import { isNewer, type Presence, presenceIntervalMs } from '../../../protocols/presence.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
@@ -40,7 +41,7 @@ const SILENT_MEMBER_TTL_MS = 60 * 60_000;
 export class AddressBook {
   readonly #self: PeerId;
   readonly #parts: AddressBookParts;
-  readonly #entries = new Map<PeerId, MemberEntry>();
+  readonly #entries = new BoundedMap<PeerId, MemberEntry>(MAX_MEMBERS);
 
   constructor(options: { readonly self: PeerId }, parts: AddressBookParts) {
     this.#self = options.self;
@@ -59,11 +60,7 @@ export class AddressBook {
       heardAt: this.#parts.runtime.monotonic(),
       weight: previous?.weight ?? computeDigest([this.#self, peer], 16),
     };
-    // Deleted and set again, so that the map stays ordered by last presence.
-    this.#entries.delete(peer);
     this.#entries.set(peer, entry);
-    const [oldest] = this.#entries.keys();
-    if (this.#entries.size > MAX_MEMBERS && oldest !== undefined) this.#entries.delete(oldest);
     return entry.addresses.join() !== previous?.addresses.join();
   }
 

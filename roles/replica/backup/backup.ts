@@ -1,3 +1,4 @@
+import { sumBy } from '../../../lib/sum.ts';
 import {
   BACKUP_FORMAT,
   type BackupFile,
@@ -70,7 +71,7 @@ function sortHeads(heads: readonly SignedHead[]): SignedHead[] {
 }
 
 function sumLengths(heads: readonly SignedHead[]): number {
-  return heads.reduce((sum, { length }) => sum + length, 0);
+  return sumBy(heads, ({ length }) => length);
 }
 
 async function* streamLogFrames(head: SignedHead, disk: Disk): AsyncGenerator<Uint8Array> {

@@ -1,10 +1,10 @@
-import * as z from 'zod';
 import { type BackupBlob, BackupBlobSchema } from '../../../protocols/backup.ts';
 import { type BlobName, splitBlob } from '../../../protocols/blob.ts';
 import { computeBlobName } from '../../../protocols/blob-name.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
 import { encodeFrame, type Frame } from '../../../protocols/wire/frames.ts';
+import { describeZodError } from '../../../protocols/zod-error.ts';
 import type { BlobMetadata, BlobStore } from '../../ports/store/blobs.ts';
 
 /** A complete blob from a backup. */
@@ -41,7 +41,7 @@ export class BlobAssembler {
   /** Returns the blob if this is its last part. @throws MeshError `frame-malformed` if the part does not fit. */
   add({ header, parts }: Frame): BlobPiece | undefined {
     const parsed = BackupBlobSchema.safeParse(header);
-    if (!parsed.success) throw this.#malformed(z.prettifyError(parsed.error));
+    if (!parsed.success) throw this.#malformed(describeZodError(parsed.error));
     const { name, eventId, kind, at, index, count } = parsed.data;
     if (parts.length !== 1 || index !== this.#parts.length) throw this.#malformed(`a part of blob ${name} is missing`);
     // Copied, because the part is a view of a buffer that the next read overwrites.

@@ -2,7 +2,7 @@ import { type LogId, logKey } from '../../../protocols/ids.ts';
 import { LIMITS } from '../../../protocols/names.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { Batch, Disk } from '../../ports/store/disk.ts';
-import { totalRecordBytes } from './check-batch.ts';
+import { BATCH_LIMITS, totalRecordBytes } from './check-batch.ts';
 
 export interface BacklogParts {
   readonly disk: Pick<Disk, 'read'>;
@@ -20,7 +20,6 @@ const QUIET_MS = 20;
 const MAX_DEFER_MS = 10_000;
 /** A batch of at least this size is likely followed by more. */
 const BULK_BYTES = (LIMITS.groupBytes * 3) / 4;
-const READ_LIMITS = { records: LIMITS.groupRecords, bytes: LIMITS.groupBytes };
 
 interface DeferredLog {
   readonly log: LogId;
@@ -132,7 +131,7 @@ export class Backlog {
   /** Projects one batch of one log. Returns false if there is none. */
   async #step(deferred: DeferredLog): Promise<boolean> {
     if (this.#stopped) return false;
-    const batch = await this.#parts.disk.read(deferred.log, deferred.next, READ_LIMITS);
+    const batch = await this.#parts.disk.read(deferred.log, deferred.next, BATCH_LIMITS);
     if (batch !== undefined && batch.from === deferred.next) {
       await this.#parts.project(batch);
       deferred.next = batch.head.length;

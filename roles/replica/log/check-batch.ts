@@ -1,11 +1,15 @@
+import { sumBy } from '../../../lib/sum.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
 import { LIMITS } from '../../../protocols/names.ts';
 import type { Batch } from '../../ports/store/disk.ts';
 import { extendTip, isSameHash, type Tip } from './chain.ts';
 
+/** The largest batch. Two neighbouring heads of a log are never further apart, so one read reaches the next head. */
+export const BATCH_LIMITS = { records: LIMITS.groupRecords, bytes: LIMITS.groupBytes };
+
 export function totalRecordBytes(records: readonly Uint8Array[]): number {
-  return records.reduce((sum, record) => sum + record.length, 0);
+  return sumBy(records, (record) => record.length);
 }
 
 /**

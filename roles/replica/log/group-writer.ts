@@ -1,3 +1,4 @@
+import { sumBy } from '../../../lib/sum.ts';
 import { errorMessage } from '../../../protocols/errors.ts';
 import { LIMITS } from '../../../protocols/names.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
@@ -107,5 +108,5 @@ export class GroupWriter {
 }
 
 function sum(items: readonly CommitItem[], field: 'records' | 'bytes'): number {
-  return items.reduce((total, item) => total + item[field], 0);
+  return sumBy(items, (item) => item[field]);
 }

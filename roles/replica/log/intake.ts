@@ -1,14 +1,13 @@
 import { MeshError } from '../../../protocols/errors.ts';
 import type { LogId } from '../../../protocols/ids.ts';
 import { logKey, type PeerId } from '../../../protocols/ids.ts';
-import { LIMITS } from '../../../protocols/names.ts';
 import type { SignedHead } from '../../../protocols/records/log-chain.ts';
 import { decodeRecord } from '../../../protocols/records/record.ts';
 import type { Identity } from '../../ports/runtime.ts';
 import type { Batch, Disk } from '../../ports/store/disk.ts';
 import type { Backlog } from './backlog.ts';
 import { emptyTip, extendTip, isSameHash, isSignedByOrigin, type Tip } from './chain.ts';
-import { checkShape, fitBatch, totalRecordBytes } from './check-batch.ts';
+import { BATCH_LIMITS, checkShape, fitBatch, totalRecordBytes } from './check-batch.ts';
 import type { ReceivedItem } from './group.ts';
 import type { Heads } from './heads.ts';
 import type { OwnLog } from './own-log.ts';
@@ -31,9 +30,6 @@ export interface IntakeParts {
   readonly disk: Disk;
   readonly identity: Identity;
 }
-
-/** One read is enough: between two neighbouring heads lies one group or one batch. */
-const READ_LIMITS = { records: LIMITS.groupRecords, bytes: LIMITS.groupBytes };
 
 /** Admits records of other nodes (L3). Checks size, chain and signature, never the content. */
 export class Intake {
@@ -102,7 +98,7 @@ export class Intake {
 async function readChainHash(disk: Disk, log: LogId, length: number): Promise<Uint8Array | undefined> {
   const head = (await disk.headAt(log, length)) ?? emptyTip(log);
   if (head.length === length) return head.hash;
-  const batch = await disk.read(log, head.length, READ_LIMITS);
+  const batch = await disk.read(log, head.length, BATCH_LIMITS);
   if (batch === undefined || batch.head.length < length) return undefined;
   return extendTip(head, batch.records.slice(0, length - head.length)).hash;
 }

@@ -1,5 +1,4 @@
 import { comparePositions, type LogId, logKey, type Position } from '../../../protocols/ids.ts';
-import { LIMITS } from '../../../protocols/names.ts';
 import type { Disk } from '../../ports/store/disk.ts';
 import { type TableName, type TableOp, type Tables, tableKey } from '../../ports/store/tables.ts';
 import { Draft } from '../tables/draft.ts';
@@ -7,6 +6,7 @@ import { type Projection, put, remove, storedVersion } from '../tables/projectio
 import type { Projector } from '../tables/projector.ts';
 import { getRow, type Row, rangeRows } from '../tables/rows.ts';
 import { resetAuthorisation, Writers } from '../tables/writers.ts';
+import { BATCH_LIMITS } from './check-batch.ts';
 
 export interface RebuildParts {
   readonly disk: Disk;
@@ -18,7 +18,6 @@ export interface RebuildParts {
 
 /** Maximum rows deleted in one batch. */
 const WIPE_ROWS = 4_096;
-const READ_LIMITS = { records: LIMITS.groupRecords, bytes: LIMITS.groupBytes };
 
 /**
  * Brings every projection to the end of every log. Wipes and rebuilds projections of another version (L9). After a
@@ -89,7 +88,7 @@ async function catchUpLog(
   const seen: Row<'positions'> = getRow(tables, 'positions', tableKey(log.origin, log.epoch)) ?? {};
   let from = Math.max(floor, Math.min(...projector.projections.map(({ name }) => seen[name] ?? 0)));
   while (from < length) {
-    const batch = await disk.read(log, from, READ_LIMITS);
+    const batch = await disk.read(log, from, BATCH_LIMITS);
     if (batch === undefined) return;
     const draft = new Draft(tables);
     batch.records.forEach((bytes, i) => {

@@ -1,3 +1,4 @@
+import { sumBy } from '../../../lib/sum.ts';
 import { type Epoch, type LogId, logKey } from '../../../protocols/ids.ts';
 import type { Meter } from '../../ports/runtime.ts';
 import type { CommittedRecord } from '../../ports/store/journal.ts';
@@ -28,7 +29,7 @@ export function collectReplicaStats(parts: {
   return {
     epoch: parts.own.epoch,
     logs: states.filter(({ committed }) => committed.length > 0).length,
-    records: states.reduce((sum, { committed }) => sum + committed.length, 0),
+    records: sumBy(states, ({ committed }) => committed.length),
     own: parts.heads.get(parts.own)?.committed.length ?? 0,
     unreadable: readCount(parts.tables, COUNTERS.unreadable),
     refused: readCount(parts.tables, COUNTERS.refused),

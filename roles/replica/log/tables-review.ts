@@ -1,11 +1,11 @@
 import { logKey } from '../../../protocols/ids.ts';
-import { LIMITS } from '../../../protocols/names.ts';
 import type { SignedHead } from '../../../protocols/records/log-chain.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { BufferedRows } from '../tables/buffered-rows.ts';
 import { positionKey, put, remove } from '../tables/projection.ts';
 import { getRow } from '../tables/rows.ts';
 import { AUTHORISATION_ROW_KEY, type CredentialRequirement, type Writers } from '../tables/writers.ts';
+import { BATCH_LIMITS } from './check-batch.ts';
 import { type RebuildParts, rebuildProjections } from './rebuild.ts';
 
 export interface TablesReviewParts extends RebuildParts {
@@ -24,8 +24,6 @@ const POLL_MS = 100;
 interface AuthorisationState extends CredentialRequirement {
   readonly keys: string;
 }
-
-const READ_LIMITS = { records: LIMITS.groupRecords, bytes: LIMITS.groupBytes };
 
 /**
  * Corrects the tables when a node learns late which records are authorised (T2), for instance after a partition. Other
@@ -102,7 +100,7 @@ export class TablesReview {
   async #hasNewRefusal({ origin, epoch, length }: SignedHead, start: number): Promise<boolean> {
     const { disk, tables, writers } = this.#parts;
     for (let from = start; from < length; ) {
-      const batch = await disk.read({ origin, epoch }, from, READ_LIMITS);
+      const batch = await disk.read({ origin, epoch }, from, BATCH_LIMITS);
       if (batch === undefined) return false;
       const isNew = (bytes: Uint8Array, i: number) => {
         const position = { origin, epoch, seq: batch.from + i };

@@ -1,3 +1,4 @@
+import { sumBy } from '../../../lib/sum.ts';
 import type { EffectHistory, FactOf } from '../tables/event-history.ts';
 
 /** Returns the effects outside the mesh that the records about one slot describe. */
@@ -23,7 +24,7 @@ function foldEffect(intents: readonly FactOf<'intended'>[], reports: readonly Fa
     kind,
     target,
     intended: intents.toSorted(compareByTime).map(({ record, position }) => ({ by: position.origin, at: record.at })),
-    removed: reports.reduce((sum, { record }) => sum + record.removed, 0),
+    removed: sumBy(reports, ({ record }) => record.removed),
     ...(done && { done: { by: done.position.origin, at: done.record.at, ref: done.record.ref } }),
   };
   return [effect];

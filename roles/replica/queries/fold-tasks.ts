@@ -1,3 +1,4 @@
+import { sumBy } from '../../../lib/sum.ts';
 import { comparePositions, type Position, type SlotId } from '../../../protocols/ids.ts';
 import type { RecordType, SlotPlan } from '../../../protocols/records/record.ts';
 import {
@@ -25,7 +26,7 @@ export function countRetries(facts: readonly Fact[]): number {
   for (const { record } of filterByType(facts, 'retried')) {
     rounds.set(record.slot, Math.max(rounds.get(record.slot) ?? 0, record.round));
   }
-  return [...rounds.values()].reduce((sum, round) => sum + round, 0);
+  return sumBy([...rounds.values()], (round) => round);
 }
 
 /** Records about slots that the event's owner or an operator writes. They count from any node. */

@@ -1,3 +1,4 @@
+import { sumBy } from '../../../lib/sum.ts';
 import type { Position } from '../../../protocols/ids.ts';
 import type { Trial, TrialEnd, TrialFlaw } from '../../../protocols/records/trial-records.ts';
 import { type Fact, filterByType, isEnded, type Task } from '../tables/event-history.ts';
@@ -41,7 +42,7 @@ export async function loadTrialEnd(
     at,
     done,
     failed: tasks.filter(({ state }) => state !== 'superseded').length - done,
-    costNanoUsd: usages.reduce((sum, { costNanoUsd }) => sum + costNanoUsd, 0),
+    costNanoUsd: sumBy(usages, ({ costNanoUsd }) => costNanoUsd),
     ...(isUnpriced && { isUnpriced }),
     ...(flaw !== undefined && { flaw }),
   };

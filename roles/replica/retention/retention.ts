@@ -1,3 +1,4 @@
+import { sumBy } from '../../../lib/sum.ts';
 import { errorMessage } from '../../../protocols/errors.ts';
 import { type LogId, logKey, type PeerId, type Position } from '../../../protocols/ids.ts';
 import { LIMITS } from '../../../protocols/names.ts';
@@ -167,7 +168,8 @@ export class Retention {
     await expireReviews(cutoff, runtime.wall(), { tables, replica });
     const events = await expireEvents(cutoff, letters.events, { tables, replica });
     const expired = letters.expired.filter((eventId) => !isEventKnown(eventId, tables));
-    if (expired.length > 0) runtime.log.warn({ events: expired.length }, 'dead letters expired without being retried or dropped');
+    if (expired.length > 0)
+      runtime.log.warn({ events: expired.length }, 'dead letters expired without being retried or dropped');
     await expireDecisions(cutoff, { tables, replica });
     await expireAgents(cutoff, { tables, replica });
     await expireLessons(cutoff, { tables, replica });
@@ -235,7 +237,7 @@ export class Retention {
   async #cutLogs(cutoff: number, letters: ReadonlySet<string>): Promise<number> {
     const { replica, tables, lowestOf } = this.#parts;
     const logs = this.#listLogs().filter((log) => replica.isLogProjected(log) && !replica.isQuarantined(log));
-    const dropped = () => logs.reduce((sum, log) => sum + (replica.floorOf(log)?.length ?? 0), 0);
+    const dropped = () => sumBy(logs, (log) => replica.floorOf(log)?.length ?? 0);
     const before = dropped();
     const isShared = (copy: Position) => !replica.isQuarantined(copy) && copy.seq < lowestOf(copy);
     const prepareClassifier = async (stuck?: ReadonlySet<string>) => {
@@ -382,5 +384,5 @@ function cutCredentials({ origin, epoch }: LogId, floor: number, rows: RowReader
 }
 
 function countRecords(segments: readonly Segment[]): number {
-  return segments.reduce((sum, { entries }) => sum + entries.length, 0);
+  return sumBy(segments, ({ entries }) => entries.length);
 }

@@ -1,3 +1,4 @@
+import { exponentialBackoff, withEqualJitter } from '../../../lib/backoff.ts';
 import { errorMessage } from '../../../protocols/errors.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
 import { PROTOCOLS } from '../../../protocols/names.ts';
@@ -129,5 +130,5 @@ export function openReceiver(receiver: LogReceiver, mesh: Pick<Mesh, 'open'>, on
 
 /** Exponential backoff with equal jitter. */
 export function reconnectDelayMs(failures: number, random: number): number {
-  return Math.min(RETRY_CAP_MS, RETRY_BASE_MS * 2 ** Math.min(failures, 20)) * (0.5 + random / 2);
+  return withEqualJitter(exponentialBackoff(failures, RETRY_BASE_MS, RETRY_CAP_MS), random);
 }

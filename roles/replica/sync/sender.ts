@@ -1,3 +1,4 @@
+import { sumBy } from '../../../lib/sum.ts';
 import { errorMessage, MeshError } from '../../../protocols/errors.ts';
 import { type LogId, logKey, type PeerId } from '../../../protocols/ids.ts';
 import type { SignedHead } from '../../../protocols/records/log-chain.ts';
@@ -224,7 +225,7 @@ export class LogSender implements LinkHandler {
   get #isFull(): boolean {
     const { length } = this.#inFlight;
     if (!this.#answering) return length >= BATCHES_IN_FLIGHT;
-    return length >= this.#window || this.#inFlight.reduce((sum, bytes) => sum + bytes, 0) >= CATCH_UP_BYTES;
+    return length >= this.#window || sumBy(this.#inFlight, (bytes) => bytes) >= CATCH_UP_BYTES;
   }
 
   /**

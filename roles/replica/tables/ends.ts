@@ -1,3 +1,4 @@
+import { sumBy } from '../../../lib/sum.ts';
 import type { EventId, Position, SlotId } from '../../../protocols/ids.ts';
 import { type TableOp, tableKey } from '../../ports/store/tables.ts';
 import { isLowerPosition } from './events.ts';
@@ -66,7 +67,7 @@ function reopen({ record: { eventId, slot, round } }: EntryOf<'retried'>, rows: 
 }
 
 function sumRetries(rounds: Row<'reopened'> = {}): number {
-  return Object.values(rounds).reduce((sum, round) => sum + round, 0);
+  return sumBy(Object.values(rounds), (round) => round);
 }
 
 /** True if `a` knows of more retries or, with equally many, has the lower position. */

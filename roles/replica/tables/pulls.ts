@@ -1,6 +1,7 @@
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { compareText } from '../../../protocols/ids.ts';
 import { isBorrowedName } from '../../../protocols/orgs/lent-work.ts';
+import { parseIssueSubject } from '../../../protocols/repositories/subject-name.ts';
 import { isPullRequestChange } from '../../policy/forges/forges.ts';
 import { getHeadToReview, hasReviewableChange, type ReviewedHead } from '../../policy/review.ts';
 import { type TableOp, tableKey } from '../../ports/store/tables.ts';
@@ -26,11 +27,11 @@ export const PULLS: Projection = {
 
 /** Returns the part of a pull request's subject that names its repository. */
 export function getSubjectRepository(subject: string): string {
-  return subject.slice(0, subject.lastIndexOf('#'));
+  return parseIssueSubject(subject)?.repository ?? subject;
 }
 
 export function getSubjectNumber(subject: string): number {
-  return Number(subject.slice(subject.lastIndexOf('#') + 1));
+  return parseIssueSubject(subject)?.number ?? Number.NaN;
 }
 
 /** Pull requests of a repository that share a commit have adjacent keys. */
@@ -93,5 +94,5 @@ function merge(key: string, next: Row<'pull_commits'>, rows: RowReader): readonl
 }
 
 function isPullSubject({ subject }: MeshEvent): boolean {
-  return /#\d+$/.test(subject);
+  return parseIssueSubject(subject) !== undefined;
 }

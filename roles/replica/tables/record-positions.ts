@@ -1,3 +1,4 @@
+import { sumBy } from '../../../lib/sum.ts';
 import { compareText, type EventId, type LogId, type Position, type SlotId } from '../../../protocols/ids.ts';
 import type { MeshRecord, RecordType } from '../../../protocols/records/record.ts';
 import type { Tables } from '../../ports/store/tables.ts';
@@ -40,7 +41,7 @@ export function listRecordPositions(
 }
 
 export function countEventRecords(eventId: EventId, tables: Pick<Tables, 'get'>): number {
-  return Object.values(getRow(tables, 'facts', eventId) ?? {}).reduce((sum, { length }) => sum + length, 0);
+  return sumBy(Object.values(getRow(tables, 'facts', eventId) ?? {}), ({ length }) => length);
 }
 
 /** A reference to a record about an event, as the tables store it. */

@@ -158,7 +158,7 @@ export const ROWS = {
     payload: z.unknown(),
     created_at: at,
   }),
-  /** Additional fields of the action. */
+  /** Additional fields of the action, or `true` if they are unknown. */
   agent_actions_created_at: z.union([
     z.object({ eventId: EventIdSchema, slot: SlotIdSchema, actor: z.string() }),
     z.literal(true),
