@@ -1,10 +1,19 @@
 import { MeshError } from '../../protocols/errors.ts';
-import type { Migration } from './migration.ts';
-import { RECORDS_TO_SEGMENTS } from './records-to-segments.ts';
 import type { Database, Sublevels } from './tables.ts';
 
-/** Versions of the layout: 1 = one row for each record, 2 = one row for each commit group. */
-export const MIGRATIONS: readonly Migration[] = [RECORDS_TO_SEGMENTS];
+/**
+ * A change of the layout. It writes to new sublevels and syncs its last batch. Obsolete data is deleted one release
+ * later, so that the previous release can still be started.
+ */
+export interface Migration {
+  readonly from: number;
+  readonly to: number;
+  run(db: Database): Promise<void>;
+}
+
+/** Empty, because every release has the current layout. */
+export const MIGRATIONS: readonly Migration[] = [];
+/** Version of the layout. Version 1 had one row per record instead of one per commit group, and was never released. */
 export const SCHEMA = 2;
 
 export const SCHEMA_KEY = 'schema';
@@ -15,8 +24,8 @@ export interface MigrateParts {
 }
 
 /**
- * Migrates a store to the layout of this build and returns the steps taken.
- * @throws MeshError `store-newer`, `store-damaged`.
+ * Migrates a store to the current layout and returns the steps taken.
+ * @throws MeshError `store-newer`, `store-damaged`, `data-dir-unusable`.
  */
 export async function migrate(
   dir: string,
@@ -34,7 +43,8 @@ export async function migrate(
 }
 
 /**
- * Returns the steps from one version to another. @throws MeshError `store-newer`, `store-damaged` if a step is missing.
+ * Returns the steps from one version to another.
+ * @throws MeshError `store-newer`, or `data-dir-unusable` if a step is missing.
  */
 export function planMigrations(
   dir: string,
@@ -46,11 +56,17 @@ export function planMigrations(
   const steps: Migration[] = [];
   for (let version = found; version < target; version = steps.at(-1)?.to ?? target) {
     const step = migrations.find(({ from }) => from === version);
-    if (step === undefined)
-      throw new MeshError('store-damaged', { dir, problem: `there is no migration from schema ${version}` });
+    if (step === undefined) throw tooOldError(dir, found);
     steps.push(step);
   }
   return steps;
+}
+
+function tooOldError(dir: string, found: number): MeshError {
+  const problem = `the store has schema version ${found}, which this version of mindmesh can no longer migrate`;
+  const fix =
+    'Start release 17d5b54b once to migrate the store, or move the directory away: the node then fetches the logs from its peers.';
+  return new MeshError('data-dir-unusable', { dir, problem }, { fix });
 }
 
 /** Writes the version of a new store. A store with rows but without a version was not written by any release. */

@@ -34,7 +34,7 @@ export interface ReadOptions {
   readonly snapshot?: ReturnType<Database['snapshot']>;
 }
 
-export function openBytes(db: Database, name: string) {
+function openBytes(db: Database, name: string) {
   return db.sublevel<string, Buffer>(name, { valueEncoding: 'buffer' });
 }
 

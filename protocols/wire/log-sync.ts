@@ -13,9 +13,6 @@ export const BATCHES_IN_FLIGHT = 2;
  */
 export const CATCH_UP_WINDOW = 16;
 
-/** Largest window that older builds accept. */
-export const LEGACY_MAX_WINDOW = 6;
-
 /** Maximum size of these batches together, and so of what a node keeps in memory for each link. */
 export const CATCH_UP_BYTES = 4 * 1024 * 1024;
 
@@ -68,13 +65,8 @@ const HaveSchema = z.object({
    */
   except: z.array(PeerIdSchema).optional(),
   /**
-   * Batches that the receiver accepts before a `more` until it has caught up. Default `BATCHES_IN_FLIGHT`, the limit of
-   * older builds.
-   */
-  window: z.int().positive().max(LEGACY_MAX_WINDOW).optional(),
-  /**
-   * The same for builds that know this field. Older builds close the link of a receiver whose `window` is larger than
-   * their own.
+   * Batches that the receiver accepts before a `more` until it has caught up. Default `BATCHES_IN_FLIGHT`.
+   * compat: 17d5b54b also sends `window`, which is ignored. Do not reuse that name: releases reject values above 6.
    */
   batches: z.int().positive().optional(),
 });

@@ -32,6 +32,14 @@ const QUESTIONS =
   'Nobody could ask a general. An older node would route a question to generals that take it for a webhook, so it must not read one; no such subject or task is given to it.';
 
 export const CORRECTIONS: readonly Correction[] = [
+  {
+    change: 'logs: schemasOpened: no longer 1',
+    because: 'Every release writes layout 2, and migrates a store of layout 1 when it opens it.',
+  },
+  {
+    change: 'frames: log(have).window: removed',
+    because: 'Every release sends `batches` too, prefers it to `window`, and accepts a frame without `window`.',
+  },
   { change: 'parts: kind: may be question, which older nodes refuse', because: QUESTIONS },
   { change: 'records: asked: is new, and older nodes cannot read it', because: QUESTIONS },
   {

@@ -160,7 +160,7 @@ export class LogSender implements LinkHandler {
   }
 
   /** Moves the cursors to what the receiver has, forwards or back. */
-  #resetCursors({ logs, except, window = BATCHES_IN_FLIGHT, batches = window }: Have): void {
+  #resetCursors({ logs, except, batches = BATCHES_IN_FLIGHT }: Have): void {
     const ends = new Map(logs.map(([origin, epoch, length, hash]) => [logKey({ origin, epoch }), { length, hash }]));
     this.#due.clear();
     this.#floors.clear();

@@ -5,8 +5,7 @@ import { join } from 'node:path';
 import { after, describe, test } from 'node:test';
 import { Level } from 'level';
 import { openStore, type Store } from '../../../../daemon/store/level.ts';
-import type { Migration } from '../../../../daemon/store/migration.ts';
-import { migrate, planMigrations, SCHEMA } from '../../../../daemon/store/migrations.ts';
+import { type Migration, migrate, planMigrations, SCHEMA } from '../../../../daemon/store/migrations.ts';
 import { type Database, openSublevels, SUBLEVELS } from '../../../../daemon/store/tables.ts';
 import { hasCode, type MeshError } from '../../../../protocols/errors.ts';
 import { silentLogger } from '../../../fakes/runtime-lite.ts';
@@ -137,6 +136,21 @@ describe('store / schema', () => {
     await again.db.close();
   });
 
+  test('refuses a store of layout 1 with a fix, and leaves it unchanged', async () => {
+    const dir = await tempDir();
+    const { db, sublevels } = await openDatabase(dir);
+    await sublevels.meta.put('schema', 1);
+    await db.close();
+    await assert.rejects(open(dir), {
+      code: 'data-dir-unusable',
+      message: /schema version 1/,
+      fix: /Start release 17d5b54b once/,
+    });
+    const again = await openDatabase(dir);
+    assert.equal(again.sublevels.meta.getSync('schema'), 1);
+    await again.db.close();
+  });
+
   test('refuses a database that is not a store', async () => {
     const dir = await tempDir();
     const { db } = await openDatabase(dir);
@@ -159,7 +173,7 @@ describe('store / schema', () => {
       ],
     },
     { id: 'from a later build', found: 4, target: 3, plan: 'store-newer' },
-    { id: 'a step is missing', found: 0, target: 3, plan: 'store-damaged' },
+    { id: 'a step is missing', found: 0, target: 3, plan: 'data-dir-unusable' },
   ];
   for (const { id, found, target, plan } of plans) {
     test(`plans migrations: ${id}`, () => {

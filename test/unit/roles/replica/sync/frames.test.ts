@@ -25,6 +25,11 @@ describe('replica / log frames', () => {
     assert.deepEqual(before.parse(decodeFrame(encodeMore(STORED), WRITER).header), { type: 'more' });
   });
 
+  test('ignores the `window` that releases send beside `batches`', () => {
+    const have = { type: 'have', logs: [], batches: 16 };
+    assert.deepEqual(decodeLogFrame(encodeFrame({ ...have, window: 6 }), WRITER), { type: 'have', have });
+  });
+
   test('a list of more logs than a frame holds leaves out the shortest', () => {
     const logs = Array.from({ length: 13_000 }, (_, i): Have['logs'][number] => {
       return [WRITER, epochNumber(i), i % 2 === 0 ? 1_000_000 : 1, 'f'.repeat(16)];

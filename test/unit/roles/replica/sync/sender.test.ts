@@ -196,7 +196,7 @@ describe('replica / log writer', () => {
 
   test('a reader may ask for more batches at once until it has caught up, then two', async () => {
     const { writer, sent, commit } = setUp(new Map([[A, 5]]), { answers: false });
-    writer.frame(encodeHave({ type: 'have', logs: [], window: 4 }));
+    writer.frame(encodeHave({ type: 'have', logs: [], batches: 4 }));
     await settled();
     assert.deepEqual(sent, ['a 0-2', 'a 2-4', 'a 4-5', 'caught-up']);
     await commit(A, 6);
