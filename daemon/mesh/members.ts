@@ -36,7 +36,8 @@ const FRAME_LIMITS = { frameBytes: MEMBER_FRAME_BYTES, bufferedBytes: 4 * MEMBER
 /** The same refusal by several peers is logged once in this time. Refused nodes redial much sooner. */
 const LOG_THROTTLE_MS = 60_000;
 const NO_CREDENTIAL = 'the node presented no credential';
-const REVOKED_FIX = 'Run `mindmesh org nodes` on an issuer. If it lists this node as revoked, stop the node: a new credential will not help.';
+const REVOKED_FIX =
+  'Run `mindmesh org nodes` on an issuer. If it lists this node as revoked, stop the node: a new credential will not help.';
 
 /**
  * Disconnects revoked nodes. Requests a credential from each node that needs one, and disconnects those without a valid
@@ -182,7 +183,7 @@ export class Members {
     const link = new StreamLink({ peer, limits: FRAME_LIMITS }, { stream, log: runtime.log });
     link.attach({ frame: (bytes) => this.#handleRefusal(decodeMemberFrame(bytes, peer), peer), closed: () => {} });
     const own = check?.own();
-    link.send(encodeMemberFrame({ type: 'shown', ...(own && { credential: own }) })).catch((error: unknown) => {
+    link.send(encodeMemberFrame({ type: 'shown', credential: own })).catch((error: unknown) => {
       runtime.log.debug({ peer, problem: errorMessage(error) }, 'cannot send the credential');
     });
   }
@@ -192,7 +193,8 @@ export class Members {
     const { check, runtime } = this.#parts;
     if (frame.type !== 'refused' || check?.revocationOf(sender) !== undefined) return;
     if (frame.revocation !== undefined) {
-      const warn = (error: unknown) => runtime.log.warn({ problem: errorMessage(error) }, 'cannot store the revocation');
+      const warn = (error: unknown) =>
+        runtime.log.warn({ problem: errorMessage(error) }, 'cannot store the revocation');
       check?.learn(frame.revocation).catch(warn);
     }
     // A node without its org's keys cannot verify the list, so it only reports the peer's reason.

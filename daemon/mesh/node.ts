@@ -305,10 +305,10 @@ class Libp2pNode implements MeshNode {
         peer,
         connected: this.#connections.isAdmitted(peer),
         since: this.#changedAt.get(peer) ?? this.#startedAt ?? 0,
-        ...(address === undefined ? {} : { address }),
-        ...(connection?.rtt === undefined ? {} : { rttMs: connection.rtt }),
-        ...(problem === undefined ? {} : { problem }),
-        ...(unreachedSince === undefined ? {} : { unreachedSince }),
+        address,
+        rttMs: connection?.rtt,
+        problem,
+        unreachedSince,
       };
     });
   }

@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { omitUndefined } from '../../lib/omit-undefined.ts';
 import { errorMessage } from '../../protocols/errors.ts';
 import type { EventId, PeerId } from '../../protocols/ids.ts';
 import { type GeneralLoad, type Health, NODE_LEVEL, type NodeCard } from '../../protocols/presence.ts';
@@ -273,7 +274,8 @@ async function prepareDiskSpace({ node }: Config, { log }: Runtime): Promise<{ b
     .read()
     .catch(() => undefined);
   if (node.ballast === 0 || (space && shouldReleaseBallast(space.freeBytes, ballast))) {
-    if (await ballast.isHeld()) log.warn({ ...space, releasedBytes: ballast.bytes }, 'released the disk space reserve (node.ballast)');
+    if (await ballast.isHeld())
+      log.warn({ ...space, releasedBytes: ballast.bytes }, 'released the disk space reserve (node.ballast)');
     await ballast.release();
   }
   return { ballast, dir };
@@ -382,7 +384,7 @@ async function buildCard(
     models: offers.length > 0 ? listModelIds(config.model) : [],
     level: NODE_LEVEL,
     version,
-    ...(commit !== undefined && { commit }),
+    ...omitUndefined({ commit }),
   };
 }
 

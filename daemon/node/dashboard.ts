@@ -42,7 +42,7 @@ export class Dashboard {
     if (dashboard.port !== 0 && dashboard.port === orchestrator.port) return undefined;
     const certificate = this.#certificate();
     this.#port = new DashboardPort(
-      { address: { host, port: dashboard.port }, ...(certificate && { certificate }) },
+      { address: { host, port: dashboard.port }, certificate },
       { upstream: behind, runtime: this.#core.runtime },
     );
     return this.#port;

@@ -50,10 +50,15 @@ export async function composeServers(
   const { config } = loaded;
   const { card, replica, store, roster, runtime, openCount } = core;
   const parts = { journal: replica, tables: store.tables, roster, runtime, openEvents: () => openCount.value };
-  const orchestrator = roles.orchestrator && { orchestrator: roles.orchestrator };
-  const inspect = roles.runs && { inspect: roles.runs.inspect };
-  const others = roles.partnerServices && { awaitedPartner: roles.partnerServices.awaitedPartner };
-  const queries = new Queries({ self: card.peer }, { ...parts, ...orchestrator, ...inspect, ...others });
+  const queries = new Queries(
+    { self: card.peer },
+    {
+      ...parts,
+      orchestrator: roles.orchestrator,
+      inspect: roles.runs?.inspect,
+      awaitedPartner: roles.partnerServices?.awaitedPartner,
+    },
+  );
   registerGauges(core, roles, queries);
   const access = await composeAccess(config, core);
   const { token, tokens } = access;
@@ -70,7 +75,7 @@ export async function composeServers(
     const routes = [opsRoutes(role, ops), operator, ...own];
     const server = new HttpServer(
       { surface: role, address: { host: config.http.host, port: config.http[role].port }, version: card.version },
-      { routes, authenticate, log: runtime.log, meter: core.metrics, redact: core.redact, ...(front && { front }) },
+      { routes, authenticate, log: runtime.log, meter: core.metrics, redact: core.redact, front },
     );
     servers.set(role, server);
     return server;

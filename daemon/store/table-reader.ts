@@ -1,3 +1,4 @@
+import { omitUndefined } from '../../lib/omit-undefined.ts';
 import {
   type BulkTables,
   compareKeys,
@@ -56,7 +57,7 @@ export class LevelTables implements BulkTables {
       ...this.#options,
       ...(after !== undefined && compareKeys(after, prefix) >= 0 ? { gt: after } : { gte: prefix }),
       ...(prefix !== '' && { lt: prefixUpperBound(prefix) }),
-      ...(limit !== undefined && { limit }),
+      ...omitUndefined({ limit }),
     };
     try {
       return await this.#sublevels.table(table).iterator(bounds).all();

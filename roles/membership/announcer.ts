@@ -152,10 +152,10 @@ export class Announcer {
       ready: this.#wasReady && !this.#isWithdrawn,
       draining: this.#draining,
       load: [...load],
-      ...(partners && { partners }),
-      ...(revoked !== undefined && { revoked }),
+      partners,
+      revoked,
       ...this.#parts.whereabouts?.(),
-      ...(health && { health }),
+      health,
     };
   }
 

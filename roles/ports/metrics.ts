@@ -39,7 +39,9 @@ export const METRICS = {
   mindmesh_polls_total: counter('Polls of a repository, by outcome.', 'outcome'),
   mindmesh_sweeps_total: counter('Sweeps of GitHub’s list of recent deliveries, by outcome.', 'outcome'),
   mindmesh_sweep_redeliveries_total: counter('Redeliveries requested from GitHub, by outcome.', 'outcome'),
-  mindmesh_sweep_missing_events: gauge('Events that GitHub sent but that are missing from the log, as of the last sweep.'),
+  mindmesh_sweep_missing_events: gauge(
+    'Events that GitHub sent but that are missing from the log, as of the last sweep.',
+  ),
   // disk space and overload (I4, L8)
   mindmesh_disk_free_bytes: gauge('Free space on the disk of the data directory.'),
   mindmesh_store_bytes: gauge('Size of the store.'),
@@ -76,7 +78,10 @@ export const METRICS = {
   mindmesh_replication_refused_total: counter('Batches of records rejected, by error code.', 'code'),
   // other orgs
   mindmesh_border_connections: gauge('Open connections with nodes of other orgs.', 'org'),
-  mindmesh_border_refused_total: counter('Connections with nodes of other orgs that were rejected or closed.', 'reason'),
+  mindmesh_border_refused_total: counter(
+    'Connections with nodes of other orgs that were rejected or closed.',
+    'reason',
+  ),
   mindmesh_border_requests_total: counter(
     'Requests between orgs, by direction (in, out) and outcome.',
     'org',
@@ -101,7 +106,11 @@ export const METRICS = {
   mindmesh_effects_total: counter('Effects outside the mesh attempted by this node, by outcome.', 'kind', 'outcome'),
   mindmesh_effects_surplus_total: counter('Duplicate effects that were removed.', 'kind'),
   // the model
-  mindmesh_model_calls_total: counter('Model turns, including retries of invalid output, by outcome.', 'provider', 'outcome'),
+  mindmesh_model_calls_total: counter(
+    'Model turns, including retries of invalid output, by outcome.',
+    'provider',
+    'outcome',
+  ),
   mindmesh_model_call_duration_seconds: histogram('Duration of one model turn.', undefined, 'provider'),
   mindmesh_model_tokens_total: counter('Tokens used, as reported by the provider.', 'provider', 'kind'),
   mindmesh_model_cost_usd_total: counter('US dollars spent, at the configured prices.', 'provider'),
@@ -149,5 +158,5 @@ function gauge<const L extends readonly string[]>(help: string, ...labels: L) {
 }
 
 function histogram<const L extends readonly string[]>(help: string, buckets?: readonly number[], ...labels: L) {
-  return { kind: 'histogram', help, labels, ...(buckets && { buckets }) } as const;
+  return { kind: 'histogram', help, labels, buckets } as const;
 }

@@ -35,12 +35,13 @@ export function describeCredential(
   const isLive = roster.members().some(({ peer, live }) => live && peer === card.peer);
   const isExpired = isLive && rights !== undefined && rights.expiresAt < runtime.wall();
   const problem =
-    findRevocationProblem(core, card.peer) ?? (isExpired ? 'the credential has expired' : findCredentialGap(card, rights));
+    findRevocationProblem(core, card.peer) ??
+    (isExpired ? 'the credential has expired' : findCredentialGap(card, rights));
   return {
     ...(rights && { id: rights.id, endsAt: rights.expiresAt }),
     ...(rights?.roles.includes('issuer') && { issues: true }),
     ...(replica.writers.requirement && { required: true }),
-    ...(problem !== undefined && { problem }),
+    problem,
   };
 }
 
@@ -83,7 +84,8 @@ export function findOwnCredentialGap(core: Core): { readonly message: string; re
   const { replica, card } = core;
   const problem = replica.writers.requirement && describeCredential(core, card)?.problem;
   if (problem === undefined) return undefined;
-  const fix = 'Get a credential that covers the roles and generals of this node. Run `mindmesh org nodes` for the steps.';
+  const fix =
+    'Get a credential that covers the roles and generals of this node. Run `mindmesh org nodes` for the steps.';
   return { message: `this node has no valid credential for its work: ${problem}`, fix };
 }
 
@@ -123,7 +125,9 @@ export function createRequireCredentialsStep({ org }: Config, core: Core): Lifec
   };
   const watch = () => {
     check()
-      .catch((error: unknown) => runtime.log.warn({ problem: errorMessage(error) }, 'cannot apply org.requireCredentials'))
+      .catch((error: unknown) =>
+        runtime.log.warn({ problem: errorMessage(error) }, 'cannot apply org.requireCredentials'),
+      )
       .finally(() => {
         cancel = runtime.after(CHECK_INTERVAL_MS, watch, 'poll');
       });

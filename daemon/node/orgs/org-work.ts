@@ -128,7 +128,7 @@ export function composeOrgWork(core: OrgWorkCore, parts: OrgWorkParts): OrgWork 
           pauses,
           readsDiffs,
           redact: core.redact,
-          ...(core.blobs && { blobs: core.blobs }),
+          blobs: core.blobs,
         },
       );
       handlers.set(offered.name, toAgentHandler(workflow));
@@ -187,7 +187,8 @@ function servePartners(core: OrgWorkCore, parts: OrgWorkParts, store: (event: Me
   const codeFor = async (org: string, task: string) => {
     const reply = await grantSharedCode(org, task, { ...logs, policy, access: parts.repository });
     // The partner receives the same reason, but only this org can fix it.
-    if (reply.type === 'refused') runtime.log.warn({ org, task, reason: reply.reason }, 'denied the request of a partner org for source code');
+    if (reply.type === 'refused')
+      runtime.log.warn({ org, task, reason: reply.reason }, 'denied the request of a partner org for source code');
     return reply;
   };
   const answering = new BorderHandler(
@@ -199,7 +200,7 @@ function servePartners(core: OrgWorkCore, parts: OrgWorkParts, store: (event: Me
       credentials,
       generals,
       store,
-      ...(texts && { texts }),
+      texts,
       ...(texts && {
         loadPatch: async (event, slot) => (await loadLentRunEnd(event, slot, { ...logs, blobs, texts }))?.patch,
       }),

@@ -1,3 +1,4 @@
+import { omitUndefined } from '../../../lib/omit-undefined.ts';
 import type { EventData, MeshEvent } from '../../../protocols/events/event.ts';
 import type { MeshRecord, RecordType } from '../../../protocols/records/record.ts';
 import type { Result } from '../../../protocols/work/result.ts';
@@ -71,8 +72,7 @@ function restoreSignedFields({ result, ...record }: DoneRecord, { sealed, sealed
     ...record,
     result: {
       ...result,
-      ...(sealed !== undefined && { sealed }),
-      ...(sealedWith !== undefined && { sealedWith }),
+      ...omitUndefined({ sealed, sealedWith }),
       ...(result.lentBy && proof && { lentBy: { ...result.lentBy, proof } }),
     },
   };

@@ -71,7 +71,7 @@ async function clearTable(
   { disk, tables }: Pick<RebuildParts, 'disk' | 'tables'>,
 ): Promise<void> {
   for (let after: string | undefined; ; ) {
-    const rows = await tables.range(table, { limit: WIPE_ROWS, ...(after !== undefined && { after }) });
+    const rows = await tables.range(table, { limit: WIPE_ROWS, after });
     const last = rows.at(-1);
     if (last === undefined) return;
     [after] = last;

@@ -57,7 +57,7 @@ function foldTask(facts: readonly Fact[], revisions: readonly SlotPlan[]): Task 
   return {
     slot: plan.slot,
     general: plan.general,
-    ...(plan.cluster !== undefined && { cluster: plan.cluster }),
+    cluster: plan.cluster,
     plan,
     ...parts,
     state: deriveTaskState(parts),
@@ -93,7 +93,7 @@ export function findExecutionStarts(slotFacts: readonly Fact[]): ExecutionStart[
     ({ position, record: { attempt, at } }) => {
       if (attempt === undefined) return [];
       const returnedAt = handBacks.find((each) => isLaterFromSameNode(each.position, position))?.record.at;
-      return [{ position, attempt, at, ...(returnedAt !== undefined && { returnedAt }) }];
+      return [{ position, attempt, at, returnedAt }];
     },
   );
 }
@@ -108,29 +108,14 @@ function foldAttempts(slotFacts: readonly Fact[]): Attempt[] {
       const failure = failures.find((f) => f.position.origin === position.origin && f.record.attempt === attempt);
       const handBackFailure = returnedAt === undefined ? undefined : { at: returnedAt, ...HANDED_BACK_FAILURE };
       const failed = failure ? toAttemptFailure(failure.record) : handBackFailure;
-      return { number: attempt, by: position.origin, startedAt: at, ...(failed && { failed }) };
+      return { number: attempt, by: position.origin, startedAt: at, failed };
     })
     .sort((a, b) => a.number - b.number || a.startedAt - b.startedAt);
 }
 
-function toAttemptFailure({
-  at,
-  code,
-  message,
-  fix,
-  final,
-  notBefore,
-  away,
-}: FactOf<'failed'>['record']): NonNullable<Attempt['failed']> {
-  return {
-    at,
-    code,
-    message,
-    ...(fix !== undefined && { fix }),
-    ...(final !== undefined && { final }),
-    ...(notBefore !== undefined && { notBefore }),
-    ...(away !== undefined && { away }),
-  };
+function toAttemptFailure(record: FactOf<'failed'>['record']): NonNullable<Attempt['failed']> {
+  const { at, code, message, fix, final, notBefore, away } = record;
+  return { at, code, message, fix, final, notBefore, away };
 }
 
 /**

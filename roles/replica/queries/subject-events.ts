@@ -42,7 +42,7 @@ const PAGE_SIZE = 512;
 /** Yields the rows of all events, newest first, reading pages as needed. */
 export async function* iterateNewestEvents(tables: Tables): AsyncGenerator<Row<'events'>> {
   for (let after: string | undefined; ; ) {
-    const rows = await rangeRows(tables, 'events', { ...(after !== undefined && { after }), limit: PAGE_SIZE });
+    const rows = await rangeRows(tables, 'events', { after, limit: PAGE_SIZE });
     for (const [, row] of rows) yield row;
     after = rows.at(-1)?.[0];
     if (after === undefined) return;

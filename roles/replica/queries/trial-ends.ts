@@ -1,3 +1,4 @@
+import { omitUndefined } from '../../../lib/omit-undefined.ts';
 import { sumBy } from '../../../lib/sum.ts';
 import type { Position } from '../../../protocols/ids.ts';
 import type { Trial, TrialEnd, TrialFlaw } from '../../../protocols/records/trial-records.ts';
@@ -44,7 +45,7 @@ export async function loadTrialEnd(
     failed: tasks.filter(({ state }) => state !== 'superseded').length - done,
     costNanoUsd: sumBy(usages, ({ costNanoUsd }) => costNanoUsd),
     ...(isUnpriced && { isUnpriced }),
-    ...(flaw !== undefined && { flaw }),
+    ...omitUndefined({ flaw }),
   };
 }
 

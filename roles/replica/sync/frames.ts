@@ -44,7 +44,7 @@ export function encodeHave(have: Have): Uint8Array {
 
 /** @param parts the partitions whose open logs are requested. Default: every log. */
 export function encodeList(parts?: readonly number[]): Uint8Array {
-  return encodeFrame({ type: 'list', ...(parts && { parts }) });
+  return encodeFrame({ type: 'list', parts });
 }
 
 export function encodeCaughtUp(): Uint8Array {
@@ -89,7 +89,7 @@ export function decodeLogFrame(bytes: Uint8Array, peer: PeerId): LogMessage {
     case 'batch':
       return { type: 'batch', batch: decodeBatch(frame, parts, peer) };
     case 'floor':
-      return { type: 'floor', head: decodeHead(frame, parts, peer), ...(frame.kept && { kept: frame.kept }) };
+      return { type: 'floor', head: decodeHead(frame, parts, peer), kept: frame.kept };
   }
 }
 

@@ -1,3 +1,4 @@
+import { omitUndefined } from '../../../lib/omit-undefined.ts';
 import { compareText } from '../../../protocols/ids.ts';
 import { sortable, type TableName, type TableOp, tableKey } from '../../ports/store/tables.ts';
 import { isNewerRecord, isRowCut } from './nodes.ts';
@@ -42,7 +43,7 @@ function projectConversation(entry: EntryOf<'conversation'>, rows: RowReader): r
     createdAt,
     at,
   } = entry.record;
-  const metaOp = putRowMeta('conversations', id, entry, rows, { textHash, ...(code !== undefined && { code }) });
+  const metaOp = putRowMeta('conversations', id, entry, rows, { textHash, ...omitUndefined({ code }) });
   if (metaOp === undefined) return [];
   const before = rows.get('conversations', id);
   const row: Row<'conversations'> = {

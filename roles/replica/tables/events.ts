@@ -1,3 +1,4 @@
+import { omitUndefined } from '../../../lib/omit-undefined.ts';
 import { comparePositions, type Position } from '../../../protocols/ids.ts';
 import type { RecordType } from '../../../protocols/records/record.ts';
 import type { Tables } from '../../ports/store/tables.ts';
@@ -114,8 +115,7 @@ function toEventRow({ event, at, mac, act }: EntryOf<'event'>['record'], { origi
     repository,
     actor,
     by: origin,
-    ...(mac !== undefined && { mac }),
-    ...(act !== undefined && { act }),
+    ...omitUndefined({ mac, act }),
   };
 }
 

@@ -1,3 +1,4 @@
+import { omitUndefined } from '../../../lib/omit-undefined.ts';
 import { comparePositions, type Position } from '../../../protocols/ids.ts';
 import { type TableOp, tableKey } from '../../ports/store/tables.ts';
 import { byType, type EntryOf, type Projection, put, type RowReader } from './projection.ts';
@@ -46,7 +47,7 @@ function projectCard({ record, position }: EntryOf<'card'>, rows: RowReader): re
   const key = codeKey ?? known?.codeKey;
   const row = isLatest ? { ...position, at, card } : known;
   const hasChanged = isLatest || key !== known.codeKey;
-  return hasChanged ? [put('cards', card.peer, { ...row, ...(key !== undefined && { codeKey: key }) })] : [];
+  return hasChanged ? [put('cards', card.peer, { ...row, ...omitUndefined({ codeKey: key }) })] : [];
 }
 
 function projectCredential({ record, position }: EntryOf<'card'>, rows: RowReader): readonly TableOp[] {

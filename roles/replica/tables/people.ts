@@ -1,3 +1,4 @@
+import { omitUndefined } from '../../../lib/omit-undefined.ts';
 import { comparePositions, compareText, type EventId } from '../../../protocols/ids.ts';
 import { type TableOp, tableKey } from '../../ports/store/tables.ts';
 import { isNewerRecord, isRowCut, isValidTime } from './nodes.ts';
@@ -24,12 +25,7 @@ export const APPROVALS: Projection = {
         verdict,
         by,
         via,
-        ...(eventId !== undefined && { eventId }),
-        ...(reason !== undefined && { reason }),
-        ...(early && { early }),
-        ...(lapsed && { lapsed }),
-        ...(plan !== undefined && { plan }),
-        ...(round !== undefined && { round }),
+        ...omitUndefined({ eventId, reason, early, lapsed, plan, round }),
       };
       const latest = isNewerRecord(position, at, known) ? row : known;
       if (latest === undefined || (latest === known && counted === known.counted)) return [];

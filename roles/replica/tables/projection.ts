@@ -79,6 +79,7 @@ export function byType(handlers: ProjectionHandlers): ProjectFn {
   return Object.assign(project, { types: Object.keys(handlers) });
 }
 
+/** Readers get this very object until it is flushed, so omit undefined properties as JSON does. */
 export function put<T extends TableName>(table: T, key: string, value: Row<T>): TableOp {
   return { table, key, value };
 }

@@ -1,3 +1,4 @@
+import { omitUndefined } from '../../../lib/omit-undefined.ts';
 import { isAtLeast } from '../../../protocols/events/event-constants.ts';
 import { compareText, type EventId, type SlotId } from '../../../protocols/ids.ts';
 import { isWish, type Result } from '../../../protocols/work/result.ts';
@@ -53,7 +54,7 @@ function describeResult({ review, leftOut, incomplete, answer, cluster }: Result
   if (review === undefined && cause === undefined && !isSerious) return undefined;
   return {
     outcome: cause === undefined ? 'complete' : 'incomplete',
-    ...(cause !== undefined && { cause }),
+    ...omitUndefined({ cause }),
     cluster,
     ...(review && { head: review.head }),
     ...(review?.base && { base: review.base.ref }),

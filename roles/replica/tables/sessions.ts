@@ -1,3 +1,4 @@
+import { omitUndefined } from '../../../lib/omit-undefined.ts';
 import { comparePositions } from '../../../protocols/ids.ts';
 import { type TableOp, tableKey } from '../../ports/store/tables.ts';
 import { byType, type EntryOf, type Projection, put, type RowReader, remove } from './projection.ts';
@@ -18,7 +19,7 @@ function projectCheckpoint({ record, position }: EntryOf<'session'>, rows: RowRe
   const { at, sessionId, eventId, slot, general, subject, attempt, step, turn, resumed, stateRef } = record;
   const key = tableKey(eventId, slot);
   if ((rows.get('sessionEnds', key) ?? 0) >= attempt) return [];
-  const progress = { attempt, step, turn, resumed, ...(stateRef !== undefined && { stateRef }) };
+  const progress = { attempt, step, turn, resumed, ...omitUndefined({ stateRef }) };
   const row = { ...position, at, sessionId, eventId, slot, general, subject, ...progress };
   return isLater(row, rows.get('sessions', key)) ? [put('sessions', key, row)] : [];
 }
