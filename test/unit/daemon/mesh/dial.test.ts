@@ -26,7 +26,7 @@ test('mesh / call / does not dial an announced name that resolves to an address 
   });
   await assert.rejects(
     call,
-    (error) => hasCode(error, 'peer-unreachable') && /can be reached from here/.test(error.message),
+    (error) => hasCode(error, 'peer-unreachable') && /addresses is reachable/.test(error.message),
   );
 });
 

@@ -154,7 +154,7 @@ describe('mesh / overlay / trouble', () => {
     let status = 401;
     const { port } = await listening((_request, response) => response.writeHead(status).end('{}'), 0);
     const headscale = new Headscale(`http://127.0.0.1:${port}`, () => 'key');
-    await assert.rejects(headscale.machines(), /API key is refused: .*headscale apikeys create/);
+    await assert.rejects(headscale.machines(), /rejected the API key: .*headscale apikeys create/);
     status = 200;
     await assert.rejects(headscale.machines(), /not from Headscale/);
   });

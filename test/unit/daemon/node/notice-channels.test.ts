@@ -41,7 +41,7 @@ for (const [channels, problem] of [
   ['{}', /\[0\]: .*slack.*discord/],
   ['{ slack: "#a", discord: "#a" }', /\[0\]: .*slack.*discord/],
   ['{ slack: ops }', /\.slack: .*C0123ABCDEF/],
-  ['{ slack: "#a" }, { slack: "#a", waiting: false }', /names a channel twice/],
+  ['{ slack: "#a" }, { slack: "#a", waiting: false }', /lists a channel twice/],
 ] as const) {
   test(`node / notices / the channels ${channels} are refused`, async () => {
     await assert.rejects(load(`notices: { channels: [${channels}] }`), problem);

@@ -161,7 +161,7 @@ describe('store / check', () => {
     {
       id: 'a record was changed',
       change: (sublevels) => changeLast(sublevels, 7),
-      problem: /lead.*head.*\b10\b/,
+      problem: /do not match.*head.*\b10\b/,
     },
     {
       id: 'records are missing',
