@@ -23,7 +23,7 @@ export async function createEncrypter(keys: EncryptionKeys): Promise<EncryptStre
       encrypter.addRecipient(recipient);
     } catch {
       // The value is not echoed, because it may be the private key.
-      throw new MeshError('usage', { problem: '--encrypt-to takes an age public key, which begins with age1' });
+      throw new MeshError('usage', { problem: '--encrypt-to takes an age public key, which starts with age1' });
     }
   }
   return async function* (plain) {
@@ -52,7 +52,7 @@ export async function* decrypt(
     if (error instanceof MeshError) throw error;
     const problem = errorMessage(error);
     // The library has no error codes.
-    if (problem.includes('no identity matched')) throw cannotDecrypt('the given key or passphrase does not open it');
+    if (problem.includes('no identity matched')) throw cannotDecrypt('the given key or passphrase does not decrypt it');
     throw new MeshError('backup-damaged', { file, problem }, { cause: error });
   }
 }

@@ -34,7 +34,7 @@ export async function writeBackup(
 ): Promise<BackupFileInfo> {
   const part = `${file}.part`;
   try {
-    // A killed backup may have left one, with another mode.
+    // An aborted backup may have left this file behind, with different permissions.
     await rm(part, { force: true });
     const written = await compress(chunks, createWriteStream(part, { flags: 'wx', mode: 0o600, flush: true }), options);
     await rename(part, file);

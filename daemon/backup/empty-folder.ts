@@ -13,7 +13,7 @@ export interface EmptyFolder {
   rollback(): Promise<void>;
 }
 
-/** New file systems contain this folder. */
+/** New file systems contain this directory. */
 const LOST_AND_FOUND = 'lost+found';
 const MAX_LISTED_NAMES = 3;
 

@@ -1,6 +1,6 @@
 import { MeshError } from '../../protocols/errors.ts';
 
-/** As first word, asks for completions of the rest. yargs defines it; saved shell scripts call it. */
+/** As the first argument, requests completions for the rest. Defined by yargs, and used by installed shell scripts. */
 export const COMPLETION_FLAG = '--get-yargs-completions';
 
 /** Parsed command-line values, by option or operand name. */

@@ -32,7 +32,7 @@ export interface Operand {
 export interface Command {
   /** The words that call the command: `status`, or `config view`. */
   readonly name: string;
-  /** One line that begins with a verb. */
+  /** One line that starts with a verb. */
   readonly summary: string;
   /** Details, shown below the summary. */
   readonly about?: string;
@@ -40,7 +40,7 @@ export interface Command {
   readonly options?: readonly Option[];
   /** Also takes the flags of the configuration. */
   readonly takesConfig?: true;
-  /** Prints a list, so `NAME ls` and `NAME list` call it too. Not needed if its name ends in one of them. */
+  /** Prints a list, so `NAME ls` and `NAME list` are aliases. Not needed if its name ends in one of them. */
   readonly isList?: true;
   /** The command that lists valid operands: an error for an unknown one refers to it. */
   readonly listedBy?: string;

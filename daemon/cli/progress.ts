@@ -11,7 +11,7 @@ export interface Progress {
   end(): void;
 }
 
-/** @param what runs, e.g. `backup` @param unit of the count, e.g. `records` */
+/** @param what the operation, e.g. `backup` @param unit what is counted, e.g. `records` */
 export function createProgress(
   { stderr, now }: Pick<Terminal, 'stderr' | 'now'>,
   what: string,
@@ -32,7 +32,7 @@ export function createProgress(
   };
 }
 
-/** Steps of unknown number on standard error. Their texts may be untrusted. */
+/** Reports an unknown number of steps on standard error. Their texts may be untrusted. */
 export interface StepProgress {
   step(text: string): void;
   end(): void;

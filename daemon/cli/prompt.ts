@@ -2,10 +2,10 @@ import { createInterface } from 'node:readline';
 import { Writable } from 'node:stream';
 import type { PromptOptions } from './terminal.ts';
 
-/** Reads a line from the terminal of this process. Undefined after ctrl-C, ctrl-D or an abort. */
+/** Reads a line from the terminal of this process. Undefined after Ctrl-C, Ctrl-D or an abort. */
 export function promptLine(question: string, { isSecret, signal }: PromptOptions): Promise<string | undefined> {
   const output = isSecret ? new Writable({ write: (_chunk, _encoding, done) => done() }) : process.stderr;
-  // This switches the terminal's own echo off, so it comes before the question.
+  // This disables the terminal's own echo, so it comes before the question.
   const lines = createInterface({ input: process.stdin, output, terminal: true, historySize: 0, signal });
   if (isSecret) process.stderr.write(question);
   return new Promise((resolve) => {

@@ -21,7 +21,7 @@ export interface ReportErrorOptions {
 /** Prints the error and its fix, for `-o json` as JSON. Returns the exit code. */
 export function reportError(error: unknown, { json, listedBy }: ReportErrorOptions, terminal: Terminal): number {
   const original = toErrorReport(error);
-  // A specific fix says more than the list does.
+  // A specific fix is more useful than the list.
   const isUnlisted =
     original.code === 'not-found' && original.fix === ERRORS['not-found'].fix && listedBy !== undefined;
   const report = isUnlisted ? { ...original, fix: `List them with \`mindmesh ${listedBy}\`.` } : original;

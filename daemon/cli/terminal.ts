@@ -1,15 +1,15 @@
-/** The process that a command runs in, as far as the command uses it. */
+/** The parts of the process that a command uses. */
 export interface Terminal {
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly cwd: string;
-  /** Where a package installs the service, whether or not one has. */
+  /** Where a package would install the service. It may not be installed. */
   readonly service?: Service;
   readonly stdin: Input;
   readonly stdout: OutputStream;
   readonly stderr: OutputStream;
   /** Wall-clock milliseconds. */
   now(): number;
-  /** Returns a signal that the first ctrl-C aborts. Before this call, ctrl-C ends the process. */
+  /** Returns a signal that the first Ctrl-C aborts. Before this call, Ctrl-C ends the process. */
   interrupted(): AbortSignal;
 }
 
@@ -33,7 +33,7 @@ interface Input {
   readonly isTTY: boolean;
   /** Reads to the end. */
   read(): Promise<Buffer>;
-  /** Asks at a terminal. Undefined if the person ends the input instead of answering. */
+  /** Prompts in a terminal. Undefined if the user closes the input instead of answering. */
   prompt(question: string, options: PromptOptions): Promise<string | undefined>;
 }
 

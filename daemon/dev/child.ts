@@ -37,7 +37,7 @@ export function currentLauncher(): Launcher {
 }
 
 /**
- * Starts `mindmesh run` in a separate process. It leads its own process group, so that ctrl-C in the terminal reaches
+ * Starts `mindmesh run` in a separate process. It leads its own process group, so that Ctrl-C in the terminal reaches
  * only the parent, which then stops its children in order. It also holds a channel to the parent, so that it exits if
  * the parent is killed.
  */

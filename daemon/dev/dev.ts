@@ -20,7 +20,7 @@ export interface DevOptions {
   readonly keep: boolean;
   readonly ports: 'auto' | 'default';
   readonly json: boolean;
-  /** Number of organisations. Two have a mesh each, and one works for the other. */
+  /** Number of organisations. With two, each has its own mesh, and one works for the other. */
   readonly orgs: 1 | 2;
   /** If set, state is kept there between starts. */
   readonly dataDir?: string;
@@ -46,7 +46,7 @@ export async function runDev(options: DevOptions): Promise<number> {
       stopRequested,
     ]);
     const code = await Promise.race([stopRequested.then(() => 0), watchExits(meshes, stopRequested)]);
-    print('stopping: work in progress is finished first');
+    print('stopping after the work in progress has finished');
     return code;
   } finally {
     await Promise.all(meshes.map((each) => each.stop()));
@@ -106,7 +106,7 @@ async function watchExits(meshes: readonly DevMesh[], stopRequested: Promise<str
   const exits = nodes.map(async ({ name, child }) => {
     const exitStatus = await child?.exited;
     if (isStopping) return;
-    process.stderr.write(`the node ${name} ended (${exitStatus}); the others keep running. Stop with ctrl-C.\n`);
+    process.stderr.write(`node ${name} exited (${exitStatus}); the other nodes keep running. Press Ctrl-C to stop.\n`);
   });
   await Promise.all(exits);
   return 1;
@@ -115,7 +115,7 @@ async function watchExits(meshes: readonly DevMesh[], stopRequested: Promise<str
 const PARENT_POLL_MS = 500;
 
 /**
- * Resolves when npm has ended. npm runs scripts through a shell that passes on no signals: when npm is asked to stop,
+ * Resolves when npm has ended. npm runs scripts through a shell that does not forward signals: when npm is asked to stop,
  * both end without notifying this process. Under npm, a new parent process therefore means that the mesh must stop.
  * Started by hand, a mesh outlives its shell, like any other program.
  */

@@ -1,26 +1,28 @@
+import { truncate } from '../../lib/truncate.ts';
 import type { ExplainView } from '../../protocols/api/operator.ts';
 import { SEVERITIES } from '../../protocols/events/event-constants.ts';
 import type { Finding } from '../../protocols/work/result.ts';
 
-/** As many as fit on a screen with the addresses. */
+/** As many as fit on a screen with the URLs. */
 const MAX_FINDINGS = 10;
 
-/** Returns the lines that tell what the generals found in the sample, and how to find more. */
+/** Returns lines that show what the generals found in the sample, and how to find more. */
 export function formatFindings({ tasks, settled, reviewedFor = [] }: ExplainView): string[] {
   const [earlier] = reviewedFor;
-  if (earlier !== undefined) return [`An earlier start with this data has reviewed it: ${earlier.eventId}`];
+  if (earlier !== undefined)
+    return [`The sample was already reviewed in an earlier run with this data directory: ${earlier.eventId}`];
   const results = tasks.flatMap(({ result }) => result ?? []);
   const rows = formatRows(results.flatMap(({ answer }) => answer.findings));
   const unfinished = results.find(({ incomplete }) => incomplete !== undefined);
   if (unfinished !== undefined) {
     const why = unfinished.incomplete?.problem ?? unfinished.degraded ?? unfinished.incomplete?.cause ?? '';
-    return [...rows, `The review is not complete: ${toOneLine(why)}`];
+    return [...rows, `The review is incomplete: ${toOneLine(why)}`];
   }
-  if (settled === undefined) return [...rows, 'The others are still at work.'];
+  if (settled === undefined) return [...rows, 'The other generals are still working.'];
   if (rows.length === 0 || results.some(({ engine }) => engine === 'model')) return rows;
   return [
     ...rows,
-    'Fixed rules found these. A model finds more: set OPENAI_API_KEY, or OPENAI_BASE_URL, and start again.',
+    'These findings are from the fixed rules. To review with a model, set OPENAI_API_KEY or OPENAI_BASE_URL and restart.',
   ];
 }
 
@@ -46,7 +48,7 @@ function formatPlace({ where = '', line }: Finding): string {
   return toOneLine(line === undefined ? where : `${where}:${line}`);
 }
 
-/** A model wrote the text, so it must not steer the terminal. */
+/** The text comes from a model, so it must not control the terminal. */
 function toOneLine(text: string): string {
-  return text.replace(/\p{C}+/gu, ' ').slice(0, 200);
+  return truncate(text.replace(/\p{C}+/gu, ' '), 200);
 }

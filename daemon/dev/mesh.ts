@@ -63,12 +63,12 @@ export class DevMesh {
     return Object.fromEntries([...this.#children].map(([name, child]) => [name, child.pid]));
   }
 
-  /** @param env further variables for this process only */
+  /** @param env additional variables for this process only */
   start(name: string, env: Readonly<Record<string, string>> = {}): Child {
     const { launcher } = this.#options;
     const { dir, dashboardPort } = this.node(name);
     const files = nodeFilePaths(dir);
-    // Passed as an environment variable, because builds without a dashboard reject the unknown key.
+    // compat: 1b75ea3 has no dashboard and rejects the unknown key, so the port is passed as a variable.
     const dashboard: Record<string, string> =
       dashboardPort === undefined ? {} : { MINDMESH_DASHBOARD_LISTEN_PORT: String(dashboardPort) };
     const child = startChild(launcher, {
@@ -114,7 +114,7 @@ export class DevMesh {
     for (const node of this.nodes) {
       if (this.#children.has(node.name)) continue;
       throw new Error(
-        `${node.name} ended before it was ready; its log ends with\n${await readLogTail(nodeFilePaths(node.dir).log)}`,
+        `${node.name} exited before it was ready. Last lines of its log:\n${await readLogTail(nodeFilePaths(node.dir).log)}`,
       );
     }
   }

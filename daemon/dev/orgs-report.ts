@@ -35,18 +35,18 @@ export function renderOrgs({ policies, shown, dir, dashboard }: OrgsReport, comm
     `  data, logs        ${dir}`,
     '',
   ];
-  if (shown === undefined) return [...lines, 'Stop with ctrl-C.', ''].join('\n');
+  if (shown === undefined) return [...lines, 'Press Ctrl-C to stop.', ''].join('\n');
   const { answered, refused } = shown;
   return [
     ...lines,
-    'globex answered a pull request of acme. What each of them knows about it:',
+    'globex reviewed a pull request for acme. To see it from each side:',
     `  ${command} explain ${answered.event}`,
     `  ${command} explain ${answered.atGlobex} --node globex-orchestrator`,
-    'Who signed each part of the answer:',
+    'To see who signed each part of the review:',
     `  ${command} audit verify ${answered.event}`,
-    `Another event came back: ${refused.reason}`,
+    `globex rejected a second event: ${refused.reason}`,
     `  ${command} explain ${refused.event}`,
-    'Stop with ctrl-C.',
+    'Press Ctrl-C to stop.',
     '',
   ].join('\n');
 }

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { isObject } from '../../lib/json.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import { type RoleName, SOURCES } from '../../protocols/names.ts';
 
@@ -9,7 +10,7 @@ export interface DevNode {
   readonly cluster: string;
   readonly region: string;
   readonly generals: readonly string[];
-  /** Used if free, so that the addresses in the documentation work as printed. */
+  /** Used if free, so that the URLs in the documentation work as printed. */
   readonly preferredPort: number;
 }
 
@@ -121,7 +122,7 @@ export function buildNodeConfig(
   return deepMerge(config, shared.overrides ?? {});
 }
 
-/** Leaves out Gitea, whose webhooks are of no use without a token. */
+/** Omits Gitea, whose webhooks are useless without a token. */
 function applyToSources(settings: object): Readonly<Record<string, unknown>> {
   return Object.fromEntries(SOURCES.filter((source) => source !== 'gitea').map((source) => [source, settings]));
 }
@@ -131,13 +132,9 @@ type Tree = Readonly<Record<string, unknown>>;
 function deepMerge(base: Tree, overrides: Tree): Record<string, unknown> {
   const merged = Object.entries(overrides).map(([key, value]) => {
     const existing = base[key];
-    return [key, isTree(existing) && isTree(value) ? deepMerge(existing, value) : value] as const;
+    return [key, isObject(existing) && isObject(value) ? deepMerge(existing, value) : value] as const;
   });
   return { ...base, ...Object.fromEntries(merged) };
-}
-
-function isTree(value: unknown): value is Tree {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 function toPeerEntry(other: PlannedNode): Record<string, unknown> {

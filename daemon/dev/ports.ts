@@ -27,7 +27,7 @@ export async function pickPort(wanted?: number): Promise<number> {
     if (port === undefined) await reserveBlock();
     else if (await canListen(port)) return port;
   }
-  throw new Error(`no free port found in ${MAX_ATTEMPTS} tries`);
+  throw new Error(`no free port found in ${MAX_ATTEMPTS} attempts`);
 }
 
 /** A process owns a block as long as it listens on the first port. The OS releases it when the process exits. */

@@ -66,12 +66,12 @@ export function renderReport(report: DevReport, sample: ExplainView | undefined,
 }
 
 function formatSample(sample: ExplainView | undefined, command: string): string[] {
-  if (sample === undefined) return [`Try: ${command} status`, 'Stop with ctrl-C.'];
+  if (sample === undefined) return [`Try: ${command} status`, 'Press Ctrl-C to stop.'];
   const done = sample.tasks.filter(({ state }) => state === 'done').length;
   return [
-    `A sample pull request went to ${sample.tasks.length} generals; ${done} have answered.`,
+    `A sample pull request was sent to ${sample.tasks.length} generals; ${done} have answered.`,
     ...formatFindings(sample),
     `Try: ${command} explain ${sample.eventId}`,
-    'Stop with ctrl-C.',
+    'Press Ctrl-C to stop.',
   ];
 }

@@ -2,6 +2,7 @@ import { createHmac, randomUUID } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { sumBy } from '../../lib/sum.ts';
 import type { ExplainView } from '../../protocols/api/operator.ts';
 import { buildEventId, type EventId } from '../../protocols/ids.ts';
 import { loadSampleFiles, SAMPLE_PULL } from '../sample/sample-change.ts';
@@ -9,7 +10,7 @@ import type { DevMesh } from './mesh.ts';
 
 const EXAMPLE_FILE = join(import.meta.dirname, '../../templates/samples/pull-request-opened.json');
 
-/** Timeout for the generals' answers. The addresses are then shown anyway, because a model may be slow. */
+/** Timeout for the generals' answers. The URLs are then shown anyway, because a model may be slow. */
 const ANSWER_TIMEOUT_MS = 8_000;
 const POLL_MS = 50;
 
@@ -28,8 +29,8 @@ export async function sendSample(mesh: DevMesh): Promise<EventId> {
     updated_at: new Date().toISOString(),
     commits: 1,
     changed_files: changes.length,
-    additions: changes.reduce((sum, { additions }) => sum + additions, 0),
-    deletions: changes.reduce((sum, { deletions }) => sum + deletions, 0),
+    additions: sumBy(changes, ({ additions }) => additions),
+    deletions: sumBy(changes, ({ deletions }) => deletions),
   };
   return sendPullRequestEvent(mesh, { action: 'opened', number, pull_request: pull, repository: repo, sender: user });
 }
@@ -54,7 +55,8 @@ export async function sendPullRequestEvent(mesh: DevMesh, payload: Payload): Pro
       'x-hub-signature-256': `sha256=${signature}`,
     },
   });
-  if (response.status !== 202) throw new Error(`the sample was answered ${response.status}: ${await response.text()}`);
+  if (response.status !== 202)
+    throw new Error(`the sample webhook failed with status ${response.status}: ${await response.text()}`);
   return buildEventId('github', delivery);
 }
 

@@ -44,7 +44,7 @@ export interface DevSettings {
 export async function loadDevSettings(file: string | undefined, surroundings: ProcessContext): Promise<DevSettings> {
   const { overrides, ignored } =
     file === undefined ? { overrides: {}, ignored: [] } : await readAllowedSettings(file, surroundings);
-  const notes = ignored.length === 0 ? [] : [`ignored in a dev mesh: ${ignored.join(', ')}`];
+  const notes = ignored.length === 0 ? [] : [`the dev mesh ignores these keys: ${ignored.join(', ')}`];
   const env = clearVariablesExcept([
     'model',
     'log',
@@ -57,13 +57,13 @@ export async function loadDevSettings(file: string | undefined, surroundings: Pr
       env: { ...surroundings.env, ...env },
     });
     if (github.token === undefined) return { env, overrides, notes };
-    const reads = `generals read ${github.baseUrl} with ${github.token.origin}, and write nothing`;
+    const reads = `generals read ${github.baseUrl} with ${github.token.origin}, but never write to it`;
     // Rules then look at the diff, instead of describing the event.
     return { env, overrides: { ...overrides, effects: { offline: 'findings' } }, notes: [...notes, reads] };
   } catch (error) {
     const { facts, message } = asMeshError(error);
     if (file !== undefined || facts.name !== 'github.token') throw error;
-    return withoutGithub(`GitHub is not read: ${message}`);
+    return withoutGithub(`GitHub access is disabled: ${message}`);
   }
 }
 
@@ -109,7 +109,7 @@ async function readAllowedSettings(requestedFile: string, surroundings: ProcessC
   return { overrides, ignored: keys.filter((key) => !ALLOWED_KEYS.includes(key)) };
 }
 
-/** The nodes have their configurations in other folders, so the files of secrets need absolute paths. */
+/** The nodes' configurations are in other directories, so secret files need absolute paths. */
 function resolveFilePaths(value: unknown, toAbsolute: (path: string) => string): unknown {
   if (Array.isArray(value)) return value.map((each) => resolveFilePaths(each, toAbsolute));
   if (!isObject(value)) return value;

@@ -23,7 +23,7 @@ type CommonMeshOptions = Pick<DevMeshOptions, 'dir' | 'preferPorts' | 'launcher'
 const NETWORK = 'mindmesh';
 export const POLICY_FILE_NAME = 'orgs.yaml';
 
-/** Creates both orgs with their keys, credentials and policies in the folder, but starts nothing. */
+/** Creates both orgs with their keys, credentials and policies in the directory, but starts nothing. */
 export async function prepareTwoOrgs(common: CommonMeshOptions): Promise<TwoOrgs> {
   const borders = { acme: await pickPort(), globex: await pickPort() };
   const [acme, globex] = [
@@ -52,7 +52,7 @@ async function prepareOrg(
   const now = Date.now() / 1_000;
   const keys = join(dir, 'keys');
   const { key, issuerFile } = await createOrg(keys, { org, network: NETWORK }, now).catch((error: unknown) => {
-    // The folder is from an earlier start.
+    // The directory is from an earlier run.
     if (hasCode(error, 'file-exists')) return replaceIssuer(keys, now);
     throw error;
   });
@@ -96,7 +96,7 @@ tests:
 }
 
 function renderGlobexPolicy(key: string): string {
-  return `# What globex does for other organisations. It calls none of them.
+  return `# What globex does for other organisations. It sends them no work.
 orgs:
   acme:
     keys: [${key}]
@@ -120,7 +120,7 @@ export interface OrgsDemoResult {
   readonly refused: { readonly event: EventId; readonly reason: string };
 }
 
-/** Sends two events to acme: one that globex answers, and one that it refuses. */
+/** Sends two events to acme: one that globex answers, and one that it rejects. */
 export async function runTwoOrgsDemo({ acme }: TwoOrgs): Promise<OrgsDemoResult> {
   const payload = await loadExamplePayload();
   const opened = await sendPullRequestEvent(acme, payload);
@@ -139,7 +139,6 @@ const SETTLE_TIMEOUT_MS = 60_000;
 
 async function waitUntilSettled(mesh: DevMesh, eventId: EventId): Promise<ExplainView> {
   const view = await followEvent(mesh, eventId, SETTLE_TIMEOUT_MS);
-  if (view?.settled === undefined)
-    throw new Error(`the event ${eventId} was not finished within ${SETTLE_TIMEOUT_MS} ms`);
+  if (view?.settled === undefined) throw new Error(`event ${eventId} did not finish within ${SETTLE_TIMEOUT_MS} ms`);
   return view;
 }

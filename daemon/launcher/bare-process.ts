@@ -31,8 +31,8 @@ exec nice -n 10 bash "$CONFIG_DIR/container.sh" 3<&-`;
 const DRAIN_TIMEOUT_MS = 1_000;
 
 /**
- * Runs a job without a sandbox, on machines that have no bubblewrap. The job has all rights of its user, so this is
- * only for runs that people of this node request. Like a sandbox, it ends together with everything it started.
+ * Runs a job without a sandbox, on machines that have no bubblewrap. The job has all permissions of its user, so this is
+ * only for runs that were requested on this node. Like a sandbox, it ends together with everything it started.
  */
 export class BareProcess {
   /** @throws MeshError `sandbox-missing` if there is no bash */
@@ -56,7 +56,7 @@ export class BareProcess {
       ...(user !== undefined && { uid: user, gid: user }),
     });
     this.#child = child;
-    // Ignored: if a stream breaks, the exit of the process says why.
+    // Ignored: if a stream breaks, the exit of the process gives the reason.
     for (const stream of child.stdio) stream?.on('error', () => {});
     for (const stream of [child.stdout, child.stderr]) stream?.on('data', onOutput);
     const stopWatch = watchProcesses(

@@ -10,7 +10,7 @@ export interface JobSecrets {
 }
 
 /**
- * Reads the local equivalent of Kubernetes Secrets: a folder for each Secret, with a file for each key.
+ * Reads the local equivalent of Kubernetes Secrets: a directory for each Secret, with a file for each key.
  * @param dir absent: there are no Secrets
  * @throws MeshError `job-refused` if a variable has no value. A missing Secret for git is not an error, because the job
  * still has the node's token.
@@ -28,10 +28,10 @@ export async function readSecrets(
   for (const { name: variable, secretName, secretKey } of envFromSecrets) {
     const value = dir === undefined ? undefined : (await readFolder(join(dir, secretName)))[secretKey];
     if (value === undefined) {
-      const file = join(dir ?? 'a folder that jobs.secretsDir names', secretName, secretKey);
+      const file = join(dir ?? '<jobs.secretsDir>', secretName, secretKey);
       throw new MeshError('job-refused', {
         job: name,
-        problem: `the value of ${variable} is missing: there is no file ${file}`,
+        problem: `the value of ${variable} is missing: ${file} does not exist`,
       });
     }
     env[variable] = value;

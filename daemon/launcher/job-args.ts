@@ -11,7 +11,7 @@ import {
 import type { JobFolders } from './job-folder.ts';
 import type { MountedProgram } from './programs.ts';
 
-/** Folder in the sandbox with links to the agent's programs. */
+/** Directory in the sandbox with links to the agent's programs. */
 const PROGRAMS_DIR = '/opt/agent';
 /** Read after the agent has ended. */
 const LEFT_FILE = `${JOB_PATHS.STATE_DIR}/left`;
@@ -29,7 +29,7 @@ export interface JobArgs extends JobInput {
 }
 
 /**
- * Returns the arguments of bubblewrap. The job's folders are mounted where `container.sh` expects them, and the job has
+ * Returns the arguments of bubblewrap. The job's directories are mounted where `container.sh` expects them, and the job has
  * the machine's network, for git and the model gateway.
  */
 export function buildJobArgs({ order, fromSecrets, folders, places, programs }: JobArgs): string[] {
@@ -80,7 +80,7 @@ export function buildJobCommand(limits: BubblewrapLimits, user: number | undefin
 }
 
 /**
- * Returns the whole environment of a job without bubblewrap: the real paths of its folders, and the node's own `PATH`.
+ * Returns the whole environment of a job without bubblewrap: the real paths of its directories, and the node's own `PATH`.
  */
 export function buildBareEnv({ order, fromSecrets, folders }: JobInput): Record<string, string> {
   const { config, workspace, state, gitSecrets, home, tmp } = folders;

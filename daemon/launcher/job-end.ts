@@ -28,27 +28,28 @@ export function describeJobEnd(
   };
   if (cut === 'deadline') {
     const minutes = Math.round(bounds.deadlineMs / 60_000);
-    return failed('deadline', `It had not ended after ${minutes} min. Raise jobs.deadline, or ask for less at once.`);
+    return failed('deadline', `The job timed out after ${minutes} min. Increase jobs.deadline, or split the task.`);
   }
   if (cut === 'output') {
     return failed(
       'exit',
-      `It printed more than ${formatMib(bounds.outputBytes)}: something in it is looping. Its output shows what.`,
+      `The job printed more than ${formatMib(bounds.outputBytes)}, probably in an endless loop. Check \`mindmesh runs output\`.`,
     );
   }
   if (over === 'memory') {
-    const fix = 'Raise jobs.memoryLimit, or have it build and test less at once.';
-    return failed('memory', `It used more than ${formatMib(bounds.memoryBytes)} of memory. ${fix}`);
+    const fix = 'Increase jobs.memoryLimit, or reduce the parallelism of builds and tests.';
+    return failed('memory', `The job used more than ${formatMib(bounds.memoryBytes)} of memory. ${fix}`);
   }
   if (over === 'processes') {
     return failed(
       'exit',
-      `It had more than ${bounds.processes} processes at one time. Have it build and test less at once.`,
+      `The job exceeded the limit of ${bounds.processes} processes. Reduce the parallelism of builds and tests.`,
     );
   }
-  if (!hasRun) return failed('unplaceable', `It could not be started on this machine: ${outputEnd.trim().slice(-300)}`);
+  if (!hasRun)
+    return failed('unplaceable', `The job could not be started on this machine: ${outputEnd.trim().slice(-300)}`);
   if (exitCode === 0) return { state: 'succeeded', exitCode };
-  return failed('exit', `Its agent ended with exit code ${exitCode}. \`mindmesh runs output\` shows its last output.`);
+  return failed('exit', `The agent exited with code ${exitCode}. Run \`mindmesh runs output\` to see its last output.`);
 }
 
 function formatMib(bytes: number): string {

@@ -5,7 +5,7 @@ import { MeshError } from '../../protocols/errors.ts';
 import type { JobName, JobSpec } from '../../roles/ports/runs/jobs.ts';
 import { CA_BUNDLE_FILE } from '../network/child-variables.ts';
 
-/** Folders of one job on this machine. */
+/** Directories of one job on this machine. */
 export interface JobFolders {
   readonly config: string;
   readonly gitSecrets: string;
@@ -15,13 +15,13 @@ export interface JobFolders {
   readonly tmp: string;
 }
 
-/** Owner of the job's folders; undefined: the user of this process. */
+/** Owner of the job's directories; undefined: the user of this process. */
 type OwnerUid = number | undefined;
 
 const WORKSPACES_DIR = 'workspaces';
 const MAX_RESULT_BYTES = 4_096;
 
-/** Holds the folders of all jobs of a node. Other users may traverse it, because jobs may run as another user. */
+/** Holds the directories of all jobs of a node. Other users may traverse it, because jobs may run as another user. */
 export class JobRoot {
   readonly #dir: string;
   readonly #user: OwnerUid;
@@ -37,7 +37,7 @@ export class JobRoot {
     for (const name of names) if (name !== WORKSPACES_DIR) await removeAll(join(this.#dir, name));
   }
 
-  /** Removes everything except workspaces; without workspaces, also the folder itself. */
+  /** Removes everything except workspaces; without workspaces, also the directory itself. */
   async close(): Promise<void> {
     await this.clear();
     for (const dir of [join(this.#dir, WORKSPACES_DIR), this.#dir]) await rmdir(dir).catch(() => undefined);
@@ -50,7 +50,7 @@ export class JobRoot {
   async open(): Promise<void> {
     const dir = this.#dir;
     await mkdir(join(dir, WORKSPACES_DIR), { recursive: true, mode: 0o711 });
-    // Anyone may have created the folder, because its parent is writable for everyone.
+    // Anyone may have created the directory, because its parent is writable for everyone.
     const { uid, mode } = await lstat(dir);
     if (uid !== process.getuid?.() || (mode & 0o022) !== 0) {
       throw new MeshError('data-dir-unusable', {
@@ -135,7 +135,7 @@ function checkPlainName(name: string): string {
   throw new MeshError('path-outside', { path: name, problem: 'it is not a plain name' });
 }
 
-/** Removes read-only folders too: package managers create some that even their owner cannot write to. */
+/** Removes read-only directories too: package managers create some that even their owner cannot write to. */
 async function removeAll(dir: string): Promise<void> {
   try {
     await rm(dir, { recursive: true, force: true });

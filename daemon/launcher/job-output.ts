@@ -20,7 +20,7 @@ export class JobOutput {
     this.#pendingWrites = this.#file;
   }
 
-  /** Drops output for which the disk has no room: the job itself will report the full disk. */
+  /** Drops output if the disk is full: the job itself will report the full disk. */
   write(chunk: Buffer): void {
     this.bytes += chunk.length;
     const write = async () => {

@@ -11,11 +11,11 @@ import { ProcessJob } from './process-job.ts';
 import { findProgram } from './programs.ts';
 
 export interface ProcessJobsOptions {
-  /** Parent of the jobs' folders: outside the node's data, on a disk. */
+  /** Parent of the jobs' directories: outside the node's data, on a disk. */
   readonly dir: string;
   /** The node's data and any other paths that no job may see. */
   readonly hidden: readonly string[];
-  /** A folder for each Secret, with a file for each key. */
+  /** A directory for each Secret, with a file for each key. */
   readonly secretsDir?: string;
   /** Programs that jobs call and that may be anywhere on the node's `PATH`: the agent. */
   readonly programs: readonly string[];
@@ -23,7 +23,7 @@ export interface ProcessJobsOptions {
   readonly atOnce: number;
   readonly memoryBytes: number;
   /**
-   * Set only on machines without bubblewrap. Returns whether people of this node requested the run; only such runs are
+   * Set only on machines without bubblewrap. Returns whether the run was requested on this node; only such runs are
    * started, without a sandbox.
    */
   readonly isOwn?: (run: RunId) => Promise<boolean>;
@@ -42,10 +42,10 @@ interface JobEntry {
 /** Authors who may not write to the repository. */
 const UNTRUSTED_LEVELS: readonly Trust[] = ['stranger', 'bot'];
 const UNTRUSTED_PROBLEM =
-  'it is about what a stranger wrote, and processes of a node share its machine and network. A cluster has agents do it (jobs.host)';
-const INSTALL_HINT = 'apt-get install bubblewrap puts agents into one';
-const NO_SANDBOX_PROBLEM = `there is no sandbox on this machine, and without one agents do only what people ask this very node for (\`mindmesh task\`): ${INSTALL_HINT}; or set jobs.host`;
-const NO_SANDBOX_WARNING = `Its agent works without a sandbox, and may read and change all that the user of this node may: ${INSTALL_HINT}.`;
+  'the event is from an untrusted author, and local jobs share the node’s machine and network. Run such jobs in Kubernetes (jobs.host)';
+const INSTALL_HINT = 'Install bubblewrap (`apt-get install bubblewrap`)';
+const NO_SANDBOX_PROBLEM = `this machine has no sandbox, so it only runs agents that are started on this node with \`mindmesh task\`. ${INSTALL_HINT}, or set jobs.host`;
+const NO_SANDBOX_WARNING = `The agent runs without a sandbox, and can read and modify everything that the node’s user can. ${INSTALL_HINT}.`;
 const MAX_PROCESSES = 1_024;
 /** A run of several hours writes a few MiB. */
 const MAX_OUTPUT_BYTES = 64 * 2 ** 20;
@@ -56,7 +56,7 @@ const MAX_OUTPUT_BYTES = 64 * 2 ** 20;
 const JOB_USER_ID = 1_999_999_999;
 
 /**
- * Runs jobs as processes of this machine, in bubblewrap if it is installed. They see their own folders, the system's
+ * Runs jobs as processes of this machine, in bubblewrap if it is installed. They see their own directories, the system's
  * programs and the network, but nothing of the node. They end with the node, however that ends. Only for events of
  * people who may write to the repository (T6).
  */
@@ -133,7 +133,7 @@ export class ProcessJobs implements Jobs {
     yield* job.output.read(options);
   }
 
-  /** Starts the jobs whose turn it is, and notifies listeners. */
+  /** Starts the queued jobs that can run now, and notifies listeners. */
   #schedule(): void {
     const jobs = this.#isOpen ? [...this.#jobs.values()] : [];
     const running = [...jobs.filter(({ seen }) => seen.state === 'running'), ...this.#ending];
@@ -148,9 +148,9 @@ export class ProcessJobs implements Jobs {
         job.ended = this.#run(job);
       } else {
         const reason = isWorkspaceBusy
-          ? 'Another run is using its workspace'
+          ? 'Another run is using the workspace'
           : 'This node is running its maximum number of jobs (jobs.atOnce)';
-        job.seen = { ...job.seen, problem: { reason: 'unplaceable', message: `${reason}: it waits for its turn.` } };
+        job.seen = { ...job.seen, problem: { reason: 'unplaceable', message: `${reason}, so the job is queued.` } };
       }
     }
     for (const listener of this.#listeners) listener();

@@ -9,7 +9,7 @@ let isTrusted = false;
 export function trustAuthorities(): void {
   if (isTrusted) return;
   isTrusted = true;
-  // Before 24.5, Node lacks the function, and trusts only NODE_EXTRA_CA_CERTS beside its own.
+  // Before 24.5, Node does not have this function, and trusts only its own CAs and NODE_EXTRA_CA_CERTS.
   process.getBuiltinModule('node:tls').setDefaultCACertificates?.(collectAuthorities(getProcessNetwork()));
 }
 

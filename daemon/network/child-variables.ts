@@ -20,7 +20,7 @@ const CA_VARIABLES = [
  * Returns the variables that give another program these proxies, in upper and lower case: curl reads only `http_proxy`.
  */
 export function buildProxyVariables(
-  proxies: { readonly 'http:'?: URL | undefined; readonly 'https:'?: URL | undefined },
+  proxies: { readonly 'http:'?: URL; readonly 'https:'?: URL },
   noProxy: readonly string[],
 ): Record<string, string> {
   const configured = (['https:', 'http:'] as const).flatMap((protocol) => {
@@ -39,7 +39,7 @@ export function buildCaVariables(file: string): Record<string, string> {
   return Object.fromEntries(CA_VARIABLES.map((name) => [name, file]));
 }
 
-/** Writes the authorities of this process to a folder, and returns the variables for them; none if no file is given. */
+/** Writes this process's CA bundle to a directory, and returns the variables for it; none if no CA file is set. */
 export async function writeCaBundle(dir: string): Promise<Record<string, string>> {
   const bundle = getCaBundle(getProcessNetwork());
   if (bundle === undefined) return {};

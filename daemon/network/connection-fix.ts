@@ -1,7 +1,7 @@
 import { PROXY_VARIABLES } from './settings.ts';
 
-export const CERTIFICATE_FIX = 'if a private authority signed it, set NODE_EXTRA_CA_CERTS to its PEM file';
-export const DIRECT_FIX = 'behind a proxy, check HTTPS_PROXY and NO_PROXY';
+export const CERTIFICATE_FIX = 'if the certificate is from a private CA, set NODE_EXTRA_CA_CERTS to the CA’s PEM file';
+export const DIRECT_FIX = 'if you are behind a proxy, check HTTPS_PROXY and NO_PROXY';
 
 /** Codes of OpenSSL for a certificate from an unknown authority. */
 const UNKNOWN_AUTHORITY = /SELF_SIGNED_CERT|UNABLE_TO_GET_ISSUER|UNABLE_TO_VERIFY_LEAF|CERT_UNTRUSTED/;

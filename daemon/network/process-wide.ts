@@ -39,7 +39,7 @@ export async function resolveProxy(destination: URL): Promise<URL | undefined> {
   return routes.resolveProxy(destination);
 }
 
-/** Makes every client of this process use its proxies and authorities. Without a proxy it loads nothing. */
+/** Makes every client of this process use its proxies and CAs. Without a proxy it loads nothing. */
 export function applyNetwork(): NetworkSettings {
   const settings = getProcessNetwork();
   if (isApplied) return settings;
@@ -110,7 +110,7 @@ function routeRequests(settings: NetworkSettings): void {
   }
 }
 
-/** Node hands out its dispatchers for a proxy only by making them the global ones. */
+/** Node exposes its dispatchers for a proxy only by making them the global ones. */
 function createDispatchers({ href }: URL, noProxy: string): readonly (Dispatcher | undefined)[] {
   const restore = http.setGlobalProxyFromEnv({ http_proxy: href, https_proxy: href, no_proxy: noProxy });
   const dispatchers = GLOBAL_DISPATCHERS.map((symbol) => Reflect.get(globalThis, symbol));

@@ -1,6 +1,7 @@
 import { lookup } from 'node:dns/promises';
 import { BlockList, isIP } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
+import { BoundedMap } from '../../lib/bounded-map.ts';
 import type { NetworkSettings } from './settings.ts';
 
 /** Loopback, private networks, tailnets (RFC 6598) and link-local addresses. */
@@ -19,7 +20,7 @@ const LOCAL_IPV6_BLOCKS = ['fc00::/7', 'fe80::/10'];
 export const LOOPBACK = ['localhost', '127.0.0.1', '::1'];
 export const LOCAL_NETWORK = [...LOOPBACK, '.svc', '.cluster.local', ...LOCAL_BLOCKS];
 
-/** Behind a proxy, the name server often does not answer for outside names. One that knows a name answers at once. */
+/** Behind a proxy, DNS often does not respond for external names. A server that knows a name responds at once. */
 const LOOKUP_TIMEOUT_MS = 2_000;
 const CACHE_TTL_MS = 60_000;
 const MAX_CACHED_HOSTS = 1_000;
@@ -36,7 +37,9 @@ export class ProxyRouter {
   readonly #parts: ProxyRouterParts;
   readonly #isExcluded: HostMatcher;
   readonly #isLocal = createHostMatcher([...LOCAL_NETWORK, ...LOCAL_IPV6_BLOCKS]);
-  readonly #resolved = new Map<string, { readonly until: number; readonly isLocal: Promise<boolean> }>();
+  readonly #resolved = new BoundedMap<string, { readonly until: number; readonly isLocal: Promise<boolean> }>(
+    MAX_CACHED_HOSTS,
+  );
 
   constructor(settings: NetworkSettings, parts: ProxyRouterParts = { resolve, monotonic: () => performance.now() }) {
     this.#settings = settings;
@@ -67,7 +70,6 @@ export class ProxyRouter {
       .then((addresses) =>
         addresses.length === 0 ? (last?.isLocal ?? false) : addresses.every((each) => this.#isLocal(each)),
       );
-    if (this.#resolved.size >= MAX_CACHED_HOSTS) this.#resolved.clear();
     this.#resolved.set(host, { until: now + CACHE_TTL_MS, isLocal });
     return isLocal;
   }

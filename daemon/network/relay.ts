@@ -30,7 +30,7 @@ export class ProxyRelay {
     this.#parts = parts;
   }
 
-  /** Answers a CONNECT request. */
+  /** Handles a CONNECT request. */
   readonly connect = (request: IncomingMessage, socket: Duplex, head: Buffer): void => {
     if (this.#isStopped) return void socket.destroy();
     const closed = new AbortController();
@@ -69,7 +69,7 @@ export class ProxyRelay {
     } catch (error) {
       const problem = errorMessage(error);
       const fix = suggestProxyFix(problem, destination, proxy);
-      if (!signal.aborted) this.#parts.log.warn({ problem, fix }, 'a coding agent does not get through the proxy');
+      if (!signal.aborted) this.#parts.log.warn({ problem, fix }, 'a coding agent cannot connect through the proxy');
       return '502 Bad Gateway';
     }
   }
@@ -90,18 +90,18 @@ async function openTunnel({ hostname, port }: URL, proxy: URL, signal: AbortSign
     host: path,
     ...(credentials && { 'proxy-authorization': `Basic ${Buffer.from(credentials).toString('base64')}` }),
   };
-  // Node would take the name for TLS from the header `host`, which names the destination.
+  // Node would take the TLS server name from the `host` header, which names the destination.
   const servername = /^[\d.]+$|:/.test(proxy.hostname) ? '' : proxy.hostname;
   const options = { method: 'CONNECT', path, headers, agent: false, servername, signal };
   const connectRequest = request(proxy.origin, options).end();
   const deadline = setTimeout(
-    () => connectRequest.destroy(new Error(`no answer within ${CONNECT_TIMEOUT_MS / 1_000} s`)),
+    () => connectRequest.destroy(new Error(`no response within ${CONNECT_TIMEOUT_MS / 1_000} s`)),
     CONNECT_TIMEOUT_MS,
   );
   const [response, socket, head] = await once(connectRequest, 'connect').finally(() => clearTimeout(deadline));
   if (response.statusCode !== 200) {
     socket.destroy();
-    throw new Error(`it answers ${response.statusCode} for ${hostname}`);
+    throw new Error(`the proxy responded with ${response.statusCode} for ${hostname}`);
   }
   if (head.length > 0) socket.unshift(head);
   return socket;

@@ -33,7 +33,7 @@ export interface NetworkProblem {
 
 export const PROXY_VARIABLES = { 'https:': 'HTTPS_PROXY', 'http:': 'HTTP_PROXY' } as const;
 const CA_VARIABLES = ['NODE_EXTRA_CA_CERTS', 'SSL_CERT_FILE'];
-/** The store of a whole system takes a quarter of this. */
+/** A system's whole CA store takes a quarter of this. */
 const MAX_CA_FILE_BYTES = 2 ** 20;
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[\w\s+/=]+-----END CERTIFICATE-----/g;
 
@@ -65,7 +65,7 @@ export function readNetwork(env: Environment): NetworkSettings {
       problems.push({
         topic: 'authorities',
         problem: `${variable} is ignored: ${path} cannot be used (${errorMessage(error)})`,
-        fix: `Set ${variable} to a file that this user may read, with certificates in PEM.`,
+        fix: `Set ${variable} to a readable file with PEM certificates.`,
       });
     }
   }
@@ -73,7 +73,7 @@ export function readNetwork(env: Environment): NetworkSettings {
     readVariable('NO_PROXY', env)
       .value.toLowerCase()
       .match(/[^\s,]+/g) ?? [];
-  // With its own switch, Node sends everything to the proxy that NO_PROXY does not name.
+  // With its own proxy support enabled, Node sends everything that NO_PROXY does not list to the proxy.
   const isLocalDirect = env.NODE_USE_ENV_PROXY !== '1' && !env.NODE_OPTIONS?.includes('--use-env-proxy');
   return { proxies, noProxy, isLocalDirect, caFiles, problems };
 }
@@ -97,12 +97,12 @@ function parseProxy(value: string): URL | undefined {
   }
 }
 
-/** Does not repeat the value, in which a password cannot be told from the rest. */
+/** Omits the value, because a password in it cannot be identified and masked. */
 function invalidProxyProblem(variable: string): NetworkProblem {
   return {
     topic: 'proxy',
-    problem: `${variable} is ignored: it is not the address of an HTTP proxy`,
-    fix: `Set ${variable} to an address like http://proxy.example.com:3128. In USER:PASSWORD@ before the host, write special characters as %2F, %23 and so on.`,
+    problem: `${variable} is ignored: it is not a valid HTTP proxy URL`,
+    fix: `Set ${variable} to a URL like http://proxy.example.com:3128. Percent-encode special characters in USER:PASSWORD@ (%2F, %23).`,
   };
 }
 
@@ -133,9 +133,9 @@ function readCertificates(path: string): readonly string[] {
   if (!stats.isFile()) throw new Error('it is not a file');
   if (stats.size > MAX_CA_FILE_BYTES) throw new Error(`it has more than ${MAX_CA_FILE_BYTES} bytes`);
   const certificates = readFileSync(path, 'latin1').match(CERTIFICATE) ?? [];
-  if (certificates.length === 0) throw new Error('it has no line BEGIN CERTIFICATE');
+  if (certificates.length === 0) throw new Error('it contains no PEM certificate');
   const damaged = certificates.findIndex((pem) => !hasCompleteDer(pem));
-  if (damaged !== -1) throw new Error(`its certificate ${damaged + 1} is damaged`);
+  if (damaged !== -1) throw new Error(`certificate ${damaged + 1} is malformed`);
   return certificates;
 }
 

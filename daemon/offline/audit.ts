@@ -49,7 +49,7 @@ export async function verifyDataDir(
 }
 
 /**
- * Checks a backup, which is restored into a temporary folder for that, without its keys.
+ * Verifies a backup by restoring it, without its keys, into a temporary directory.
  * @throws MeshError `not-found`, `policy-invalid`, and errors of `restoreBackup`
  */
 export async function verifyBackup(
@@ -69,7 +69,7 @@ export async function verifyBackup(
   }
 }
 
-/** Whether the tables lack records of a log, after a crash. */
+/** Whether the tables are missing records of a log, after a crash. */
 async function isBehind({ disk, tables }: Store): Promise<boolean> {
   const heads = await disk.heads();
   return heads.some(({ origin, epoch, length }) => {

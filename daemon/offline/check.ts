@@ -52,7 +52,7 @@ export async function rebuildDataDir({ dataDir, keyFile, onProgress }: RebuildOp
     const before = await check(store);
     // A table may still hold what a damaged log has lost.
     if (before.problems.some(({ log }) => !isTable(log))) return before;
-    await assertExists(keyFile, 'node key', 'Name the configuration with its node.keyFile: --config FILE.');
+    await assertExists(keyFile, 'node key', 'Pass the configuration that sets node.keyFile with --config FILE.');
     const { identity } = await loadIdentity(keyFile);
     const { log } = createQuietRuntime();
     const onFault = (fault: object) => log.error(fault, 'projection failed on a record');
@@ -70,7 +70,7 @@ export async function withStore<T>(dataDir: string, work: (store: Store) => Prom
   await assertExists(
     dir,
     'store in',
-    'Name the data directory of a node that has run: --data-dir DIR, or --config FILE.',
+    'Select the data directory of an existing node with --data-dir DIR or --config FILE.',
   );
   const store = await openStore({ dir }, { runtime: createQuietRuntime() });
   try {
@@ -83,7 +83,7 @@ export async function withStore<T>(dataDir: string, work: (store: Store) => Prom
 async function assertExists(path: string, what: string, fix: string): Promise<void> {
   await stat(path).catch((error: unknown) => {
     if ((error as NodeJS.ErrnoException).code === 'EACCES') {
-      const asOwner = 'Run the command as the user of the node: `sudo -u mindmesh mindmesh …`.';
+      const asOwner = 'Run the command as the user that the node runs as: `sudo -u mindmesh mindmesh …`.';
       throw new MeshError(
         'file-unusable',
         { file: path, problem: errorMessage(error) },

@@ -14,7 +14,7 @@ export interface RepairReport extends CheckReport {
   readonly repaired?: {
     /** Where the damaged store is now. */
     readonly movedTo: string;
-    /** Readable records that the new store lacks, because they follow a gap in their log. */
+    /** Readable records that are missing from the new store, because they follow a gap in their log. */
     readonly leftOut: number;
   };
 }
@@ -34,7 +34,7 @@ export async function repairDataDir(dataDir: string, signal: AbortSignal): Promi
   const removeTempDirs = () => Promise.all([scratch, to].map((dir) => rm(dir, { recursive: true, force: true })));
   let leftOut: number;
   try {
-    // A killed repair may have left them.
+    // An aborted repair may have left them behind.
     await removeTempDirs();
     leftOut = await salvageStore({ from, scratch, to, verify: createHeadVerifier(), signal });
     await assertClosed(from);
@@ -55,7 +55,8 @@ export async function repairDataDir(dataDir: string, signal: AbortSignal): Promi
 function toRepairError(error: unknown, dir: string): MeshError {
   const failure = toWriteError(error, dir);
   if (failure.code !== 'store-write-failed') return failure;
-  const fix = 'It cannot be repaired. Move it away: the node fetches the logs from its peers. Or restore a backup.';
+  const fix =
+    'The store cannot be repaired. Move it aside, so that the node fetches the logs from its peers, or restore a backup.';
   return new MeshError('store-damaged', { dir, problem: errorMessage(error) }, { cause: error, fix });
 }
 

@@ -8,7 +8,7 @@ import { createFileAtomic } from '../config/write-file.ts';
 import { resolveRestorePath } from '../node/node-files.ts';
 
 export interface RestoredFile extends BackupFileRef {
-  /** Absent if this build does not know the kind, so that the file is not restored. */
+  /** Absent if this version does not know the kind, so that the file is not restored. */
   readonly path?: string;
   /** A file with different content already existed, and is unchanged. */
   readonly isKept?: true;
@@ -26,7 +26,7 @@ export class FileRestorer {
   /** @throws MeshError `file-exists` for another key, `file-unusable` */
   async restoreKey(bytes: Uint8Array): Promise<void> {
     const { keyFile: file } = this.#paths;
-    const fix = 'It is the key of another node. Move it away, or restore with --data-dir.';
+    const fix = 'The file is the key of another node. Move it aside, or restore with --data-dir.';
     if (!(await this.#write(file, bytes))) throw new MeshError('file-exists', { file }, { fix });
   }
 
@@ -43,14 +43,14 @@ export class FileRestorer {
   async undo(): Promise<void> {
     for (const path of this.#written) {
       await rm(path, { force: true });
-      // Succeeds after the last file of a folder.
+      // Succeeds after the last file of a directory.
       if (dirname(path).startsWith(join(this.#paths.dataDir, '/'))) await rmdir(dirname(path)).catch(() => undefined);
     }
   }
 
   /** Returns whether the file has this content now. */
   async #write(path: string, bytes: Uint8Array): Promise<boolean> {
-    // Read first, because the folder may be a read-only mount.
+    // Read first, because the directory may be a read-only mount.
     const existing = await readFile(path).catch(() => undefined);
     if (existing !== undefined) return existing.equals(bytes);
     const isNew = await createFileAtomic(path, bytes);

@@ -40,7 +40,7 @@ export interface RestoreReport extends Omit<BackupHeader, 'type' | 'format' | 'f
   readonly dataDir: string;
   /** Where the key was written. */
   readonly keyFile?: string;
-  /** Absent if an older build made the backup. */
+  /** compat: b05bbc6 does not list files in its backups. */
   readonly files?: readonly RestoredFile[];
 }
 

@@ -23,12 +23,12 @@ import { OpenAiProvider } from '../model/openai.ts';
 import { buildModelPlan, listConfiguredProviders } from '../node/models/model-plan.ts';
 import { createRuntime } from '../runtime.ts';
 
-// The clients with which `mindmesh init` tries what a node will use.
+// The clients with which `mindmesh init` tests the services that a node will use.
 
 const PARTS = { log: createLog({ level: 'silent' }, { redact: maskSecrets }), version: packageJson.version };
 /** A local server may first have to load its model. */
 const PROBE_TIMEOUT_MS = 120_000;
-/** The smallest limit that OpenAI accepts. An answer that is cut off proves enough. */
+/** The smallest limit that OpenAI accepts. A truncated answer is proof enough. */
 const PROBE_TOKENS = 16;
 const DETECT_TIMEOUT_MS = 5_000;
 
@@ -77,7 +77,7 @@ export function openForgeSetup(
   return createTokenSetup(api, dialect, signal);
 }
 
-/** Asks a server what it is, without a credential. Undefined if it does not tell. */
+/** Detects the type of a forge, without a credential. Undefined if it cannot be detected. */
 export async function detectForge(siteUrl: string, signal: AbortSignal): Promise<'github' | 'gitea' | undefined> {
   if (siteUrl.endsWith('.ghe.com')) return 'github';
   const deadline = AbortSignal.any([signal, AbortSignal.timeout(DETECT_TIMEOUT_MS)]);
@@ -88,7 +88,7 @@ export async function detectForge(siteUrl: string, signal: AbortSignal): Promise
     (error: unknown) => hasCode(error, 'gitea-forbidden') && /signed in user/i.test(error.message),
   );
   if (isGitea) return 'gitea';
-  // An Enterprise Server sends this header with a refusal too.
+  // An Enterprise Server sends this header with error responses too.
   const response = await fetch(`${siteUrl}/api/v3/meta`, { signal: deadline }).catch(() => undefined);
   await response?.body?.cancel();
   return response?.headers.has('x-github-enterprise-version') ? 'github' : undefined;

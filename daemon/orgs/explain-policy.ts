@@ -16,7 +16,7 @@ export interface PolicyExplanation {
   readonly runs?: boolean;
   /** Its coding agent may read the repository. */
   readonly code?: boolean;
-  /** The diff of a pull request leaves too. */
+  /** The diff of a pull request is shared too. */
   readonly diff?: boolean;
   readonly reason?: string;
   readonly fix?: string;

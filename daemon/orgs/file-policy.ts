@@ -19,7 +19,7 @@ import { type PolicySource, parsePolicy, readPolicyFile } from './load-policy.ts
 
 /**
  * Polling interval. Watching the file instead would miss changes on network file systems, and in Kubernetes, which
- * replaces the folder.
+ * replaces the directory.
  */
 const POLL_MS = 5_000;
 const UNREADABLE = Symbol('unreadable');
@@ -140,7 +140,7 @@ export class FilePolicy implements OrgPolicy {
   }
 
   /**
-   * Applies a changed text once two consecutive polls have read it. A partly written file may be valid yet lack the end
+   * Applies a changed text once two consecutive polls have read it. A partly written file may be valid yet miss the end
    * of a rule, and editors delete a file before they rewrite it.
    */
   #applyIfStable(text: string | undefined): void {
@@ -155,7 +155,7 @@ export class FilePolicy implements OrgPolicy {
       return;
     }
     const orgs = [...this.#policy.keys()];
-    this.#parts.runtime.log.info({ file: this.#source.file, orgs }, 'the changed policy for other orgs applies');
+    this.#parts.runtime.log.info({ file: this.#source.file, orgs }, 'reloaded the partner policy');
     for (const listener of this.#listeners) listener();
   }
 
@@ -171,6 +171,9 @@ export class FilePolicy implements OrgPolicy {
     const problem = String(asMeshError(error).facts.problem).trim().replaceAll(/\n\s*/g, '; ');
     if (problem === this.#problem) return;
     this.#problem = problem;
-    this.#parts.runtime.log.warn({ file: this.#source.file, problem }, 'the changed policy for other orgs is refused');
+    this.#parts.runtime.log.warn(
+      { file: this.#source.file, problem },
+      'rejected the changed partner policy, keeping the previous one',
+    );
   }
 }

@@ -58,6 +58,6 @@ export function parsePolicy(text: string, { file, self }: PolicySource): LoadedP
 }
 
 function toConcern(warning: Problem): Concern {
-  const fix = 'Correct the file: `mindmesh policy test` checks it. No restart is needed.';
+  const fix = 'Fix the file, and check it with `mindmesh policy test`. No restart is needed.';
   return { level: 'warning', about: 'policy', problem: formatProblem(warning), fix };
 }

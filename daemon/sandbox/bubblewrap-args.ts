@@ -11,28 +11,28 @@ export interface BubblewrapLimits {
 
 /** Toolchain of a programming language. */
 export interface Toolchain {
-  /** Folder with its programs. */
+  /** Directory with its programs. */
   readonly bin: string;
-  /** Folder to mount for them; absent if it is mounted anyway. */
+  /** Directory to mount for them; absent if it is mounted anyway. */
   readonly mountPath?: string;
-  /** Only root can enter the folder (`SandboxCommand.rootOnlyDirs`). */
+  /** Only root can enter the directory (`SandboxCommand.rootOnlyDirs`). */
   readonly isRootOnly?: boolean;
 }
 
 /** Paths of this machine that a sandbox mounts or hides. */
 export interface SandboxPaths {
   /**
-   * Node executable, mounted without its folder. If other users cannot reach its path, the command gets the system's
+   * Node executable, mounted without its directory. If other users cannot reach its path, the command gets the system's
    * Node instead.
    */
   readonly node: string;
-  /** `/bin` and similar: links into /usr, with their target, or separate folders. */
+  /** `/bin` and similar: links into /usr, with their target, or separate directories. */
   readonly roots: readonly { readonly path: string; readonly linksTo?: string }[];
-  /** Folders that must stay invisible even below a mounted one: the node's data. */
+  /** Directories that must stay invisible even below a mounted one: the node's data. */
   readonly hidden: readonly string[];
-  /** Further entries of /etc, without which a program in /usr does not start. Default: none. */
+  /** Additional entries of /etc, without which a program in /usr does not start. Default: none. */
   readonly etc?: readonly string[];
-  /** Toolchains that /usr/bin lacks. Default: none. */
+  /** Toolchains that are not in /usr/bin. Default: none. */
   readonly toolchains?: readonly Toolchain[];
 }
 
@@ -157,7 +157,7 @@ export function buildBubblewrapArgs({ places, hostname, network, mounts, workDir
   ];
 }
 
-/** Mounts an empty folder in memory, which disappears with the sandbox. */
+/** Mounts an empty directory in memory, which disappears with the sandbox. */
 export function tmpfsArgs(path: string, bytes: number): string[] {
   return ['--size', String(bytes), '--tmpfs', path];
 }
@@ -178,7 +178,7 @@ function toolchainMountArgs(toolchains: readonly Toolchain[]): string[] {
   });
 }
 
-/** Returns the folders that root must mount where other users can read them. */
+/** Returns the directories that root must mount where other users can read them. */
 export function listRootOnlyDirs(toolchains: readonly Toolchain[] = []): string[] {
   return toolchains.flatMap(({ mountPath, isRootOnly }) =>
     mountPath !== undefined && isRootOnly === true ? [mountPath] : [],
@@ -192,11 +192,11 @@ export const PRIVATE_MOUNTS = ['unshare', '--mount', '--propagation', 'private',
 
 export interface SandboxCommand {
   readonly limits: BubblewrapLimits;
-  /** Further options of `prlimit`. */
+  /** Additional options of `prlimit`. */
   readonly bounds?: readonly string[];
   /** User to switch to before bubblewrap starts. Required for root, which would own /proc/sys inside. */
   readonly user: number | undefined;
-  /** Folders that the command needs but this user cannot enter: only root can mount them. */
+  /** Directories that the command needs but this user cannot enter: only root can mount them. */
   readonly rootOnlyDirs?: readonly string[];
   /** `sh` command that runs before `argv` and may read `INPUT_FD`. */
   readonly before?: string;

@@ -23,15 +23,14 @@ export interface BubblewrapOptions {
   /** Arguments of `choom`, from `buildCommandArgs`. */
   readonly command: readonly string[];
   /**
-   * Arguments of bubblewrap, from `buildBubblewrapArgs`. Passed through a pipe, so that the process list does not show them.
+   * Arguments of bubblewrap, from `buildBubblewrapArgs`. Passed through a pipe, so that the process list does not show
+   * them.
    */
   readonly args: readonly string[];
   readonly limits: BubblewrapLimits;
   /** Lets `killOrphans` find leftover processes. */
   readonly mark?: string;
-  /**
-   * Folders to search for bubblewrap, choom, prlimit and setpriv, separated by colons. Default: those of the system.
-   */
+  /** Directories to search for bubblewrap, choom, prlimit and setpriv, separated by colons. Default: the system's. */
   readonly programs?: string;
 }
 
@@ -46,7 +45,7 @@ export interface BubblewrapHandlers {
 export interface BubblewrapEnd {
   /** Exit code of the command; null if the sandbox was killed. */
   readonly exitCode: number | null;
-  /** False if the sandbox could not be set up. The output then says why. */
+  /** False if the sandbox could not be set up. The output then gives the reason. */
   readonly hasRun: boolean;
   /** The limit that the command exceeded, for which it was killed. */
   readonly over?: ExceededLimit;
@@ -56,8 +55,8 @@ const SYSTEM_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bi
 
 /**
  * Runs a command, and everything it starts, in bubblewrap. https://github.com/containers/bubblewrap
- * The sandbox ends with this process, however that ends. It shares the machine's kernel, so code that strangers wrote
- * must not run in it (T6).
+ * The sandbox ends with this process, however that ends. It shares the machine's kernel, so code from untrusted
+ * authors must not run in it (T6).
  */
 export class Bubblewrap {
   /** @throws MeshError `sandbox-missing` if a program is missing */
@@ -86,7 +85,7 @@ export class Bubblewrap {
       stdio: ['ignore', 'pipe', 'pipe', 'pipe', 'pipe', 'pipe', 'pipe', 'pipe', 'pipe'],
     });
     this.#child = child;
-    // Ignored: if the process ends before it has read everything, its exit says why.
+    // Ignored: if the process ends before it has read everything, its exit gives the reason.
     for (const stream of child.stdio) stream?.on('error', () => {});
     for (const stream of [child.stdout, child.stderr]) stream?.on('data', (chunk: Buffer) => handlers.onOutput(chunk));
     child.stdio[STATUS_FD]?.on('data', (chunk: Buffer) => this.#readStatus(String(chunk)));

@@ -16,9 +16,7 @@ export class Tail {
     if (this.#bytes > 2 * this.#limit + 65_536) this.#trim();
   }
 
-  /**
-   * Returns the end of the stream, after a note of how much is left out. A character that was cut in half is replaced.
-   */
+  /** Returns the end of the stream, after a note of how much was omitted. A character that was split is replaced. */
   text(): string {
     this.#trim();
     const kept = Buffer.concat(this.#chunks).toString('utf8');

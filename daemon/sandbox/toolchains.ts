@@ -6,8 +6,8 @@ import { promisify } from 'node:util';
 import { PRIVATE_MOUNTS, type Toolchain } from './bubblewrap-args.ts';
 
 /**
- * Program of each toolchain → path that every installation has beside its program folder. The path tells a toolchain
- * from a lone program, whose surroundings in a home folder must not be exposed.
+ * Program of each toolchain → path that every installation has beside its bin directory. The path distinguishes a
+ * toolchain from a lone program, whose surroundings in a home directory must not be exposed.
  */
 const TOOLCHAIN_MARKERS: Readonly<Record<string, string>> = {
   go: 'pkg/tool',
@@ -17,7 +17,7 @@ const TOOLCHAIN_MARKERS: Readonly<Record<string, string>> = {
   gradle: 'init.d',
   npm: 'lib/node_modules/npm',
 };
-/** Default installation folders of the toolchains. */
+/** Default installation directories of the toolchains. */
 const DEFAULT_INSTALL_DIRS = [
   '/usr/local/go/bin',
   '~/go/bin',
@@ -39,8 +39,8 @@ export interface HostEnvironment {
 }
 
 /**
- * Finds toolchains that this process can use but a sandbox would lack.
- * @param hidden folders that no toolchain may contain
+ * Finds toolchains that this process can use but a sandbox would not have.
+ * @param hidden directories that no toolchain may contain
  */
 export async function findToolchains(
   hidden: readonly string[],

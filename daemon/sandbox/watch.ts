@@ -1,4 +1,5 @@
 import { readdir, readFile, readlink } from 'node:fs/promises';
+import { sumBy } from '../../lib/sum.ts';
 import type { BubblewrapLimits } from './bubblewrap-args.ts';
 
 export type ExceededLimit = 'memory' | 'processes';
@@ -52,7 +53,7 @@ async function findExceededLimit(
   if (pids.length === 0) return undefined;
   if (pids.length > limits.processes) return 'processes';
   const bytes = await Promise.all(pids.map(readAnonymousBytes));
-  if (bytes.reduce((sum, each) => sum + each, 0) > limits.memoryBytes) return 'memory';
+  if (sumBy(bytes, (each) => each) > limits.memoryBytes) return 'memory';
   return (await isMemoryExhausted()) ? 'memory' : undefined;
 }
 

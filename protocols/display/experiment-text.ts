@@ -6,7 +6,7 @@ type Format = (value: number) => string;
 
 const formatShare: Format = (share) => `${Math.round(100 * share)}%`;
 
-/** Words a variant's figures beside those of the first, for the command line and the dashboard. */
+/** Formats a variant's figures beside those of the first, for the command line and the dashboard. */
 export function formatComparison(
   base: VariantLine,
   other: VariantLine,

@@ -4,14 +4,14 @@ import type { AuthorPermission } from '../repositories/permission.ts';
 /** Explains why an event goes to no general. */
 export function explainNoGeneral({ reviewedFor = [], keptHome, isCommandIgnored }: ExplainView): string {
   if (reviewedFor.length > 0) return 'the same commit is already reviewed for another event';
-  if (keptHome !== undefined) return 'the rule names only partners, and orgs.yaml does not share this event with them';
+  if (keptHome !== undefined) return 'the rule lists only partners, and orgs.yaml does not share this event with them';
   return isCommandIgnored
-    ? 'its command is ignored: the author has no permission to request reviews, or is the mesh’s own account'
+    ? 'the command was ignored: the author has no permission to request reviews, or is the mesh’s own account'
     : 'the matching rule lists no generals';
 }
 
 /**
- * The actor's trust level for display. An operator's approval has no forge account, so it is recorded as a stranger's.
+ * The actor's trust level for display. An operator's approval has no forge account, so it is recorded as untrusted.
  */
 export function formatTrust({
   type,

@@ -1,3 +1,4 @@
+import { plural } from '../../lib/plural.ts';
 import type { Variant, Weighing } from '../records/trial-records.ts';
 
 interface LearningFacts {
@@ -17,11 +18,11 @@ export function describeLearning(
 }
 
 export function formatVariantSetup({ generals, strategy, model }: Variant): string {
-  return [generals.join(', ') || 'nobody', strategy, ...(model === undefined ? [] : [`model ${model}`])].join(', ');
+  return [generals.join(', ') || 'no general', strategy, ...(model === undefined ? [] : [`model ${model}`])].join(', ');
 }
 
 function formatVariant(variant: Variant): string {
-  const overridden = variant.isOverridden ? '; not counted, because an earlier route names the same general' : '';
+  const overridden = variant.isOverridden ? '; not counted, because an earlier route lists the same general' : '';
   return `${variant.name} of ${variant.route}: ${formatVariantSetup(variant)}${overridden}`;
 }
 
@@ -30,17 +31,17 @@ function listWeighingLines(weighing: Weighing): string[] {
   const lines = generals.map(({ general, pulls, score, weight }) => {
     const helped = score === undefined ? 'remarks' : `${formatPercent(score)} of its remarks helped`;
     const share = weight === undefined ? '' : ` ${formatPercent(weight)}`;
-    return `${general}${share}: ${helped} at ${pulls} pull ${pulls === 1 ? 'request' : 'requests'}`;
+    return `${general}${share}: ${helped} on ${plural(pulls, 'pull request')}`;
   });
   const head = `${route}${language === undefined ? '' : `, ${language}`}: ${formatChoice(weighing)}`;
   return language === undefined ? [head] : [head, ...lines];
 }
 
 function formatChoice({ language, needed, generals, chosen, isKept }: Weighing): string {
-  if (isKept) return `stays with its reviewers, ${chosen.join(', ')}`;
+  if (isKept) return `kept the previous reviewers, ${chosen.join(', ')}`;
   if (language === undefined) return 'load_balanced, because the repository has no remarks on code yet';
   if (generals.every(({ weight }) => weight !== undefined)) return `chose ${chosen.join(', ')}`;
-  return `load_balanced, because the numbers are too few: each general needs ${needed} pull requests`;
+  return `load_balanced, because there is not enough data yet: each general needs ${needed} pull requests`;
 }
 
 function formatPercent(share: number): string {

@@ -3,7 +3,7 @@ import type { SubjectFinding } from '../api/results.ts';
 import type { Severity } from '../events/event.ts';
 import { SEVERITIES } from '../events/event-constants.ts';
 
-/** What the node, the command line and the dashboard all say about findings. It loads no schema. */
+/** Shared by the node, the CLI and the dashboard. Loads no schema. */
 
 export const SUBJECT_STATUSES = ['open', 'draft', 'merged', 'closed', 'firing', 'resolved'] as const;
 

@@ -1,4 +1,5 @@
-import { setTimeout as delay } from 'node:timers/promises';
+import { sleep } from '../../../lib/sleep.ts';
+import { SYSTEM_TIMERS } from '../../network/timers.ts';
 import type { OperatorClient } from './client.ts';
 
 /** Minimum time between two refreshes on a busy mesh. */
@@ -15,10 +16,9 @@ export function createChangeWaiter(client: Pick<OperatorClient, 'live'>, signal:
   void follow(client, signal, () => changed.resolve());
   return async (ms) => {
     const ended = new AbortController();
-    const limits = { signal: AbortSignal.any([signal, ended.signal]) };
-    await Promise.race([delay(ms, undefined, limits).catch(() => undefined), changed.promise]);
+    await Promise.race([sleep(SYSTEM_TIMERS, ms, AbortSignal.any([signal, ended.signal])), changed.promise]);
     ended.abort();
-    await delay(Math.min(ms, MIN_INTERVAL_MS), undefined, { signal }).catch(() => undefined);
+    await sleep(SYSTEM_TIMERS, Math.min(ms, MIN_INTERVAL_MS), signal);
     changed = Promise.withResolvers();
     return !signal.aborted;
   };
@@ -30,7 +30,7 @@ async function follow(client: Pick<OperatorClient, 'live'>, signal: AbortSignal,
       for await (const _ of client.live({}, signal)) onChange();
     } catch {
       // The command reports an unavailable daemon when it fetches its view.
-      await delay(RETRY_MS, undefined, { signal }).catch(() => undefined);
+      await sleep(SYSTEM_TIMERS, RETRY_MS, signal);
     }
   }
 }

@@ -33,7 +33,7 @@ const EDITOR = 'the editor of a run';
 export class OperatorClient extends createEndpointClient(OPERATOR_API) {
   readonly #connection: Connection;
 
-  /** @param transport or the path of a socket */
+  /** @param transport a transport, or the path of a socket */
   constructor(transport: Transport | string) {
     const connection = new Connection(typeof transport === 'string' ? createSocketTransport(transport) : transport);
     super(connection);
@@ -69,7 +69,7 @@ export class OperatorClient extends createEndpointClient(OPERATOR_API) {
     throw this.#connection.toError();
   }
 
-  /** Yields events as they come, until the signal aborts or the daemon stops. */
+  /** Yields events as they arrive, until the signal aborts or the daemon stops. */
   async *tail({ kind, repository, subject, state }: EventsQuery, signal: AbortSignal): AsyncGenerator<EventLine> {
     const messages = this.live({ types: 'event', kind, repository, subject, state }, signal);
     for await (const message of messages) if (message.type === 'event') yield message.event;
@@ -80,11 +80,11 @@ export class OperatorClient extends createEndpointClient(OPERATOR_API) {
     const request = { method: 'POST', body: { role }, signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) } as const;
     const link = this.#connection.decode(LinkSchema, await this.#connection.text(SIGN_IN_PATHS.link, request));
     const { url } = this.#connection;
-    // The node cannot know the address at which this client reaches it.
+    // The node cannot know the URL at which this client reaches it.
     return url === undefined ? link : { ...link, url: link.url.replace(/^https?:\/\/[^/]+/, url) };
   }
 
-  /** Returns the body of an event as its sender posted it: JSON. The daemon may have to fetch it from another node. */
+  /** Returns the original JSON body of an event. The daemon may have to fetch it from another node. */
   eventBody(id: string): Promise<string> {
     return this.#connection.text(STREAM_PATHS.eventBody, {
       query: { id },
@@ -92,7 +92,7 @@ export class OperatorClient extends createEndpointClient(OPERATOR_API) {
     });
   }
 
-  /** Yields the output of a run's job in parts, until the job ends, the signal aborts or the daemon stops. */
+  /** Yields the output of a run's job in chunks, until the job ends, the signal aborts or the daemon stops. */
   async *runLogs(
     query: { readonly run: string; readonly follow?: boolean; readonly raw?: boolean },
     signal: AbortSignal,
@@ -102,7 +102,7 @@ export class OperatorClient extends createEndpointClient(OPERATOR_API) {
       yield* response.setEncoding('utf8');
     } catch (error) {
       if (signal.aborted) return;
-      // The daemon answered, so it is not down; its log has the reason.
+      // The daemon responded, so it is not down; its log has the reason.
       throw error instanceof MeshError ? error : new MeshError('interrupted', { what: 'the log' }, { cause: error });
     }
   }

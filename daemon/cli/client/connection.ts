@@ -11,7 +11,7 @@ import type { Transport } from './transport.ts';
 
 export interface DaemonRequest {
   readonly method?: 'GET' | 'POST';
-  /** Fields without a value are left out. */
+  /** Undefined fields are omitted. */
   readonly query?: Readonly<Record<string, unknown>>;
   readonly body?: unknown;
   readonly signal?: AbortSignal;
@@ -21,7 +21,7 @@ export interface DaemonRequest {
 export const REQUEST_TIMEOUT_MS = 15_000;
 
 /**
- * Sends requests to one daemon. Every method throws MeshError `daemon-down` if no daemon answers, `not-allowed` if this
+ * Sends requests to one daemon. Every method throws MeshError `daemon-down` if no daemon responds, `not-allowed` if this
  * user may not open the socket, `daemon-refused` with the daemon's own problem, and `request-timeout`; over HTTP also
  * `api-unreachable`, `token-refused` and `api-unknown`.
  */
@@ -32,12 +32,12 @@ export class Connection {
     this.#transport = transport;
   }
 
-  /** Address of the API over HTTP; undefined for a socket. */
+  /** URL of the API over HTTP; undefined for a socket. */
   get url(): string | undefined {
     return this.#transport.socket === undefined ? this.#transport.name : undefined;
   }
 
-  /** @param what needs the socket, for the error @throws MeshError `socket-only` over HTTP */
+  /** @param what the feature that needs the socket @throws MeshError `socket-only` over HTTP */
   requireSocket(what: string): string {
     const { socket, name } = this.#transport;
     if (socket === undefined) throw new MeshError('socket-only', { what, url: name });

@@ -27,7 +27,7 @@ export async function readDevPointer(env: Env = process.env): Promise<DevPointer
     const pointer = DevPointerSchema.parse(JSON.parse(await readFile(file, 'utf8')));
     return pointer.pid === undefined || isAlive(pointer.pid) ? pointer : undefined;
   } catch {
-    // Missing, half written or of another version: treated as no dev mesh.
+    // Missing, partly written or from another version: treated as no dev mesh.
     return undefined;
   }
 }

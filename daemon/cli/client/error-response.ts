@@ -1,4 +1,6 @@
 import * as z from 'zod';
+import { parseJson } from '../../../lib/json.ts';
+import { truncate } from '../../../lib/truncate.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 
 /** The fields of a problem (RFC 9457) that a command shows. */
@@ -6,19 +8,19 @@ const ProblemSchema = z.object({ code: z.string(), detail: z.string(), fix: z.st
 
 /** Whether the response comes from a daemon rather than from a proxy in between. */
 export function isProblem(body: string): boolean {
-  return ProblemSchema.safeParse(tryParseJson(body)).success;
+  return ProblemSchema.safeParse(parseJson(body)).success;
 }
 
 /** Converts a response with an error status to a MeshError. */
 export function parseErrorResponse(status: number, body: string): MeshError<'daemon-refused'> {
-  const problem = ProblemSchema.safeParse(tryParseJson(body));
+  const problem = ProblemSchema.safeParse(parseJson(body));
   if (problem.success) return new MeshError('daemon-refused', { status, ...problem.data });
-  const detail = body.trim().slice(0, 200) || `status ${status} without a body`;
+  const detail = truncate(body.trim(), 200) || `status ${status} without a body`;
   return new MeshError('daemon-refused', {
     status,
     code: `http-${status}`,
     detail,
-    fix: 'Look at the log of the daemon.',
+    fix: 'Check the log of the daemon.',
   });
 }
 
@@ -27,15 +29,6 @@ export function invalidResponseError(problem: string): MeshError<'daemon-refused
     status: 200,
     code: 'answer-unreadable',
     detail: `unexpected response: ${problem}`,
-    fix: 'Use the command line of the same version as the daemon: `mindmesh version` prints both.',
+    fix: 'Use the same version of the CLI as the daemon. `mindmesh version` prints both.',
   });
-}
-
-function tryParseJson(body: string): unknown {
-  try {
-    return JSON.parse(body);
-  } catch {
-    // Not JSON: the text itself is shown.
-    return undefined;
-  }
 }

@@ -10,14 +10,14 @@ export type CliEnvironment = Pick<Terminal, 'env' | 'cwd' | 'service'>;
 
 export const DEFAULT_SOCKET = '.mindmesh/mindmesh.sock';
 
-/** Whether a flag, an environment variable or a file in this folder selects a node. */
+/** Whether a flag, an environment variable or a file in this directory selects a node. */
 export async function hasConfiguration(args: Args, environment: CliEnvironment): Promise<boolean> {
   const isNamed = getExplicitConfigPath(args, environment) !== undefined || Boolean(environment.env.MINDMESH_DATA_DIR);
   return isNamed || (await exists(resolve(environment.cwd, 'mindmesh.yaml')));
 }
 
 /**
- * Returns the configuration file of the system service, unless something else selects or runs a node in this folder.
+ * Returns the configuration file of the system service, unless something else selects or runs a node in this directory.
  * @throws MeshError `not-allowed` if this user cannot read it
  */
 export async function findServiceConfig(args: Args, environment: CliEnvironment): Promise<string | undefined> {
@@ -30,7 +30,7 @@ export async function findServiceConfig(args: Args, environment: CliEnvironment)
   } catch (cause) {
     if (!isDenied(cause)) return undefined;
     const action = `read ${service.config} or open the socket of this machine's service`;
-    const fix = 'Run the command with sudo, or name another node with --config or --api-url.';
+    const fix = 'Run the command with sudo, or select another node with --config or --api-url.';
     throw new MeshError('not-allowed', { who: 'this user', action }, { cause, fix });
   }
 }
@@ -44,7 +44,7 @@ export interface ConfigTarget {
 }
 
 /**
- * Resolves the configuration that the other commands would use in this folder. The service's configuration comes with
+ * Resolves the configuration that the other commands would use in this directory. The service's configuration comes with
  * the service's environment variables.
  * @throws MeshError `not-allowed`
  */
@@ -56,7 +56,8 @@ export async function resolveConfigTarget(
   const config = (await findServiceConfig(args, terminal)) ?? getExplicitConfigPath(args, terminal);
   if (service === undefined || config !== service.config) return { args, environment: terminal };
   const text = await readFile(service.environment, 'utf8').catch((error: unknown) => {
-    if (isDenied(error)) terminal.stderr.write(`warning: this user may not read ${service.environment}: use sudo\n`);
+    if (isDenied(error))
+      terminal.stderr.write(`warning: no permission to read ${service.environment}. Run the command with sudo.\n`);
     return '';
   });
   const env = { ...terminal.env, HOME: service.home, ...parseEnv(text) };
@@ -75,7 +76,7 @@ export async function runAsServiceUser<T>(service: Service | undefined, read: ()
       .split(' ')
       .map(Number);
   } catch {
-    // No package has created the user, so it is unknown who runs the node.
+    // The service user does not exist (no package is installed), so it is unknown who runs the node.
     return read();
   }
   try {

@@ -21,7 +21,7 @@ export async function createClient(args: Args, terminal: CliEnvironment): Promis
 }
 
 /**
- * Returns the address of an API if one is to be used instead of a socket: `--api-url`, or `ORCHESTRATOR_API_URL` if no
+ * Returns the URL of the API if one is to be used instead of a socket: `--api-url`, or `ORCHESTRATOR_API_URL` if no
  * flag names a daemon on this machine.
  * @throws MeshError `usage`
  */
@@ -31,13 +31,13 @@ export function resolveApiUrl(args: Args, env: CliEnvironment['env']): URL | und
   if (text === undefined) return undefined;
   const url = URL.parse(text);
   if (url !== null && /^https?:$/.test(url.protocol)) return url;
-  const problem = `--api-url and ORCHESTRATOR_API_URL take an address like http://localhost:8090, not ${text}`;
+  const problem = `--api-url and ORCHESTRATOR_API_URL take a URL like http://localhost:8090, not ${text}`;
   throw usageError(problem);
 }
 
 /**
  * Finds the socket of the daemon, in this order: `--socket`, `--node` of the dev mesh, `MINDMESH_SOCKET`, the
- * configured node, running or not, a node that runs in this folder without a configuration, the orchestrator of a
+ * configured node, running or not, a node that runs in this directory without a configuration, the orchestrator of a
  * running `mindmesh dev`, the service of this machine.
  * @throws MeshError `not-found` for an unknown node of the dev mesh, `config-invalid`, `config-unreadable`,
  * `not-allowed`
@@ -66,10 +66,10 @@ async function loadConfiguredSocket({ env, cwd }: CliEnvironment, file: string |
 
 function findDevSocket(node: string, pointer: DevPointer | undefined): string {
   if (pointer === undefined) {
-    throw usageError('--node names a node of `mindmesh dev`, and none runs here');
+    throw usageError('--node selects a node of `mindmesh dev`, which is not running');
   }
   const socket = pointer.sockets[node];
   if (socket !== undefined) return socket;
   const known = Object.keys(pointer.sockets).join(', ');
-  throw new MeshError('not-found', { what: 'node of the dev mesh named', id: `${node} (there are ${known})` });
+  throw new MeshError('not-found', { what: 'dev mesh node named', id: `${node} (available: ${known})` });
 }

@@ -18,7 +18,7 @@ export interface Transport {
   toParseError(problem: string): MeshError;
 }
 
-const DEV_MESH_HINT = 'Start it with `mindmesh run`. A `mindmesh dev` is running: reach it with --node orchestrator.';
+const DEV_MESH_HINT = 'Start it with `mindmesh run`, or use --node orchestrator to reach the running `mindmesh dev`.';
 
 export interface SocketOptions {
   /** A `mindmesh dev` is running, but the socket is not one of its own. */
@@ -33,7 +33,7 @@ export function createSocketTransport(socket: string, { isDevElsewhere = false }
     toParseError: invalidResponseError,
     request: (path, options) => {
       const headers = { host: 'localhost', ...options.headers };
-      // A server name is only for TLS, and Node would take 8 ms to find one.
+      // The server name is only used for TLS, and Node would take 8 ms to derive it.
       return request({ ...options, path, socketPath: socket, headers, servername: '' } as RequestOptions);
     },
     toError: (error) => {
@@ -47,9 +47,9 @@ export function createSocketTransport(socket: string, { isDevElsewhere = false }
   };
 }
 
-/** @param base may have a path, for a daemon behind a proxy @param token of the daemon; empty counts as not set */
+/** @param base may have a path, for a daemon behind a proxy @param token the daemon's API token; empty means none */
 export function createHttpTransport(base: URL, token = '', connection?: OriginConnection): Transport {
-  // Without credentials that the address may contain.
+  // Drops any credentials in the URL.
   const url = `${base.origin}${base.pathname.replace(/\/$/, '')}`;
   // Loaded only for https: TLS takes 25 ms, which every command would pay.
   const send = base.protocol === 'https:' ? process.getBuiltinModule('node:https').request : request;
@@ -66,7 +66,8 @@ export function createHttpTransport(base: URL, token = '', connection?: OriginCo
       return new MeshError('api-unreachable', { url, problem }, { cause: error });
     },
     toStatusError: (status, body) => {
-      if (!isProblem(body)) return unknownApiError(`it answers ${status} without a mindmesh problem document`);
+      if (!isProblem(body))
+        return unknownApiError(`the response has status ${status} and is not a mindmesh problem document`);
       if (status !== 401) return parseErrorResponse(status, body);
       return new MeshError('token-refused', { url, token: token === '' ? 'a token' : 'another token' });
     },

@@ -17,9 +17,11 @@ export async function readEncryptionKeys(args: Args, terminal: Terminal): Promis
   const recipients = getList(args, 'encrypt-to');
   const passphrase = await readPassphrase(args, terminal);
   if (passphrase === undefined) return recipients.length === 0 ? undefined : { recipients };
-  if (recipients.length > 0) throw usageError('give --encrypt-to or --passphrase-file, not both');
+  if (recipients.length > 0) throw usageError('use --encrypt-to or --passphrase-file, not both');
   if (passphrase.length >= MIN_PASSPHRASE_LENGTH) return { passphrase };
-  throw usageError(`the first line of --passphrase-file needs at least ${MIN_PASSPHRASE_LENGTH} characters`);
+  throw usageError(
+    `the passphrase (first line of --passphrase-file) must have at least ${MIN_PASSPHRASE_LENGTH} characters`,
+  );
 }
 
 /** Reads `--identity` and `--passphrase-file`. @throws MeshError `file-unusable` */
@@ -42,7 +44,7 @@ async function readOptionFile(args: Args, option: string, terminal: Terminal): P
   try {
     await using handle = await open(file);
     const bytes = Buffer.concat(await handle.createReadStream({ end: MAX_BYTES, autoClose: false }).toArray());
-    if (bytes.length > MAX_BYTES) throw new RangeError('it is larger than 64 KiB');
+    if (bytes.length > MAX_BYTES) throw new RangeError('the file is larger than 64 KiB');
     // Unlike toString, this drops a byte order mark.
     return new TextDecoder().decode(bytes).split(/\r?\n/);
   } catch (error) {

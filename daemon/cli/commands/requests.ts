@@ -61,6 +61,6 @@ export async function parseSince(args: Args): Promise<{ readonly since?: number 
   // Loaded only here, because few commands need it.
   const { parseDuration } = await import('../../config/units.ts');
   const ms = parseDuration(text);
-  if (ms === undefined) throw usageError(`--since takes a time like 2h or 7d, not ${text}`);
+  if (ms === undefined) throw usageError(`--since takes a duration like 2h or 7d, not ${text}`);
   return { since: Math.max(0, Date.now() - ms) };
 }

@@ -1,3 +1,4 @@
+import { plural } from '../../../lib/plural.ts';
 import type { ListName, ListPage, ListQuery } from '../../../protocols/api/operator-api.ts';
 import { type Args, getString, isOn, usageError } from '../args.ts';
 import { createChangeWaiter } from '../client/change-waiter.ts';
@@ -41,7 +42,7 @@ export function createListHandler<Name extends ListName>(
   return createHandler(async (client, args) => {
     const query = { ...pickArgs(args, 'limit', 'cursor'), ...(await buildQuery(args)) } as ListQuery<Name>;
     const { items, next } = await client.page(name, query);
-    const truncationNotice = `There are more than these ${items.length}. Raise --limit, or continue with --cursor ${next}\n`;
+    const truncationNotice = `Showing the first ${plural(items.length, 'result')}. Increase --limit, or continue with --cursor ${next}\n`;
     return { view: items, ...(next !== undefined && { truncationNotice }) };
   }, rendering);
 }
@@ -62,7 +63,7 @@ const CLEAR_SCREEN = '\u001b[H\u001b[2J\u001b[3J';
 
 /**
  * Redraws the view on a terminal. Otherwise appends what is new: lines for people, whole documents for programs. Exits
- * with 0 on ctrl-C. Keeps retrying while the daemon is unavailable.
+ * with 0 on Ctrl-C. Keeps retrying while the daemon is unavailable.
  */
 async function watch<T>(
   fetch: () => Promise<ViewResult<T>>,
@@ -88,8 +89,8 @@ async function watch<T>(
   while (await wait(interval)) {
     try {
       const next = await draw();
-      if (stdout.isTTY ? next !== previous || isFailing : false) stdout.write(CLEAR_SCREEN + next);
-      else if (!stdout.isTTY) stdout.write(diffOutput(previous, next, format));
+      if (!stdout.isTTY) stdout.write(diffOutput(previous, next, format));
+      else if (next !== previous || isFailing) stdout.write(CLEAR_SCREEN + next);
       previous = next;
       isFailing = false;
     } catch (error) {
@@ -116,7 +117,7 @@ async function parseInterval(args: Args): Promise<number> {
   const text = getString(args, 'interval') ?? '2s';
   const ms = parseDuration(text);
   if (ms === undefined || ms < 100) {
-    throw usageError(`--interval takes a time of at least 100ms, like 2s, not ${text}`);
+    throw usageError(`--interval takes a duration of at least 100ms, like 2s, not ${text}`);
   }
   return ms;
 }

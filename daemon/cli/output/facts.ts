@@ -1,7 +1,7 @@
 import type { Display } from './rendering.ts';
 import { sanitize } from './sanitize.ts';
 
-/** Renders labels and values, one pair a line; a repeated label is shown once. */
+/** Renders labels and values, one pair per line; a repeated label is shown once. */
 export function renderFacts(
   rows: readonly (readonly [label: string, value: string])[],
   { paint }: Display,

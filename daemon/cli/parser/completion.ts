@@ -42,7 +42,7 @@ async function findCandidates(before: readonly string[], isOption: boolean, capt
   ];
 }
 
-/** Returns the first column of a list. Generals are listed with their cluster, and named without it. */
+/** Returns the first column of a list. Generals are listed with their cluster, but passed without it. */
 async function listNames(command: string | undefined, capture: Capture): Promise<string[]> {
   if (command === undefined) return [];
   const output = await capture([...command.split(' '), '-o', 'name']);

@@ -5,7 +5,7 @@ import { type CommandNode, ROOT } from './command-tree.ts';
 
 export const HELP_OPTION: Option = { name: 'help', short: 'h', type: 'switch', help: 'show this help' };
 
-export const OPTIONS_FIRST = 'options follow the command, like `mindmesh status -o json`';
+export const OPTIONS_FIRST = 'options must come after the command, e.g. `mindmesh status -o json`';
 
 /** Returns a yargs that throws instead of printing or exiting, and that needs no files beside the bundle. */
 export function createYargs(): Argv {
@@ -14,7 +14,7 @@ export function createYargs(): Argv {
       .scriptName('mindmesh')
       // No file translates this locale, so the built-in English texts apply.
       .locale('mindmesh')
-      // Its own handling would take the last operand of `sessions steer ID help` for a request for help.
+      // The built-in handling would treat the last operand of `sessions steer ID help` as a request for help.
       .help(false)
       .version(false)
       .wrap(null)
@@ -25,8 +25,8 @@ export function createYargs(): Argv {
 
 /**
  * Declares the command tree to yargs.
- * @param target the node that the leading words name
- * @param options its options; those of other commands are not needed
+ * @param target the node that the leading words select
+ * @param options the options of the target; no others are needed
  */
 export function createParser(target: CommandNode, options: readonly Option[]): Argv {
   const declare = (parser: Argv, node: CommandNode): Argv => {

@@ -4,7 +4,7 @@ import { FIRST_COMMANDS, TOPICS } from '../commands.ts';
 import { type CommandNode, findNode, loadOptions, ROOT } from './command-tree.ts';
 import { createYargs, HELP_OPTION } from './grammar.ts';
 
-/** Renders the help with a yargs of its own, in which an option's name includes its placeholder: `--config FILE`. */
+/** Renders the help with a separate yargs instance, in which an option's name includes its placeholder: `--config FILE`. */
 export async function renderHelp(node: CommandNode, width: number): Promise<string> {
   const help = createYargs().wrap(width).updateStrings({ 'Positionals:': 'Arguments:' });
   if (node === ROOT) describeProgram(help);

@@ -17,8 +17,8 @@ export function describeFailure(message: string, node: CommandNode, options: rea
 }
 
 export function describeMissingCommand({ path, children }: CommandNode): string {
-  if (path === '') return 'name a command: `mindmesh --help` lists them';
-  return `name one of ${children.map((child) => child.path).join(', ')}`;
+  if (path === '') return 'a command is required: see `mindmesh --help`';
+  return `a subcommand is required: ${children.map((child) => child.path).join(', ')}`;
 }
 
 function describeUnknownWord(word: string, node: CommandNode, options: readonly Option[]): string {
@@ -28,8 +28,8 @@ function describeUnknownWord(word: string, node: CommandNode, options: readonly 
   const prefix = path === '' ? '' : `${path} `;
   const words = children.flatMap(({ names }) => names);
   const guess = findNearest(word, words);
-  if (guess !== undefined) return `there is no command ${prefix}${word}; did you mean ${prefix}${guess}?`;
-  return path === '' ? `there is no command ${word}: \`mindmesh --help\` lists them` : describeUnexpected(word, path);
+  if (guess !== undefined) return `unknown command ${prefix}${word}; did you mean ${prefix}${guess}?`;
+  return path === '' ? `unknown command ${word}: see \`mindmesh --help\`` : describeUnexpected(word, path);
 }
 
 function describeUnknownOption(name: string, node: CommandNode, options: readonly Option[]): string {
@@ -38,7 +38,7 @@ function describeUnknownOption(name: string, node: CommandNode, options: readonl
   const meant = findNearestOption(name, options);
   return meant === undefined
     ? describeUnexpected(written, node.path)
-    : `there is no option ${written}; did you mean --${meant}?`;
+    : `unknown option ${written}; did you mean --${meant}?`;
 }
 
 /** Returns an option or operand as the help shows it. */
@@ -53,5 +53,5 @@ function findNearestOption(word: string, options: readonly Option[]): string | u
 }
 
 function describeUnexpected(word: string, path: string): string {
-  return `${path} does not take ${word}: \`mindmesh ${path} --help\` shows what it takes`;
+  return `${path} does not take ${word}: see \`mindmesh ${path} --help\``;
 }

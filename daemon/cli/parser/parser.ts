@@ -42,7 +42,7 @@ function asksForHelp(argv: readonly string[]): boolean {
   return (end === -1 ? argv : argv.slice(0, end)).some((word) => word === '--help' || word === '-h');
 }
 
-/** Words after `--` are operands whatever they begin with. For compatibility, surplus ones are ignored. */
+/** Words after `--` are always operands. compat: 17d5b54b ignores surplus ones, so they are still ignored. */
 function takeLiterals(args: Record<string, unknown>, operands: readonly Operand[] = []): void {
   const literals = getList(args, '--');
   args['--'] = [];
@@ -53,7 +53,9 @@ function takeLiterals(args: Record<string, unknown>, operands: readonly Operand[
   }
 }
 
-/** Checks what yargs cannot: required operands, which may follow `--`, and the form of values. @throws MeshError `usage` */
+/**
+ * Checks what yargs cannot: required operands, which may follow `--`, and the form of values. @throws MeshError `usage`
+ */
 function checkArgs({ name, operands = [] }: Command, options: readonly Option[], args: Args): void {
   const missing = operands.find((operand) => operand.required && getString(args, operand.name) === undefined);
   if (missing !== undefined) throw usageError(`${name} requires ${missing.name.toUpperCase()}: ${missing.help}`);

@@ -7,13 +7,13 @@ type Names = Readonly<Record<string, string>>;
 
 /** Renders the nodes that were considered; those that are asked come first, in order. */
 export function renderCandidateTable(candidates: readonly Candidate[], names: Names, display: Display): string {
-  if (candidates.length === 0) return 'no node offers it\n';
+  if (candidates.length === 0) return 'no node offers this general\n';
   const columns: readonly Column<Candidate>[] = [
     { head: 'ASKED', cell: ({ rank }) => (rank === undefined ? 'no' : `${rank + 1}.`) },
     { head: 'NODE', cell: ({ peer }) => nodeName(peer, names) },
     { head: 'CLUSTER', cell: ({ cluster }) => cluster },
     { head: 'SCORE', right: true, cell: ({ score }) => formatScore(score) },
-    { head: 'WHY', flexible: true, cell: ({ reason }) => reason },
+    { head: 'REASON', flexible: true, cell: ({ reason }) => reason },
     { head: 'PEER', wide: true, cell: ({ peer }) => peer },
   ];
   const last = Number.MAX_SAFE_INTEGER;

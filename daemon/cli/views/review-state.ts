@@ -25,5 +25,5 @@ export function formatDelay(at: number, now: number): string {
 }
 
 function formatState(state: ReviewView['state']): string {
-  return state.replace('-', ' ');
+  return state === 'given-up' ? 'failed permanently' : state.replace('-', ' ');
 }

@@ -14,11 +14,11 @@ const MAX_WIDTH = 100;
 export const reviewRendering: Rendering<ReviewView> = {
   table: (view, display) => {
     const shown = view.findings.filter(({ kind }) => kind === 'defect' || display.wide);
-    const wishes = view.findings.filter((finding) => !shown.includes(finding));
+    const suggestedTests = view.findings.filter((finding) => !shown.includes(finding));
     return joinBlocks([
       [formatVerdict(view, display.paint)],
       ...shown.map((finding) => formatFinding(finding, view, display)),
-      [...formatWishes(wishes), ...formatFooter(view, display)],
+      [...formatSuggestedTests(suggestedTests), ...formatFooter(view, display)],
     ]);
   },
   names: ({ findings }) => findings.map((finding) => `${formatLocation(finding) || '.'}: ${finding.title}`),
@@ -51,9 +51,7 @@ function formatFinding(finding: ReviewFinding, { generals }: ReviewView, display
   return [`${mark}  ${paint.bold(sanitize(title))}`, ...body.map((line) => `  ${line}`.trimEnd())];
 }
 
-type CodePlace = {
-  readonly [K in 'path' | 'line' | 'endLine' | 'code' | 'replacement']?: ReviewFinding[K] | undefined;
-};
+type CodePlace = Partial<Pick<ReviewFinding, 'path' | 'line' | 'endLine' | 'code' | 'replacement'>>;
 
 export function formatLocation({ path = '', line, endLine = line }: CodePlace): string {
   if (line === undefined) return path;
@@ -92,16 +90,15 @@ export function formatDetail(markdown: string, width: number): string[] {
   });
 }
 
-function formatWishes(wishes: readonly ReviewFinding[]): string[] {
-  if (wishes.length === 0) return [];
-  return [`${plural(wishes.length, 'suggested test')}, shown by -o wide.`];
+function formatSuggestedTests(tests: readonly ReviewFinding[]): string[] {
+  return tests.length === 0 ? [] : [`${plural(tests.length, 'suggested test')} not shown: use -o wide.`];
 }
 
 function formatFooter(view: ReviewView, display: Display): string[] {
   const { generals, notes, posted, change, usage, durationMs } = view;
   const passed = generals.filter(({ state }) => state === 'passed');
   const sentences = [
-    ...(passed.length > 0 ? [`Passed without a model: ${listTitles(passed)}.`] : []),
+    ...(passed.length > 0 ? [`Skipped without calling a model: ${listTitles(passed)}.`] : []),
     ...notes,
     ...(posted === true ? [`${change.url} is up to date with this review.`] : []),
   ];
@@ -112,7 +109,7 @@ function formatFooter(view: ReviewView, display: Display): string[] {
   ];
 }
 
-/** Generals that failed for one reason share its lines. */
+/** Generals that failed for the same reason are listed together. */
 function formatGaps(generals: readonly GeneralReview[], display: Display): string[] {
   const incomplete = generals.filter(({ problem }) => problem !== undefined);
   const groups = Map.groupBy(incomplete, ({ state, problem, unread }) => JSON.stringify([state, problem, unread]));
@@ -136,9 +133,8 @@ function listTitles(generals: readonly GeneralReview[]): string {
 function formatCost({ calls, promptTokens, completionTokens, costUsd, models, unpriced }: ReviewUsage): string {
   if (calls === 0) return 'Cost: $0';
   const dollars = `$${costUsd.toFixed(costUsd < 0.1 ? 4 : 2)}`;
-  const lacking = `no price for ${unpriced.join(', ')}`;
-  const cost =
-    unpriced.length === 0 ? dollars : costUsd === 0 ? `unknown (${lacking})` : `over ${dollars} (${lacking})`;
+  const note = `no price for ${unpriced.join(', ')}`;
+  const cost = unpriced.length === 0 ? dollars : costUsd === 0 ? `unknown (${note})` : `over ${dollars} (${note})`;
   const tokens = `${promptTokens} tokens in, ${completionTokens} out`;
   return sanitize(`Cost: ${cost} · ${plural(calls, 'call')} to ${models.join(', ')} · ${tokens}`);
 }

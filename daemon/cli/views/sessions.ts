@@ -1,3 +1,4 @@
+import { plural } from '../../../lib/plural.ts';
 import type { SessionLine, SessionOrderResult, SessionView } from '../../../protocols/api/people.ts';
 import { renderFacts } from '../output/facts.ts';
 import { formatAge, formatTimestamp, shortPeer } from '../output/humanize.ts';
@@ -14,7 +15,7 @@ const COLUMNS: readonly Column<SessionLine>[] = [
   { head: 'SUBJECT', flexible: true, cell: ({ subject }) => subject },
   { head: 'NEXT STEP', cell: ({ step }) => step ?? '' },
   { head: 'STEPS', right: true, cell: ({ turn }) => (turn === undefined ? '' : String(turn)) },
-  { head: 'SAID', wide: true, right: true, cell: ({ said }) => String(said) },
+  { head: 'MESSAGES', wide: true, right: true, cell: ({ said }) => String(said) },
   { head: 'ATTEMPTS', wide: true, right: true, cell: ({ attempts }) => String(attempts) },
   { head: 'NODE', cell: formatNode },
   { head: 'SESSION', wide: true, cell: ({ sessionId }) => sessionId ?? '' },
@@ -38,7 +39,7 @@ export const sessionRendering: Rendering<SessionView> = {
         'state',
         `${pickColour(view.state, display.paint)(sanitize(formatState(view)))} since ${formatTimestamp(view.since)}`,
       ],
-      ...optionalRow('next step', view.step && `${sanitize(view.step)}, after ${view.turn ?? 0}`),
+      ...optionalRow('next step', view.step && `${sanitize(view.step)}, after ${plural(view.turn ?? 0, 'step')}`),
       ...optionalRow('session', view.sessionId),
       ['executions', String(view.attempts)],
       ['node', formatNode(view)],
@@ -49,7 +50,7 @@ export const sessionRendering: Rendering<SessionView> = {
   },
 };
 
-/** An order, and the sessions that got it. */
+/** An order, and the sessions that received it. */
 export const orderedRendering: Rendering<SessionOrderResult> = {
   names: ({ eventId, slots }) => slots.map((slot) => `${eventId} ${slot}`),
   table: ({ order, eventId, slots }) =>
@@ -57,10 +58,10 @@ export const orderedRendering: Rendering<SessionOrderResult> = {
 };
 
 const ORDER_EFFECTS: Readonly<Record<SessionOrderResult['order'], string>> = {
-  pause: 'pauses after its current step',
-  resume: 'continues',
-  cancel: 'is cancelled permanently',
-  steer: 'reads the message at its next turn',
+  pause: 'will pause after its current step',
+  resume: 'resumed',
+  cancel: 'cancelled permanently',
+  steer: 'will read the message in its next turn',
 };
 
 function optionalRow(name: string, value: string | undefined): [string, string][] {

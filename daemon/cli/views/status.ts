@@ -36,7 +36,7 @@ function renderOverview(view: StatusView, display: Display): string {
       ['mesh', `${peers.live} of ${plural(peers.known, 'known peer')} live, ${peers.connected} connected`],
       ...(view.orgs === undefined ? [] : [['other orgs', formatOrgs(view.orgs)] as [string, string]]),
       ['events', `${events.total} received, ${events.open} open`],
-      ['log', `${plural(log.records, 'record')} in ${plural(log.logs, 'log')}, ${log.own} written here`],
+      ['log', `${plural(log.records, 'record')} in ${plural(log.logs, 'log')}, ${log.own} written by this node`],
       ...Object.entries(view.http).map(([role, url]): [string, string] => [role, url]),
       ...(view.roles.includes('general') ? [['model', view.model] as [string, string]] : []),
       ['data', view.dataDir],
@@ -79,8 +79,9 @@ function renderGenerals(view: StatusView, display: Display): string {
 
 function renderHealth({ concerns, unreported }: StatusView, display: Display): string {
   if (unreported === undefined) return renderConcerns(concerns, display);
-  const unknown = `Health unknown for ${sanitize(formatNodeNames(unreported, display))}. Older builds report it only in their own \`mindmesh status\`.\n`;
-  return `${concerns.length === 0 ? 'No problem is reported.\n' : renderConcerns(concerns, display)}${unknown}`;
+  // compat: b05bbc6 does not report its problems to other nodes.
+  const unknown = `Health unknown for ${sanitize(formatNodeNames(unreported, display))}: older versions do not report it. Run \`mindmesh status\` on those nodes.\n`;
+  return `${concerns.length === 0 ? 'No problems reported.\n' : renderConcerns(concerns, display)}${unknown}`;
 }
 
 const MAX_LISTED_NODES = 5;
@@ -92,12 +93,12 @@ function formatNodeNames(nodes: readonly string[], { wide }: Display): string {
 
 export function renderConcerns(list: readonly Concern[], display: Display): string {
   const { paint } = display;
-  if (list.length === 0) return `${paint.green('Nothing is wrong.')}\n`;
+  if (list.length === 0) return `${paint.green('No problems found.')}\n`;
   const errorsFirst = [...list].sort((a, b) => Number(b.level === 'error') - Number(a.level === 'error'));
   const lines = errorsFirst.flatMap(({ level, about: topic, problem, fix, nodes }) => {
     const label = level === 'error' ? paint.red('error') : paint.yellow('warning');
     const where = nodes === undefined ? '' : ` on ${formatNodeNames(nodes, display)}`;
     return [`${label} ${sanitize(topic + where)}: ${sanitize(problem)}`, `  fix: ${sanitize(fix)}`];
   });
-  return `${[`${plural(list.length, 'thing needs', 'things need')} attention:`, ...lines].join('\n')}\n`;
+  return `${[`${plural(list.length, 'problem needs', 'problems need')} attention:`, ...lines].join('\n')}\n`;
 }

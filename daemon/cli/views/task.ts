@@ -82,7 +82,7 @@ function outlookLines(
   { putOffUntil = 0, waitsFor, fix }: TaskView,
   { now, paint, width = DEFAULT_WIDTH }: Display,
 ): string[] {
-  const until = `until ${formatTimestamp(putOffUntil)}; \`mindmesh dlq retry\` resumes it at once`;
+  const until = `until ${formatTimestamp(putOffUntil)}; run \`mindmesh dlq retry\` to resume it now`;
   const postponed = putOffUntil > now ? [`${paint.yellow('postponed')} ${until}`] : [];
   const cause = waitsFor?.service === undefined ? 'for its general to recover' : `for ${waitsFor.service}`;
   const waits =
@@ -129,7 +129,7 @@ function resultLines(result: Result, display: Display): string[] {
     ...(usage.costUsd === 0 ? [] : [`$${usage.costUsd.toFixed(4)}`]),
   ].join(', ');
   return [
-    `answered by ${sanitize(lentBy === undefined ? engine : `${engine} at ${lentBy.org}`)} ${cost}${result.degraded === undefined ? '' : ` (${sanitize(result.degraded)})`}`,
+    `answered by ${sanitize(lentBy === undefined ? engine : `${engine} of org ${lentBy.org}`)} ${cost}${result.degraded === undefined ? '' : ` (${sanitize(result.degraded)})`}`,
     ...(lentBy === undefined ? [] : lentLines(lentBy, width)),
     ...incompleteLines(result, width),
     ...[...(result.notes ?? []), ...(result.caveats ?? [])].flatMap((note) =>
@@ -143,7 +143,7 @@ export function answerLines(answer: Answer, display: Display, width: number): st
   return [
     ...wrap(sanitize(answer.summary), width),
     ...answer.findings.flatMap((finding) => findingLines(finding, display.paint, width)),
-    ...(answer.omitted === undefined ? [] : [`${plural(answer.omitted, 'less severe finding')} left out`]),
+    ...(answer.omitted === undefined ? [] : [`${plural(answer.omitted, 'less severe finding')} omitted`]),
     ...answer.recommendations.flatMap((text) => wrapHanging('→ ', 2, sanitize(text), width)),
     ...(display.wide
       ? [`confidence ${Math.round(answer.confidence * 100)}%, ${plural(answer.findings.length, 'finding')}`]
@@ -151,7 +151,7 @@ export function answerLines(answer: Answer, display: Display, width: number): st
   ];
 }
 
-/** What a result lacks and why, and which files were skipped. */
+/** Describes what is missing from a result and why, and which files were skipped. */
 function incompleteLines({ incomplete, skipped, review }: Result, width: number): string[] {
   const skippedLines = skipped === undefined ? [] : [`skipped as generated, vendored or binary: ${skipped.join(', ')}`];
   if (incomplete === undefined) return skippedLines.flatMap((line) => wrapHanging('', 2, sanitize(line), width));
@@ -164,16 +164,18 @@ function incompleteLines({ incomplete, skipped, review }: Result, width: number)
   return [
     `${toDisplayState('done', state)}, because ${formatCause(incomplete)}${problem === undefined ? '' : ` (${problem})`}`,
     ...(unread === '' ? [] : [`not fully read: ${unread}`]),
-    ...(retryAt === undefined ? givenUp : [`retry by ${formatTimestamp(retryAt)}, unless a newer commit replaces it`]),
+    ...(retryAt === undefined
+      ? givenUp
+      : [`will be retried by ${formatTimestamp(retryAt)}, unless a newer commit replaces it`]),
     ...skippedLines,
   ].flatMap((line) => wrapHanging('', 2, sanitize(line), width));
 }
 
 /** Shows how the event reached another org, and how its operators can find it. The cost in the line above is theirs. */
 function lentLines({ org, peer, rule, task, run }: LentBy, width: number): string[] {
-  const signer = `signed by the node ${shortPeer(peer)} of ${org}`;
-  const text = `shared by the rule ${rule}, ${signer}; \`mindmesh explain ${task}\` shows it at ${org}`;
-  const patch = run && `its patch: \`mindmesh runs output --patch ${run} | git apply\``;
+  const signer = `signed by node ${shortPeer(peer)} of ${org}`;
+  const text = `shared by rule ${rule}, ${signer}; ${org} can look it up with \`mindmesh explain ${task}\``;
+  const patch = run && `apply its patch: \`mindmesh runs output --patch ${run} | git apply\``;
   return [...wrap(sanitize(text), width), ...(patch === undefined ? [] : [sanitize(patch)])];
 }
 

@@ -4,10 +4,10 @@ import { type Column, renderTable } from '../output/table.ts';
 
 const FIGURE_COLUMNS: readonly Column<UsageLine>[] = [
   { head: 'CALLS', right: true, cell: ({ calls }) => String(calls) },
-  { head: 'SENT', right: true, cell: ({ promptTokens }) => groupDigits(promptTokens) },
-  { head: 'ANSWERED', right: true, cell: ({ completionTokens }) => groupDigits(completionTokens) },
+  { head: 'INPUT', right: true, cell: ({ promptTokens }) => groupDigits(promptTokens) },
+  { head: 'OUTPUT', right: true, cell: ({ completionTokens }) => groupDigits(completionTokens) },
   { head: 'COST', right: true, cell: ({ costNanoUsd }) => formatDollars(costNanoUsd, 4) },
-  { head: 'EXACTLY', wide: true, right: true, cell: ({ costNanoUsd }) => formatDollars(costNanoUsd, 9) },
+  { head: 'EXACT COST', wide: true, right: true, cell: ({ costNanoUsd }) => formatDollars(costNanoUsd, 9) },
 ];
 
 export const usageRendering: Rendering<UsageView> = {

@@ -1,3 +1,4 @@
+import { sumBy } from '../../../../lib/sum.ts';
 import type { AnswerLine, AnswersView } from '../../../../protocols/api/answers.ts';
 import { indent } from '../../output/indent.ts';
 import type { Display, Rendering } from '../../output/rendering.ts';
@@ -29,13 +30,15 @@ function renderAnswer({ from, state, answer, problem, children = [] }: AnswerLin
 
 function renderOutcome({ eventId, state, answers, asked, notAsked }: AnswersView, { paint }: Display): string {
   const answered = answers.filter(({ answer }) => answer !== undefined).length;
-  const sum = (key: 'tokens' | 'costUsd') => answers.reduce((total, line) => total + line[key], 0);
-  const cost = formatCost({ tokens: sum('tokens'), costUsd: sum('costUsd') });
+  const cost = formatCost({
+    tokens: sumBy(answers, (each) => each.tokens),
+    costUsd: sumBy(answers, (each) => each.costUsd),
+  });
   const count = `${answered} of ${asked.length + notAsked.length} answered`;
   const explain = `\`mindmesh explain ${eventId}\``;
   const outcome =
     state === 'open'
-      ? `${count} so far. The work goes on: ${explain} shows it.`
+      ? `${count} so far. The work continues. Follow it with ${explain}.`
       : `${count}, for ${cost}. Details: ${explain}`;
   return [...notAsked.map((why) => paint.yellow(`${sanitize(why)}.`)), outcome].map((line) => `${line}\n`).join('');
 }

@@ -12,11 +12,11 @@ import { answersRendering } from './answers-view.ts';
 
 const POLL_MS = 2_000;
 
-/** Puts a question, and prints the answers once all are there, the time is up, or ctrl-C is pressed. */
+/** Asks a question, and prints the answers when all have arrived, on timeout, or on Ctrl-C. */
 export const run: CommandHandler = async (args, terminal) => {
   const waitText = getString(args, 'wait') ?? '10m';
   const waitMs = waitText === '0' ? 0 : parseDuration(waitText);
-  if (waitMs === undefined) throw usageError(`--wait takes a time like 30s or 10m, not ${waitText}`);
+  if (waitMs === undefined) throw usageError(`--wait takes a duration like 30s or 10m, not ${waitText}`);
   const client = await createClient(args, terminal);
   const asked = await client.ask({
     question: getList(args, 'question').join(' '),

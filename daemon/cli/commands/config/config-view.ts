@@ -19,7 +19,7 @@ export const configRendering: Rendering<readonly ConfigRow[]> = {
   table: (rows, display) => renderTable(rows, COLUMNS, display),
 };
 
-/** One key: its meaning, what it takes, its value and source, and everything that may set it. */
+/** One key: its description, valid values, current value and source, and the flags and variables that set it. */
 export interface KeyView {
   readonly key: string;
   readonly help: string;

@@ -27,6 +27,10 @@ function unknownKeyError(key: string): MeshError {
   const below = known.filter((each) => each.startsWith(`${key}.`));
   const guess = findNearest(key, known) ?? known.find((each) => each.endsWith(`.${key}`));
   const hint =
-    below.length > 0 ? `; below it are ${below.join(', ')}` : guess === undefined ? '' : `; did you mean ${guess}?`;
+    below.length > 0
+      ? `; the keys in this section are ${below.join(', ')}`
+      : guess === undefined
+        ? ''
+        : `; did you mean ${guess}?`;
   return usageError(`${key} is not a configuration key${hint}`);
 }

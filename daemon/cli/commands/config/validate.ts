@@ -7,7 +7,10 @@ import { print } from '../../format.ts';
 import { warnAboutNetworkSettings } from '../../network.ts';
 import { configValidationRendering } from './validate-view.ts';
 
-/** Reads everything a daemon would read, including secrets, custom generals and the policy for other orgs, and starts nothing. */
+/**
+ * Reads everything a daemon would read, including secrets, custom generals and the policy for other orgs, and starts
+ * nothing.
+ */
 export const run: CommandHandler = async (args, terminal) => {
   const { loadPolicy } = await import('../../../orgs/load-policy.ts');
   const target = await resolveConfigTarget(args, terminal);

@@ -8,7 +8,7 @@ import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';
 import { configRendering } from './config-view.ts';
 
-/** Shows the configuration of a daemon that would start here or of the service, or with `--running` of the running one. */
+/** Shows the local or the service's configuration, or with `--running` that of the running daemon. */
 export const run: CommandHandler = async (args, terminal) => {
   const rows = isOn(args, 'running') ? await (await createClient(args, terminal)).config() : await loadLocalRows();
   const shown = isOn(args, 'changed') ? rows.filter(({ source }) => source !== 'default') : rows;

@@ -15,7 +15,7 @@ import { parseGeneralFilter, parseSince, pickArgs } from '../requests.ts';
 const POLL_MS = 2_000;
 
 /**
- * Prints each action as a line of JSON, until ctrl-C. Keeps retrying while the daemon is unavailable. The cursor is
+ * Prints each action as a line of JSON, until Ctrl-C. Keeps retrying while the daemon is unavailable. The cursor is
  * saved after its lines are written, so delivery is at least once.
  */
 export const run: CommandHandler = async (args, terminal) => {
@@ -52,9 +52,9 @@ export const run: CommandHandler = async (args, terminal) => {
 };
 
 function checkOptions(args: Args): void {
-  if (!isOn(args, 'follow')) throw usageError('--cursor-file needs --follow');
+  if (!isOn(args, 'follow')) throw usageError('--cursor-file requires --follow');
   const other = isOn(args, 'watch') ? 'watch' : Object.keys(pickArgs(args, 'limit', 'cursor'))[0];
-  if (other !== undefined) throw usageError(`--follow does not take --${other}`);
+  if (other !== undefined) throw usageError(`--follow cannot be combined with --${other}`);
   const format = getString(args, 'output') ?? 'json';
   if (format !== 'json') throw usageError(`--follow writes JSON lines, not ${format}`);
 }
@@ -66,7 +66,7 @@ function isClientError(error: unknown): boolean {
 }
 
 async function printFeed({ lines, missed }: AuditFeed, terminal: Terminal): Promise<void> {
-  const detail = `the retention dropped ${missed} records before they were read; actions among them are missing`;
+  const detail = `retention deleted ${missed} records before they were read, so any actions in them are missing`;
   if (missed > 0) terminal.stderr.write(`warning: ${detail}\n`);
   const gap = missed > 0 ? [{ at: terminal.now(), action: 'audit-gap', payload: { records: missed, detail } }] : [];
   const text = [...gap, ...lines].map((line) => `${JSON.stringify(line)}\n`).join('');
@@ -82,7 +82,7 @@ async function readCursor(file: string): Promise<AuditCursor | undefined> {
     const code = error instanceof Error && 'code' in error ? error.code : undefined;
     if (code === 'ENOENT') return undefined;
     if (code !== undefined) throw new MeshError('file-unusable', { file, problem: errorMessage(error) });
-    const fix = 'Name another file, or remove this one to begin again at --since.';
-    throw new MeshError('file-unusable', { file, problem: 'it holds no cursor of `audit --follow`' }, { fix });
+    const fix = 'Use another file, or delete this one to start again from --since.';
+    throw new MeshError('file-unusable', { file, problem: 'it is not a cursor file of `audit --follow`' }, { fix });
   }
 }

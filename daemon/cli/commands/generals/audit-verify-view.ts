@@ -1,4 +1,5 @@
 import { plural } from '../../../../lib/plural.ts';
+import { sumBy } from '../../../../lib/sum.ts';
 import type { VerifiedPart, VerifyView } from '../../../../protocols/api/audit.ts';
 import { formatTimestamp, shortPeer } from '../../output/humanize.ts';
 import type { Display, Rendering } from '../../output/rendering.ts';
@@ -63,11 +64,11 @@ function formatSigner({ signer: { org, name, peer }, what }: VerifiedPart): stri
 
 function formatVerdict({ events, parts, since }: VerifyView, { green, yellow, red }: Display['paint']): string {
   const count = (state: VerifiedPart['state']) =>
-    parts.filter((part) => part.state === state).reduce((sum, part) => sum + (part.count ?? 1), 0);
+    sumBy(parts, (part) => (part.state === state ? (part.count ?? 1) : 0));
   const scope = since === undefined ? '' : ` of ${plural(events, 'event')} since ${formatTimestamp(since)}`;
   const [verified, dropped, failed] = [count('verified'), count('dropped'), count('failed')];
-  const sound = `${plural(verified, 'part')}${scope} ${verified === 1 ? 'has a valid signature' : 'have valid signatures'}`;
-  if (failed > 0) return `${red('not verified')}: ${plural(failed, 'part')} failed, ${sound}`;
-  if (dropped > 0) return `${yellow('incomplete')}: ${sound}, ${dropped} can no longer be checked`;
-  return `${green('verified')}: ${sound}`;
+  const valid = `${plural(verified, 'part')}${scope} ${verified === 1 ? 'has a valid signature' : 'have valid signatures'}`;
+  if (failed > 0) return `${red('not verified')}: ${plural(failed, 'part')} failed, ${valid}`;
+  if (dropped > 0) return `${yellow('incomplete')}: ${valid}, ${dropped} can no longer be checked`;
+  return `${green('verified')}: ${valid}`;
 }

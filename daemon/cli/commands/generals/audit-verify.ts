@@ -27,7 +27,7 @@ async function verify(query: VerifyQuery, args: Args, terminal: Terminal): Promi
   const backup = getString(args, 'backup');
   if (dataDir === undefined && backup === undefined) return (await createClient(args, terminal)).auditVerify(query);
   if (dataDir !== undefined && backup !== undefined) {
-    throw usageError('give --data-dir or --backup, not both');
+    throw usageError('use --data-dir or --backup, not both');
   }
   const { settings } = await loadCliSettings({ config: args.config }, terminal);
   const policy = { file: settings.org.policyFile, self: settings.node.org };

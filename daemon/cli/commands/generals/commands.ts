@@ -61,7 +61,7 @@ export const AGENTS_COMMANDS: CommandTable = [
     name: 'generals eval',
     summary: 'Evaluate generals against their labelled cases',
     about:
-      "Reads the cases from each general's directory. Uses the configured model, or the rules if there is none. Needs no daemon and publishes nothing. Exits with 1 if a general scores below the threshold in its eval.json.",
+      "Reads the cases from each general's directory. Uses the configured model, or the rules if there is none. Requires no daemon and publishes nothing. Exits with 1 if a general scores below the threshold in its eval.json.",
     operands: [{ name: 'which', help: 'generals to evaluate (default: all that have cases)', many: true }],
     options: [
       { name: 'rules', type: 'switch', help: 'use the rules even if a model is configured' },
@@ -90,7 +90,7 @@ export const AGENTS_COMMANDS: CommandTable = [
   },
   {
     name: 'outcomes',
-    summary: 'Show what became of remarks on pull requests',
+    summary: 'Show the outcomes of remarks on pull requests',
     about:
       'Counts the remarks of the whole organisation that were posted, fixed, resolved by people, objected to, withdrawn, or got a thumbs up or down. See docs/outcomes.md.',
     options: [
@@ -107,25 +107,25 @@ export const AGENTS_COMMANDS: CommandTable = [
     name: 'experiments',
     summary: 'Compare the variants of routes by outcome, cost and time',
     about:
-      'Compares each variant of a route with its first, over all subjects of the experiment, and says when the numbers are too few or cannot be trusted. See docs/outcomes.md.',
+      'Compares each variant of a route with the first, over all subjects of the experiment, and warns when the sample is too small or unreliable. See docs/outcomes.md.',
     options: [
       {
         name: 'since',
         type: 'text',
         value: 'DAY',
-        help: 'also those that have ended since this date (UTC) or duration',
+        help: 'include experiments that ended since this date (UTC) or duration',
         fallback: '30d',
       },
       ...WATCHABLE_QUERY_OPTIONS,
     ],
-    examples: [['mindmesh experiments --since 400d', 'Show all experiments that are kept']],
+    examples: [['mindmesh experiments --since 400d', 'Show all retained experiments']],
     load: () => import('./experiments.ts'),
   },
   {
     name: 'audit',
     summary: 'List the actions and decisions of agents',
     about:
-      'Shows tool calls, denied tools, plans and trials across the organisation, newest last, with secrets redacted. -o json includes the full input and output.',
+      'Shows tool calls, denied tools, plans and test runs across the organisation, newest last, with secrets redacted. -o json includes the full input and output.',
     isList: true,
     operands: [{ name: 'subject', help: 'issue or pull request, e.g. acme/api#7 (default: all)' }],
     options: [

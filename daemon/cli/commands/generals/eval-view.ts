@@ -1,3 +1,4 @@
+import { sumBy } from '../../../../lib/sum.ts';
 import type { EvalView } from '../../../../protocols/api/eval.ts';
 import type { Rendering } from '../../output/rendering.ts';
 import { sanitize } from '../../output/sanitize.ts';
@@ -11,13 +12,13 @@ const COLUMNS: readonly Column<EvalView>[] = [
     cell: ({ passed, cases }) => `${passed} of ${cases.length}`,
     paint: ({ ok }, paint) => (ok ? paint.green : paint.red),
   },
-  { head: 'MARK', right: true, cell: ({ passMark }) => `${Math.round(passMark * 100)} %` },
+  { head: 'THRESHOLD', right: true, cell: ({ passMark }) => `${Math.round(passMark * 100)} %` },
   { head: 'BY', cell: ({ cases }) => [...new Set(cases.map(({ engine }) => engine))].join(', ') },
   { head: 'TOKENS', wide: true, right: true, cell: ({ cases }) => String(sumTokens(cases)) },
   { head: 'COST', wide: true, right: true, cell: ({ cases }) => `$${sumCost(cases).toFixed(4)}` },
 ];
 
-/** `-o name` prints the generals that missed their pass mark. */
+/** `-o name` prints the generals that scored below their threshold. */
 export const evaluationRendering: Rendering<readonly EvalView[]> = {
   names: (views) => views.filter(({ ok }) => !ok).map(({ general }) => general),
   table: (views, display) => `${renderTable(views, COLUMNS, display)}${renderFailures(views)}`,
@@ -27,13 +28,13 @@ function renderFailures(views: readonly EvalView[]): string {
   const lines = views.flatMap(({ general, cases }) =>
     cases.filter(({ passed }) => !passed).map(({ id, problems }) => `  ${general} ${id}: ${problems.join('; ')}`),
   );
-  return lines.length === 0 ? '' : `\nNot as expected:\n${lines.map((line) => sanitize(line)).join('\n')}\n`;
+  return lines.length === 0 ? '' : `\nFailed cases:\n${lines.map((line) => sanitize(line)).join('\n')}\n`;
 }
 
 function sumTokens(cases: EvalView['cases']): number {
-  return cases.reduce((sum, { promptTokens, completionTokens }) => sum + promptTokens + completionTokens, 0);
+  return sumBy(cases, ({ promptTokens, completionTokens }) => promptTokens + completionTokens);
 }
 
 function sumCost(cases: EvalView['cases']): number {
-  return cases.reduce((sum, { costUsd }) => sum + costUsd, 0);
+  return sumBy(cases, ({ costUsd }) => costUsd);
 }

@@ -7,7 +7,7 @@ import { useNetwork } from '../../network.ts';
 import { createProgress } from '../../progress.ts';
 import { evaluationRendering } from './eval-view.ts';
 
-/** Evaluates generals on the cases in their folders. Exits with 1 if one misses its pass mark. */
+/** Evaluates generals on the cases in their directories. Exits with 1 if one scores below its threshold. */
 export const run: CommandHandler = async (args, terminal) => {
   useNetwork(terminal);
   const { config } = await loadCliConfig(args, terminal);

@@ -12,19 +12,19 @@ import { type Column, renderTable } from '../../output/table.ts';
 
 const VARIANT_COLUMNS: readonly Column<VariantLine>[] = [
   { head: 'VARIANT', cell: ({ name }) => name },
-  { head: 'GENERALS', flexible: true, cell: ({ generals }) => (generals ? generals.join(', ') || 'nobody' : '') },
+  { head: 'GENERALS', flexible: true, cell: ({ generals }) => (generals ? generals.join(', ') || 'none' : '') },
   { head: 'STRATEGY', cell: ({ strategy = '' }) => strategy },
   { head: 'MODEL', flexible: true, cell: ({ model = '' }) => model },
   { head: 'SUBJECTS', right: true, cell: ({ subjects }) => String(subjects) },
   { head: 'OPEN', right: true, cell: ({ open }) => String(open) },
-  { head: 'LEFT OUT', right: true, cell: ({ leftOut }) => String(leftOut) },
+  { head: 'EXCLUDED', right: true, cell: ({ leftOut }) => String(leftOut) },
 ];
 
 export const experimentsRendering: Rendering<ExperimentsView> = {
   names: ({ experiments }) => [...new Set(experiments.map(({ route }) => route))],
   table: ({ since, needed, experiments, notes }, display) =>
     experiments.length === 0
-      ? `No experiment since ${since}. Give a route \`variants\`: see docs/outcomes.md.\n`
+      ? `No experiments since ${since}. To start one, add \`variants\` to a route. See docs/outcomes.md.\n`
       : [...experiments.map((each) => renderExperiment(each, needed, display)), renderNotes(notes, display)]
           .filter((part) => part !== '')
           .join('\n'),
@@ -34,7 +34,7 @@ function renderExperiment(experiment: Experiment, needed: number, display: Displ
   const { route, design, from, until, variants, notes } = experiment;
   const period =
     from === undefined || until === undefined
-      ? 'no subject yet'
+      ? 'no subjects yet'
       : `${formatTimestamp(from)} to ${formatTimestamp(until)}`;
   const [base, ...others] = variants;
   const comparisons =

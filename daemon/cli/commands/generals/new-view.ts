@@ -4,10 +4,10 @@ import { sanitize } from '../../output/sanitize.ts';
 
 export interface NewGeneralView {
   readonly name: string;
-  /** Folder of all custom generals. */
+  /** Directory of all custom generals. */
   readonly dir: string;
   readonly files: readonly string[];
-  /** Absent for changes to a shipped general. */
+  /** Absent for an override of a built-in general. */
   readonly specialisation?: string;
 }
 
@@ -20,11 +20,11 @@ export const newGeneralRendering: Rendering<NewGeneralView> = {
       '',
       'Add to mindmesh.yaml of the nodes that offer the general:',
       `  node: { generalsDir: ${sanitize(dir)} }`,
-      // A shipped general is offered by default.
+      // A built-in general is offered by default.
       ...(specialisation === undefined
         ? []
         : [
-            '  generals:   # replaces the default list, so the shipped ones are named too',
+            '  generals:   # replaces the default list, so the built-in generals are listed too',
             `    - { name: ${sanitize(name)}, specialisations: [${sanitize(specialisation)}] }`,
             ...GENERALS.map((general) => `    - ${general.name}`),
             '',

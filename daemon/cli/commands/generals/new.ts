@@ -4,15 +4,16 @@ import { errorMessage, MeshError } from '../../../../protocols/errors.ts';
 import { findGeneralKind } from '../../../../protocols/generals.ts';
 import { GENERAL_NAME } from '../../../../protocols/manifest.ts';
 import { resolveArgPath } from '../../../config/paths.ts';
-import { getString, usageError } from '../../args.ts';
+import { type Args, getString, usageError } from '../../args.ts';
 import type { CommandHandler } from '../../command.ts';
 import { loadCliSettings } from '../../config-flags.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';
+import type { Terminal } from '../../terminal.ts';
 import { newGeneralRendering } from './new-view.ts';
 import { deriveSpecialisation, scaffoldGeneral } from './scaffold.ts';
 
-/** Writes the folder of a new general, which works without changes. Existing files are never replaced. */
+/** Creates the directory of a new general, which works without changes. Existing files are never replaced. */
 export const run: CommandHandler = async (args, terminal) => {
   const name = getString(args, 'called') ?? '';
   if (!GENERAL_NAME.test(name)) {
@@ -35,15 +36,12 @@ export const run: CommandHandler = async (args, terminal) => {
   return EXIT.ok;
 };
 
-async function resolveGeneralsDir(
-  explicit: string | undefined,
-  ...[args, terminal]: [Parameters<CommandHandler>[0], Parameters<CommandHandler>[1]]
-) {
+async function resolveGeneralsDir(explicit: string | undefined, args: Args, terminal: Terminal): Promise<string> {
   if (explicit !== undefined) return resolveArgPath(explicit, terminal);
   const { settings } = await loadCliSettings(args, terminal);
   const dir = settings.node.generalsDir;
   if (dir !== undefined) return dir;
-  throw usageError('no folder is given: use --dir, or set node.generalsDir');
+  throw usageError('no directory for custom generals is set: use --dir, or set node.generalsDir');
 }
 
 async function writeFolder(folder: string, files: Readonly<Record<string, string>>): Promise<void> {

@@ -26,7 +26,7 @@ function renderOutcomesTable({ by, since, lines, total }: OutcomesView, display:
     ...FIGURE_COLUMNS,
   ];
   const all = lines.length > 1 ? [...lines, { name: 'all', ...total }] : lines;
-  return `remarks since ${since}; SHARE is fixed of posted\n${renderTable(all, columns, display)}`;
+  return `remarks since ${since}; SHARE is FIXED divided by POSTED\n${renderTable(all, columns, display)}`;
 }
 
 function buildCountColumn(head: string, outcome: RemarkOutcome): Column<OutcomeLine> {

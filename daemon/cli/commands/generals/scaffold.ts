@@ -5,7 +5,7 @@ export function deriveSpecialisation(name: string): string {
   return name.replace(/-general$/, '').replaceAll('-', '_');
 }
 
-/** Returns the files for a new general, or for the changes to a shipped one, by file name. */
+/** Returns the files for a new general, or for an override of a built-in one, by file name. */
 export function scaffoldGeneral(name: string): Readonly<Record<string, string>> {
   if (findGeneralKind(name) !== undefined) return { 'context.hbs': CONTEXT_TEMPLATE };
   return { 'manifest.json': renderManifest(name), 'context.hbs': CONTEXT_TEMPLATE };
@@ -18,7 +18,7 @@ function renderManifest(name: string): string {
     title: field.charAt(0).toUpperCase() + field.slice(1),
     specialisations: [deriveSpecialisation(name)],
     replicas: 1,
-    looksAt: [`What of the event concerns ${field}`, 'Whether anybody has to do something about it, and who'],
+    looksAt: [`The parts of the event that concern ${field}`, 'Whether action is needed, and by whom'],
     trust: ['owner', 'member', 'collaborator', 'stranger', 'bot'],
     tools: ['read_diff', 'read_file', 'list_paths', 'read_issue', 'read_comments'],
     output: 'comment',

@@ -18,7 +18,7 @@ export async function parseDay(text: string): Promise<string> {
   const { parseDuration } = await import('../../../config/units.ts');
   const ms = parseDuration(text);
   if (ms === undefined) {
-    throw usageError(`--since takes a day like 2026-11-01 or a time like 7d, not ${text}`);
+    throw usageError(`--since takes a date like 2026-11-01 or a duration like 7d, not ${text}`);
   }
   const at = Date.now() - Math.max(0, ms - DAY_MS);
   return new Date(Math.max(0, at)).toISOString().slice(0, 10);

@@ -4,9 +4,9 @@ import type { Settings } from '../../../config/config.ts';
 import type { StepState } from './checklist.ts';
 
 /**
- * An event is answered once all its work is complete and posted. Undefined if it is no general's business, or if
- * another event has the answer.
- * @param hasOpenFindings of its subject, from any event
+ * An event is answered when all its work is complete and posted. Returns undefined if no general handles the event, or
+ * if the answer belongs to another event.
+ * @param hasOpenFindings whether the subject has open findings from any event
  */
 export function judgeAnswer(
   view: ExplainView,
@@ -21,7 +21,7 @@ export function judgeAnswer(
   const problems = [...waiting.map(({ general, reason }) => `${general}: ${reason}`), ...tasks.flatMap(listProblems)];
   if (problems.length > 0) return blocked(...problems);
   if (settled === undefined) return blocked(`The generals are working on ${subject}.`);
-  if (settled.outcome !== 'done') return blocked(`The work on ${subject} has ended as: ${settled.outcome}`);
+  if (settled.outcome !== 'done') return blocked(`The work on ${subject} ended with the outcome "${settled.outcome}".`);
 
   const texts = [view, ...tasks]
     .flatMap(({ effects = [] }) => effects)
@@ -30,21 +30,22 @@ export function judgeAnswer(
     .flatMap(({ verdicts }) => verdicts)
     .filter(({ outcome }) => outcome !== 'wrong-fix');
   const hasFindings = tasks.flatMap(({ result }) => result?.answer.findings ?? []).length > dropped.length;
-  const isOwed = texts.length === 0 && hasFindings && (comments !== 'off' || reviews !== 'off');
-  if (isOwed || texts.some(({ doneAt }) => doneAt === undefined))
-    return blocked(`The findings in ${subject} are not posted yet.`);
-  if (texts.length > 0) return { done: `${subject} is answered: ${texts[0]?.ref?.url ?? explain}` };
+  const isPending = texts.length === 0 && hasFindings && (comments !== 'off' || reviews !== 'off');
+  if (isPending || texts.some(({ doneAt }) => doneAt === undefined))
+    return blocked(`The findings for ${subject} have not been posted yet.`);
+  if (texts.length > 0) return { done: `Posted a response on ${subject}: ${texts[0]?.ref?.url ?? explain}` };
   if (!hasFindings && (hasOpenFindings || (view.reviewedFor ?? []).length > 0)) return undefined;
   const leftOut = tasks.find(({ result }) => result?.leftOut)?.result?.leftOut;
   if (leftOut !== undefined) return blocked(`${subject} was skipped (${leftOut}). Open another pull request.`);
   return {
-    done: `${subject} is answered without a comment, as ${hasFindings ? 'those are off' : 'nothing was found'}: ${explain}`,
+    done: `Processed ${subject} without posting a comment, because ${hasFindings ? 'comments and reviews are disabled' : 'there were no findings'}: ${explain}`,
   };
 }
 
 function listProblems({ result, dead, attempts, waitsFor, fix }: TaskView): string[] {
   if (result?.incomplete) return [`The work is incomplete, because ${formatCause(result.incomplete)}.`];
   if (result) return [];
-  const problem = dead ?? attempts.at(-1)?.error ?? (waitsFor?.service && `The work waits for ${waitsFor.service}.`);
+  const problem =
+    dead ?? attempts.at(-1)?.error ?? (waitsFor?.service && `The task is waiting for ${waitsFor.service}.`);
   return problem ? [problem, ...(fix === undefined ? [] : [fix])] : [];
 }

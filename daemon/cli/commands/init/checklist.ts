@@ -1,10 +1,11 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { sumBy } from '../../../../lib/sum.ts';
 import { MeshError } from '../../../../protocols/errors.ts';
 import { type Paint, selectPaint } from '../../output/paint.ts';
 import { sanitize } from '../../output/sanitize.ts';
 import type { Terminal } from '../../terminal.ts';
 
-/** A step is done, or these lines say what it waits for. */
+/** A step is either done, or blocked for the listed reasons. */
 export type StepState = { readonly done: string } | { readonly blockers: readonly string[] };
 
 const POLL_MS = 1_000;
@@ -43,7 +44,7 @@ export class Checklist {
     this.#stdout.write(format(this.#paint.green('✓'), text));
   }
 
-  /** Ticks a step that has changed something at the forge. */
+  /** Marks a setup step as done that changed something on the forge. */
   tickChange(text: string): void {
     this.#hasChanges = true;
     this.tick(text);
@@ -55,7 +56,7 @@ export class Checklist {
     else this.#stdout.write(format('○', state.blockers.join(' ')));
   }
 
-  /** Prints lines that are no step. */
+  /** Prints a note that is not a step. */
   note(title: string, ...lines: string[]): void {
     this.#stdout.write(`\n${[title, ...lines].map((line) => sanitize(line)).join('\n    ')}\n`);
   }
@@ -64,15 +65,15 @@ export class Checklist {
     this.#stdout.write(format(this.#paint.yellow('!'), text, details));
   }
 
-  /** Prints a step that could not be done, and lets the others go on. */
+  /** Prints a failed step. The remaining steps still run. */
   fail(problem: string, ...fixes: string[]): void {
     this.#isComplete = false;
     this.#stdout.write(format(this.#paint.red('✗'), problem, fixes));
   }
 
   /**
-   * Shows an open step with what blocks it, until it can be ticked.
-   * @param what continues "Waiting for"
+   * Shows a pending step and its blockers until it is done.
+   * @param what completes the phrase "Waiting for"
    * @throws MeshError `setup-failed` at the timeout
    */
   async waitFor(what: string, probe: () => Promise<StepState>): Promise<void> {
@@ -91,15 +92,15 @@ export class Checklist {
         shown = text;
       }
       if (performance.now() < deadline) continue;
-      const fix = 'Run the command again: it keeps what is ticked. --timeout says how long it waits.';
-      throw new MeshError('setup-failed', { problem: `stopped waiting for ${what}`, fix });
+      const fix = 'Run the command again; completed steps are skipped. Use --timeout to wait longer.';
+      throw new MeshError('setup-failed', { problem: `timed out waiting for ${what}`, fix });
     }
   }
 
   #erase(text: string): void {
     const { columns } = this.#stdout;
     if (!this.#canErase || !columns || text === '') return;
-    const rows = text.split('\n').reduce((sum, line) => sum + Math.ceil(line.length / columns), 0);
+    const rows = sumBy(text.split('\n'), (line) => Math.ceil(line.length / columns));
     this.#stdout.write(`\r\u001b[${rows}A\u001b[J`);
   }
 }

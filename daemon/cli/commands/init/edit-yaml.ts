@@ -7,9 +7,9 @@ export type Changes = Readonly<Record<string, unknown>>;
 
 /** As the value of a top-level key: adds and removes items of its list by their `name`, and keeps the others. */
 export class ListEdit {
-  /** Stands above the key, if that is new. */
+  /** Written above the key when the key is created. */
   readonly comment: string;
-  /** One line each. An item of the same name wins. */
+  /** Written one per line. An existing item with the same name is kept. */
   readonly added: readonly { readonly value: { readonly name: string }; readonly comment: string }[];
   readonly removed: readonly string[];
 
@@ -23,7 +23,7 @@ export class ListEdit {
 /** Sets keys in valid YAML, and keeps its other keys and comments. Returns the same text if no value differs. */
 export function editYaml(text: string, changes: Changes): string {
   if (Object.keys(changes).length === 0) return text;
-  // With this schema every scalar is a string, so none is respelled.
+  // With this schema every scalar is a string, so none is reformatted.
   const document: Document = parseDocument(text, { schema: 'failsafe' });
   const before: unknown = document.toJS();
   const edits = Object.entries(changes)

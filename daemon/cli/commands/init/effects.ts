@@ -10,11 +10,11 @@ const DEFAULT_EFFECTS = 'comments,reviews,checks';
 export interface EffectChoice {
   /** State of each switch. */
   readonly switches: Readonly<Record<string, string>>;
-  /** Also the routes that go with them. Valid only together with a credential. */
+  /** Includes the matching routes. Only valid together with a credential. */
   readonly changes: Changes;
 }
 
-/** A connected node keeps its effects, unless the option names others. */
+/** An already connected node keeps its effects, unless `--effects` is given. */
 export async function chooseEffects(
   { args, questions }: InitContext,
   settings: Settings,
@@ -25,7 +25,7 @@ export async function chooseEffects(
   const names = Object.keys(current);
   const chosen = await questions.ask({
     option: 'effects',
-    text: `What the mesh may write (all, none, or some of ${names.join(', ')})`,
+    text: `Allow the mesh to write (all, none, or any of ${names.join(', ')})`,
     fallback: DEFAULT_EFFECTS,
     parse: (answer) => parseEffects(answer, names),
   });
@@ -40,7 +40,7 @@ export async function chooseEffects(
   };
 }
 
-/** Whether the configuration already receives or routes events, although it has no credential of a forge. */
+/** Whether the configuration already receives or routes events, although it has no forge credential. */
 function isInUse({ routes, routing, ingest, runs }: Settings): boolean {
   const hasSource = SOURCES.some((source) => ingest[source].secrets.length > 0);
   return hasSource || routes.length > 0 || runs.length > 0 || !routing.defaults;
@@ -51,6 +51,6 @@ function parseEffects(answer: string, names: readonly string[]): readonly string
   if (answer === 'none') return [];
   const chosen = answer.split(/[\s,]+/).filter(Boolean);
   const unknown = chosen.find((name) => !names.includes(name));
-  if (unknown !== undefined) throw usageError(`${unknown} is no effect: there are ${names.join(', ')}`);
+  if (unknown !== undefined) throw usageError(`unknown effect ${unknown}: expected any of ${names.join(', ')}`);
   return chosen;
 }

@@ -13,7 +13,7 @@ import type { StepState } from './checklist.ts';
 import type { InitContext } from './context.ts';
 import { FORGE_NAMES, type ForgePlan, toMeshNames } from './forge-plan.ts';
 
-/** Acts after which a person expects an answer. */
+/** Events to which a person expects a response. */
 const KINDS: readonly Kind[] = ['pr_created', 'pr_updated', 'review_started', 'pr_commented', 'issue_opened'];
 const MAX_LISTED_EVENTS = 200;
 const MAX_EXPLAINED_EVENTS = 10;
@@ -26,7 +26,7 @@ export function formatCommand(name: string, file: string, cwd: string): string {
   return `mindmesh ${name}${file === join(cwd, CONFIG_FILE) ? '' : ` --config ${file}`}`;
 }
 
-/** Says what the node needs to run with the file: nothing, a start or a restart. */
+/** Checks whether the node runs with the current file, or must be started or restarted. */
 export async function checkNode({ files, terminal }: InitContext): Promise<StepState> {
   const { settings, sources } = await files.load();
   const client = new OperatorClient(settings.node.socket);
@@ -40,14 +40,14 @@ export async function checkNode({ files, terminal }: InitContext): Promise<StepS
     if (stale.length > 0)
       return {
         blockers: [
-          'The node reads the new repositories within seconds.',
-          `An older version needs a restart: ${restart}`,
+          'The node picks up the new repositories within seconds.',
+          `If it runs an older version, restart it: ${restart}`,
         ],
       };
     const { name, ready } = await client.status();
     return ready
       ? { done: `Node "${name}" is running with this configuration` }
-      : withConcerns(client, ['It is not ready.']);
+      : withConcerns(client, ['The node is running, but not ready yet.']);
   } catch (error) {
     if (!hasCode(error, 'daemon-down')) throw error;
     return {
@@ -92,15 +92,20 @@ export async function awaitFirstAnswer(
     if (first !== undefined) {
       const way = describeArrival(first.eventId);
       for (const plan of plans.filter((each) => way === 'polling' && each.webhookUrl !== undefined))
-        checklist.warn('Polling was faster than the webhook, which may not work', ...listWebhookHints(plan, port));
-      return { done: `An event has arrived by ${way}: ${first.subject}` };
+        checklist.warn(
+          'The event arrived by polling, so the webhook may not be working',
+          ...listWebhookHints(plan, port),
+        );
+      return { done: `Received an event by ${way}: ${first.subject}` };
     }
     return withConcerns(client, [
       invitation,
-      ...plans.flatMap((plan) => (plan.polls ? ['The node sees it at its next poll.'] : listWebhookHints(plan, port))),
+      ...plans.flatMap((plan) =>
+        plan.polls ? ['The node picks it up at its next poll.'] : listWebhookHints(plan, port),
+      ),
     ]);
   });
-  await checklist.waitFor('an answer', async () => {
+  await checklist.waitFor('the first response', async () => {
     const events = (await listEvents()).slice(0, MAX_EXPLAINED_EVENTS);
     const views = await Promise.all(events.map(({ eventId }) => client.explain(eventId)));
     const subjects = await Promise.all(
@@ -116,7 +121,7 @@ export async function awaitFirstAnswer(
         ) ?? [],
     );
     const state = states.find((each) => 'done' in each) ??
-      states[0] ?? { blockers: ['No general got it.', invitation] };
+      states[0] ?? { blockers: ['The event was not routed to any general.', invitation] };
     return 'done' in state ? state : withConcerns(client, state.blockers);
   });
 }
@@ -128,8 +133,10 @@ function isFrom(plan: ForgePlan, { type, repository }: EventLine): boolean {
 
 function listWebhookHints({ forge }: ForgePlan, port: number): string[] {
   return [
-    `The webhook’s address must lead to port ${port} here; its page at ${FORGE_NAMES[forge]} shows each delivery.`,
-    ...(forge === 'gitea' ? ['Gitea calls a private address only if its [webhook] ALLOWED_HOST_LIST names it.'] : []),
+    `Make sure that the webhook URL reaches port ${port} on this machine. The webhook’s page on ${FORGE_NAMES[forge]} lists each delivery.`,
+    ...(forge === 'gitea'
+      ? ['If the address is private, add it to [webhook] ALLOWED_HOST_LIST in Gitea’s configuration.']
+      : []),
   ];
 }
 

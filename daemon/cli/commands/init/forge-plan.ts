@@ -26,21 +26,21 @@ export interface ForgePlan extends ForgeTarget {
   /** Undefined if webhooks stay as they are. */
   readonly webhookUrl: string | undefined;
   readonly polls: boolean;
-  /** The address of the forge, if it is new. */
+  /** The URL of the forge, if it is new. */
   readonly address: Changes;
-  /** Also the repositories to poll. Valid only together with a credential. */
+  /** Includes the repositories to poll. Only valid together with a credential. */
   readonly changes: Changes;
 }
 
 export function listConnectedForges({ settings, sources }: LoadedSettings, isService: boolean): ForgeKind[] {
   const { github, gitea, effects } = settings;
   // The GITHUB_TOKEN of a shell is usually its user's, and meant for other programs.
-  const isRelied = isService || (gitea.token === undefined && listEnabledWrites(effects).length > 0);
-  const hasToken = github.token !== undefined && (isRelied || sources.get('github.token')?.from === 'file');
+  const isIntended = isService || (gitea.token === undefined && listEnabledWrites(effects).length > 0);
+  const hasToken = github.token !== undefined && (isIntended || sources.get('github.token')?.from === 'file');
   return [...(github.app || hasToken ? ['github' as const] : []), ...(gitea.token ? ['gitea' as const] : [])];
 }
 
-/** Plans for the forge of the named repositories; without any, for those that are connected. */
+/** Plans the setup of the forge of the given repositories or, without any, of the connected forges. */
 export async function planForges(
   context: InitContext,
   settings: Settings,
@@ -51,7 +51,7 @@ export async function planForges(
   if (getList(args, 'repository').length > 0 || known.length === 0)
     return [await planDelivery(context, settings, await askTarget(context, settings, connected))];
   if (known.length > 1 && args['token-file'] !== undefined)
-    throw usageError('two forges are connected: say with --forge which one the token is for');
+    throw usageError('two forges are connected: use --forge to select the one that the token is for');
   const plans: ForgePlan[] = [];
   for (const forge of known) {
     const target = { forge, siteUrl: findSiteUrl(settings, forge) ?? '', repositories: listPolled(settings, forge) };
@@ -74,21 +74,21 @@ async function askTarget(
   const home = (named ?? connected[0]) === 'gitea' ? 'gitea' : 'github';
   const { siteUrl, repositories } = await questions.ask({
     option: 'repository',
-    text: `Repository (OWNER/NAME at ${FORGE_NAMES[home]}, or its address)`,
+    text: `Repository (OWNER/NAME on ${FORGE_NAMES[home]}, or a URL)`,
     parse: (answer) => parseRepositories(answer, findSiteUrl(settings, home)),
   });
   const kinds = ['gitea', 'github'] as const;
   const forge =
     kinds.find((kind) => findSiteUrl(settings, kind) === siteUrl && kind === (named ?? kind)) ??
     (named === undefined ? await detectForge(siteUrl, signal) : undefined) ??
-    (await questions.choose({ option: 'forge', text: `What runs at ${siteUrl}` }, kinds));
+    (await questions.choose({ option: 'forge', text: `Type of forge at ${siteUrl}` }, kinds));
   const isConnected = connected.includes(forge);
   const current = findSiteUrl(settings, forge);
   if (isConnected && current !== siteUrl) {
-    const problem = `this node is connected to the ${FORGE_NAMES[forge]} at ${current}, and cannot have a second one`;
+    const problem = `this node is already connected to ${FORGE_NAMES[forge]} at ${current}, and supports only one ${FORGE_NAMES[forge]} server`;
     throw new MeshError('setup-failed', {
       problem,
-      fix: `To move it, remove ${forge}, effects and ingest.poll from its configuration.`,
+      fix: `To change servers, remove ${forge}, effects and ingest.poll from the configuration.`,
     });
   }
   return { forge, siteUrl, repositories, isConnected };
@@ -108,7 +108,7 @@ async function planDelivery(
     ? undefined
     : await questions.ask({
         option: 'webhook-url',
-        text: `Address at which ${FORGE_NAMES[forge]} reaches this machine (none: the node polls)`,
+        text: `Webhook URL at which ${FORGE_NAMES[forge]} reaches this machine (or none, to poll instead)`,
         fallback: 'none',
         parse: (answer) => (answer === 'none' ? undefined : parseWebhookUrl(answer, path, siteUrl)),
       });
@@ -118,7 +118,7 @@ async function planDelivery(
   const polls = isOn(args, 'poll') || pollsToo || (webhookUrl === undefined && (wasPolling || !hadWebhook));
   const isApp = forge === 'github' && settings.github.app !== undefined;
   if (repositories.length === 0 && (polls || (webhookUrl !== undefined && !isApp)))
-    throw usageError(`name the repositories: mindmesh init ${siteUrl}/OWNER/NAME`);
+    throw usageError(`no repository is specified: run mindmesh init ${siteUrl}/OWNER/NAME`);
   const site = forge === 'gitea' ? { 'gitea.url': siteUrl } : { 'github.baseUrl': toApiUrl(siteUrl) };
   const address = findSiteUrl(settings, forge) === siteUrl ? {} : site;
   return {
@@ -144,9 +144,9 @@ function listPolledAfter({ ingest: { poll } }: Settings, target: ForgeTarget): s
 
 function parseWebhookUrl(answer: string, path: string, siteUrl: string): string {
   const url = parseWebUrl(answer);
-  if (url === undefined) throw usageError('the address of a webhook is like https://hooks.example.com');
+  if (url === undefined) throw usageError('expected a webhook URL like https://hooks.example.com');
   if (siteUrl === GITHUB_SITE && isLoopback(url))
-    throw usageError(`GitHub cannot reach ${url.host}: give no address, and the node polls`);
+    throw usageError(`GitHub cannot reach ${url.host}: use a public webhook URL, or none to poll instead`);
   const folder = url.pathname.replace(/\/+$/, '');
   return `${url.origin}${folder.endsWith(path) ? folder : folder + path}`;
 }
@@ -155,7 +155,7 @@ function findSiteUrl({ github, gitea }: Settings, forge: ForgeKind): string | un
   return forge === 'github' ? toSiteUrl(github.baseUrl) : gitea.url?.replace(/\/+$/, '');
 }
 
-/** GitHub's clouds have their API on a host of its own. */
+/** GitHub's cloud offerings serve their API from a separate host. */
 function toApiUrl(siteUrl: string): string {
   const isCloud = siteUrl === GITHUB_SITE || siteUrl.endsWith('.ghe.com');
   return isCloud ? siteUrl.replace('://', '://api.') : `${siteUrl}/api/v3`;

@@ -21,7 +21,7 @@ import { ensureWebhookSecret } from './webhooks.ts';
 
 /**
  * Creates the App unless the node has one, and waits until it is installed with the permissions of the effects.
- * @returns the plan with the present names of its repositories
+ * @returns the plan with the current names of its repositories
  */
 export async function connectApp(context: InitContext, plan: ForgePlan, effects: EffectChoice): Promise<ForgePlan> {
   const { files, checklist, signal } = context;
@@ -34,15 +34,16 @@ export async function connectApp(context: InitContext, plan: ForgePlan, effects:
   const setup = openAppSetup({ baseUrl, app: { id: configured.id, privateKey } }, signal);
   const app = await setup.app().catch((cause: unknown) => {
     if (!hasCode(cause, 'github-unauthorized') && !hasCode(cause, 'github-not-found')) throw cause;
-    const fix = `Put a valid key of the App into ${privateKey.origin}. If the App was deleted, remove github.app, effects and ingest.poll from ${files.file}, and run this again.`;
+    const fix = `Save a valid private key of the App in ${privateKey.origin}. If the App was deleted, remove github.app, effects and ingest.poll from ${files.file}, and run this again.`;
     throw new MeshError('setup-failed', { problem: cause.message, fix }, { cause });
   });
   const page = app.owner ? `${toAppsUrl(plan.siteUrl, app.owner)}/${app.slug}` : app.html_url;
   const needed = derivePermissions(effects.switches);
   await checklist.waitFor('the App’s permissions', async () => {
     const missing = listMissingPermissions(needed, (await setup.app()).permissions);
-    if (missing.length === 0) return { done: `The App ${app.slug} has the permissions that the effects need` };
-    return { blockers: [`It lacks ${missing.join(', ')}`, `Grant that at ${page}/permissions`] };
+    if (missing.length === 0)
+      return { done: `The App ${app.slug} has the permissions that the enabled effects require` };
+    return { blockers: [`Missing permissions: ${missing.join(', ')}`, `Grant them at ${page}/permissions`] };
   });
   const names: string[] = [];
   for (const repository of plan.repositories.length > 0 ? plan.repositories : [undefined]) {
@@ -50,7 +51,7 @@ export async function connectApp(context: InitContext, plan: ForgePlan, effects:
     if (repository !== undefined) names.push(await setup.fetchName(repository));
   }
   const current = await followRenames(context, plan, names);
-  // Only now, because work with an effect that GitHub refuses would end as dead letters.
+  // Saved only now: with an effect that GitHub rejects, tasks would end as dead letters.
   await files.save({ ...current.changes, ...effects.changes });
   if (plan.webhookUrl !== undefined || !plan.polls) await setUpAppWebhook(context, plan, setup, page);
   return current;
@@ -59,11 +60,11 @@ export async function connectApp(context: InitContext, plan: ForgePlan, effects:
 async function createApp(context: InitContext, plan: ForgePlan, effects: EffectChoice, setup: AppSetup): Promise<void> {
   const { args, terminal, files, questions, checklist } = context;
   if (!checklist.canWait) {
-    const fix = 'Let the command wait for one with --timeout 10m, or give a token with --token-file.';
-    throw new MeshError('usage', { problem: 'creating a GitHub App takes a person with a browser' }, { fix });
+    const fix = 'Add --timeout 10m to wait while you create it, or pass a token with --token-file.';
+    throw new MeshError('usage', { problem: 'creating a GitHub App requires a confirmation in a browser' }, { fix });
   }
   const owner = await findOwner(context, plan, setup);
-  // GitHub hands out the key once, so whatever would keep it from being saved must fail before.
+  // GitHub returns the private key only once, so anything that would prevent saving it must fail first.
   await files.load({
     ...plan.changes,
     ...effects.changes,
@@ -81,7 +82,9 @@ async function createApp(context: InitContext, plan: ForgePlan, effects: EffectC
   const server = await serveManifest(request, async (code) => {
     try {
       created ??= await setup.redeem(code);
-      state = { done: `Created the App, whose key is in ${await saveApp(context, plan, effects, created)}` };
+      state = {
+        done: `Created the App and saved its private key in ${await saveApp(context, plan, effects, created)}`,
+      };
       return toInstallUrl(created);
     } catch (error) {
       state = { blockers: [errorMessage(error), 'Leave this command running, and reload the page in the browser.'] };
@@ -91,7 +94,7 @@ async function createApp(context: InitContext, plan: ForgePlan, effects: EffectC
   const { href, port } = server.url;
   const blockers = [
     `Open ${href}`,
-    `If the browser is on another machine, first: ssh -L ${port}:127.0.0.1:${port} THIS-MACHINE`,
+    `If the browser is on another machine, forward the port first: ssh -L ${port}:127.0.0.1:${port} THIS-MACHINE`,
   ];
   try {
     if (questions.isInteractive && !isOn(args, 'no-open') && !terminal.env.SSH_CONNECTION) openBrowser(href);
@@ -104,13 +107,15 @@ async function createApp(context: InitContext, plan: ForgePlan, effects: EffectC
 async function findOwner({ args, questions }: InitContext, plan: ForgePlan, setup: AppSetup): Promise<AppOwner> {
   const [login = '', other] = new Set(plan.repositories.map((name) => parseRepositoryName(name).owner.toLowerCase()));
   if (other !== undefined)
-    throw usageError(`a private App serves one owner, not ${login} and ${other}: use a token for both`);
+    throw usageError(
+      `a private GitHub App cannot serve both ${login} and ${other}: use a token instead (--token-file)`,
+    );
   const known = args['owner-type'] === undefined ? await setup.isOrganisation(login) : undefined;
-  const question = { option: 'owner-type', text: `GitHub shows no public account ${login}. What it is` };
+  const question = { option: 'owner-type', text: `GitHub has no public profile for ${login}. Account type` };
   return { login, isOrganisation: known ?? (await questions.choose(question, ['org', 'user'])) === 'org' };
 }
 
-/** @returns the file of the key */
+/** @returns the path of the private key */
 async function saveApp(context: InitContext, plan: ForgePlan, effects: EffectChoice, app: NewApp): Promise<string> {
   const { files } = context;
   // With the id in its name, it never replaces the key of another App.
@@ -132,12 +137,14 @@ async function checkInstallation(
   if (installation === undefined) {
     const owner = app.owner?.login.toLowerCase();
     const isForeign = owner !== undefined && repository?.toLowerCase().startsWith(`${owner}/`) === false;
-    const hint = isForeign ? [`It belongs to ${owner}, so first transfer it, or make it public.`] : [];
-    return { blockers: [`Install it${where} at ${toInstallUrl(app)}`, ...hint] };
+    const hint = isForeign ? [`The App belongs to ${owner}. Transfer it or make it public first.`] : [];
+    return { blockers: [`Install the App${where} at ${toInstallUrl(app)}`, ...hint] };
   }
-  if (installation.suspended_at) return { blockers: [`It is suspended: see ${installation.html_url}`] };
+  if (installation.suspended_at)
+    return { blockers: [`The installation is suspended. Unsuspend it at ${installation.html_url}`] };
   const missing = listMissingPermissions(needed, installation.permissions);
-  if (missing.length > 0) return { blockers: [`Accept ${missing.join(', ')} at ${installation.html_url}`] };
+  if (missing.length > 0)
+    return { blockers: [`Accept the new permissions (${missing.join(', ')}) at ${installation.html_url}`] };
   return { done: `The App is installed${where}` };
 }
 
@@ -150,9 +157,12 @@ async function setUpAppWebhook(
   const { checklist } = context;
   const current = await setup.webhookUrl();
   if (current === undefined)
-    return checklist.fail('The App has no webhook', `Activate it at ${page}, and run this again with --webhook-url.`);
+    return checklist.fail(
+      'The App has no webhook',
+      `Activate the webhook at ${page}, and run the command again with --webhook-url.`,
+    );
   if (webhookUrl !== undefined) {
-    // Also for the same address: GitHub does not show whether its secret is the node's.
+    // Even if the URL is unchanged: GitHub does not reveal whether its secret matches the node's.
     const { secret } = await ensureWebhookSecret(context, 'github');
     await setup.setWebhook({ url: webhookUrl, secret: secret.reveal() });
   }
@@ -161,7 +171,10 @@ async function setUpAppWebhook(
   const { events } = await setup.app();
   const missing = WEBHOOK_EVENTS.filter((event) => !events.includes(event));
   if (missing.length > 0)
-    checklist.fail(`The App lacks the events ${missing.join(', ')}`, `Subscribe at ${page}/permissions`);
+    checklist.fail(
+      `The App is not subscribed to these events: ${missing.join(', ')}`,
+      `Subscribe to them at ${page}/permissions`,
+    );
 }
 
 function toInstallUrl({ html_url: url }: App | NewApp): string {

@@ -22,10 +22,10 @@ import { Questions } from './questions.ts';
 import { askToken, connectToken } from './token.ts';
 import { listRoutesOff } from './unused-routes.ts';
 
-/** Each step saves what it has achieved, so that another run continues where this one ends. */
+/** Each step saves its result, so that the next run continues where this one stopped. */
 export const run: CommandHandler = async (args, terminal) => {
   if (getString(args, 'token-file') === '-' && getString(args, 'model-key-file') === '-' && !terminal.stdin.isTTY)
-    throw usageError('standard input can carry the token or the model’s key, not both');
+    throw usageError('only one of --token-file and --model-key-file can read standard input');
   useNetwork(terminal);
   const interruption = new AbortController();
   const { signal } = interruption;
@@ -37,9 +37,10 @@ export const run: CommandHandler = async (args, terminal) => {
     return checklist.isComplete ? EXIT.ok : EXIT.failed;
   } catch (error) {
     // Most answers can be saved only together with a credential.
-    const typed = questions.typedArguments && `To keep your answers, add: ${sanitize(questions.typedArguments)}\n`;
+    const typed =
+      questions.typedArguments && `To reuse your answers, add these arguments: ${sanitize(questions.typedArguments)}\n`;
     terminal.stderr.write(
-      `${signal.aborted ? '\nInterrupted. Run the command again: it keeps what is ticked.\n' : ''}${typed}`,
+      `${signal.aborted ? '\nInterrupted. Run the command again; completed steps are skipped.\n' : ''}${typed}`,
     );
     if (!signal.aborted) throw error;
     return REVIEW_EXIT.interrupted;
@@ -53,7 +54,7 @@ async function setUp(context: InitContext): Promise<void> {
   const connected = listConnectedForges(loaded, files.service !== undefined);
   const wanted = await planForges(context, loaded.settings, connected);
   const effects = await chooseEffects(context, loaded.settings, connected.length > 0);
-  // Those of the model are saved once it has answered.
+  // Model flags are saved only after the model has responded.
   const flags = readFlags(toLoadOptions(args, terminal).flags ?? {}, terminal).filter(
     ({ key }) => !key.startsWith('model.'),
   );
@@ -65,11 +66,14 @@ async function setUp(context: InitContext): Promise<void> {
   for (const plan of wanted) plans.push(await connectForge(context, plan, effects));
 
   for (const { name, key } of files.listOverrides().filter(({ key }) => !adopted.includes(key)))
-    checklist.warn(`${name} overrides ${key} of the file`, 'If they differ, start the node without this variable.');
+    checklist.warn(
+      `${name} overrides ${key} in the file`,
+      'If the values differ, start the node without this variable.',
+    );
   const isChanged = files.hasChanged || checklist.hasChanges;
   const { settings } = await files.load();
   const writes = listEnabledWrites(settings.effects).join(', ') || 'none';
-  checklist.tick(`${isChanged ? 'Saved' : 'Nothing has changed'} in ${files.file}; effects: ${writes}`);
+  checklist.tick(`${isChanged ? 'Saved' : 'No changes to'} ${files.file} (effects: ${writes})`);
 
   if (checklist.canWait && !isOn(args, 'no-wait')) await awaitFirstAnswer(context, plans, isChanged ? startedAt : 0);
   else checklist.show(await checkNode(context));
@@ -79,10 +83,14 @@ async function setUp(context: InitContext): Promise<void> {
 function listNextSteps({ files, terminal }: InitContext, settings: Settings): string[] {
   const off = listRoutesOff(settings);
   return [
-    `\`${files.service ? 'mindmesh ui' : formatCommand('ui', files.file, terminal.cwd)}\` opens the dashboard.`,
-    'The comment `/mindmesh review` starts a review, also of a pull request that is already open.',
-    ...(settings.effects.checks === 'on' ? ['Branch protection can require the check `mindmesh`.'] : []),
-    ...(off.length > 0 ? [`These routes are off, and the file says how to turn them on: ${off.join(', ')}.`] : []),
+    `Run \`${files.service ? 'mindmesh ui' : formatCommand('ui', files.file, terminal.cwd)}\` to open the dashboard.`,
+    'Comment `/mindmesh review` on any open pull request to start a review.',
+    ...(settings.effects.checks === 'on'
+      ? ['To block merges, require the `mindmesh` check in branch protection.']
+      : []),
+    ...(off.length > 0
+      ? [`These routes are disabled: ${off.join(', ')}. The configuration file explains how to enable them.`]
+      : []),
   ];
 }
 
@@ -97,7 +105,7 @@ async function connectForge(context: InitContext, plan: ForgePlan, effects: Effe
     context.checklist.tick(`Polling is configured, every ${interval}: ${toMeshNames(connected).join(', ')}`);
   else if (plan.forge === 'gitea')
     context.checklist.warn(
-      'Without polling, a webhook that the node misses is lost: Gitea sends it only once',
+      'Gitea sends each webhook only once, so without polling the node loses any that it misses',
       `To poll up to ${MAX_POLLED_REPOSITORIES} repositories as well: mindmesh init ${plan.siteUrl}/OWNER/NAME`,
     );
   return connected;
@@ -107,6 +115,6 @@ function readTimeout(args: Args): number | undefined {
   const text = getString(args, 'timeout');
   if (text === undefined) return undefined;
   const ms = parseDuration(text);
-  if (ms === undefined || ms > DAY_MS) throw usageError('--timeout takes a time like 90s or 10m, at most 24h');
+  if (ms === undefined || ms > DAY_MS) throw usageError('--timeout takes a duration like 90s or 10m, at most 24h');
   return ms;
 }

@@ -13,7 +13,7 @@ import { parseWebUrl } from './repository-address.ts';
 
 interface ModelAnswer {
   readonly changes: Changes;
-  /** Undefined: the configured one, if any. */
+  /** If undefined, the configured key is used. */
   readonly key?: Secret;
 }
 
@@ -21,8 +21,8 @@ const KEY_OPTION = 'model-key-file';
 const KEY_FILE = 'model-key';
 
 /**
- * Tries the model, and saves it if it answers.
- * @param isConnected an earlier run has already asked for it
+ * Tests the model, and saves it if it responds.
+ * @param isConnected whether an earlier run has already asked for a model
  * @returns the keys whose values were taken from variables
  */
 export async function setUpModel(context: InitContext, isConnected: boolean): Promise<readonly string[]> {
@@ -45,7 +45,10 @@ export async function setUpModel(context: InitContext, isConnected: boolean): Pr
     : await (isKnown && isSame ? withGivenKey(context, shell) : askModel(context));
   if (answer === undefined) {
     if (provider === 'none' && isKnown) await files.save({ 'model.enabled': 'off' });
-    checklist.warn('No model: fixed rules answer', 'Add one with: mindmesh init --provider openai');
+    checklist.warn(
+      'No model is configured: reviews use only the fixed rules',
+      'Add one with: mindmesh init --provider openai',
+    );
     return [];
   }
   const changes: Changes = {
@@ -69,30 +72,32 @@ async function readShellModel({ terminal }: InitContext): Promise<ModelAnswer> {
 
 async function withGivenKey({ args, questions }: InitContext, answer: ModelAnswer): Promise<ModelAnswer> {
   if (args[KEY_OPTION] === undefined) return answer;
-  return { ...answer, key: await questions.askSecret(KEY_OPTION, 'Key of the model') };
+  return { ...answer, key: await questions.askSecret(KEY_OPTION, 'API key of the model') };
 }
 
-/** Key and model name of an earlier server are dropped: no key goes to a server that it was not given for. */
+/** Drops the key and model name of a previous server, so that a key is never sent to the wrong server. */
 async function askModel({ args, questions }: InitContext): Promise<ModelAnswer | undefined> {
   const server =
     getString(args, 'model-url') ??
     (await questions.ask({
       option: 'provider',
-      text: 'Model (openai, anthropic, none, or the address of an OpenAI-compatible server)',
+      text: 'Model (openai, anthropic, none, or the URL of an OpenAI-compatible server)',
       fallback: 'openai',
       parse: (answer) => {
         if (['openai', 'anthropic', 'none'].includes(answer) || parseWebUrl(answer)) return answer;
-        throw usageError('the answer is openai, anthropic, none, or an address like http://localhost:11434/v1');
+        throw usageError('expected openai, anthropic, none, or a URL like http://localhost:11434/v1');
       },
     }));
   if (server === 'none') return undefined;
   const isOwn = server !== 'openai' && server !== 'anthropic';
-  const name =
-    isOwn && (await questions.ask({ option: 'model', text: 'Name of the model', fallback: '', parse: String }));
-  const key = await questions.askSecret(KEY_OPTION, isOwn ? 'Its key, if it needs one' : `API key of ${server}`);
+  const name = isOwn && (await questions.ask({ option: 'model', text: 'Model name', fallback: '', parse: String }));
+  const key = await questions.askSecret(
+    KEY_OPTION,
+    isOwn ? 'API key, if the server requires one' : `API key of ${server}`,
+  );
   if (key === undefined && !isOwn) {
-    const fix = `Give it with --${KEY_OPTION} or OPENAI_API_KEY, or do without a model: --provider none.`;
-    throw new MeshError('usage', { problem: `the models of ${server} need a key` }, { fix });
+    const fix = `Pass the key with --${KEY_OPTION} or OPENAI_API_KEY, or use --provider none to run without a model.`;
+    throw new MeshError('usage', { problem: `${server} requires an API key` }, { fix });
   }
   const changes = {
     'model.provider': isOwn ? getString(args, 'provider') : server,
@@ -113,19 +118,19 @@ async function tryAndSave(context: InitContext, answer: ModelAnswer): Promise<Se
     names = await probeModels(await loadModel(context, { changes, key }), signal);
   } catch (error) {
     if (!hasCode(error, 'model-refused') && !hasCode(error, 'model-unavailable')) throw error;
-    // Some servers quote the key that they refuse.
+    // Some servers quote the key that they reject.
     const problem = key ? error.message.replaceAll(key.reveal(), '***') : error.message;
     const isRepeated = questions.canRepeat(KEY_OPTION) && isKeyRefused(error);
     if (isRepeated) checklist.warn(problem);
-    const other = isRepeated && (await questions.askSecret(KEY_OPTION, 'Another key'));
+    const other = isRepeated && (await questions.askSecret(KEY_OPTION, 'Another API key'));
     if (other) return tryAndSave(context, { changes, key: other });
     const fix = `Check --${KEY_OPTION}, --model-url and --model, and run the command again.`;
     throw new MeshError('setup-failed', { problem, fix });
   }
   if (key) await files.saveSecret(KEY_FILE, key.reveal());
   await files.save(changes);
-  if (names.length === 0) checklist.warn('No model: the section `model` has neither a key nor an address');
-  else checklist.tick(`The model answers: ${names.join(', ')}`);
+  if (names.length === 0) checklist.warn('No model is configured: set model.apiKey or model.baseUrl');
+  else checklist.tick(`The model responds: ${names.join(', ')}`);
   return key;
 }
 

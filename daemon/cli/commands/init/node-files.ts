@@ -24,7 +24,7 @@ import type { Service, Terminal } from '../../terminal.ts';
 import { type Changes, editYaml } from './edit-yaml.ts';
 
 const NEW_FILE = '# `mindmesh config docs` lists all keys. `mindmesh init` keeps what you add.\n';
-/** Sections that variables of a shell set although they are meant for other programs. */
+/** Sections that are affected by shell variables meant for other programs. */
 const SHARED_KEY = /^(github|model)\./;
 
 /** The configuration file of a node, and the secrets beside it. */
@@ -41,7 +41,7 @@ export class NodeFiles {
     this.#environment = environment;
   }
 
-  /** Opens the configuration that other commands use in this folder. @throws MeshError `not-allowed`, `file-unusable` */
+  /** Opens the configuration that other commands use in this directory. @throws MeshError `not-allowed`, `file-unusable` */
   static async open(args: Args, terminal: Terminal): Promise<NodeFiles> {
     const target = await resolveConfigTarget(args, terminal);
     // The service has none of the variables of this shell.
@@ -50,7 +50,7 @@ export class NodeFiles {
     );
     const folder = dirname(files.file);
     await access(folder, constants.W_OK).catch((cause: unknown) => {
-      const fix = 'Run the command with sudo, or name a file in a folder of yours with --config.';
+      const fix = 'Run the command with sudo, or use --config to select a file in a writable directory.';
       throw new MeshError('file-unusable', { file: folder, problem: errorMessage(cause) }, { cause, fix });
     });
     if (files.service === undefined) await files.#preferFile();
@@ -70,12 +70,12 @@ export class NodeFiles {
     return loadSettings({ env, cwd: this.#environment.cwd, file: this.file, files: { ...REAL_FILE_SYSTEM, read } });
   }
 
-  /** Returns the variables of the node that override keys, by default those of the setup. */
+  /** Returns the node's environment variables that override keys, by default the keys that the setup has set. */
   listOverrides(keys: readonly string[] = [...this.#chosenKeys]): { name: string; key: string }[] {
     return ENVIRONMENT.filter(({ name, key }) => keys.includes(key) && this.#environment.env[name]);
   }
 
-  /** Changes the file as it is now, if the result is valid. It keeps its owner and mode. */
+  /** Applies changes to the current file if the result is valid. The file keeps its owner and mode. */
   async save(changes: Changes): Promise<void> {
     await this.load(changes);
     for (const key of Object.keys(changes)) this.#chosenKeys.add(key);
@@ -93,7 +93,7 @@ export class NodeFiles {
     return { file: this.service ? join(dirname(this.file), name) : `${this.#secretsDir}/${name}` };
   }
 
-  /** Creates the folder of the secrets, and returns it with the user who runs the node, if that may be another. */
+  /** Creates the secrets directory. Returns it, with the user who runs the node if that may be a different one. */
   async prepareSecrets(): Promise<{ folder: string; owner: FileOwner | undefined }> {
     const base = dirname(this.file);
     if (this.service) return { folder: base, owner: isRoot() ? lookUpUser(this.service.user) : undefined };
@@ -109,25 +109,25 @@ export class NodeFiles {
     const { folder, owner } = await this.prepareSecrets();
     const [path, content] = [join(folder, name), Buffer.from(`${value.trim()}\n`)];
     const old = await REAL_FILE_SYSTEM.read(path);
-    // Also if it is the same, which repairs its owner and mode.
+    // Written even if unchanged, which repairs its owner and mode.
     await writeFileAtomic(path, content, { owner });
     if (old === undefined || !content.equals(old)) this.#hasChanged = true;
     return this.secretRef(name);
   }
 
-  /** Reads a secret of the loaded settings with the rights of the node. */
+  /** Reads a secret of the loaded settings with the permissions of the node. */
   readSecret(key: string, ref: SecretRef, form: SecretForm): Promise<Secret> {
     return runAsServiceUser(this.service, () =>
       readSecret(key, ref, this.#environment, { files: REAL_FILE_SYSTEM, form }),
     );
   }
 
-  /** Beside a configuration other than the service's, which may lie in a checkout, or next to another node's. */
+  /** Named after the configuration file, which may be in a checkout or next to another node's. Not for the service. */
   get #secretsDir(): string {
     return `${parse(this.file).name}-secrets`;
   }
 
-  /** What is tried must be what the file says, because the node may be started in another shell. */
+  /** Tests must use the file's values, because the node may be started in another shell. */
   async #preferFile(): Promise<void> {
     const { value } = parseConfig(await this.#readText(), this.file);
     for (const { key } of ENVIRONMENT.filter((variable) => SHARED_KEY.test(variable.key))) {
@@ -153,7 +153,7 @@ function lookUpUser(user: string): FileOwner {
   try {
     return { uid: id('-u'), gid: id('-g') };
   } catch (cause) {
-    const fix = 'Install the package, which creates it, or name another file with --config.';
+    const fix = 'Install the mindmesh package, which creates the user, or select another file with --config.';
     throw new MeshError('setup-failed', { problem: `the service’s user ${user} does not exist`, fix }, { cause });
   }
 }

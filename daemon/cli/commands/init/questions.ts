@@ -13,7 +13,7 @@ interface Question<T> {
   /** The option that answers it. */
   readonly option: string;
   readonly text: string;
-  /** Stands for an empty answer, and for the answer without a terminal. */
+  /** Used for an empty answer, and when there is no terminal. */
   readonly fallback?: string;
   /** @throws MeshError `usage` */
   readonly parse: (answer: string) => T;
@@ -63,7 +63,7 @@ export class Questions {
   choose<const T extends string>(question: Omit<Question<T>, 'parse'>, choices: readonly T[]): Promise<T> {
     const parse = (answer: string) => {
       const choice = choices.find((each) => each === answer.toLowerCase());
-      if (choice === undefined) throw usageError(`the answer is one of: ${choices.join(', ')}`);
+      if (choice === undefined) throw usageError(`expected one of: ${choices.join(', ')}`);
       return choice;
     };
     return this.ask({ ...question, text: `${question.text} (${choices.join(', ')})`, parse });
@@ -91,7 +91,7 @@ export class Questions {
         await buffer(createReadStream(resolveArgPath(file, this.#terminal), { end: MAX_SECRET_BYTES })),
       );
     } catch {
-      // The name is left out, because it may be the secret.
+      // The name is omitted, because it may be the secret.
       throw usageError(`--${option} takes a readable file or -, never the secret itself`);
     }
   }
@@ -120,13 +120,13 @@ function toArguments(option: string, answer: string): string[] {
 }
 
 function noTerminalError(option: string, text: string): MeshError {
-  const fix = option === 'repository' ? 'Name it: mindmesh init OWNER/NAME' : `Answer with --${option}.`;
-  return new MeshError('usage', { problem: `there is no terminal to ask: ${text}` }, { fix });
+  const fix = option === 'repository' ? 'Run `mindmesh init OWNER/NAME`.' : `Pass --${option}.`;
+  return new MeshError('usage', { problem: `cannot prompt without a terminal: ${text}` }, { fix });
 }
 
 function parseSecret(text: string, origin: string): Secret {
   const isLong = Buffer.byteLength(text) > MAX_SECRET_BYTES;
   const read = isLong ? { problem: `it has more than ${MAX_SECRET_BYTES} bytes` } : readSecretText(text, 'token');
-  if ('problem' in read) throw usageError(`${origin} is no usable secret: ${read.problem}`);
+  if ('problem' in read) throw usageError(`${origin} is not a valid secret: ${read.problem}`);
   return new Secret(read.value, origin);
 }

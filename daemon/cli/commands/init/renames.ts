@@ -3,9 +3,9 @@ import type { InitContext } from './context.ts';
 import { type ForgePlan, toMeshNames } from './forge-plan.ts';
 
 /**
- * Returns the plan with the present names of its repositories. A forge redirects reads from an old name, but not all
+ * Returns the plan with the current names of its repositories. A forge redirects reads from an old name, but not all
  * writes, and its webhooks have the new one.
- * @param names as the forge gives them, in the order of the plan
+ * @param names as the forge reports them, in the order of the plan
  */
 export async function followRenames(
   context: InitContext,
@@ -15,7 +15,7 @@ export async function followRenames(
   const repositories = plan.repositories.map((old, i) => {
     const name = names[i] ?? old;
     if (repositoryKey(name) === repositoryKey(old)) return old;
-    context.checklist.warn(`${old} is now ${name}: the new name is used`);
+    context.checklist.warn(`${old} was renamed to ${name}: using the new name`);
     return name;
   });
   if (repositories.every((name, i) => name === plan.repositories[i])) return plan;

@@ -18,10 +18,10 @@ const SCOPES = {
 } as const;
 const TOKEN_QUESTIONS = {
   github: `Press Enter to create a GitHub App, or paste a token (${SCOPES.github})`,
-  gitea: `Token of an account for the mesh (${SCOPES.gitea})`,
+  gitea: `Token of the account that the mesh should use (${SCOPES.gitea})`,
 } as const;
 
-/** Returns a new token; undefined if the configured credential stays, or an App is to be created. */
+/** Returns a new token, or undefined to keep the configured credential or to create an App. */
 export async function askToken({ args, questions }: InitContext, plan: ForgePlan): Promise<Secret | undefined> {
   if (plan.isConnected && args[TOKEN_OPTION] === undefined) return undefined;
   return questions.askSecret(TOKEN_OPTION, TOKEN_QUESTIONS[plan.forge]);
@@ -29,9 +29,9 @@ export async function askToken({ args, questions }: InitContext, plan: ForgePlan
 
 interface Attempt {
   readonly plan: ForgePlan;
-  /** The effects that are on. */
+  /** The enabled effects. */
   readonly writes: readonly string[];
-  /** Undefined: the configured one. */
+  /** If undefined, the configured token is used. */
   readonly newToken: Secret | undefined;
 }
 
@@ -43,8 +43,8 @@ interface Verified extends Pick<Attempt, 'newToken'> {
 }
 
 /**
- * Tries a token on the repositories, saves it if it is new, and adds the webhooks.
- * @returns the plan with the present names of its repositories
+ * Tests a token against the repositories, saves it if it is new, and adds the webhooks.
+ * @returns the plan with the current names of its repositories
  */
 export async function connectToken(
   context: InitContext,
@@ -62,15 +62,16 @@ export async function connectToken(
   });
   checklist.tick(`${FORGE_NAMES[forge]} accepts the token of ${login}`);
   for (const warning of warnings) checklist.warn(warning);
-  if (repositories.length === 0) checklist.warn('Its scopes were not checked', 'To check them, name a repository.');
+  if (repositories.length === 0)
+    checklist.warn('The token’s scopes were not checked', 'To check them, pass a repository.');
   const isOwner = repositories.some(
     ({ name }) => parseRepositoryName(name).owner.toLowerCase() === login.toLowerCase(),
   );
-  // No forge tells whether a person also uses an account.
+  // No forge reveals whether a person also uses the account.
   if (newToken !== undefined || isOwner) {
     checklist.warn(
-      `The mesh ignores the commands and approvals of its own account, ${login}${isOwner ? ', who owns the repository' : ''}`,
-      'If that is you, your `/mindmesh ok` will not count: give the mesh an account of its own.',
+      `The mesh ignores commands and approvals from its own account, ${login}${isOwner ? ' (the repository owner)' : ''}`,
+      'If this is your account, your `/mindmesh ok` is ignored. Create a separate account for the mesh.',
     );
   }
   const plan = await followRenames(
@@ -85,7 +86,7 @@ export async function connectToken(
   return plan;
 }
 
-/** On a terminal, asks for another token until one is accepted and has what the effects need. */
+/** In a terminal, prompts for another token until one is accepted and has the permissions that the effects require. */
 async function verifyToken(context: InitContext, attempt: Attempt): Promise<Verified> {
   const { files, questions, checklist, signal } = context;
   const { forge, siteUrl, address } = attempt.plan;
@@ -93,15 +94,15 @@ async function verifyToken(context: InitContext, attempt: Attempt): Promise<Veri
   const ref = settings[forge].token;
   const token = attempt.newToken ?? (ref && (await files.readSecret(`${forge}.token`, ref, 'token')));
   const page = `${siteUrl}${forge === 'gitea' ? '/user/settings/applications' : '/settings/tokens'}`;
-  const fix = `Create a token (${SCOPES[forge]}) at ${page}, and give it with --${TOKEN_OPTION}.`;
-  if (token === undefined) throw new MeshError('usage', { problem: `${FORGE_NAMES[forge]} needs a token` }, { fix });
+  const fix = `Create a token (${SCOPES[forge]}) at ${page}, and pass it with --${TOKEN_OPTION}.`;
+  if (token === undefined) throw new MeshError('usage', { problem: `${FORGE_NAMES[forge]} requires a token` }, { fix });
   const result = await tryToken(openForgeSetup(forge, settings, token, signal), attempt).catch((error: unknown) => {
     if (!hasCategory(error, 'unauthorized') && !hasCategory(error, 'forbidden')) throw error;
     return { problem: errorMessage(error) };
   });
   if (!('problem' in result)) return result;
   const isRepeated = questions.canRepeat(TOKEN_OPTION);
-  if (isRepeated) checklist.warn(result.problem, `Tokens are at ${page}`);
+  if (isRepeated) checklist.warn(result.problem, `Manage tokens at ${page}`);
   const other = isRepeated && (await questions.askSecret(TOKEN_OPTION, 'Another token'));
   if (other) return verifyToken(context, { ...attempt, newToken: other });
   throw new MeshError('setup-failed', { problem: result.problem, fix });
@@ -117,18 +118,18 @@ async function tryToken(
   for (const name of plan.repositories) {
     const repository = await setup.readRepository(name).catch((cause: unknown) => {
       if (!hasCategory(cause, 'not-found')) throw cause;
-      const problem = `${login} sees no repository ${plan.siteUrl}/${name}`;
-      const fix = `Check its name, add ${login} as a collaborator, and let the token access it.`;
+      const problem = `repository ${plan.siteUrl}/${name} does not exist, or ${login} cannot access it`;
+      const fix = `Check the name, add ${login} as a collaborator, and grant the token access to the repository.`;
       throw new MeshError('setup-failed', { problem, fix }, { cause });
     });
     repositories.push(repository);
-    // What the repository refuses to the account would look like a fault of the token.
+    // Otherwise a permission that the account is missing would look like a problem with the token.
     const possible = repository.isArchived
       ? []
       : writes.filter((effect) => !listRefused(repository, writes).includes(effect));
     const gaps = await setup.checkToken(repository, possible);
     if (gaps.missing.length > 0)
-      return { problem: `the token of ${login} lacks ${gaps.missing.join(', ')} for ${repository.name}` };
+      return { problem: `the token of ${login} is missing ${gaps.missing.join(', ')} for ${repository.name}` };
     for (const warning of gaps.warnings) warnings.add(warning);
   }
   return { setup, login, newToken, repositories, warnings: [...warnings] };
@@ -147,8 +148,11 @@ function showAccess(
   const { name, mayPush, isArchived } = repository;
   const refused = listRefused(repository, writes);
   if (isArchived && writes.length > 0)
-    checklist.fail(`${name} is archived`, 'Unarchive it: nothing can be written there.');
+    checklist.fail(`${name} is archived`, 'Unarchive the repository, so that the mesh can write to it.');
   else if (refused.length > 0)
-    checklist.fail(`${login} may only read ${name}`, `Give it write access, or do without ${refused.join(', ')}.`);
-  else checklist.tick(`${login} may ${mayPush && writes.length > 0 ? 'write to' : 'read'} ${name}`);
+    checklist.fail(
+      `${login} has read-only access to ${name}`,
+      `Grant write access, or disable these effects: ${refused.join(', ')}.`,
+    );
+  else checklist.tick(`${login} can ${mayPush && writes.length > 0 ? 'write to' : 'read'} ${name}`);
 }

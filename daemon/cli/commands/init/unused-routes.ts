@@ -7,7 +7,7 @@ type Switches = Readonly<Record<string, string>>;
 
 /** Built-in routes to generals that call a model, with the effect that their answers need. */
 const OPTIONAL_ROUTES: readonly { readonly name: string; readonly about: string; readonly effect?: string }[] = [
-  // Only a check run of an App could show these; a commit status has no room for them.
+  // Only an App's check run could show these; a commit status is too short.
   { name: 'commit-graph', about: 'statistics of each push, for the dashboard' },
   { name: 'issue-sorted', about: 'triage and priority of issues', effect: 'labels' },
   { name: 'pr-merged', about: 'documentation of merges', effect: 'pullRequests' },
@@ -20,14 +20,14 @@ const OPTIONAL_ROUTES: readonly { readonly name: string; readonly about: string;
 ];
 
 const COMMENT =
-  'Built-in routes that are off, because the forge would rarely show their answers. Delete a line to turn one on.';
+  'Built-in routes that are disabled, because their results would rarely be visible. Delete a line to enable its route.';
 
 /** Returns the routes of a new configuration. */
 export function planRoutes(effects: Switches): Changes {
   return toChanges(listUnused(effects), []);
 }
 
-/** Lets the routes that `init` wrote follow a change of effects. A configuration without any keeps its routes. */
+/** Updates the routes that `init` wrote after a change of effects. A configuration without any is left unchanged. */
 export function replanRoutes({ routes }: Pick<Settings, 'routes'>, before: Switches, after: Switches): Changes {
   const off = listRoutesOff({ routes });
   if (off.length === 0) return {};
@@ -60,7 +60,7 @@ function listUnused(effects: Switches): string[] {
 function toChanges(added: readonly string[], removed: readonly string[]): Changes {
   const items = OPTIONAL_ROUTES.filter(({ name }) => added.includes(name)).map(({ name, about, effect }) => ({
     value: { name, match: { kind: findRouteKind(name) }, generals: [] },
-    comment: effect === undefined ? about : `${about}; needs effects.${effect}`,
+    comment: effect === undefined ? about : `${about}; requires effects.${effect}`,
   }));
   return items.length + removed.length === 0 ? {} : { routes: new ListEdit(COMMENT, items, removed) };
 }

@@ -7,11 +7,11 @@ import type { ForgeKind, ForgePlan } from './forge-plan.ts';
 
 interface WebhookSecret {
   readonly secret: Secret;
-  /** No existing webhook can have it. */
+  /** The secret was just created, so no existing webhook has it. */
   readonly isNew: boolean;
 }
 
-/** Returns the secret that the node checks a forge's webhooks with, and creates one if it has none. */
+/** Returns the secret with which the node verifies a forge's webhooks, and creates one if there is none. */
 export async function ensureWebhookSecret(
   context: InitContext,
   forge: ForgeKind,
@@ -25,7 +25,7 @@ export async function ensureWebhookSecret(
   return { ...(await ensureWebhookSecret(context, forge)), isNew: true };
 }
 
-/** Gives each repository one webhook to this node. Without an address, only checks that it has one. */
+/** Adds a webhook to this node to each repository. Without a URL, only checks that there is one. */
 export async function setUpWebhooks(context: InitContext, plan: ForgePlan, setup: ForgeSetup): Promise<void> {
   const { path } = (await context.files.load()).settings.ingest[plan.forge];
   const wanted = { ...(await ensureWebhookSecret(context, plan.forge)), url: plan.webhookUrl, path };
@@ -33,11 +33,11 @@ export async function setUpWebhooks(context: InitContext, plan: ForgePlan, setup
     try {
       await setUpWebhook(context, setup, repository, wanted);
     } catch (error) {
-      // GitHub answers 404 to those who may not see webhooks.
+      // GitHub responds with 404 if the token may not see webhooks.
       if (!hasCategory(error, 'forbidden') && !hasCategory(error, 'not-found')) throw error;
       context.checklist.fail(
-        `The token may not manage the webhooks of ${repository}: ${errorMessage(error)}`,
-        'Make its account an administrator of the repository and run this again, or use --poll instead of an address.',
+        `The token has no permission to manage the webhooks of ${repository}: ${errorMessage(error)}`,
+        'Make the token’s account an administrator of the repository and run the command again, or use --poll instead of a webhook URL.',
         `Or add the webhook at ${plan.siteUrl}/${repository}/settings/hooks: all events, as JSON,`,
         `to ${wanted.url ?? `this node’s ${path}`}, with the secret in ${wanted.secret.origin}`,
       );
@@ -55,10 +55,10 @@ async function setUpWebhook(
   const own = hooks.find((hook) => hook.url === (url ?? hook.url));
   if (own !== undefined && !isNew) {
     if (!own.isActive)
-      checklist.fail(`The webhook of ${repository} is switched off`, 'Activate it in the repository’s settings.');
+      checklist.fail(`The webhook of ${repository} is disabled`, 'Activate it in the repository’s settings.');
     else if (own.missingEvents.length > 0)
       checklist.fail(
-        `The webhook of ${repository} lacks the events ${own.missingEvents.join(', ')}`,
+        `The webhook of ${repository} is not subscribed to these events: ${own.missingEvents.join(', ')}`,
         'Select them in the repository’s settings.',
       );
     else checklist.tick(`${repository} has a webhook to ${own.url}`);
@@ -68,7 +68,7 @@ async function setUpWebhook(
   // Gitea cannot change the secret of a webhook.
   if (own !== undefined) await setup.removeWebhook(repository, own.id);
   await setup.addWebhook(repository, { url, secret: secret.reveal() });
-  checklist.tickChange(`${own ? 'Replaced the' : 'Added a'} webhook of ${repository} to ${url}`);
+  checklist.tickChange(`${own ? 'Replaced the' : 'Added a'} webhook from ${repository} to ${url}`);
   for (const other of hooks.filter((hook) => hook !== own))
-    checklist.warn(`${repository} also has a webhook to ${other.url}`, 'Remove it if that was this node’s address.');
+    checklist.warn(`${repository} also has a webhook to ${other.url}`, 'Remove it if that is an old URL of this node.');
 }

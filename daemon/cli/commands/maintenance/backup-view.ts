@@ -13,7 +13,7 @@ interface BackupSummary {
   readonly logs: number;
   readonly records: number;
   readonly key: boolean;
-  /** Absent if an older build made the backup. */
+  /** compat: b05bbc6 does not write this field. */
   readonly files?: readonly BackupFileRef[];
   readonly leftOut?: readonly OmittedFile[];
 }
@@ -53,7 +53,7 @@ export interface RestoreView extends BackupSummary {
 export const restoreRendering: Rendering<RestoreView> = {
   names: ({ dataDir }) => [dataDir],
   table: (view, display) => {
-    const { dataDir, keyFile = 'not in the backup: the node that starts here is a new peer', files = [] } = view;
+    const { dataDir, keyFile = 'not in the backup: the restored node gets a new peer id', files = [] } = view;
     const rows: readonly Row[] = [
       ['restored', dataDir],
       ...summaryRows(view),
@@ -64,7 +64,9 @@ export const restoreRendering: Rendering<RestoreView> = {
         .map(({ name, path }): Row => {
           return [
             'not restored',
-            path === undefined ? `${name}: it needs a newer build` : `${path}: a different file already exists`,
+            path === undefined
+              ? `${name}: requires a newer version of mindmesh`
+              : `${path}: a different file already exists`,
           ];
         }),
       ...leftOutRows(view),
@@ -91,20 +93,23 @@ function describeKey({ key, encrypted }: BackupView): string {
 }
 
 function leftOutRows({ files, leftOut = [] }: BackupSummary): Row[] {
-  const always: Row = ['left out', 'the configuration with its secrets, orgs.yaml, open invites'];
+  const always: Row = ['omitted', 'the configuration and its secrets, orgs.yaml, pending invites'];
   if (files === undefined) {
-    return [['left out', 'root key, issuing key, credential, revocations, tokens: created by an older build'], always];
+    return [
+      ['omitted', 'root key, issuing key, credential, revocations, tokens: an older version created the backup'],
+      always,
+    ];
   }
   const has = (...kinds: string[]) => [...files, ...leftOut].some(({ kind }) => kinds.includes(kind));
   const isRootElsewhere = has('issuing-key', 'credential') && !has('root-key');
   return [
-    ...leftOut.flatMap(({ problem, ...file }) => (problem ? fileRows('left out', [file], `: ${problem}`) : [])),
+    ...leftOut.flatMap(({ problem, ...file }) => (problem ? fileRows('omitted', [file], `: ${problem}`) : [])),
     ...fileRows(
-      'left out',
+      'omitted',
       leftOut.filter(({ problem }) => !problem),
-      ': only in a backup --with-keys',
+      ': only included with --with-keys',
     ),
-    ...(isRootElsewhere ? [['left out', 'root key: it is not on this node, so back it up separately'] as const] : []),
+    ...(isRootElsewhere ? [['omitted', 'root key: not on this node, so back it up separately'] as const] : []),
     always,
   ];
 }
@@ -120,10 +125,11 @@ function renderNextSteps({ keyFile, files = [], leftOut = [] }: RestoreView, { p
     keyFile === undefined
       ? 'start the node, and add its peer id (`mindmesh keygen`) to the other nodes.'
       : 'start the node. Never run the original node again alongside it.',
-    'It begins a new epoch, rebuilds its tables, and fetches newer records from its peers.',
-    leftOut.some(({ kind }) => kind === 'credential') && 'It needs a new credential: an invite, or the issuing key.',
+    'The node starts a new epoch, rebuilds its tables, and fetches newer records from its peers.',
+    leftOut.some(({ kind }) => kind === 'credential') &&
+      'It needs a new credential: invite it again, or give it the issuing key.',
     files.some(({ kind }) => kind === 'tokens') &&
-      'Tokens that were revoked after the backup work again: see `mindmesh token list`.',
+      'Tokens that were revoked after the backup are valid again. Check them with `mindmesh token list`.',
   ];
   return `${paint.bold('next:')} ${steps.filter(Boolean).join(' ')}\n`;
 }

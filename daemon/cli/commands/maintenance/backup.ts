@@ -3,7 +3,7 @@ import { type BackupHeader, BackupHeaderSchema, readBackup } from '../../../../p
 import { MeshError } from '../../../../protocols/errors.ts';
 import { createEncrypter } from '../../../backup/age.ts';
 import { assertNew, type BackupFileInfo, sendBackup, writeBackup } from '../../../backup/backup-file.ts';
-import { getString, isOn, usageError } from '../../args.ts';
+import { type Args, getString, isOn, usageError } from '../../args.ts';
 import { createClient } from '../../client/socket.ts';
 import type { CommandHandler } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
@@ -43,7 +43,7 @@ export const run: CommandHandler = async (args, terminal) => {
 async function assertWritable(file: string, force: boolean, { stdout }: Terminal): Promise<void> {
   if (file !== STDOUT && !force) await assertNew(file);
   if (file === STDOUT && stdout.isTTY)
-    throw usageError('a backup is binary data: name a file, or redirect standard output');
+    throw usageError('a backup is binary data: specify a file, or redirect standard output');
 }
 
 /** Validates the bytes as they pass, so a truncated or altered backup is never renamed to the target file. */
@@ -67,7 +67,7 @@ async function printSummary(
   file: string,
   header: BackupHeader,
   written: BackupFileInfo & { readonly encrypted: boolean },
-  args: Parameters<CommandHandler>[0],
+  args: Args,
   terminal: Terminal,
 ): Promise<void> {
   const { type: _type, format: _format, ...summary } = header;

@@ -22,17 +22,17 @@ export const checkRendering: Rendering<StoreCheckView> = {
   table: ({ dataDir, logs, records, heads, problems, behind, rebuilt, repaired }, { paint }) => {
     const verdict = problems.length === 0 ? paint.green('intact') : paint.red(summarizeProblems(problems));
     const lines = [
-      ...(rebuilt === undefined ? [] : [`every table rebuilt from ${plural(rebuilt, 'record')}`]),
+      ...(rebuilt === undefined ? [] : [`rebuilt all tables from ${plural(rebuilt, 'record')}`]),
       `${sanitize(dataDir)}: ${plural(logs, 'log')}, ${plural(records, 'record')}, ${plural(heads, 'signed head')}: ${verdict}`,
       ...problems.map(({ log, problem }) => `${paint.red('error')} ${sanitize(log)}: ${sanitize(problem)}`),
       ...(problems.length === 0
         ? []
         : [
-            '  fix: run `mindmesh check --repair`, which keeps the intact records. Or move the store away and start the node, which fetches the logs of its org from its peers.',
+            '  fix: run `mindmesh check --repair`, which keeps the intact records. Or move the store aside and start the node, which then fetches the logs from its peers.',
           ]),
       ...(behind.length === 0
         ? []
-        : [`The tables lag behind ${plural(behind.length, 'log')}: they catch up at the next start.`]),
+        : [`The tables are behind ${plural(behind.length, 'log')}, and will catch up at the next start.`]),
       ...(repaired === undefined ? [] : repairLines(repaired)),
     ];
     return lines.map((line) => `${line}\n`).join('');
@@ -49,10 +49,11 @@ function summarizeProblems(problems: StoreCheckView['problems']): string {
 
 function repairLines(repaired: NonNullable<StoreCheckView['repaired']>): readonly string[] {
   if (repaired === false) return ['Nothing to repair: the store is unchanged.'];
-  const after = repaired.leftOut === 0 ? '' : `, and ${plural(repaired.leftOut, 'record')} after them in their logs`;
+  const after =
+    repaired.leftOut === 0 ? '' : `, and ${plural(repaired.leftOut, 'record')} that followed them in their logs`;
   return [
-    `Repaired. Left out: records that were in damaged or missing files, if any${after}.`,
-    'Start the node: it fetches them from its peers. Records that no peer has can only be restored from a backup.',
-    `The damaged store is in ${sanitize(repaired.movedTo)}: delete it once the node works.`,
+    `Repaired the store. Omitted any records in damaged or missing files${after}.`,
+    'Start the node to fetch them from its peers. Records that no peer has can only be restored from a backup.',
+    `The damaged store is in ${sanitize(repaired.movedTo)}. Delete it when the node works again.`,
   ];
 }

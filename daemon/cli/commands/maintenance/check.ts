@@ -14,7 +14,8 @@ import { checkRendering, type StoreCheckView } from './check-view.ts';
 export const run: CommandHandler = async (args, terminal) => {
   const paths = await resolveNodePaths(args, terminal);
   if (isOn(args, 'repair')) {
-    if (isOn(args, 'rebuild')) throw usageError('give --repair or --rebuild: a repaired store gets new tables anyway');
+    if (isOn(args, 'rebuild'))
+      throw usageError('use --repair or --rebuild, not both: --repair also rebuilds the tables');
     const { repairDataDir } = await import('../../../offline/repair.ts');
     const report = await repairDataDir(paths.dataDir, terminal.interrupted());
     return printReport({ dataDir: paths.dataDir, repaired: false, ...report }, args, terminal);

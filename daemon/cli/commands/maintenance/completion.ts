@@ -2,10 +2,10 @@ import { COMPLETION_FLAG, getString } from '../../args.ts';
 import type { CommandHandler } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 
-/** yargs chooses its format by $SHELL. All three scripts read that of fish: the word, a tab, its description. */
+/** yargs chooses its format by $SHELL. All three scripts read the fish format: word, tab, description. */
 const QUERY = `env SHELL=fish mindmesh ${COMPLETION_FLAG}`;
 
-/** The scripts of yargs split ids at their colons in bash, need bash 4, and offer no files in fish. */
+/** yargs's own scripts split ids at colons in bash, require bash 4, and do not complete files in fish. */
 export const SCRIPTS: Readonly<Record<string, string>> = {
   bash: `# bash completion for mindmesh: source <(mindmesh completion bash)
 _mindmesh() {

@@ -1,8 +1,8 @@
-import { stat } from 'node:fs/promises';
 import type { PeerId } from '../../../../protocols/ids.ts';
 import { PORTS } from '../../../../protocols/names.ts';
 import { resolveArgPath } from '../../../config/paths.ts';
 import { getString } from '../../args.ts';
+import { exists } from '../../client/service.ts';
 import type { CommandHandler } from '../../command.ts';
 import { loadCliSettings } from '../../config-flags.ts';
 import { EXIT } from '../../exit-codes.ts';
@@ -29,10 +29,3 @@ export const run: CommandHandler = async (args, terminal) => {
   );
   return EXIT.ok;
 };
-
-function exists(file: string): Promise<boolean> {
-  return stat(file).then(
-    () => true,
-    () => false,
-  );
-}

@@ -10,7 +10,7 @@ import type { Rendering } from '../../output/rendering.ts';
 
 export const VERSION = packageJson.version;
 
-/** Returns the commit that the bundle was built from. The sources have none. */
+/** Returns the commit that the bundle was built from; undefined when running from source. */
 export function readCommit(): string | undefined {
   const file = join(import.meta.dirname, '../../../..', COMMIT_FILE);
   return existsSync(file) ? readFileSync(file, 'utf8').trim() : undefined;

@@ -53,7 +53,7 @@ export const NODE_COMMANDS: CommandTable = [
   {
     name: 'status',
     summary: 'Show node status, and problems across the organisation',
-    about: 'Each problem comes with its fix.',
+    about: 'Each problem is shown with a fix.',
     options: [
       { name: 'check', type: 'switch', help: 'exit with 1 if any node has a problem' },
       ...WATCHABLE_QUERY_OPTIONS,
@@ -104,7 +104,7 @@ export const NODE_COMMANDS: CommandTable = [
     name: 'mcp',
     summary: 'Run an MCP server for reviews, queries and scheduled tasks',
     about:
-      'Serves the Model Context Protocol on standard input and output, for the agent that starts it. Its tool review needs no daemon. Orchestrators serve the other tools over HTTP at /mcp, too.',
+      'Serves the Model Context Protocol on standard input and output, for the agent that starts it. The `review` tool requires no daemon. Orchestrators also serve the other tools over HTTP at /mcp.',
     options: DAEMON_OPTIONS,
     load: () => import('./mcp.ts'),
   },

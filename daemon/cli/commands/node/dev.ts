@@ -18,7 +18,7 @@ export function parseDevOptions(args: Args): DevOptions {
   const orgs = getString(args, 'orgs') ?? '1';
   if (orgs !== '1' && orgs !== '2') throw usageError(`--orgs takes 1 or 2, not ${orgs}`);
   const config = getString(args, 'config');
-  if (config !== undefined && orgs === '2') throw usageError('--config is for one organisation, not for --orgs 2');
+  if (config !== undefined && orgs === '2') throw usageError('--config cannot be combined with --orgs 2');
   return {
     headless: isOn(args, 'headless'),
     sample: !isOn(args, 'no-sample'),

@@ -7,7 +7,7 @@ import { type Column, renderTable } from '../../output/table.ts';
 const COLUMNS: readonly Column<CheckView>[] = [
   { head: 'CHECK', cell: ({ name }) => name },
   { head: 'RESULT', cell: ({ state }) => state, paint: ({ state }, paint) => pickColour(state, paint) },
-  { head: 'FOUND', flexible: true, cell: ({ about }) => about },
+  { head: 'DETAILS', flexible: true, cell: ({ about }) => about },
 ];
 
 export const doctorRendering: Rendering<readonly CheckView[]> = {

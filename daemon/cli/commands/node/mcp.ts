@@ -11,7 +11,7 @@ import { EXIT } from '../../exit-codes.ts';
 /** Serves the Model Context Protocol on stdio until the parent process closes the pipe. */
 export const run: CommandHandler = async (args, terminal) => {
   const connecting = createClient(args, terminal);
-  // A review needs no node, so a service that this user may not ask fails only the other tools.
+  // A review needs no node, so missing access to the service fails only the other tools.
   await connecting.catch((error: unknown) => {
     if (!hasCode(error, 'not-allowed')) throw error;
   });

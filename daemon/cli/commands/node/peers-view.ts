@@ -20,14 +20,14 @@ const COLUMNS: readonly Column<PeerView>[] = [
     right: true,
     cell: ({ running, queued, capacity }) => (capacity === 0 ? '' : `${running + queued}/${capacity}`),
   },
-  { head: 'WAY', cell: formatConnection },
+  { head: 'CONNECTION', cell: formatConnection },
   {
     head: 'RTT',
     right: true,
     cell: ({ rttMs }) => (rttMs === undefined ? '' : rttMs < 1 ? '<1ms' : `${Math.round(rttMs)}ms`),
   },
   {
-    head: 'HEARD',
+    head: 'LAST SEEN',
     right: true,
     cell: ({ self, heardAgoMs }) => (self ? '' : `${formatShortDuration(heardAgoMs)} ago`),
   },
@@ -54,7 +54,7 @@ export const peersRendering: Rendering<readonly PeerView[]> = {
 };
 
 function formatState({ self, live, refused, org, state = live ? 'online' : 'offline' }: PeerView): string {
-  if (refused) return `refused, of ${org}`;
+  if (refused) return `rejected (org ${org})`;
   return self && state === 'online' ? 'this node' : state;
 }
 

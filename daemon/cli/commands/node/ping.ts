@@ -9,7 +9,7 @@ const MAX_COUNT = 1_000;
 export const run = createViewHandler(async (client, args) => {
   const count = Number(getString(args, 'count') ?? 1);
   if (!Number.isInteger(count) || count < 1 || count > MAX_COUNT) {
-    throw usageError(`--count takes 1 to ${MAX_COUNT}`);
+    throw usageError(`--count takes a number from 1 to ${MAX_COUNT}`);
   }
   const pings: PingView[] = [];
   while (pings.length < count) pings.push(await client.ping(getString(args, 'peer') ?? ''));

@@ -16,7 +16,7 @@ export const run: CommandHandler = async (args, terminal) => {
   exitOnUncaught(log);
   await daemon.start();
   log.info({}, 'started');
-  log.info({ why: await shutdownSignal }, 'stopping: work in progress is finished first');
+  log.info({ why: await shutdownSignal }, 'stopping after the work in progress has finished');
   await daemon.stop();
   log.info({}, 'stopped');
   scheduleExit();

@@ -12,7 +12,7 @@ export const run: CommandHandler = async (args, terminal) => {
   const { url } = await client.signInLink(role);
   terminal.stdout.write(`${url}\n`);
   if (!terminal.stdout.isTTY || isOn(args, 'no-open')) return EXIT.ok;
-  terminal.stderr.write('The link works once, within 5 minutes.\n');
+  terminal.stderr.write('The link can be used once, and expires in 5 minutes.\n');
   openBrowser(url);
   return EXIT.ok;
 };

@@ -28,7 +28,7 @@ const GRANT_OPTIONS: readonly Option[] = [
   },
 ];
 
-/** Keys and credentials of this node's org. Only `org nodes`, `partners` and names in `org revoke`, need a running node. */
+/** Keys and credentials of this node's org. Only `org nodes`, `partners` and `org revoke NAME` need a running node. */
 export const ORG_COMMANDS: CommandTable = [
   { name: 'org', summary: 'Manage keys, credentials and invites' },
   {
@@ -123,7 +123,7 @@ export const ORG_COMMANDS: CommandTable = [
     name: 'org nodes',
     summary: 'List nodes, and how to obtain missing credentials',
     about:
-      'Once every node has a credential that matches its roles and generals, you can enforce credentials: set org.requireCredentials on an issuer.',
+      'When every node has a credential that matches its roles and generals, you can enforce credentials: set org.requireCredentials on an issuer.',
     isList: true,
     options: QUERY_OPTIONS,
     load: createViewLoader(
@@ -135,7 +135,7 @@ export const ORG_COMMANDS: CommandTable = [
     name: 'org revoke',
     summary: 'Revoke nodes, credentials or issuing keys',
     about:
-      "Adds them to the organisation's signed revocation list. Run this where the root key or the issuing key is; only the root key can revoke issuing keys. A node that uses this directory distributes the list within seconds, to your own nodes and to other organisations. Otherwise, copy the file to a node. Names and short ids require a running node. Revokes nothing if any ID is unknown or ambiguous. Nodes whose credential was signed by a revoked issuing key need a new invite. Exits with 1 while a live node does not enforce the list: fix that node, and run it again.",
+      "Adds them to the organisation's signed revocation list. Run this on a machine that has the root key or the issuing key; only the root key can revoke issuing keys. A node that uses this directory distributes the list within seconds, to your own nodes and to other organisations. Otherwise, copy the file to a node. Names and short ids require a running node. Revokes nothing if any ID is unknown or ambiguous. Nodes whose credential was signed by a revoked issuing key need a new invite. Exits with 1 while a live node does not enforce the list: fix that node, and run it again.",
     operands: [
       {
         name: 'id',
@@ -174,7 +174,7 @@ export const ORG_COMMANDS: CommandTable = [
     name: 'partners',
     summary: 'Show partners, their quotas, and what was lent and borrowed',
     about:
-      'Shows for each partner organisation whether it is connected or why not, what is left of both quotas today, and the tasks in both directions with their cost. Run it on an orchestrator. See docs/organisations.md.',
+      'Shows for each partner organisation its connection status, today’s remaining quotas, and the tasks in both directions with their cost. Run it on an orchestrator. See docs/organisations.md.',
     options: [
       { name: 'since', type: 'text', value: 'DAY', help: 'start date (UTC), or a duration', fallback: '7d' },
       ...WATCHABLE_QUERY_OPTIONS,

@@ -1,6 +1,7 @@
 import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as z from 'zod';
+import { parseJson } from '../../../../lib/json.ts';
 import { errorMessage, MeshError } from '../../../../protocols/errors.ts';
 import { OrgNameSchema } from '../../../../protocols/orgs/credential.ts';
 import { normalizeNewlines } from '../../../../protocols/settings/text.ts';
@@ -21,10 +22,10 @@ export type FolderInfo = z.output<typeof FolderInfoSchema>;
 
 /**
  * - added, removed: by the template
- * - updated: it had no changes of yours
- * - merged: with your changes
+ * - updated: the user had not changed the file
+ * - merged: with the user's changes
  * - conflict: both changed the same lines, and both versions are in the file
- * - left: you deleted or changed what the template no longer has, or deleted what it changed
+ * - left: the user changed or deleted a file that the template removed, or deleted one that it changed
  */
 export type FileChange = 'added' | 'updated' | 'merged' | 'conflict' | 'removed' | 'left';
 
@@ -52,14 +53,15 @@ export async function createFolder(folder: string, org: string): Promise<void> {
 
 /** @throws MeshError `not-found` if it is not an organisation's folder */
 export async function readFolderInfo(folder: string): Promise<FolderInfo> {
-  const { data: info } = FolderInfoSchema.safeParse(tryParseJson(await readTextIfExists(join(folder, INFO_FILE))));
+  const { data: info } = FolderInfoSchema.safeParse(parseJson((await readTextIfExists(join(folder, INFO_FILE))) ?? ''));
   if (info !== undefined) return info;
-  const fix = 'Call it in a folder that `mindmesh org init ORG --folder FOLDER` made, or name one with --folder.';
-  throw new MeshError('not-found', { what: 'folder of an organisation', id: folder }, { fix });
+  const fix =
+    'Run the command in a directory created by `mindmesh org init ORG --folder FOLDER`, or select one with --folder.';
+  throw new MeshError('not-found', { what: 'organisation folder', id: folder }, { fix });
 }
 
 /**
- * Upgrades a folder to the template of this build. Can be run again after an interruption.
+ * Upgrades a folder to the template of this version. Can be run again after an interruption.
  * @param newLayout merged like any other change of the template. Default: the folder keeps its layout
  * @throws MeshError `not-found` for any other folder
  */
@@ -138,7 +140,7 @@ async function readBaseFiles(folder: string): Promise<TemplateFiles> {
   return new Map(await Promise.all(texts));
 }
 
-/** Editors and git on Windows add carriage returns and a byte order mark, which are no change to merge. */
+/** Editors and git on Windows add carriage returns and a byte order mark, which must not count as changes. */
 function normalizeText(text: string): string {
   return normalizeNewlines(text.replace(/^\uFEFF/, ''));
 }
@@ -149,14 +151,6 @@ function withNewlinesOf(saved: string, text: string): string {
 
 function serializeFolderInfo(info: FolderInfo): string {
   return `${JSON.stringify(info)}\n`;
-}
-
-function tryParseJson(text = ''): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }
 
 /** Returns undefined if there is no such file. */

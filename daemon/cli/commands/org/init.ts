@@ -32,7 +32,7 @@ export const run: CommandHandler = async (args, terminal) => {
     if (sign !== undefined) throw new MeshError('org-exists', { org, sign });
   }
   const created = await (home === undefined ? createOrg : openOrg)(keys, { org, network }, now);
-  // After the keys: a folder without them counts as a clone, so an interrupted call could not be repeated.
+  // After the keys: a folder without keys counts as a clone, so an interrupted call could not be repeated.
   if (home !== undefined) await createFolder(home, org);
   const isOnNode = created.rootFile.startsWith(settings.node.dataDir + sep);
   await print({ ...created, ...(isOnNode && { isOnNode }) }, orgKeysRendering, args, terminal);
@@ -47,6 +47,6 @@ async function findRootKeyEvidence(
 ): Promise<string | undefined> {
   // A clone has everything but the keys.
   if (home !== undefined && (await isOrgFolder(home))) return `the folder ${home}`;
-  if (settings.node.org === org && settings.org.keys.length > 0) return 'org.keys of the configuration';
+  if (settings.node.org === org && settings.org.keys.length > 0) return 'org.keys in the configuration';
   return findNodeOrgFile(org, settings.org);
 }

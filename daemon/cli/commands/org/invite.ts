@@ -17,11 +17,11 @@ export const run: CommandHandler = async (args, terminal) => {
   const rights = parseRights(args);
   const ttl = getString(args, 'ttl') ?? '1h';
   const ms = parseDuration(ttl);
-  if (ms === undefined) throw usageError(`--ttl takes a time like 30m or 1h, not ${ttl}`);
+  if (ms === undefined) throw usageError(`--ttl takes a duration like 30m or 1h, not ${ttl}`);
   const { dir, issuerFile, settings, now } = await loadOrgContext(args, terminal);
   const url = getString(args, 'url') ?? resolveIssuerUrl(settings);
   if (!/^https?:\/\/[^#]+$/.test(url) || !URL.canParse(url)) {
-    throw usageError(`${url} is not an address like http://10.0.0.5:8090${ENROLMENT_PATH}`);
+    throw usageError(`${url} is not a valid issuer URL: expected a URL like http://10.0.0.5:8090${ENROLMENT_PATH}`);
   }
   const { org, keys } = await loadValidIssuer(dir, issuerFile, now);
   const token = await createInvite(dir, rights, now + ms / 1_000);
@@ -34,7 +34,9 @@ export const run: CommandHandler = async (args, terminal) => {
 function resolveIssuerUrl({ node, http, overlay }: Settings): string {
   const { port } = http.orchestrator;
   if (port === 0 || !node.roles.includes('orchestrator')) {
-    throw usageError('name the address of the issuer with --url: this node has no fixed one');
+    throw usageError(
+      'cannot determine the issuer URL, because this node is not an orchestrator with a fixed port: pass --url',
+    );
   }
   const isWildcard = http.host === '0.0.0.0' || http.host === '::';
   const host = isWildcard ? (findOwnAddress(overlay) ?? '127.0.0.1') : http.host;

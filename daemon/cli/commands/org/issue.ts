@@ -15,7 +15,7 @@ export const run: CommandHandler = async (args, terminal) => {
   if (!peer.success) throw usageError(`${getString(args, 'peer')} is not a peer id`);
   const rights = parseRights(args);
   const url = getString(args, 'url');
-  if (url !== undefined && !URL.canParse(url)) throw usageError(`${url} is not an address`);
+  if (url !== undefined && !URL.canParse(url)) throw usageError(`${url} is not a valid URL`);
   const { dir, issuerFile, now } = await loadOrgContext(args, terminal);
   const issuer = await loadValidIssuer(dir, issuerFile, now);
   const fileArg = getString(args, 'file');

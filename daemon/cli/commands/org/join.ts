@@ -20,7 +20,7 @@ export const run: CommandHandler = async (args, terminal) => {
   useNetwork(terminal);
   const invite = parseInvite(getString(args, 'invite') ?? '');
   if (invite === undefined) {
-    const problem = 'this is not an invite: copy the whole line that `mindmesh org invite` printed';
+    const problem = 'invalid invite: copy the whole line that `mindmesh org invite` printed';
     throw usageError(problem);
   }
   const { settings } = await loadCliSettings(args, terminal);
@@ -37,7 +37,7 @@ export const run: CommandHandler = async (args, terminal) => {
   return EXIT.ok;
 };
 
-/** The part of the configuration that the issuer knows. Everything else that sets a key overrides it. */
+/** The part of the configuration that the issuer provides. Any other source overrides it. */
 function renderJoinedConfig({ node, welcome }: JoinResult, secretFile: string, url: string): string {
   const { network, secret } = welcome;
   const peers = groupByPeer(welcome.peers, url);

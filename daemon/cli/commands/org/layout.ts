@@ -7,14 +7,14 @@ const NamespaceSchema = z
   .string()
   .regex(
     /^[a-z]([a-z0-9-]{0,61}[a-z0-9])?$/,
-    'a namespace has up to 63 lowercase letters, digits and -, and begins with a letter',
+    'a namespace has up to 63 lowercase letters, digits and -, and starts with a letter',
   );
 
 const NamespacesSchema = z
   .strictObject({ ops: NamespaceSchema, agents: NamespaceSchema, jobs: NamespaceSchema, border: NamespaceSchema })
   .refine(
     (names) => new Set(Object.values(names)).size === Object.keys(SHIPPED_NAMESPACES).length,
-    'the four namespaces keep their Secrets apart, so their names must differ',
+    'the four namespaces must have different names, to keep their Secrets separate',
   );
 export type Namespaces = z.output<typeof NamespacesSchema>;
 
@@ -26,7 +26,7 @@ export const LayoutSchema = z.object({
   /** Default: the cluster's default StorageClass. */
   storageClass: z
     .string()
-    .regex(/^[a-z0-9][a-z0-9.-]{0,252}$/, 'is not the name of a StorageClass')
+    .regex(/^[a-z0-9][a-z0-9.-]{0,252}$/, 'is not a valid StorageClass name')
     .optional(),
 });
 export type Layout = z.output<typeof LayoutSchema>;

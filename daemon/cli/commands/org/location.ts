@@ -38,7 +38,7 @@ export function parseRights(args: Args): GrantedRights {
     if (role !== undefined) return role;
     throw usageError(`--roles takes ${CREDENTIAL_ROLES.join(', ')}, not ${item}`);
   });
-  if (roles.length === 0) throw usageError('specify what the node may do with --roles');
+  if (roles.length === 0) throw usageError('--roles is required, e.g. --roles general');
   const generals = getCommaList(args, 'generals');
   return { roles, cluster: getString(args, 'cluster') ?? 'local', generals: generals.length === 0 ? ['*'] : generals };
 }

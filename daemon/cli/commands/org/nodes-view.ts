@@ -14,7 +14,7 @@ const COLUMNS: readonly Column<PeerView>[] = [
 
 const NO_KEYS_HINT = '\nThis node has no keys for its org. Create them on an orchestrator: mindmesh org init ORG\n';
 
-/** Shows which nodes of the org lack a matching credential, and how to get one. */
+/** Shows which nodes of the org have no matching credential, and how to get one. */
 export const orgNodesRendering: Rendering<readonly PeerView[]> = {
   names: (peers) => peers.map(({ name }) => name),
   table: (peers, display) => {
@@ -24,7 +24,7 @@ export const orgNodesRendering: Rendering<readonly PeerView[]> = {
     );
     const hasKeys = nodes.some(({ credential }) => credential !== undefined);
     const missing = nodes.filter(({ missesRevocations }) => missesRevocations).map(({ name }) => sanitize(name));
-    const unenforced = `\nRevocations are not enforced on ${missing.join(', ')}: \`mindmesh status\` shows the fix.\n`;
+    const unenforced = `\nRevocations are not enforced on ${missing.join(', ')}. Run \`mindmesh status\` for the fix.\n`;
     return [
       renderTable(nodes, COLUMNS, display),
       hasKeys ? lacking.map(renderInviteHint).join('') : NO_KEYS_HINT,

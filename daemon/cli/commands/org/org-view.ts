@@ -25,7 +25,7 @@ export const orgKeysRendering: Rendering<OrgKeysView> = {
       renderFacts(
         [
           ['org', org],
-          ['root key', `${rootFile}: stays here; keep a copy offline`],
+          ['root key', `${rootFile}: keep it on this machine, with an offline copy`],
           ['issuing key', `${issuerFile}: copy to DATA_DIR/org/ of each node that issues credentials`],
           ['id', issuer],
           ['valid until', new Date(issuerEnds).toISOString()],
@@ -34,9 +34,9 @@ export const orgKeysRendering: Rendering<OrgKeysView> = {
         '',
       ),
       isOnNode
-        ? '\nwarning: the root key is in the data directory of a node, and would be lost or stolen with it. Move it to another machine, and pass its folder there with --dir.\n'
+        ? '\nwarning: the root key is in the data directory of a node, and would be lost or stolen with it. Move it to another machine, and pass its directory there with --dir.\n'
         : '',
-      '\nPartners add to their orgs.yaml:\n',
+      '\nPartners add this to their orgs.yaml:\n',
       `  orgs:\n    ${sanitize(org)}:\n      keys: [${sanitize(key)}]\n      network: ${sanitize(network)}\n      addresses: [HOST:${BORDER_PORT}]\n`,
     ].join(''),
 };
@@ -78,13 +78,13 @@ export interface RevokedView {
   readonly peers: readonly string[];
   readonly credentials: readonly string[];
   readonly issuers: readonly string[];
-  /** False if all of it was revoked before. */
+  /** False if everything was already revoked. */
   readonly changed: boolean;
   /** The running node has the list. */
   readonly applied: boolean;
   /** Names of the live nodes that do not enforce the list. */
   readonly missing: readonly string[];
-  /** What happened, and what else must be done. */
+  /** What happened, and what remains to be done. */
   readonly notes: readonly string[];
 }
 
@@ -131,7 +131,7 @@ export const inviteRendering: Rendering<InviteView> = {
         display,
         '',
       ),
-      `\nRun this on the new node. It works once; keep it secret until then:\n  mindmesh join ${sanitize(invite)}\n`,
+      `\nRun this on the new node. The invite can be used once; keep it secret until then:\n  mindmesh join ${sanitize(invite)}\n`,
     ].join(''),
 };
 
@@ -140,7 +140,7 @@ export interface JoinedView {
   readonly peer: string;
   readonly roles: readonly string[];
   readonly cluster: string;
-  /** Folder with the credential. */
+  /** Directory with the credential. */
   readonly dir: string;
   /** Wall-clock milliseconds. */
   readonly endsAt: number;
@@ -152,7 +152,7 @@ const ORCHESTRATOR_NOTE = `
 This node will route events, but an invite does not include the routing rules. Before you start it, copy from another orchestrator:
   - routes, routing and approvals in mindmesh.yaml
   - orgs.yaml, if you have partners; on a tailnet, set overlay to find them
-\`mindmesh status\` warns while the rules of orchestrators differ.
+\`mindmesh status\` warns if orchestrators have different rules.
 `;
 
 export const joinedRendering: Rendering<JoinedView> = {
@@ -172,7 +172,7 @@ export const joinedRendering: Rendering<JoinedView> = {
       ),
       isAdmitted
         ? ''
-        : `\nThe mesh has no secret, so add this node to mesh.peers of the others:\n  - ${sanitize(peer)}\n`,
+        : `\nThe mesh has no secret, so add this node to mesh.peers on the other nodes:\n  - ${sanitize(peer)}\n`,
       roles.includes('orchestrator') ? ORCHESTRATOR_NOTE : '',
       '\nStart the node with `mindmesh run`.\n',
     ].join(''),

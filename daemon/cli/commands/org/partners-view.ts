@@ -11,9 +11,9 @@ type Row = readonly [label: string, value: string];
 export const partnersRendering: Rendering<PartnersView> = {
   names: ({ partners }) => partners.map(({ name }) => name),
   table: ({ since, partners, countedFrom }, display) => {
-    if (partners.length === 0) return 'The orgs.yaml of this node names no partner. See docs/organisations.md.\n';
+    if (partners.length === 0) return 'No partners are listed in this node’s orgs.yaml. See docs/organisations.md.\n';
     const start = countedFrom === undefined ? since : `${formatTimestamp(countedFrom)} (too many events before that)`;
-    const footer = `Tasks since ${start}, with what they cost the org that did them. Quotas reset at midnight UTC.\n`;
+    const footer = `Tasks since ${start}, with their cost to the org that ran them. Quotas reset at midnight UTC.\n`;
     return [...partners.map((line) => renderPartner(line, display)), footer].join('\n');
   },
 };
@@ -34,7 +34,7 @@ function listDirection(label: string, { tasks, open, tokens, usd, quota, quotaPr
   const count = `${plural(tasks, 'task')}${open === 0 ? '' : ` (${open} open)`}`;
   return [
     [label, tasks + open === 0 ? 'nothing' : `${count}, ${tokens} tokens, $${usd.toFixed(4)}`],
-    ...(quota === undefined ? [] : [[label, `left today: ${formatRemainder(quota)}`] as const]),
-    ...(quotaProblem === undefined ? [] : [[label, `held back: ${quotaProblem}`] as const]),
+    ...(quota === undefined ? [] : [[label, `remaining today: ${formatRemainder(quota)}`] as const]),
+    ...(quotaProblem === undefined ? [] : [[label, `blocked: ${quotaProblem}`] as const]),
   ];
 }

@@ -24,12 +24,10 @@ const ROTATE_SECRET_HINT =
 export function buildRevocationNotes(outcome: RevocationOutcome): string[] {
   const { targets, isChanged, isApplied } = outcome;
   return [
-    ...(isChanged ? [] : ['Nothing changed: all of this was revoked before.']),
+    ...(isChanged ? [] : ['Nothing changed: everything was already revoked.']),
     ...(isApplied
       ? [...targets.flatMap((target) => describeEffect(target, outcome)), ...missingNotes(outcome)]
-      : [
-          'No running node was seen to have this list. It takes effect once a node finds the file in its DATA_DIR/org/.',
-        ]),
+      : ['No running node has confirmed this revocation list. To apply it, copy the file to DATA_DIR/org/ of a node.']),
     ...secretNotes(outcome),
     ...targets.flatMap(issuerNotes),
   ];
@@ -37,38 +35,40 @@ export function buildRevocationNotes(outcome: RevocationOutcome): string[] {
 
 function describeEffect({ kind, id, node }: RevocationTarget, { missing }: RevocationOutcome): string[] {
   if (kind === 'issuer') return [];
-  const refused = `${node?.name ?? id} is refused${missing.length > 0 ? ' only by some nodes' : ''}`;
+  const refused = `${node?.name ?? id} is rejected${missing.length > 0 ? ' only by some nodes' : ''}`;
   if (kind === 'credential') {
-    return node === undefined ? [] : [`${refused} until it shows a new credential: invite it again.`];
+    return node === undefined ? [] : [`${refused} until it has a new credential. To readmit it, invite it again.`];
   }
-  return [`${refused} from now on. Stop it if you can: it keeps its events, tokens and model keys, and can use them.`];
+  return [
+    `${refused} from now on. Stop the node if you can: it still has its events, tokens and model keys, and can use them.`,
+  ];
 }
 
 function missingNotes({ missing, keys }: RevocationOutcome): string[] {
   if (missing.length === 0) return [];
   const { message, fix } = describeUnenforcedRevocations(missing, keys);
-  return [`Not complete: ${message}. ${fix}`];
+  return [`The revocation is incomplete: ${message}. ${fix}`];
 }
 
 function secretNotes({ targets, nodes, hasSecret }: RevocationOutcome): string[] {
   if (targets.every(({ kind }) => kind === 'issuer')) return [];
   if (nodes === undefined && !hasSecret) {
     return [
-      `If the mesh has a secret and requires no credentials, a revoked node can return with a new key. ${ROTATE_SECRET_HINT}`,
+      `If the mesh has a secret and requires no credentials, a revoked node can rejoin with a new key. ${ROTATE_SECRET_HINT}`,
     ];
   }
   if (!hasSecret || nodes?.some(({ credential }) => credential?.required)) return [];
-  return [`A revoked node still knows mesh.secret, and can return with a new key. ${ROTATE_SECRET_HINT}`];
+  return [`A revoked node still knows mesh.secret, and can rejoin with a new key. ${ROTATE_SECRET_HINT}`];
 }
 
 function issuerNotes({ kind, id, node }: RevocationTarget): string[] {
   if (kind === 'issuer') {
     return [
-      `What the issuing key ${id} signed no longer counts: invite its nodes again (\`mindmesh org nodes\` lists them), and repeat its revocations with the root key.`,
+      `Everything signed by the issuing key ${id} is now invalid. Invite its nodes again (\`mindmesh org nodes\` lists them), and repeat its revocations with the root key.`,
     ];
   }
   if (node?.credential?.issues !== true) return [];
   return [
-    `${node.name} has the issuing key, and can give itself a new credential. Replace the key (\`mindmesh org issuer\`), then revoke the old one together with this node, where the root key is.`,
+    `${node.name} has the issuing key, and can issue itself a new credential. On the machine with the root key, rotate the issuing key (\`mindmesh org issuer\`), then revoke the old key together with this node.`,
   ];
 }

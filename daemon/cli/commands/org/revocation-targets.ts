@@ -10,7 +10,7 @@ export interface RevocationTarget {
   readonly kind: 'node' | 'credential' | 'issuer';
   /** As it appears in the revocation list. */
   readonly id: string;
-  /** The node that is meant or has the credential, if the running node knows it. */
+  /** The node itself or the holder of the credential, if the running node knows it. */
   readonly node?: PeerView;
 }
 
@@ -52,7 +52,8 @@ function classifyId(id: string): RevocationTarget['kind'] | undefined {
 }
 
 function suggestFix(isFullId: boolean, isNodeRunning: boolean): string {
-  if (!isNodeRunning) return 'Names and short ids need a running node of the org: start it, or give the full peer id.';
+  if (!isNodeRunning)
+    return 'Names and short ids require a running node of the org. Start one, or pass the full peer id.';
   const list = '`mindmesh org nodes -o wide` lists names and ids.';
-  return isFullId ? `${list} With --force, an id is revoked although this node does not know it.` : list;
+  return isFullId ? `${list} Use --force to revoke an id that this node does not know.` : list;
 }

@@ -4,10 +4,10 @@ import { fileURLToPath } from 'node:url';
 import { scaffoldGeneral } from '../generals/scaffold.ts';
 import { type Layout, renameNamespaces, setComponents } from './layout.ts';
 
-/** Works in the source tree and in the bundle, because both have these folders at this relative path. */
+/** Works in the source tree and in the bundle, because both have these directories at this relative path. */
 const ROOT = fileURLToPath(new URL('../../../..', import.meta.url));
 
-/** Folders of deploy/ that refer to one another. */
+/** Directories of deploy/ that refer to one another. */
 const MANIFESTS = [
   'talos',
   'orgs',
@@ -21,7 +21,7 @@ const MANIFESTS = [
   'volumes',
 ];
 
-/** Shipped folder → its path in the folder of an organisation. */
+/** Shipped directory → its path in an organisation's folder. */
 const TEMPLATE_FOLDERS: Readonly<Record<string, string>> = {
   'templates/child-template': '',
   'templates/agent-configs': '',
@@ -33,7 +33,7 @@ const GENERALS = ['code-review-general', 'developer-general', 'product-owner-gen
 
 const CHANGELOG = 'CHANGELOG.md';
 
-/** Files by path, with `/` between folders. */
+/** Files by path, with `/` as the separator. */
 export type TemplateFiles = ReadonlyMap<string, string>;
 
 export interface OrgTemplate {
@@ -41,7 +41,7 @@ export interface OrgTemplate {
   readonly files: TemplateFiles;
 }
 
-/** Returns the files of an organisation's folder as this build would create it. */
+/** Returns the files of an organisation's folder as this version would create it. */
 export async function loadOrgTemplate(org: string, layout: Layout): Promise<OrgTemplate> {
   const parts = Object.entries(TEMPLATE_FOLDERS).map(([from, to]) => readFilesRecursively(join(ROOT, from), to));
   const shipped = (await Promise.all(parts))

@@ -30,7 +30,7 @@ export const upgradedFolderRendering: Rendering<UpgradedFolderView> = {
     if (files.length === 0) return `${sanitize(folder)} is up to date: version ${to} of the template\n`;
     const conflicts = files.filter(({ change }) => change === 'conflict');
     const fix =
-      conflicts.length === 0 ? '' : '\nResolve the conflicts: both versions are in these files, after <<<<<<<.\n';
+      conflicts.length === 0 ? '' : '\nResolve the conflicts, which are marked with <<<<<<< in these files.\n';
     return `${renderTable(files, COLUMNS, display)}${fix}`;
   },
 };

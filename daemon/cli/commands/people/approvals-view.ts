@@ -23,7 +23,7 @@ const COLUMNS: readonly Column<ApprovalLine>[] = [
   { head: 'WHAT', flexible: true, cell: ({ what }) => what },
   { head: 'BY', cell: ({ by }) => by ?? '' },
   { head: 'VIA', wide: true, cell: ({ via }) => via ?? '' },
-  { head: 'SAID', wide: true, cell: ({ saidAt }) => (saidAt === undefined ? '' : formatTimestamp(saidAt)) },
+  { head: 'DECIDED', wide: true, cell: ({ saidAt }) => (saidAt === undefined ? '' : formatTimestamp(saidAt)) },
   { head: 'REASON', wide: true, flexible: true, cell: ({ reason }) => reason ?? '' },
   { head: 'SLOT', wide: true, cell: ({ slot }) => slot ?? '' },
   { head: 'EVENT', wide: true, cell: ({ eventId }) => eventId ?? '' },

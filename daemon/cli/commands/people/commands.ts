@@ -122,7 +122,7 @@ export const PEOPLE_COMMANDS: CommandTable = [
   },
   {
     name: 'lessons',
-    summary: 'List what people taught the reviewers',
+    summary: 'List the lessons that maintainers taught the reviewers',
     isList: true,
     operands: [{ name: 'repository', help: 'repository, e.g. acme/api (default: all)' }],
     options: [LIMIT, CURSOR, ...WATCHABLE_QUERY_OPTIONS],
@@ -216,5 +216,5 @@ async function expiryOf(args: Args): Promise<{ readonly expiresIn?: number }> {
   const { parseDuration } = await import('../../../config/units.ts');
   const expiresIn = parseDuration(text);
   if (expiresIn) return { expiresIn };
-  throw usageError(`--expires takes a time like 12h or 90d, not ${text}`);
+  throw usageError(`--expires takes a duration like 12h or 90d, not ${text}`);
 }

@@ -21,5 +21,5 @@ export const lessonsRendering: Rendering<readonly Lesson[]> = {
 
 export const forgottenRendering: Rendering<Lesson> = {
   names: ({ id }) => [id],
-  table: ({ id, repository, text }) => `${sanitize(`${id} of ${repository} is forgotten: ${text}`)}\n`,
+  table: ({ id, repository, text }) => `${sanitize(`Removed lesson ${id} of ${repository}: ${text}`)}\n`,
 };

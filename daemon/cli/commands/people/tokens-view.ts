@@ -32,7 +32,7 @@ export const newTokenRendering: Rendering<NewToken> = {
       ['role', created.role],
       ['expires', formatExpiry(created, display)],
     ];
-    return `${renderFacts(rows, display, '')}\nStore it now: it is not shown again. Commands use it as MINDMESH_TOKEN.\n`;
+    return `${renderFacts(rows, display, '')}\nSave the token now: it is not shown again. To use it with the CLI, set MINDMESH_TOKEN.\n`;
   },
 };
 
@@ -41,7 +41,7 @@ export const revokedRendering: Rendering<RevokedToken> = {
   table: ({ name, role, unreached }) => {
     const done = `${name} (${role}): revoked\n`;
     if (unreached === undefined) return done;
-    return `${done}Not reached: ${sanitize(unreached.join(', '))}. Its sign-ins end there once they reconnect.\n`;
+    return `${done}Unreachable nodes: ${sanitize(unreached.join(', '))}. The token’s sessions on those nodes end when the nodes reconnect.\n`;
   },
 };
 

@@ -4,7 +4,7 @@ import { CONFIG_FILE, OUTPUT_OPTIONS } from '../options.ts';
 
 const FILE_HELP = 'policy file (default: org.policyFile)';
 
-/** Check what other organisations get and may ask for. These commands need no running node. */
+/** Check what other organisations receive and may request. These commands need no running node. */
 export const POLICY_COMMANDS: CommandTable = [
   { name: 'policy', summary: 'Test and explain the policy for partner organisations' },
   {

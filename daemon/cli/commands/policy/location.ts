@@ -5,7 +5,7 @@ import { resolveConfigTarget } from '../../client/service.ts';
 import { loadCliSettings } from '../../config-flags.ts';
 import type { Terminal } from '../../terminal.ts';
 
-/** Returns the policy file that a command names, or else that of the configuration. */
+/** Returns the policy file given on the command line, or else the configured one. */
 export async function resolvePolicySource(
   fileArg: string | undefined,
   args: Args,

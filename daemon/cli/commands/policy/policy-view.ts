@@ -18,7 +18,7 @@ export interface PolicyTestView {
 export const policyTestRendering: Rendering<PolicyTestView> = {
   names: ({ orgs }) => orgs,
   table: ({ file, orgs, tests, concerns }, display) => {
-    const known = orgs.length === 0 ? 'names no organisation' : `names ${orgs.join(', ')}`;
+    const known = orgs.length === 0 ? 'lists no organisations' : `lists ${orgs.join(', ')}`;
     const passed = tests === 0 && concerns === undefined ? 'It has no tests.' : `${plural(tests, 'test')} passed.`;
     const verdict = `${sanitize(file)} is ${display.paint.green('valid')} and ${sanitize(known)}. ${passed}\n`;
     return concerns === undefined ? verdict : `${verdict}\n${renderConcerns(concerns, display)}`;
@@ -45,14 +45,14 @@ export const policyDecisionRendering: Rendering<PolicyDecisionView> = {
     const { direction, org, allowed, rule = '', needsApproval, runs, code, reason = '', fix = '', leaves } = view;
     const { paint } = display;
     if (!allowed) return `${paint.red('denied')}: ${sanitize(reason)}\n${paint.bold('fix:')} ${sanitize(fix)}\n`;
-    const approval = needsApproval === true ? ', once a person has approved it' : '';
-    const agent = runs === true ? ', also for a coding agent' : '';
+    const approval = needsApproval === true ? ', after a person approves it' : '';
+    const agent = runs === true ? ', including coding agent runs' : '';
     const head = `${paint.green('allowed')} by ${sanitize(`orgs.${org}.${direction}, rule ${rule}`)}${agent}${approval}\n`;
     if (leaves === undefined) return head;
     const repository = code === true ? `A coding agent of ${org} may read the repository while it works.\n` : '';
     const diff =
-      view.diff === true ? `${org} gets the diff of a pull request, without the files that reviews exclude.\n` : '';
-    return `${head}${sanitize(diff + repository, '\n')}\n${sanitize(org)} gets:\n${renderFacts(flattenValues(leaves), display)}`;
+      view.diff === true ? `${org} receives the diff of a pull request, without the files that reviews exclude.\n` : '';
+    return `${head}${sanitize(diff + repository, '\n')}\n${sanitize(org)} receives:\n${renderFacts(flattenValues(leaves), display)}`;
   },
 };
 

@@ -12,7 +12,7 @@ export const run: CommandHandler = async (args, terminal) => {
   const source = await resolvePolicySource(getString(args, 'file'), args, terminal);
   const loaded = await loadPolicy(source);
   if (loaded === undefined) {
-    throw new MeshError('policy-invalid', { file: source.file, problem: 'there is no such file' });
+    throw new MeshError('policy-invalid', { file: source.file, problem: 'the file does not exist' });
   }
   const { policy, tests, concerns } = loaded;
   const view = {

@@ -34,13 +34,13 @@ export const run: CommandHandler = async (args, terminal) => {
   if (getString(args, 'output') === 'sarif')
     await print(toSarif(view, packageJson.version), { table: () => '', names: () => [] }, { output: 'json' }, terminal);
   else await print(view, reviewRendering, args, terminal);
-  // The output is for a program, and its log should still tell what happened.
+  // The output is for a program, but its log should still show the outcome.
   if (!['table', 'wide'].includes(getString(args, 'output') ?? 'table'))
     terminal.stderr.write(formatOutcome(view, { ...createDisplay(terminal), paint: PLAIN, wide: false }));
   return toExitCode(view, getString(args, 'fail-on'));
 };
 
-/** A defect decides even in an incomplete review: another run would not make it go away. */
+/** A defect fails even an incomplete review: another run would not make it go away. */
 function toExitCode({ findings, state, posted }: ReviewView, failOn: string | undefined): number {
   const least = SEVERITIES.find((each) => each === failOn);
   if (least && findings.some(({ kind, severity }) => kind === 'defect' && isAtLeast(severity, least)))

@@ -14,7 +14,7 @@ export interface ReviewControl {
   readonly onProgress: ReviewProgress;
 }
 
-/** Reviews with the configuration that the command line names. Shared by `review` and `mcp`. */
+/** Reviews with the configuration selected on the command line. Shared by `review` and `mcp`. */
 export async function runReview(
   request: ReviewRequest,
   args: Args,
@@ -22,11 +22,11 @@ export async function runReview(
   control: ReviewControl,
 ): Promise<ReviewView> {
   const { url, base, head, post } = request;
-  if (url !== undefined && base !== undefined) throw usageError('give either a pull request or --base, not both');
-  if (head !== undefined && base === undefined) throw usageError('--head needs --base');
-  if (post && url === undefined) throw usageError('--post needs the address of a pull request');
+  if (url !== undefined && base !== undefined) throw usageError('pass either a pull request or --base, not both');
+  if (head !== undefined && base === undefined) throw usageError('--head requires --base');
+  if (post && url === undefined) throw usageError('--post requires the URL of a pull request');
   useNetwork(terminal);
-  // The flag `general` of a node says what it offers.
+  // As a configuration flag, `--general` would set the generals that a node offers.
   const flags = { ...args, general: undefined, config: chooseConfigFile(args, terminal) };
   const { config } = await loadClientConfig(toLoadOptions(flags, terminal));
   const { reviewChange } = await import('../../../review/review.ts');
@@ -34,21 +34,21 @@ export async function runReview(
 }
 
 /**
- * The working directory may be a stranger's, whose configuration could send the key elsewhere or run code. So nothing
- * there is read unless it is named.
- * @throws MeshError `usage` rather than ignore a file that may keep code away from the default provider
+ * The working directory may be untrusted, and its configuration could send the key elsewhere or run code. So a file
+ * there is read only if it is passed explicitly.
+ * @throws MeshError `usage`, instead of ignoring a file that may keep code away from the default provider
  */
 function chooseConfigFile(args: Args, { env, cwd }: Terminal): string {
   const named = getString(args, 'config') ?? (env.MINDMESH_CONFIG || undefined);
   if (named !== undefined) return named;
   const folder = listCheckoutFolders(cwd).find((each) => existsSync(join(each, CONFIG_FILE)));
   if (folder === undefined) return devNull;
-  const problem = `this ${folder === cwd ? 'folder' : 'checkout'} has a ${CONFIG_FILE}, which a review reads only if you name it`;
+  const problem = `this ${folder === cwd ? 'directory' : 'checkout'} contains a ${CONFIG_FILE}, which a review loads only if you pass it explicitly`;
   const fix = `If you trust it, add --config ${relative(cwd, join(folder, CONFIG_FILE))}. Otherwise add --config ${devNull}.`;
   throw new MeshError('usage', { problem }, { fix });
 }
 
-/** Returns the folder, and those above it up to the root of its checkout if it is in one. */
+/** Returns the directory and, inside a checkout, its parents up to the root. */
 function listCheckoutFolders(start: string): readonly string[] {
   const folders = [start];
   for (let folder = start; !existsSync(join(folder, '.git')); folder = dirname(folder)) {

@@ -11,7 +11,7 @@ const LEVELS: Readonly<Record<Severity, string>> = {
 };
 
 /**
- * Returns a SARIF 2.1.0 log with one rule for each general. GitHub's code scanning refuses a result without a file, so
+ * Returns a SARIF 2.1.0 log with one rule for each general. GitHub's code scanning rejects a result without a file, so
  * a finding about the whole change is put on the first line of a changed file.
  * https://docs.github.com/code-security/code-scanning/integrating-with-code-scanning/sarif-support-for-code-scanning
  */
@@ -19,7 +19,7 @@ export function toSarif({ findings, generals, state, notes, change, usage }: Rev
   const ruleIds = [...new Set([...generals.map(({ name }) => name), ...findings.map(toRuleId)])];
   const rules = ruleIds.map((id) => {
     const title = generals.find(({ name }) => name === id)?.title ?? id;
-    const description = { text: `A finding of the general “${title}” of mindmesh.` };
+    const description = { text: `Reported by the mindmesh general “${title}”.` };
     return { id, name: title, shortDescription: { text: title }, fullDescription: description, help: description };
   });
   const gaps = generals.filter(({ problem }) => problem !== undefined);
@@ -59,7 +59,7 @@ function toResult(finding: ReviewFinding, mainPath: string): object {
     uriBaseId: '%SRCROOT%',
   };
   const elsewhere = isInChange || finding.path === undefined ? '' : ` (${finding.path}${line ? `:${line}` : ''})`;
-  // A model words a finding anew in each run, while its line stays the same.
+  // A model words a finding differently in each run, but its line stays the same.
   const anchor = code?.lines[(line ?? 0) - code.firstLine]?.trim() ?? title;
   // A region without columns ends before the last line break, which has to go with deleted lines.
   const deletedRegion = replacement === '' ? { startLine: line, endLine: (endLine ?? 0) + 1, endColumn: 1 } : region;
@@ -74,7 +74,7 @@ function toResult(finding: ReviewFinding, mainPath: string): object {
   };
 }
 
-/** In SARIF, `[text](target)` is a link even in plain text, and a model's text must not make one. */
+/** In SARIF, `[text](target)` is a link even in plain text, and a model's text must not create one. */
 function toMessage(text: string): { readonly text: string } {
   return { text: text.replaceAll('](', '] (') };
 }

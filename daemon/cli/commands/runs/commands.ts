@@ -8,7 +8,7 @@ const RUN_USER = {
   type: 'text',
   value: 'LOGIN',
   help: 'GitHub user whose Secret grants access to the repository',
-  fallback: 'git config github.user, else the repository owner',
+  fallback: 'git config github.user, otherwise the repository owner',
 } as const;
 
 const RUN = { name: 'run', help: 'run name, or a unique prefix or suffix', required: true } as const;

@@ -17,6 +17,6 @@ export const editorRendering: Rendering<EditorView> = {
       display,
       '',
     );
-    return `${rows}\nThe editor is open until the run ends, or ctrl-C.\n`;
+    return `${rows}\nThe editor is available until the run ends or you press Ctrl-C.\n`;
   },
 };

@@ -4,11 +4,11 @@ import { usageError } from '../../args.ts';
 
 /** The git checkout that a command was called in. */
 export interface GitCheckout {
-  /** Address of `origin`; absent if there is no such remote. */
+  /** URL of `origin`; absent if there is no such remote. */
   readonly origin?: string;
   /** Absent if no branch is checked out. */
   readonly branch?: string;
-  /** Path from the root of the repository to the current folder, separated by `/`; `.` at the root. */
+  /** Path from the root of the repository to the current directory, separated by `/`; `.` at the root. */
   readonly folder: string;
   /** `github.user` of git's configuration. */
   readonly user?: string;
@@ -36,7 +36,7 @@ async function git(cwd: string, ...args: string[]): Promise<string | undefined> 
     return (await promisify(execFile)('git', args, { cwd })).stdout.trim();
   } catch (error) {
     if (error instanceof Error && 'code' in error && error.code === 'ENOENT') {
-      throw usageError('git is not installed: give --repository-url, --source-branch and --github-user', {
+      throw usageError('git is not installed: pass --repository-url, --source-branch and --github-user', {
         cause: error,
       });
     }

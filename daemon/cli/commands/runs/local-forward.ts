@@ -29,7 +29,7 @@ export class LocalForward {
     });
   }
 
-  /** @param port 0 takes a free one @returns its URL @throws MeshError `port-in-use`, `address-unusable` */
+  /** @param port 0 picks a free port @returns its URL @throws MeshError `port-in-use`, `address-unusable` */
   async listen(port: number): Promise<string> {
     try {
       this.#server.listen(port, HOST);

@@ -7,7 +7,7 @@ const COLUMNS: readonly Column<LockLine>[] = [
   { head: 'REPOSITORY', cell: ({ repository }) => repository },
   { head: 'BRANCH', cell: ({ branch }) => branch },
   {
-    head: 'PLACE',
+    head: 'POSITION',
     cell: ({ state, place }) => (state === 'holds' ? 'holder' : `waiting, ${formatOrdinal(place)}`),
     paint: ({ state }, paint) => (state === 'holds' ? paint.green : paint.yellow),
   },
@@ -18,7 +18,7 @@ const COLUMNS: readonly Column<LockLine>[] = [
   { head: 'KIND', cell: ({ kind }) => kind },
   { head: 'SLOT', cell: ({ slot }) => slot },
   { head: 'CLUSTER', wide: true, cell: ({ cluster }) => cluster },
-  { head: 'ALL ITS BRANCHES', wide: true, flexible: true, cell: ({ branches }) => branches.join(',') },
+  { head: 'ALL BRANCHES', wide: true, flexible: true, cell: ({ branches }) => branches.join(',') },
   { head: 'EVENT', id: true, cell: ({ eventId }) => eventId },
 ];
 

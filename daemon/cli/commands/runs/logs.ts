@@ -4,7 +4,7 @@ import type { CommandHandler } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { sanitize } from '../../output/sanitize.ts';
 
-/** Streams the output of a run. Exits with 0 on ctrl-C. */
+/** Streams the output of a run. Exits with 0 on Ctrl-C. */
 export const run: CommandHandler = async (args, terminal) => {
   const client = await createClient(args, terminal);
   const query = { run: getString(args, 'run') ?? '', follow: isOn(args, 'follow'), raw: isOn(args, 'raw') };

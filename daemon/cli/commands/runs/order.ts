@@ -6,7 +6,7 @@ import type { OperatorClient } from '../../client/client.ts';
 import type { Terminal } from '../../terminal.ts';
 import { resolveActor } from '../requests.ts';
 
-/** Gives an order to the session of a run, which passes it on to the agent. @throws MeshError `not-found` */
+/** Sends an order to the session of a run, which forwards it to the agent. @throws MeshError `not-found` */
 export async function orderRun(
   client: OperatorClient,
   order: SessionOrderRequest['order'],

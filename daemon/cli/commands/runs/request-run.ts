@@ -6,7 +6,7 @@ import { createViewHandler } from '../view-handler.ts';
 import { runRenderedRendering } from './rendered-view.ts';
 import { runWantedRendering } from './runs-view.ts';
 
-/** Requests a run and says how to follow it; with `--dry-run` only shows what the run would be given. */
+/** Requests a run and prints how to follow it. With `--dry-run`, only shows the run's inputs. */
 export function createRunHandler(task: RunTask): CommandHandler {
   return (args, terminal) => {
     const handler = isOn(args, 'dry-run')

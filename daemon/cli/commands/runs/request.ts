@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import * as z from 'zod';
+import { omitUndefined } from '../../../../lib/omit-undefined.ts';
 import { type RunTask, RunTaskSchema } from '../../../../protocols/work/run.ts';
 import { type Args, getList, getString, isOn, usageError } from '../../args.ts';
 import type { GitCheckout } from './git-checkout.ts';
@@ -12,13 +13,13 @@ export function buildDocsTask(args: Args, checkout: GitCheckout | undefined): Ru
     repositoryUrl: requireValue(
       repositoryUrl,
       '--repository-url',
-      'this folder is not a checkout with a remote called origin',
+      'this directory is not a git checkout with a remote named origin',
     ),
     workingDirectory: normalizeFolder(posix.join(checkout?.folder ?? '.', getString(args, 'working-directory') ?? '.')),
     sourceBranch: requireValue(
       getString(args, 'source-branch') ?? checkout?.branch,
       '--source-branch',
-      'no branch is checked out in this folder',
+      'no branch is checked out in this directory',
     ),
     githubUser: resolveGitHubUser(args, repositoryUrl, checkout),
     ...(tag !== undefined && { tag }),
@@ -30,7 +31,7 @@ export function buildDocsTask(args: Args, checkout: GitCheckout | undefined): Ru
 /** Builds the request of `task code ID`. Without `--repository-url`, the code goes to the platform repository. */
 export function buildCodeTask(args: Args, checkout: GitCheckout | undefined): RunTask {
   const platform = getString(args, 'repo') ?? getString(args, 'docs-repository-url');
-  const docsRepositoryUrl = requireValue(platform, '--repo', 'it is the repository that describes the task');
+  const docsRepositoryUrl = requireValue(platform, '--repo', 'pass the URL of the repository that describes the task');
   const repositoryUrl = getString(args, 'repository-url') ?? docsRepositoryUrl;
   const texts = {
     tag: getString(args, 'tag'),
@@ -48,7 +49,7 @@ export function buildCodeTask(args: Args, checkout: GitCheckout | undefined): Ru
     repositoryUrl,
     docsRepositoryUrl,
     githubUser: resolveGitHubUser(args, repositoryUrl, checkout),
-    ...Object.fromEntries(Object.entries(texts).filter(([, text]) => text !== undefined)),
+    ...omitUndefined(texts),
     ...pickModel(args),
     localTools: getList(args, 'local-tools').flatMap(splitCommas),
     remoteTools: getList(args, 'remote-tools').flatMap(splitCommas),
@@ -79,8 +80,8 @@ function parseRunTask(kind: RunTask['kind'], spec: Readonly<Record<string, unkno
 
 /** Flags whose names differ from the fields they set. */
 const FLAG_BY_FIELD: Readonly<Record<string, string>> = {
-  taskId: 'the task',
-  subtaskId: 'the subtask',
+  taskId: 'the task id',
+  subtaskId: 'the subtask id',
   docsRepositoryUrl: '--repo',
 };
 
@@ -105,8 +106,8 @@ function requireValue(value: string | undefined, flag: string, why: string): str
 }
 
 /**
- * Returns whose Secret gives access to the repository: `--github-user`, else git's `github.user`, else the owner of the
- * repository.
+ * Returns the user whose Secret grants access to the repository: `--github-user`, else git's `github.user`, else the
+ * repository owner.
  */
 function resolveGitHubUser(args: Args, url: string | undefined, checkout: GitCheckout | undefined): string | undefined {
   return getString(args, 'github-user') ?? checkout?.user ?? /[:/]([^:/]+)\/[^/]+\/?$/.exec(url ?? '')?.[1];

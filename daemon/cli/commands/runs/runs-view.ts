@@ -34,7 +34,7 @@ const COLUMNS: readonly Column<RunLine>[] = [
   },
   { head: 'COST', wide: true, right: true, cell: ({ usage }) => (usage ? formatDollars(usage.costNanoUsd, 4) : '') },
   { head: 'EVENT', id: true, cell: ({ eventId }) => eventId },
-  { head: 'WHY', flexible: true, cell: ({ message }) => message ?? '' },
+  { head: 'REASON', flexible: true, cell: ({ message }) => message ?? '' },
 ];
 
 export const runsRendering: Rendering<readonly RunLine[]> = {

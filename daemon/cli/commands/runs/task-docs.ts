@@ -14,7 +14,7 @@ export const run: CommandHandler = async (args, terminal) => {
   if (checkout !== undefined && getString(args, 'repository-url') === undefined) {
     const folder = resolve(terminal.cwd, getString(args, 'working-directory') ?? '.');
     await access(join(folder, TASKS_FILE)).catch((error: unknown) => {
-      const problem = `there is no ${TASKS_FILE} in ${folder}: --working-directory names the folder that has it`;
+      const problem = `${TASKS_FILE} was not found in ${folder}: set --working-directory to the directory that contains it`;
       throw usageError(problem, { cause: error });
     });
   }

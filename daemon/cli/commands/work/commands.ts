@@ -40,10 +40,10 @@ const SEARCH_OPTIONS = [
     type: 'text',
     choices: SEVERITIES,
     value: 'LEVEL',
-    help: 'search by least severity of a finding or alert',
+    help: 'search by minimum severity of a finding or alert',
   },
   { name: 'since', type: 'text', value: 'TIME', help: 'search by maximum age, e.g. 2h or 7d' },
-  { name: 'all', type: 'switch', help: 'include echoes and housekeeping in a search' },
+  { name: 'all', type: 'switch', help: 'also search housekeeping events and events caused by the mesh itself' },
 ] as const;
 
 /** Same as in `roles/operator/work/task-lines.ts`, and the two of reviews. */
@@ -77,7 +77,7 @@ const DEAD_LETTERS = {
 export const WORK_COMMANDS: CommandTable = [
   {
     name: 'explain',
-    summary: 'Show what came of an event, pull request, issue or alert',
+    summary: 'Show the history and outcome of an event, pull request, issue or alert',
     operands: [{ ...EVENT, help: `${EVENT.help}; or a subject, e.g. acme/api#7` }],
     options: WATCHABLE_QUERY_OPTIONS,
     examples: [
@@ -140,7 +140,7 @@ export const WORK_COMMANDS: CommandTable = [
     name: 'emit',
     summary: 'Sign a payload and send it as a GitHub webhook',
     about:
-      'Without --url, sends to the same node as other commands: the configured one (mindmesh.yaml in the current directory), else the running `mindmesh dev`, else the local service. Standard input also accepts {"id", "name", "payload"}, the format of @octokit/webhooks.',
+      'Without --url, sends to the same node as other commands: the configured one (mindmesh.yaml in the current directory), the running `mindmesh dev`, or the local service, in that order. Standard input also accepts {"id", "name", "payload"}, the format of @octokit/webhooks.',
     operands: [{ name: 'payload', help: 'payload file, or - for standard input' }],
     options: [
       { name: 'event', short: 'e', type: 'text', value: 'NAME', help: 'GitHub event name, e.g. pull_request' },
@@ -205,7 +205,7 @@ export const WORK_COMMANDS: CommandTable = [
     name: 'tasks',
     summary: 'List unfinished tasks and their assignees',
     about:
-      'Covers every unsettled event of the organisation, and reviews that wait for a retry. Finished tasks and given-up reviews are shown only with --state.',
+      'Covers every unsettled event of the organisation, and reviews that wait for a retry. Finished tasks and permanently failed reviews (given-up) are shown only with --state.',
     isList: true,
     options: [
       LIMIT,
@@ -244,7 +244,7 @@ export const WORK_COMMANDS: CommandTable = [
     name: 'dlq retry',
     summary: 'Retry dead letters, or an unfinished review',
     about:
-      'Keeps the event and its slots, and resets the attempt count and the deadline. Tasks postponed by an exhausted budget resume immediately. With a pull request instead of EVENT, retries its pending or given-up review now.',
+      'Keeps the event and its slots, and resets the attempt count and the deadline. Tasks postponed by an exhausted budget resume immediately. With a pull request instead of EVENT, retries its pending or permanently failed review now.',
     ...DEAD_LETTERS,
     examples: [
       ['mindmesh dlq retry acme/api#7', 'Retry the review of a pull request now'],

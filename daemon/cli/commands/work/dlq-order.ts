@@ -26,7 +26,7 @@ export function createDlqHandler(order: keyof typeof PAST_TENSE): CommandHandler
   return async (args, ...rest) => {
     const isMany = isOn(args, 'all') || Object.keys(parseDeadLetterSelection(args)).length > 0;
     if (isMany === (getString(args, 'event') !== undefined)) {
-      throw usageError(`dlq ${order} needs EVENT, or else --cause, --general or --all`);
+      throw usageError(`dlq ${order} requires either EVENT, or one of --cause, --general or --all`);
     }
     if (isMany) return many(args, ...rest);
     if (order === 'drop') return one(args, ...rest);

@@ -1,3 +1,4 @@
+import { plural } from '../../../../lib/plural.ts';
 import type { ExplainView } from '../../../../protocols/api/operator.ts';
 import type { DeadLetter, DeadLetterChange } from '../../../../protocols/api/work.ts';
 import { renderFacts } from '../../output/facts.ts';
@@ -9,13 +10,13 @@ import { renderTask } from '../../views/task.ts';
 
 const COLUMNS: readonly Column<DeadLetter>[] = [
   { head: 'AGE', right: true, cell: ({ at }, { now }) => formatAge(at, now) },
-  { head: 'GIVEN UP', wide: true, cell: ({ at }) => formatTimestamp(at) },
+  { head: 'FAILED AT', wide: true, cell: ({ at }) => formatTimestamp(at) },
   { head: 'SLOT', cell: ({ slot }) => slot },
   { head: 'KIND', cell: ({ kind }) => kind },
   { head: 'SUBJECT', flexible: true, cell: ({ subject }) => subject },
   { head: 'ATTEMPTS', right: true, cell: ({ attempts }) => String(attempts) },
   { head: 'ROUND', wide: true, right: true, cell: ({ round }) => String(round) },
-  { head: 'WHY', wide: true, flexible: true, cell: ({ reason }) => reason },
+  { head: 'REASON', wide: true, flexible: true, cell: ({ reason }) => reason },
   { head: 'EVENT', id: true, cell: ({ eventId }) => eventId },
 ];
 
@@ -34,7 +35,7 @@ function renderCause(letters: readonly DeadLetter[], display: Display): string {
   const { cause, reason = '', fix } = letters[0] ?? {};
   const total = cause?.count ?? letters.length;
   const shown = total > letters.length ? `, ${letters.length} shown` : '';
-  const title = `${cause ? `cause ${cause.id}: ` : ''}${total} dead letter${total === 1 ? '' : 's'}${shown}`;
+  const title = `${cause ? `cause ${cause.id}: ` : ''}${plural(total, 'dead letter')}${shown}`;
   const rows: [string, string][] = [['why', reason]];
   if (fix !== undefined) rows.push(['fix', fix]);
   if (cause) rows.push(['then', `mindmesh dlq retry --cause ${cause.id}`]);

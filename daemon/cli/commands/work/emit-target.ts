@@ -14,9 +14,8 @@ export interface WebhookTarget {
 }
 
 /**
- * Returns where to send a payload and the secret to sign it with: from the options, else of the node that every command
- * in this folder reaches (`findSocket`), which is the configured one, running or not, the dev mesh, or
- * the service of this machine.
+ * Returns where to send a payload and the secret to sign it with. Without options, both come from the node that other
+ * commands use in this directory (`findSocket`): the configured one, the dev mesh, or this machine's service.
  * @throws MeshError `usage`, `daemon-down` if only the running node knows its port
  */
 export async function resolveWebhookTarget(args: Args, terminal: CliEnvironment): Promise<WebhookTarget> {
@@ -32,16 +31,16 @@ export async function resolveWebhookTarget(args: Args, terminal: CliEnvironment)
       secret: secret ?? (await readSecretFile('webhook secret', dev.secretFile, REAL_FILE_SYSTEM)),
     };
   }
-  if (wantsDev) throw usageError('--node names a node of `mindmesh dev`, and none runs here');
+  if (wantsDev) throw usageError('--node selects a node of `mindmesh dev`, which is not running');
   const service = await findServiceConfig(args, terminal).catch((error: unknown) => {
-    // A caller who has the secret needs no access to the service's files: the default address may be right.
+    // A caller who has the secret needs no access to the service's files: the default URL may be right.
     if (secret === undefined) throw error;
     return undefined;
   });
   const { config } = await loadCliConfig({ ...args, ...(service !== undefined && { config: service }) }, terminal);
   const configured = secret ?? config.ingest.github.secrets[0];
   if (configured === undefined) {
-    throw usageError('no secret to sign with: give --secret-file FILE or --secret-env NAME');
+    throw usageError('no webhook secret to sign the payload with: pass --secret-file FILE or --secret-env NAME');
   }
   return { url: url ?? `${await resolveAggregatorUrl(config)}${config.ingest.github.path}`, secret: configured };
 }
@@ -52,20 +51,20 @@ async function resolveAggregatorUrl({ http, node }: Config): Promise<string> {
   const { OperatorClient } = await import('../../client/client.ts');
   const url = (await new OperatorClient(node.socket).status()).http.aggregator;
   if (url !== undefined && URL.canParse(url)) return url.replace(/\/$/, '');
-  throw usageError(`the node at ${node.socket} does not accept webhooks: name one that does with --url`);
+  throw usageError(`the node at ${node.socket} does not accept webhooks: select another node with --url`);
 }
 
 async function readSecretOption(args: Args, { env, cwd }: CliEnvironment): Promise<Secret | undefined> {
   const [file, variable] = [getString(args, 'secret-file'), getString(args, 'secret-env')];
   if (file !== undefined && variable !== undefined) {
-    throw usageError('give --secret-file or --secret-env, not both');
+    throw usageError('use --secret-file or --secret-env, not both');
   }
   if (file !== undefined) return readSecretFile('webhook secret', resolveArgPath(file, { cwd, env }), REAL_FILE_SYSTEM);
   if (variable === undefined) return undefined;
   return readSecret('webhook secret', { env: variable }, { cwd, env }, { files: REAL_FILE_SYSTEM });
 }
 
-/** Replaces a wildcard address with loopback, since it cannot be connected to. */
+/** Replaces a wildcard address with loopback, because a client cannot connect to it. */
 function toConnectableHost(host: string): string {
   if (host === '0.0.0.0') return '127.0.0.1';
   if (host === '::') return '[::1]';

@@ -3,7 +3,7 @@ import { sanitize } from '../../output/sanitize.ts';
 
 /** The aggregator's response to a webhook. */
 export interface EmittedView {
-  /** Address that the payload was sent to. */
+  /** URL that the payload was sent to. */
   readonly url: string;
   readonly status: number;
   readonly delivery: string;

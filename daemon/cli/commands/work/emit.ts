@@ -2,6 +2,8 @@ import { createHmac, randomUUID } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import * as z from 'zod';
+import { parseJson } from '../../../../lib/json.ts';
+import { truncate } from '../../../../lib/truncate.ts';
 import { errorMessage, MeshError } from '../../../../protocols/errors.ts';
 import { getString, usageError } from '../../args.ts';
 import { parseErrorResponse } from '../../client/error-response.ts';
@@ -21,7 +23,7 @@ export const run: CommandHandler = async (args, terminal) => {
   useNetwork(terminal);
   const input = parseInput(await readPayload(getString(args, 'payload'), terminal));
   const event = getString(args, 'event') ?? input.event;
-  if (event === undefined) throw usageError('name the GitHub event with --event, like --event pull_request');
+  if (event === undefined) throw usageError('the GitHub event name is required, e.g. --event pull_request');
   const delivery = getString(args, 'delivery') ?? input.delivery ?? randomUUID();
   const { url, secret } = await resolveWebhookTarget(args, terminal);
   const signature = createHmac('sha256', secret.reveal()).update(input.body).digest('hex');
@@ -44,11 +46,11 @@ export const run: CommandHandler = async (args, terminal) => {
 async function readPayload(file: string | undefined, { stdin, cwd }: Terminal): Promise<Buffer> {
   if (file !== undefined && file !== '-') {
     return readFile(resolve(cwd, file)).catch((error: unknown) => {
-      throw usageError(`the payload cannot be read: ${errorMessage(error)}`, { cause: error });
+      throw usageError(`cannot read the payload: ${errorMessage(error)}`, { cause: error });
     });
   }
   if (file === undefined && stdin.isTTY) {
-    throw usageError('name the file of the payload, or - to read it from standard input');
+    throw usageError('a payload is required: pass a file, or - for standard input');
   }
   return stdin.read();
 }
@@ -64,14 +66,8 @@ const EnvelopeSchema = z.strictObject({ id: z.string().optional(), name: z.strin
 
 /** A payload is signed byte for byte; only one in an envelope is serialised again. */
 function parseInput(body: Buffer): EmitInput {
-  let value: unknown;
-  try {
-    value = JSON.parse(body.toString('utf8'));
-  } catch {
-    // Sending invalid JSON is a way to test the aggregator.
-    return { body };
-  }
-  const envelope = EnvelopeSchema.safeParse(value);
+  // Invalid JSON is sent as it is: that is a way to test the aggregator.
+  const envelope = EnvelopeSchema.safeParse(parseJson(body.toString('utf8')));
   if (!envelope.success) return { body };
   const { id, name, payload } = envelope.data;
   return { body: Buffer.from(JSON.stringify(payload)), event: name, ...(id !== undefined && { delivery: id }) };
@@ -90,7 +86,7 @@ async function post(url: string, body: Buffer, headers: Readonly<Record<string, 
   }
 }
 
-/** `fetch` only says that it failed; the reason is in its cause. */
+/** `fetch` only reports that it failed; the reason is in its cause. */
 function describeFetchError(error: unknown): string {
   const cause = error instanceof Error ? error.cause : undefined;
   return cause === undefined ? errorMessage(error) : errorMessage(cause);
@@ -103,13 +99,8 @@ const ResponseSchema = z.looseObject({
 });
 
 function buildView(status: number, delivery: string, responseBody: string): Omit<EmittedView, 'url'> {
-  let value: unknown = {};
-  try {
-    value = responseBody === '' ? {} : JSON.parse(responseBody);
-  } catch {
-    // Not an aggregator: its response is shown as it is.
-    value = { message: responseBody.slice(0, 200) };
-  }
+  // A response that is not JSON is not from an aggregator, and is shown as it is.
+  const value = responseBody === '' ? {} : (parseJson(responseBody) ?? { message: truncate(responseBody, 200) });
   const { message, event_id, duplicate } = ResponseSchema.catch({}).parse(value);
   return {
     status,

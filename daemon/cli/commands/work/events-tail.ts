@@ -8,7 +8,7 @@ import type { Display, Format } from '../../output/rendering.ts';
 import { parseEventsQuery } from '../requests.ts';
 import { renderTailLine } from './events-view.ts';
 
-/** Prints events as they arrive, one line or document each. Exits with 0 on ctrl-C. */
+/** Prints events as they arrive, one line or document each. Exits with 0 on Ctrl-C. */
 export const run: CommandHandler = async (args, terminal) => {
   const format = parseFormat(args);
   const query = parseEventsQuery(args);

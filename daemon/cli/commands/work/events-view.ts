@@ -18,7 +18,7 @@ const COLUMNS: readonly Column<EventLine>[] = [
   { head: 'EVENT', id: true, cell: ({ eventId }) => eventId },
 ];
 
-/** Only a search has them. */
+/** Only search results have findings. */
 const FINDINGS: Column<EventLine> = { head: 'FINDINGS', cell: ({ findings }) => formatSeverityCounts(findings) };
 
 export const eventsRendering: Rendering<readonly EventLine[]> = {

@@ -10,7 +10,7 @@ export const replayedRendering: Rendering<ReplayView> = {
     const whom = to === undefined ? '' : ` for ${sanitize(to)}`;
     const head =
       eventId === undefined
-        ? `${display.paint.yellow('nothing was sent')}: a replay of ${sanitize(causationid)}${whom} would go here\n`
+        ? `${display.paint.yellow('nothing was sent')}: a replay of ${sanitize(causationid)}${whom} would be routed as follows\n`
         : `${sanitize(eventId)} replays ${sanitize(causationid)}${whom}\n  next: \`mindmesh explain ${sanitize(eventId)}\`\n`;
     return route === undefined || eventId !== undefined ? head : `${head}\n${routeTestRendering.table(route, display)}`;
   },

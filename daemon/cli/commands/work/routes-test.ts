@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import * as z from 'zod';
 import type { RouteTestRequest } from '../../../../protocols/api/operator.ts';
-import { errorMessage, type MeshError } from '../../../../protocols/errors.ts';
+import { errorMessage } from '../../../../protocols/errors.ts';
 import { type Args, getString, usageError } from '../../args.ts';
 import type { CommandHandler } from '../../command.ts';
 import type { Terminal } from '../../terminal.ts';
@@ -24,15 +24,14 @@ async function buildRequest(args: Args, { cwd }: Pick<Terminal, 'cwd'>): Promise
   const payload = getString(args, 'payload');
   const described = EVENT_OPTIONS.some((name) => getString(args, name) !== undefined);
   if ([eventId !== undefined, payload !== undefined, described].filter(Boolean).length > 1) {
-    throw usage('give only one of these: the id of an event, a payload, or options that describe an event');
+    throw usageError('pass only one of these: an event id, a payload, or options that describe an event');
   }
   if (eventId !== undefined) return { eventId };
   if (described) return { event: buildSyntheticEvent(args) };
   if (payload === undefined)
-    throw usage('give the id of an event, or describe one: --kind pr_created --repository acme/api');
+    throw usageError('pass an event id, or describe an event, e.g. --kind pr_created --repository acme/api');
   const event = getString(args, 'github-event');
-  if (event === undefined)
-    throw usage('name the event of the payload with --github-event, like --github-event pull_request');
+  if (event === undefined) throw usageError('--payload requires --github-event, e.g. --github-event pull_request');
   return { event, payload: await readObject(resolve(cwd, payload)) };
 }
 
@@ -40,10 +39,6 @@ async function readObject(file: string): Promise<Record<string, unknown>> {
   try {
     return z.record(z.string(), z.unknown()).parse(JSON.parse(await readFile(file, 'utf8')));
   } catch (error) {
-    throw usage(`${file} is not a payload: ${errorMessage(error)}`);
+    throw usageError(`${file} is not a valid payload: ${errorMessage(error)}`);
   }
-}
-
-function usage(problem: string): MeshError {
-  return usageError(problem);
 }

@@ -1,3 +1,4 @@
+import { sumBy } from '../../../../lib/sum.ts';
 import type { RouteView } from '../../../../protocols/api/operator.ts';
 import { formatVariantSetup } from '../../../../protocols/display/learning-text.ts';
 import type { Rendering } from '../../output/rendering.ts';
@@ -14,7 +15,7 @@ const COLUMNS: readonly Column<RouteView>[] = [
   { head: 'STRATEGY', cell: ({ strategy }) => strategy },
   { head: 'PRIORITY', cell: ({ priority }) => priority },
   { head: 'FROM', wide: true, cell: ({ origin }) => origin },
-  { head: 'BUT NOT', flexible: true, wide: true, cell: ({ except = [] }) => except.map(formatMatch).join(', or ') },
+  { head: 'EXCEPT', flexible: true, wide: true, cell: ({ except = [] }) => except.map(formatMatch).join(', or ') },
 ];
 
 const NEXT: Column<RouteView> = { head: 'NEXT', cell: formatNextTime };
@@ -26,7 +27,7 @@ export const routesRendering: Rendering<readonly RouteView[]> = {
 };
 
 function formatVariants({ variants }: RouteView): string | undefined {
-  const total = variants?.reduce((sum, { weight }) => sum + weight, 0) ?? 0;
+  const total = sumBy(variants ?? [], ({ weight }) => weight);
   return variants
     ?.map((each) => `${Math.round((100 * each.weight) / total)}% ${each.name}: ${formatVariantSetup(each)}`)
     .join('; ');
@@ -36,14 +37,14 @@ function formatGenerals({ generals, orgs, alsoAsk, asOpened, oneOf }: RouteView)
   if (asOpened) return 'reviewers, as for pr_created';
   const orgNote = orgs === undefined ? '' : ` (at ${orgs.join(', ')})`;
   const opinionNote = alsoAsk === undefined ? '' : ` (also at ${alsoAsk.join(', ')})`;
-  return oneOf ? 'any one that is available' : `${generals.join(', ') || 'nobody'}${orgNote}${opinionNote}`;
+  return oneOf ? 'any available general' : `${generals.join(', ') || 'none'}${orgNote}${opinionNote}`;
 }
 
 /** In the schedule's own time zone, as its expression is written. */
 function formatNextTime({ schedule }: RouteView): string {
   if (schedule?.next === undefined) return '';
   const { next, timeZone } = schedule;
-  // Swedish writes times as ISO 8601 does.
+  // The Swedish locale formats times like ISO 8601.
   return `${new Date(next).toLocaleString('sv-SE', { timeZone, dateStyle: 'short', timeStyle: 'short' })} ${timeZone}`;
 }
 

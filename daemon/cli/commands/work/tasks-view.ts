@@ -45,7 +45,7 @@ export const tasksRendering: Rendering<readonly TaskLine[]> = {
 
 function renderFixes(tasks: readonly TaskLine[]): string {
   const fixes = [...new Set(tasks.flatMap(({ fix }) => fix ?? []))];
-  const more = fixes.length > MAX_FIXES ? [`${fixes.length - MAX_FIXES} more fixes are in -o json.`] : [];
+  const more = fixes.length > MAX_FIXES ? [`${fixes.length - MAX_FIXES} more: use -o json to see all fixes.`] : [];
   const lines = [...fixes.slice(0, MAX_FIXES).map((fix) => `fix: ${sanitize(fix)}`), ...more];
   return lines.length === 0 ? '' : `\n${lines.join('\n')}\n`;
 }

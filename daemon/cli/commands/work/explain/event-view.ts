@@ -72,14 +72,14 @@ function renderDecision(view: ExplainView, display: Display): string {
   const rows: [string, string][] = [
     ['decided', `${after} after arrival${by}${(view.revision ?? 0) > 0 ? `, revision ${view.revision}` : ''}`],
     ...optionalRow('rule', view.askedBy ? undefined : view.rule),
-    ...(hasNoRecipients(view) ? [['goes to', `nobody: ${explainNoGeneral(view)}`] as [string, string]] : []),
+    ...(hasNoRecipients(view) ? [['routed to', `no general: ${explainNoGeneral(view)}`] as [string, string]] : []),
     ...(view.reviewedFor ?? []).map(({ general, eventId }): [string, string] => [
       'reviewed',
-      `${general} for ${eventId}`,
+      `by ${general}, as part of event ${eventId}`,
     ]),
     ...(view.keptHome ?? []).map(({ general, org, rule }): [string, string] => [
-      'kept here',
-      `orgs.yaml does not share it with ${general} of ${org} (rule ${rule})`,
+      'not shared',
+      `orgs.yaml does not allow sharing the event with ${general} of ${org} (rule ${rule})`,
     ]),
     ...describeLearning(view),
     ...optionalRow('strategy', view.strategy === '' ? undefined : view.strategy),
@@ -98,7 +98,7 @@ function renderSharedEffects({ effects = [], names = {} }: ExplainView, { paint 
 
 function renderUnfinishedReview({ review }: ExplainView, display: Display): string {
   if (review === undefined) return '';
-  return `${display.paint.bold('The pull request now')}\n${renderFacts(listReviewFacts(review, display), display)}`;
+  return `${display.paint.bold('Current state of the pull request')}\n${renderFacts(listReviewFacts(review, display), display)}`;
 }
 
 function hasNoRecipients({ tasks, waiting }: ExplainView): boolean {
@@ -109,7 +109,7 @@ function formatRequester({ askedBy: requester }: ExplainView): string | undefine
   if (requester === undefined) return undefined;
   const { org, peer, general, rule } = requester;
   const signer = peer === undefined ? '' : ` (signed by its node ${shortPeer(peer)})`;
-  return sanitize(`the org ${org}${signer}, for ${general}; accepted by the rule ${rule}`);
+  return sanitize(`org ${org}${signer}, for ${general}; accepted by rule ${rule}`);
 }
 
 function formatParent({ question }: ExplainView): string | undefined {
@@ -148,7 +148,7 @@ function formatOpenTasks(tasks: readonly TaskView[]): string {
   return open.length === 0 ? '' : `; ${sanitize(open.join(', '))}`;
 }
 
-/** Renders a check of findings with what it rejected or merged and why, or the withdrawal of a remark. */
+/** Renders the verification of findings (what it rejected or merged, and why), or the withdrawal of a remark. */
 function renderJudgement({ remarks, verdicts, unchecked, model, usage }: Judgement, { paint }: Display): string {
   const cost = [
     ...(usage === undefined ? [] : [`${usage.promptTokens}+${usage.completionTokens} tokens`]),
@@ -160,11 +160,12 @@ function renderJudgement({ remarks, verdicts, unchecked, model, usage }: Judgeme
     ...(unchecked === undefined ? [] : [`${plural(unchecked.count, 'finding')} not checked: ${unchecked.problem}`]),
     ...verdicts.map(formatVerdict),
   ];
-  const heading = remarks.length === 0 ? 'Remarks' : 'Check of the findings';
+  const heading = remarks.length === 0 ? 'Remarks' : 'Verification of findings';
   return `${paint.bold(heading)}\n${indent(lines.map((line) => `${sanitize(line)}\n`).join(''))}`;
 }
 
 function formatVerdict({ remark, outcome, into, title, reason }: Verdict): string {
-  const what = outcome === 'merged' ? `merged into ${into}` : outcome === 'wrong-fix' ? 'fix dropped' : outcome;
+  const what =
+    outcome === 'merged' ? `merged into ${into}` : outcome === 'wrong-fix' ? 'suggested fix dropped' : outcome;
   return `${remark} ${what}: ${title}${reason === '' ? '' : ` (${reason})`}`;
 }

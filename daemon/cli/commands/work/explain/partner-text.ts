@@ -7,8 +7,8 @@ import { sanitize } from '../../../output/sanitize.ts';
 const INVISIBLE = /[\p{Cf}\p{Default_Ignorable_Code_Point}\r]/gu;
 
 /**
- * Renders everything that another org sent with a task, uncut. Each of its lines is marked, so that none can pass for a
- * line of the command.
+ * Renders everything that another org sent with a task, in full. Each line is prefixed, so that none can be mistaken
+ * for the command's own output.
  */
 export function renderPartnerText(org: string, { diff, ...data }: LentText['data'], { paint }: Display): string {
   const parsed = SharedDiffSchema.safeParse(diff).data;
@@ -37,7 +37,7 @@ function listValues(value: unknown, path = ''): Block[] {
 
 function listFiles({ files, isCut }: SharedDiff): Block[] {
   const blocks = files.map(({ path, previousPath, status, patch }): Block => {
-    const notes = [status, previousPath && `from ${previousPath}`, patch === undefined && 'without its lines'];
+    const notes = [status, previousPath && `from ${previousPath}`, patch === undefined && 'content omitted'];
     return [`diff of ${path} (${notes.filter(Boolean).join(', ')})`, patch ?? ''];
   });
   return isCut ? [...blocks, ['the change has more files, which were not sent', '']] : blocks;

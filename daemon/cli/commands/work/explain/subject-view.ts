@@ -45,7 +45,7 @@ function formatFinding(finding: SubjectFinding, { paint, width = DEFAULT_WIDTH }
   const head = `${severity}  ${sanitize(title)} (${state})`;
   if (!isUnfixed(finding)) return [paint.dim(head)];
   const origin = sanitize([formatLocation(finding), generals.join(', ')].filter(Boolean).join(' · '));
-  const code = codeProblem ? [paint.dim(`no code: ${sanitize(codeProblem)}`)] : formatCode(finding, paint);
+  const code = codeProblem ? [paint.dim(`code unavailable: ${sanitize(codeProblem)}`)] : formatCode(finding, paint);
   return [paint.bold(head), ...indentLines([origin, ...code, ...formatDetail(detail, Math.max(40, width - 2))])];
 }
 
@@ -71,7 +71,7 @@ function formatTask(task: TimelineTask, display: Display): string[] {
 
 function formatOmissions({ subject, hidden, omitted }: SubjectView): string[] {
   const parts = [
-    ...(hidden > 0 ? [`${plural(hidden, 'event')} of echoes and housekeeping`] : []),
+    ...(hidden > 0 ? [`${plural(hidden, 'event')} from housekeeping or caused by the mesh itself`] : []),
     ...(omitted > 0 ? [`${plural(omitted, 'older event')} with their findings and cost`] : []),
   ];
   if (parts.length === 0) return [];
