@@ -65,7 +65,7 @@ export function processTerminal(): Terminal {
       get isTTY() {
         return process.stdin.isTTY === true;
       },
-      read: readStdin,
+      read: async () => Buffer.concat(await process.stdin.toArray()),
       prompt: async (question, options) => (await import('./prompt.ts')).promptLine(question, options),
     },
     stdout: wrapStream(process.stdout),
@@ -91,10 +91,4 @@ function wrapStream(stream: NodeJS.WriteStream): OutputStream {
       });
     },
   };
-}
-
-async function readStdin(): Promise<Buffer> {
-  const chunks: Buffer[] = [];
-  for await (const chunk of process.stdin) chunks.push(Buffer.from(chunk));
-  return Buffer.concat(chunks);
 }

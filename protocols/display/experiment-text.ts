@@ -1,10 +1,9 @@
 import type { Figure, Measure, VariantLine } from '../api/experiments.ts';
+import { formatPercent } from './percent.ts';
 
 export type ComparisonRow = Readonly<Record<'measure' | 'base' | 'other' | 'difference' | 'verdict', string>>;
 
 type Format = (value: number) => string;
-
-const formatShare: Format = (share) => `${Math.round(100 * share)}%`;
 
 /** Formats a variant's figures beside those of the first, for the command line and the dashboard. */
 export function formatComparison(
@@ -14,9 +13,9 @@ export function formatComparison(
   formatMs: Format,
 ): ComparisonRow[] {
   const formats: Readonly<Record<Measure, readonly [label: string, format: Format]>> = {
-    done: ['tasks done', formatShare],
-    fixed: ['remarks fixed', formatShare],
-    disputed: ['remarks disputed', formatShare],
+    done: ['tasks done', formatPercent],
+    fixed: ['remarks fixed', formatPercent],
+    disputed: ['remarks disputed', formatPercent],
     fixes: ['fixes per subject', (count) => count.toFixed(2)],
     cost: ['cost per subject', (usd) => `$${usd.toFixed(4)}`],
     time: ['time per event', (ms) => formatMs(Math.round(ms))],

@@ -1,5 +1,6 @@
 import { plural } from '../../lib/plural.ts';
 import type { Variant, Weighing } from '../records/trial-records.ts';
+import { formatPercent } from './percent.ts';
 
 interface LearningFacts {
   readonly variants?: readonly Variant[];
@@ -42,8 +43,4 @@ function formatChoice({ language, needed, generals, chosen, isKept }: Weighing):
   if (language === undefined) return 'load_balanced, because the repository has no remarks on code yet';
   if (generals.every(({ weight }) => weight !== undefined)) return `chose ${chosen.join(', ')}`;
   return `load_balanced, because there is not enough data yet: each general needs ${needed} pull requests`;
-}
-
-function formatPercent(share: number): string {
-  return `${Math.round(100 * share)}%`;
 }

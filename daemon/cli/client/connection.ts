@@ -1,11 +1,12 @@
 import type { IncomingMessage } from 'node:http';
 import { text } from 'node:stream/consumers';
-import * as z from 'zod';
+import type * as z from 'zod';
 import { asObject } from '../../../lib/json.ts';
 import type { Endpoint } from '../../../protocols/api/endpoint.ts';
 import { NEXT_CURSOR, type Page } from '../../../protocols/api/page.ts';
 import { JITLESS } from '../../../protocols/compiled-parser.ts';
 import { errorMessage, MeshError } from '../../../protocols/errors.ts';
+import { describeZodError } from '../../../protocols/zod-error.ts';
 import { invalidResponseError } from './error-response.ts';
 import type { Transport } from './transport.ts';
 
@@ -121,7 +122,7 @@ export class Connection {
       throw this.#transport.toParseError(errorMessage(error));
     }
     const parsed = schema.safeParse(value, JITLESS);
-    if (!parsed.success) throw invalidResponseError(z.prettifyError(parsed.error));
+    if (!parsed.success) throw invalidResponseError(describeZodError(parsed.error));
     return parsed.data;
   }
 

@@ -1,23 +1,12 @@
-/**
- * Yields the data of each server-sent event (https://html.spec.whatwg.org/multipage/server-sent-events.html). Names,
- * ids and comments are not used.
- */
+import { createParser } from 'eventsource-parser';
+
+/** Yields the data of each server-sent event. Names, ids and comments are not used. */
 export async function* parseEventStream(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
   const decoder = new TextDecoder();
-  let pending = '';
-  let data: string[] = [];
+  const pending: string[] = [];
+  const parser = createParser({ onEvent: ({ data }) => pending.push(data) });
   for await (const chunk of chunks) {
-    pending += decoder.decode(chunk, { stream: true });
-    // A trailing carriage return may be half of a CRLF, so it stays buffered until the next chunk.
-    const lines = pending.split(/\r\n|\n|\r(?!$)/);
-    pending = lines.pop() ?? '';
-    for (const line of lines) {
-      if (line === '') {
-        if (data.length > 0) yield data.join('\n');
-        data = [];
-      } else if (line.startsWith('data:')) {
-        data.push(line.slice('data:'.length).replace(/^ /, ''));
-      }
-    }
+    parser.feed(decoder.decode(chunk, { stream: true }));
+    yield* pending.splice(0);
   }
 }

@@ -14,3 +14,8 @@ export function renderFacts(
   });
   return lines.map((line) => `${line}\n`).join('');
 }
+
+/** Returns one row, or none if there is no value. */
+export function optionalRow(label: string, value: string | undefined): [string, string][] {
+  return value === undefined ? [] : [[label, value]];
+}

@@ -1,3 +1,5 @@
+import stringWidth from 'string-width';
+import { sumBy } from '../../../lib/sum.ts';
 import type { Paint } from './paint.ts';
 import type { Display } from './rendering.ts';
 import { sanitize } from './sanitize.ts';
@@ -65,8 +67,8 @@ type Cell = readonly [
 
 function renderLine(cells: readonly Cell[]): string {
   const padded = cells.map(([column, text, width, style], i) => {
-    const short = truncate(text, width);
-    const space = ' '.repeat(width - lengthOf(short));
+    const short = truncateToWidth(text, width);
+    const space = ' '.repeat(width - stringWidth(short));
     const painted = style === undefined ? short : style(short);
     if (column.right) return space + painted;
     return i === cells.length - 1 ? painted : painted + space;
@@ -79,10 +81,12 @@ function fitWidths<Row>(
   cells: readonly (readonly string[])[],
   width?: number,
 ): number[] {
-  const widths = columns.map(({ head }, i) => Math.max(lengthOf(head), ...cells.map((row) => lengthOf(row[i] ?? ''))));
+  const widths = columns.map(({ head }, i) =>
+    Math.max(stringWidth(head), ...cells.map((row) => stringWidth(row[i] ?? ''))),
+  );
   if (width === undefined) return widths;
   for (;;) {
-    const over = widths.reduce((sum, each) => sum + each, GAP.length * (widths.length - 1)) - width;
+    const over = sumBy(widths, (each) => each + GAP.length) - GAP.length - width;
     if (over <= 0) return widths;
     const widest = columns.reduce(
       (best, column, i) => (column.flexible && (widths[i] ?? 0) > (widths[best] ?? MIN_COLUMN_WIDTH) ? i : best),
@@ -93,10 +97,13 @@ function fitWidths<Row>(
   }
 }
 
-function truncate(text: string, width: number): string {
-  return lengthOf(text) <= width ? text : `${[...text].slice(0, Math.max(0, width - 1)).join('')}…`;
-}
-
-function lengthOf(text: string): number {
-  return [...text].length;
+/** Truncates by terminal columns, of which a character may take none, one or two. */
+function truncateToWidth(text: string, width: number): string {
+  if (stringWidth(text) <= width) return text;
+  let kept = '';
+  for (const { segment } of new Intl.Segmenter().segment(text)) {
+    if (stringWidth(kept + segment) >= width) break;
+    kept += segment;
+  }
+  return `${kept}…`;
 }

@@ -1,16 +1,22 @@
-/** Breaks a text at spaces into lines of at most `width` characters; a longer word gets its own line. */
-export function wrap(text: string, width: number): string[] {
-  const lines: string[] = [];
-  for (const word of text.split(' ').filter(Boolean)) {
-    const last = lines.at(-1);
-    if (last !== undefined && last.length + 1 + word.length <= width) lines[lines.length - 1] = `${last} ${word}`;
-    else lines.push(word);
-  }
-  return lines;
+import stringWidth from 'string-width';
+import wrapAnsi from 'wrap-ansi';
+import type { Display } from './rendering.ts';
+
+/** Used if the output is not a terminal. */
+const DEFAULT_WIDTH = 100;
+const MIN_WIDTH = 40;
+
+/** Returns the width available to prose that is indented by `indent` columns. */
+export function textWidth({ width = DEFAULT_WIDTH }: Display, indent = 2): number {
+  return Math.max(MIN_WIDTH, width - indent);
 }
 
-/** Wraps a text after a mark, with a hanging indent of the mark's length. */
-export function wrapHanging(mark: string, markLength: number, text: string, width: number): string[] {
-  const lines = wrap(text, Math.max(30, width - markLength));
-  return lines.map((line, i) => (i === 0 ? mark : ' '.repeat(markLength)) + line);
+/** Breaks a text at spaces into lines of at most `width` columns; a longer word gets its own line. */
+export function wrap(text: string, width: number): string[] {
+  return wrapAnsi(text.replaceAll(/ {2,}/g, ' '), width).split('\n').filter(Boolean);
+}
+
+/** Wraps a text after a mark, which may be coloured, with a hanging indent. */
+export function wrapHanging(mark: string, text: string, width: number, indent = stringWidth(mark)): string[] {
+  return wrap(text, Math.max(30, width - indent)).map((line, i) => (i === 0 ? mark : ' '.repeat(indent)) + line);
 }

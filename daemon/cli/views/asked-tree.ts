@@ -21,7 +21,7 @@ function listChildLines(child: ChildLine, { paint, wide }: Display, width: numbe
   const margin = '  '.repeat(depth - 1);
   const quote = (mark: string, text: string) => {
     const shown = wide ? text : truncate(text, MAX_TEXT_CHARS);
-    return wrapHanging(`${margin}  ${mark} `, margin.length + 4, sanitize(shown), width);
+    return wrapHanging(`${margin}  ${mark} `, sanitize(shown), width);
   };
   const cost = child.tokens === 0 ? '' : `, ${formatCost(child)}`;
   return [

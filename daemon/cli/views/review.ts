@@ -116,7 +116,7 @@ function formatGaps(generals: readonly GeneralReview[], display: Display): strin
   return [...groups.values()].flatMap((group) => {
     const [{ state, problem = '', fix = '', unread } = {}] = group;
     const field = (name: string, text: string) =>
-      text === '' ? [] : wrapHanging(`  ${name}: `, name.length + 4, sanitize(text), widthOf(display));
+      text === '' ? [] : wrapHanging(`  ${name}: `, sanitize(text), widthOf(display));
     return [
       display.paint.yellow(`${state === 'partial' ? 'Partly' : 'Not'} reviewed by ${sanitize(listTitles(group))}`),
       ...field('why', problem),

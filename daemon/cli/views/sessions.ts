@@ -1,6 +1,6 @@
 import { plural } from '../../../lib/plural.ts';
 import type { SessionLine, SessionOrderResult, SessionView } from '../../../protocols/api/people.ts';
-import { renderFacts } from '../output/facts.ts';
+import { optionalRow, renderFacts } from '../output/facts.ts';
 import { formatAge, formatTimestamp, shortPeer } from '../output/humanize.ts';
 import type { Paint } from '../output/paint.ts';
 import type { Rendering } from '../output/rendering.ts';
@@ -63,10 +63,6 @@ const ORDER_EFFECTS: Readonly<Record<SessionOrderResult['order'], string>> = {
   cancel: 'cancelled permanently',
   steer: 'will read the message in its next turn',
 };
-
-function optionalRow(name: string, value: string | undefined): [string, string][] {
-  return value === undefined ? [] : [[name, value]];
-}
 
 function formatName({ eventId, slot }: SessionLine): string {
   return `${eventId} ${slot}`;

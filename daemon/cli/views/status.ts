@@ -1,6 +1,7 @@
 import { plural } from '../../../lib/plural.ts';
 import type { Concern, StatusView } from '../../../protocols/api/operator.ts';
 import { formatBuild } from '../../../protocols/build.ts';
+import { formatPercent } from '../../../protocols/display/percent.ts';
 import type { GeneralLoad } from '../../../protocols/presence.ts';
 import { renderFacts } from '../output/facts.ts';
 import { formatElapsed, formatShortDuration } from '../output/humanize.ts';
@@ -68,7 +69,7 @@ const GENERAL_COLUMNS: readonly Column<GeneralLoad>[] = [
   {
     head: 'FAILURES',
     right: true,
-    cell: ({ failureRate }) => `${Math.round(failureRate * 100)}%`,
+    cell: ({ failureRate }) => formatPercent(failureRate),
     paint: ({ failureRate }, paint) => (failureRate > 0 ? paint.yellow : (text) => text),
   },
 ];

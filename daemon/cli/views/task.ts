@@ -1,6 +1,7 @@
 import { plural } from '../../../lib/plural.ts';
 import type { EffectView, TaskView } from '../../../protocols/api/operator.ts';
 import type { RunLine } from '../../../protocols/api/run.ts';
+import { describeEffect } from '../../../protocols/display/effect-text.ts';
 import { formatCause, formatUnreadFiles, toDisplayState } from '../../../protocols/work/incomplete.ts';
 import type { Answer, Finding, LentBy, Result } from '../../../protocols/work/result.ts';
 import { formatElapsed, formatShortDuration, formatTimestamp, shortPeer } from '../output/humanize.ts';
@@ -8,12 +9,9 @@ import { indent, narrowDisplay } from '../output/indent.ts';
 import type { Paint } from '../output/paint.ts';
 import type { Display } from '../output/rendering.ts';
 import { sanitize } from '../output/sanitize.ts';
-import { wrap, wrapHanging } from '../output/wrap.ts';
+import { textWidth, wrap, wrapHanging } from '../output/wrap.ts';
 import { listTreeLines } from './asked-tree.ts';
 import { nodeName, renderCandidateTable } from './candidates.ts';
-
-/** Wrap width for generals' texts if the output is not a terminal. */
-const DEFAULT_WIDTH = 100;
 
 type Names = Readonly<Record<string, string>>;
 
@@ -36,9 +34,7 @@ export function renderTask(task: TaskView, names: Names, display: Display): stri
     ...approvalLines(task, display.paint),
     ...outlookLines(task, display),
     ...(task.result === undefined ? [] : resultLines(task.result, display)),
-    ...(task.tree === undefined
-      ? []
-      : listTreeLines(task.tree, display, Math.max(40, (display.width ?? DEFAULT_WIDTH) - 2))),
+    ...(task.tree === undefined ? [] : listTreeLines(task.tree, display, textWidth(display))),
   ];
   const body = [
     renderCandidateTable(task.candidates, names, narrowDisplay(display)),
@@ -78,31 +74,32 @@ function approvalLines({ awaits }: TaskView, { yellow }: Paint): string[] {
 }
 
 /** When the task resumes, and what a person can do until then. */
-function outlookLines(
-  { putOffUntil = 0, waitsFor, fix }: TaskView,
-  { now, paint, width = DEFAULT_WIDTH }: Display,
-): string[] {
+function outlookLines({ putOffUntil = 0, waitsFor, fix }: TaskView, display: Display): string[] {
+  const { now, paint } = display;
   const until = `until ${formatTimestamp(putOffUntil)}; run \`mindmesh dlq retry\` to resume it now`;
   const postponed = putOffUntil > now ? [`${paint.yellow('postponed')} ${until}`] : [];
   const cause = waitsFor?.service === undefined ? 'for its general to recover' : `for ${waitsFor.service}`;
   const waits =
     waitsFor && `${paint.yellow('waiting')} ${sanitize(cause)}, next retry at ${formatTimestamp(waitsFor.until)}`;
   const lines = waits === undefined ? postponed : [...postponed, waits];
-  return fix === undefined ? lines : [...lines, ...wrapHanging('fix: ', 5, sanitize(fix), Math.max(40, width - 2))];
+  return fix === undefined ? lines : [...lines, ...wrapHanging('fix: ', sanitize(fix), textWidth(display))];
 }
 
-/** Renders an effect: `comment on acme/app#7: https://… by prod-1, 1 duplicate removed`. */
-export function effectLine({ kind, target, intended, ref, doneBy, removed }: EffectView, names: Names): string {
-  const head = `${sanitize(kind)} on ${sanitize(formatTarget(target))}`;
+/** Kinds whose id means something to a reader: a commit, label names, an issue number. */
+const KINDS_WITH_READABLE_ID = ['branch', 'merge', 'label', 'sub-issue'];
+
+/** Renders an effect: `commented on acme/app#7: https://… (by prod-1, 1 duplicate removed)`. */
+export function effectLine(effect: EffectView, names: Names): string {
+  const { kind, intended, ref, doneBy, removed } = effect;
+  const action = sanitize(describeEffect(effect));
   const last = intended.at(-1);
-  if (ref === undefined) return `${head}: planned${last ? ` by ${nodeName(last.by, names)}` : ''}, not confirmed yet`;
-  const by = doneBy === undefined ? '' : ` by ${nodeName(doneBy, names)}`;
-  return `${head}: ${sanitize(ref.url ?? ref.id)}${by}${removed === 0 ? '' : `, ${plural(removed, 'duplicate')} removed`}`;
-}
-
-function formatTarget(target: EffectView['target']): string {
-  const { repository, number } = target;
-  return repository !== undefined && number !== undefined ? `${repository}#${number}` : Object.values(target).join(' ');
+  if (ref === undefined) return `${action}: planned${last ? ` by ${nodeName(last.by, names)}` : ''}, not confirmed yet`;
+  const link = ref.url ?? (KINDS_WITH_READABLE_ID.includes(kind) ? ref.id : '');
+  const notes = [
+    ...(doneBy === undefined ? [] : [`by ${nodeName(doneBy, names)}`]),
+    ...(removed === 0 ? [] : [`${plural(removed, 'duplicate')} removed`]),
+  ].join(', ');
+  return `${action}${link && `: ${sanitize(link)}`}${notes && ` (${notes})`}`;
 }
 
 /** Offers matter until a node accepts the task; later only `-o wide` shows them. */
@@ -117,7 +114,7 @@ function offerLines({ offers, acceptedBy }: TaskView, names: Names, { wide, now 
 function resultLines(result: Result, display: Display): string[] {
   const { answer, lentBy } = result;
   const usage = lentBy?.usage ?? result.usage;
-  const width = Math.max(40, (display.width ?? DEFAULT_WIDTH) - 2);
+  const width = textWidth(display);
   const model = `model ${result.model ?? ''}`.trim();
   const agent = result.agent && `the coding agent ${result.agent}${result.model === undefined ? '' : `, ${model},`}`;
   const engine = agent ?? (result.engine === 'model' ? model : result.engine);
@@ -133,7 +130,7 @@ function resultLines(result: Result, display: Display): string[] {
     ...(lentBy === undefined ? [] : lentLines(lentBy, width)),
     ...incompleteLines(result, width),
     ...[...(result.notes ?? []), ...(result.caveats ?? [])].flatMap((note) =>
-      wrapHanging(`${display.paint.yellow('note')} `, 5, sanitize(note), width),
+      wrapHanging(`${display.paint.yellow('note')} `, sanitize(note), width),
     ),
     ...answerLines(answer, display, width),
   ];
@@ -144,7 +141,7 @@ export function answerLines(answer: Answer, display: Display, width: number): st
     ...wrap(sanitize(answer.summary), width),
     ...answer.findings.flatMap((finding) => findingLines(finding, display.paint, width)),
     ...(answer.omitted === undefined ? [] : [`${plural(answer.omitted, 'less severe finding')} omitted`]),
-    ...answer.recommendations.flatMap((text) => wrapHanging('→ ', 2, sanitize(text), width)),
+    ...answer.recommendations.flatMap((text) => wrapHanging('→ ', sanitize(text), width)),
     ...(display.wide
       ? [`confidence ${Math.round(answer.confidence * 100)}%, ${plural(answer.findings.length, 'finding')}`]
       : []),
@@ -154,7 +151,7 @@ export function answerLines(answer: Answer, display: Display, width: number): st
 /** Describes what is missing from a result and why, and which files were skipped. */
 function incompleteLines({ incomplete, skipped, review }: Result, width: number): string[] {
   const skippedLines = skipped === undefined ? [] : [`skipped as generated, vendored or binary: ${skipped.join(', ')}`];
-  if (incomplete === undefined) return skippedLines.flatMap((line) => wrapHanging('', 2, sanitize(line), width));
+  if (incomplete === undefined) return skippedLines.flatMap((line) => wrapHanging('', sanitize(line), width, 2));
   const { state, problem, retryAt } = incomplete;
   const unread = formatUnreadFiles(incomplete);
   const givenUp =
@@ -168,7 +165,7 @@ function incompleteLines({ incomplete, skipped, review }: Result, width: number)
       ? givenUp
       : [`will be retried by ${formatTimestamp(retryAt)}, unless a newer commit replaces it`]),
     ...skippedLines,
-  ].flatMap((line) => wrapHanging('', 2, sanitize(line), width));
+  ].flatMap((line) => wrapHanging('', sanitize(line), width, 2));
 }
 
 /** Shows how the event reached another org, and how its operators can find it. The cost in the line above is theirs. */
@@ -184,7 +181,7 @@ function findingLines({ severity, title, detail, where, line }: Finding, paint: 
     severity === 'critical' || severity === 'high' ? paint.red : severity === 'medium' ? paint.yellow : paint.dim;
   const mark = severity.padEnd('critical '.length);
   const location = where === undefined ? '' : ` [${sanitize(where)}${line === undefined ? '' : `:${line}`}]`;
-  return wrapHanging(colour(mark), mark.length, `${sanitize(title)}${location}: ${sanitize(detail)}`, width);
+  return wrapHanging(colour(mark), `${sanitize(title)}${location}: ${sanitize(detail)}`, width);
 }
 
 export function paintState(state: string, paint: Paint): (text: string) => string {

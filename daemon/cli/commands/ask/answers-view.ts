@@ -3,11 +3,9 @@ import type { AnswerLine, AnswersView } from '../../../../protocols/api/answers.
 import { indent } from '../../output/indent.ts';
 import type { Display, Rendering } from '../../output/rendering.ts';
 import { sanitize } from '../../output/sanitize.ts';
-import { wrap } from '../../output/wrap.ts';
+import { textWidth, wrap } from '../../output/wrap.ts';
 import { formatCost } from '../../views/asked-tree.ts';
 import { answerLines } from '../../views/task.ts';
-
-const DEFAULT_WIDTH = 100;
 
 export const answersRendering: Rendering<AnswersView> = {
   names: ({ eventId }) => [eventId],
@@ -17,7 +15,7 @@ export const answersRendering: Rendering<AnswersView> = {
 
 function renderAnswer({ from, state, answer, problem, children = [] }: AnswerLine, display: Display): string {
   const { paint } = display;
-  const width = Math.max(40, (display.width ?? DEFAULT_WIDTH) - 2);
+  const width = textWidth(display);
   const others = children.map((child) => `${child.asked}${child.state === 'done' ? '' : ` (${child.state})`}`);
   const lines = [
     ...(answer === undefined ? [] : answerLines(answer, display, width)),

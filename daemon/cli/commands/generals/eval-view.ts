@@ -1,5 +1,6 @@
 import { sumBy } from '../../../../lib/sum.ts';
 import type { EvalView } from '../../../../protocols/api/eval.ts';
+import { formatPercent } from '../../../../protocols/display/percent.ts';
 import type { Rendering } from '../../output/rendering.ts';
 import { sanitize } from '../../output/sanitize.ts';
 import { type Column, renderTable } from '../../output/table.ts';
@@ -12,7 +13,7 @@ const COLUMNS: readonly Column<EvalView>[] = [
     cell: ({ passed, cases }) => `${passed} of ${cases.length}`,
     paint: ({ ok }, paint) => (ok ? paint.green : paint.red),
   },
-  { head: 'THRESHOLD', right: true, cell: ({ passMark }) => `${Math.round(passMark * 100)} %` },
+  { head: 'THRESHOLD', right: true, cell: ({ passMark }) => formatPercent(passMark) },
   { head: 'BY', cell: ({ cases }) => [...new Set(cases.map(({ engine }) => engine))].join(', ') },
   { head: 'TOKENS', wide: true, right: true, cell: ({ cases }) => String(sumTokens(cases)) },
   { head: 'COST', wide: true, right: true, cell: ({ cases }) => `$${sumCost(cases).toFixed(4)}` },

@@ -1,4 +1,5 @@
 import type { OutcomeLine, OutcomesView } from '../../../../protocols/api/outcomes.ts';
+import { formatPercent } from '../../../../protocols/display/percent.ts';
 import type { RemarkOutcome } from '../../../../protocols/records/outcome-records.ts';
 import type { Display, Rendering } from '../../output/rendering.ts';
 import { type Column, renderTable } from '../../output/table.ts';
@@ -6,7 +7,7 @@ import { type Column, renderTable } from '../../output/table.ts';
 const FIGURE_COLUMNS: readonly Column<OutcomeLine>[] = [
   buildCountColumn('POSTED', 'posted'),
   buildCountColumn('FIXED', 'fixed'),
-  { head: 'SHARE', right: true, cell: ({ fixedShare }) => formatShare(fixedShare) },
+  { head: 'SHARE', right: true, cell: ({ fixedShare }) => (fixedShare === undefined ? '' : formatPercent(fixedShare)) },
   buildCountColumn('RESOLVED', 'resolved'),
   buildCountColumn('OBJECTED', 'objected'),
   buildCountColumn('WITHDRAWN', 'withdrawn'),
@@ -17,7 +18,7 @@ const FIGURE_COLUMNS: readonly Column<OutcomeLine>[] = [
 
 export const outcomesRendering: Rendering<OutcomesView> = {
   names: ({ lines }) => lines.flatMap(({ name }) => (name === '' ? [] : [name])),
-  table: (view, display) => renderOutcomesTable(view, display),
+  table: renderOutcomesTable,
 };
 
 function renderOutcomesTable({ by, since, lines, total }: OutcomesView, display: Display): string {
@@ -31,8 +32,4 @@ function renderOutcomesTable({ by, since, lines, total }: OutcomesView, display:
 
 function buildCountColumn(head: string, outcome: RemarkOutcome): Column<OutcomeLine> {
   return { head, right: true, cell: (line) => String(line[outcome]) };
-}
-
-function formatShare(share: number | undefined): string {
-  return share === undefined ? '-' : `${Math.round(100 * share)}%`;
 }

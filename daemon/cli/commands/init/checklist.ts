@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import stringWidth from 'string-width';
 import { sumBy } from '../../../../lib/sum.ts';
 import { MeshError } from '../../../../protocols/errors.ts';
 import { type Paint, selectPaint } from '../../output/paint.ts';
@@ -100,7 +101,7 @@ export class Checklist {
   #erase(text: string): void {
     const { columns } = this.#stdout;
     if (!this.#canErase || !columns || text === '') return;
-    const rows = sumBy(text.split('\n'), (line) => Math.ceil(line.length / columns));
+    const rows = sumBy(text.split('\n'), (line) => Math.ceil(stringWidth(line) / columns));
     this.#stdout.write(`\r\u001b[${rows}A\u001b[J`);
   }
 }

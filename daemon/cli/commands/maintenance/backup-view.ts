@@ -94,6 +94,7 @@ function describeKey({ key, encrypted }: BackupView): string {
 
 function leftOutRows({ files, leftOut = [] }: BackupSummary): Row[] {
   const always: Row = ['omitted', 'the configuration and its secrets, orgs.yaml, pending invites'];
+  // compat: b05bbc6 backs up only the store and the node key.
   if (files === undefined) {
     return [
       ['omitted', 'root key, issuing key, credential, revocations, tokens: an older version created the backup'],

@@ -109,7 +109,7 @@ async function upgradeFile(
   const path = join(folder, file);
   const saved = await readTextIfExists(path);
   const own = saved && normalizeText(saved);
-  const { change, text } = await decideChange(own, { before, now });
+  const { change, text } = decideChange(own, { before, now });
   if (text === undefined) await rm(path, { force: true });
   else if (text !== own) await writeFileAtomic(path, withNewlinesOf(saved ?? '', text));
   const base = join(folder, BASE_DIR, file);
@@ -119,15 +119,15 @@ async function upgradeFile(
 }
 
 /** Returns the change and the new content of a file; undefined content means that the file is absent afterwards. */
-async function decideChange(
+function decideChange(
   own: string | undefined,
   { before, now }: TemplateVersions,
-): Promise<{ readonly change: FileChange; readonly text: string | undefined }> {
+): { readonly change: FileChange; readonly text: string | undefined } {
   if (now === undefined) return own === before ? { change: 'removed', text: undefined } : { change: 'left', text: own };
   if (own === undefined) return before === undefined ? { change: 'added', text: now } : { change: 'left', text: own };
   if (own === before || own === now) return { change: 'updated', text: now };
-  const { text, conflicts } = await mergeTexts({ own, before: before ?? '', now });
-  return { change: conflicts > 0 ? 'conflict' : 'merged', text };
+  const { text, isConflict } = mergeTexts({ own, before: before ?? '', now });
+  return { change: isConflict ? 'conflict' : 'merged', text };
 }
 
 async function readBaseFiles(folder: string): Promise<TemplateFiles> {

@@ -31,7 +31,7 @@ export const LayoutSchema = z.object({
 });
 export type Layout = z.output<typeof LayoutSchema>;
 
-/** The layout of deploy/, and of folders that record none. */
+/** The layout of deploy/. compat: b05bbc6 records no layout in its folders, which have this one. */
 export const SHIPPED_LAYOUT: Layout = { profile: 'full', namespaces: SHIPPED_NAMESPACES, volumes: false };
 
 export const DEFAULT_LAYOUT: Layout = { profile: 'small', namespaces: deriveNamespaces('mindmesh'), volumes: true };

@@ -1,7 +1,7 @@
 import { plural } from '../../../../lib/plural.ts';
 import type { PartnerLine, PartnersView } from '../../../../protocols/api/partners.ts';
 import { formatRemainder } from '../../../../protocols/display/quota-text.ts';
-import { renderFacts } from '../../output/facts.ts';
+import { optionalRow, renderFacts } from '../../output/facts.ts';
 import { formatTimestamp } from '../../output/humanize.ts';
 import type { Display, Rendering } from '../../output/rendering.ts';
 import { sanitize } from '../../output/sanitize.ts';
@@ -21,8 +21,8 @@ export const partnersRendering: Rendering<PartnersView> = {
 function renderPartner({ name, connected, problem, fix, lent, borrowed }: PartnerLine, display: Display): string {
   const { paint } = display;
   const rows: Row[] = [
-    ...(problem === undefined ? [] : [['why', problem] as const]),
-    ...(fix === undefined ? [] : [['fix', fix] as const]),
+    ...optionalRow('why', problem),
+    ...optionalRow('fix', fix),
     ...listDirection('lent', lent),
     ...listDirection('borrowed', borrowed),
   ];

@@ -3,6 +3,7 @@ import * as z from 'zod';
 import { omitUndefined } from '../../../../lib/omit-undefined.ts';
 import { type RunTask, RunTaskSchema } from '../../../../protocols/work/run.ts';
 import { type Args, getList, getString, isOn, usageError } from '../../args.ts';
+import { pickArgs } from '../requests.ts';
 import type { GitCheckout } from './git-checkout.ts';
 
 /** Builds the request of `task docs`: options that are not given are taken from the checkout. */
@@ -23,7 +24,7 @@ export function buildDocsTask(args: Args, checkout: GitCheckout | undefined): Ru
     ),
     githubUser: resolveGitHubUser(args, repositoryUrl, checkout),
     ...(tag !== undefined && { tag }),
-    ...pickModel(args),
+    ...pickArgs(args, 'model'),
   };
   return parseRunTask('docs', spec);
 }
@@ -50,7 +51,7 @@ export function buildCodeTask(args: Args, checkout: GitCheckout | undefined): Ru
     docsRepositoryUrl,
     githubUser: resolveGitHubUser(args, repositoryUrl, checkout),
     ...omitUndefined(texts),
-    ...pickModel(args),
+    ...pickArgs(args, 'model'),
     localTools: getList(args, 'local-tools').flatMap(splitCommas),
     remoteTools: getList(args, 'remote-tools').flatMap(splitCommas),
     ...(version !== undefined && { contextVersion: Number(version) }),
@@ -111,11 +112,6 @@ function requireValue(value: string | undefined, flag: string, why: string): str
  */
 function resolveGitHubUser(args: Args, url: string | undefined, checkout: GitCheckout | undefined): string | undefined {
   return getString(args, 'github-user') ?? checkout?.user ?? /[:/]([^:/]+)\/[^/]+\/?$/.exec(url ?? '')?.[1];
-}
-
-function pickModel(args: Args) {
-  const model = getString(args, 'model');
-  return model === undefined ? {} : { model };
 }
 
 function splitCommas(list: string): string[] {

@@ -1,4 +1,5 @@
 import { EVENT_STATES } from '../../../../protocols/api/event-state.ts';
+import { TASK_LINE_STATES } from '../../../../protocols/display/task-states.ts';
 import { KINDS, SEVERITIES, TRUST_LEVELS } from '../../../../protocols/events/event-constants.ts';
 import { getString, isOn } from '../../args.ts';
 import type { CommandTable } from '../../command.ts';
@@ -45,20 +46,6 @@ const SEARCH_OPTIONS = [
   { name: 'since', type: 'text', value: 'TIME', help: 'search by maximum age, e.g. 2h or 7d' },
   { name: 'all', type: 'switch', help: 'also search housekeeping events and events caused by the mesh itself' },
 ] as const;
-
-/** Same as in `roles/operator/work/task-lines.ts`, and the two of reviews. */
-const TASK_STATES = [
-  'waiting',
-  'offered',
-  'accepted',
-  'running',
-  'failed',
-  'done',
-  'superseded',
-  'dead',
-  'pending',
-  'given-up',
-];
 
 const EVENT = { name: 'event', help: 'event id, or a unique prefix or suffix', required: true } as const;
 
@@ -210,7 +197,7 @@ export const WORK_COMMANDS: CommandTable = [
     options: [
       LIMIT,
       CURSOR,
-      { name: 'state', type: 'text', choices: TASK_STATES, value: 'STATE', help: 'filter by task state' },
+      { name: 'state', type: 'text', choices: TASK_LINE_STATES, value: 'STATE', help: 'filter by task state' },
       GENERAL,
       ...WATCHABLE_QUERY_OPTIONS,
     ],

@@ -5,7 +5,7 @@ import { describeLearning } from '../../../../../protocols/display/learning-text
 import { generalOfSlot } from '../../../../../protocols/ids.ts';
 import { combineIncompleteStates, toDisplayState } from '../../../../../protocols/work/incomplete.ts';
 import type { Judgement, Verdict } from '../../../../../protocols/work/verdicts.ts';
-import { renderFacts } from '../../../output/facts.ts';
+import { optionalRow, renderFacts } from '../../../output/facts.ts';
 import { formatElapsed, formatShortDuration, formatTimestamp, shortPeer } from '../../../output/humanize.ts';
 import { indent } from '../../../output/indent.ts';
 import type { Display, Rendering } from '../../../output/rendering.ts';
@@ -121,10 +121,6 @@ function formatTruncation({ truncated, eventId }: ExplainView): string | undefin
   // Only the bodies of webhooks are kept.
   const fullBodyHint = eventId.startsWith('api:') ? '' : `; full body: mindmesh events body ${eventId}`;
   return truncated && `${truncated.join(', ')}${fullBodyHint}`;
-}
-
-function optionalRow(label: string, value: string | undefined): [string, string][] {
-  return value === undefined ? [] : [[label, value]];
 }
 
 function renderOutcome({ settled, tasks, waiting, receivedAt, names = {} }: ExplainView, { paint }: Display): string {

@@ -5,15 +5,13 @@ import { renderFacts } from '../../../output/facts.ts';
 import { formatElapsed, formatTimestamp } from '../../../output/humanize.ts';
 import type { Display, Rendering } from '../../../output/rendering.ts';
 import { sanitize } from '../../../output/sanitize.ts';
-import { wrap } from '../../../output/wrap.ts';
+import { textWidth, wrap } from '../../../output/wrap.ts';
 import { listTreeLines } from '../../../views/asked-tree.ts';
 import { formatCode, formatDetail, formatLocation } from '../../../views/review.ts';
 import { listReviewFacts } from '../../../views/review-state.ts';
 import { effectLine, paintState } from '../../../views/task.ts';
 import { explainRendering } from './event-view.ts';
 import type { ExplainViewWithText } from './explain-text.ts';
-
-const DEFAULT_WIDTH = 100;
 
 /** Renders what `explain` has found: an event, or a subject. */
 export const eventOrSubjectRendering: Rendering<ExplainViewWithText | SubjectView> = {
@@ -40,13 +38,14 @@ function renderSubject(view: SubjectView, display: Display): string {
   return [head, ...blocks.filter((lines) => lines.length > 0).map((lines) => `${lines.join('\n')}\n`)].join('\n');
 }
 
-function formatFinding(finding: SubjectFinding, { paint, width = DEFAULT_WIDTH }: Display): string[] {
+function formatFinding(finding: SubjectFinding, display: Display): string[] {
+  const { paint } = display;
   const { severity, state, title, detail, generals, codeProblem } = finding;
   const head = `${severity}  ${sanitize(title)} (${state})`;
   if (!isUnfixed(finding)) return [paint.dim(head)];
   const origin = sanitize([formatLocation(finding), generals.join(', ')].filter(Boolean).join(' · '));
   const code = codeProblem ? [paint.dim(`code unavailable: ${sanitize(codeProblem)}`)] : formatCode(finding, paint);
-  return [paint.bold(head), ...indentLines([origin, ...code, ...formatDetail(detail, Math.max(40, width - 2))])];
+  return [paint.bold(head), ...indentLines([origin, ...code, ...formatDetail(detail, textWidth(display))])];
 }
 
 function formatEntry(
@@ -61,7 +60,7 @@ function formatEntry(
 
 function formatTask(task: TimelineTask, display: Display): string[] {
   const { general, state, node, startedAt, endedAt, problem, summary, tree } = task;
-  const width = Math.max(40, (display.width ?? DEFAULT_WIDTH) - 4);
+  const width = textWidth(display, 4);
   const took =
     startedAt === undefined || endedAt === undefined ? '' : ` in ${formatElapsed(Math.max(0, endedAt - startedAt))}`;
   const head = `${sanitize(general)} ${paintState(state, display.paint)(sanitize(state))}${node ? ` on ${sanitize(node)}` : ''}${took}`;

@@ -1,0 +1,25 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { COLOURS, PLAIN } from '../../../../daemon/cli/output/paint.ts';
+import { type Column, renderTable } from '../../../../daemon/cli/output/table.ts';
+import { wrap, wrapHanging } from '../../../../daemon/cli/output/wrap.ts';
+
+const COLUMNS: readonly Column<string>[] = [
+  { head: 'TITLE', flexible: true, cell: (title) => title },
+  { head: 'N', cell: () => '1' },
+];
+
+test('cli / text width / wide characters take two columns of a table, and are truncated whole', () => {
+  const table = renderTable(['日本', '日本語のタイトル'], COLUMNS, { paint: PLAIN, width: 11, wide: false, now: 0 });
+  assert.equal(table, 'TITLE     N\n日本      1\n日本語…   1\n');
+});
+
+test('cli / text width / wrapping counts columns, and keeps a long word whole', () => {
+  assert.deepEqual(wrap(' 日本語 ab  c https://example.com d ', 8), ['日本語', 'ab c', 'https://example.com', 'd']);
+  assert.deepEqual(wrap('', 8), []);
+});
+
+test('cli / text width / the colour of a mark does not count towards the indent', () => {
+  const [mark, word] = [COLOURS.red('high '), 'x'.repeat(30)];
+  assert.deepEqual(wrapHanging(mark, `${word} y`, 35), [`${mark}${word}`, '     y']);
+});
