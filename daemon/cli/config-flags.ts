@@ -25,5 +25,5 @@ export function toLoadOptions(args: Args, { env, cwd }: CliEnvironment): LoadOpt
   });
   const flags: FlagValues = Object.fromEntries(entries);
   const file = getString(args, 'config');
-  return { env, cwd, flags, ...(file !== undefined && { file }) };
+  return { env, cwd, flags, file };
 }

@@ -164,7 +164,7 @@ async function writeSecrets(options: DevMeshOptions, token: string, secret: stri
   const secretFile = join(options.dir, 'webhook-secret');
   await writeFile(tokenFile, token, { mode: 0o600 });
   await writeFile(secretFile, secret, { mode: 0o600 });
-  return { tokenFile, secretFile, ...(options.overrides && { overrides: options.overrides }) };
+  return { tokenFile, secretFile, overrides: options.overrides };
 }
 
 async function planNode(node: DevNode, options: DevMeshOptions): Promise<PlannedNode> {

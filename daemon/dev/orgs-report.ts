@@ -21,7 +21,7 @@ export async function buildOrgsReport(
     sockets: { ...report.sockets, ...globex.sockets },
     pids: { ...report.pids, ...globex.pids },
     policies: { acme: join(dir, 'acme', POLICY_FILE_NAME), globex: join(dir, 'globex', POLICY_FILE_NAME) },
-    ...(shown && { shown }),
+    shown,
   };
 }
 

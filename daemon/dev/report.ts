@@ -32,7 +32,7 @@ export async function buildDevReport(mesh: DevMesh, dir: string, sampleEventId?:
     generals: nodesWithRole('general').map(({ name }) => ({ name, url: mesh.url(name) })),
     sockets: mesh.sockets,
     pids: mesh.pids,
-    ...(sampleEventId !== undefined && { sampleEventId }),
+    sampleEventId,
   };
 }
 

@@ -86,7 +86,7 @@ export class ProcessJob {
         bounds: this.#bounds,
         outputEnd: this.#outputTail.text(),
       });
-      return { ...outcome, ...(left !== undefined && { left }) };
+      return { ...outcome, left };
     } catch (error) {
       return { state: 'failed', problem: { reason: 'unplaceable', message: errorMessage(error) } };
     }

@@ -90,7 +90,7 @@ async function verifyStore(store: Store, { query, policy, network }: AuditOption
   const orgs = [...(loaded?.policy ?? [])].map(([name, { keys, network: other }]) => ({
     name,
     keys,
-    ...(other !== undefined && { network: other }),
+    network: other,
   }));
   // A store holds the logs of one org.
   const [card] = await rangeRows(store.tables, 'cards', { limit: 1 });

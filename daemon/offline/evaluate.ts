@@ -56,7 +56,7 @@ export async function evaluateGenerals(options: EvaluationOptions): Promise<read
   const sets = loadEvalSets(names, folders, own);
   const views: EvalView[] = [];
   for (const { manifest, set } of sets) {
-    const answer = createAnswerer(manifest, { ...folders, ...(model && { model }), runtime, redact }, config, signal);
+    const answer = createAnswerer(manifest, { ...folders, model, runtime, redact }, config, signal);
     views.push(await evaluate({ manifest, set }, { events: readSharedEvents(), answer }));
     onProgress(views.length, sets.length);
   }

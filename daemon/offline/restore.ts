@@ -63,8 +63,8 @@ export async function restoreBackup(options: RestoreOptions): Promise<RestoreRep
     return {
       ...metadata,
       dataDir,
-      ...(key && paths && { keyFile: paths.keyFile }),
-      ...(listed && { files: restored }),
+      keyFile: key && paths?.keyFile,
+      files: listed && restored,
     };
   } catch (error) {
     await restorer?.undo();
@@ -101,7 +101,7 @@ async function extractBackup(dir: string, options: RestoreOptions): Promise<Back
     }
   };
   const restored = await populateStore(dir, pieces(), { header, file });
-  return { header: { ...header, ...restored }, files, ...(keys[0] && { key: keys[0] }) };
+  return { header: { ...header, ...restored }, files, key: keys[0] };
 }
 
 function parseBackupFile({ header, parts: [bytes] }: BackupFrame, file: string): BackupFile {

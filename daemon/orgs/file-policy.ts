@@ -96,7 +96,7 @@ export class FilePolicy implements OrgPolicy {
       addresses,
       keepDays,
       ...(accept.length === 0 && { acceptsNothing: true as const }),
-      ...(network !== undefined && { network }),
+      network,
     }));
   }
 

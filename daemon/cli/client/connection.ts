@@ -106,7 +106,7 @@ export class Connection {
       const outgoing = this.#transport.request(search === '' ? path : `${path}?${search}`, {
         method,
         headers: { ...(body !== undefined && { 'content-type': 'application/json' }) },
-        ...(signal && { signal }),
+        signal,
       });
       outgoing.once('response', resolve);
       outgoing.once('error', (error) => reject(this.toError(error)));

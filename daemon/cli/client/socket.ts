@@ -61,7 +61,7 @@ export async function findSocket(args: Args, environment: CliEnvironment): Promi
 async function loadConfiguredSocket({ env, cwd }: CliEnvironment, file: string | undefined): Promise<string> {
   // Imported lazily: loading it takes longer than the request to the daemon.
   const { loadSettings } = await import('../../config/load.ts');
-  return (await loadSettings({ env, cwd, ...(file !== undefined && { file }) })).settings.node.socket;
+  return (await loadSettings({ env, cwd, file })).settings.node.socket;
 }
 
 function findDevSocket(node: string, pointer: DevPointer | undefined): string {

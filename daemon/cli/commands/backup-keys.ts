@@ -29,7 +29,7 @@ export async function readDecryptionKeys(args: Args, terminal: Terminal): Promis
   const lines = (await readOptionFile(args, 'identity', terminal))?.map((line) => line.trim()) ?? [];
   const passphrase = await readPassphrase(args, terminal);
   const identities = lines.filter((line) => line !== '' && !line.startsWith('#'));
-  return { identities, ...(passphrase !== undefined && { passphrase }) };
+  return { identities, passphrase };
 }
 
 async function readPassphrase(args: Args, terminal: Terminal): Promise<string | undefined> {

@@ -3,6 +3,7 @@ import type { ListQuery } from '../../../protocols/api/operator-api.ts';
 import type { DeadLetterSelection } from '../../../protocols/api/work.ts';
 import { KINDS, SEVERITIES } from '../../../protocols/events/event-constants.ts';
 import { resolveGeneralName } from '../../../protocols/generals.ts';
+import { DAY_MS } from '../../../protocols/time.ts';
 import { type Args, getString, isOn, usageError } from '../args.ts';
 import type { Terminal } from '../terminal.ts';
 
@@ -34,7 +35,7 @@ export function parseDeadLetterSelection(args: Args): DeadLetterSelection {
 
 export function parseEventsQuery(args: Args): EventsQuery {
   const kind = KINDS.find((each) => each === getString(args, 'kind'));
-  return { ...(kind && { kind }), ...pickArgs(args, 'repository', 'subject', 'state') };
+  return { kind, ...pickArgs(args, 'repository', 'subject', 'state') };
 }
 
 export async function parseSearchQuery(args: Args): Promise<ListQuery<'events'>> {
@@ -42,7 +43,7 @@ export async function parseSearchQuery(args: Args): Promise<ListQuery<'events'>>
   return {
     ...parseEventsQuery(args),
     ...pickArgs(args, 'search', 'person'),
-    ...(severity && { severity }),
+    severity,
     ...(await parseSince(args)),
     ...(isOn(args, 'all') && { all: true }),
   };
@@ -63,4 +64,14 @@ export async function parseSince(args: Args): Promise<{ readonly since?: number 
   const ms = parseDuration(text);
   if (ms === undefined) throw usageError(`--since takes a duration like 2h or 7d, not ${text}`);
   return { since: Math.max(0, Date.now() - ms) };
+}
+
+/** `--since` as a UTC date. Takes a date, or a duration: `7d` is today and the six days before. */
+export async function parseSinceDay(args: Args): Promise<string | undefined> {
+  const text = getString(args, 'since');
+  if (text === undefined || (/^\d{4}-\d{2}-\d{2}$/.test(text) && !Number.isNaN(Date.parse(text)))) return text;
+  const { parseDuration } = await import('../../config/units.ts');
+  const ms = parseDuration(text);
+  if (ms === undefined) throw usageError(`--since takes a date like 2026-11-01 or a duration like 7d, not ${text}`);
+  return new Date(Math.max(0, Date.now() - Math.max(0, ms - DAY_MS))).toISOString().slice(0, 10);
 }

@@ -27,7 +27,7 @@ export const run: CommandHandler = async (args, terminal) => {
   warnAboutNetworkSettings(terminal);
   const { findPriceConcerns } = await import('../../../node/models/model-concerns.ts');
   const concerns = [...findPriceConcerns(config), ...findSettingsConcerns(settings), ...(policy?.concerns ?? [])];
-  const view = { valid: true, ...(file && { file }), name, org, cluster, roles };
+  const view = { valid: true, file, name, org, cluster, roles };
   await print({ ...view, ...(concerns.length > 0 && { concerns }) }, configValidationRendering, args, terminal);
   return EXIT.ok;
 };

@@ -25,7 +25,7 @@ export const run: CommandHandler = async (args, terminal) => {
   let cursor = file === undefined ? undefined : await readCursor(file);
   const client = await createClient(args, terminal);
   const query = { ...pickArgs(args, 'subject'), ...parseGeneralFilter(args), ...(await parseSince(args)) };
-  const fetchFeed = () => client.auditFeed({ ...query, ...(cursor && { cursor }) });
+  const fetchFeed = () => client.auditFeed({ ...query, cursor });
   let feed: AuditFeed | undefined = await fetchFeed();
   const ended = new AbortController();
   const signal = AbortSignal.any([terminal.interrupted(), ended.signal]);

@@ -27,12 +27,7 @@ export const run: CommandHandler = async (args, terminal) => {
   await loadGenerals({ own: dir });
   const written = Object.keys(files).map((file) => join(folder, file));
   const specialisation = findGeneralKind(name) === undefined ? deriveSpecialisation(name) : undefined;
-  await print(
-    { name, dir, files: written, ...(specialisation && { specialisation }) },
-    newGeneralRendering,
-    args,
-    terminal,
-  );
+  await print({ name, dir, files: written, specialisation }, newGeneralRendering, args, terminal);
   return EXIT.ok;
 };
 

@@ -23,7 +23,7 @@ export const versionRendering: Rendering<VersionView> = {
 
 export const run: CommandHandler = async (args, terminal) => {
   const commit = readCommit();
-  const view = { version: VERSION, ...(commit !== undefined && { commit }), node: process.version.replace(/^v/, '') };
+  const view = { version: VERSION, commit, node: process.version.replace(/^v/, '') };
   await print(view, versionRendering, args, terminal);
   return EXIT.ok;
 };

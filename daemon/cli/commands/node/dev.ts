@@ -26,7 +26,7 @@ export function parseDevOptions(args: Args): DevOptions {
     ports,
     json: isOn(args, 'json'),
     orgs: orgs === '2' ? 2 : 1,
-    ...(dataDir !== undefined && { dataDir }),
-    ...(config !== undefined && { config }),
+    dataDir,
+    config,
   };
 }

@@ -1,9 +1,8 @@
-import { getString } from '../../args.ts';
-import { parseDay } from '../generals/usage.ts';
+import { parseSinceDay } from '../requests.ts';
 import { createViewHandler } from '../view-handler.ts';
 import { partnersRendering } from './partners-view.ts';
 
-export const run = createViewHandler(async (client, args) => {
-  const since = getString(args, 'since');
-  return client.partners(since === undefined ? {} : { since: await parseDay(since) });
-}, partnersRendering);
+export const run = createViewHandler(
+  async (client, args) => client.partners({ since: await parseSinceDay(args) }),
+  partnersRendering,
+);

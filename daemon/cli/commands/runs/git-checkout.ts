@@ -23,12 +23,7 @@ export async function inspectCheckout(cwd: string): Promise<GitCheckout | undefi
     git(cwd, 'symbolic-ref', '--short', 'HEAD'),
     git(cwd, 'config', 'github.user'),
   ]);
-  return {
-    folder: prefix.replace(/\/$/, '') || '.',
-    ...(origin && { origin }),
-    ...(branch && { branch }),
-    ...(user && { user }),
-  };
+  return { folder: prefix.replace(/\/$/, '') || '.', origin: origin || undefined, branch, user: user || undefined };
 }
 
 async function git(cwd: string, ...args: string[]): Promise<string | undefined> {

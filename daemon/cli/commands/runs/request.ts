@@ -23,7 +23,7 @@ export function buildDocsTask(args: Args, checkout: GitCheckout | undefined): Ru
       'no branch is checked out in this directory',
     ),
     githubUser: resolveGitHubUser(args, repositoryUrl, checkout),
-    ...(tag !== undefined && { tag }),
+    tag,
     ...pickArgs(args, 'model'),
   };
   return parseRunTask('docs', spec);

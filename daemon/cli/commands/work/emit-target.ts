@@ -1,3 +1,4 @@
+import { omitUndefined } from '../../../../lib/omit-undefined.ts';
 import type { Config } from '../../../config/config.ts';
 import { REAL_FILE_SYSTEM } from '../../../config/files.ts';
 import { resolveArgPath } from '../../../config/paths.ts';
@@ -37,7 +38,7 @@ export async function resolveWebhookTarget(args: Args, terminal: CliEnvironment)
     if (secret === undefined) throw error;
     return undefined;
   });
-  const { config } = await loadCliConfig({ ...args, ...(service !== undefined && { config: service }) }, terminal);
+  const { config } = await loadCliConfig({ ...args, ...omitUndefined({ config: service }) }, terminal);
   const configured = secret ?? config.ingest.github.secrets[0];
   if (configured === undefined) {
     throw usageError('no webhook secret to sign the payload with: pass --secret-file FILE or --secret-env NAME');

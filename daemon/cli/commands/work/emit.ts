@@ -70,7 +70,7 @@ function parseInput(body: Buffer): EmitInput {
   const envelope = EnvelopeSchema.safeParse(parseJson(body.toString('utf8')));
   if (!envelope.success) return { body };
   const { id, name, payload } = envelope.data;
-  return { body: Buffer.from(JSON.stringify(payload)), event: name, ...(id !== undefined && { delivery: id }) };
+  return { body: Buffer.from(JSON.stringify(payload)), event: name, delivery: id };
 }
 
 async function post(url: string, body: Buffer, headers: Readonly<Record<string, string>>): Promise<Response> {
@@ -105,8 +105,8 @@ function buildView(status: number, delivery: string, responseBody: string): Omit
   return {
     status,
     delivery,
-    ...(event_id !== undefined && { event_id }),
-    ...(duplicate !== undefined && { duplicate }),
+    event_id,
+    duplicate,
     message: message ?? (status === 204 ? 'ignored: not a supported event' : 'accepted'),
   };
 }

@@ -65,7 +65,7 @@ function buildEventData(kind: string, labels: string[], branch: string): EventDa
       commits: [],
       url: '',
     },
-    ...(labels[0] !== undefined && { label: labels[0] }),
+    label: labels[0],
   };
 }
 
