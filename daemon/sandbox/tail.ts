@@ -9,6 +9,11 @@ export class Tail {
     this.#limit = limit;
   }
 
+  /** Whether the start of the stream was dropped. */
+  get isTruncated(): boolean {
+    return this.#dropped > 0 || this.#bytes > this.#limit;
+  }
+
   add(chunk: Buffer): void {
     this.#chunks.push(chunk);
     this.#bytes += chunk.length;
