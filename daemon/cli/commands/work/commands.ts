@@ -64,7 +64,7 @@ const DEAD_LETTERS = {
 export const WORK_COMMANDS: CommandTable = [
   {
     name: 'explain',
-    summary: 'Show the history and outcome of an event, pull request, issue or alert',
+    summary: 'Show what happened to an event, pull request, issue or alert',
     operands: [{ ...EVENT, help: `${EVENT.help}; or a subject, e.g. acme/api#7` }],
     options: WATCHABLE_QUERY_OPTIONS,
     examples: [

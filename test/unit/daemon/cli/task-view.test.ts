@@ -39,7 +39,7 @@ test('cli / explain / an answer of another org shows the org, its cost, and wher
   const result = Object.assign({}, task.result, { usage, lentBy: { ...about, usage: theirs } });
   const text = renderTask({ ...task, result }, {}, { paint: PLAIN, wide: false, width: 200, now: NOW });
   assert.match(text, /answered .*gpt-4o-mini.* globex in 2.*70\+8 tokens, \$0\.2500/);
-  assert.match(text, /rule pulls.* …\w{8} .*globex.*`mindmesh explain f{32}`.* globex/);
+  assert.match(text, /rule pulls.* …\w{8} .*globex; globex .*`mindmesh explain f{32}`/);
 });
 
 test('cli / explain / work for another org names the org and the rule that accepted it', () => {

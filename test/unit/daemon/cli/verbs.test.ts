@@ -24,13 +24,13 @@ test('cli / status / asks the daemon at --socket and prints what -o says', async
   assert.equal(people.err(), '');
 });
 
-test('cli / status / without a daemon it ends with 5 and says how to mend that', async () => {
+test('cli / status / without a daemon it ends with 5 and says how to fix that', async () => {
   const terminal = fakeTerminal();
   assert.equal(await runCli(['status'], terminal), 5);
   assert.equal(terminal.out(), '');
   assert.match(
     terminal.err(),
-    /^error: cannot connect to the daemon at \/nowhere\/\.mindmesh\/mindmesh\.sock\nfix: Start one/,
+    /^error: cannot connect to the daemon at \/nowhere\/\.mindmesh\/mindmesh\.sock\nfix: Start .*`mindmesh run`/,
   );
 });
 
@@ -151,7 +151,7 @@ test('cli / watch / off a terminal the first view is printed, then only what is 
   });
   const terminal = fakeTerminal({
     onOutput: (out) => {
-      if (out.includes('Nothing is wrong.')) terminal.interrupt();
+      if (out.includes('No problems found.')) terminal.interrupt();
     },
   });
   assert.equal(await runCli(['status', '-w', '--interval', '100ms', '--socket', socket], terminal), 0);
@@ -232,7 +232,7 @@ test('cli / config / view, validate and explain say where a value came from', as
   const wrong = await call('config explain node.orgg');
   assert.equal(wrong.code, 2);
   assert.match(wrong.err, /did you mean node\.org\?/);
-  assert.match((await call('config explain http.general')).err, /below it are http\.general\.port/);
+  assert.match((await call('config explain http.general')).err, /keys in this section are http\.general\.port/);
   const missing = await call('config validate');
   assert.equal(missing.code, 1);
   assert.match(
@@ -424,7 +424,7 @@ test('cli / sessions / are listed, shown, and told things by whoever calls', asy
   );
   assert.match((await call('show', 'dc0958')).out, /paused by ada/);
   assert.deepEqual(asked, ['GET /v1/sessions?general=triage-general', 'GET /v1/sessions/show?id=dc0958']);
-  assert.match((await call('pause', EVENT, 'triage-general')).out, /pauses .*step/);
+  assert.match((await call('pause', EVENT, 'triage-general')).out, /will pause .*step/);
   for (const order of ['resume', 'cancel']) assert.equal((await call(order, EVENT, '--by', 'bob')).code, 0);
   assert.equal((await call('steer', EVENT, 'mind the cache', '--slot', 'triage-general')).code, 0);
   assert.equal((await call('steer', EVENT)).code, 2);

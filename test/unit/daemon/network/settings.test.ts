@@ -41,9 +41,9 @@ test('network / settings / passwords and tokens of proxies are secrets, also dec
 const FILES = [
   { path: join(dir, 'missing.pem'), problem: /no such file/ },
   { path: dir, problem: /not a file/ },
-  { path: file('der.crt', '0\x82\x03'), problem: /no line BEGIN CERTIFICATE/ },
+  { path: file('der.crt', '0\x82\x03'), problem: /no PEM certificate/ },
   { path: file('large.pem', ' '.repeat(2 ** 20 + 1)), problem: /more than 1048576 bytes/ },
-  { path: file('cut.pem', '-----BEGIN CERTIFICATE-----\nMIIB\n-----END CERTIFICATE-----'), problem: /is damaged/ },
+  { path: file('cut.pem', '-----BEGIN CERTIFICATE-----\nMIIB\n-----END CERTIFICATE-----'), problem: /is malformed/ },
 ];
 for (const { path, problem } of FILES) {
   test(`network / settings / a file of authorities is ignored: ${problem.source}`, () => {

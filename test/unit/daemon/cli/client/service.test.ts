@@ -39,7 +39,7 @@ test('cli / service / config validate checks its file, unless this folder has on
   assert.equal(code, 2);
   assert.ok(err.includes(`${config}:2`), err);
   await writeFile(join(cwd, 'mindmesh.yaml'), 'node: { org: own }\n');
-  assert.match((await run('config', 'validate')).out, /valid: .* of own/);
+  assert.match((await run('config', 'validate')).out, /valid: .*\(org: own,/);
 });
 
 test('cli / service / the commands for the configuration read its file, its variables and its home', async (t) => {
@@ -48,7 +48,7 @@ test('cli / service / the commands for the configuration read its file, its vari
     environment: '# The model\nKEY="not-a-real-key"\nAI_MODEL_NAME=little\n',
   });
   for (const named of [[], ['--config', config]]) {
-    assert.match((await run('config', 'validate', ...named)).out, /mindmesh\.yaml is valid: .* of acme/);
+    assert.match((await run('config', 'validate', ...named)).out, /mindmesh\.yaml is valid: .*\(org: acme,/);
   }
   assert.match((await run('config', 'explain', 'node.org')).out, /acme/);
   assert.match((await run('config', 'explain', 'model.name')).out, /little/);
@@ -91,7 +91,7 @@ test('cli / config validate / settings without effect are named, and the node ma
   assert.deepEqual([code, problems.length], [0, 4]);
   assert.match(
     problems.join('\n'),
-    /developper limits nothing.*\n.*shop limits no.*\nnode\.dataDir .*\$STATE is the name.*\norgs\.yaml:4: .*shares nothing$/,
+    /developper has no effect.*\n.*shop has no effect.*\nnode\.dataDir .*\$STATE was not expanded.*\norgs\.yaml:4: .*shares nothing$/,
   );
   assert.match((await run('policy', 'test')).out, /shares\s+nothing/);
 });

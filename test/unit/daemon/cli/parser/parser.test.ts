@@ -61,10 +61,10 @@ for (const { line, command, args } of TAKEN) {
 }
 
 const REFUSED: readonly (readonly [line: string, problem: RegExp])[] = [
-  ['', /name a command/],
-  ['events -n 5 tail', /options follow the command/],
-  ['-o json status', /options follow the command/],
-  ['stat', /there is no command stat; did you mean status\?/],
+  ['', /a command is required/],
+  ['events -n 5 tail', /options must come after the command/],
+  ['-o json status', /options must come after the command/],
+  ['stat', /unknown command stat; did you mean status\?/],
   ['eventz', /command eventz\b.* events\?/],
   ['stat --node a', /command stat\b.* status\?/],
   ['frobnicate', /command frobnicate\b/],
@@ -78,7 +78,7 @@ const REFUSED: readonly (readonly [line: string, problem: RegExp])[] = [
   ['events --cause 1h', /^events .* --cause\b/],
   ['status --no-watch', /^status .* --no-watch\b/],
   ['status --socket=', /--socket requires a value/],
-  ['status --socket.a b', /no option --socket.a/],
+  ['status --socket.a b', /unknown option --socket.a/],
   ['explain --ouput json', / --output\?/],
   ['policy explain -- both', /DIRECTION .*share, accept.* both/],
   ['status ls', /^status .* ls\b/],
@@ -166,6 +166,7 @@ for (const [line, differs] of DEV) {
     const result = await parsed(line);
     assert.ok('command' in result);
     const plain = { headless: false, sample: true, keep: false, ports: 'default', json: false, orgs: 1 };
-    assert.deepEqual(parseDevOptions(result.args), { ...plain, ...differs });
+    const unset = { dataDir: undefined, config: undefined };
+    assert.deepEqual(parseDevOptions(result.args), { ...plain, ...unset, ...differs });
   });
 }

@@ -14,10 +14,10 @@ function judge(fields: object, state: 'on' | 'off' = 'on', hasOpenFindings = fal
 
 const CASES = [
   ['posted findings', { tasks: [FOUND], effects: [POSTED] }, /"done".*link/],
-  ['no findings', { tasks: [CLEAN] }, /"done".*nothing was found/],
+  ['no findings', { tasks: [CLEAN] }, /"done".*there were no findings/],
   ['rejected findings', { tasks: [FOUND], judgements: [{ verdicts: [{ outcome: 'rejected' }] }] }, /"done"/],
-  ['only a check run', { tasks: [FOUND], effects: [{ ...POSTED, kind: 'check-run' }] }, /"blockers".*not posted/],
-  ['an unfinished comment', { tasks: [FOUND], effects: [POSTED, { kind: 'comment' }] }, /"blockers".*not posted/],
+  ['only a check run', { tasks: [FOUND], effects: [{ ...POSTED, kind: 'check-run' }] }, /"blockers".*not been posted/],
+  ['an unfinished comment', { tasks: [FOUND], effects: [POSTED, { kind: 'comment' }] }, /"blockers".*not been posted/],
   [
     'a skipped draft',
     { tasks: [{ result: { ...CLEAN.result, leftOut: 'reviews.drafts' } }] },
@@ -37,7 +37,7 @@ for (const [name, fields, expected] of CASES)
 
 test('cli / init / an event without work is no answer, and effects that are off are named', () => {
   assert.equal(judge({}), undefined);
-  assert.match(judge({ tasks: [FOUND] }, 'off') ?? '', /"done".*those are off/);
+  assert.match(judge({ tasks: [FOUND] }, 'off') ?? '', /"done".*comments and reviews are disabled/);
 });
 
 test('cli / init / an event without findings is no answer if another event has the review', () => {

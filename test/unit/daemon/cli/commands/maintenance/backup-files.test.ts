@@ -67,7 +67,7 @@ test('cli / backup / with keys, every file of the node and its org comes back, f
   const { text } = await node.backup('--with-keys');
   assert.match(text, /^files +root key, issuing key, credential, revocations, named tokens/m);
   assert.match(text, /^key +included, not encrypted/m);
-  assert.match(text, /^left out .*configuration.*orgs\.yaml.*invites$/m);
+  assert.match(text, /^omitted .*configuration.*orgs\.yaml.*invites$/m);
   assert.equal((await node.restore()).code, 0);
   assert.deepEqual(await node.restored(), [...PUBLIC, ...SECRET, 'node.key'].sort());
   for (const name of await node.restored()) {
@@ -79,7 +79,7 @@ test('cli / backup / with keys, every file of the node and its org comes back, f
 test('cli / backup / without keys it holds no secret, and both commands say what is missing', async (t) => {
   const node = await nodeWith(t, [...PUBLIC, ...SECRET]);
   for (const { text } of [await node.backup(), await node.restore()]) {
-    assert.match(text, /^left out +root key, issuing key, credential, .*--with-keys$/m);
+    assert.match(text, /^omitted +root key, issuing key, credential, .*--with-keys$/m);
   }
   assert.deepEqual(await node.restored(), PUBLIC);
 });
@@ -160,7 +160,7 @@ test('cli / backup / encrypted, it is a file of age that each recipient opens, a
   assert.match((await node.restore()).text, errorPattern('backup-encrypted', { problem: /no key/ }));
   assert.match(
     (await node.restore('--identity', 'eve')).text,
-    errorPattern('backup-encrypted', { problem: /not open/ }),
+    errorPattern('backup-encrypted', { problem: /not decrypt/ }),
   );
   assert.match((await node.restore('--identity', 'nonsense')).text, /\bage private key/);
   const changed = whole.map((byte, at) => (at === whole.length - 30 ? byte ^ 1 : byte));

@@ -63,7 +63,7 @@ test('cli / org / a new issuing key replaces the old one under the same root', a
 test('cli / org / people read which file goes where, and the lines for partners', async (t) => {
   const terminal = fakeTerminal({ cwd: await temporaryFolder(t) });
   assert.equal(await runCli(['org', 'init', 'acme'], terminal), 0);
-  assert.match(terminal.out(), /root key +\S+root\.json: stays here/);
+  assert.match(terminal.out(), /root key +\S+root\.json: keep it on this machine/);
   assert.match(terminal.out(), /orgs\.yaml:\n {2}orgs:\n {4}acme:\n {6}keys: \[[\w-]{43}\]/);
 });
 
@@ -89,7 +89,7 @@ test('cli / org / revoke takes nothing that it cannot match, and says when it ch
   }
   const { view: first } = await call('revoke', PEER);
   assert.deepEqual([first.seq, first.changed, first.applied], [1, true, false]);
-  assert.match(first.notes.join('\n'), /No running node[\s\S]*can return with a new key/);
+  assert.match(first.notes.join('\n'), /No running node[\s\S]*can rejoin with a new key/);
   const { view: again } = await call('revoke', PEER);
   assert.deepEqual([again.seq, again.changed], [1, false]);
 });

@@ -46,7 +46,7 @@ test('cli / policy test / it ends with 1 and names every failing example', async
 test('cli / policy test / a missing file', async (t) => {
   const { exit, err } = await call(t, undefined, 'test');
   assert.equal(exit, 1);
-  assert.match(err, /orgs\.yaml.*no such file/);
+  assert.match(err, /orgs\.yaml.*does not exist/);
 });
 
 const SHARE = ['explain', 'share', '--org', 'globex', '--general', 'security'];

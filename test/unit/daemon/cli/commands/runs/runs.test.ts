@@ -146,7 +146,7 @@ suite('cli / task', () => {
   test('docs: without tasks it says where it looked, and asks nobody', async (t) => {
     const { code, terminal, asked } = await called(t, ['task', 'docs'], await checkout(t));
     assert.deepEqual([code, asked], [2, undefined]);
-    assert.match(terminal.err(), /there is no \.taskmaster\/tasks\/tasks\.json in .*--working-directory/);
+    assert.match(terminal.err(), /\.taskmaster\/tasks\/tasks\.json was not found in .*--working-directory/);
   });
 
   test('code: the shortest command', async (t) => {
@@ -181,7 +181,7 @@ suite('cli / task', () => {
     [['3.0', '--service', 'x', '--repo', 'https://github.com/a/b'], /the subtask/],
     [['1', '--service', 'x', '--repo', 'https://github.com/a/b', '--tag', '../x'], /error: --tag /],
     [['one', '--service', 'x', '--repo', 'https://github.com/a/b'], /the task/],
-    [['1', '--service', 'x', '--repo', 'somewhere'], / --repo [^;]*address/],
+    [['1', '--service', 'x', '--repo', 'somewhere'], / --repo [^;]*git URL/],
     [['1', '--service', 'x', '--repo', 'https://github.com/a/b', '--working-directory', '../x'], /--working-directory/],
     [['1', '--service', 'x', '--repo', 'https://github.com/a/b', '--env', 'A'], /--env takes NAME=VALUE/],
   ] as const;

@@ -156,7 +156,7 @@ test('cli / emit / 204 is told as not taken, and an address where nobody listens
   assert.match((await call(url)).terminal.out(), /\n204 ignored: .*event/);
   const gone = await call(`http://127.0.0.1:${await closedPort()}/`);
   assert.equal(gone.code, 1);
-  assert.match(gone.terminal.err(), /cannot be reached: .*ECONNREFUSED/);
+  assert.match(gone.terminal.err(), /cannot connect to .*: .*ECONNREFUSED/);
 });
 
 test('cli / emit / it never waits for a person to type a payload or a secret', async () => {
@@ -165,9 +165,9 @@ test('cli / emit / it never waits for a person to type a payload or a secret', a
     assert.equal(await runCli(['emit', ...argv], terminal), 2);
     return terminal.err();
   };
-  assert.match(await asked(undefined, '-e', 'push'), /^error: .*file.*payload/);
+  assert.match(await asked(undefined, '-e', 'push'), /^error: .*payload.*file/);
   assert.match(await asked('{}'), /^error: .*--event/);
-  assert.match(await asked('{}', '-e', 'push'), /^error: .*no secret/);
+  assert.match(await asked('{}', '-e', 'push'), /^error: .*no webhook secret/);
   assert.match(await asked('{}', '-e', 'push', '--secret-env', 'A', '--secret-file', 'b'), /not both/);
   assert.match(await asked(undefined, 'gone.json', '-e', 'push'), /^error: .*payload.*gone\.json/);
 });
