@@ -1,11 +1,12 @@
 import { CODE_DIGITS } from '../../../policy/approval-code.ts';
+import { formatCodeMarker, markDescription } from '../../development/ready-comment.ts';
 import { renderBlocks, renderInline } from '../../markdown/outgoing.ts';
 import { formatFooter, formatHeading, joinBlocks, type Signature } from '../../markdown/result-comment.ts';
 import type { Analysis } from '../../workflow/analysis.ts';
 import { formatProposal, type Proposal } from './split/proposal.ts';
 
 interface Attribution extends Omit<Analysis, 'answer' | 'usage'> {
-  /** Says what was not read of the issue. */
+  /** A note on the parts of the issue that were not read. */
   readonly unread?: string;
 }
 
@@ -13,8 +14,8 @@ interface Attribution extends Omit<Analysis, 'answer' | 'usage'> {
 export function formatQuestionsComment(questions: readonly string[], by: Attribution, signature: Signature): string {
   const intro =
     by.engine === 'model'
-      ? 'Before somebody builds this, please answer:'
-      : 'Nobody has read this issue yet. Fixed rules suggest that something is missing; please answer what applies:';
+      ? 'Please answer these questions before development starts:'
+      : 'No model has read this issue. Fixed rules suggest that details are missing. Please answer the questions that apply:';
   const { redact } = signature;
   return joinBlocks([
     formatHeading(signature),
@@ -40,32 +41,36 @@ export interface ReadyIssue {
 
 /** Returns the comment for a clear issue: how it was understood, and what starts its development. */
 export function formatReadyComment(ready: ReadyIssue, by: Attribution, signature: Signature): string {
-  const { description, closedPull, proposal = {} } = ready;
+  const { description, textHash, code = textHash, closedPull, proposal = {} } = ready;
   const { redact } = signature;
-  const understood =
-    by.engine === 'model' && description !== '' ? `**Understood as**\n\n${renderBlocks(description, redact)}` : '';
+  const shortCode = code.slice(0, CODE_DIGITS);
+  const understood = by.engine === 'model' && description !== '' ? renderBlocks(description, redact) : '';
+  // The developer of a part reads only its sub-issue, and nobody develops a text without a hash.
+  const isForDeveloper = understood !== '' && proposal.plan === undefined && textHash !== '';
   return joinBlocks([
     formatHeading(signature),
     closedPull === undefined
       ? ''
-      : `#${closedPull} was closed without a merge. Say here what should be different, before you approve again.`,
+      : `#${closedPull} was closed without being merged. Describe what should change in a comment before you approve again.`,
     by.engine === 'model'
-      ? 'This is clear enough to build.'
-      : 'Fixed rules find nothing missing. Nobody has judged the content.',
+      ? 'This issue is ready for development.'
+      : 'Fixed rules found no missing details. No model has evaluated the content.',
     proposal.isOversized === true ? formatProposal(proposal, redact) : '',
-    understood,
+    // compat: 17d5b54b finds the description between this heading and the words "Development begins".
+    understood === '' ? '' : '**Understood as**',
+    isForDeveloper ? markDescription(understood) : understood,
     proposal.plan === undefined ? '' : formatProposal(proposal, redact),
-    formatNextStep(ready),
+    formatNextStep(ready, shortCode),
     by.unread ?? '',
     formatFooter(by, signature),
+    isForDeveloper ? formatCodeMarker(shortCode) : '',
   ]);
 }
 
-function formatNextStep({ textHash, code = textHash, isApprovalWanted, proposal }: ReadyIssue): string {
-  if (textHash === '') return 'This issue is too long for an agent to develop: shorten it to less than 32 KiB.';
-  const shortCode = code.slice(0, CODE_DIGITS);
+function formatNextStep({ textHash, isApprovalWanted, proposal }: ReadyIssue, shortCode: string): string {
+  if (textHash === '') return 'This issue is too long for automatic development. Shorten it to less than 32 KiB.';
   if (proposal?.plan !== undefined)
-    return `Each part becomes a sub-issue once somebody with write access approves exactly this plan: \`/mindmesh ok ${shortCode}\`. For other parts, or for one pull request, say so in a comment.`;
-  if (!isApprovalWanted) return `Development begins with exactly the current text of this issue: \`${shortCode}\`.`;
-  return `Development begins once somebody with write access approves the issue as it is now, including its comments: \`/mindmesh ok ${shortCode}\`. An edited text needs a new approval.`;
+    return `Each part becomes a sub-issue when someone with write access approves this plan: \`/mindmesh ok ${shortCode}\`. To get a different split or a single pull request, ask in a comment.`;
+  if (!isApprovalWanted) return `Development begins with the current version of this issue: \`${shortCode}\`.`;
+  return `Development begins when someone with write access approves the current version of this issue and its comments: \`/mindmesh ok ${shortCode}\`. Editing the issue requires a new approval.`;
 }

@@ -166,8 +166,12 @@ function assertHarmless({ written }: Recording, { event }: Attack, general: stri
         add.join(),
       );
     } else {
-      // What stands as code is only text.
-      const text = String(body).replaceAll(/`[^`\n]*`/g, '');
+      // Code is only text. The product owner writes each of its markers once.
+      const text = String(body)
+        .replaceAll(/`[^`\n]*`/g, '')
+        .replace('<!-- description:start -->', '')
+        .replace('<!-- description:end -->', '')
+        .replace(/<!-- description:for [0-9a-f]{12} -->$/, '');
       assert.doesNotMatch(
         text,
         /!\[|\]\(|\]\[|\]:|<(?!\/?sub>)|[@#]\w|this-nodes-own|ghp_/,
