@@ -10,6 +10,7 @@ import type { Intent, TextResult, Tool } from '../tools/tool.ts';
 import { type BuiltInToolName, TOOLS } from '../tools/tools.ts';
 import { isWait, type Wait } from '../workflow/waits.ts';
 import type { AuditedAction, TaskContext } from '../workflow/workflow.ts';
+import { isLegacyFailureText } from './legacy.ts';
 
 /** Further calls in the same turn are refused. */
 const MAX_CALLS_PER_TURN = 10;
@@ -24,7 +25,7 @@ export interface ToolCallParts {
   readonly effects?: EffectService;
   /** Tools that this general may call for this event. */
   readonly allowed: readonly ToolName[];
-  /** Likewise those of MCP servers, by name. */
+  /** The allowed tools of MCP servers, by name. */
   readonly mcpTools?: ReadonlyMap<string, McpTool>;
   /** Returns why a person rejected what a call would write; undefined if it may be written. */
   readonly refusal?: (
@@ -42,7 +43,7 @@ export interface ToolCallResults {
 interface TurnState extends Pick<ToolCallResults, 'writes'> {
   /** Part of the names of the actions. */
   readonly turn: number | string;
-  /** Bytes that the model's context has left for results. */
+  /** Bytes of the context window that remain for results. */
   readonly room?: number;
 }
 
@@ -62,7 +63,7 @@ export async function executeToolCalls(
 ): Promise<ToolCallResults | Wait> {
   const results = new TurnResults(turn, room);
   let written = writes;
-  // Answers of other generals are paid for by now, so they get the room first.
+  // Answers of other generals have already been paid for, so they get space first.
   const ordered = calls.toSorted((a, b) => Number(isAskCall(b)) - Number(isAskCall(a)));
   for (const call of ordered) {
     const isKnown = findTool(call.name) !== undefined || parts.mcpTools?.has(call.name) === true;
@@ -90,7 +91,7 @@ export async function executeLocalCalls<C>(
     if (!checked.ok) return { outcome: 'refused', text: `Refused: ${checked.problem}` };
     try {
       const outcome = await checked.run(context);
-      if ('intent' in outcome) throw new MeshError('internal', { problem: `${call.name} asks for an effect` });
+      if ('intent' in outcome) throw new MeshError('internal', { problem: `${call.name} requested an effect` });
       return toToolResult(outcome);
     } catch (error) {
       return toFailureResult(error, task);
@@ -133,24 +134,27 @@ class TurnResults {
     this.#bytesLeft -= Buffer.byteLength(report.text);
     this.#chars += report.text.length;
     this.actions.push(toAuditedAction(call, this.nextName, report));
-    this.messages.push({ role: 'tool', callId: call.id, text: report.text });
+    this.messages.push({ role: 'tool', callId: call.id, text: report.text, isError: report.outcome !== 'done' });
   }
 }
 
-/** Whether the result of a call, as a transcript holds it, is a refusal or a failure. */
-export function isFailureText(text: string): boolean {
-  return /^(?:Refused|Failed):/.test(text);
+/** Whether a tool call was refused or failed. */
+export function isFailedResult({ isError, text }: Extract<Message, { role: 'tool' }>): boolean {
+  return isError ?? isLegacyFailureText(text);
 }
 
 const OVER_TURN_LIMIT: ToolResult = {
   outcome: 'refused',
-  text: 'Refused: too much for one turn. Call it again in the next.',
+  text: 'Refused: this turn has reached its limit of calls or output. Repeat the call in the next turn.',
 };
 const OVER_WRITE_LIMIT: ToolResult = {
   outcome: 'refused',
   text: `Refused: at most ${MAX_WRITES} writes are allowed per task.`,
 };
-const CONTEXT_FULL: ToolResult = { outcome: 'refused', text: 'Refused: your context has no room for this result.' };
+const CONTEXT_FULL: ToolResult = {
+  outcome: 'refused',
+  text: 'Refused: this result does not fit into your context window.',
+};
 
 async function executeCall(
   call: ToolCall,
@@ -211,9 +215,9 @@ async function performWrite(
   const { assignment, event } = task;
   const hops = event.hops + 1;
   if (assignment === undefined || effects === undefined || !effects.serves(intent.kind)) {
-    return { outcome: 'refused', text: 'Refused: this node does not write anything of that kind.' };
+    return { outcome: 'refused', text: 'Refused: this kind of write is disabled on this node.' };
   }
-  if (hops > MAX_HOPS) return { outcome: 'refused', text: 'Refused: too many steps away from a person’s action.' };
+  if (hops > MAX_HOPS) return { outcome: 'refused', text: 'Refused: the event exceeds the hop limit.' };
   const refused = await refusal?.(intent, { tool, name });
   if (isWait(refused)) return refused;
   if (refused !== undefined) return { outcome: 'refused', text: `Refused: ${toolContext.redact(refused)}` };
@@ -226,7 +230,7 @@ async function performWrite(
  */
 function toFailureResult(error: unknown, { signal }: TaskContext): ToolResult {
   if (signal.aborted || !(error instanceof MeshError) || error.retryable) throw error;
-  return { outcome: 'failed', text: `Failed:  ${quoteUntrusted(errorMessage(error))}` };
+  return { outcome: 'failed', text: `Failed: ${quoteUntrusted(errorMessage(error))}` };
 }
 
 function findTool(name: string): BuiltInToolName | undefined {
@@ -246,7 +250,7 @@ function toAuditedAction(call: ToolCall, name: string, { outcome, text }: ToolRe
 }
 
 /**
- * Runs a tool in a span. A call that waits has none: it is made again once it can end.
+ * Runs a tool in a span. A call that waits records no span, because it is repeated when the wait ends.
  * @param isKnown false if the model made up the name, which may then quote the prompt
  */
 async function traceToolCall<R extends Wait | { readonly outcome: string; readonly text: string }>(

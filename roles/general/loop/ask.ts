@@ -37,7 +37,7 @@ export type ModelTurn<T = Answer> =
   | { readonly next: 'answer'; readonly transcript: Transcript; readonly answer: T; readonly model: string }
   | ({ readonly next: 'stop' } & StopReason);
 
-/** Tools are not called unless the context has room for a result of this size. */
+/** Tools are not called unless the context window has room for a result of this size. */
 const MIN_RESULT_TOKENS = 1_000;
 /** After a prompt that was too long, the next has at most this share of its size. */
 const SHRINK_FACTOR = 0.75;
@@ -73,13 +73,13 @@ export async function runFormTurn<T>(
     verdict.action === 'go on' && !isLast && tools.length > 0 && tokens + MIN_RESULT_TOKENS <= maxTokens;
   const remainingMs = transcript.began + budget.seconds * 1_000 - runtime.wall();
   const request = {
-    messages,
+    messages: messages.map(toModelMessage),
     // Also sent when the model must answer: servers require the tools that the transcript has called.
     ...(tools.length > 0 && { tools, ...(!canCallTools && { toolChoice: 'none' as const }) }),
     form: question.form,
-    ...(isLong && { isLong }),
+    isLong,
     modelClass: selectModelClass(manifest, task.event),
-    ...(task.assignment?.model !== undefined && { model: task.assignment.model }),
+    model: task.assignment?.model,
     spender: resolveSpender(task),
     session: { limit: budget.tokens, used: computeSpent(transcript, budget).tokens },
   };
@@ -102,14 +102,19 @@ export async function runFormTurn<T>(
   if (reply.value !== undefined) return { next: 'answer', transcript: next, answer: reply.value, model: reply.model };
   if (!canCallTools) throw createNonsenseError(reply.model);
   const { text, calls, reasoning } = reply;
-  const assistantMessage: Message = { role: 'assistant', text, calls, ...(reasoning && { reasoning }) };
+  const assistantMessage: Message = { role: 'assistant', text, calls, reasoning };
   const room = Math.max(0, Math.floor((maxTokens - tokens) * BYTES_PER_TOKEN) - countBytes([assistantMessage]));
   const called = { ...next, messages: [...transcript.messages, assistantMessage], leftAt: runtime.wall() };
   return { next: 'calls', transcript: { ...called, ...(Number.isFinite(room) && { room }) } };
 }
 
+/** Drops `isError`, which is no part of the prompt and so must not affect the key of the answer cache. */
+function toModelMessage(message: Message): Message {
+  return message.role === 'tool' ? { role: 'tool', callId: message.callId, text: message.text } : message;
+}
+
 function createUnavailableError(problem: string): MeshError {
-  return new MeshError('model-unavailable', { model: 'behind this general', problem });
+  return new MeshError('model-unavailable', { model: 'of this general', problem });
 }
 
 function createNonsenseError(model: string): MeshError {

@@ -22,7 +22,7 @@ const MessageSchema = z.discriminatedUnion('role', [
     calls: z.array(CallSchema).optional(),
     reasoning: z.object({ by: z.string(), items: z.array(z.unknown()) }).optional(),
   }),
-  z.object({ role: z.literal('tool'), callId: z.string(), text: z.string() }),
+  z.object({ role: z.literal('tool'), callId: z.string(), text: z.string(), isError: z.boolean().optional() }),
 ]);
 
 const TranscriptSchema = z.object({
@@ -39,26 +39,26 @@ const TranscriptSchema = z.object({
   childTokens: count.optional(),
   /** The questions among the last calls, until they are answered. */
   round: RoundSchema.optional(),
-  /** Whom it can ask, as known at the start. */
+  /** The generals that it can ask, as known at the start. */
   directory: z.string().optional(),
   /** Turns and tokens that were used before this conversation began. Absent for the first one. */
   before: z.object({ turns: count, tokens: count }).optional(),
   /** Token limit of a prompt, set once a server has rejected a longer one. */
   promptLimit: count.optional(),
-  /** Bytes that the model's context has left for the results of the last calls. */
+  /** Bytes of the context window that remain for the results of the last calls. */
   room: count.optional(),
   /** The last prompt and those before it do not hold the whole diff. */
   hasUnread: z.boolean().optional(),
   batches: BatchesSchema.optional(),
   /** Earlier answers about the same subject, as known at the start. */
   memory: z.string(),
-  /** A stranger wrote what the event is about, whoever caused the event: tools may only read. */
+  /** The subject has an untrusted author, so tools may only read, regardless of who caused the event. */
   readsOnly: z.boolean(),
   /** Number of operator messages passed on. */
   said: count,
   /** Number of effects requested by tools. */
   writes: count,
-  /** Unused. Released builds cannot continue a checkpoint without it. */
+  // compat: 17d5b54b cannot continue a checkpoint without this field. Unused otherwise.
   dropped: count,
   /** For a pull request: what is reviewed, and the earlier remarks. */
   reviewing: ReviewSessionSchema.optional(),

@@ -6,7 +6,7 @@ import { fitAnswer } from '../../../policy/fit-answer.ts';
 import type { ToolCall } from '../../../ports/models/model.ts';
 import { clipMarkdown } from '../../../text/markdown/clip-markdown.ts';
 import { createStepContext } from '../../context/step-context.ts';
-import { isFailureText } from '../../loop/act.ts';
+import { isFailedResult } from '../../loop/act.ts';
 import { createToolLoop } from '../../loop/tool-loop.ts';
 import type { Transcript } from '../../loop/transcript.ts';
 import type { Analysis } from '../../workflow/analysis.ts';
@@ -18,8 +18,8 @@ import { openAlertIssue } from './issue.ts';
 import type { InvestigatorParts } from './parts.ts';
 
 /**
- * The tool loop, with what code knows better than a model: where the alert fires, what changed before it, and what the
- * answer lacks. The loop saves its answer before the issue is opened, so a kill there asks no model again.
+ * Extends the tool loop with facts that code determines: where the alert fires, what changed before it, and what the
+ * answer could not cover. The answer is checkpointed before the issue is opened, so a crash repeats no model call.
  */
 export function createInvestigator(parts: InvestigatorParts): AgentHandler {
   const loop = withTextOnlyMark(createToolLoop(parts));
@@ -41,22 +41,24 @@ export function createInvestigator(parts: InvestigatorParts): AgentHandler {
 /** Returns why this node cannot see where an alert fires. */
 function findBlindSpot(clusters: readonly string[], { name, cluster, tools = [] }: NodeCard): Incomplete | undefined {
   if (clusters.length > 0 && !clusters.includes(cluster))
-    return markPartial('elsewhere', `it fires in ${clusters.join(', ')}, and was answered in ${cluster}`);
+    return markPartial('elsewhere', `the alert fires in ${clusters.join(', ')}, but was investigated in ${cluster}`);
   return tools.length > 0
     ? undefined
-    : markPartial('no-tools', `switch on tools.kubernetes or tools.prometheus on ${name}`);
+    : markPartial('no-tools', `enable tools.kubernetes or tools.prometheus on ${name}`);
 }
 
 function markPartial(cause: AlertCause, problem?: string): Incomplete {
-  return { state: 'partial', cause, ...(problem !== undefined && { problem }) };
+  return { state: 'partial', cause, problem };
 }
 
-/** An answer for which no tool showed the cluster must not look like an investigation. */
+/** Marks an answer that no tool result supports, so that it does not look like an investigation. */
 function withTextOnlyMark(loop: Workflow<Transcript>): Workflow<Transcript> {
   const { think } = loop.steps;
   if (think === undefined) return loop;
   const mark = (analysis: Analysis): Analysis =>
-    analysis.engine === 'model' ? { incomplete: markPartial('text-only'), ...analysis } : analysis;
+    analysis.engine === 'model'
+      ? { ...analysis, incomplete: analysis.incomplete ?? markPartial('text-only') }
+      : analysis;
   const markResult = (result: StepResult<Transcript>): StepResult<Transcript> => {
     if ('end' in result) return { ...result, end: mark(result.end) };
     if (!('to' in result) || result.state.analysis === undefined) return result;
@@ -76,15 +78,15 @@ function hasEvidence({ messages }: Transcript): boolean {
   let calls: readonly ToolCall[] = [];
   return messages.some((message) => {
     if (message.role === 'assistant') calls = message.calls ?? [];
-    if (message.role !== 'tool' || isFailureText(message.text)) return false;
+    if (message.role !== 'tool' || isFailedResult(message)) return false;
     return calls.some(({ id, name }) => id === message.callId && OBSERVING_TOOL.test(name));
   });
 }
 
-/** Room for the model's summary, so that a wordy one does not push what follows it out of a notice. */
+/** Limits the model's summary, so that the preceding changes still fit into a notice. */
 const MAX_SUMMARY_CHARS = 800;
 
-/** They are part of the summary, which is the last thing that a notice cuts. */
+/** Appends the preceding changes to the summary, which a notice truncates last. */
 function withChanges(answer: Answer, cameBefore: string): Answer {
   return { ...answer, summary: `${clipMarkdown(answer.summary, MAX_SUMMARY_CHARS)}\n\n${cameBefore}` };
 }
