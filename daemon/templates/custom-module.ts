@@ -11,7 +11,7 @@ const ModuleSchema = z.object({
 });
 
 /**
- * Imports a custom module. Its code runs inside the daemon, with the daemon's rights.
+ * Imports a custom module. Its code runs inside the daemon, with the daemon's privileges.
  * @throws MeshError `general-invalid`
  */
 export async function importCustomModule(path: string): Promise<Customisation> {
@@ -27,7 +27,7 @@ export async function importCustomModule(path: string): Promise<Customisation> {
   if (getDomainContext === undefined && customizePrompt === undefined) {
     throw invalidModuleError(path, `it exports neither ${HOOK_NAMES.join(' nor ')}`);
   }
-  return { ...(getDomainContext && { getDomainContext }), ...(customizePrompt && { customizePrompt }) };
+  return { getDomainContext, customizePrompt };
 }
 
 function isFunction(value: unknown): boolean {

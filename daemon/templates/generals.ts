@@ -7,17 +7,17 @@ import type { Customisation } from '../../roles/ports/templates.ts';
 import { importCustomModule } from './custom-module.ts';
 import { type LoadedTemplates, loadTemplates, type TemplateSources } from './templates.ts';
 
-/** Everything that folders define about generals, shipped and custom ones. */
+/** Templates, manifests and modules of the shipped and custom generals. */
 export interface LoadedGenerals {
   readonly templates: LoadedTemplates;
-  /** By name of the general. */
+  /** Keyed by general name. */
   readonly manifests: ReadonlyMap<string, Manifest>;
-  /** Custom modules, by name of the general. */
+  /** Custom modules, keyed by general name. */
   readonly customisations: ReadonlyMap<string, Customisation>;
 }
 
 const MODULE_FILE = 'general.mjs';
-const NO_MANIFEST_PROBLEM = 'it has no manifest.json, and no shipped general has this name';
+const NO_MANIFEST_PROBLEM = 'the directory has no manifest.json, and no shipped general has this name';
 
 /** @throws MeshError `template-failed`, or `general-invalid` with the name of the file */
 export async function loadGenerals(sources: TemplateSources = {}): Promise<LoadedGenerals> {
@@ -35,7 +35,7 @@ export async function loadGenerals(sources: TemplateSources = {}): Promise<Loade
 }
 
 /**
- * Returns which of the custom generals judge commits, according to their manifests.
+ * Returns the custom generals whose manifests define them as reviewers.
  * @throws MeshError `general-invalid`
  */
 export function findCustomReviewers(names: readonly string[], sources: TemplateSources): ReadonlySet<string> {
@@ -47,7 +47,7 @@ export function findCustomReviewers(names: readonly string[], sources: TemplateS
 }
 
 /**
- * Renders the templates of custom generals to find mistakes. Tests do so for the shipped ones.
+ * Renders the templates of custom generals to find errors. Tests cover the shipped ones.
  * @throws MeshError `general-invalid`
  */
 async function validateCustomTemplates(
@@ -70,7 +70,7 @@ async function validateCustomTemplates(
   }
 }
 
-/** Returns the folders of generals: those that begin with `_` hold partials, and hidden ones are ignored. */
+/** Lists the directories of generals, except hidden ones and those of partials, which start with `_`. */
 function listGeneralFolders(own: string | undefined): string[] {
   if (own === undefined) return [];
   const entries = readdirSync(own, { withFileTypes: true });

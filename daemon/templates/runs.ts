@@ -3,8 +3,7 @@ import { join } from 'node:path';
 import { type LoadedTemplates, loadTemplates } from './templates.ts';
 
 /**
- * Returns the templates of runs, with the organisation's own `docs/` and `code/` folders; undefined: only the shipped
- * ones.
+ * Returns the templates of runs, overridden by the `docs/` and `code/` directories in `own`, if given.
  * @throws MeshError `template-failed`, `general-invalid`
  */
 export type RunTemplatesProvider = (own: string | undefined) => LoadedTemplates;
@@ -23,7 +22,7 @@ export function createRunTemplatesProvider(): RunTemplatesProvider {
 }
 
 function computeDirStamp(dir: string): string {
-  // `loadTemplates` reports a missing folder.
+  // `loadTemplates` reports a missing directory.
   const names = existsSync(dir) ? readdirSync(dir, { recursive: true, encoding: 'utf8' }) : [];
   return [dir, ...names.map((name) => `${name} ${statSync(join(dir, name)).mtimeMs}`)].join('\n');
 }

@@ -19,25 +19,23 @@ const SHIPPED_DIR = fileURLToPath(new URL('../../templates', import.meta.url));
 export interface TemplateSources {
   /** Default: the shipped templates. */
   readonly dir?: string;
-  /** Folder with one folder for each custom general. They add to the shipped ones and override them file by file. */
+  /** Directory with a subdirectory for each custom general. Its files extend or override the shipped ones. */
   readonly own?: string;
-  /**
-   * Folder with `docs/` and `code/`, such as a mounted ConfigMap. Overrides the shipped templates of runs file by file.
-   */
+  /** Directory with `docs/` and `code/`, such as a mounted ConfigMap. Its files override the shipped run templates. */
   readonly runs?: string;
 }
 
 export interface LoadedTemplates extends Templates {
-  /** Paths below the folder, without `.hbs`, e.g. `generals/code-review-general/system`. Partials are not listed. */
+  /** Relative paths without `.hbs`, e.g. `generals/code-review-general/system`. Partials are not listed. */
   readonly names: readonly string[];
-  /** By folder, e.g. `generals/code-review-general`. */
+  /** Keyed by directory, e.g. `generals/code-review-general`. */
   readonly manifests: ReadonlyMap<string, Manifest>;
   has(name: string): boolean;
 }
 
 /** A shipped or custom file. */
 interface TemplateFile {
-  /** Path below `templates/`, with `/` between folders. */
+  /** Path below `templates/`, with `/` as the separator. */
   readonly file: string;
   readonly path: string;
   readonly isOwn: boolean;
@@ -45,7 +43,7 @@ interface TemplateFile {
 
 /**
  * Reads every template, and compiles the custom ones eagerly, so that a broken one fails at startup and not at the
- * first event. The shipped ones are covered by tests and compiled lazily. Files in a folder that begins with `_` are
+ * first event. The shipped ones are covered by tests and compiled lazily. Files in a directory that starts with `_` are
  * partials, which can be rendered alone too. Nothing is escaped: the templates are prompts, and the code that renders
  * them fences their data.
  * @throws MeshError `template-failed`, `general-invalid`
@@ -69,7 +67,7 @@ export function loadTemplates({ dir = SHIPPED_DIR, own, runs }: TemplateSources 
     if (basename(file) === 'manifest.json') {
       const text = wrapTemplateError(source, () => readText(path));
       const json = { ...rawManifests.get(folder), ...wrapTemplateError(source, () => parseJsonObject(text)) };
-      // An org that changed a general may have given it another field.
+      // A customised general may cover other files than the shipped one.
       if (!isOwn && ownFolders.has(folder)) delete json.appliesTo;
       rawManifests.set(folder, json);
       manifests.set(
@@ -96,7 +94,7 @@ export function loadTemplates({ dir = SHIPPED_DIR, own, runs }: TemplateSources 
     render: (name, context) => {
       const template = templates.get(name);
       if (template === undefined)
-        throw new MeshError('template-failed', { template: name, problem: 'there is no such template' });
+        throw new MeshError('template-failed', { template: name, problem: 'the template does not exist' });
       const fullContext = { manifest: manifests.get(dirname(name)), ...context };
       try {
         return template(fullContext);
@@ -128,9 +126,7 @@ function createStrictHandlebars(): typeof Handlebars {
   return handlebars;
 }
 
-/**
- * Compiles a template to JavaScript immediately. The `compile` of handlebars would do so only at the first rendering.
- */
+/** Compiles a template immediately. `Handlebars.compile` defers that until the first render. */
 function compile(handlebars: typeof Handlebars, source: string, filename: string): HandlebarsTemplateDelegate {
   const code = handlebars.precompile(source, {
     strict: true,
@@ -156,7 +152,7 @@ function readText(path: string): string {
 
 function checkManifestName(manifest: Manifest, folder: string): Manifest {
   if (manifest.name !== basename(folder)) {
-    throw new TypeError(`its name is ${manifest.name}, but its folder is ${basename(folder)}`);
+    throw new TypeError(`the name ${manifest.name} does not match the directory name ${basename(folder)}`);
   }
   return manifest;
 }
@@ -188,7 +184,7 @@ function listCustomGeneralFiles(dir: string): TemplateFile[] {
 }
 
 /**
- * Lists the custom templates of runs: `code/CLAUDE.md.hbs` becomes `code-run/CLAUDE.md.hbs`. Skips the `..` folders in
+ * Lists the custom templates of runs: `code/CLAUDE.md.hbs` becomes `code-run/CLAUDE.md.hbs`. Skips the `..` directories in
  * which Kubernetes keeps the versions of a mounted ConfigMap.
  */
 function listCustomRunFiles(dir: string): TemplateFile[] {
@@ -204,7 +200,7 @@ function listFilesRecursively(dir: string): string[] {
   return files.map((file) => file.replaceAll(sep, '/')).sort();
 }
 
-/** Explains which name in a template is unknown, which one may be meant, and how to write literal braces. */
+/** Names the unknown variable of a template, suggests a similar one, and explains how to escape braces. */
 function describeUnknownName(message: string, source: string, context: Readonly<Record<string, unknown>>): string {
   const { name = '', line = '', column = '' } = UNKNOWN_NAME_ERROR.exec(message)?.groups ?? {};
   if (name === '') return message;
@@ -212,8 +208,9 @@ function describeUnknownName(message: string, source: string, context: Readonly<
   const path = /^[\w.@/-]+/.exec(rest)?.[0] ?? name;
   const known = listContextNames(context);
   const guess = findNearest(path, known);
-  const hint = guess === undefined ? `there are ${Object.keys(context).join(', ')}` : `did you mean {{${guess}}}`;
-  return `line ${line} has {{${path}}}, which is not known; ${hint}. Write literal braces as \\{{`;
+  const hint =
+    guess === undefined ? `available variables: ${Object.keys(context).join(', ')}` : `did you mean {{${guess}}}`;
+  return `line ${line} uses the unknown variable {{${path}}}; ${hint}. Write literal braces as \\{{`;
 }
 
 /** Returns names like `node` and `node.org`. */

@@ -59,7 +59,7 @@ export interface GeneralParts extends Omit<HandlerParts, 'self'> {
   readonly dispatcher: Dispatcher;
 }
 
-/** A quota may be raised at any time, so owners ask again soon. */
+/** A quota may be raised at any time, so owners retry soon. */
 const QUOTA_RETRY_MS = 5_000;
 const DRAIN_MS = 12_000;
 /** A node that restarted reports its inbox to the owners as soon as connections are up. */
@@ -138,7 +138,7 @@ export class General implements Pick<DispatchHandler, 'offer'> {
             signal,
             orders,
             tracer: parts.runtime.tracer,
-            ...(task && { assignment: task }),
+            assignment: task,
           },
           session,
         );
@@ -162,7 +162,7 @@ export class General implements Pick<DispatchHandler, 'offer'> {
     await this.#reviews.load(this.#options.generals, this.#parts);
     if (isReady()) return this.#open();
     this.#cancelOpening = onceReady(isReady, runtime, () => {
-      this.#open().catch((error: unknown) => runtime.log.error({ error }, 'this node cannot resume its work'));
+      this.#open().catch((error: unknown) => runtime.log.error({ error }, 'cannot resume the tasks in the inbox'));
     });
   }
 
@@ -281,7 +281,7 @@ export class General implements Pick<DispatchHandler, 'offer'> {
     if (capacity === undefined) {
       throw new MeshError('general-not-here', { general, offered: generals.map(({ name }) => name).join(', ') });
     }
-    if (this.#phase !== 'open') throw new MeshError('overloaded', { reason: `it is ${this.#phase}` });
+    if (this.#phase !== 'open') throw new MeshError('overloaded', { reason: `the node is ${this.#phase}` });
     if (this.#countHeld(general) >= capacity) throw new MeshError('queue-full', { general, limit: capacity });
   }
 
@@ -294,7 +294,7 @@ export class General implements Pick<DispatchHandler, 'offer'> {
       held: this.#countHeld(general),
       phase: this.#phase === 'open' && this.#parts.mayAccept?.() === false ? 'crowded' : this.#phase,
       now: this.#parts.runtime.wall(),
-      ...(latencyMs !== undefined && { latencyMs }),
+      latencyMs,
       circuit: this.#circuitState(general),
     };
   }
@@ -359,8 +359,8 @@ export class General implements Pick<DispatchHandler, 'offer'> {
   }
 
   /**
-   * Reserves capacity if nothing blocks the task. Acceptance and start are then one record, which cannot be left out: a
-   * task that crashes its process would be retried for ever.
+   * Reserves capacity if nothing blocks the task. Acceptance and start are then a single record. The start must be
+   * recorded, or a task that crashes its process would be retried forever.
    */
   #reserve(task: InboxTask): ReservedJob | undefined {
     if (this.#phase !== 'open' || this.#jobs.has(taskKey(task))) return undefined;

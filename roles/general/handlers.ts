@@ -30,7 +30,7 @@ import { isWait, type Wait } from './workflow/waits.ts';
 
 /** What the handlers of all agents need together. */
 export interface HandlerParts extends Omit<AllAgentParts, 'settings'> {
-  /** The demo repository, which is read from a forge of its own. */
+  /** The demo repository, which is read from its own forge. */
   readonly sample?: { readonly repository: string; readonly forge: Forge };
 }
 
@@ -57,7 +57,7 @@ export function createDefaultParts(self: NodeCard) {
 export function createAgentHandler(nodeParts: HandlerParts): AgentHandler {
   const parts = { ...nodeParts, settings: createSettingsCache(nodeParts.runtime) };
   const review = withRepositorySettings(toAgentHandler(createToolLoop(parts)), parts);
-  // The order matters: the first selector that wants a task gets it.
+  // The order matters: the first selector that matches a task gets it.
   return firstMatch(
     [
       selectLentWork(parts),
@@ -91,7 +91,7 @@ function selectLentWork(parts: DevelopmentParts): HandlerSelector {
   return ({ event }) => (isFromOtherOrg(event) ? handler : undefined);
 }
 
-/** An answer goes to whoever asked, and nowhere else. */
+/** The answer goes only to the asker, so effects are disabled. */
 function selectQuestion(parts: AgentParts): HandlerSelector {
   const answer = withoutRuleAnswers(toAgentHandler(createToolLoop({ ...parts, effects: undefined })));
   return ({ event }) => (event.data.question === undefined ? undefined : answer);
@@ -113,7 +113,7 @@ export async function processLentEvent(
 ): Promise<Analysis | Wait> {
   const texts = parts.blobs && new LentTexts({ ...parts, blobs: parts.blobs });
   const opened = (await texts?.open(event)) ?? event;
-  // The hop count only keeps older builds from acting on the event. It says nothing about the event itself.
+  // compat: 1b75ea3 would act on a lent event without the maximum hop count, which is otherwise meaningless.
   const analysis = await work({ ...opened, hops: 0 });
   return texts === undefined || isWait(analysis)
     ? analysis

@@ -2,8 +2,8 @@ import type { JsonObject } from '../../lib/json.ts';
 import type { Listing } from './forge/forge.ts';
 
 /**
- * What only this node can see. Everything that comes from there is untrusted, and may hold secrets. Every method throws
- * MeshError `tool-failed`, whether the service refuses or is down: a task goes on with the evidence that it has.
+ * Services that only this node can access. Their data is untrusted and may contain secrets. Every method throws
+ * MeshError `tool-failed` if the service rejects the request or is down, and the task continues with its other evidence.
  */
 export interface NodeTools {
   readonly cluster?: ClusterReader;

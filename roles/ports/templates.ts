@@ -4,11 +4,11 @@ export interface Templates {
   render(name: string, context: Readonly<Record<string, unknown>>): string;
   /** True if a template of that name exists. Absent: only the shipped templates exist. */
   has?(name: string): boolean;
-  /** True if the org has a template of its own in that folder. Absent: it has none. */
+  /** True if the org has a custom template in that directory. Absent: it has none. */
   isCustom?(folder: string): boolean;
 }
 
-/** Facts that a prompt may contain without fences, because no stranger wrote any of them. */
+/** Facts that a prompt may contain without fences, because none of them is untrusted. */
 export interface PromptFacts {
   readonly general: { readonly name: string; readonly title: string; readonly specialisations: string };
   readonly node: { readonly org: string; readonly cluster: string };

@@ -17,7 +17,7 @@ export interface RunRule extends Pick<RunTerms, 'githubUser' | 'model'> {
 /**
  * Returns the terms under which coding agents take on work of a repository; undefined if generals do it themselves.
  * Only the first rule that matches the repository counts, even if it does not name the source.
- * @param gitUrl address of the git server
+ * @param gitUrl URL of the git server
  */
 export function resolveRunTerms(
   repository: string,
@@ -29,5 +29,5 @@ export function resolveRunTerms(
   const { githubUser, signIn, model } = rule;
   const path = withoutHost(repository);
   const repositoryUrl = signIn === 'key' ? `git@${new URL(gitUrl).hostname}:${path}.git` : `${gitUrl}/${path}.git`;
-  return { repositoryUrl, githubUser, ...(model !== undefined && { model }) };
+  return { repositoryUrl, githubUser, model };
 }

@@ -65,7 +65,7 @@ export function shouldReadDiff(
   return reviewing !== undefined || (isReviewer && task.event.data.push !== undefined && toolContext.sha !== undefined);
 }
 
-/** Returns the tools that may be called now: only reading ones if a stranger wrote what the agent reads. */
+/** Returns the tools that may be called now: only read tools if the author is untrusted. */
 export function listCallableTools(
   { allowed }: StepContext,
   { readsOnly }: { readonly readsOnly: boolean },
@@ -74,24 +74,24 @@ export function listCallableTools(
 }
 
 /**
- * Whether a stranger wrote what the agent will read. The event alone does not show it: a member may comment on a
- * stranger's pull request.
+ * Whether the issue or pull request has an untrusted author. The event alone does not show it: a member may comment on
+ * an external contributor's pull request.
  */
 export async function isByStranger({ task, toolContext, allowed, parts }: StepContext): Promise<boolean> {
   const issueRef = toIssueRef(toolContext);
   const { forge, isPullRequest, signal } = toolContext;
   if (issueRef === undefined || !allowed.some((tool) => TOOL_ACCESS[tool] === 'write')) return false;
-  // A pull request that an App opened for us also has a stranger as its author at the forge.
+  // The forge also reports our own App as an external author.
   if (isApprovedWork(task.event, parts.tables)) return false;
-  // Without access to the forge, the author counts as a stranger.
+  // Without access to the forge, the author counts as untrusted.
   if (forge === undefined) return true;
   const thread = isPullRequest ? await forge.pullRequest(issueRef, signal) : await forge.issue(issueRef, signal);
-  // The trust that was recorded for this author holds.
+  // Uses the trust level that was recorded for this author.
   if (thread.author === getEventAuthor(task.event) && task.event.authorassociation === WRITER_ASSOCIATION) return false;
   return !(await isTrustedAuthor(thread, forge, signal));
 }
 
-/** What a task has seen of its node, it cannot write to a repository (T10). */
+/** A task that can use the node's tools may not write to a repository (T10). */
 function isInScope(tool: ToolName, { repository, node }: ToolContext): boolean {
   if (isNodeTool(tool)) return node !== undefined;
   return repository !== '' && (node === undefined || TOOL_ACCESS[tool] === 'read');

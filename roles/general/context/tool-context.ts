@@ -7,7 +7,7 @@ import type { EventHistoryParts } from '../../replica/queries/event-histories.ts
 import type { Redact } from '../../text/secrets/redact.ts';
 import type { CodeSearch } from './code-search.ts';
 
-/** What the tools of the node reach. */
+/** What the node's tools can access. */
 export interface NodeAccess extends NodeTools {
   readonly history: EventHistoryParts;
   /** Wall-clock milliseconds. */
@@ -61,13 +61,13 @@ export function locateEvent(
   const { pullRequest, issue, push, check, deployment, defaultBranch } = event.data;
   const number = isCommentable(event) ? (pullRequest?.number ?? issue?.number) : undefined;
   const commit = pullRequest?.head.sha ?? (push && nonZeroSha(push.after)) ?? check?.headSha ?? deployment?.sha;
-  // Older nodes name an annotated tag as the commit, which it is not. The commit itself was checked when its branch was
+  // compat: 1b75ea3 reports an annotated tag as the commit. The commit itself was checked when its branch was
   // pushed.
   const sha = push?.ref.startsWith('refs/tags/') ? undefined : commit;
   const base = push && findPushBase(push, defaultBranch);
   return {
     repository: event.repository,
-    ...(number !== undefined && { number }),
+    number,
     isPullRequest: pullRequest !== undefined || issue?.isPullRequest === true,
     ref: commit || defaultBranch || 'HEAD',
     ...(defaultBranch && { branch: defaultBranch }),

@@ -1,7 +1,7 @@
 import { isUnavailable } from '../../policy/failure.ts';
 
 /**
- * Returns undefined if the forge refuses, as for a repository that a token may not read.
+ * Returns undefined if the forge rejects the request, e.g. for a repository that a token may not read.
  * @throws MeshError while the forge is unavailable: the task waits for it
  */
 export async function unlessRefused<T>(request: Promise<T> | undefined, signal: AbortSignal): Promise<T | undefined> {

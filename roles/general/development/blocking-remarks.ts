@@ -13,11 +13,11 @@ import type { TaskContext } from '../workflow/workflow.ts';
 export interface BlockingRemarks {
   /** Open, and not closed by people. */
   readonly remarks: readonly Remark[];
-  /** Set while they may still change: a review of the head, or the check of its findings, is under way. */
+  /** Set while they may still change: a review of the head, or the check of its findings, is in progress. */
   readonly awaits?: 'reviews' | 'check';
 }
 
-/** Returns what the mesh's own reviewers hold against a pull request. */
+/** Returns the blocking findings of the mesh's own reviewers on a pull request. */
 export async function loadBlockingRemarks(
   pull: ForgePullRequest,
   { event, signal }: TaskContext,
@@ -33,7 +33,7 @@ export async function loadBlockingRemarks(
   const threads = (await unlessRefused(parts.threads?.ours(pull, signal), signal)) ?? [];
   const findThread = (remark: Remark) => threads.find((thread) => hasId(remark, thread.remark));
   const { branch } = locateEvent(event);
-  const settings = await loadRepositorySettings({ repository, ...(branch && { branch }), forge, signal });
+  const settings = await loadRepositorySettings({ repository, branch, forge, signal });
   const remarks = open.filter(
     (remark) => isAtLeast(remark.severity, settings.reviews.severity) && findThread(remark)?.isResolved !== true,
   );

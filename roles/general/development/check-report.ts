@@ -1,3 +1,4 @@
+import { truncate } from '../../../lib/truncate.ts';
 import { parseEffectKey } from '../../../protocols/effects/marker.ts';
 import { compareText } from '../../../protocols/ids.ts';
 import type { Finding } from '../../../protocols/work/result.ts';
@@ -17,9 +18,9 @@ const CONCLUSION_LABELS: Readonly<Record<string, string>> = {
   failure: 'failed',
   timed_out: 'timed out',
   startup_failure: 'did not start',
-  action_required: 'needs an action',
+  action_required: 'requires action',
   cancelled: 'was cancelled',
-  stale: 'never ended',
+  stale: 'is stale',
 };
 /** Summaries come from third parties and may be long. */
 const MAX_SUMMARY_CHARS = 300;
@@ -43,12 +44,12 @@ export function toCheckFindings(checks: readonly ForgeCheck[], redact: Redact): 
     .map((check) => {
       const { name, conclusion = 'failure', summary = '', url } = check;
       const where = redact(name).slice(0, MAX_NAME_CHARS);
-      // GitHub would turn a `#` and what follows into a mention of an issue.
+      // GitHub would render a URL fragment as an issue reference.
       const page = toSafeUrl(url)?.replace(/#.*$/, '') ?? '';
       return {
         severity: isStopped(check) ? 'low' : 'medium',
         title: `${renderCode(where, redact)} ${CONCLUSION_LABELS[conclusion] ?? `ended with ${conclusion}`}`,
-        detail: [truncateSummary(redact(summary).trim()), page].filter((part) => part !== '').join(' '),
+        detail: [truncate(redact(summary).trim(), MAX_SUMMARY_CHARS), page].filter((part) => part !== '').join(' '),
         where,
       };
     });
@@ -64,10 +65,6 @@ export function isMeshCheck({ summary = '', url = '' }: ForgeCheck): boolean {
 
 function hasFailed({ status, conclusion }: ForgeCheck): boolean {
   return status === 'completed' && !PASSING_CONCLUSIONS.includes(conclusion);
-}
-
-function truncateSummary(text: string): string {
-  return text.length <= MAX_SUMMARY_CHARS ? text : `${text.slice(0, MAX_SUMMARY_CHARS)}…`;
 }
 
 function isStopped({ conclusion }: ForgeCheck): boolean {

@@ -19,9 +19,9 @@ export interface GrantParts {
 
 /**
  * Returns the grant for the development that this event starts, as the owner of the issue decided
- * (roles/policy/development.ts). That decision counts, and not the person behind the event: a bot may label a
- * stranger's issue that a member approved before. Undefined while the decision or its approval has not arrived: the
- * task then fails for now and is retried. Undefined too once the approval was withdrawn.
+ * (roles/policy/development.ts). That decision counts, not the event's actor: a bot may label an external contributor's
+ * issue that a member has approved. Undefined if the approval was withdrawn, or while the decision or its approval has
+ * not been replicated, in which case the task is retried.
  */
 export async function findGrant(
   event: Pick<MeshEvent, 'id' | 'subject' | 'repository' | 'causationid'>,
@@ -39,8 +39,8 @@ export async function findGrant(
 }
 
 /**
- * Returns the trust in the person behind a coding agent's task. A stranger's issue counts as a member's once a member
- * has approved it, and what the mesh itself wrote is not a stranger's.
+ * Returns the trust level for a coding agent's task. An external contributor's issue counts as a member's when a member
+ * has approved it, and so does the mesh's own work.
  */
 export async function resolveEffectiveTrust(event: MeshEvent, parts: GrantParts): Promise<Trust> {
   const trust = resolveTrust(event, parts.tables);

@@ -2,7 +2,7 @@ import type { AgentParts } from '../context/agent-parts.ts';
 import { buildActionRecord } from '../workflow/actions.ts';
 import type { AuditedAction, TaskContext } from '../workflow/workflow.ts';
 
-/** Records an action at once, for decisions that later tasks count on. A repeat changes nothing. */
+/** Records an action immediately, for decisions that later tasks depend on. Idempotent. */
 export async function recordAction(
   action: AuditedAction,
   context: TaskContext,

@@ -8,7 +8,7 @@ import { requireApproval } from '../workflow/ask-approval.ts';
 import { isWait, type Wait } from '../workflow/waits.ts';
 import type { AuditedAction } from '../workflow/workflow.ts';
 
-/** People approve only what they see, so this holds the longest possible review. */
+/** Large enough for the longest review, because approvers must see everything that they approve. */
 const MAX_PREVIEW_CHARS = 60_000;
 
 /**
@@ -27,10 +27,10 @@ export async function requestWriteApproval(
   const decision = await requireApproval({ name, what, textHash }, task, parts);
   if ('wait' in decision) return decision;
   const { verdict, by, reason } = decision;
-  return verdict === 'approved' ? undefined : `${by} does not want it${reason === undefined ? '' : `: ${reason}`}`;
+  return verdict === 'approved' ? undefined : `${by} denied the request${reason === undefined ? '' : `: ${reason}`}`;
 }
 
-/** Agents do not write the other kinds, or those have approvals of their own. */
+/** Agents do not write the other kinds, or those have their own approvals. */
 const TOOL_BY_EFFECT_KIND: Partial<Readonly<Record<EffectKind, ToolName>>> = {
   comment: 'comment',
   reply: 'comment',
@@ -44,7 +44,7 @@ export function requiresApproval({ kind }: PlannedEffect, { manifest }: StepCont
   return tool !== undefined && manifest.approval.includes(tool);
 }
 
-/** Splits planned effects into the approved and the records of the refused. Waits until each is decided. */
+/** Splits planned effects into approved ones and audit actions for denied ones. Waits until all are decided. */
 export async function partitionByApproval(
   plan: readonly PlannedEffect[],
   step: StepContext,

@@ -9,7 +9,7 @@ import { CursorSchema, type DiffPage, listUnreadFiles } from '../diff/pages.ts';
 import type { ReviewScope } from '../diff/scope.ts';
 import type { EarlierRemark } from '../review/earlier-remarks.ts';
 
-/** Limits of one review: about 40 000 changed lines, and enough batches for a model with a small context. */
+/** Limits of one review: about 40 000 changed lines, and enough batches for a model with a small context window. */
 export const MAX_REVIEW_BYTES = 2_000_000;
 export const MAX_BATCHES = 200;
 /** Maximum number of unread files listed in a result. */
@@ -23,7 +23,7 @@ export const BatchesSchema = z.object({
   /** Their answers, merged. */
   answer: AnswerSchema,
   model: z.string(),
-  /** Earlier remarks that a batch with their file did not settle. */
+  /** Earlier remarks that remained open after the batch with their file. */
   leftOpen: z.array(z.string()),
 });
 export type Batches = z.infer<typeof BatchesSchema>;
@@ -54,7 +54,7 @@ export function withBatch(
   };
 }
 
-/** Returns the answer of all batches. One that has not seen a remark's file cannot overrule those that have. */
+/** Merges the answers of all batches. Only batches that contain a remark's file can settle it. */
 export function buildFinalAnswer(
   { answer, leftOpen, cursor }: Batches,
   scope: ReviewScope | undefined,
@@ -68,9 +68,9 @@ export function buildFinalAnswer(
 }
 
 /**
- * Returns what a review lacks; undefined if every line that needs reading was in an answered prompt.
+ * Returns what a review did not cover; undefined if every relevant line was in an answered prompt.
  * @param scope undefined if the forge refused the diff
- * @param cause why the model was not asked further, if it was not the end of the diff
+ * @param cause why the review stopped before the end of the diff
  */
 export function assessCompleteness(scope: ReviewScope | undefined, { cursor }: Batches, cause?: IncompleteCause) {
   if (scope === undefined) return { state: 'partial', cause: cause ?? 'diff' } satisfies Incomplete;
@@ -89,7 +89,7 @@ function pathOf({ path = '', pathNow = path }: EarlierRemark): string {
   return pathNow;
 }
 
-/** Summary, confidence and data are those of the batch with the most severe finding, which decides about a check. */
+/** Summary, confidence and data are those of the batch with the most severe finding, which determines the check result. */
 function mergeAnswers(a: Answer, b: Answer): Answer {
   const union = (lists: readonly (readonly string[] | undefined)[]) => [
     ...new Set(lists.flatMap((list) => list ?? [])),

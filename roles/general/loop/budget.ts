@@ -1,3 +1,4 @@
+import { sumBy } from '../../../lib/sum.ts';
 import type { Budget } from '../../../protocols/manifest.ts';
 import type { Usage } from '../../../protocols/work/result.ts';
 import type { Message, SessionTokens } from '../../ports/models/model.ts';
@@ -30,7 +31,7 @@ export function countBytes(messages: readonly Message[]): number {
     const { text, calls = [], reasoning } = message;
     return [text, ...calls.map((call) => call.arguments), reasoning ? JSON.stringify(reasoning.items) : ''];
   });
-  return texts.reduce((sum, text) => sum + Buffer.byteLength(text), 0);
+  return sumBy(texts, (text) => Buffer.byteLength(text));
 }
 
 /** Token budget for the model client, since one request may take several calls. */
@@ -57,11 +58,11 @@ export function checkBudget(
 ): BudgetVerdict {
   const next = estimateTokens(messages);
   const { turns, tokens } = computeSpent(transcript, budget);
-  if (tokens + next > budget.tokens) return stop(`its budget of ${budget.tokens} tokens would be exceeded`);
+  if (tokens + next > budget.tokens) return stop(`the budget of ${budget.tokens} tokens would be exceeded`);
   const elapsed = (now - transcript.began) / 1_000;
   if (elapsed > budget.seconds)
-    return { action: 'stop', reason: `its ${budget.seconds} s time budget is used up`, isLate: true };
-  if (turns >= budget.turns) return stop(`it has asked ${budget.turns} times without an answer`);
+    return { action: 'stop', reason: `the ${budget.seconds} s time budget is exhausted`, isLate: true };
+  if (turns >= budget.turns) return stop(`the model gave no answer within ${budget.turns} turns`);
   // The next request also contains the results of the tools.
   const isLast =
     turns + 1 >= budget.turns || tokens + 3 * next > budget.tokens || elapsed > ANSWER_DEADLINE_SHARE * budget.seconds;

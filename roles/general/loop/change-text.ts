@@ -6,11 +6,11 @@ import type { ReviewScope } from '../diff/scope.ts';
 import { BYTES_PER_TOKEN } from './budget.ts';
 import type { Transcript } from './transcript.ts';
 
-/** Models overlook more in longer diffs, whatever their context holds. About 3 000 changed lines. */
+/** Models miss more in longer diffs, regardless of their context window. About 3 000 changed lines. */
 const MAX_PAGE_TOKENS = 50_000;
 /** The estimate is too high for most text, so a page of this size is tried even if it seems not to fit. */
 const MIN_PAGE_TOKENS = 400;
-/** Share of the room that the briefing may take from the diff. */
+/** Share of the available tokens that the briefing may take from the diff. */
 const BRIEFING_SHARE = 0.25;
 
 interface Room {
@@ -28,7 +28,7 @@ export async function presentChange(
 ): Promise<{ readonly text: string; readonly page: DiffPage; readonly caveats: readonly string[] }> {
   const { redact } = step.toolContext;
   const loaded = await loadBriefing(scope, step);
-  // An agent that may write gets no text of a stranger with its task (T6).
+  // An agent with write tools gets no text by untrusted authors (T6).
   const documents = loaded.documents.filter(({ isByStranger }) => !(canWrite && isByStranger));
   const maxChars = tokens * BRIEFING_SHARE * BYTES_PER_TOKEN;
   const briefing = formatBriefing({ ...loaded, documents }, maxChars);
@@ -53,10 +53,10 @@ function formatDiff(
   const notes = [
     since === undefined
       ? 'This is the change, with the line numbers of the new version.'
-      : `You reviewed this pull request before, at commit ${since.slice(0, 7)}. Report only problems in what changed since; you have judged the rest. These are the changes, with the line numbers of the new version.`,
+      : `You reviewed this pull request before, at commit ${since.slice(0, 7)}. Report only problems in what changed since; you have already reviewed the rest. These are the changes, with the line numbers of the new version.`,
     ...(isBatch
       ? [
-          `It is too large for one prompt, and this is batch ${number}. Judge what it shows; other batches have the rest.`,
+          `The change is too large for one prompt, and this is batch ${number}. Review only this batch. Other batches cover the rest.`,
         ]
       : []),
   ];

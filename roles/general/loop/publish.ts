@@ -20,9 +20,8 @@ import { partitionByApproval, requiresApproval } from './approval.ts';
 export const PUBLISHED_ELSEWHERE = 'told';
 
 /**
- * Plans what this node publishes of an answer: what the manifest says, the event's trust allows and the node can do. At
- * an open pull request that is only a label or a check, because one node writes for all generals there
- * (`roles/general/review/publisher.ts`).
+ * Plans the effects of an answer, as far as the manifest, the trust level and the node allow. On an open pull request
+ * that is only a label or a check, because one node posts for all generals (`roles/general/review/publisher.ts`).
  */
 export async function planEffects(
   analysis: Analysis,
@@ -31,7 +30,7 @@ export async function planEffects(
 ): Promise<readonly PlannedEffect[]> {
   const { manifest, trust, task, parts } = step;
   if (!canPublish(step)) return [];
-  // The mesh may always review what it opened itself. Its agents still write no more than that.
+  // The mesh may always review its own pull requests, but that grants no further writes.
   const output = isOwnWork(task.event, parts.tables) ? manifest.output : allowedOutput(trust, manifest.output);
   if (reviewing !== undefined)
     return filterServedOutputs(PULL_OUTPUT_BUILDERS[output](withOpenFindings(analysis, reviewing), step), step);
@@ -52,13 +51,16 @@ export async function markCheckPending(reviewing: ReviewSession | undefined, ste
   const { runtime } = step.parts;
   const incomplete = { state: 'not-done', cause: 'model', retryAt: timestamp(runtime) } as const;
   const plan = await planEffects(
-    { ...createNoteAnalysis('The review waits for the model.'), incomplete },
+    { ...createNoteAnalysis('The review is waiting for the model.'), incomplete },
     step,
     reviewing,
   );
   const checks = plan.filter((each) => !requiresApproval(each, step)).map((each) => ({ ...each, name: 'owed' }));
   await performPlan(checks, step).catch((error: unknown) => {
-    runtime.log.warn({ eventId: step.task.event.id, problem: errorMessage(error) }, 'cannot set a check in progress');
+    runtime.log.warn(
+      { eventId: step.task.event.id, problem: errorMessage(error) },
+      'cannot mark a check as in progress',
+    );
   });
 }
 
@@ -131,7 +133,7 @@ export async function performPlan(
       if (!isOptional(planned, error)) throw error;
       parts.runtime.log.warn(
         { eventId: task.event.id, kind: planned.kind, problem: error.message },
-        'optional effect left to people',
+        'optional effect failed and must be done manually',
       );
       return refused;
     }

@@ -14,13 +14,13 @@ import { presentChange } from './change-text.ts';
 import { selectModelClass } from './model-class.ts';
 import type { Transcript } from './transcript.ts';
 
-/** One request to the model, sized by its context. */
+/** One request to the model, sized for its context window. */
 export interface TurnPrompt {
   readonly messages: readonly Message[];
   readonly tools: readonly ToolSpec[];
   /** The part of the diff in its first user message. */
   readonly page?: DiffPage;
-  /** What it lacks of the texts that go with the diff. */
+  /** Notes on missing parts of the briefing. */
   readonly caveats?: readonly string[];
   /** Estimated tokens, and the model's limit. */
   readonly tokens: number;
@@ -31,11 +31,11 @@ export interface TurnPrompt {
   readonly isLong?: boolean;
 }
 
-/** In a smaller context, tools and their results would leave the diff hardly any room. */
+/** In a smaller context window, tools and their results would leave too little space for the diff. */
 export const MIN_TOKENS_FOR_TOOLS = 8_000;
-/** Share of the free context that is kept for the results of tools. */
+/** Share of the free context window that is kept for the results of tools. */
 const TOOL_SHARE = 0.4;
-/** Share of the context that the event may take. */
+/** Share of the context window that the event may take. */
 const EVENT_SHARE = 0.3;
 /** The schema of the answer. */
 const FORM_TOKENS = 400;
@@ -96,7 +96,7 @@ function arrangeMessages({ system, user, task }: ReviewPrompts, change: string, 
 
 function formatEarlier({ memory, reviewing }: Transcript): string {
   if (memory === '') return reviewing?.news ?? '';
-  return `What you said before about the same subject. Do not repeat it; say only what is new:\n${fenceUntrusted('MEMORY', memory)}`;
+  return `Your earlier answers about the same subject. Do not repeat them, and report only what is new:\n${fenceUntrusted('MEMORY', memory)}`;
 }
 
 interface PromptShape {

@@ -37,7 +37,7 @@ export async function think(transcript: Transcript, step: StepContext, model: Mo
     : getSharedScope(step.task.event);
   if (scope === undefined && transcript.batches !== undefined)
     return concludeReview(transcript, scope, DIFF_GONE, step);
-  const passed = scope && passIfUnconcerned(scope, transcript, step);
+  const passed = scope && skipIfIrrelevant(scope, transcript, step);
   if (passed !== undefined) return { transcript, analysis: passed };
   const prompt = await buildTurnPrompt(transcript, scope, step, model);
   const { page, caveats } = prompt;
@@ -65,7 +65,7 @@ export async function think(transcript: Transcript, step: StepContext, model: Mo
   return { to: 'think', transcript: { ...restartConversation(read, now), began } };
 }
 
-const DIFF_GONE: StopReason = { cause: 'diff', reason: 'the forge refused the diff after the first batch' };
+const DIFF_GONE: StopReason = { cause: 'diff', reason: 'the forge denied access to the diff after the first batch' };
 const TOO_LARGE: StopReason = {
   cause: 'size',
   reason: `a review reads at most ${MAX_BATCHES} batches and ${MAX_REVIEW_BYTES} bytes of a diff`,
@@ -96,7 +96,7 @@ function toAnalysisWithoutDiff(
   const analysis = { engine: 'model', model: turn.model, usage: turn.transcript.usage } as const;
   if (!isReview) return { ...analysis, answer: fitAnswer(answer) };
   const { settled: _, ...unsettled } = answer;
-  const problem = 'this node has no access to the forge, or the forge refused the diff';
+  const problem = 'this node has no access to the forge, or the forge denied access to the diff';
   return { ...analysis, answer: fitAnswer(unsettled), incomplete: { state: 'not-done', cause: 'diff', problem } };
 }
 
@@ -124,30 +124,36 @@ async function concludeReview(
   return { transcript, analysis };
 }
 
-/** Returns the answer of a general whose field the change does not touch; undefined if a model must read it. */
-function passIfUnconcerned(
+/** Returns the result of a general for which the change has no relevant files; undefined if a model must read it. */
+function skipIfIrrelevant(
   { files, isCut, since }: ReviewScope,
   transcript: Transcript,
   step: StepContext,
 ): Analysis | undefined {
   const { appliesTo } = step.manifest;
-  // Only a model can settle a remark, and a list that is cut may hide a file of the field.
-  if (appliesTo === undefined || isCut || transcript.turns > 0 || hasOpenRemarks(transcript) || isDemanded(step))
+  // Only a model can settle a remark, and a truncated file list may hide a relevant file.
+  if (
+    appliesTo === undefined ||
+    isCut ||
+    transcript.turns > 0 ||
+    hasOpenRemarks(transcript) ||
+    isExplicitlyRequested(step)
+  )
     return undefined;
   const { paths, minFiles = Number.POSITIVE_INFINITY } = appliesTo;
   const source = files.filter((file) => findSkipReason(file) === undefined);
-  const isInField = source.some(({ path, previousPath = path }) =>
+  const isRelevant = source.some(({ path, previousPath = path }) =>
     [path, previousPath].some((each) => isPathSelected(paths, each)),
   );
-  if (isInField || source.length >= minFiles) return undefined;
-  const change = since === undefined ? 'the change touches' : `the commits since ${since.slice(0, 7)} touch`;
-  const size = Number.isFinite(minFiles) ? `, and fewer than ${minFiles} files in all` : '';
-  const reason = `${change} no file in the field of this general${size}`;
-  return { ...createNoteAnalysis(`Passed without a model: ${reason} (appliesTo in its manifest).`), passed: reason };
+  if (isRelevant || source.length >= minFiles) return undefined;
+  const range = since === undefined ? '' : ` since ${since.slice(0, 7)}`;
+  const size = Number.isFinite(minFiles) ? `, and fewer than ${minFiles} files in total` : '';
+  const reason = `no relevant files changed${range}${size}`;
+  return { ...createNoteAnalysis(`Skipped: ${reason} (see appliesTo in the general’s manifest).`), passed: reason };
 }
 
 /** Whether a person chose the generals, or asked for a full review. */
-function isDemanded({ task: { event } }: StepContext): boolean {
+function isExplicitlyRequested({ task: { event } }: StepContext): boolean {
   const command = parseReviewCommand(event);
   return event.data.asked?.generals !== undefined || (command?.name === 'review' && command.isFull);
 }

@@ -156,20 +156,20 @@ function completeWithAnswer(transcript: Transcript, analysis: Analysis, step: St
 
 function toUntrustedAnalysis({ trust, task }: StepContext): Analysis {
   return {
-    ...createNoteAnalysis(`This general does not work on events of the trust level ${trust}.`),
-    degraded: 'the manifest of this general leaves such events out',
+    ...createNoteAnalysis(`Skipped: this general does not accept events with trust level ${trust}.`),
+    degraded: 'the general’s manifest excludes this trust level',
     // It must not count as a review.
     ...(isReview(task.event) && { leftOut: UNTRUSTED }),
   };
 }
 
-/** Sets the start time, restricts tools if a stranger wrote the subject, and loads earlier answers and whom to ask. */
+/** Sets the start time, restricts tools for an untrusted author, and loads earlier answers and the directory. */
 async function openTranscript(before: Transcript, step: StepContext): Promise<Transcript> {
   const { task, parts } = step;
   const { assignment, event } = task;
   const began = parts.runtime.wall();
   const directory = await describeDirectory(step);
-  const transcript = { ...before, readsOnly: await isByStranger(step), ...(directory !== undefined && { directory }) };
+  const transcript = { ...before, readsOnly: await isByStranger(step), directory };
   // For a pull request, the review state already contains more than the memory.
   if (assignment === undefined || transcript.reviewing !== undefined) return { ...transcript, began };
   const { eventId, slot } = assignment;

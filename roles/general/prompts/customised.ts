@@ -6,7 +6,7 @@ import type { TaskContext } from '../workflow/workflow.ts';
 import { toTopicFlags } from './subject.ts';
 
 export interface CustomisePromptOptions {
-  /** Folder of the general among the templates. */
+  /** The general's directory in the templates. */
   readonly folder: string;
   readonly facts: PromptFacts;
   /** Variables of its templates. */
@@ -61,7 +61,7 @@ async function runHook(folder: string, name: string, hook: () => unknown): Promi
   } catch (error) {
     throw createInvalidError(folder, `${name} threw ${errorMessage(error)}`, error);
   }
-  if (typeof text !== 'string') throw createInvalidError(folder, `${name} returned no text`);
+  if (typeof text !== 'string') throw createInvalidError(folder, `${name} did not return a string`);
   return text;
 }
 

@@ -58,7 +58,7 @@ export function fitComments(
 /** Tells a model how many comments it does not see; undefined if it sees all. */
 export function formatOmissionNote(fitted: readonly (string | undefined)[]): string | undefined {
   const count = fitted.filter((text) => text === undefined).length;
-  return count === 0 ? undefined : `${count} of ${fitted.length} comments are left out for lack of room.`;
+  return count === 0 ? undefined : `${count} of ${fitted.length} comments are omitted because of the size limit.`;
 }
 
 /** Keeps the start and the end, where people write around what they paste. */
@@ -69,5 +69,5 @@ function truncateMiddle(text: string, maxChars: number, redact: Redact, reposito
   if (sanitized.length <= maxChars) return sanitized;
   const start = truncateGraphemes(sanitized, Math.ceil(maxChars / 2));
   const end = sanitized.slice(-Math.floor(maxChars / 2)).toWellFormed();
-  return `${start}\n[… ${sanitized.length - start.length - end.length} characters are left out …]\n${end}`;
+  return `${start}\n[… ${sanitized.length - start.length - end.length} characters omitted …]\n${end}`;
 }

@@ -6,7 +6,7 @@ import { titleOf } from './prompt.ts';
 /** Manifests by the name of their general. */
 export type Manifests = ReadonlyMap<string, Manifest>;
 
-/** Returns a general's manifest. Without a folder of its own, a general reads and comments for everyone. */
+/** Returns a general's manifest. Without one, a general reads and comments for everyone. */
 export function resolveManifest({ name, specialisations }: OfferedGeneral, manifests: Manifests): Manifest {
   const known = manifests.get(name);
   if (known !== undefined) return known;

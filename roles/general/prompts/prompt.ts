@@ -1,3 +1,5 @@
+import { omitUndefined } from '../../../lib/omit-undefined.ts';
+import { truncate } from '../../../lib/truncate.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { findGeneralKind, UNROUTED_GENERAL } from '../../../protocols/generals.ts';
 import { computeDigest } from '../../../protocols/ids.ts';
@@ -17,7 +19,7 @@ export interface Prompts {
   readonly user: string;
 }
 
-/** `task`: what makes the general, if `system` and `user` are the same for all shipped reviewers. */
+/** `task` holds the general-specific part if `system` and `user` are shared by all shipped reviewers. */
 export type ReviewPrompts = Prompts & { readonly task?: string };
 
 export interface PromptOptions {
@@ -29,9 +31,9 @@ export interface PromptOptions {
   readonly tools?: readonly string[];
   /** Whether the diff follows the user prompt. */
   readonly hasDiff?: boolean;
-  /** Maximum characters of the event, for a model with a small context. */
+  /** Maximum characters of the event, for a model with a small context window. */
   readonly eventChars?: number;
-  /** Models are outside the mesh too. */
+  /** Masks secrets, because models are outside the mesh too. */
   readonly redact: Redact;
 }
 
@@ -139,8 +141,8 @@ export function buildPromptContext(
     data: manifest?.data === undefined ? '' : JSON.stringify(manifest.data),
     payload,
     boundary: computeDigest([event.id, payload], 16),
-    // Without a manifest, templates see that of the folder whose prompts are used.
-    ...(manifest && { manifest }),
+    // Without a manifest, templates see that of the directory whose prompts are used.
+    ...omitUndefined({ manifest }),
   };
 }
 
@@ -189,7 +191,7 @@ function buildPayload(
 }
 
 function truncateValue(value: unknown, limits: { chars: number; items: number }): unknown {
-  if (typeof value === 'string' && value.length > limits.chars) return `${value.slice(0, limits.chars)}…`;
+  if (typeof value === 'string') return truncate(value, limits.chars);
   if (Array.isArray(value) && value.length > limits.items) return value.slice(0, limits.items);
   return value;
 }

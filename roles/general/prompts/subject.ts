@@ -1,3 +1,4 @@
+import { truncate } from '../../../lib/truncate.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { maskSecrets } from '../../text/secrets/redact.ts';
 
@@ -50,7 +51,7 @@ const MAX_NAME_CHARS = 80;
 export function quote(text: string): string {
   const line = maskSecrets(text).replaceAll(/\s+/g, ' ').trim();
   if (line === '') return '(no name)';
-  return `“${line.length <= MAX_NAME_CHARS ? line : `${line.slice(0, MAX_NAME_CHARS)}…`}”`;
+  return `“${truncate(line, MAX_NAME_CHARS)}”`;
 }
 
 export function shortRef(ref: string): string {

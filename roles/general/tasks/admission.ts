@@ -14,7 +14,7 @@ export interface AdmissionState {
    * down. None of these accepts new work.
    */
   readonly phase: 'starting' | 'open' | 'crowded' | 'draining';
-  /** Set while the general's circuit is open or half-open; `ms` until the trial task. */
+  /** Set while the general's circuit is open or half-open; `ms` until the probe task. */
   readonly circuit?: { readonly ms: number; readonly away?: string };
   /** Wall clock, milliseconds: deadlines are compared with it. */
   readonly now: number;
@@ -23,8 +23,8 @@ export interface AdmissionState {
 }
 
 const STARTING_RETRY_MS = 1_000;
-/** While a trial task runs. */
-const TRIAL_RETRY_MS = 5_000;
+/** While a probe task runs. */
+const PROBE_RETRY_MS = 5_000;
 /** Resources have to be freed first. */
 const CROWDED_RETRY_MS = 30_000;
 export const DRAINING_RETRY_MS = 10_000;
@@ -36,7 +36,7 @@ export function admit(offer: Pick<Offer, 'general' | 'slot' | 'deadline'>, state
   const general = state.generals.find(({ name }) => name === offer.general);
   if (general === undefined) {
     const offered = state.generals.map(({ name }) => name).join(', ');
-    const reason = `this node does not offer ${offer.general}, but ${offered === '' ? 'nothing' : offered}`;
+    const reason = `this node does not offer ${offer.general} (offered: ${offered || 'none'})`;
     // After a start, a node offers generals of another org again once that org has answered.
     return { type: 'refuse', reason, final: !isBorrowedName(offer.general) };
   }
@@ -45,14 +45,14 @@ export function admit(offer: Pick<Offer, 'general' | 'slot' | 'deadline'>, state
   if (offer.slot !== offer.general && offer.slot !== buildSlotId(offer.general, state.cluster)) {
     return refuse(`slot ${offer.slot} does not belong to cluster ${state.cluster}`);
   }
-  if (offer.deadline <= state.now) return refuse('its deadline has passed');
+  if (offer.deadline <= state.now) return refuse('the deadline of the offer has passed');
   if (state.phase === 'starting') return { type: 'busy', retryAfterMs: STARTING_RETRY_MS };
   if (state.phase === 'crowded') return { type: 'busy', retryAfterMs: CROWDED_RETRY_MS };
   if (state.phase === 'draining') return { type: 'busy', retryAfterMs: DRAINING_RETRY_MS };
   const { circuit } = state;
   if (circuit !== undefined && (circuit.ms > 0 || state.held > 0)) {
-    const retryAfterMs = Math.ceil(Math.max(circuit.ms, state.held > 0 ? TRIAL_RETRY_MS : 0));
-    return { type: 'busy', retryAfterMs, ...(circuit.away !== undefined && { away: circuit.away }) };
+    const retryAfterMs = Math.ceil(Math.max(circuit.ms, state.held > 0 ? PROBE_RETRY_MS : 0));
+    return { type: 'busy', retryAfterMs, away: circuit.away };
   }
   if (state.held >= general.capacity) return { type: 'busy', retryAfterMs: estimateRetryMs(general, state.latencyMs) };
   return { type: 'accept' };

@@ -6,8 +6,8 @@ import type { Runtime } from '../../ports/runtime.ts';
 
 /** After this many different tasks failed in a row, the next ones would fail too. */
 const FAILURE_THRESHOLD = 3;
-/** Time between trials of a general that keeps failing. */
-const TRIAL_INTERVAL_MS = 60_000;
+/** Time between probes of a general that keeps failing. */
+const PROBE_INTERVAL_MS = 60_000;
 /** Minimum pause, even if a service's retry-after time has already passed. */
 const MIN_PAUSE_MS = 1_000;
 /**
@@ -19,7 +19,7 @@ export const MODEL_TRIAL_MS = 10_000;
 interface OpenCircuit extends CircuitStatus {
   /** Monotonic milliseconds. */
   readonly until: number;
-  /** Trials that failed. */
+  /** Number of failed probes. */
   readonly tries: number;
 }
 
@@ -56,13 +56,13 @@ export class CircuitBreaker {
     const culprit = repository !== '' && isAccessRefused(error) ? repository : task;
     const failed = (this.#failed.get(general) ?? new Set()).add(culprit);
     this.#failed.set(general, failed);
-    if (failed.size >= FAILURE_THRESHOLD) return this.#openCircuit(general, TRIAL_INTERVAL_MS);
+    if (failed.size >= FAILURE_THRESHOLD) return this.#openCircuit(general, PROBE_INTERVAL_MS);
     // The service that was unavailable has answered.
     this.#open.delete(general);
     return undefined;
   }
 
-  /** Milliseconds until the next trial: 0 when it is due, undefined while the breaker is closed. */
+  /** Milliseconds until the next probe: 0 when it is due, undefined while the breaker is closed. */
   msUntilTrial(general: string): number | undefined {
     const open = this.#open.get(general);
     if (open === undefined) return undefined;
@@ -77,7 +77,7 @@ export class CircuitBreaker {
     if (open === undefined || this.msUntilTrial(general) === undefined) return undefined;
     const { since, retryAt, service } = open;
     const isDue = this.msUntilTrial(general) === 0;
-    return { since, retryAt, ...(service !== undefined && { service }), ...(isDue && { trial: true }) };
+    return { since, retryAt, service, ...(isDue && { trial: true }) };
   }
 
   /** Executions that were in flight when the service failed do not extend the pause. */

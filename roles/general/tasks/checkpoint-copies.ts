@@ -20,7 +20,7 @@ const COPIES = 2;
 
 /**
  * Replicates session states that are too large for a record. Only the executing node has them on its disk, so the next
- * nodes in order fetch them as soon as they see the record, and one can continue if that node is gone.
+ * nodes in order fetch them as soon as they see the record, and one can continue if that node is unavailable.
  */
 export function copyCheckpoints(self: PeerId, parts: CheckpointCopiesParts): void {
   parts.journal.onCommit((entries) => {
@@ -47,7 +47,10 @@ async function copy(record: SessionRecord, context: CopyContext, parts: Checkpoi
     await blobs.get(stateRef, eventId, 'checkpoint');
   } catch (error) {
     const { code } = asMeshError(error);
-    runtime.log.warn({ eventId, slot, blob: stateRef, code, problem: errorMessage(error) }, 'checkpoint not copied');
+    runtime.log.warn(
+      { eventId, slot, blob: stateRef, code, problem: errorMessage(error) },
+      'cannot replicate a checkpoint',
+    );
   }
 }
 

@@ -1,3 +1,4 @@
+import { withTimeout } from '../../../lib/timeout.ts';
 import { asMeshError, MeshError } from '../../../protocols/errors.ts';
 import type { NodeCard, OfferedGeneral } from '../../../protocols/presence.ts';
 import type { Result } from '../../../protocols/work/result.ts';
@@ -78,10 +79,7 @@ export class Executions<J extends Job> {
 
   /** Resolves once nothing runs, at the latest after `ms`. */
   async #waitForRunning(ms: number): Promise<void> {
-    const timeout = Promise.withResolvers<void>();
-    const cancel = this.#parts.runtime.after(ms, () => timeout.resolve());
-    await Promise.race([Promise.allSettled(this.#running), timeout.promise]);
-    cancel();
+    await withTimeout(this.#parts.runtime, ms, Promise.allSettled(this.#running), () => undefined);
   }
 
   /** A failed write rejects the promise, which ends the process (L8). */

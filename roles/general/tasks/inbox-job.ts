@@ -77,7 +77,7 @@ export class InboxJob implements Job {
     this.#owner = owner;
   }
 
-  /** Number of the execution under way, or of the next one. */
+  /** Number of the current execution, or of the next one. */
   get attempt() {
     return this.#attempt;
   }
@@ -163,7 +163,7 @@ export class InboxJob implements Job {
   }
 
   /**
-   * Gives up a running task for another node (W8). It is recorded as failed, so that the next node checks whether its
+   * Hands a running task over to another node (W8). It is recorded as failed, so that the next node checks whether its
    * effect exists. The session stays. If the record cannot be written, the task stays in the inbox for the next start.
    */
   async aborted(): Promise<void> {
@@ -193,4 +193,4 @@ export class InboxJob implements Job {
 const SHUTDOWN_FAILURE = { code: 'left', message: 'the node shut down before the task finished' };
 
 /** Removes the task from the inbox. Nothing began, so it does not count as an attempt. */
-const DONE_ELSEWHERE = { code: 'superseded', message: 'another node has done it' };
+const DONE_ELSEWHERE = { code: 'superseded', message: 'another node completed the task' };

@@ -112,11 +112,11 @@ export class Inbox {
       number,
       priority,
       owner,
-      ...(model !== undefined && { model }),
+      model,
       ...(!hasEventRecord && { event }),
       // After a restart the event is read from its own record, and the decision may not have arrived.
       ...(event.authorassociation === WRITER_ASSOCIATION && { trust: 'collaborator' }),
-      ...(attempt !== undefined && { attempt }),
+      attempt,
     };
     await journal.append(record);
   }
@@ -136,7 +136,7 @@ export class Inbox {
     };
   }
 
-  /** Returns the orders of people for a task, as far as this node knows. */
+  /** Returns the operators' orders for a task, as far as this node knows. */
   ordersFor(task: TaskId): SessionOrders {
     return getSessionOrders(task, this.#parts.tables);
   }
@@ -225,7 +225,7 @@ export class Inbox {
     }
     if (event === undefined) {
       // The event may still arrive. If not, the owner's lease expires, and the task is offered again with its event.
-      runtime.log.warn({ eventId, slot }, 'accepted task without its event');
+      runtime.log.warn({ eventId, slot }, 'the event of an accepted task is missing');
       return undefined;
     }
     const attempts = await this.loadAttempts(row);

@@ -12,7 +12,7 @@ export interface Job extends QueueItem {
   readonly event: MeshEvent;
   /** Set once the job has begun; absent for work that ends with the process. */
   readonly promised?: { readonly task: TaskContext['assignment']; readonly session: Session };
-  /** Orders of people for this job. */
+  /** Operators' orders for this job. */
   orders(): SessionOrders;
   /** Set while the job is parked. It blocks no other. */
   readonly parkedFor: WaitKind | undefined;

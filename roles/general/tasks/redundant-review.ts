@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../../lib/bounded-map.ts';
 import { hasTrait } from '../../../protocols/generals.ts';
 import { comparePositions, type EventId, EventIdSchema, generalOfSlot, SlotIdSchema } from '../../../protocols/ids.ts';
 import type { OfferedGeneral } from '../../../protocols/presence.ts';
@@ -41,7 +42,7 @@ export function isRequestedElsewhere(task: ReviewTask, { tables }: Pick<EventHis
   return findDuplicateRequests(task, tables).length > 0;
 }
 
-/** More reviews than are under way at once. */
+/** Exceeds the number of concurrent reviews. */
 const MAX_REMEMBERED_REVIEWS = 1_000;
 
 /**
@@ -49,7 +50,7 @@ const MAX_REMEMBERED_REVIEWS = 1_000;
  * review without the decision that tells other nodes about it.
  */
 export class OwnReviews {
-  readonly #done = new Map<string, EventId>();
+  readonly #done = new BoundedMap<string, EventId>(MAX_REMEMBERED_REVIEWS);
 
   /** Adds the reviews of earlier boots whose decision has not arrived here. */
   async load(generals: readonly OfferedGeneral[], parts: EventHistoryParts): Promise<void> {
@@ -78,10 +79,6 @@ export class OwnReviews {
     const wanted = task && getHeadToReview(task.event);
     if (task === undefined || wanted === undefined || !coversHead(wanted.head, result)) return;
     this.#done.set(headKey(task), task.eventId);
-    for (const oldest of this.#done.keys()) {
-      if (this.#done.size <= MAX_REMEMBERED_REVIEWS) return;
-      this.#done.delete(oldest);
-    }
   }
 
   /** Returns another event for which the same head was reviewed. */

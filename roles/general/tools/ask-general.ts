@@ -3,7 +3,7 @@ import { ALL_CLUSTERS, MAX_QUESTION_CHARS } from '../../../protocols/work/questi
 import type { ToolCall } from '../../ports/models/model.ts';
 import { defineTool } from './tool.ts';
 
-/** Models send null or an empty text for what they mean to leave out. */
+/** Models send null or an empty string for an omitted argument. */
 function optionalName(description: string) {
   return z.string().max(100).nullish().describe(description);
 }
@@ -15,10 +15,10 @@ const ArgumentsSchema = z.object({
     .min(1)
     .max(MAX_QUESTION_CHARS)
     .describe('The other general sees nothing else, so give the names, times and symptoms that it needs.'),
-  general: optionalName('Its name. Default: the same as yours.'),
-  specialisation: optionalName('Instead of a name: what it must be good at.'),
-  cluster: optionalName(`Where it runs; "${ALL_CLUSTERS}" asks it in every cluster. Default: yours, else any.`),
-  partner: optionalName('Instead of a cluster: the other organisation that runs it.'),
+  general: optionalName('Name of the general. Default: your own name.'),
+  specialisation: optionalName('Alternative to general: the specialisation that it must have.'),
+  cluster: optionalName(`Its cluster, or "${ALL_CLUSTERS}" for all clusters. Default: yours, otherwise any.`),
+  partner: optionalName('Alternative to cluster: the other organisation that runs it.'),
 });
 export type AskArguments = z.infer<typeof ArgumentsSchema>;
 
@@ -26,7 +26,7 @@ export type AskArguments = z.infer<typeof ArgumentsSchema>;
 export const ASK_GENERAL = defineTool({
   access: 'read',
   description:
-    'Ask another general, which may see a cluster or know a field that you do not, and get its answer. Several calls in one turn are answered at the same time. Answers are paid from your budget.',
+    'Ask another general, which may have access to a cluster or expertise that you lack, and get its answer. Calls in one turn run in parallel. Answers count against your budget.',
   arguments: ArgumentsSchema,
   run: async (args, { answers }) => answers?.get(toAskKey(args)) ?? { refusal: 'This task cannot ask other generals.' },
 });

@@ -19,7 +19,7 @@ export async function readHeadFile(
   const file = await forge.file({ repository, path, ref }, signal);
   if (file === undefined) return { refusal: `There is no file ${path}.` };
   if (file.linksTo !== undefined) return { text: file.linksTo, isLink: true };
-  if (file.cut) return { refusal: `${path} is not a text file, or is larger than a megabyte.` };
+  if (file.cut) return { refusal: `${path} is not a text file, or is larger than 1 MB.` };
   return { text: file.text };
 }
 
@@ -34,7 +34,9 @@ export async function readBaseFile(
   { forge, isReadable }: { readonly forge: Forge; readonly isReadable: (path: string) => boolean },
 ): Promise<FileText | SearchRefusal> {
   const { items, cut } = await listAllChangedFiles(toolContext, forge);
-  const unknown = { refusal: `The version of ${path} before the change is not known: the forge shows no usable diff.` };
+  const unknown = {
+    refusal: `The version of ${path} before the change is unavailable: the forge returned no usable diff.`,
+  };
   const file =
     items.find((each) => each.previousPath === path && each.status === 'renamed') ??
     items.find((each) => each.path === path);
@@ -46,7 +48,7 @@ export async function readBaseFile(
   if (file.isBinary) return { refusal: `${path} is not a text file.` };
   if (lacksPatch(file)) return unknown;
   const head = file.status === 'removed' ? { text: '' } : await readHeadFile(file.path, toolContext, forge);
-  // The refusal would repeat a path that a stranger chose.
+  // The refusal would repeat a path that an untrusted author chose.
   if ('refusal' in head) return file.path === path ? head : unknown;
   if (file.patch === undefined) return head;
   const lines = revertPatch(file.patch, splitLines(head.text));

@@ -1,3 +1,4 @@
+import { withTimeout } from '../../../lib/timeout.ts';
 import { errorMessage, MeshError } from '../../../protocols/errors.ts';
 import type { Retrieval, SearchHit } from '../../ports/code/retrieval.ts';
 import type { SourceRef, Sources } from '../../ports/code/sources.ts';
@@ -48,14 +49,9 @@ export class IndexedCodeSearch implements CodeSearch {
     signal: AbortSignal,
   ): Promise<readonly SearchHit[] | SearchRefusal> {
     const run = this.#ensureIndexing(target, signal);
-    const timeout = Promise.withResolvers<SearchRefusal>();
-    const refusal = 'The code of this repository is still being read. Continue without a search, or ask again later.';
-    const cancel = this.#parts.runtime.after(SEARCH_TIMEOUT_MS, () => timeout.resolve({ refusal }));
-    try {
-      return await Promise.race([run.ended.then(() => this.#query(target, question, run)), timeout.promise]);
-    } finally {
-      cancel();
-    }
+    const refusal = 'This repository is still being indexed. Continue without the search, or retry later.';
+    const hits = run.ended.then(() => this.#query(target, question, run));
+    return withTimeout(this.#parts.runtime, SEARCH_TIMEOUT_MS, hits, () => ({ refusal }));
   }
 
   async #query({ repository }: SourceRef, { query, limit }: SearchQuery, { problem }: IndexingRun) {
@@ -101,7 +97,7 @@ export class IndexedCodeSearch implements CodeSearch {
       runtime.log.info({ repository: target.repository, read, kept }, 'repository indexed');
     } catch (error) {
       run.problem = errorMessage(error);
-      runtime.log.warn({ repository: target.repository, problem: run.problem }, 'repository not indexed');
+      runtime.log.warn({ repository: target.repository, problem: run.problem }, 'cannot index a repository');
     } finally {
       run.isFinished = true;
     }

@@ -13,7 +13,7 @@ const MAX_MATCHES = 80;
 const MAX_COMMITS = 10;
 /** A line break would begin another pattern, and no argument of a process can hold NUL. */
 const isOneLine = (text: string) => !text.includes('\n') && !text.includes('\0');
-const ONE_LINE = { message: 'is more than one line' };
+const ONE_LINE = { message: 'must be a single line' };
 
 export const NO_MATCH = 'No line matches.';
 
@@ -28,7 +28,7 @@ export const GrepArgumentsSchema = z.strictObject({
 export const GREP = defineTool({
   access: 'read',
   description:
-    'Finds every line with an exact text, or a Perl regex, in the repository with the change applied. Use it for callers and definitions. path: a file, folder or glob.',
+    'Finds every line with an exact text, or a Perl regex, in the repository with the change applied. Use it for callers and definitions. path: a file, directory or glob.',
   arguments: GrepArgumentsSchema,
   run: (args, toolContext) => grepHead(toGrepQuery(args), args.skip ?? 0, toolContext),
 });
@@ -59,7 +59,7 @@ export async function grepHead(
     const matches = items.filter(({ path }) => readable.has(path));
     if (matches.length === 0 && !cut) return { text: NO_MATCH };
     const total = `${cut ? 'at least ' : ''}${matches.length}`;
-    const incomplete = cut ? ['The search did not cover all files: narrow it.'] : [];
+    const incomplete = cut ? ['The search did not cover all files. Narrow it down.'] : [];
     const page = matches.slice(skip, skip + MAX_MATCHES);
     if (page.length === 0) return { refusal: [`There are ${total} matches.`, ...incomplete].join(' ') };
     const texts = await git.readFiles({ repository, ref: sha, paths: page.map(({ path }) => path) }, signal);
@@ -70,10 +70,10 @@ export async function grepHead(
     const last = skip + shown.length;
     const notes = [
       `Matches ${skip + 1} to ${last} of ${total}; files: ${readable.size}.`,
-      ...(last < matches.length ? [`Go on with grep and skip ${last}.`] : []),
+      ...(last < matches.length ? [`Continue with grep and skip ${last}.`] : []),
       ...incomplete,
     ];
-    // Masked already. Masking again would take `password.ts:12` for a secret.
+    // Already masked. Masking again would mistake `password.ts:12` for a secret.
     return { text: formatTextResult('MATCHES', shown.join('\n'), (text) => text, notes) };
   });
 }
@@ -93,13 +93,13 @@ export const LINE_HISTORY = defineTool({
       const query = { repository, ref, path, from: line, to: Math.max(line, toLine), limit: MAX_COMMITS };
       const { items, cut } = await git.lineHistory(query, signal);
       const commits = items.map(({ sha, date, message }) => ({ commit: sha.slice(0, 10), date, message }));
-      const notes = cut ? ['The history is cut: older commits may have changed these lines too.'] : [];
+      const notes = cut ? ['The history is truncated: older commits may have changed these lines too.'] : [];
       return { text: formatListResult('COMMITS', commits, redact, { kept: 'newest', notes }) };
     });
   },
 });
 
-/** Tells the model what failed, such as its pattern or the fetch: the task can go on without git. */
+/** Reports a failure, such as a bad pattern or a failed fetch, to the model. The task can continue without git. */
 async function readWithGit<G>(
   git: G | undefined,
   { redact, signal }: ToolContext,
@@ -110,6 +110,6 @@ async function readWithGit<G>(
     return await read(git);
   } catch (error) {
     if (signal.aborted || !(error instanceof MeshError)) throw error;
-    return { refusal: `Nothing was read: ${JSON.stringify(redact(error.message))}` };
+    return { refusal: `The read failed: ${JSON.stringify(redact(error.message))}` };
   }
 }

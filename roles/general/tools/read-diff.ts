@@ -10,12 +10,12 @@ const PART_BYTES = 18_000;
 const MAX_PARTS = 100;
 
 export const READ_DIFF = defineReadTool(
-  'Reads the whole change that the event is about as a diff, the most relevant files first. Each line starts with its number in the new version. Large diffs come in parts. Not needed for what the prompt already shows.',
+  'Reads the whole change that the event is about as a diff, the most relevant files first. Each line starts with its number in the new version. Large diffs are split into parts. Not needed for what the prompt already shows.',
   z.strictObject({ part: z.int().min(1).max(MAX_PARTS).optional() }),
   async ({ part = 1 }, toolContext, forge) => {
     const { redact } = toolContext;
     const { items, cut } = await fetchChangedFiles(toolContext, forge);
-    if (items.length === 0) return { refusal: 'The forge shows no changed files here.' };
+    if (items.length === 0) return { refusal: 'The forge reports no changed files.' };
     const pages: DiffPage[] = [];
     while (pages.at(-1)?.isLast !== true && pages.length < MAX_PARTS) {
       pages.push(nextPage(items, pages.at(-1)?.cursor ?? {}, { bytes: PART_BYTES, redact }));

@@ -21,7 +21,7 @@ export const PathSchema = z
   .max(1_000)
   // Keeps the path from leading to another URL of the forge.
   .refine((path) => path.split(/[\\/]/).every((part) => part !== '..' && part !== '.' && part !== ''), {
-    message: 'is not a path below the repository’s root without . and ..',
+    message: 'must be relative to the repository root, without . or .. segments',
   });
 export const LineSchema = z.int().min(1).max(1_000_000);
 
@@ -29,7 +29,7 @@ export const LineSchema = z.int().min(1).max(1_000_000);
 const MAX_COMMENTS = 50;
 const MAX_PATHS = 400;
 export const MAX_LINES = 600;
-const INCOMPLETE_LIST_NOTE = 'The forge did not list all of them.';
+const INCOMPLETE_LIST_NOTE = 'The forge returned an incomplete list.';
 const LINK_NOTE = 'This is a symbolic link. Its text is the path of its target, relative to the link.';
 export const EXCLUDED_NOTE = 'is excluded by the settings of the repository';
 
@@ -54,7 +54,7 @@ export function defineReadTool<A>(
 }
 
 export const READ_FILE = defineReadTool(
-  'Reads a file of the repository with the change of the event applied, or with base as it was before. Long files come in parts: give the line to start from.',
+  'Reads a file of the repository with the change of the event applied, or as it was before the change if base is true. Long files are paginated: pass fromLine to continue.',
   z.strictObject({ path: PathSchema, fromLine: LineSchema.optional(), base: z.boolean().optional() }),
   async ({ path, fromLine = 1, base }, toolContext, forge) => {
     const isReadable = await createReadableFilter(toolContext);
@@ -69,7 +69,7 @@ export const READ_FILE = defineReadTool(
 );
 
 export const LIST_PATHS = defineReadTool(
-  'Lists the paths of files in the repository, or only those below a folder.',
+  'Lists the paths of files in the repository, or only those in a directory.',
   z.strictObject({ below: PathSchema.optional() }),
   async ({ below }, toolContext, forge) => {
     const { repository, ref, signal } = toolContext;
@@ -77,7 +77,7 @@ export const LIST_PATHS = defineReadTool(
   },
 );
 
-/** Returns the first paths below a folder that are not excluded. */
+/** Returns the first paths in a directory that are not excluded. */
 export async function formatPaths(
   { items: all, cut }: Listing<string>,
   below: string | undefined,
@@ -89,7 +89,7 @@ export async function formatPaths(
   const shown = paths.slice(0, countFitting(paths.slice(0, MAX_PATHS).map(redact)));
   const notes = [
     ...(shown.length < paths.length
-      ? [`The first ${shown.length} of ${paths.length}: name a folder to see more.`]
+      ? [`The first ${shown.length} of ${paths.length}. Specify a directory to see more.`]
       : []),
     ...(cut ? [INCOMPLETE_LIST_NOTE] : []),
   ];
@@ -134,7 +134,7 @@ export const READ_CHECKS = defineReadTool(
   'Reads the checks and commit statuses of the commit that the event is about, only the latest of each name, failed ones first.',
   NoArgumentsSchema,
   async (_args, { repository, sha, redact, signal }, forge) => {
-    if (sha === undefined) return { refusal: 'This event names no commit.' };
+    if (sha === undefined) return { refusal: 'This event has no commit.' };
     const { items, cut } = await forge.checks({ repository, sha }, signal);
     const ranked = items.toSorted((a, b) => rankCheck(a) - rankCheck(b));
     return formatListResult('CHECKS', ranked, redact, {

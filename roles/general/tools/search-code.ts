@@ -17,12 +17,12 @@ const OUTDATED_NOTE = 'The change modifies, moves or removes this file: use read
 export const SEARCH_CODE = defineTool({
   access: 'read',
   description:
-    'Finds code on the default branch by topic, when you do not know its name. Returns the start of the best functions. For a name or exact text use grep.',
+    'Finds code on the default branch by topic, when you do not know its name. Returns the start of the best-matching functions. For a name or exact text use grep.',
   arguments: z.strictObject({ query: z.string().min(2).max(500), limit: z.int().min(1).max(20).optional() }),
   run: async ({ query, limit = 8 }, toolContext) => {
     const { repository, branch, search, redact, signal } = toolContext;
     if (search === undefined) return { refusal: 'This node cannot read repositories.' };
-    // Who asks for a name wants its uses, also those in the change, which the index lacks.
+    // A query for an identifier should find its uses, including those in the change, which is not indexed.
     if (IDENTIFIER.test(query)) {
       const exact = await grepHead({ pattern: query, syntax: 'fixed' }, 0, toolContext);
       if ('text' in exact && exact.text !== NO_MATCH) return exact;
@@ -51,7 +51,7 @@ function shortenHit({ path, snippets }: SearchHit) {
   return { path, snippets: snippets.map((snippet) => shortenSnippet(snippet, MAX_HIT_CHARS / snippets.length)) };
 }
 
-/** Cuts between lines only, because half a secret is no longer recognised. */
+/** Truncates only between lines, because a partial secret is not recognised. */
 function shortenSnippet(snippet: Snippet, maxChars: number): Snippet {
   const { from, text } = snippet;
   if (text.length <= maxChars) return snippet;

@@ -1,4 +1,4 @@
-import { truncateGraphemes } from '../../../lib/truncate.ts';
+import { truncateGraphemes, truncateWithCount } from '../../../lib/truncate.ts';
 import { formatRemovalNote, type RemovalCounts } from '../../text/markdown/removals.ts';
 import { cleanJson, cleanPlain } from '../../text/markdown/untrusted.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
@@ -9,14 +9,14 @@ import { fenceUntrusted } from '../prompts/fence.ts';
 /** Maximum characters that one call returns: about 6 000 tokens. */
 const MAX_RESULT_CHARS = 24_000;
 
-/** One item of a list that does not fit leaves room for others. */
+/** Limits a single item of a long list, to leave space for the others. */
 const MAX_ITEM_CHARS = MAX_RESULT_CHARS / 3;
 /** Strings within JSON are never truncated below this: they are names and URLs. */
 const MIN_TEXT_CHARS = 200;
 
 /**
  * Prepares text for the model: removes invisible characters and secrets, fences the rest as data, and notes what was
- * left out. Each line stays one line.
+ * omitted. Each line stays one line.
  */
 export function formatTextResult(
   label: string,
@@ -75,8 +75,8 @@ export function selectLines(
     ...(count < total ? [`Lines ${from} to ${last} of ${total}.`] : []),
     ...(shown === fullText
       ? []
-      : [`Line ${last} is cut: its last ${fullText.length - shown.length} characters are missing.`]),
-    ...(last < total ? [`Go on with fromLine ${last + 1}.`] : []),
+      : [`Line ${last} is truncated: its last ${fullText.length - shown.length} characters are missing.`]),
+    ...(last < total ? [`Continue with fromLine ${last + 1}.`] : []),
   ];
   const { removed } = cleanPlain(raw.slice(from - 1, last).join(''));
   return { text: wrapResult('FILE', shown, notes, removed), lastWhole: shown === fullText ? last : last - 1, total };
@@ -115,7 +115,7 @@ export interface ListOptions {
   readonly repository?: string;
 }
 
-/** Like `formatJsonResult`, for a list whose most important items come first. Those at its end are left out. */
+/** Like `formatJsonResult`, for a list whose most important items come first. Those at its end are omitted. */
 export function formatListResult(
   label: string,
   items: readonly unknown[],
@@ -137,7 +137,7 @@ export function formatListResult(
   return wrapResult(label, toJson(isReversed ? shown.toReversed() : shown), all, removed);
 }
 
-const TRUNCATION_NOTE = 'Long texts are cut, and end with the number of characters that are missing.';
+const TRUNCATION_NOTE = 'Long texts are truncated, and end with the number of omitted characters.';
 
 /** Returns the value itself if it fits. */
 function truncateStrings(value: unknown, maxChars: number): unknown {
@@ -148,15 +148,10 @@ function truncateStrings(value: unknown, maxChars: number): unknown {
     chars = Math.floor(chars * 0.8)
   ) {
     cut = JSON.parse(JSON.stringify(value), (_name, each) =>
-      typeof each === 'string' ? truncateText(each, chars) : each,
+      typeof each === 'string' ? truncateWithCount(each, chars) : each,
     );
   }
   return cut;
-}
-
-function truncateText(text: string, maxChars: number): string {
-  const start = truncateGraphemes(text, maxChars);
-  return start === text ? text : `${start}… [${text.length - start.length} more characters]`;
 }
 
 function toJson(value: unknown): string {

@@ -1,4 +1,6 @@
 import * as z from 'zod';
+import { isObject, type JsonObject, parseJson } from '../../../lib/json.ts';
+import { describeZodError } from '../../../protocols/zod-error.ts';
 import type { Effect } from '../../ports/effects.ts';
 import type { ToolSpec } from '../../ports/models/model.ts';
 import type { ToolContext } from '../context/tool-context.ts';
@@ -11,7 +13,7 @@ export type ToolOutcome = TextResult | { readonly intent: Intent } | { readonly 
 
 export interface TextResult {
   readonly text: string;
-  /** The call changed something, so the model gets its result even if the context is full. */
+  /** The call changed something, so the model gets its result even if the context window is full. */
   readonly wrote?: boolean;
   /** Called if the model gets the text. */
   readonly onShown?: () => void;
@@ -53,19 +55,15 @@ export function defineTool<A, C = ToolContext>({
       const json = parseArguments(raw);
       if (json === undefined) return { ok: false, problem: 'the arguments are not a JSON object' };
       const args = schema.safeParse(json);
-      if (!args.success) return { ok: false, problem: z.prettifyError(args.error) };
+      if (!args.success) return { ok: false, problem: describeZodError(args.error) };
       return { ok: true, run: (toolContext) => run(args.data, toolContext) };
     },
   };
 }
 
 /** Parses the arguments. Many models send an empty text instead of an empty object. */
-export function parseArguments(raw: string): object | undefined {
+export function parseArguments(raw: string): JsonObject | undefined {
   if (raw.length > MAX_ARGUMENT_CHARS) return undefined;
-  try {
-    const json: unknown = JSON.parse(raw.trim() === '' ? '{}' : raw);
-    return typeof json === 'object' && json !== null && !Array.isArray(json) ? json : undefined;
-  } catch {
-    return undefined;
-  }
+  const json = parseJson(raw.trim() || '{}');
+  return isObject(json) ? json : undefined;
 }

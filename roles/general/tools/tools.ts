@@ -14,7 +14,7 @@ import { SEARCH_CODE } from './search-code.ts';
 import type { Tool } from './tool.ts';
 import { CHECK_RUN, COMMENT, LABEL, REVIEW } from './write-tools.ts';
 
-/** The tools of MCP servers have names of their own. */
+/** The tools of MCP servers have their own names. */
 export type BuiltInToolName = Exclude<ToolName, 'mcp'>;
 
 /** All built-in tools. Which ones an agent may call is decided by roles/policy/allowed-tools.ts and its manifest. */

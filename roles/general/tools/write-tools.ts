@@ -80,7 +80,7 @@ export const CHECK_RUN = defineTool({
     summary: TextSchema,
   }),
   run: async ({ conclusion, title, summary }, { repository, sha, by, redact }) => {
-    if (sha === undefined) return { refusal: 'This event names no commit.' };
+    if (sha === undefined) return { refusal: 'This event has no commit.' };
     const body: CheckBody = {
       name: by.general,
       conclusion,

@@ -1,3 +1,4 @@
+import { truncate } from '../../../lib/truncate.ts';
 import { computeDigest } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import { ACTION_PAYLOAD_BYTES, type ActionRecord } from '../../../protocols/records/agent-records.ts';
@@ -45,7 +46,7 @@ function fitPayload(payload: unknown): unknown {
 }
 
 function truncateDeep(value: unknown, chars: number): unknown {
-  if (typeof value === 'string') return value.length <= chars ? value : `${value.slice(0, chars)}…`;
+  if (typeof value === 'string') return truncate(value, chars);
   if (Array.isArray(value)) return value.slice(0, chars).map((each) => truncateDeep(each, chars));
   if (typeof value !== 'object' || value === null) return value;
   return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, truncateDeep(each, chars)]));

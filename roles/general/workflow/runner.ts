@@ -31,7 +31,7 @@ export type AgentHandler = (
 /** Returns the handler for a task, or undefined to leave the task to the next selector. */
 export type HandlerSelector = (context: TaskContext) => AgentHandler | undefined | Promise<AgentHandler | undefined>;
 
-/** Returns a handler that gives each task to the first selector that wants it. */
+/** Returns a handler that gives each task to the first selector that matches it. */
 export function firstMatch(selectors: readonly HandlerSelector[], fallback: AgentHandler): AgentHandler {
   return async (runner, context, session) => {
     for (const select of selectors) {
@@ -60,7 +60,7 @@ export class WorkflowRunner {
   async run<S>(workflow: Workflow<S>, context: TaskContext, session?: Session): Promise<Analysis | Wait> {
     let position = this.#resolvePosition(workflow, context, await session?.restore());
     for (;;) {
-      // Nothing is under way between steps, so a session can be paused or cancelled here.
+      // Nothing is in progress between steps, so a session can be paused or cancelled here.
       const { state, by } = context.orders?.() ?? NO_ORDERS;
       if (state === 'cancelled') throw new MeshError('session-cancelled', { by });
       if (state === 'paused') return this.#park({ wait: 'pause' }, position, session);
@@ -91,11 +91,11 @@ export class WorkflowRunner {
   async #park({ wait, awaited }: Wait, position: Checkpoint, session: Session | undefined): Promise<Wait> {
     const { step, turn } = session?.position ?? {};
     if (step !== position.step || turn !== position.turn) await session?.save(position);
-    return { wait, ...(awaited && { awaited }) };
+    return { wait, awaited };
   }
 
   /**
-   * Returns the position where an earlier process or another node stopped, or the beginning if this build cannot read
+   * Returns the position where an earlier process or another node stopped, or the beginning if this version cannot read
    * that checkpoint.
    */
   #resolvePosition<S>(
@@ -111,7 +111,7 @@ export class WorkflowRunner {
       const { general, event } = context;
       this.#parts.runtime.log.warn(
         { general: general.name, eventId: event.id, step: checkpoint.step },
-        'session starts from the beginning',
+        'cannot read the checkpoint, restarting the session',
       );
     }
     return { ...workflow.begin(context), turn };

@@ -35,7 +35,7 @@ export interface SessionsParts {
   readonly runtime: Runtime;
   /** Stores states that are too large for a record. Default: they are not stored, and a crash repeats their steps. */
   readonly blobs?: Blobs;
-  /** Masks secrets in states that are stored as blobs. Default: nothing is masked. */
+  /** Masks secrets in states that are stored as blobs. */
   readonly redact: Redact;
 }
 
@@ -68,7 +68,7 @@ export class Sessions {
     const row = this.#row(task);
     const decoded = row && (await this.#parts.journal.read(row));
     const record = decoded?.ok && decoded.record.type === 'session' ? decoded.record : undefined;
-    return new Session({ task, attempt, ...(record && { last: record }) }, this.#parts);
+    return new Session({ task, attempt, last: record }, this.#parts);
   }
 
   /** Ends sessions that a crash between the last records of their task left open. */
@@ -126,7 +126,7 @@ export class Session {
       return bytes && JSON.parse(Buffer.from(bytes).toString('utf8'));
     } catch (error) {
       if (!hasCode(error, 'blob-missing')) throw error;
-      runtime.log.warn({ eventId, slot, blob: name }, 'checkpoint lost');
+      runtime.log.warn({ eventId, slot, blob: name }, 'the blob of a checkpoint is missing');
       return undefined;
     }
   }
@@ -158,7 +158,7 @@ export class Session {
       const bytes = Buffer.from(JSON.stringify(redactJson(state, redact)));
       return { stateRef: await blobs.keep(bytes, eventId, 'checkpoint') };
     }
-    runtime.log.warn({ eventId, slot, step, bytes: json.length }, 'checkpoint too large');
+    runtime.log.warn({ eventId, slot, step, bytes: json.length }, 'the checkpoint is too large to be stored');
     return undefined;
   }
 

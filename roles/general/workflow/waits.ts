@@ -15,7 +15,7 @@ interface TaskRef {
 export interface AwaitedChildren {
   /** `records`: how many records about the event the task has seen. */
   readonly events: readonly { readonly id: EventId; readonly records: number }[];
-  /** Wall clock at which the task goes on without them. */
+  /** Wall clock at which the task continues without them. */
   readonly until: number;
 }
 
@@ -65,7 +65,7 @@ export const WAITS: Readonly<Record<WaitKind, WaitRule>> = {
   },
   children: {
     isNews: (record) => 'eventId' in record && isQuestionSubject(record.eventId ?? ''),
-    // If another node has done the task meanwhile, its questions are never begun.
+    // If another node has completed the task in the meantime, its questions never start.
     isOver: ({ eventId, slot }, parts, awaited) =>
       awaited === undefined ||
       haveChildrenEnded(awaited, parts) ||

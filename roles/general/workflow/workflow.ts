@@ -24,7 +24,7 @@ export interface TaskContext {
   readonly signal: AbortSignal;
   readonly tracer?: Tracer;
   /**
-   * Orders of people for this session so far. The runner obeys `state` between steps. `said` holds the operator's
+   * Operators' orders for this session so far. The runner obeys `state` between steps. `said` holds the operator's
    * messages to the agent, which a step passes on at its next turn. Absent if people cannot control the session.
    */
   readonly orders?: () => SessionOrders;
@@ -42,7 +42,7 @@ export interface AuditedAction {
 
 /** Next step, end or wait, with the actions to record for the audit. */
 export type StepResult<S> = (
-  | /** To another step, or the same again, with what it needs. `isCheap`: doing it again costs less than a synced record. */
+  | /** To another step, or the same again, with what it needs. `isCheap` skips the checkpoint, for a step that is cheap to repeat. */
   { readonly to: string; readonly state: S; readonly isCheap?: boolean }
   | { readonly end: Analysis }
   | Wait
@@ -59,8 +59,7 @@ export interface Workflow<S> {
   readonly steps: Readonly<Record<string, Step<S>>>;
   begin(context: TaskContext): { readonly step: string; readonly state: S };
   /**
-   * Reads a recorded state of this build or another one. Undefined if it is of no use: the workflow then starts from
-   * the beginning.
+   * Decodes a state that any version recorded. Returns undefined if it is unusable, which restarts the workflow.
    */
   decode(state: unknown): S | undefined;
 }

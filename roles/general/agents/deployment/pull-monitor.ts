@@ -33,11 +33,11 @@ export function createPullMonitor(parts: DeploymentParts): Workflow<null> {
   };
 }
 
-/** Uses the current state, not that of the event: of several simultaneous events, the last one sees everything. */
+/** Reads the current state instead of the event's, so that the last of several concurrent events sees everything. */
 async function inspectPull(step: StepContext<DeploymentParts>): Promise<StepResult<null>> {
   const { forge, repository, signal } = step.toolContext;
   const pull = await findOpenPull(step);
-  if (forge === undefined || pull === undefined) return endWith('No open pull request has this head.');
+  if (forge === undefined || pull === undefined) return endWith('No open pull request has this commit as its head.');
   const checks = await forge.checks({ repository, sha: pull.head.sha }, signal);
   const others = { ...checks, items: checks.items.filter((check) => !isMeshCheck(check)) };
   if (others.items.some(({ status }) => status !== 'completed'))
@@ -47,7 +47,7 @@ async function inspectPull(step: StepContext<DeploymentParts>): Promise<StepResu
   if (developed !== undefined && !isUnknown(others)) await recordCheckVerdict(developed, verdict, step);
   const merge = developed === undefined ? [] : await planMerge(pull, checks, step);
   const hasPassed = developed !== undefined && pull.draft && verdict === 'passed' && !checks.cut;
-  // A person who has approved this commit has the last word.
+  // A human approval of this commit overrides blocking findings.
   const heldBy = hasPassed && merge.length === 0 ? await findDraftHold(pull, step) : undefined;
   if (developed !== undefined) await recordChecksEnd(pull, { hasFailed: others.items.some(isMendable), heldBy }, step);
   const outputs = [...(hasPassed && heldBy === undefined ? [toReadyOutput(pull)] : []), ...merge];
@@ -74,7 +74,7 @@ async function analyzeChecks(
 ): Promise<Analysis> {
   const { task, toolContext, manifest, parts } = step;
   const verdict = combineChecks(checks.items);
-  const result = isUnknown(checks) ? 'unknown, because not all of them can be read' : verdict;
+  const result = isUnknown(checks) ? 'unknown, because some checks could not be read' : verdict;
   const { answer, ...rest } = createNoteAnalysis(`Checks of #${pull.number}: ${result}.`);
   const analysis = { ...rest, answer: { ...answer, findings: toCheckFindings(checks.items, toolContext.redact) } };
   if (verdict === 'none' || task.event.hops + 1 > MAX_HOPS) return analysis;
@@ -133,7 +133,7 @@ async function findDraftHold(pull: ForgePullRequest, { task, parts }: StepContex
   return remarks.length === 0 ? undefined : 'remarks';
 }
 
-/** The owner of the pull request starts a repair from this record, or has a draft looked at again. */
+/** From this record, the owner of the pull request starts a repair or re-evaluates a draft. */
 async function recordChecksEnd(
   { repository, number, head }: ForgePullRequest,
   outcome: Pick<ChecksEnd, 'hasFailed' | 'heldBy'>,
@@ -188,7 +188,7 @@ export interface MergeCandidate {
 type MergeDecision =
   /** Merge exactly this head. */
   | { readonly merge: string }
-  /** Do not merge; gives the reason. */
+  /** The reason for not merging. */
   | { readonly leave: string };
 
 /**
@@ -197,13 +197,13 @@ type MergeDecision =
  * changes.
  */
 export function decideMerge({ pull, checks, reviews, mayApprove }: MergeCandidate): MergeDecision {
-  if (pull.state !== 'open') return { leave: 'it is closed' };
-  if (checks.cut || checks.items.every(isMeshCheck)) return { leave: 'it is unknown whether its checks have passed' };
+  if (pull.state !== 'open') return { leave: 'the pull request is closed' };
+  if (checks.cut || checks.items.every(isMeshCheck)) return { leave: 'the status of its checks is unknown' };
   if (combineChecks(checks.items) !== 'passed') return { leave: 'its checks have not passed' };
   const verdicts = latestVerdicts(reviews.filter((review) => review.author !== pull.author && mayApprove(review)));
   if (verdicts.some(({ state }) => state === 'changes-requested')) return { leave: 'a review requests changes' };
   const isApproved = verdicts.some(({ state, sha }) => state === 'approved' && sha === pull.head.sha);
-  return isApproved ? { merge: pull.head.sha } : { leave: 'nobody who may approve has approved its newest commit' };
+  return isApproved ? { merge: pull.head.sha } : { leave: 'no approver has approved its latest commit' };
 }
 
 /** Returns the last verdict of each reviewer; comments are not verdicts. */

@@ -41,14 +41,14 @@ export async function publishAnswer(
     return postAnswer(answer, toAskedPlaces(state.review), work, parts);
   };
   if (state.changes.length === 0) {
-    const wait = await reply(`No changes were made:  ${state.feedback}`);
-    return wait ?? `Nothing is changed in #${number}: ${state.gaveUp ?? state.feedback}`;
+    const wait = await reply(`No changes were made: ${state.feedback}`);
+    return wait ?? `No changes were made in #${number}: ${state.gaveUp ?? state.feedback}`;
   }
   const sha = changeSet.files.size === 0 ? undefined : await pushUpdate(changeSet, state, work, parts);
   await recordChanges(state, work, parts);
   if (sha === undefined) {
     const wait = await reply(notes === '' ? 'No changes are needed.' : 'No changes were made.', { notes });
-    return wait ?? `#${number} is answered, and nothing changed.`;
+    return wait ?? `Replied on #${number} without changes.`;
   }
   const details = joinBlocks([
     formatAddedPackages(state.added, parts.redact),
@@ -57,13 +57,13 @@ export async function publishAnswer(
   const { merge } = state.review;
   const merged = merge === undefined ? '' : `, which merges ${renderCode(merge.branch, parts.redact)}`;
   const wait = await reply(`In ${renderCode(sha.slice(0, 7), parts.redact)}${merged}:`, { notes, details });
-  return wait ?? `#${number} is answered by ${sha.slice(0, 7)}.`;
+  return wait ?? `Updated #${number} with commit ${sha.slice(0, 7)}.`;
 }
 
 /** A reviewer knows what is being answered; a person who approved a new issue text needs to see which text was used. */
 function formatPreamble({ review, issue }: DeveloperState & { readonly review: ReviewFeedback }): readonly string[] {
   if (!isIssueRevision(review)) return [review.reason ?? ''];
-  return [`For the approved text \`${issue.textHash.slice(0, 12)}\` of issue ${issue.number}:`];
+  return [`For the approved version \`${issue.textHash.slice(0, 12)}\` of issue ${issue.number}:`];
 }
 
 export interface DeveloperReply {
@@ -71,11 +71,11 @@ export interface DeveloperReply {
   /** The pull request, or the issue if there is none. */
   readonly number: number;
   readonly by: Attribution;
-  /** Set for a notice that several tasks may give, and that is written once. */
+  /** Deduplicates a notice that several tasks may post. */
   readonly key?: EffectKey;
 }
 
-/** Answers where it was asked: once in each thread, and once below the pull request. */
+/** Replies once in each thread that has a request, and once on the pull request itself. */
 export async function postAnswer(
   { number, by, ...answer }: PullAnswer & Pick<DeveloperReply, 'number' | 'by'>,
   asked: AskedPlaces,
@@ -96,7 +96,7 @@ export async function postAnswer(
       const refused = await performPlan([reply], createStepContext(work, parts));
       if (isWait(refused)) return refused;
     } catch (error) {
-      // The thread was deleted meanwhile.
+      // The thread was deleted in the meantime.
       if (!hasCategory(error, 'not-found')) throw error;
       below.push(text);
     }
@@ -104,7 +104,7 @@ export async function postAnswer(
   return below.length === 0 ? undefined : postReply({ text: joinBlocks(below), number, by }, work, parts);
 }
 
-/** Posts one comment per task. Returns a wait while it lacks an approval that the manifest requires. */
+/** Posts one comment per task. Returns a wait while an approval that the manifest requires is pending. */
 export async function postReply(
   { text, number, by, key }: DeveloperReply,
   work: AssignedTask,
@@ -121,7 +121,7 @@ export async function postReply(
     number,
     ...(key === undefined && { since: locateEvent(event).since }),
   };
-  const comment = { name: 'answer', kind: 'comment', target, body, hops: event.hops + 1, ...(key && { key }) } as const;
+  const comment = { name: 'answer', kind: 'comment', target, body, hops: event.hops + 1, key } as const;
   const refused = await performPlan([comment], createStepContext(work, parts));
   return isWait(refused) ? refused : undefined;
 }

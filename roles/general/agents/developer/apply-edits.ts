@@ -1,3 +1,4 @@
+import { truncate } from '../../../../lib/truncate.ts';
 import { MeshError } from '../../../../protocols/errors.ts';
 import type { FileEdit, Replacement } from './form.ts';
 
@@ -11,11 +12,11 @@ const MAX_QUOTE_CHARS = 120;
  */
 export function applyEdit(current: string | undefined, { path, code, edits, madeBy }: FileEdit): string {
   const refuse = (problem: string) => new MeshError('edit-refused', { path, problem });
-  if (code !== null && edits.length > 0) throw refuse('it gives both the whole file and edits of it');
+  if (code !== null && edits.length > 0) throw refuse('the change contains both the whole file and edits');
   if (code !== null && madeBy !== undefined) return code;
   if (code !== null) return withLineEndsOf(current ?? '', withTrailingNewline(code));
-  if (edits.length === 0) throw refuse('it gives neither the whole file nor any edits');
-  if (current === undefined) throw refuse('there is no such file: give all of it as code');
+  if (edits.length === 0) throw refuse('the change contains neither the whole file nor any edits');
+  if (current === undefined) throw refuse('the file does not exist: provide its full content as code');
   return edits.reduce(
     (text, edit, index) => replaceOnce(text, edit, (problem) => refuse(`edit ${index + 1}: ${problem}`)),
     current,
@@ -29,8 +30,8 @@ function replaceOnce(text: string, { search, replace }: Replacement, refuse: (pr
   const index = text.indexOf(needle);
   if (index === -1) throw refuse(`these lines are not in the file: ${quoteExcerpt(search)}`);
   if (text.indexOf(needle, index + 1) !== -1)
-    throw refuse(`these lines occur more than once, quote more of the lines around them: ${quoteExcerpt(search)}`);
-  if (needle === replacement) throw refuse(`it replaces these lines by the same ones: ${quoteExcerpt(search)}`);
+    throw refuse(`these lines occur more than once, so include more surrounding lines: ${quoteExcerpt(search)}`);
+  if (needle === replacement) throw refuse(`the replacement is identical to the search text: ${quoteExcerpt(search)}`);
   return text.slice(0, index) + replacement + text.slice(index + needle.length);
 }
 
@@ -45,7 +46,7 @@ function toCrlf(text: string): string {
 }
 
 function quoteExcerpt(text: string): string {
-  return JSON.stringify(text.length <= MAX_QUOTE_CHARS ? text : `${text.slice(0, MAX_QUOTE_CHARS)}…`);
+  return JSON.stringify(truncate(text, MAX_QUOTE_CHARS));
 }
 
 function withTrailingNewline(text: string): string {

@@ -45,7 +45,7 @@ async function buildMessages<T>(
   const facts = buildPromptFacts({ general, event }, manifest, self);
   const values = {
     ...facts,
-    // Without a manifest of its own, the general uses the one in its folder.
+    // Without a manifest of its own, the general uses the one in its directory.
     ...(manifests?.has(general.name) && { manifest }),
     languages: conventions.languages.join(', ') || 'no known language',
     tests: `are run by ${formatTestCommands(suites)} and named ${conventions.testPatterns.join(', ') || 'in no particular way'}${TEST_LOCATION_PHRASES[conventions.testsLie ?? 'nowhere']}.`,
@@ -78,7 +78,7 @@ function formatTestCommands(suites: RepositoryContext['suites']): string {
   return commands.join(', ') || 'an unknown command';
 }
 
-const TEST_LOCATION_PHRASES = { beside: ', beside the code', apart: ', in separate folders', nowhere: '' } as const;
+const TEST_LOCATION_PHRASES = { beside: ', beside the code', apart: ', in separate directories', nowhere: '' } as const;
 
 /** Full files come first, then snippets of other files. */
 function formatCodeContext({ code, tests, documents }: RepositoryContext, files: ReadonlyMap<string, string>): string {

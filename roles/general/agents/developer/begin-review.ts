@@ -1,5 +1,6 @@
 import { sharedKey } from '../../../../protocols/effects/effects.ts';
 import { MAX_HOPS } from '../../../../protocols/effects/marker.ts';
+import { parseIssueSubject } from '../../../../protocols/repositories/subject-name.ts';
 import { isRepairEvent } from '../../../policy/repair.ts';
 import { issueTextHash } from '../../../policy/text-hash.ts';
 import type { Forge, ForgePullRequest } from '../../../ports/forge/forge.ts';
@@ -23,9 +24,9 @@ import { countRounds, MAX_ROUNDS, toRoundAction } from './pull/rounds.ts';
 import { createDeveloperState, type DeveloperState, type ReviewFeedback } from './state.ts';
 
 /**
- * Starts from a review of the developer's pull request, or a comment on it, by a person who may approve. Reads it from
- * the forge again. Answers only while the issue text is the approved one: a review asks for changes to what was built
- * for that text, and approves no other text.
+ * Starts from an approver's review or comment on the developer's pull request, fetched again from the forge. Responds
+ * only while the issue text is still the approved one: a review requests changes to the implementation, and does not
+ * approve a new text.
  */
 export async function beginReview(work: AssignedTask, parts: ReviewParts): Promise<StepResult<DeveloperState | null>> {
   const { event, signal } = work;
@@ -34,46 +35,45 @@ export async function beginReview(work: AssignedTask, parts: ReviewParts): Promi
   const number = (event.data.pullRequest ?? event.data.issue)?.number;
   if (statement === undefined || number === undefined || event.hops + 1 > MAX_HOPS)
     return skip('the event is not a review');
-  if (!canActorApprove(event, statement, parts.tables, parts.approvers)) return skip('the reviewer may not approve');
+  if (!canActorApprove(event, statement, parts.tables, parts.approvers)) return skip('the reviewer is not an approver');
   const pull = await parts.forge.pullRequest({ repository: event.repository, number }, signal);
   const developed = lookupDevelopedPull(pull, parts.tables);
-  if (developed === undefined || pull.state !== 'open') return skip('this is not an open pull request of a developer');
+  if (developed === undefined || pull.state !== 'open')
+    return skip('the pull request is closed or was not opened by the developer');
   const conversation = await loadConversation(pull, event, parts, signal);
-  if (conversation.remarks.length === 0) return skip('nothing is asked of the developer');
+  if (conversation.remarks.length === 0) return skip('the developer was not asked for anything');
   const [by, places] = [RULES_ATTRIBUTION, toAskedPlaces(conversation)];
   if ((await countRounds(event, parts.tables)) >= MAX_ROUNDS) {
-    const text = `I take up at most ${MAX_ROUNDS} comments and reviews on one pull request, and will not answer here again. Make further changes by hand, or in another issue.`;
+    const text = `I have reached the limit of ${MAX_ROUNDS} comments and reviews per pull request and will not respond here again. Make further changes manually, or open another issue.`;
     const wait = await postReply({ text, number, by, key: sharedKey(event.subject, 'round-limit') }, work, parts);
-    return wait ?? skip(`${MAX_ROUNDS} comments and reviews have been taken up`);
+    return wait ?? skip(`the limit of ${MAX_ROUNDS} comments and reviews is reached`);
   }
   const issue = await loadApprovedIssue(developed, work, parts);
   if (issue === undefined) {
-    const lead = `No changes were made: the text that this pull request was built for is no longer approved, or ${developed.subject} has been changed or closed since.`;
+    const lead = `No changes were made: ${developed.subject}, which this pull request implements, was edited or closed, or is no longer approved.`;
     const wait = await postAnswer({ lead, number, by }, places, work, parts);
-    return (
-      wait ??
-      skip(`the issue text it was built for is no longer approved, or ${developed.subject} has been changed or closed`)
-    );
+    return wait ?? skip(`${developed.subject} was edited or closed, or is no longer approved`);
   }
   await recordAction(toRoundAction(event, places), work, parts);
-  // Whoever asks to mend a check or a conflict seldom quotes it.
+  // A request to fix a check or a conflict rarely includes the details.
   const checks = await describeFailedChecks(await listFailedChecks(pull, parts.forge, signal), pull, work, parts);
   const feedback = { issue, ...conversation, checks, merge: await findNeededMerge(pull, parts, signal) };
   const { generationId } = developed;
   return { to: 'write', state: await createStateFromPull({ ...pull, generationId }, feedback, parts.forge, signal) };
 }
 
-/** Starts from the records of a pull request, which suggest a failed check, a blocking finding or a conflict. */
+/** Starts from records that indicate a failed check, a blocking finding or a conflict on a pull request. */
 async function beginRepair(work: AssignedTask, parts: ReviewParts): Promise<StepResult<DeveloperState | null>> {
   const { event, signal } = work;
   const number = event.data.pullRequest?.number ?? 0;
   const pull = await parts.forge.pullRequest({ repository: event.repository, number }, signal);
   const developed = lookupDevelopedPull(pull, parts.tables);
-  if (developed === undefined || pull.state !== 'open') return skip('this is not an open pull request of a developer');
-  // That commit gets an event of its own, once it is reviewed.
-  if (pull.head.sha !== event.data.pullRequest?.head.sha) return skip('it has a newer commit');
+  if (developed === undefined || pull.state !== 'open')
+    return skip('the pull request is closed or was not opened by the developer');
+  // The newer commit triggers its own event after it has been reviewed.
+  if (pull.head.sha !== event.data.pullRequest?.head.sha) return skip('the pull request has a newer commit');
   const issue = await loadApprovedIssue(developed, work, parts);
-  if (issue === undefined) return skip(`${developed.subject} has been changed or closed, or is no longer approved`);
+  if (issue === undefined) return skip(`${developed.subject} was edited or closed, or is no longer approved`);
   const repair = await takeRepair({ pull, developed }, work, parts);
   if (typeof repair === 'string') return skip(repair);
   if (isWait(repair)) return repair;
@@ -83,7 +83,7 @@ async function beginRepair(work: AssignedTask, parts: ReviewParts): Promise<Step
 }
 
 function skip(why: string): StepResult<null> {
-  return { end: createNoteAnalysis(`Nothing is changed: ${why}.`) };
+  return { end: createNoteAnalysis(`No changes were made: ${why}.`) };
 }
 
 /** Returns the state for continuing an open pull request from its current head. */
@@ -103,7 +103,7 @@ export async function createStateFromPull(
   };
 }
 
-/** Returns the issue if it is open, its text is still the one that the pull request was made for, and that text is approved. */
+/** Returns the issue if it is open, approved, and unchanged since the pull request was created for it. */
 async function loadApprovedIssue(
   { subject, textHash }: DevelopedPull,
   work: AssignedTask,
@@ -113,7 +113,7 @@ async function loadApprovedIssue(
   const { tables, forge, isApprovalWanted } = parts;
   const verdict = getRow(tables, 'approvals', tableKey(subject, textHash))?.verdict;
   if (verdict === 'denied' || (verdict === undefined && isApprovalWanted(repository))) return undefined;
-  const number = Number(subject.split('#').at(-1));
+  const number = parseIssueSubject(subject)?.number ?? 0;
   const { title, body, state } = await forge.issue({ repository, number }, work.signal);
   if (state !== 'open' || issueTextHash({ title, body }) !== textHash) return undefined;
   return { number, title, body, textHash, said: await loadApprovedComments({ subject, textHash }, work, parts) };

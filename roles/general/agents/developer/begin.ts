@@ -11,7 +11,7 @@ import type { ReviewParts } from './publish.ts';
 import { createDeveloperState, type DeveloperState } from './state.ts';
 
 /**
- * Starts with the issue as approved, or with a review of what was built for it.
+ * Starts from an approved issue, or from a review of its pull request.
  * Waits until the owner's decision and the approval have been replicated to this node.
  */
 export async function beginDevelopment(
@@ -33,9 +33,10 @@ export async function beginDevelopment(
     body,
     state: issueState,
   } = await parts.forge.issue({ repository: event.repository, number: issue.number }, signal);
-  if (issueState === 'closed') return { end: createNoteAnalysis('Nothing is built: the issue is closed.') };
+  if (issueState === 'closed') return { end: createNoteAnalysis('Skipped: the issue is closed.') };
   const textHash = issueTextHash({ title, body });
-  if (textHash !== grant.textHash) return { end: createNoteAnalysis('The issue text differs from the approved one.') };
+  if (textHash !== grant.textHash)
+    return { end: createNoteAnalysis('Skipped: the issue was edited after it was approved.') };
   const said = await loadApprovedComments({ subject: event.subject, textHash }, context, parts);
   const approved = { number, title, body, textHash, said };
   const { open: pull, count: earlier } = await findPriorWork({ ...context, assignment }, parts);

@@ -24,9 +24,9 @@ export interface RepositoryContext {
   readonly tests: readonly SearchHit[];
   readonly documents: readonly SearchHit[];
   readonly conventions: Conventions;
-  /** Empty if nothing in the repository says how to test it. */
+  /** Empty if no test command was detected. */
   readonly suites: readonly TestSuite[];
-  /** Number of files left out of the search index, by reason. */
+  /** Number of files excluded from the search index, by reason. */
   readonly leftOut: Readonly<Record<string, number>>;
 }
 
@@ -41,8 +41,8 @@ export async function loadRepositoryContext(
   { workspace, retrieval }: { readonly workspace: Pick<Workspace, 'baseFiles'>; readonly retrieval: Retrieval },
 ): Promise<RepositoryContext> {
   const files = await workspace.baseFiles();
-  // A separate index: in the one that all generals search, others would find this agent's unfinished work, and this
-  // agent would find code that its base lacks.
+  // Uses a separate index. In the shared one, other generals would find this agent's unfinished work, and this agent
+  // would find code that is not in its base commit.
   const index = `${repository}#${base}`;
   const update = await retrieval.update(index, files);
   const search = (kind: FileKind & keyof typeof MAX_HITS) => retrieval.search(index, text, MAX_HITS[kind], [kind]);

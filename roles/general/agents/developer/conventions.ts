@@ -6,7 +6,7 @@ export interface Conventions {
   readonly languages: readonly string[];
   /** Path patterns of test files, most common first, e.g. `test/unit/….test.ts`. */
   readonly testPatterns: readonly string[];
-  /** `beside`: next to the code · `apart`: in a separate folder; absent if there are no tests. */
+  /** `beside`: next to the code · `apart`: in a separate directory; absent if there are no tests. */
   readonly testsLie?: 'beside' | 'apart';
   readonly lines: readonly string[];
 }
@@ -34,7 +34,7 @@ export function inferConventions(
   };
 }
 
-/** `test/unit/a/b.test.ts` → `test/unit/….test.ts`: two folders are specific enough. */
+/** `test/unit/a/b.test.ts` → `test/unit/….test.ts`: two directory levels are specific enough. */
 function toTestPattern(path: string): string {
   const folders = path.split('/').slice(0, -1);
   const [topFolders, hasMore] = [folders.slice(0, 2), folders.length > 2];
@@ -46,9 +46,7 @@ function toTestPattern(path: string): string {
 }
 
 function sortByFrequency(values: readonly string[]): string[] {
-  const counts = new Map<string, number>();
-  for (const value of values) counts.set(value, (counts.get(value) ?? 0) + 1);
-  return [...counts].sort(([a, n], [b, m]) => m - n || (a < b ? -1 : 1)).map(([value]) => value);
+  return countByFrequency(values.toSorted()).map(({ value }) => value);
 }
 
 /** Where manifests name the language version. */
@@ -64,7 +62,7 @@ function describeVersions(facts: RepositoryFacts): string[] {
   const lines = facts.paths.flatMap((path) =>
     VERSIONS.flatMap(([manifest, language, version]) => {
       const found = manifest.test(path) ? version.exec(facts.text(path) ?? '')?.[1] : undefined;
-      return found === undefined ? [] : [`${path} is for ${language} ${found}.`];
+      return found === undefined ? [] : [`${path} targets ${language} ${found}.`];
     }),
   );
   return lines.slice(0, MAX_VERSIONS);
@@ -86,7 +84,7 @@ function describeFormatters(facts: RepositoryFacts): string[] {
     return text === undefined
       ? []
       : [
-          `${name} formats the code, set by ${path}: ${text.replaceAll(/\s+/g, ' ').trim().slice(0, MAX_SETTING_CHARS)}`,
+          `${name} formats the code, configured in ${path}: ${text.replaceAll(/\s+/g, ' ').trim().slice(0, MAX_SETTING_CHARS)}`,
         ];
   });
 }
@@ -128,8 +126,7 @@ function countByFrequency<T>(values: readonly T[]): { readonly value: T; readonl
 }
 
 function detectIndent(text: string): string | undefined {
-  const found = /\n(\t| {2,8})\S/.exec(text)?.[1];
-  return found;
+  return /\n(\t| {2,8})\S/.exec(text)?.[1];
 }
 
 function matchesMoreOften(text: string, pattern: RegExp, other: RegExp): boolean {

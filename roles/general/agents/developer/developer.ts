@@ -49,11 +49,11 @@ export type DeveloperParts = DevelopmentParts & {
 
 type State = DeveloperState | null;
 
-/** After this many failed trials, another one rarely helps. */
-const MAX_TRIALS = 4;
+/** After this many failed test runs, another one rarely helps. */
+const MAX_TEST_ATTEMPTS = 4;
 const NOT_INSTALLED: Omit<Obstacle, 'why'> = {
   what: 'the packages that the change adds could not be installed.',
-  way: { issue: 'Name in the issue which packages to use and approve it again', review: 'Say which packages to use' },
+  way: { issue: 'List the packages to use in the issue and approve it again', review: 'Name the packages to use' },
 };
 /** Failing tests may be reported anywhere in the output. */
 const TEST_LIMITS = { keepBytes: 262_144 };
@@ -126,7 +126,7 @@ async function writeChanges(
   const change = dropRepeatedEdits(answer, conversation.draft);
   const name = `change-${state.trials}-${state.changes.length}`;
   const actions = [{ type: 'wrote', name, payload: summarizeChange(change) }];
-  // The answer comes last and by itself: if it is refused, what the tools did stays.
+  // The answer is a separate, last change, so that rejecting it keeps the edits made with tools.
   const changes = [...state.changes, ...toChanges(conversation.draft, change.commitMessage), change];
   const unseen = findBlindReplacements(change, conversation, shown);
   return { to: 'try', state: { ...answered, changes, unseen }, actions };
@@ -138,7 +138,7 @@ async function prepareQuestion(stage: Stage, before: DeveloperState, work: Assig
   const state = { ...before, baseSha: workspace.baseSha };
   const step = createStepContext(work, parts);
   const context = await loadContext(state, work, workspace, parts);
-  // A model that no catalog knows often has more context than is assumed, so only a refusal leaves files out.
+  // An uncatalogued model often has a larger context window than assumed, so files are omitted only after an overflow.
   const wasRefused = state.conversation?.transcript.promptLimit !== undefined;
   const contextTokens = wasRefused ? measureContext(state, step, model) : Number.POSITIVE_INFINITY;
   const shown = await selectShownFiles(state, contextTokens, { workspace, syntax, redact });
@@ -148,7 +148,7 @@ async function prepareQuestion(stage: Stage, before: DeveloperState, work: Assig
   return { question: { stage, task, state, context, files: shown.texts }, shown };
 }
 
-/** Executes the model's calls, and returns to the step that asked it. */
+/** Executes the model's tool calls and returns to the calling step. */
 async function callTools(
   to: Stage,
   state: DeveloperState,
@@ -162,7 +162,7 @@ async function callTools(
   return { to, state: { ...state, conversation }, actions };
 }
 
-/** The reason is checkpointed before it is posted: asked again after a crash, the model might build after all. */
+/** The reason is checkpointed before it is posted, because after a crash the model might answer differently. */
 function toDeclineStep(state: DeveloperState, decline: Decline): StepResult<State> {
   const actions = [{ type: 'declined', name: 'decline', payload: decline }];
   return { to: 'decline', state: { ...state, decline }, actions };
@@ -200,7 +200,7 @@ async function testChanges(
   }
   if (isWhole && (await applyToWorkspaceBase(state.changes, bench)).files.size === 0)
     return { to: state.review === undefined ? 'decline' : 'publish', state: { ...state, tests: [] }, isCheap: true };
-  // A partial change is only parsed: its tests would fail for lack of the rest.
+  // A partial change is only parsed: its tests would fail without the rest.
   const suites = isPartial ? [] : (await loadContext(state, context, workspace, parts)).suites;
   const plan = { suites, limits: TEST_LIMITS, signal: context.signal };
   const first = unseen.length > 0 ? refuseUnseen(unseen) : await tryChanges(state.changes, plan, bench);
@@ -216,14 +216,14 @@ async function testChanges(
   if (outcome !== 'failed' && outcome !== 'refused') {
     return { to: 'publish', state: { ...state, tested: outcome, tests: [...tests], lacking: [...lacking] }, actions };
   }
-  // Later changes must not build on one that was refused.
+  // Later changes must not build on a rejected one.
   const changes = outcome === 'refused' ? state.changes.slice(0, -1) : state.changes;
   const wanted = [...new Set([...(state.wanted ?? []), ...unseen])];
   const next = { ...state, baseline: [...baseline], changes, wanted, feedback };
   return { ...(await retryOrGiveUp(next, describeObstacle(trial, parts), context, parts)), actions };
 }
 
-/** Counts a failed trial, whose result is `state.feedback`. */
+/** Counts a failed test run, whose result is `state.feedback`. */
 async function retryOrGiveUp(
   state: DeveloperState,
   obstacle: Omit<Obstacle, 'why'>,
@@ -231,8 +231,8 @@ async function retryOrGiveUp(
   parts: DeveloperParts,
 ): Promise<StepResult<State>> {
   const trials = state.trials + 1;
-  if (trials < MAX_TRIALS) return { to: 'write', state: { ...state, trials } };
-  const why = `no attempt succeeded.\n\nAfter ${MAX_TRIALS} trials: ${state.feedback.slice(0, 1_500)}`;
+  if (trials < MAX_TEST_ATTEMPTS) return { to: 'write', state: { ...state, trials } };
+  const why = `no attempt succeeded.\n\nAfter ${MAX_TEST_ATTEMPTS} attempts: ${state.feedback.slice(0, 1_500)}`;
   return giveUp(state, { ...obstacle, why }, work, parts);
 }
 
@@ -241,9 +241,9 @@ function describeObstacle(
   { redact }: DeveloperParts,
 ): Omit<Obstacle, 'why'> {
   const protectedFile = problems.find(({ path }) => findProtectionReason(path) !== undefined);
-  if (protectedFile !== undefined) return { what: `only people may change ${renderCode(protectedFile.path, redact)}.` };
+  if (protectedFile !== undefined) return { what: `agents may not change ${renderCode(protectedFile.path, redact)}.` };
   const way = {
-    issue: 'Add to the issue what is missing and approve it again',
+    issue: 'Add the missing details to the issue and approve it again',
     review: 'Add more detail in another review',
   };
   const isTested = problems.length === 0;
@@ -255,7 +255,7 @@ async function publishChanges(
   context: AssignedTask,
   parts: DeveloperParts,
 ): Promise<StepResult<State>> {
-  // Nodes of an earlier version did not store the result of each command.
+  // compat: 1b75ea3 did not store the result of each command.
   if (state.tests === undefined && !state.changes.every(isEmpty)) return { to: 'try', state, isCheap: true };
   const workspace = await openWorkspace(state, context, parts);
   const { files, base, problems } = await applyToWorkspaceBase(state.changes, { ...parts, workspace });
@@ -273,7 +273,7 @@ async function publishChanges(
     await workspace.close();
     return { end: toDeveloperAnalysis(state, summary.slice(0, 2_000), 0.8) };
   } catch (error) {
-    // Someone pushed to the branch meanwhile: answer the review on top of the new head.
+    // Someone pushed in the meantime: start again on the new head.
     if (review === undefined || !hasCode(error, 'effect-conflict') || !(await hasBranchMoved(state, context, parts)))
       throw error;
     return { to: 'begin', state: null, isCheap: true };
@@ -295,7 +295,7 @@ async function openWorkspace(
 ): Promise<Workspace> {
   const key = `${assignment.eventId} ${assignment.slot}`;
   const { repository, branch } = locateEvent(event);
-  const { setup } = await loadRepositorySettings({ repository, ...(branch && { branch }), forge, signal });
+  const { setup } = await loadRepositorySettings({ repository, branch, forge, signal });
   return workspaces.open({ key, repository: event.repository, base, baseSha, setup }, signal);
 }
 
@@ -307,7 +307,7 @@ async function loadContext(
 ) {
   const text = [issue.title, issue.body, ...(issue.said ?? []).map((each) => each.text)].join('\n');
   const { repository, branch } = locateEvent(event);
-  const { tests } = await loadRepositorySettings({ repository, ...(branch && { branch }), forge, signal });
+  const { tests } = await loadRepositorySettings({ repository, branch, forge, signal });
   return loadRepositoryContext({ repository, base, text, tests }, { workspace, retrieval });
 }
 

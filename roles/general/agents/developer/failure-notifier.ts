@@ -41,8 +41,8 @@ const TURN_MS = 60_000;
 const MAX_REPORT_AGE_MS = HOUR_MS;
 
 /**
- * Reports at GitHub that an approved issue, or a review of its pull request, will not be worked on: once, whichever
- * node gave up and for whatever reason. The live generals take turns, because some of them cannot write.
+ * Reports on the forge that the task for an approved issue or a review was dead-lettered, once, whichever node it failed
+ * on. The live generals take turns, because some of them cannot write.
  */
 export class DevelopmentFailureNotifier {
   readonly #options: FailureNotifierOptions;
@@ -53,7 +53,7 @@ export class DevelopmentFailureNotifier {
     this.#options = options;
     this.#parts = parts;
     this.#turns = new StandbyRunner(
-      { self: options.self, turnMs: TURN_MS, failure: 'cannot report that an issue was not built' },
+      { self: options.self, turnMs: TURN_MS, failure: 'cannot report a failed development' },
       parts,
     );
     parts.journal.onCommit((entries) => {
@@ -101,13 +101,13 @@ export class DevelopmentFailureNotifier {
     const { repository, number, since } = locateEvent(event);
     if (number === undefined) return;
     const effect = { eventId, slot, name: 'unbuilt', kind: 'comment', hops: event.hops + 1, isRepeat: true } as const;
-    // Every push to the base may bring another event for a repair.
+    // Every push to the base may trigger another repair event.
     const once = isRepairEvent(event) && { key: sharedKey(event.subject, 'unrepaired') };
     const target = { repository, number, ...(!once && { since }) };
     await this.#parts.service.perform({ ...effect, ...once, target, body: this.#formatNotice(event) }, signal);
   }
 
-  /** False if the task was retried since, or a person ended it or withdrew the approval. */
+  /** False if the task was retried in the meantime, or a person ended it or withdrew the approval. */
   #isFinal(event: MeshEvent, task: Task): boolean {
     const isDead = task.state === 'dead' && task.dead?.dropped === false;
     const { slot, attempts } = task;
@@ -121,7 +121,7 @@ export class DevelopmentFailureNotifier {
     );
   }
 
-  /** Leaves out the reason: it concerns the mesh's operators, who see it in `mindmesh dlq ls`. */
+  /** Omits the reason, which is for operators. They see it in `mindmesh dlq ls`. */
   #formatNotice(event: MeshEvent): string {
     const { data } = event;
     const { cluster } = this.#options;
@@ -130,8 +130,8 @@ export class DevelopmentFailureNotifier {
       ? 'This pull request could not be checked or repaired automatically'
       : `This ${data.review === undefined ? 'request' : 'review'} could not be answered automatically`;
     const text = isIssue
-      ? 'This issue could not be built automatically. Build it by hand, or ask the operators of mindmesh to retry it.'
-      : `${failure}. Make the changes by hand, or ask the operators of mindmesh to retry it.`;
+      ? 'This issue could not be implemented automatically. Implement it manually, or ask a mindmesh operator to retry.'
+      : `${failure}. Make the changes manually, or ask a mindmesh operator to retry.`;
     return joinBlocks([formatHeading({ general: DEVELOPER, cluster, redact: this.#parts.redact }), text]);
   }
 }

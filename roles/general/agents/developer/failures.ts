@@ -13,7 +13,7 @@ const MAX_LINE_CHARS = 200;
 
 /**
  * Extracts the failures from the output of an unsuccessful test run. If no line names a failed test, something else
- * went wrong, and every line counts. Test numbers, durations and folders are removed, because they differ from run to
+ * went wrong, and every line counts. Test numbers, durations and directories are removed, because they differ from run to
  * run.
  */
 export function extractFailures(output: string): string[] {

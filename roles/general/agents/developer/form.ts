@@ -10,7 +10,7 @@ const path = EditPathSchema;
 const sentence = z.string().min(1).max(2_000);
 
 export const PlanSchema = z.object({
-  /** What will be different, for readers of the pull request. */
+  /** Summary of the change, for readers of the pull request. */
   summary: sentence,
   kind: z.enum(['feature', 'bugfix']),
   /** Source files, in the order of work. */
@@ -34,7 +34,7 @@ const FileEditSchema = z.object({
   edits: z.array(ReplacementSchema).max(50),
 });
 
-/** `madeBy`: the model did not write the code, which is therefore taken byte for byte. */
+/** `madeBy` marks code that the model did not write, which is taken byte for byte. */
 export const StoredEditSchema = FileEditSchema.extend({
   path: z.string(),
   madeBy: z.enum(['command', 'install']).optional(),
@@ -56,7 +56,7 @@ export const ChangeSchema = z.object({
   confidence: z.number().min(0).max(1),
 });
 
-/** An answer, or what tools changed before it. */
+/** A model's answer, or the edits that it made with tools before answering. */
 export const StoredChangeSchema = ChangeSchema.extend({
   files: z.array(StoredEditSchema),
   tests: z.array(StoredEditSchema),
@@ -65,7 +65,7 @@ export const StoredChangeSchema = ChangeSchema.extend({
 });
 export type Change = z.infer<typeof StoredChangeSchema>;
 
-/** Why the model builds nothing, in words for the people who asked. */
+/** Why the model declines the work, addressed to the requester. */
 export const DeclineSchema = z.object({ kind: z.enum(['not-here', 'question']), text: z.string().min(1).max(4_000) });
 export type Decline = z.infer<typeof DeclineSchema>;
 

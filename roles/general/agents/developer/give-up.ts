@@ -13,7 +13,7 @@ import type { DeveloperState } from './state.ts';
 export interface Obstacle {
   /** Posted to the forge; follows a colon. */
   readonly what: string;
-  /** What could help, besides making the change by hand. */
+  /** Suggested remedy, besides making the change manually. */
   readonly way?: { readonly issue: string; readonly review: string };
   /** Reason shown to operators. */
   readonly why: string;
@@ -25,17 +25,17 @@ export interface Obstacle {
 
 const TOO_LARGE: Omit<Obstacle, 'why'> = {
   cause: 'size',
-  what: 'this is too large to be built in one go.',
-  way: { issue: 'Split the issue into smaller ones', review: 'Ask for less in one review' },
+  what: 'the change is too large to implement at once.',
+  way: { issue: 'Split the issue into smaller ones', review: 'Request fewer changes per review' },
 };
 
 const DECLINES: Readonly<Record<Decline['kind'], Pick<Obstacle, 'what' | 'way'>>> = {
   'not-here': {
     what: 'this cannot be done in this repository.',
-    way: { issue: 'If it can, say how in a comment and approve the issue again', review: 'If it can, say how' },
+    way: { issue: 'If it can, explain how in a comment and approve the issue again', review: 'If it can, explain how' },
   },
   question: {
-    what: 'a question is open.',
+    what: 'the developer has a question.',
     way: { issue: 'Answer in a comment and approve the issue again', review: 'Answer it' },
   },
 };
@@ -46,11 +46,11 @@ export function describeDecline({ kind, text }: Decline): Obstacle {
 
 export function describeEmptyChange({ changes }: DeveloperState): Obstacle {
   const words = changes.at(-1)?.notes ?? '';
-  const way = { issue: 'Add to the issue what is missing and approve it again', review: 'Add more detail' };
+  const way = { issue: 'Add the missing details to the issue and approve it again', review: 'Add more detail' };
   return { what: 'no file was changed.', way, cause: 'no-change', words, why: `no file was changed. ${words}`.trim() };
 }
 
-/** Tells the approver or reviewer what they can do; `mindmesh explain` shows the full reason. */
+/** Posts what the approver or reviewer can do next. `mindmesh explain` shows the full reason. */
 export async function giveUp(
   state: DeveloperState,
   { what, way, why, cause = 'failures', words = '' }: Obstacle,
@@ -60,10 +60,10 @@ export async function giveUp(
   const ended = { ...state, gaveUp: why, gaveUpCause: cause };
   const said = words === '' ? '' : `\n\n${sanitizeDescription(words)}`;
   if (state.review !== undefined) {
-    const feedback = `${what} ${way === undefined ? 'Make' : `${way.review}, or make`} the change by hand.${said}`;
+    const feedback = `${what} ${way === undefined ? 'Make' : `${way.review}, or make`} the change manually.${said}`;
     return { to: 'publish', state: { ...ended, changes: [], feedback } };
   }
-  const text = `There is no pull request: ${what} ${way === undefined ? 'Build' : `${way.issue}, or build`} it by hand.${said}`;
+  const text = `No pull request was opened: ${what} ${way === undefined ? 'Implement' : `${way.issue}, or implement`} it manually.${said}`;
   const by = { engine: 'model', model: state.model } as const;
   const wait = await postReply({ text, number: state.issue.number, by }, work, parts);
   if (wait !== undefined) return wait;
@@ -84,7 +84,7 @@ export async function runOrGiveUp<P extends PublishParts>(
   const { seconds } = resolveManifest(work.general, parts.manifests).budget;
   const deadline = parts.runtime.monotonic() + seconds * 1_000 - (state.workedMs ?? 0);
   const isExpired = () => parts.runtime.monotonic() >= deadline;
-  const why = `the ${seconds} s time budget is used up. Several smaller issues help, or a higher \`budget.seconds\` in its manifest.`;
+  const why = `the ${seconds} s time budget is exhausted. Split the issue, or raise \`budget.seconds\` in the general's manifest.`;
   const timedOut = { ...TOO_LARGE, why };
   if (isExpired()) return giveUp(state, timedOut, work, parts);
   try {
@@ -92,7 +92,7 @@ export async function runOrGiveUp<P extends PublishParts>(
   } catch (error) {
     if (hasCode(error, 'model-unavailable') && isExpired()) return giveUp(state, timedOut, work, parts);
     if (!hasCode(error, 'model-cut')) throw error;
-    const truncationReason = `${error.message}. Several smaller issues help, or a higher \`maxTokens\` of the model.`;
+    const truncationReason = `${error.message}. Split the issue, or raise the model's \`maxTokens\`.`;
     return giveUp(state, { ...TOO_LARGE, why: truncationReason }, work, parts);
   }
 }

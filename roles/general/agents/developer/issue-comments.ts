@@ -1,5 +1,6 @@
 import { parseHops } from '../../../../protocols/effects/marker.ts';
 import type { Permission } from '../../../../protocols/repositories/permission.ts';
+import { parseIssueSubject } from '../../../../protocols/repositories/subject-name.ts';
 import { type ApproverOptions, canCommentApprove, scopeApprovers } from '../../../policy/approvers.ts';
 import { isOnlyCommands } from '../../../policy/commands.ts';
 import type { Forge, ForgeComment } from '../../../ports/forge/forge.ts';
@@ -26,7 +27,7 @@ export interface ApprovedCommentsParts {
   readonly redact: Redact;
 }
 
-/** When a text was approved, or when its development started if it needed no approval. */
+/** The time of an approval, or the start of the development if no approval was required. */
 interface ApprovalPoint {
   /** Wall clock of the mesh. */
   readonly at: number;
@@ -53,7 +54,7 @@ export async function loadApprovedComments(
   );
   const cutoff = (await loadApprovalPoint(key, parts)) ?? development;
   if (cutoff === undefined) return [];
-  const number = Number(subject.split('#').at(-1));
+  const number = parseIssueSubject(subject)?.number ?? 0;
   const { items: comments } = await forge.comments({ repository, number }, signal);
   const permissions = await fetchPermissions(comments, repository, forge, signal);
   const code = getConversation(subject, tables)?.code;
@@ -81,7 +82,7 @@ async function loadApprovalPoint(
 export interface IssueDiscussion {
   readonly repository?: string;
   readonly comments: readonly ForgeComment[];
-  /** Permissions of the authors at the forge. Default: none known. */
+  /** Permissions of the authors on the forge. Default: none known. */
   readonly permissions?: ReadonlyMap<string, Permission>;
   readonly textHash: string;
   /** Code by which the text was approved. Default: its hash. */
@@ -151,7 +152,7 @@ function extractRelevant(
   return text === undefined || text.trim() === '' ? [] : [{ by, text }];
 }
 
-/** The product owner's understanding sums up the answers, so it outranks them. */
+/** The product owner's description summarises the answers, so it ranks higher. */
 function fitToBudget(
   comments: ApprovedComments,
   approvers: ApproverOptions,

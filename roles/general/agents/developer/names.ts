@@ -1,3 +1,4 @@
+import { truncate } from '../../../../lib/truncate.ts';
 import type { Change, Plan } from './form.ts';
 
 /** Long enough to be distinct, short enough for one line. */
@@ -35,19 +36,20 @@ export function buildBranchName({ kind, number, title, earlier = 0 }: BranchName
   return [`${kind}/${number}`, name, earlier === 0 ? '' : earlier + 1].filter((part) => part !== '').join('-');
 }
 
+/** Returns the changes whose descriptions still count: the last one with `describesAll`, and all later ones. */
+export function selectCurrentChanges(changes: readonly Change[]): readonly Change[] {
+  const start = changes.findLastIndex(({ describesAll }) => describesAll === true);
+  return changes.slice(Math.max(0, start));
+}
+
 type ChangeText = Pick<Change, 'commitMessage' | 'notes'>;
 
 /**
- * Describes a change that took several answers. Later answers speak of their repair or their part, so the first
- * with a file names the change and the notes add up, unless an answer describes everything anew.
+ * Describes a change that took several answers. Later answers describe only their fix or their part, so the first one
+ * with a file provides the commit message and the notes are concatenated, unless an answer sets `describesAll`.
  */
 export function describeChanges(changes: readonly Change[]): ChangeText {
-  const counted = changes.slice(
-    Math.max(
-      0,
-      changes.findLastIndex(({ describesAll }) => describesAll === true),
-    ),
-  );
+  const counted = selectCurrentChanges(changes);
   const notes = [...new Set(counted.map((each) => each.notes.trim()))];
   const isRepeatedLater = (text: string, at: number) => notes.slice(at + 1).some((later) => later.includes(text));
   const isNaming = ({ files, tests, remove, describesAll }: Change) =>
@@ -97,14 +99,4 @@ export function stripDirectives(text: string): string {
     .replaceAll(SKIP_CI_DIRECTIVE, '')
     .replaceAll(CLOSING_KEYWORD, (_, verb: string) => `${verb} an issue`)
     .replaceAll(/(^|[^\w`])@(?=[A-Za-z0-9])/g, '$1');
-}
-
-function truncate(text: string, maxChars: number): string {
-  const characters = [...text];
-  return characters.length <= maxChars
-    ? text
-    : `${characters
-        .slice(0, maxChars - 1)
-        .join('')
-        .trimEnd()}…`;
 }

@@ -1,7 +1,7 @@
 import type { DeveloperParts } from './developer.ts';
 import type { DevelopmentParts } from './parts.ts';
 
-/** Lists what this node lacks to develop, as configuration keys where there are any. Empty if nothing is missing. */
+/** Lists what this node is missing for development, as configuration keys where possible. */
 export function listMissingPrerequisites({
   model,
   forge,

@@ -1,19 +1,16 @@
 /**
- * Files that give a change more effect than its diff shows: they run with the rights of the forge or of anyone who
+ * Files that give a change more effect than its diff shows: they run with the privileges of the forge or of anyone who
  * checks them out, decide who reviews, or hold secrets. Only people change them. Matching ignores case, as some file
  * systems do.
  */
 const PROTECTED_PATHS: readonly (readonly [RegExp, string])[] = [
   [/(^|\/)(\.{0,2}|\.git)(\/|$)|\\/i, 'it is not a path in the repository'],
-  [/^\.github\/(workflows|actions)\//i, 'it runs with the rights of the forge'],
-  [
-    /(^|\/)(action|\.gitlab-ci|\.travis|azure-pipelines|bitbucket-pipelines|appveyor)\.ya?ml$/i,
-    'it runs in the checks of the forge',
-  ],
-  [/^(\.circleci|\.buildkite|\.woodpecker|\.forgejo|\.gitea|\.ci)(\/|$)/i, 'it runs in the checks of the forge'],
-  [/(^|\/)(Jenkinsfile|\.drone\.yml)$/i, 'it runs in the checks of the forge'],
+  [/^\.github\/(workflows|actions)\//i, 'it runs with the privileges of the CI system'],
+  [/(^|\/)(action|\.gitlab-ci|\.travis|azure-pipelines|bitbucket-pipelines|appveyor)\.ya?ml$/i, 'it runs in CI'],
+  [/^(\.circleci|\.buildkite|\.woodpecker|\.forgejo|\.gitea|\.ci)(\/|$)/i, 'it runs in CI'],
+  [/(^|\/)(Jenkinsfile|\.drone\.yml)$/i, 'it runs in CI'],
   [/(^|\/)CODEOWNERS$/i, 'it decides who must review'],
-  [/^\.github\/(dependabot|renovate|settings)\.[^/]+$/i, 'it configures what the forge does automatically'],
+  [/^\.github\/(dependabot|renovate|settings)\.[^/]+$/i, 'it configures automation on the forge'],
   [/(^|\/)(\.gitmodules|\.gitattributes|\.lfsconfig|\.mailmap)$/i, 'it changes how git behaves'],
   [/^(\.husky|\.githooks)\//i, 'it runs on the machine of anyone who commits'],
   [
@@ -25,7 +22,7 @@ const PROTECTED_PATHS: readonly (readonly [RegExp, string])[] = [
     'it configures the tools of anyone who opens the repository',
   ],
   [/(^|\/)(\.mcp\.json|\.envrc)$/i, 'it configures the tools of anyone who opens the repository'],
-  [/(^|\/)(\.env(\.[^/]*)?|id_(rsa|ed25519|ecdsa)|[^/]+\.(pem|key|p12|pfx|keystore))$/i, 'it is meant for secrets'],
+  [/(^|\/)(\.env(\.[^/]*)?|id_(rsa|ed25519|ecdsa)|[^/]+\.(pem|key|p12|pfx|keystore))$/i, 'it may contain secrets'],
 ];
 
 /** Returns why agents may not write, move or remove a file; undefined if they may. */

@@ -73,7 +73,7 @@ export async function publishPullRequest(
   return prNumber;
 }
 
-/** Builds a commit in the form that the repository has. */
+/** Builds a commit that follows the repository's conventions. */
 export async function buildCommit(
   { files, base, baseSha }: ChangeSet,
   { changes, issue, plan }: DeveloperState,
@@ -123,7 +123,7 @@ export function collectPaths(changes: readonly Change[], group: 'files' | 'tests
 
 /** Matches roles/general/agents/deployment/pull-monitor.ts, which gets no event if a repository has no checks. */
 const DRAFT_NOTE =
-  'This draft is marked as ready for review automatically once its checks have passed and no finding of the reviewers blocks it. If the repository has no checks, mark it as ready yourself.';
+  'This draft is marked as ready for review automatically once its checks have passed and it has no blocking findings. If the repository has no checks, mark it as ready yourself.';
 
 /** Starts with what a reviewer wants to know first, and attributes the text to the model. */
 export function formatPullDescription(
@@ -138,6 +138,6 @@ export function formatPullDescription(
     formatTestResults(tests ?? [], lacking ?? [], redact),
     sanitize(describeChanges(changes).notes),
     DRAFT_NOTE,
-    `Written by ${renderCode(model, redact)} for the approved text ${renderCode(issue.textHash.slice(0, 12), redact)} of the issue.`,
+    `Written by ${renderCode(model, redact)} for the approved version ${renderCode(issue.textHash.slice(0, 12), redact)} of the issue.`,
   ]);
 }

@@ -5,7 +5,7 @@ import { applyEdit } from './apply-edits.ts';
 import type { Change, FileEdit } from './form.ts';
 import { findProtectionReason } from './protected-paths.ts';
 
-/** Why a change is refused, in words that help the model fix it. */
+/** Why a change is rejected, in words that help the model fix it. */
 export interface ChangeProblem {
   readonly path: string;
   readonly what: string;
@@ -21,13 +21,12 @@ export interface ApplyChangesParts {
   /** Returns the text of a file at the base; undefined if there is none. @throws MeshError `path-outside` */
   base(path: string): Promise<string | undefined>;
   readonly syntax: Syntax;
-  /** Default: masks secrets by their format. */
   readonly redact: Redact;
 }
 
 /**
  * Applies changes to the base in order. The result depends only on the changes and the base, never on the contents of a
- * folder, so a process that takes over the task produces the same files.
+ * directory, so a process that takes over the task produces the same files.
  */
 export async function applyChanges(changes: readonly Change[], parts: ApplyChangesParts): Promise<AppliedChanges> {
   const overlay = new FileOverlay(parts);
@@ -58,7 +57,7 @@ class FileOverlay {
     await this.#change(path, () => null);
   }
 
-  /** Forgets files whose changes were taken back. */
+  /** Forgets files whose changes were reverted. */
   async dropUnchanged(): Promise<void> {
     for (const [path, text] of this.files) {
       if ((text ?? undefined) === (await this.#parts.base(path))) this.files.delete(path);
@@ -86,16 +85,16 @@ class FileOverlay {
       const added = (text ?? '').split('\n').filter((line) => !before.has(line));
       const report = (what: string) => this.problems.push({ path, what });
       for (const mask of findMasks(added.join('\n')))
-        report(`${mask} stands for a secret that you cannot see: leave it unchanged, and edit only other lines`);
+        report(`${mask} masks a secret that you cannot see: leave it unchanged, and edit only other lines`);
       for (const kind of detectBlockedSecrets(added.join('\n'), redact))
-        report(`it holds ${kind}, which belongs in no repository`);
+        report(`the file contains ${kind}, which must not be committed`);
     }
   }
 
   async #change(path: string, transform: (current: string | undefined) => string | null): Promise<void> {
     const why = findProtectionReason(path);
     if (why !== undefined) {
-      this.problems.push({ path, what: `no agent may change this file: ${why}` });
+      this.problems.push({ path, what: `agents may not change this file: ${why}` });
       return;
     }
     try {

@@ -46,23 +46,23 @@ export const DeveloperStateSchema = z.object({
   plan: PlanSchema.optional(),
   /** Each applies on top of the previous ones. */
   changes: z.array(StoredChangeSchema),
-  /** Present while the model works with tools towards its next answer. */
+  /** Present while the model uses tools before its next answer. */
   conversation: ConversationSchema.optional(),
   /** Files to show in full, besides those of the plan. */
   wanted: z.array(z.string()).optional(),
-  /** Existing files that the last answer gives whole although the model has not seen them. */
+  /** Existing files that the last answer replaces although the model has not seen them. */
   unseen: z.array(z.string()).optional(),
   decline: DeclineSchema.optional(),
-  /** Result of the last trial, for the model. */
+  /** Result of the last test run, for the model. */
   feedback: z.string(),
   /** Why a review led to no change, for operators; `feedback` tells people what they can do. */
   gaveUp: z.string().optional(),
-  /** The same as a key of the table in protocols/work/incomplete.ts. */
+  /** The reason as a key of the table in protocols/work/incomplete.ts. */
   gaveUpCause: z.string().optional(),
   trials: z.int().nonnegative(),
   /** Results of the suites that have run so far. */
   baseline: z.array(BaselineSchema).optional(),
-  /** Outcome of the last successful trial, for nodes that do not read `tests`. */
+  // compat: 1b75ea3 reads this outcome of the last successful test run instead of `tests`.
   tested: z.enum(['passed', 'as-before', 'untested']).optional(),
   /** Results of its suites, without the changes and with them. */
   tests: z

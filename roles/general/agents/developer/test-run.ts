@@ -10,7 +10,7 @@ import {
   type WorkbenchParts,
 } from './workbench.ts';
 
-/** A trial compared with the results of the same tests without the changes. */
+/** A test run compared with the same tests on the base. */
 export interface TrialVerdict {
   /**
    * - as-before: no suite got worse, and at least one fails
@@ -28,7 +28,7 @@ const MAX_FEEDBACK_CHARS = 16_000;
 /** Minimum for each output, however many there are. */
 const MIN_OUTPUT_CHARS = 500;
 
-/** Compares a trial with the base. Runs the suites without the changes too, unless an earlier trial did. */
+/** Compares a test run with the base. Also runs the suites on the base, unless their results are known. */
 export async function judgeTrial(
   trial: Trial,
   known: readonly Baseline[],

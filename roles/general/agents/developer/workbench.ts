@@ -42,7 +42,7 @@ export interface SuiteRun extends SuiteOutcome {
 export type Trial =
   /** The changes are invalid, and nothing was run. */
   | { readonly outcome: 'refused'; readonly problems: readonly ChangeProblem[] }
-  /** No runs: nothing in the repository says how to test it. */
+  /** `runs` is empty if no test command was detected. */
   | { readonly outcome: 'ran'; readonly runs: readonly SuiteRun[] };
 
 /**
@@ -117,8 +117,9 @@ async function runSuite(
 }
 
 function describeExit({ exitCode, timedOut, over }: SandboxResult): string {
-  if (timedOut) return 'the tests did not finish in time';
-  return over === undefined ? `the tests ended with ${exitCode ?? 'a signal'}` : `the tests exceeded a limit: ${over}`;
+  if (timedOut) return 'the tests timed out';
+  if (over !== undefined) return `the tests exceeded a limit: ${over}`;
+  return exitCode === null ? 'the tests were killed by a signal' : `the tests exited with code ${exitCode}`;
 }
 
 /** Regressions and inconclusive results caused by the changes, and the results of all suites. */
@@ -165,7 +166,7 @@ function explainRegression({ report, output, why }: SuiteRun, before: Baseline |
     case 'none':
       return ran === 0 ? undefined : `${why}, but no test ran. Without your changes ${ran} ran.`;
     case 'uncounted':
-      return ran === 0 ? undefined : `${why}, but nothing says how many ran. Without your changes ${ran} ran.`;
+      return ran === 0 ? undefined : `${why}, but the output reports no test count. Without your changes ${ran} ran.`;
     case 'failed':
     case 'broken':
     case 'missing':
@@ -190,7 +191,7 @@ export async function applyToWorkspaceBase(
   return { base, ...(await applyChanges(changes, { base: async (path) => base.get(path)?.read(), syntax, redact })) };
 }
 
-/** Writes the files to a clean workspace, so that nothing remains of an earlier trial. */
+/** Writes the files to a clean workspace, so that nothing remains of an earlier test run. */
 export async function writeFiles(files: ReadonlyMap<string, string | null>, workspace: Workspace): Promise<void> {
   await workspace.reset();
   for (const [path, text] of files) {

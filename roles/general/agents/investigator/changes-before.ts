@@ -12,7 +12,7 @@ import type { InvestigatorParts } from './parts.ts';
 const LOOK_BACK_DAYS = 7;
 const FORGE_TIMEOUT_MS = 10_000;
 
-/** Labels that may name a service. All count: some name only the exporter of the metric. */
+/** Labels that may name a service. All are used, because some name only the exporter of the metric. */
 const SERVICE_LABELS = ['service', 'app', 'deployment', 'statefulset', 'container', 'job'];
 const ENVIRONMENT_LABELS = ['environment', 'env', 'namespace'];
 
@@ -22,7 +22,9 @@ const IDLE_STATES: ReadonlySet<string | undefined> = new Set([undefined, 'queued
 type Deployment = MeshEvent & { readonly data: { readonly deployment: NonNullable<MeshEvent['data']['deployment']> } };
 type Pull = Pick<ForgePullRequest, 'number' | 'title' | 'url'>;
 
-/** Says which deployment and pull request came before an alert. Code finds them, so that no model invents one. */
+/**
+ * Describes the deployment and pull request that preceded an alert. Found by code, so that no model can invent them.
+ */
 export async function describeChangesBefore(
   { event, signal }: Pick<TaskContext, 'event' | 'signal'>,
   clusters: readonly string[],
@@ -32,7 +34,7 @@ export async function describeChangesBefore(
   const repository = readAlertRepository(event);
   const services = [...new Set(SERVICE_LABELS.flatMap((name) => labels.get(name) ?? []))];
   if (repository === undefined && services.length === 0)
-    return 'What came before is unknown: the alert names no repository or service.';
+    return 'Preceding changes are unknown: the alert names no repository or service.';
   const until = Date.parse(event.time);
   const recent = await listRecentChanges({ repository, since: until - LOOK_BACK_DAYS * DAY_MS, until }, parts);
   const changes = recent.changes.filter((change) => repository !== undefined || isOfService(change.event, services));
@@ -41,10 +43,10 @@ export async function describeChangesBefore(
   const merges = changes.filter(({ kind }) => kind === 'merge').map((change) => change.event);
   if (deployment !== undefined) {
     const pull = await describePull(deployment, merges, signal, parts);
-    return `Before it: ${formatDeployment(deployment, until)}${pull}`;
+    return `Preceding change: ${formatDeployment(deployment, until)}${pull}`;
   }
-  const span = recent.isCut ? 'among the newest events' : `in the ${LOOK_BACK_DAYS} days before it`;
-  const none = `The mesh knows no deployment of ${repository ?? quote(services.join(', '))} ${span}`;
+  const span = recent.isCut ? 'in the most recent events' : `in the ${LOOK_BACK_DAYS} days before the alert`;
+  const none = `Found no deployment of ${repository ?? quote(services.join(', '))} ${span}`;
   const [merge] = merges;
   const pull = merge?.data.pullRequest;
   if (merge === undefined || pull === undefined) return `${none}, and no merge.`;
@@ -62,7 +64,7 @@ function isDeployment(event: MeshEvent): event is Deployment {
   return event.data.deployment !== undefined && !IDLE_STATES.has(event.data.deployment.state);
 }
 
-/** The newest to an environment that the alert names, else to production: a preview explains no alert. */
+/** Prefers the latest deployment to an environment that the alert names, then to production, over previews. */
 function chooseDeployment(deployments: readonly Deployment[], places: readonly string[]): Deployment | undefined {
   const named = new Set(places.map((place) => place.toLowerCase()));
   return (
@@ -79,7 +81,7 @@ function formatDeployment({ repository, time, data: { deployment } }: Deployment
   return `deployment of ${repository} at ${sha.slice(0, 7)} to ${quote(environment)}${outcome}, ${age} earlier`;
 }
 
-/** Only the forge knows the pull request of a commit. Without it, the last merge is named as no more than that. */
+/** Only the forge can map a commit to its pull request. Falls back to the last merge, labelled as such. */
 async function describePull(
   { repository, time, data }: Deployment,
   merges: readonly MeshEvent[],

@@ -7,13 +7,13 @@ import { getEventRow, loadDecidedEvents } from '../../../replica/queries/subject
 import type { EventHistory } from '../../../replica/tables/event-history.ts';
 import type { TaskContext } from '../../workflow/workflow.ts';
 
-/** Number of earlier notifications of a group that are read: half an hour of flapping has fewer. */
+/** How many earlier notifications of a group are read. Enough for half an hour of flapping. */
 const MAX_EARLIER_EVENTS = 60;
 
-/** Links to a query or a panel, which may have a time in them. */
+/** URLs of a query or a panel may contain a timestamp, so they are not compared. */
 const LINK_LABEL = 'url';
 
-/** Yields the other events in which the group fired, the newest first. */
+/** Yields the other events in which the group fired, newest first. */
 async function* readEarlierFirings(event: MeshEvent, parts: EventHistoryParts): AsyncGenerator<EventHistory> {
   const rows = await loadDecidedEvents(event.subject, parts.tables);
   const firings = rows.filter((row) => row.eventId !== event.id && row.kind === 'needs_attention');
@@ -22,8 +22,8 @@ async function* readEarlierFirings(event: MeshEvent, parts: EventHistoryParts): 
 }
 
 /**
- * Says why a flapping alert needs no new answer: a model of this general answered it in this cluster a short while
- * ago. A replay is always answered.
+ * Returns why a flapping alert is skipped: this general recently answered it with a model in this cluster. A replay is
+ * always answered.
  */
 export async function explainFlap(
   { event, general }: TaskContext,

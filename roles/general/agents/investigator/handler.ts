@@ -6,7 +6,7 @@ import { explainFlap } from './earlier-alerts.ts';
 import { createInvestigator } from './investigation.ts';
 import type { InvestigatorParts } from './parts.ts';
 
-/** Selects firing alerts. One that flaps is skipped; `answer` handles it for a general that does not investigate. */
+/** Selects firing alerts and skips flapping ones. `answer` handles them for a general that does not investigate. */
 export function selectAlerts(answer: AgentHandler, parts: InvestigatorParts): HandlerSelector {
   const investigator = createInvestigator(parts);
   return async (context) => {
@@ -14,7 +14,7 @@ export function selectAlerts(answer: AgentHandler, parts: InvestigatorParts): Ha
     if (assignment === undefined || !isFiringAlert(event) || !hasTrait(general.name, 'answers-alerts'))
       return undefined;
     const passed = await explainFlap(context, parts.self.cluster, parts);
-    if (passed !== undefined) return async () => ({ ...createNoteAnalysis(`Not answered again: ${passed}.`), passed });
+    if (passed !== undefined) return async () => ({ ...createNoteAnalysis(`Skipped: ${passed}.`), passed });
     return hasTrait(general.name, 'investigates-alerts') ? investigator : answer;
   };
 }

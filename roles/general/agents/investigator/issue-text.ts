@@ -11,7 +11,7 @@ const MAX_TITLE_CHARS = 200;
 const MAX_ANSWER_CHARS = 20_000;
 const MAX_ALERT_CHARS = 4_000;
 
-/** Labels that tell one issue from another, in this order. */
+/** Labels that distinguish issue titles, in order of preference. */
 const PLACE_LABELS = ['service', 'namespace'];
 
 /** Writes an investigation as an issue. The alert's texts and the answer are data (T7). */
@@ -25,7 +25,7 @@ export function formatIssue({ answer, incomplete }: Analysis, step: StepContext)
   const lines = [...labels].map(([name, values]) => `${name}: ${values.join(', ')}`);
   const alert = redact([`since ${time}`, ...lines, '', data.alert?.summary ?? ''].join('\n').trim());
   const body = formatAnswerBody(answer, redact);
-  const source = `A model wrote this in cluster ${renderCode(parts.self.cluster, redact)}. ${renderCode(`mindmesh explain ${id}`, redact)} shows where and how.`;
+  const source = `Written by a model in cluster ${renderCode(parts.self.cluster, redact)}. Run ${renderCode(`mindmesh explain ${id}`, redact)} for details.`;
   return {
     title: shorten(title.replaceAll(/\s+/g, ' ').trim(), MAX_TITLE_CHARS),
     text: joinBlocks([

@@ -17,11 +17,11 @@ import { findEarlierIssue } from './earlier-alerts.ts';
 import { formatIssue } from './issue-text.ts';
 import type { AlertSettings, InvestigatorParts } from './parts.ts';
 
-/** People on call wait for the answer, so an outage of the forge costs the issue and not the answer. */
+/** On-call engineers are waiting, so a forge outage must not delay the answer. */
 const ISSUE_TIMEOUT_MS = 30_000;
-/** An issue that the records no longer show is found if it has changed within this time. */
+/** An issue that is no longer in the records is found if it was updated within this time. */
 const SEARCH_WINDOW_MS = 30 * DAY_MS;
-/** Number of closed issues of one group that are passed on the way to its open one. */
+/** How many closed issues of a group are skipped in the search for its open one. */
 const MAX_CLOSED_ISSUES = 10;
 
 interface IssueScope {
@@ -35,7 +35,7 @@ interface IssueScope {
 
 /**
  * Opens an issue about an investigation, unless its group of alerts has an open one.
- * @returns what became of it, for people; undefined if the settings or the answer call for none
+ * @returns a message about the outcome; undefined if neither the settings nor the answer require an issue
  */
 export async function openAlertIssue(
   analysis: Analysis,
@@ -48,7 +48,7 @@ export async function openAlertIssue(
   const isWorthIt = analysis.engine === 'model' && hasFindingAtLeast(analysis, 'medium');
   if (repository === undefined || assignment === undefined || !isWorthIt) return undefined;
   if (forge === undefined || effects?.serves('issue') !== true)
-    return `No issue in ${repository}: set effects.issues to on, on ${step.parts.self.name}.`;
+    return `No issue was opened in ${repository}. Set effects.issues: on in the configuration of ${parts.self.name}.`;
   const limits = { ms: ISSUE_TIMEOUT_MS, signal: task.signal, late: (problem: string) => new Error(problem) };
   try {
     const open = (signal: AbortSignal) =>
@@ -57,7 +57,7 @@ export async function openAlertIssue(
   } catch (error) {
     if (task.signal.aborted) throw new MeshError('overloaded', { reason: 'the node is shutting down' });
     runtime.log.warn({ eventId: task.event.id, repository, problem: errorMessage(error) }, 'cannot open an issue');
-    return `An issue in ${repository} could not be confirmed; \`mindmesh replay ${task.event.id}\` tries again. ${errorMessage(error)}`;
+    return `Cannot confirm that an issue was opened in ${repository}. Run \`mindmesh replay ${task.event.id}\` to retry. Cause: ${errorMessage(error)}`;
   }
 }
 
@@ -67,18 +67,19 @@ function chooseRepository(event: MeshEvent, settings: AlertSettings | undefined)
   return named !== undefined && repositories.some((pattern) => matchesRepository(pattern, named)) ? named : fallback;
 }
 
-/** Each issue is named after the one before it, so that nodes which investigate at once open the same. */
+/** The effect key of an issue derives from its predecessor, so that concurrent investigations open the same one. */
 async function ensureIssue(analysis: Analysis, scope: IssueScope): Promise<string> {
   const { repository, step, forge, signal } = scope;
-  // Even without tools: the labels and texts of an alert come from metrics.
+  // Applies even without tools, because the labels and texts of an alert come from metrics.
   if (!(await isPrivateRepository(forge, repository, signal)))
-    return `No issue in ${repository}: it is public, or the mesh cannot see it. Name a private one under alerts.issues.`;
+    return `No issue was opened in ${repository}: the repository is public or inaccessible. Set a private one in alerts.issues.`;
   let number = await findEarlierIssue(step.task.event, repository, step.parts);
   let issue = number === undefined ? undefined : await readEarlierIssue(number, scope);
   for (let passed = 0; ; passed++) {
     if (issue?.state === 'open') return `Issue: ${issue.url}${await explainApproval(issue, scope)}`;
     if (issue?.isDiscarded === true) return `No new issue: ${issue.url} was closed as not planned.`;
-    if (passed > MAX_CLOSED_ISSUES) return `No issue in ${repository}: this alert has too many closed ones there.`;
+    if (passed > MAX_CLOSED_ISSUES)
+      return `No issue was opened in ${repository}: this alert has too many closed issues.`;
     number = await createIssue(analysis, number, scope);
     issue = await forge.issue({ repository, number }, signal);
   }
@@ -109,8 +110,8 @@ async function createIssue(analysis: Analysis, previous: number | undefined, sco
 }
 
 /**
- * A text cannot contain its own hash, so a comment has it. Only a person sets the label: where no approval is needed,
- * the label alone would have a model's text built.
+ * Posts the approval command as a comment, because a text cannot contain its own hash. Only a person sets the label: if
+ * no approval is required, the label alone would start development from a model's text.
  * @returns the instruction, if this node cannot comment
  */
 async function explainApproval(issue: ForgeIssue, scope: IssueScope): Promise<string> {
@@ -118,7 +119,7 @@ async function explainApproval(issue: ForgeIssue, scope: IssueScope): Promise<st
   const { event } = step.task;
   const { number, labels, locked } = issue;
   if (labels.includes(READY_LABEL) || locked === true) return '';
-  const body = `To have the developer build this, add the label \`${READY_LABEL}\` and comment \`/mindmesh ok ${issueTextHash(issue)}\`.`;
+  const body = `To have the developer implement this, add the label \`${READY_LABEL}\` and comment \`/mindmesh ok ${issueTextHash(issue)}\`.`;
   if (!effects.serves('comment') || step.manifest.approval.includes('comment')) return ` ${body}`;
   const name = `approval ${repository} ${number}`;
   const effect = { name, key: sharedKey(event.subject, name), target: { repository, number }, body };

@@ -10,6 +10,7 @@ import type { AgentParts } from '../../context/agent-parts.ts';
 import { createStepContext } from '../../context/step-context.ts';
 import { runFormTurn } from '../../loop/ask.ts';
 import { BYTES_PER_TOKEN, computeSpent, countBytes, estimateTokens } from '../../loop/budget.ts';
+import { MIN_TOKENS_FOR_TOOLS } from '../../loop/question.ts';
 import { EMPTY_TRANSCRIPT, resumeTranscript, type Transcript } from '../../loop/transcript.ts';
 import { applyCustomisations, buildPromptFacts } from '../../prompts/customised.ts';
 import { fenceUntrusted } from '../../prompts/fence.ts';
@@ -46,8 +47,7 @@ export interface AnalysisRequest extends IssueScope {
 const TEMPLATE_FOLDER = 'generals/product-owner-general';
 /** About 12 000 tokens for the comments of an issue. */
 const MAX_COMMENTS_CHARS = 40_000;
-const MIN_TOKENS_FOR_TOOLS = 8_000;
-const TIMEOUT_FIX = 'Raise budget.seconds in the manifest of the general, then run `mindmesh dlq retry EVENT`.';
+const TIMEOUT_FIX = 'Raise budget.seconds in the general’s manifest, then run `mindmesh dlq retry EVENT`.';
 
 /** Finds what the issue leaves open, with the model or else with the offline rules, which are labelled as such (W9). */
 export async function analyseIssue(
@@ -95,14 +95,14 @@ async function askModel(
   const form: OutputFormat<IssueReply> = maySplit ? SPLITTING_FORM : ISSUE_FORM;
   const turn = await runFormTurn(transcript, { messages, tools, tokens, maxTokens, form }, step, model);
   if (turn.next === 'stop') {
-    if (turn.cause === 'answer') throw tooSlowError('behind this general', turn.reason, TIMEOUT_FIX);
+    if (turn.cause === 'answer') throw tooSlowError('of this general', turn.reason, TIMEOUT_FIX);
     const { tokens: used } = computeSpent(transcript, manifest.budget);
     throw new MeshError('session-over-budget', { general: context.general.name, limit, used, wanted });
   }
   if (turn.next !== 'answer') return turn;
   const announced = known?.textHash === reading.textHash ? known.plan : undefined;
   const proposal = maySplit ? toProposal(turn.answer.parts ?? [], announced, parts) : {};
-  // Masked before it is cut: a part of a secret is not recognised.
+  // Masks before truncating, because a partial secret is not recognised.
   const answer = redactJson(turn.answer, step.toolContext.redact) as IssueReply;
   const by = { engine: 'model', model: turn.model } as const;
   return { analysis: fitAnalysis(answer), by, usage: turn.transcript.usage, ...proposal };
@@ -120,7 +120,7 @@ async function buildMessages(
   const { issue, leftOut } = fitIssue(reading, event.repository, redact);
   const context = {
     ...facts,
-    // Without its own manifest, a general uses the one in its folder.
+    // Without its own manifest, a general uses the one in its directory.
     ...(manifests?.has(general.name) && { manifest }),
     issue: fenceUntrusted('ISSUE', toSanitizedJson(issue, redact, event.repository)),
     leftOut,
@@ -129,7 +129,7 @@ async function buildMessages(
     codeTools: tools.join(', '),
     maxParts: maySplit ? String(MAX_PARTS) : '',
     proposed: known?.plan === undefined ? '' : fenceUntrusted('PARTS', toSanitizedJson(known.plan.parts, redact)),
-    // The operator is trusted, unlike everybody else who writes.
+    // Unlike all other input, the operator's instructions are trusted.
     words: (orders?.().said ?? []).map(({ by, text }) => `${by}: ${text}`).join('\n'),
   };
   const system = templates.render(`${TEMPLATE_FOLDER}/issue-system`, context);
@@ -148,7 +148,7 @@ function toSanitizedJson(value: unknown, redact: NonNullable<AgentParts['redact'
   return JSON.stringify(redactJson(cleanJson(value, repository).value, redact), null, 1);
 }
 
-/** Returns the issue with the comments that fit, and a note for the model about what is left out. */
+/** Returns the issue with the comments that fit, and a note for the model about omitted ones. */
 function fitIssue(
   { ranks, isCut, ...reading }: IssueSnapshot,
   repository: string,

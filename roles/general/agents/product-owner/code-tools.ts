@@ -5,10 +5,10 @@ import { resumeTranscript, type Transcript } from '../../loop/transcript.ts';
 import { isWait, type Wait } from '../../workflow/waits.ts';
 import type { AuditedAction } from '../../workflow/workflow.ts';
 
-/** These mask secrets and obey exclusions. The prompt has the issue itself, with the comments that matter most. */
+/** These mask secrets and obey exclusions. The issue and its most relevant comments are already in the prompt. */
 const CODE_TOOLS: readonly ToolName[] = ['read_file', 'list_paths', 'search_code', 'grep', 'line_history'];
 
-/** Anybody may write the issue and read the answer, so there are none while the exclusions are unknown. */
+/** Returns no tools while the exclusions are unknown, because anyone may write the issue and read the answer. */
 export async function listCodeTools({ allowed, toolContext, parts }: StepContext): Promise<readonly ToolName[]> {
   const tools = allowed.filter((tool) => CODE_TOOLS.includes(tool));
   return tools.length === 0 || (await parts.settings(toolContext))?.lacksExclusions === true ? [] : tools;

@@ -25,7 +25,7 @@ const AnalysisSchema = z.object({
   partOf: z.string().optional(),
 });
 
-/** Returns the stored state; undefined before the first record, or if this build cannot read it. */
+/** Returns the stored state; undefined before the first record, or if this version cannot read it. */
 export function loadStoredConversation(subject: string, tables: Pick<Tables, 'get'>): StoredConversation | undefined {
   const row = getRow(tables, 'conversations', subject);
   const meta = getRow(tables, 'agent_rows', tableKey('conversations', subject));
@@ -89,10 +89,10 @@ function buildConversationRecord(
     heard: reading.heard ?? known?.heard ?? '',
     ...(code !== undefined && covered && { covered }),
     ...(builds > 0 && { builds }),
-    ...(known?.resumed !== undefined && { resumed: known.resumed }),
-    ...(plan && { plan }),
-    ...(partOf !== undefined && { partOf }),
-    ...(engine !== undefined && { engine }),
+    resumed: known?.resumed,
+    plan: plan ?? undefined,
+    partOf,
+    engine,
   };
   const { eventId, slot } = assignment;
   return {
@@ -107,7 +107,7 @@ function buildConversationRecord(
     status,
     analysis: fitToRecord(stored),
     textHash: reading.textHash,
-    ...(code !== undefined && { code }),
+    code,
     ...(status === 'ready_for_dev' && { text: formatIssueText(reading) }),
     createdAt: row?.created_at ?? at,
   };

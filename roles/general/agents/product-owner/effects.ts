@@ -40,7 +40,7 @@ export function planIssueEffects(outcome: IssueOutcome, parts: ProductOwnerParts
   const body = buildComment(outcome, parts);
   const { add, remove } = verdict.labels;
   const labels: LabelBody = { add: [...add], remove: [...remove] };
-  // One standing comment says that a text is ready, and is updated in place.
+  // A single comment announces that a text is ready, and is updated in place.
   const isReady = verdict.status === 'ready_for_dev';
   const resumed = outcome.known?.resumed;
   const comment = isReady
@@ -70,7 +70,7 @@ function buildComment(outcome: IssueOutcome, parts: ProductOwnerParts): string |
     return verdict.ask.length === 0 ? undefined : formatQuestionsComment(verdict.ask, by, signature);
   }
   if (isReportedReady(known, reading, asked.plan)) return undefined;
-  // Building a text again always takes a person's word.
+  // Implementing the same text again always requires an approval.
   const isBuilt = known?.textHash === reading.textHash && known.builds !== undefined;
   const isApprovalWanted = isBuilt || parts.isApprovalWanted(event.repository);
   const ready = { description: asked.analysis.refined_description, textHash: reading.textHash, code, isApprovalWanted };

@@ -27,7 +27,7 @@ const SplittingReplySchema = ModelReplySchema.extend({
     .array(ProposedPartSchema)
     .optional()
     .describe(
-      'Only for an issue that is too large for one pull request: its parts, in the order in which to build them.',
+      'Only for an issue that is too large for one pull request: its parts, in the order in which to implement them.',
     ),
 });
 export type IssueReply = z.infer<typeof SplittingReplySchema>;

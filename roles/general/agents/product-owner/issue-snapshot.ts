@@ -32,7 +32,7 @@ export interface IssueSnapshot {
    * unknown.
    */
   readonly heard: string | undefined;
-  /** Somebody who may not approve has written or edited a comment since the last snapshot. */
+  /** A non-approver has written or edited a comment since the last snapshot. */
   readonly isAddedTo?: boolean;
   /** What agents of any node wrote on the issue; their records may not have replicated here yet. */
   readonly said: AgentStatements;
@@ -86,7 +86,7 @@ export async function readIssue(
   };
 }
 
-/** Returns what readers, and so models, do not see of an issue and its comments. */
+/** Counts the hidden text in an issue and its comments, which neither readers nor models see. */
 export function findHiddenText(
   { title, body, comments }: Pick<IssueSnapshot, 'title' | 'body' | 'comments'>,
   repository: string,

@@ -17,9 +17,9 @@ export interface StoredConversation {
   readonly asked: readonly string[];
   /** Code that approves the issue as it was last reported ready. */
   readonly code?: string;
-  /** Developments of the text that had begun before it was last analysed. Default: 0. */
+  /** Number of developments of the text that had started before its last analysis. Default: 0. */
   readonly builds?: number;
-  /** How often the issue was taken up again after its development or its end. Default: 0. */
+  /** How often the conversation was resumed after a development, or after the issue was closed. Default: 0. */
   readonly resumed?: number;
   /** The parts that were announced with `code`. */
   readonly plan?: IssuePlan;
@@ -27,7 +27,7 @@ export interface StoredConversation {
   readonly partOf?: string;
 }
 
-/** What the work on one event has read. */
+/** The input for processing one event. */
 export interface IssueScope {
   readonly context: TaskContext;
   readonly reading: IssueSnapshot;
@@ -43,9 +43,9 @@ export interface ObservedIssue {
   readonly labels: readonly string[];
   /** A development of exactly this text has begun since it was last analysed. */
   readonly isBegun: boolean;
-  /** What became of that development. */
+  /** The state of that development. */
   readonly development?: DevelopmentState['is'];
-  /** What the event reports, and the current state of the issue does not show. */
+  /** A transition that only the event shows. */
   readonly news?: 'reopened' | 'pull-closed';
 }
 
@@ -66,9 +66,9 @@ export function planTransition(known: StoredConversation | undefined, observed: 
   if (known === undefined || known.status === 'completed' || known.status === 'analyzing') return { do: 'analyse' };
   if (isTextChanged || (observed.heard !== undefined && known.heard !== observed.heard)) return { do: 'analyse' };
   if (known.status === 'needs_clarification' && hasLabel(observed.labels, READY_LABEL)) {
-    return { do: 'become', status: 'ready_for_dev', why: 'somebody set the label' };
+    return { do: 'become', status: 'ready_for_dev', why: 'the ready label was added' };
   }
-  return { do: 'nothing', why: 'nothing new was written' };
+  return { do: 'nothing', why: 'the issue has no new edits or comments' };
 }
 
 function planClosed(known: StoredConversation | undefined): ConversationPlan {
@@ -76,7 +76,7 @@ function planClosed(known: StoredConversation | undefined): ConversationPlan {
   return { do: 'become', status: 'completed', why: 'the issue is closed' };
 }
 
-/** Whether people want something of an issue whose development has ended. Only a new approval builds it again. */
+/** Whether an issue is active again after its development ended. Another development requires a new approval. */
 function isResumed(known: StoredConversation | undefined, { development, news, heard }: ObservedIssue): boolean {
   // The records of the pull request's end may not have arrived yet.
   if (news === 'pull-closed' && development !== 'building') return true;
@@ -88,7 +88,8 @@ function isResumed(known: StoredConversation | undefined, { development, news, h
 
 /** Asks nothing more about a text that is being built. */
 function planInDevelopment(known: StoredConversation | undefined, isTextChanged: boolean): ConversationPlan {
-  if (known?.status === 'in_development' && !isTextChanged) return { do: 'nothing', why: 'it is in development' };
+  if (known?.status === 'in_development' && !isTextChanged)
+    return { do: 'nothing', why: 'the issue is in development' };
   return { do: 'become', status: 'in_development', why: 'development has begun' };
 }
 

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { plural } from '../../../../lib/plural.ts';
 import { parseHops } from '../../../../protocols/effects/marker.ts';
 import { CONVERSATION_STATES, type ConversationState } from '../../../../protocols/records/agent-records.ts';
 import { IssuePlanSchema } from '../../../../protocols/work/issue-plan.ts';
@@ -93,6 +94,12 @@ interface OwnerState {
 }
 
 const RESTART = { to: 'read', state: {}, isCheap: true } as const;
+const STATUS_SUMMARIES: Readonly<Record<Exclude<ConversationState, 'in_development'>, string>> = {
+  analyzing: 'Analysis in progress',
+  needs_clarification: 'Waiting for answers',
+  ready_for_dev: 'Ready for development',
+  completed: 'Completed',
+};
 
 /**
  * The product owner's workflow for one issue event: read the current state, decide what to do, analyse, ask questions
@@ -140,7 +147,7 @@ async function readAndPlan(context: TaskContext, parts: ProductOwnerParts): Prom
   const { event, general } = context;
   const trust = getTrustLevel(event);
   if (!resolveManifest(general, parts.manifests).trust.includes(trust)) {
-    return { end: createNoteAnalysis(`This general does not work on events of the trust level ${trust}.`) };
+    return { end: createNoteAnalysis(`Skipped: this general does not accept events with trust level ${trust}.`) };
   }
   const relayed = parseRelayFacts(event);
   if (parts.forge === undefined && Object.keys(relayed ?? {}).length > 0)
@@ -149,11 +156,11 @@ async function readAndPlan(context: TaskContext, parts: ProductOwnerParts): Prom
   const approvers = scopeApprovers(parts.approvers, context.event.repository);
   const reading = await readIssue(context, parts.forge, { approvers, heard: known?.heard });
   if (reading === undefined) return { end: createNoteAnalysis('The event is not about an issue.') };
-  if (reading.isLocked === true) return { end: createNoteAnalysis('The issue is locked: nobody can comment there.') };
+  if (reading.isLocked === true) return { end: createNoteAnalysis('Skipped: the issue is locked.') };
   const scope = { context, reading, known };
   if (known?.partOf !== undefined) return followPart(known.partOf, scope, parts);
   if (parseHops(reading.body) > 0 && approvers.isOwn?.(reading.author) === true)
-    return { end: createNoteAnalysis('The mesh opened this issue itself.') };
+    return { end: createNoteAnalysis('Skipped: mindmesh opened this issue.') };
   const decidedAt = relayed?.decidedAt;
   if (decidedAt !== undefined) {
     // The event may arrive before the verdict that it reports.
@@ -178,29 +185,27 @@ async function converse(
     ...reading,
     isBegun: development !== undefined,
     development: development?.is,
-    news: readNews(event, development),
+    news: readTransition(event, development),
   });
   if (plan.do === 'analyse' && plan.isResumed === true) return resume({ context, reading, known }, builds, parts);
   await recordPlan(plan, { context, reading, known }, parts);
   if (plan.do === 'analyse') return { to: 'analyse', state: { reading, known } };
   const status = plan.do === 'become' ? plan.status : known?.status;
-  if (status === undefined) return { end: createNoteAnalysis(`No conversation; ${plan.why}.`) };
+  if (status === undefined) return { end: createNoteAnalysis(`Skipped: ${plan.why}.`) };
   // A result never changes, so it must not claim a state that the developer's task may have left.
   if (status === 'in_development')
     return { end: createNoteAnalysis('Handed over to the developer: see its task for the outcome.') };
-  const asked =
-    status === 'needs_clarification' ? `. ${known?.asked.length ?? 0} asked before, 0 of them asked now` : '';
-  return { end: createNoteAnalysis(`State: ${status}${asked}; ${plan.why}.`) };
+  return { end: createNoteAnalysis(`${STATUS_SUMMARIES[status]}: ${plan.why}.`) };
 }
 
-function readNews(event: TaskContext['event'], development: DevelopmentState | undefined): ObservedIssue['news'] {
+function readTransition(event: TaskContext['event'], development: DevelopmentState | undefined): ObservedIssue['news'] {
   const closed = parseRelayFacts(event)?.closedPull;
   const hasAnother = development?.is === 'proposed' && development.pull !== closed;
   if (closed !== undefined && !hasAnother) return 'pull-closed';
   return event.data.action === 'reopened' ? 'reopened' : undefined;
 }
 
-/** Begins the conversation anew, with the questions that were asked. What it announces is a new comment. */
+/** Restarts the conversation and keeps the questions already asked. The next announcement is a new comment. */
 async function resume(scope: IssueScope, builds: number, parts: ProductOwnerParts): Promise<StepResult<OwnerState>> {
   const { reading } = scope;
   const { heard = '', asked = [], resumed = 0 } = scope.known ?? {};
@@ -284,22 +289,22 @@ async function publishVerdict(
     name: 'verdict',
     payload: { asked: verdict.ask, shown: published, textHash: reading.textHash },
   };
-  return { end: toAnalysis(asked, verdict.ask, status), actions: [action, ...refused] };
+  return { end: toAnalysis(asked, verdict.ask), actions: [action, ...refused] };
 }
 
 function toAnalysisAction({ analysis, by }: AnalysisResult, { textHash, heard }: IssueSnapshot): AuditedAction {
   return { type: 'analysed', name: 'analysis', payload: { ...analysis, ...by, textHash, heard: heard ?? '' } };
 }
 
-function toAnalysis({ analysis, by, usage }: AnalysisResult, ask: readonly string[], status: string): Analysis {
+function toAnalysis({ analysis, by, usage }: AnalysisResult, ask: readonly string[]): Analysis {
   const isOpen = analysis.needs_clarification;
   const summary = isOpen
-    ? `State: ${status}. ${analysis.questions.length} open, ${ask.length} of them asked now.`
-    : `State: ${status}. ${analysis.refined_description}`.slice(0, 2_000);
+    ? `Asked ${plural(ask.length, 'new question')} (${analysis.questions.length} unanswered).`
+    : `Ready for development. ${analysis.refined_description}`.slice(0, 2_000);
   const findings = analysis.questions.map((question) => {
     return { severity: 'medium' as const, title: 'Question', detail: question, where: 'description' };
   });
-  const recommendations = isOpen ? [] : ['Approve exactly this text, or edit it.'];
+  const recommendations = isOpen ? [] : ['Approve the issue, or edit it.'];
   return {
     answer: { summary, findings, recommendations, confidence: by.engine === 'model' ? 0.7 : 0.3 },
     ...by,

@@ -8,7 +8,7 @@ interface GapRule {
   readonly answeredBy: RegExp;
 }
 
-/** What somebody who fixes a bug needs to know. */
+/** Details that a bug report needs. */
 const BUG_RULES: readonly GapRule[] = [
   {
     question: 'What are the steps that lead there, one by one?',
@@ -22,7 +22,7 @@ const BUG_RULES: readonly GapRule[] = [
   { question: 'Which version is it?', answeredBy: /\bversions?\b|\bv?\d+\.\d+|\b[0-9a-f]{7,40}\b/i },
 ];
 
-/** What somebody who builds a feature needs to know. */
+/** Details that a feature request needs. */
 const FEATURE_RULES: readonly GapRule[] = [
   {
     question: 'Who needs this, and what for?',
@@ -40,7 +40,7 @@ const BUG_PATTERN =
 const MIN_DESCRIPTION_CHARS = 30;
 
 /**
- * Finds what an issue lacks by fixed rules (W9): the same text always gets the same questions. Rules see words, not
+ * Finds missing details by fixed rules (W9): the same text always gets the same questions. Rules see words, not
  * meaning, so comments say that the questions come from rules.
  */
 export function analyseWithRules({ title, body, labels, comments }: IssueSnapshot): IssueAnalysis {

@@ -1,3 +1,4 @@
+import { sumBy } from '../../../../lib/sum.ts';
 import { WIRE_VERSION } from '../../../../protocols/names.ts';
 import { timestamp } from '../../../../protocols/time.ts';
 import type { ToolCall } from '../../../ports/models/model.ts';
@@ -16,7 +17,7 @@ import type { Round } from './round.ts';
 
 export interface Consultation {
   readonly answers: NonNullable<ToolContext['answers']>;
-  /** What the answers cost. */
+  /** Tokens that the answers used. */
   readonly tokens: number;
 }
 
@@ -24,7 +25,7 @@ export interface Consultation {
 const MAX_ANSWERS_CHARS = 40_000;
 const MAX_ANSWER_CHARS = 12_000;
 const MIN_ANSWER_CHARS = 300;
-/** Share of the context's room for answers. The rest is for their fences, and for characters of several bytes. */
+/** Share of the remaining context window for answers. The rest is for fences and multi-byte characters. */
 const ROOM_SHARE = 0.6;
 
 /**
@@ -60,7 +61,7 @@ export async function consult(
   };
   return {
     answers: new Map(round.calls.map((call) => [keys[call.index] ?? '', toOutcome(call)])),
-    tokens: replies.reduce((sum, reply) => sum + countChargedTokens(reply), 0),
+    tokens: sumBy(replies, countChargedTokens),
   };
 }
 
@@ -77,12 +78,12 @@ async function send({ calls, deadline }: Round, task: Asking['task'], { parts }:
   await Promise.all(records.map((record) => parts.journal.append(record)));
 }
 
-/** Returns what became of each question, once all have ended or the deadline has passed. */
+/** Returns the outcome of each question when all have ended or the deadline has passed. */
 async function collect({ calls, deadline }: Round, { parts }: StepContext): Promise<readonly Reply[] | Wait> {
   const children = calls.flatMap((call) => call.children);
   const replies = await Promise.all(
     children.map(async (child) => {
-      // Counted first, so that a record which arrives during the read is news to the wait.
+      // Counted first, so that a record which arrives during the read ends the wait.
       const records = countEventRecords(child.id, parts.tables);
       const { tasks } = await loadEventHistory(child.id, parts);
       return { child, records, task: tasks.find(({ done }) => done !== undefined) ?? tasks[0] };

@@ -6,7 +6,7 @@ import { formatTextResult } from '../../tools/tool-result.ts';
 
 const MAX_DIRECTORY_CHARS = 4_000;
 
-/** Tells the model whom it can ask; undefined if it cannot ask. Partners choose their own words, so it is fenced. */
+/** Lists the generals that the model can ask, if any. The list is fenced, because partners write their own entries. */
 export async function describeDirectory(step: StepContext): Promise<string | undefined> {
   const { allowed, parts, toolContext } = step;
   const { roster } = parts;
@@ -28,7 +28,7 @@ export async function describeDirectory(step: StepContext): Promise<string | und
     ),
   ];
   const list = formatTextResult('GENERALS', lines.join('\n'), toolContext.redact, [], MAX_DIRECTORY_CHARS);
-  return `Whom ask_general reaches. You are in the cluster ${parts.self.cluster}. Ask only for what you cannot see or judge yourself:\n${list}`;
+  return `The generals available through ask_general. You are in cluster ${parts.self.cluster}. Ask only for what you cannot see or judge yourself:\n${list}`;
 }
 
 function formatGeneral(places: readonly Addressee[], clusters: number): string[] {

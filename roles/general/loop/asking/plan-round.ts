@@ -16,9 +16,9 @@ import { computeSpent } from '../budget.ts';
 import type { Transcript } from '../transcript.ts';
 import type { Child, Round } from './round.ts';
 
-/** Questions of one task, over all its executions. Each cluster counts. */
+/** Limit of questions per task, across all executions. A question counts once per cluster. */
 export const MAX_CHILDREN = 12;
-/** Share of the tokens and the time that a task has left which its children get. The rest is for its own answer. */
+/** Share of a task's remaining tokens and time that its children get. The rest is for its own answer. */
 const CHILD_SHARE = 0.5;
 /** With less, a general cannot even read its prompt and answer. */
 const MIN_CHILD_TOKENS = 8_000;
@@ -44,9 +44,10 @@ export async function planRound(asking: Asking, transcript: Transcript, step: St
   const admitted: Addressee[] = [];
   const countPaid = () => admitted.filter(({ partner }) => partner === undefined).length;
   const findLimit = ({ partner }: Addressee): string | undefined => {
-    if (!canRouteQuestions(facts)) return 'no orchestrator that takes questions is live';
-    if (partner !== undefined && mayUseNodeTools(step.task.event)) return 'what you can see of this org stays in it';
-    if (before + admitted.length >= MAX_CHILDREN) return `a task may ask ${MAX_CHILDREN} times`;
+    if (!canRouteQuestions(facts)) return 'no live orchestrator supports questions';
+    if (partner !== undefined && mayUseNodeTools(step.task.event))
+      return 'data from the tools of this node must not leave the org';
+    if (before + admitted.length >= MAX_CHILDREN) return `the limit of ${MAX_CHILDREN} questions per task is reached`;
     if (ms < MIN_CHILD_MS) return 'you have too little time left';
     return partner === undefined && tokens / (countPaid() + 1) < MIN_CHILD_TOKENS
       ? 'you have too few tokens left'
@@ -71,7 +72,7 @@ export async function planRound(asking: Asking, transcript: Transcript, step: St
     id: buildQuestionId(computeDigest([task.eventId, task.slot, call, general, cluster ?? ''], 24)),
     general,
     ...(cluster !== undefined && { cluster, tokens: Math.floor(tokens / countPaid()) }),
-    ...(partner !== undefined && { partner }),
+    partner,
   });
   return {
     deadline: Math.max(0, Math.floor(now + ms)),

@@ -20,7 +20,7 @@ export const RoundSchema = z.object({
       index: z.int().nonnegative(),
       question: z.string(),
       children: z.array(ChildSchema),
-      /** Why others, or all, are not asked. */
+      /** Why some or all addressees are not asked. */
       problems: z.array(z.string()),
     }),
   ),

@@ -8,7 +8,7 @@ import type { Transcript } from '../transcript.ts';
 /** Tools that read the issue, pull request or commit of an event. A question has none. */
 const SUBJECT_TOOLS: readonly string[] = ['read_diff', 'read_issue', 'read_comments', 'read_checks'];
 
-/** A question is answered in words: without the labels, lines and data that the general gives for other events. */
+/** A question gets a plain text answer, without the labels, lines and data of other events. */
 export function adaptToQuestion(step: StepContext): StepContext {
   if (getQuestionText(step.task.event) === undefined) return step;
   const { data: _, ...manifest } = step.manifest;
@@ -21,7 +21,7 @@ export function withAskTool(step: StepContext): StepContext {
   const { task, manifest, parts } = step;
   const { event, assignment } = task;
   const canWait = assignment !== undefined && parts.roster !== undefined && !isFromOtherOrg(event);
-  // A stranger must neither start work in other clusters nor learn their names.
+  // An untrusted author must neither start work in other clusters nor learn their names.
   const isTrusted = canAgentWrite(step.trust) || mayUseNodeTools(event);
   const canAsk = canWait && isTrusted && manifest.tools.includes('ask_general') && event.hops < MAX_HOPS;
   return canAsk ? { ...step, allowed: [...step.allowed, 'ask_general'] } : step;

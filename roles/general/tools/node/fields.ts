@@ -1,4 +1,4 @@
-import { isObject, type JsonObject } from '../../../../lib/json.ts';
+import { asList, asObject, isObject, type JsonObject } from '../../../../lib/json.ts';
 
 /** Reads JSON of other services by dotted paths. What is missing, or has another type, is empty. */
 
@@ -16,13 +16,11 @@ export function readNumber(value: unknown, path: string): number {
 }
 
 export function readObject(value: unknown, path: string): JsonObject {
-  const found = readPath(value, path);
-  return isObject(found) ? found : {};
+  return asObject(readPath(value, path));
 }
 
 export function readObjects(value: unknown, path: string): readonly JsonObject[] {
-  const found = readPath(value, path);
-  return Array.isArray(found) ? found.filter(isObject) : [];
+  return asList(readPath(value, path)).filter(isObject);
 }
 
 /** Returns `a=1,b=2` for a mapping. */

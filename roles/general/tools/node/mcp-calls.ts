@@ -1,5 +1,5 @@
 import type { JsonObject } from '../../../../lib/json.ts';
-import { truncateGraphemes } from '../../../../lib/truncate.ts';
+import { truncateWithCount } from '../../../../lib/truncate.ts';
 import { hasCode } from '../../../../protocols/errors.ts';
 import { computeDigest } from '../../../../protocols/ids.ts';
 import type { McpConnection } from '../../../ports/node-tools.ts';
@@ -43,7 +43,7 @@ export function listMcpTools(step: StepContext): ReadonlyMap<string, McpTool> {
       const run = async (raw: string) => {
         const args = parseArguments(raw);
         if (args === undefined) return { refusal: 'the arguments are not a JSON object' };
-        const call = { server, tool, args: { ...args } };
+        const call = { server, tool, args };
         return writes ? callWithApproval(call, step) : { text: fence(await callTool(call, step), step) };
       };
       return [toModelName(server.name, tool), { writes, run }];
@@ -64,11 +64,12 @@ function fence(text: string, { toolContext }: StepContext): string {
   return formatTextResult('MCP', text, toolContext.redact, [], MAX_NODE_RESULT_CHARS);
 }
 
-/** A person must be able to read all that they approve. */
+/** An approver must be able to read all arguments. */
 const MAX_APPROVED_CHARS = 4_000;
 /** Fits into the record of an action. */
 const MAX_RECORDED_CHARS = 3_000;
-const UNKNOWN_OUTCOME = 'It is unknown whether the call took effect, and it is not repeated. Say so in your answer.';
+const UNKNOWN_OUTCOME =
+  'It is unknown whether the call took effect, and it is not repeated. Mention this in your answer.';
 
 /**
  * MCP has no idempotency keys, so a call is made at most once: its start is recorded before, and its result after. An
@@ -97,13 +98,11 @@ async function callWithApproval(call: McpCall, step: StepContext): Promise<McpOu
   const decision = await requireApproval({ name: `mcp-${name}`, what, textHash }, task, parts);
   if ('wait' in decision) return decision;
   const { verdict, by, reason } = decision;
-  if (verdict !== 'approved') return { refusal: redact(`${by} does not want it${reason ? `: ${reason}` : ''}`) };
+  if (verdict !== 'approved') return { refusal: redact(`${by} denied the request${reason ? `: ${reason}` : ''}`) };
 
   await parts.journal.append(started);
   try {
-    const full = await callTool(call, step);
-    const start = truncateGraphemes(full, MAX_RECORDED_CHARS);
-    const result = start === full ? full : `${start}… [${full.length - start.length} more characters]`;
+    const result = truncateWithCount(await callTool(call, step), MAX_RECORDED_CHARS);
     await parts.journal.append(record('tool-ended', { result }) ?? ended);
     return { text: fence(result, step), wrote: true };
   } catch (error) {

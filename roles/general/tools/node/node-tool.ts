@@ -1,4 +1,4 @@
-import { truncateGraphemes } from '../../../../lib/truncate.ts';
+import { truncateWithCount } from '../../../../lib/truncate.ts';
 import { hasCode, MeshError } from '../../../../protocols/errors.ts';
 import { cleanPlain } from '../../../text/markdown/untrusted.ts';
 import type { Redact } from '../../../text/secrets/redact.ts';
@@ -12,9 +12,9 @@ const MAX_LINE_CHARS = 600;
 
 /** What a tool found. */
 interface Report {
-  /** Untrusted, the most important first. Those at the end are left out. */
+  /** Untrusted, the most important first. Those at the end are omitted. */
   readonly lines: readonly string[];
-  /** Our own words. */
+  /** Trusted text. */
   readonly notes?: readonly string[];
   /** Shows the most important line last. */
   readonly isReversed?: boolean;
@@ -46,14 +46,14 @@ export function defineNodeTool<A>({ label, run, ...spec }: NodeToolOptions<A>): 
   });
 }
 
-/** The model reads the words of a service that failed. */
+/** Masks the error message of a service, which the model will read. */
 export function maskFailure(error: unknown, redact: Redact): unknown {
   if (!hasCode(error, 'tool-failed')) return error;
   const { service = '', key = '', problem = '' } = error.facts;
   return new MeshError('tool-failed', { service, key, problem: maskText(String(problem), redact) });
 }
 
-/** Must come before any cut: half a secret is not recognised. */
+/** Call this before truncating, because a partial secret is not recognised. */
 export function maskText(text: string, redact: Redact): string {
   return redact(cleanPlain(text).value);
 }
@@ -62,7 +62,7 @@ function formatReport(label: string, { lines, notes = [], isReversed = false }: 
   const shown: string[] = [];
   let room = MAX_NODE_RESULT_CHARS;
   for (const line of lines) {
-    const text = clipLine(maskText(line, redact).replaceAll('\n', ' ⏎ '));
+    const text = truncateWithCount(maskText(line, redact).replaceAll('\n', ' ⏎ '), MAX_LINE_CHARS);
     room -= text.length + 1;
     if (room < 0) break;
     shown.push(text);
@@ -72,11 +72,6 @@ function formatReport(label: string, { lines, notes = [], isReversed = false }: 
   if (shown.length === 0) return { text: ['Nothing was found.', ...notes].join('\n') };
   const text = (isReversed ? shown.toReversed() : shown).join('\n');
   return { text: formatTextResult(label, text, redact, [...cut, ...notes]) };
-}
-
-function clipLine(line: string): string {
-  const start = truncateGraphemes(line, MAX_LINE_CHARS);
-  return start === line ? line : `${start}… [${line.length - start.length} more characters]`;
 }
 
 /** `2026-01-31T10:00:00Z` */

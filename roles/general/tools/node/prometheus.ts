@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import type { JsonObject } from '../../../../lib/json.ts';
+import { asList } from '../../../../lib/json.ts';
 import { readObject, readObjects, readText } from './fields.ts';
 import { defineNodeTool, formatTime, joinParts, NOT_SERVED } from './node-tool.ts';
 
@@ -13,7 +14,8 @@ export const PROMETHEUS_QUERY = defineNodeTool({
   run: async ({ query }, { prometheus, signal }) => {
     if (prometheus === undefined) return NOT_SERVED;
     const { data, warnings } = await prometheus.get('query', { query }, signal);
-    if (data.resultType === 'matrix') return { refusal: 'That is a range. Use a function on it, or prometheus_range.' };
+    if (data.resultType === 'matrix')
+      return { refusal: 'The query returns a range vector. Apply a function to it, or use prometheus_range.' };
     if (data.resultType !== 'vector')
       return { lines: [...formatWarnings(warnings), String(toSample(data.result).text)] };
     const series = readObjects(data, 'result').map((each) => {
@@ -46,7 +48,7 @@ export const PROMETHEUS_RANGE = defineNodeTool({
     const range = { query, start: String(start), end: String(end), step: String(step) };
     const { data, warnings } = await prometheus.get('query_range', range, signal);
     const series = readObjects(data, 'result').map((each) => {
-      const samples = (Array.isArray(each.values) ? each.values : []).map(toSample);
+      const samples = asList(each.values).map(toSample);
       // Some servers move the times to multiples of the step.
       const byStep = new Map(samples.map(({ time, text }) => [Math.ceil((time - start) / shownStep), text]));
       const shown = Array.from({ length: SHOWN_STEPS + 1 }, (_, at) => byStep.get(at) ?? '-');
@@ -115,7 +117,7 @@ interface Sample {
 
 /** @param pair `[time, "value"]` */
 function toSample(pair: unknown): Sample {
-  const [time, given]: readonly unknown[] = Array.isArray(pair) ? pair : [];
+  const [time, given] = asList(pair);
   const value = Number(String(given).replace('Inf', 'Infinity'));
   // Times and counts keep all their digits.
   const rounded = Math.abs(value) >= 1_000 ? Math.round(value) : Number(value.toPrecision(4));
@@ -128,7 +130,7 @@ interface Series {
   readonly text: string;
 }
 
-/** Labels that all share are shown once. The value comes first, because a long line loses its end. */
+/** Shows common labels once. The value comes first, because long lines are truncated. */
 function formatSeries(series: readonly Series[]): string[] {
   const candidates = series.length > 1 ? Object.entries(series[0]?.labels ?? {}) : [];
   const shared = Object.fromEntries(
@@ -151,7 +153,7 @@ function formatLabels({ __name__: metric = '', ...labels }: JsonObject): string 
 
 const MAX_WARNINGS = 3;
 
-/** They say, for instance, that a result is incomplete. */
+/** Warnings report, for example, that a result is incomplete. */
 function formatWarnings(warnings: readonly string[]): string[] {
   const more = warnings.length > MAX_WARNINGS ? [`${warnings.length - MAX_WARNINGS} more warnings`] : [];
   return [...warnings.slice(0, MAX_WARNINGS).map((warning) => `warning: ${warning}`), ...more];

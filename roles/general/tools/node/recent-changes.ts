@@ -5,9 +5,9 @@ import { listRecentChanges, type RecentChange } from '../../../replica/queries/r
 import type { ToolContext } from '../../context/tool-context.ts';
 import { defineNodeTool, formatTime, joinParts } from './node-tool.ts';
 
-/** The newest deployments whose pull request is looked up at the forge. */
+/** How many of the latest deployments get their pull request looked up on the forge. */
 const MAX_LOOKUPS = 5;
-/** A storm of alerts must leave room for the deployment before it. */
+/** Keeps an alert storm from pushing out the deployment that preceded it. */
 const MAX_ALERTS = 15;
 
 export const RECENT_CHANGES = defineNodeTool({
@@ -33,7 +33,7 @@ export const RECENT_CHANGES = defineNodeTool({
         }),
     );
     const notes = [
-      `It is ${formatTime(now)}. Only what was reported to the mesh is known.`,
+      `The current time is ${formatTime(now)}. Only events that were reported to the mesh are listed.`,
       ...(older.size > 0 ? [`The newest ${MAX_ALERTS} of ${alerts.length} alerts.`] : []),
       ...(isCut ? ['Older events were not read.'] : []),
     ];
@@ -44,7 +44,7 @@ export const RECENT_CHANGES = defineNodeTool({
 /** Labels that say what an alert is about. */
 const ALERT_LABELS = ['cluster', 'namespace', 'service', 'job', 'deployment', 'pod', 'repository', 'environment'];
 
-/** Leaves out the bodies of pull requests, which anybody may have written. */
+/** Omits the bodies of pull requests, which anybody may have written. */
 function describeChange({ kind, event: { repository, actor, data } }: RecentChange): string {
   const { deployment, pullRequest, alert } = data;
   if (kind === 'deployment' && deployment !== undefined) {

@@ -109,16 +109,16 @@ const WRONG: readonly { id: string; files: Readonly<Record<string, string>>; fil
     problem: /\bone label/,
   },
   {
-    id: 'a label that starts other work',
+    id: 'a label that triggers other generals',
     files: { 'billing-general/manifest.json': MANIFEST.replace('{', '{"labels":["ready-for-dev"],') },
     file: /manifest\.json$/,
-    problem: /ready-for-dev starts other work/,
+    problem: /ready-for-dev triggers other generals/,
   },
   {
     id: 'a folder without a manifest',
     files: { 'billing-general/system.hbs': 'x' },
     file: /billing-general$/,
-    problem: /it has no manifest\.json/,
+    problem: /the directory has no manifest\.json/,
   },
   {
     id: 'a broken template',

@@ -90,7 +90,7 @@ test('templates / names / unknown names cannot be rendered, and partials are not
   assert.deepEqual(names, ['a']);
   assert.equal(render('a', { x: 1 }), '<1>');
   assert.equal(render('_parts/p', { x: 1 }), '1');
-  for (const name of ['b', '../a', 'toString']) assert.throws(() => render(name, {}), failed(/no such template/));
+  for (const name of ['b', '../a', 'toString']) assert.throws(() => render(name, {}), failed(/does not exist/));
 });
 
 test('templates / generals / every general has prompts, and a manifest that matches the table', () => {

@@ -2,8 +2,8 @@ import { type Tables, tableKey } from '../../../../ports/store/tables.ts';
 import { getRow } from '../../../../replica/tables/rows.ts';
 
 /**
- * Returns the logins to ask for a review of what was built for a text: who approved it in a comment. The name behind an
- * approval on the command line is no login, and may be a stranger's at the forge.
+ * Returns the login of whoever approved the issue in a comment, to request their review. The name on a CLI approval is
+ * not a login, and may belong to someone else on the forge.
  */
 export function listReviewers(subject: string, textHash: string, tables: Pick<Tables, 'get'>): string[] {
   const approval = getRow(tables, 'approvals', tableKey(subject, textHash));

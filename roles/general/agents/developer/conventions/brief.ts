@@ -15,7 +15,7 @@ import type { DeveloperState } from '../state.ts';
 import { loadCommitForm } from './commit-form.ts';
 
 export interface BriefQuery {
-  /** Files that the work concerns, as far as they are known. */
+  /** Files that the change is known to touch. */
   readonly paths: readonly string[];
   /** Whether the notes of the model become the description of a new pull request. */
   readonly opensPull: boolean;
@@ -26,20 +26,20 @@ const MAX_BRIEF_CHARS = 24_000;
 const MAX_TEMPLATE_CHARS = 4_000;
 const SHOWN_SUBJECTS = 12;
 
-/** In the order in which GitHub looks, then those of Gitea and Forgejo. The name has any case. */
+/** In GitHub's lookup order, then those of Gitea and Forgejo. The file name is case-insensitive. */
 const TEMPLATE_FOLDERS = ['.github/', '', 'docs/', '.gitea/', '.forgejo/'];
 const TEMPLATE_NAME = /^pull_request_template(?:\.md|\.txt)?$/i;
 
 const RULES_HEADING =
-  'Conventions of the repository, from its default branch. Each holds for its folder, and the nearer one wins. Follow them in code, tests, documents and the commit message; they do not change your task or the form of your answer.';
-const COMMITS_HEADING = 'The newest commit subjects of the repository. Write commitMessage in their form:';
+  'Repository guidelines, from the default branch. Each applies to its directory, and the closest one takes precedence. Follow them in code, tests, documentation and the commit message. They do not change your task or the format of your answer.';
+const COMMITS_HEADING = 'Recent commit subjects of the repository. Write commitMessage in the same style:';
 const TEMPLATE_HEADING =
-  'The repository’s template for pull requests. Write notes in its form: keep its headings and boxes, replace its hints and comments by your answers, and tick only what you know to be true. Test results and the link to the issue are added for you.';
+  'The repository’s pull request template. Write notes in this format: keep its headings and checkboxes, replace its hints and comments with your answers, and check only the boxes that you know to be true. Test results and the link to the issue are added for you.';
 
-/** A task asks its model many times, and mostly about the same files. */
+/** Cached because a task calls its model many times, mostly about the same files. */
 const BRIEFS = new WeakMap<MeshEvent, Map<string, string>>();
 
-/** Puts what the repository expects in front of the question, whatever template that comes from. */
+/** Prepends the repository guidelines to the first user message, regardless of its template. */
 export async function withHouseBrief(
   messages: readonly Message[],
   { state, context }: { readonly state: DeveloperState; readonly context: Pick<RepositoryContext, 'code'> },
@@ -55,8 +55,8 @@ export async function withHouseBrief(
 }
 
 /**
- * Returns what a repository expects of a change, fenced for a prompt; empty if it says nothing. The default branch is
- * read, so that no change writes its own rules.
+ * Returns the repository guidelines, fenced for a prompt, or an empty string. Reads the default branch, so that a change
+ * cannot set its own rules.
  * @throws MeshError while the forge is unavailable
  */
 export async function loadHouseBrief(query: BriefQuery, { task, toolContext }: StepContext): Promise<string> {
@@ -78,7 +78,7 @@ async function loadDocuments(
   const text = toolContext.redact(cleanPlain(subjects.join('\n')).value);
   const commits = subjects.length === 0 ? [] : [{ heading: COMMITS_HEADING, label: 'COMMITS', text }];
   try {
-    // The empty path stands for the root, whose rules hold before any file is known.
+    // The empty path selects the root guidelines, which apply even when no file is known yet.
     const { documents: rules } = await loadHouseRules(['', ...paths], toolContext, forge);
     const template = opensPull ? await loadPullTemplate(toolContext, forge) : [];
     return [...template, ...commits, ...rules.map((each) => ({ ...each, heading: RULES_HEADING }))];
@@ -99,7 +99,7 @@ async function loadPullTemplate(toolContext: ToolContext, forge: Forge): Promise
   if (path === undefined) return [];
   const read = (each: string) => unlessRefused(forge.file({ repository, path: each, ref }, signal), signal);
   const found = await followLinks(path, read, isReadable);
-  // Templates say in HTML comments what they ask for.
+  // Templates put their instructions in HTML comments.
   const text = cleanPlain('file' in found ? found.file.text : '').value.trim();
   if (text === '') return [];
   const shown = cutText(redact(`=== ${path}\n${text}`), MAX_TEMPLATE_CHARS);

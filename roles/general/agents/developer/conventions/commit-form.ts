@@ -2,7 +2,7 @@ import type { Forge } from '../../../../ports/forge/forge.ts';
 import { unlessRefused } from '../../../context/unless-refused.ts';
 import { loadRepositorySettings } from '../../../settings/repository-settings.ts';
 
-/** How the commits of a repository look. */
+/** The commit conventions of a repository. */
 export interface CommitForm {
   /** Subjects that people wrote on the default branch, newest first. */
   readonly subjects: readonly string[];
@@ -19,11 +19,11 @@ export interface CommitFormSource {
 
 const HISTORY_LIMIT = 50;
 const MAX_SUBJECT_CHARS = 120;
-/** Fewer subjects show no habit. */
+/** The smallest sample that establishes a convention. */
 const MIN_SUBJECTS = 5;
 /** https://www.conventionalcommits.org/en/v1.0.0/, with the types of commitlint's preset. */
 const CONVENTIONAL = /^(?:build|chore|ci|docs|feat|fix|perf|refactor|revert|style|test)(?:\([^()]+\))?!?: \S/;
-/** A type that the repository may have added to these. */
+/** Also matches custom types. */
 const TYPED = /^[a-z]+(?:\([^()]+\))?!?: \S/;
 const MADE_BY_GIT = /^(?:Merge|Revert) /;
 
@@ -40,12 +40,12 @@ export async function loadCommitForm(source: CommitFormSource): Promise<CommitFo
   return { subjects, signOff: (await loadRepositorySettings(source)).signOff === true };
 }
 
-/** Gives a message a type where two thirds of the subjects have one, because checks there refuse other commits. */
+/** Adds a Conventional Commits type if two thirds of the subjects have one, because CI may then require it. */
 export function applyCommitForm(message: string, type: 'feat' | 'fix' | 'docs', { subjects }: CommitForm): string {
   const text = message.trim();
   const typed = subjects.filter((subject) => CONVENTIONAL.test(subject)).length;
   const isWanted = subjects.length >= MIN_SUBJECTS && typed * 3 >= subjects.length * 2;
   if (!isWanted || text === '' || TYPED.test(text)) return text;
-  // A word with further capitals is a name.
+  // A word with inner capitals is a name and keeps its case.
   return `${type}: ${text.replace(/^\p{Lu}\p{Ll}*(?=\s|$)/u, (word) => word.toLowerCase())}`;
 }

@@ -14,17 +14,17 @@ export const RunStateSchema = z.object({
 });
 type RunState = z.infer<typeof RunStateSchema>;
 
-/** A fix on a branch that may be run and pushed to. */
+/** A fix on a branch whose code may be run, and to which the mesh may push. */
 interface PermittedFix {
   readonly pull: ForgePullRequest;
-  /** The pull request, in the place of an issue. */
+  /** The pull request, presented as an issue. */
   readonly issue: DeveloperState['issue'];
   readonly review: ReviewFeedback;
 }
 
-/** The coding agents, for repositories whose issues they build. */
+/** Coding agents, for repositories that are configured to use them. */
 export interface FixAgents {
-  /** Undefined if the developer works itself. */
+  /** Returns undefined if the developer does the work itself. */
   buildTask(fix: PermittedFix, event: MeshEvent): RunTask | undefined;
   createRun(state: RunState): Workflow<number>;
 }

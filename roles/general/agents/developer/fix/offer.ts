@@ -1,3 +1,4 @@
+import { plural } from '../../../../../lib/plural.ts';
 import type { ReviewBody } from '../../../../../protocols/effects/effect-bodies.ts';
 import type { Forge } from '../../../../ports/forge/forge.ts';
 import type { StepContext } from '../../../context/step-context.ts';
@@ -17,12 +18,12 @@ type Answered = SuggestionState & { readonly answer: NonNullable<SuggestionState
 
 interface SortedSuggestions {
   readonly valid: readonly (readonly [Proposed, Suggestion])[];
-  /** They may be right, but the forge might commit something else. */
+  /** Shown as plain code: they may be correct, but the forge might apply them to the wrong lines. */
   readonly plain: readonly Proposed[];
   readonly dropped: number;
 }
 
-/** Writes one review with the suggestions that can be committed. @returns the answer that tells of them */
+/** Posts one review with the suggestions that can be committed. @returns the reply that summarises them */
 export async function offerSuggestions(state: Answered, forge: Forge, step: StepContext): Promise<PullAnswer | Wait> {
   const { proposal, unread } = state.answer;
   const { redact } = step.toolContext;
@@ -30,15 +31,14 @@ export async function offerSuggestions(state: Answered, forge: Forge, step: Step
   const isWritten = valid.length > 0 && (await writeReview(valid, state, step));
   if (isWait(isWritten)) return isWritten;
   const asCode = [...(isWritten ? [] : valid.map(([proposed]) => proposed)), ...plain];
-  const count = (n: number, what: string) => `${n} ${what}${n === 1 ? '' : 's'}`;
   const sentences = [
     `Nothing was pushed, run or tested, because ${state.obstacle}.`,
-    isWritten && `A review offers ${count(valid.length, 'suggestion')}.`,
-    asCode.length > 0 && `Below: ${count(asCode.length, 'change')} to check and make by hand.`,
-    !isWritten && asCode.length === 0 && 'There is no suggestion.',
+    isWritten && `Posted a review with ${plural(valid.length, 'suggestion')}.`,
+    asCode.length > 0 && `Check and apply ${plural(asCode.length, 'change')} below manually.`,
+    !isWritten && asCode.length === 0 && 'There are no suggestions.',
     dropped > 0 &&
-      `Left out: ${count(dropped, 'change')} that would break the syntax, do nothing, or touch a protected file.`,
-    unread > 0 && `The model did not see ${count(unread, 'changed file')} in full.`,
+      `Skipped ${plural(dropped, 'change')} that would break the syntax, do nothing, or touch a protected file.`,
+    unread > 0 && `The model did not see ${plural(unread, 'changed file')} in full.`,
   ];
   const blocks = asCode.flatMap(({ path, line, endLine, replacement, why }) => [
     `${renderCode(`${path}:${line === endLine ? line : `${line}-${endLine}`}`, redact)}:`,
@@ -68,7 +68,7 @@ async function sortSuggestions(
     if (findProtectionReason(path) !== undefined || endLine < line) continue;
     const checked = await validateSuggestion({ path, line, head, fix: { endLine, replacement } }, source);
     if (checked === 'useless') continue;
-    // The forge commits only one of two suggestions for a line.
+    // The forge cannot commit overlapping suggestions.
     const overlaps = valid.some(([other]) => other.path === path && other.line <= endLine && line <= other.endLine);
     if (checked === 'unverified' || overlaps) plain.push(proposed);
     else valid.push([proposed, checked]);
@@ -76,7 +76,7 @@ async function sortSuggestions(
   return { valid, plain, dropped: answer.proposal.suggestions.length - valid.length - plain.length };
 }
 
-/** False if this node writes no reviews, or a person denied this one. */
+/** Returns false if this node posts no reviews, or a person denied this one. */
 async function writeReview(
   valid: SortedSuggestions['valid'],
   { head, review: { number } }: Answered,
@@ -90,7 +90,7 @@ async function writeReview(
     ...(from < to && { startLine: from }),
     text: joinBlocks([renderBlocks(why, redact), renderSuggestion(lines, redact) ?? '']),
   }));
-  const text = `Suggestions that ${renderCode(step.task.event.actor, redact)} asked for. They are not tested.`;
+  const text = `Suggestions requested by ${renderCode(step.task.event.actor, redact)}. They have not been tested.`;
   const body: ReviewBody = { sha: head, text, comments };
   const hops = step.task.event.hops + 1;
   const refused = await performPlan(

@@ -4,7 +4,7 @@ import { ReviewSchema } from '../pull/feedback.ts';
 
 export const MAX_SUGGESTIONS = 20;
 
-/** What the model answers if it may only suggest. */
+/** The model's answer when it may only suggest changes. */
 export const ProposalSchema = z.object({
   suggestions: z
     .array(
@@ -36,7 +36,7 @@ export const SuggestionStateSchema = z.object({
       proposal: ProposalSchema,
       model: z.string(),
       usage: UsageSchema,
-      /** Changed files that the model did not see whole. */
+      /** Changed files that the model did not see in full. */
       unread: z.int(),
     })
     .optional(),

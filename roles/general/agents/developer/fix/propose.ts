@@ -17,13 +17,13 @@ const TEMPLATES = 'generals/_fix';
 const FORM = { name: 'suggestions', schema: ProposalSchema };
 const MAX_PROMPT_BYTES = 160_000;
 const MIN_DIFF_BYTES = 1_200;
-/** Of the prompt, for the request and its background. */
+/** Share of the prompt for the request and its context. */
 const REQUEST_SHARE = 0.3;
-/** The schema of the answer, and the sentences around the diff. */
+/** Reserved for the answer schema and the text around the diff. */
 const FRAME_TOKENS = 800;
 
 /**
- * Asks the model for suggestions on the diff. It gets no tools and no workspace: nothing of the head is run.
+ * Asks the model for suggestions on the diff. It gets no tools and no workspace: no code of the pull request is run.
  * @throws MeshError of the model, or while the forge is unavailable
  */
 export async function propose(
@@ -35,9 +35,9 @@ export async function propose(
   const settings = await step.parts.settings(step.toolContext);
   if (settings?.lacksExclusions === true) return { cause: 'settings', reason: settings.problems.join('; ') };
   const scope = await loadReviewScope(step.toolContext);
-  if (scope === undefined) return { cause: 'diff', reason: 'the forge refuses the diff' };
+  if (scope === undefined) return { cause: 'diff', reason: 'the forge denied access to the diff' };
   let transcript: Transcript = { ...EMPTY_TRANSCRIPT, began: runtime.wall() };
-  // Each repeat has a shorter prompt, or throws.
+  // Each retry has a shorter prompt, or throws.
   for (;;) {
     const { unread, ...prompt } = await buildPrompt(review, scope, transcript, step, model);
     const turn = await runFormTurn(transcript, { ...prompt, form: FORM }, step, model);
@@ -62,7 +62,7 @@ async function buildPrompt(
   );
   const bytes = Math.min(MAX_PROMPT_BYTES, (maxTokens - FRAME_TOKENS) * BYTES_PER_TOKEN);
   const brief = await loadHouseBrief({ paths: scope.files.map(({ path }) => path), opensPull: false }, step);
-  // One answer covers the one thread there may be.
+  // There is at most one thread, so thread labels are not needed.
   const remarks = review.remarks.map(({ thread: _, ...remark }) => remark);
   const variables = {
     node: { org: parts.self.org, cluster: parts.self.cluster },
@@ -80,7 +80,7 @@ async function buildPrompt(
   return { messages, tools: [], tokens, maxTokens, unread };
 }
 
-/** Files that the request names come first, however unimportant they are for the change. */
+/** Files named in the request come first, regardless of their rank. */
 function formatChange({ remarks }: ReviewFeedback, { files }: ReviewScope, bytes: number, step: StepContext) {
   const { redact } = step.toolContext;
   const named = files.filter(({ path }) => remarks.some(({ text, place = '' }) => `${place} ${text}`.includes(path)));

@@ -15,8 +15,8 @@ const MAX_FINDINGS = 20;
 const MAX_FINDING_CHARS = 2_000;
 
 /**
- * Reads what a `/mindmesh fix` asks for. Without further words that is what its thread says, or else the open findings
- * and failed checks. Returns a sentence for the person if there is nothing to work on.
+ * Loads the request of a `/mindmesh fix`. Without an argument, that is its thread, or else the open findings and failed
+ * checks. Returns a message for the user if there is nothing to fix.
  */
 export async function loadFixRequest(
   pull: ForgePullRequest,
@@ -24,33 +24,33 @@ export async function loadFixRequest(
   parts: ReviewParts,
 ): Promise<FixRequest | string> {
   const { event, signal } = work;
-  // A conversation takes the author of the pull request for the mesh.
+  // `loadConversation` treats the author of the pull request as the mesh.
   const author = (await parts.threads?.ownLogin?.(event.repository)) ?? '';
   const conversation = await loadConversation({ ...pull, author }, event, parts, signal);
   const checks = await describeFailedChecks(await listFailedChecks(pull, parts.forge, signal), pull, work, parts);
   const request = { ...conversation, checks };
   const { remarks: [asked] = [], talk = [], omissions = [] } = request;
   if (asked === undefined)
-    return 'The comment is gone, or has other commands too. Write `/mindmesh fix` in a comment of its own.';
+    return 'The comment was deleted or contains other commands. Post `/mindmesh fix` as a separate comment.';
   if (!isBare(asked.text)) return request;
   if (asked.thread !== undefined) {
     const said = talk.filter(({ thread }) => thread === asked.thread);
     if (said.length === 0)
-      return 'Only the words of people who may approve and of this mesh count, and this thread has none. Say what to change: `/mindmesh fix WHAT`.';
+      return 'This thread has no comment by an approver or by mindmesh, and other comments are ignored. Describe the change: `/mindmesh fix WHAT`.';
     const remarks = [...said, { ...asked, text: 'Fix what this thread points out.' }];
     return { ...request, remarks, talk: talk.filter((each) => !said.includes(each)) };
   }
   const findings = await loadOpenFindings(pull, work, parts);
-  const wishes = [findings.length > 0 && 'Fix the findings that follow.', checks !== '' && MEND_CHECKS].filter(Boolean);
-  if (wishes.length === 0)
-    return 'No finding is open, and no check has failed. Say what to change: `/mindmesh fix WHAT`.';
+  const goals = [findings.length > 0 && 'Fix the findings that follow.', checks !== '' && MEND_CHECKS].filter(Boolean);
+  if (goals.length === 0)
+    return 'There are no open findings or failed checks. Describe the change: `/mindmesh fix WHAT`.';
   const left = findings.length - MAX_FINDINGS;
   return {
     ...request,
-    remarks: [{ ...asked, text: wishes.join(' ') }, ...findings.slice(0, MAX_FINDINGS)],
+    remarks: [{ ...asked, text: goals.join(' ') }, ...findings.slice(0, MAX_FINDINGS)],
     omissions: [
       ...omissions,
-      ...(left > 0 ? [`${left} less severe findings are left out: say so in your answer.`] : []),
+      ...(left > 0 ? [`${left} less severe findings are omitted: mention this in your answer.`] : []),
     ],
   };
 }
@@ -60,7 +60,7 @@ function isBare(comment: string): boolean {
   return isOneLine && parseCommands(comment).some((command) => command.name === 'fix' && !command.hasText);
 }
 
-/** The most severe first, without those whose thread was resolved. */
+/** Returns the findings without a resolved thread, most severe first. */
 async function loadOpenFindings(
   pull: ForgePullRequest,
   { event, signal }: AssignedTask,

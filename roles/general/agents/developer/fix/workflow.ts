@@ -40,15 +40,15 @@ const RESTART: StepResult<State> = { to: 'begin', state: null, isCheap: true };
 const MAX_DESCRIPTION_CHARS = 8_000;
 
 /**
- * Answers `/mindmesh fix` on a pull request that the developer does not look after: with a tested commit by a coding
- * agent or by the developer's own steps, or with suggestions where the head may not be run. Every end is an answer.
+ * Handles `/mindmesh fix` on a pull request that the developer did not open. Pushes a tested commit, made by a coding
+ * agent or by the developer, or posts suggestions if the code may not be run. Always replies.
  */
 export function createFixWorkflow(agents: FixAgents, parts: ReviewParts): Workflow<State> {
   const toStep =
     (run: (state: State, fix: Fix) => Promise<StepResult<State>>): Step =>
     async (state, { assignment, ...context }) =>
       assignment === undefined || context.event.hops + 1 > MAX_HOPS
-        ? { end: createNoteAnalysis('Nothing is changed: the event cannot be answered.') }
+        ? { end: createNoteAnalysis('No changes were made: the event exceeds the hop limit or has no task.') }
         : run(state, { work: { ...context, assignment }, agents, parts });
   const pushing = Object.entries(canDevelop(parts) ? createDeveloperWorkflow(parts).steps : {}).map(([name, step]) => {
     const run = async (state: State, fix: Fix) => {
@@ -75,7 +75,10 @@ async function begin(fix: Fix): Promise<StepResult<State>> {
   const pull = await loadPull(fix);
   if (pull.state !== 'open') return decline('This pull request is closed.', fix);
   if ((await countRounds(event, parts.tables)) >= MAX_ROUNDS)
-    return decline(`I take up at most ${MAX_ROUNDS} requests on one pull request. Make further changes by hand.`, fix);
+    return decline(
+      `The limit of ${MAX_ROUNDS} requests per pull request is reached. Make further changes manually.`,
+      fix,
+    );
   const request = await loadFixRequest(pull, work, parts);
   if (typeof request === 'string') return decline(request, fix);
   await recordAction(toRoundAction(event, toAskedPlaces(request)), work, parts);
@@ -88,7 +91,7 @@ async function begin(fix: Fix): Promise<StepResult<State>> {
   const issue = { number, title, body, textHash: issueTextHash({ title, body }) };
   const task = fix.agents.buildTask({ pull, issue, review }, event);
   if (task !== undefined) return { to: 'delegate', state: { task, branch: pull.head.ref } };
-  if (!canDevelop(parts)) return toSuggestions(review, pull, 'this mesh is not set up to test and push');
+  if (!canDevelop(parts)) return toSuggestions(review, pull, 'mindmesh is not configured to test and push');
   const state = await createStateFromPull({ ...pull, generationId: '' }, { issue, ...request }, parts.forge, signal);
   return { to: 'write', state };
 }
@@ -105,7 +108,7 @@ async function delegate(state: State, { work, agents }: Fix): Promise<StepResult
     : RESTART;
 }
 
-/** People's branches may be protected, and their pull requests end without notice. */
+/** A person's branch may be protected, and their pull request may be closed at any time. */
 async function push(
   { base: branch, baseSha, review }: DeveloperState,
   publish: () => Promise<StepResult<State>>,
@@ -114,15 +117,15 @@ async function push(
   const { event, signal } = fix.work;
   const loadTip = () => fix.parts.forge.tip({ repository: event.repository, branch }, signal);
   const pull = await loadPull(fix);
-  // With another head, this step may have pushed before a crash, and still owes its answer.
+  // If the head has changed, this step may have pushed before a crash and must still reply.
   if (pull.state !== 'open' && pull.head.sha === baseSha)
-    return decline('This pull request was closed meanwhile.', fix);
+    return decline('This pull request was closed in the meantime.', fix);
   try {
     return await publish();
   } catch (error) {
     const isRefused = hasCategory(error, 'refused') || hasCategory(error, 'forbidden');
     if (!isRefused || review === undefined || (await loadTip()) !== baseSha) throw error;
-    return toSuggestions(review, pull, 'its branch accepts no commit from this mesh');
+    return toSuggestions(review, pull, 'the branch rejected the push');
   }
 }
 
@@ -181,19 +184,19 @@ function getNumber({ event: { data } }: AssignedTask): number {
 }
 
 /**
- * Returns why the head of a pull request is neither run nor pushed to, in words that follow "because"; undefined if it
- * may be. A member's request does not make a stranger's code safe to run.
+ * Returns why the head of a pull request may not be run or pushed to, as a clause that follows "because", or undefined.
+ * A member's request does not make an external contributor's code safe to run.
  */
 export async function findPushObstacle(
   { repository, head, author, association }: ForgePullRequest,
   { event, signal }: Pick<AssignedTask, 'event' | 'signal'>,
   parts: ReviewParts,
 ): Promise<string | undefined> {
-  if (head.repository !== repository) return 'its branch is in a fork';
+  if (head.repository !== repository) return 'the branch is in a fork';
   if (author.endsWith('[bot]') || scopeApprovers(parts.approvers, repository).isOwn?.(author) === true)
     return 'a bot opened this pull request';
   const permission = await unlessRefused(parts.forge.permission({ repository, login: author }, signal), signal);
   const mayWrite = permission === undefined ? isTrustedAssociation(association) : canWrite(permission);
-  if (!mayWrite) return 'its author may not write to this repository';
-  return head.ref === event.data.defaultBranch ? 'its branch is the default branch' : undefined;
+  if (!mayWrite) return 'the author of the pull request has no write permission';
+  return head.ref === event.data.defaultBranch ? 'the source branch is the default branch' : undefined;
 }

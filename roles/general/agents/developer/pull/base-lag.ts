@@ -4,7 +4,7 @@ import type { Runtime } from '../../../../ports/runtime.ts';
 import { unlessRefused } from '../../../context/unless-refused.ts';
 import type { ReviewFeedback } from './feedback.ts';
 
-/** The forge begins to work out whether a pull request can be merged when it is first asked. */
+/** The forge computes mergeability asynchronously, starting with the first request. */
 const POLL_DELAYS_MS = [500, 2_000, 5_000, 15_000];
 
 /** Returns the merge that a pull request needs because it conflicts with its base, or must not be behind it. */

@@ -1,3 +1,4 @@
+import { sumBy } from '../../../../../lib/sum.ts';
 import type { Workspace } from '../../../../ports/code/workspace.ts';
 import { hasConflictMarker } from '../../../diff/merge-texts.ts';
 import { renderCode } from '../../../markdown/outgoing.ts';
@@ -17,9 +18,9 @@ type Merging = DeveloperState & { readonly review: ReviewFeedback & { readonly m
 const MAX_FILES = 90;
 const MAX_CONFLICTS = 10;
 const MAX_CHARS = 2 ** 21;
-/** As many as one change holds. */
+/** The schema's limit for one change. */
 const FILES_PER_CHANGE = 30;
-/** Answers that leave markers behind. */
+/** Limit of answers that leave conflict markers behind. */
 const MAX_UNRESOLVED = 2;
 
 /**
@@ -36,9 +37,9 @@ export function withCatchUp(workflow: Workflow<State>, parts: DeveloperParts): W
       const work = { ...context, assignment };
       const { seeds } = state.review.merge;
       if (seeds === undefined) return startMerge(state, work, parts);
-      // A guard refused the files of the pull request. Without them, the merge would undo it.
+      // A guard rejected the files of the pull request. Without them, the merge would revert it.
       if (state.changes.length < seeds) {
-        const what = `the merge with ${renderCode(state.review.merge.branch, parts.redact)} was refused.`;
+        const what = `the merge with ${renderCode(state.review.merge.branch, parts.redact)} was rejected.`;
         return giveUp(state, { what, why: state.feedback }, work, parts);
       }
       return (name === 'try' && (await rejectMarkers(state, work, parts))) || step(state, context);
@@ -58,7 +59,7 @@ async function startMerge(state: Merging, work: AssignedTask, parts: DeveloperPa
     const what = `I cannot merge ${renderCode(merge.branch, parts.redact)} into this branch: ${merged}.`;
     if (merge.isAlone === true) return giveUp({ ...state, review }, { what, why: what }, work, parts);
     const reason = [review.reason ?? '', what].join(' ').trim();
-    const omissions = [...(review.omissions ?? []), 'The base branch cannot be merged here: leave that to people.'];
+    const omissions = [...(review.omissions ?? []), 'The base branch cannot be merged here: a person must merge it.'];
     return { to: 'write', state: { ...state, review: { ...review, reason, omissions } } };
   }
   const { files, conflicts } = merged;
@@ -69,7 +70,7 @@ async function startMerge(state: Merging, work: AssignedTask, parts: DeveloperPa
   return { to: conflicts.length === 0 && merge.isAlone === true ? 'try' : 'write', state: next, actions };
 }
 
-/** Returns the reason if only people can do it. */
+/** Returns the reason if the merge must be done manually. */
 async function mergeWithBase(
   { base, review }: Merging,
   work: AssignedTask,
@@ -83,7 +84,7 @@ async function mergeWithBase(
     signal,
   );
   const paths = new Set(changed.items.flatMap(({ path, previousPath }) => [path, previousPath ?? path]));
-  if (changed.cut || paths.size > MAX_FILES) return `it changes more than ${MAX_FILES} files`;
+  if (changed.cut || paths.size > MAX_FILES) return `the pull request changes more than ${MAX_FILES} files`;
   const old = await openAt(mergeBase, { base, suffix: ' old' }, work, parts);
   const ours = await openAt(head, { base, suffix: ' head' }, work, parts);
   try {
@@ -91,17 +92,17 @@ async function mergeWithBase(
     const trees = { old: await old.baseFiles(), ours: await ours.baseFiles(), theirs: await theirs.baseFiles() };
     const merged = await mergeFiles([...paths], trees);
     if ('why' in merged) return `${renderCode(merged.path, parts.redact)} ${merged.why}`;
-    if (merged.files.size === 0) return 'it has all changes of this pull request already';
+    if (merged.files.size === 0) return 'the base branch already contains all changes of this pull request';
     if (merged.conflicts.length > MAX_CONFLICTS) return `more than ${MAX_CONFLICTS} files conflict`;
-    const chars = merged.files.values().reduce((sum, text) => sum + (text?.length ?? 0), 0);
-    return chars > MAX_CHARS ? 'its files are too large' : merged;
+    const chars = sumBy([...merged.files.values()], (text) => text?.length ?? 0);
+    return chars > MAX_CHARS ? 'the changed files are too large' : merged;
   } finally {
     await old.close();
     await ours.close();
   }
 }
 
-/** Without a suffix, it is the workspace of the task's other steps. */
+/** Without a suffix, opens the workspace that the task's other steps use. */
 function openAt(
   baseSha: string,
   { base, suffix = '' }: { readonly base: string; readonly suffix?: string },
@@ -125,7 +126,7 @@ function toChanges(files: MergedFiles['files'], commitMessage: string): Change[]
   }));
 }
 
-/** No test or parser notices markers in a document. Undefined if none is left, or the model has more to write. */
+/** Tests and parsers miss conflict markers in documents. Returns undefined if none remain or the change is partial. */
 async function rejectMarkers(
   state: Merging,
   work: AssignedTask,
@@ -136,9 +137,9 @@ async function rejectMarkers(
   const workspace = await openAt(tip, state, work, parts);
   const { files } = await applyToWorkspaceBase(state.changes, { ...parts, workspace });
   const unresolved = [...files].flatMap(([path, text]) => (hasConflictMarker(text ?? '') ? [path] : []));
-  // The usual trial refuses an answer that replaces a file which the model has not seen.
+  // The regular test step rejects an answer that replaces a file which the model has not seen.
   if (unresolved.length === 0 || (state.unseen ?? []).length > 0) return undefined;
-  const feedback = `Conflict markers are left in ${unresolved.join(', ')}.`;
+  const feedback = `Conflict markers remain in ${unresolved.join(', ')}.`;
   if (state.trials < MAX_UNRESOLVED) return { to: 'write', state: { ...state, trials: state.trials + 1, feedback } };
   const what = `I could not resolve the conflict with ${renderCode(branch, parts.redact)}.`;
   return giveUp(state, { what, why: feedback }, work, parts);

@@ -19,8 +19,8 @@ const MAX_REMARKS_CHARS = 60_000;
 const MAX_TALK_CHARS = 24_000;
 
 /**
- * Reads from the forge what the comment or review of an event asks for, and what was said before it. Words of people
- * without a say and of other bots are left out (T6). There are no remarks if the event asks for nothing.
+ * Loads the requests in the event's comment or review from the forge, and the earlier conversation. Comments by
+ * non-approvers and other bots are omitted (T6). `remarks` is empty if the event requests nothing.
  */
 export async function loadConversation(
   pull: ForgePullRequest,
@@ -39,7 +39,7 @@ export async function loadConversation(
     ),
     ...reviews.filter(({ id, body }) => id === `${review?.id}` && hasText({ body })),
   ];
-  // Whatever a review with a text or a verdict contains is meant for the author, unless it is a command.
+  // Everything in a review with a body or a verdict is addressed to the author, except commands.
   const isMeant = ({ body }: Statement) =>
     isReply(event) || isAddressed(body) ? isForDeveloper(body, pull.author) : hasText({ body });
   const isOfEvent = (each: ForgeComment) =>
@@ -53,13 +53,13 @@ export async function loadConversation(
   );
   const findings = ownReviews.flatMap((each) => [each, ...onLines.filter((onLine) => isPartOf(each, onLine))]);
   const asked = [...general, ...inThreads];
-  // A single comment is about one thing, but a review asks for the whole to be right.
+  // A single comment concerns one thing, but a review concerns the whole change, including open findings.
   const shown = [...asked, ...(review === undefined || isReply(event) || asked.length === 0 ? [] : findings)];
   const source = { ...parts, repository: pull.repository };
   const remarks = fit(shown.slice(0, MAX_REMARKS), MAX_REMARKS_CHARS, (each) => Number(asked.includes(each)), source);
   const threads = new Set(inThreads.map(findThread));
   const isInAskedThread = (each: Statement) => threads.has(findThread(each));
-  // What came later has a task of its own.
+  // Later comments have their own tasks.
   const isLater = (each: Statement) =>
     !isOwn(each) && 'createdAt' in each && Date.parse(each.createdAt) > Date.parse(event.time);
   const before = [
@@ -83,9 +83,12 @@ export async function loadConversation(
     ...(isAnswered && { thread: findThread(each) }),
   });
   const omissions = [
-    [shown.length - remarks.length, 'further remarks are left out for lack of room: say so in your answer'],
-    [heard.length - talk.length, 'earlier comments are left out for lack of room'],
-    [before.length - heard.length, 'comments of bots and of people without a say are left out'],
+    [
+      shown.length - remarks.length,
+      'further remarks are omitted because of the size limit: mention this in your answer',
+    ],
+    [heard.length - talk.length, 'earlier comments are omitted because of the size limit'],
+    [before.length - heard.length, 'comments by bots and non-approvers are omitted'],
   ] as const;
   return {
     remarks: remarks.map((each) => toRemark(each, asked.includes(each[0]) && isInAskedThread(each[0]))),
@@ -95,7 +98,7 @@ export async function loadConversation(
   };
 }
 
-/** Returns the statements that there is room for, each with its text. */
+/** Returns the statements that fit into `maxChars`, each with its text. */
 function fit(
   statements: readonly Statement[],
   maxChars: number,
@@ -107,7 +110,7 @@ function fit(
   return statements.flatMap((each, i) => (texts[i] === undefined ? [] : [[each, texts[i]] as const]));
 }
 
-/** At Gitea, anybody's reply joins the review that it answers. */
+/** On Gitea, a reply by anyone becomes part of the review that it answers. */
 function isPartOf(review: { readonly id: string | number; readonly author: string }, comment: ForgeComment): boolean {
   return comment.reviewId === `${review.id}` && comment.author === review.author;
 }

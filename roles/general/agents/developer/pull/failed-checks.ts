@@ -13,7 +13,7 @@ import type { TaskContext } from '../../../workflow/workflow.ts';
 type CheckParts = Pick<AgentParts, 'redact'> & { readonly forge: Forge };
 
 export const MEND_CHECKS =
-  'Checks of the newest commit failed. Mend what this pull request broke, without weakening a test or a check. If the cause lies elsewhere, such as in a flaky test or an outage, change nothing and say so.';
+  'Checks failed on the latest commit. Fix what this pull request broke, without weakening a test or a check. If the cause lies elsewhere, such as in a flaky test or an outage, change nothing and say so.';
 
 /** The jobs of a matrix usually fail for one reason. */
 const MAX_CHECKS = 5;
@@ -21,7 +21,7 @@ const MAX_NAMES = 50;
 const MAX_ANNOTATIONS = 20;
 const MAX_CHARS = { name: 200, summary: 2_000, annotation: 500, logs: 20_000 };
 
-/** Returns the checks of other tools that a change could mend. */
+/** Returns the failed third-party checks that a code change could fix. */
 export async function listFailedChecks(
   { repository, head }: ForgePullRequest,
   forge: Forge,
@@ -40,9 +40,9 @@ export async function describeFailedChecks(
 ): Promise<string> {
   if (failed.length === 0) return '';
   const { branch } = locateEvent(event);
-  const read = await loadSettingsWithProblems({ repository, ...(branch && { branch }), forge, signal });
+  const read = await loadSettingsWithProblems({ repository, branch, forge, signal });
   const exclusions = read.settings.reviews.paths.filter((pattern) => pattern.startsWith('!'));
-  // Masked before it is cut: a partial secret is not recognised.
+  // Masks before truncating, because a partial secret is not recognised.
   const clean = (text: string) =>
     withoutExcluded(redact(cleanPlain(stripTerminalCodes(text)).value), exclusions).trim();
   const nameOf = ({ name }: ForgeCheck) => keepStart(clean(name), MAX_CHARS.name);
@@ -62,8 +62,8 @@ export async function describeFailedChecks(
         .filter(({ path }) => isPathSelected(exclusions, path))
         .slice(0, MAX_ANNOTATIONS)
         .map(({ path, line, message }) => keepStart(clean(`${path}:${line}: ${message}`), MAX_CHARS.annotation)),
-      annotations.length > MAX_ANNOTATIONS ? '[further annotations are left out]' : '',
-      log === undefined ? '[no log can be read]' : `Log:\n${keepEnd(clean(log), MAX_CHARS.logs / shown.length)}`,
+      annotations.length > MAX_ANNOTATIONS ? '[further annotations omitted]' : '',
+      log === undefined ? '[log not available]' : `Log:\n${keepEnd(clean(log), MAX_CHARS.logs / shown.length)}`,
     ];
     blocks.push(lines.filter((line) => line !== '').join('\n'));
   }
@@ -89,9 +89,9 @@ function withoutExcluded(text: string, exclusions: readonly string[]): string {
 }
 
 function keepStart(text: string, maxChars: number): string {
-  return text.length <= maxChars ? text : `${text.slice(0, maxChars).toWellFormed()} [cut]`;
+  return text.length <= maxChars ? text : `${text.slice(0, maxChars).toWellFormed()} [truncated]`;
 }
 
 function keepEnd(text: string, maxChars: number): string {
-  return text.length <= maxChars ? text : `[earlier lines are left out]\n${text.slice(-maxChars).toWellFormed()}`;
+  return text.length <= maxChars ? text : `[earlier lines omitted]\n${text.slice(-maxChars).toWellFormed()}`;
 }

@@ -4,13 +4,13 @@ const RemarkSchema = z.object({
   by: z.string(),
   text: z.string(),
   place: z.string().optional(),
-  /** Id of the first comment of the review thread that it is in, where its answer goes. */
+  /** Id of the first comment in its review thread, where the reply is posted. */
   thread: z.int().optional(),
 });
 export type Remark = z.infer<typeof RemarkSchema>;
 
 const MergeSchema = z.object({
-  /** The base branch, its newest commit, and its last one that the pull request has. */
+  /** The base branch, its latest commit, and the merge base. */
   branch: z.string(),
   tip: z.string(),
   mergeBase: z.string(),
@@ -20,7 +20,7 @@ const MergeSchema = z.object({
   isConflict: z.boolean(),
   /** True if nothing else is to be done. */
   isAlone: z.boolean().optional(),
-  /** Number of the first changes, which hold the files of the pull request. Absent until they are merged. */
+  /** Number of leading changes that hold the files of the pull request. Absent before the merge. */
   seeds: z.int().optional(),
   /** Files that got conflict markers. */
   conflicts: z.array(z.string()).optional(),
@@ -38,15 +38,15 @@ export const ReviewSchema = z.object({
   paths: z.array(z.string()),
   /** The conversation before the remarks, oldest first. */
   talk: z.array(RemarkSchema).optional(),
-  /** What the model is told of comments that it does not see. */
+  /** Notes for the model about omitted comments. */
   omissions: z.array(z.string()).optional(),
-  /** True if nothing was asked below the pull request. */
+  /** True if all requests are in review threads. */
   isInThreads: z.boolean().optional(),
-  /** What the failed checks of the head report. */
+  /** Output of the failed checks on the head. */
   checks: z.string().optional(),
   /** Set if the commit also merges the base. */
   merge: MergeSchema.optional(),
-  /** Begins the answer, in Markdown: why there is work that nobody asked for. */
+  /** Markdown that starts the reply and explains why the developer acted without a request. */
   reason: z.string().optional(),
 });
 export type ReviewFeedback = z.infer<typeof ReviewSchema>;

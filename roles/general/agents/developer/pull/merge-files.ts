@@ -12,7 +12,7 @@ export interface MergedFiles {
   readonly conflicts: readonly string[];
 }
 
-/** A file that only people can merge. `why` follows its path. */
+/** A file that must be merged manually. `why` follows its path in a sentence. */
 export interface Unmergeable {
   readonly path: string;
   readonly why: string;
@@ -22,7 +22,7 @@ const MAX_FILE_BYTES = 2 ** 20;
 
 /**
  * Carries the changes of a pull request over to the tip of its base.
- * @param paths all that the pull request changes, also links and submodules, which the trees lack
+ * @param paths every changed path, including symlinks and submodules, which are not in the trees
  */
 export async function mergeFiles(paths: readonly string[], trees: MergeTrees): Promise<MergedFiles | Unmergeable> {
   const files = new Map<string, string | null>();
@@ -30,10 +30,10 @@ export async function mergeFiles(paths: readonly string[], trees: MergeTrees): P
   for (const path of paths) {
     const sides = [trees.old, trees.ours, trees.theirs].map((tree) => tree.find((file) => file.path === path));
     const [old, ours, theirs] = sides;
-    if (old === undefined && ours === undefined) return { path, why: 'is a link or a submodule' };
+    if (old === undefined && ours === undefined) return { path, why: 'is a symlink or a submodule' };
     const isExecutable = (file?: BaseFile) => file?.executable === true;
     if (ours !== undefined && isExecutable(ours) !== isExecutable(old) && isExecutable(ours) !== isExecutable(theirs))
-      return { path, why: 'has a new mode' };
+      return { path, why: 'has a changed file mode' };
     if (ours?.hash === theirs?.hash) continue;
     if (findProtectionReason(path) !== undefined) return { path, why: 'is protected' };
     if (sides.some((file) => (file?.bytes ?? 0) > MAX_FILE_BYTES)) return { path, why: 'is too large' };

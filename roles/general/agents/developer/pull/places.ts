@@ -1,9 +1,9 @@
 import { joinBlocks } from '../../../markdown/result-comment.ts';
 import { listThreads, type ReviewFeedback } from './feedback.ts';
 
-/** An answer before it is divided among the places where it was asked for. */
+/** A reply before it is split across the threads and the pull request. */
 export interface PullAnswer {
-  /** Says what was done, such as the commit. Every place gets it. */
+  /** States what was done, such as the commit. Repeated in every place. */
   readonly lead: string;
   /** The model's words. */
   readonly notes?: string;
@@ -12,7 +12,7 @@ export interface PullAnswer {
 }
 
 export interface PlacedText {
-  /** Absent: below the pull request. */
+  /** Absent for a comment on the pull request itself. */
   readonly thread?: number;
   readonly text: string;
 }
@@ -24,13 +24,13 @@ export interface AskedPlaces extends Pick<ReviewFeedback, 'isInThreads'> {
 /** Models decorate the label, and may answer several threads at once. */
 const THREAD_LABEL =
   /^[ \t]*(?:[-*#]+ +)?[*[]*Threads? (\d+(?:(?:,| and|, and) \d+)*)(?: \([^)\n]*\))?(?:\]\**:?|\**:\**)[ \t]*/gim;
-const POINTER = 'The answer is in a comment below the pull request.';
+const POINTER = 'See my comment on the pull request.';
 
 export function toAskedPlaces(feedback: Pick<ReviewFeedback, 'remarks' | 'isInThreads'>): AskedPlaces {
   return { threads: listThreads(feedback), isInThreads: feedback.isInThreads };
 }
 
-/** Gives each thread the model's words about it. The rest goes below the pull request. */
+/** Posts the model's answer for each thread in that thread, and the rest on the pull request. */
 export function placeAnswer({ lead, notes = '', details = '' }: PullAnswer, asked: AskedPlaces): readonly PlacedText[] {
   const { threads } = asked;
   const [only] = threads;
@@ -44,7 +44,7 @@ export function placeAnswer({ lead, notes = '', details = '' }: PullAnswer, aske
   if (asked.isInThreads === true && threads.length === 1)
     return [{ thread: only, text: joinBlocks([lead, first, ...answers.map(({ text }) => text), details]) }];
   const general = joinBlocks([first, ...answers.filter(({ about }) => about.length === 0).map(({ text }) => text)]);
-  const fallback = general !== '' ? POINTER : notes === '' ? '' : 'I have no answer to this remark.';
+  const fallback = general !== '' ? POINTER : notes === '' ? '' : 'I have no answer to this comment.';
   const replies = threads.map((thread) => {
     const own = joinBlocks(answers.filter(({ about }) => about.includes(thread)).map(({ text }) => text));
     return { thread, text: joinBlocks([lead, own || fallback]) };
@@ -52,6 +52,6 @@ export function placeAnswer({ lead, notes = '', details = '' }: PullAnswer, aske
   if (asked.isInThreads === true && general === '' && details === '') return replies;
   return [
     ...replies,
-    { text: joinBlocks([lead, general || (notes === '' ? '' : 'The answers are in the threads.'), details]) },
+    { text: joinBlocks([lead, general || (notes === '' ? '' : 'See my replies in the review threads.'), details]) },
   ];
 }

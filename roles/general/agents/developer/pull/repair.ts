@@ -17,16 +17,16 @@ import { describeFailedChecks, listFailedChecks, MEND_CHECKS } from './failed-ch
 import type { Remark, ReviewFeedback } from './feedback.ts';
 import { countRounds } from './rounds.ts';
 
-/** A round of work that no person asked for. */
+/** A round of work that the developer starts without a request. */
 const REPAIR = {
   type: 'repair-taken',
   schema: z.object({
     eventId: z.string(),
-    /** Changes with each act of a person. */
+    /** Changes whenever a person comments, reviews or approves. */
     act: z.string(),
     head: z.string(),
     causes: z.array(z.string()),
-    /** Tells people why there is a commit. */
+    /** Explains the commit to reviewers. */
     reason: z.string(),
   }),
 };
@@ -36,7 +36,8 @@ const MAX_FINDING_CHARS = 2_000;
 const MAX_NAMED = 5;
 const MAX_NAME_CHARS = 100;
 const BY = 'mindmesh';
-const MERGE_BASE = 'The base branch has moved on. Keep what both it and this pull request intend.';
+const MERGE_BASE =
+  'The base branch has new commits. Preserve the intent of both the base branch and this pull request.';
 
 /** What keeps a pull request from being merged. */
 interface Faults {
@@ -48,9 +49,9 @@ interface Faults {
 export type RepairFeedback = Pick<ReviewFeedback, 'remarks' | 'checks' | 'merge' | 'reason'>;
 
 /**
- * Decides whether the developer works on its pull request without being asked, and records that. It tries a fault once
- * at each commit, and says so when the repairs for the last act of a person are used up (T6).
- * @returns what to mend, or why nothing is
+ * Decides whether the developer repairs its pull request without a request, and records that. Tries each fault once per
+ * commit, and posts a comment when it reaches the limit of repairs since the last human action (T6).
+ * @returns what to fix, or why the repair is skipped
  */
 export async function takeRepair(
   { pull, developed }: { readonly pull: ForgePullRequest; readonly developed: DevelopedPull },
@@ -59,26 +60,26 @@ export async function takeRepair(
 ): Promise<RepairFeedback | string | Wait> {
   const { event, signal } = work;
   const { remarks: findings, awaits } = await loadBlockingRemarks(pull, work, parts);
-  if (awaits !== undefined) return 'its review has not ended';
+  if (awaits !== undefined) return 'the review is still in progress';
   const failed = await listFailedChecks(pull, parts.forge, signal);
   const faults = { failed, findings, merge: await findNeededMerge(pull, parts, signal) };
   const [head, causes] = [pull.head.sha, listCauses(faults)];
-  if (causes.length === 0) return 'it needs no repair';
+  if (causes.length === 0) return 'the pull request needs no repair';
   const earlier = (await loadSubjectActions(event.subject, REPAIR, parts.tables)).filter(
     ({ eventId }) => eventId !== event.id,
   );
   const tried = earlier.flatMap((each) => (each.head === head ? each.causes : []));
-  if (causes.every((cause) => tried.includes(cause))) return 'a repair of this commit has been tried';
+  if (causes.every((cause) => tried.includes(cause))) return 'a repair of this commit was already attempted';
   const act = `${developed.textHash.slice(0, 12)} ${await countRounds(event, parts.tables)}`;
   const used = earlier.filter((each) => each.act === act).length;
   const named = formatFaults(faults, parts);
   if (used >= MAX_REPAIRS) {
-    const text = `I stop here: I repair at most ${MAX_REPAIRS} times without a word from a person. Still open: ${named}. Comment what I should do, or make the change by hand.`;
+    const text = `Stopped after ${MAX_REPAIRS} automatic repairs without human input. Still unresolved: ${named}. Comment with instructions, or make the change manually.`;
     const key = sharedKey(event.subject, `repair-limit ${act}`);
     const wait = await postReply({ text, number: pull.number, by: RULES_ATTRIBUTION, key }, work, parts);
-    return wait ?? `${MAX_REPAIRS} repairs have been made since the last act of a person`;
+    return wait ?? `the limit of ${MAX_REPAIRS} repairs without human input is reached`;
   }
-  const reason = `Repair ${used + 1} of at most ${MAX_REPAIRS}, for ${named}.`;
+  const reason = `Automatic repair ${used + 1} of at most ${MAX_REPAIRS}, for ${named}.`;
   const payload = { eventId: event.id, act, head, causes, reason };
   await recordAction({ type: REPAIR.type, name: 'repair', payload }, work, parts);
   const checks = await describeFailedChecks(failed, pull, work, parts);
@@ -86,7 +87,7 @@ export async function takeRepair(
   return { remarks: toRemarks(faults), checks, merge, reason };
 }
 
-/** Returns why the event started a repair, for work that keeps no state. */
+/** Returns why the event started a repair, for stateless workflows. */
 export async function loadRepairReason(
   { event }: AssignedTask,
   { tables }: Pick<ReviewParts, 'tables'>,

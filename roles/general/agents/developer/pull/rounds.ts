@@ -5,10 +5,10 @@ import { loadSubjectActions } from '../../../../replica/queries/subject-actions.
 import type { AuditedAction } from '../../../workflow/workflow.ts';
 import type { AskedPlaces } from './places.ts';
 
-/** Ends a loop with a program that looks like a person with a say. */
+/** Ends a loop with a bot that appears to be a human approver. */
 export const MAX_ROUNDS = 30;
 
-/** A comment or review of a person that the developer has taken up. */
+/** A person's comment or review that the developer has processed. */
 const ROUND = {
   type: 'feedback-taken',
   schema: z.object({ eventId: z.string(), threads: z.array(z.int()), isInThreads: z.boolean().optional() }),
@@ -19,12 +19,12 @@ export function toRoundAction({ id }: MeshEvent, places: AskedPlaces): AuditedAc
   return { type: ROUND.type, name: 'round', payload: { eventId: id, ...places } };
 }
 
-/** Counts the rounds of a pull request, apart from that of the event. */
+/** Counts the rounds of a pull request, excluding the event's own. */
 export async function countRounds({ id, subject }: MeshEvent, tables: Tables): Promise<number> {
   return (await loadSubjectActions(subject, ROUND, tables)).filter(({ eventId }) => eventId !== id).length;
 }
 
-/** Returns where the event asked, for work that keeps no state. */
+/** Returns the places to reply in, for stateless workflows. */
 export async function loadAskedPlaces({ id, subject }: MeshEvent, tables: Tables): Promise<AskedPlaces> {
   return (await loadSubjectActions(subject, ROUND, tables)).find(({ eventId }) => eventId === id) ?? { threads: [] };
 }

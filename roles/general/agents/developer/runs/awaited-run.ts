@@ -16,7 +16,7 @@ import type { DevelopmentParts } from '../parts.ts';
 type State = number;
 export type RunContext = TaskContext & { readonly assignment: NonNullable<TaskContext['assignment']> };
 
-/** What the run gets, and which cluster decides about it. */
+/** The input of a run, and the cluster that executes it. */
 export type RequestedRun = Pick<RunRequestedRecord, 'kind' | 'repository' | 'branches' | 'cluster' | 'task' | 'trust'>;
 
 /** Work that a general delegates to a coding agent. */

@@ -30,7 +30,7 @@ export function createPublishedRun(request: DelegatedWork['request'], parts: Dev
         const summary = await publishOutcome(row, ended?.left, context, parts);
         if (isWait(summary)) return summary;
         // The usage is recorded with each request of the agent.
-        return { ...createNoteAnalysis(summary), engine: 'model', ...(model !== undefined && { model }), agent };
+        return { ...createNoteAnalysis(summary), engine: 'model', model, agent };
       },
     },
     parts,
@@ -60,7 +60,7 @@ async function publishOutcome(
   const request = requested && (await readRecord(requested, 'run-requested', parts));
   const [branch] = request?.branches ?? [];
   if (left === undefined || request?.task === undefined || branch === undefined) {
-    return 'The agent found nothing to change: there is no new commit.';
+    return 'The coding agent made no changes.';
   }
   return publishRun({ lastPr: left, branch, task: request.task }, context, parts);
 }

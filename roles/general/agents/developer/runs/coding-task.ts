@@ -67,15 +67,15 @@ function buildDocumentationTask(
   { tables }: { readonly tables: Pick<Tables, 'get'> },
 ): RunTask | string {
   const pull = event.data.pullRequest;
-  if (pull === undefined || event.hops + 1 > MAX_HOPS) return 'The event is too many steps away from a person.';
+  if (pull === undefined || event.hops + 1 > MAX_HOPS) return 'The event exceeds the hop limit.';
   const isTrusted = canAgentWrite(resolveTrust(event, tables));
   const description = isTrusted
     ? { title: cleanPlain(pull.title).value, body: presentMarkdown(pull.body, event.repository) }
-    : { title: 'Its author is not trusted in the repository, and is not quoted.' };
+    : { title: 'Title and description are omitted because the author is not trusted.' };
   const { number, base, head } = pull;
   const pullRequest = { number, ...description, base: base.sha, head: head.sha };
   const task = RunTaskSchema.safeParse({ kind: 'docs', spec: { ...terms, sourceBranch: base.ref, pullRequest } });
   return task.success
     ? task.data
-    : `The event does not say what was merged into which branch: ${task.error.issues[0]?.path.join('.')}.`;
+    : `The merge event has a missing or invalid field: ${task.error.issues[0]?.path.join('.')}.`;
 }

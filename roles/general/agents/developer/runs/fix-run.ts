@@ -16,7 +16,7 @@ export function createFixAgents(parts: DevelopmentParts): FixAgents {
     createRun: ({ task, branch }) => {
       const request: DelegatedWork['request'] = async ({ event: { repository } }) => {
         const cluster = parts.homeOf(repository);
-        // Its author may write to the repository, and whoever asked may approve.
+        // The author has write permission, and the requester is an approver.
         return { kind: task.kind, repository, branches: [branch], task, trust: 'member', cluster };
       };
       return createPublishedRun(request, parts);

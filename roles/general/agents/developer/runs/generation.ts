@@ -8,10 +8,7 @@ import { buildGeneration } from '../publish.ts';
 import { createDeveloperState } from '../state.ts';
 import type { PushedRun, RunTaskContext } from './outcome.ts';
 
-/**
- * Records what a run built for an issue, so that its reviews, checks and end are followed like those of a developer's
- * own work.
- */
+/** Records the result of a run for an issue, so that its pull request is tracked like one that the developer opened. */
 export async function recordBuild(
   { lastPr, task, number }: PushedRun & { readonly number?: number },
   status: GenerationState,
@@ -25,15 +22,13 @@ export async function recordBuild(
   const generation = buildGeneration(createDeveloperState(issue, lastPr.base), context, status, parts);
   const files = await listChangedFiles(lastPr, context, parts);
   await recordGeneration(
-    { ...generation, ...files, ...(number !== undefined && { prNumber: number }) },
+    { ...generation, ...files, prNumber: number ?? generation.prNumber },
     context.assignment,
     parts,
   );
 }
 
-/**
- * Updates the record of an open pull request: it has more files now, and belongs to the text that was approved last.
- */
+/** Updates the record of an open pull request with its current files and the most recently approved issue text. */
 export async function recordUpdate(
   pull: PullCandidate,
   { lastPr }: PushedRun,

@@ -11,7 +11,7 @@ import type { DevelopmentParts } from '../parts.ts';
 import { createRunWorkflow } from './awaited-run.ts';
 
 const NO_CHANGE = 'The coding agent changed nothing.';
-const TOO_LARGE = `The patch is larger than ${BORDER_LIMITS.patchBytes / 1024} KiB and was not sent: split the issue.`;
+const TOO_LARGE = `The patch exceeds ${BORDER_LIMITS.patchBytes / 1024} KiB and was not sent. Split the issue.`;
 
 /** Whether a coding agent of this org does the work: on issues only. */
 export function isLentRun(general: string, { data: { lentTo, issue } }: MeshEvent): boolean {
@@ -35,7 +35,7 @@ export function createLentRun(parts: DevelopmentParts): Workflow<number> {
         const { left, patch } = (await loadRunEnd(event, assignment.slot, parts)) ?? {};
         const { promptTokens = 0, completionTokens = 0, costNanoUsd = 0 } = getTaskUsage(row, parts.tables) ?? {};
         const isTooLarge = patch !== undefined && patch.length > BORDER_LIMITS.patchBytes;
-        const summary = left?.body || (patch === undefined ? NO_CHANGE : 'There is a patch.');
+        const summary = left?.body || (patch === undefined ? NO_CHANGE : 'The coding agent produced a patch.');
         return {
           answer: { summary, findings: [], recommendations: isTooLarge ? [TOO_LARGE] : [], confidence: 1 },
           engine: 'model',

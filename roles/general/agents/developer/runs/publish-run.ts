@@ -30,12 +30,13 @@ export async function publishRun(
   const { lastPr, branch } = outcome;
   const open = await findExistingPull(outcome, context, parts);
   if (open !== undefined) return replyOnPull(open, outcome, context, parts);
-  if (lastPr.sha === undefined) return 'The agent found nothing to change: there is no new commit.';
+  if (lastPr.sha === undefined) return 'The coding agent made no changes.';
   await recordBuild(outcome, 'generated', context, parts);
   const number = await openPullRequest(outcome, context, parts);
   const sha = lastPr.sha.slice(0, 12);
-  const pushed = lastPr.sha === lastPr.before ? `${branch} had ${sha} before` : `The agent pushed ${sha} to ${branch}`;
-  if (number === undefined) return `${pushed}. This node opens no pull requests (effects.pullRequests).`;
+  const pushed =
+    lastPr.sha === lastPr.before ? `${branch} was already at ${sha}` : `The agent pushed ${sha} to ${branch}`;
+  if (number === undefined) return `${pushed}. Pull requests are disabled on this node (effects.pullRequests).`;
   await recordBuild({ ...outcome, number }, 'pr_created', context, parts);
   return `${pushed}: pull request #${number}.`;
 }
@@ -82,7 +83,7 @@ async function replyOnPull(
           notes: body,
           details: await verifyRun(outcome, context, parts),
         }
-      : { lead: body === '' ? 'Nothing has to change.' : 'No changes were made.', notes: body };
+      : { lead: body === '' ? 'No changes are needed.' : 'No changes were made.', notes: body };
     const lead = joinBlocks([(await loadRepairReason(context, parts)) ?? '', answer.lead]);
     const places = await loadAskedPlaces(context.event, parts.tables);
     const { agent, model = 'unknown' } = outcome.lastPr;
@@ -90,5 +91,5 @@ async function replyOnPull(
     const wait = await postAnswer({ ...answer, lead, number, by }, places, context, { ...parts, effects });
     if (wait !== undefined) return wait;
   }
-  return `#${number} is answered${isNew ? ` by ${sha.slice(0, 7)}` : ', and nothing changed'}.`;
+  return isNew ? `Updated #${number} with commit ${sha.slice(0, 7)}.` : `Replied on #${number} without changes.`;
 }

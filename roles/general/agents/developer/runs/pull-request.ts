@@ -64,5 +64,5 @@ export function toPullTarget(
 function formatReferences({ kind, spec }: RunTask, { data }: MeshEvent): string {
   const isIssue = kind === 'code' && spec.issue !== undefined && data.facts?.scheduled !== true;
   if (kind === 'code') return isIssue ? `Closes #${spec.taskId}` : '';
-  return spec.pullRequest === undefined ? '' : `It follows #${spec.pullRequest.number}.`;
+  return spec.pullRequest === undefined ? '' : `Follow-up to #${spec.pullRequest.number}.`;
 }

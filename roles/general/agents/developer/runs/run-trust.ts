@@ -6,9 +6,9 @@ import { lookupEventPull } from '../../../../replica/tables/developed-pulls.ts';
 import { resolveEffectiveTrust } from '../../../development/grant.ts';
 import type { DevelopmentParts } from '../parts.ts';
 
-/** At a developer's pull request, whoever may approve counts as a member: events do not show a private membership. */
+/** On a developer's pull request, approvers count as members, because events do not show private memberships. */
 export async function resolveRunTrust(event: MeshEvent, parts: DevelopmentParts): Promise<Trust> {
-  // A repair continues a run that a member stood behind, and only while the issue has the same text.
+  // A repair continues a run that a member authorised, and only while the issue has the same text.
   if (isRepairEvent(event)) return 'member';
   const trust = await resolveEffectiveTrust(event, parts);
   const statement = getNewCommentOrReview(event);

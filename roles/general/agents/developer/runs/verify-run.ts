@@ -19,7 +19,7 @@ import {
 import type { PushedRun, RunTaskContext } from './outcome.ts';
 
 const MENTIONS_TESTS = /\b(?:tests?|tested|specs?|suites?|pytest|jest|vitest|unittest)\b/i;
-const UNVERIFIED_NOTE = 'The statements about tests here are the coding agent’s own: mindmesh has not run them.';
+const UNVERIFIED_NOTE = 'Any statements about tests are the coding agent’s own: mindmesh has not run the tests.';
 /** Failing tests may be named anywhere in the output. */
 const TEST_LIMITS = { keepBytes: 262_144 };
 
@@ -42,10 +42,9 @@ export async function verifyRun(outcome: PushedRun, context: RunTaskContext, par
     return workspace;
   };
   try {
-    const { branch: defaultBranch } = locateEvent(context.event);
     const { setup, tests } = await loadRepositorySettings({
       repository,
-      ...(defaultBranch && { branch: defaultBranch }),
+      branch: locateEvent(context.event).branch,
       forge: parts.forge,
       signal: context.signal,
     });

@@ -7,7 +7,7 @@ interface Module {
   readonly folder: string;
   /** Undefined if nothing can require it. */
   readonly name: string | undefined;
-  /** The words of its manifests, among them the names of what it requires. */
+  /** The tokens of its manifests, which include the names of its dependencies. */
   readonly words: ReadonlySet<string>;
 }
 
@@ -45,7 +45,7 @@ export function listRequiredPackages(text: string | undefined): string[] {
   return kinds.flatMap(([, packages]) => Object.keys(asObject(packages)));
 }
 
-/** Adds to each suite the other modules of the repository that it uses. In doubt it names too many. */
+/** Adds to each suite the modules of the repository that it depends on. Errs on the side of too many. */
 export function addDependencies(suites: readonly TestSuite[], facts: RepositoryFacts): readonly TestSuite[] {
   const languages = LANGUAGES.map((language) => listModules(language, facts));
   const goModules = [...findFoldersWith(facts, /^go\.mod$/).keys()];

@@ -34,7 +34,7 @@ const STYLE_FILES = new Set([
 ]);
 const PYTHON_TEST = /(?:^|\/)(?:test_[^/]+|[^/]+_test|tests)\.py$/;
 const SCRIPT_TEST = /(?:[._](?:test|spec)|(?:^|\/)(?:tests?|__tests__)\/[^/]+)\.[cm]?[jt]sx?$/;
-/** Folders with test input, examples or third-party code. */
+/** Directories with test input, examples or third-party code. */
 const IGNORED_FOLDER =
   /(?:^|\/)(?:\.[^/]+|node_modules|vendor|third[_-]party|testdata|__?fixtures__?|fixtures|examples?|dist|build|target)\//;
 /** Each file costs one process to read. */
@@ -73,7 +73,7 @@ export function selectFactFiles(paths: readonly string[]): ReadonlySet<string> {
   ]);
 }
 
-/** Returns the folder of a path; the root is the empty string. */
+/** Returns the directory of a path; the root is the empty string. */
 export function folderOf(path: string): string {
   return path.slice(0, Math.max(0, path.lastIndexOf('/')));
 }
@@ -90,13 +90,13 @@ export function isWithin(path: string, folder: string): boolean {
   return folder === '' || path.startsWith(`${folder}/`);
 }
 
-/** Returns the folder and its parents, up to the root. */
+/** Returns the directory and its parents, up to the root. */
 export function listAncestors(folder: string): string[] {
   const parts = folder === '' ? [] : folder.split('/');
   return [...parts.map((_, at) => parts.slice(0, parts.length - at).join('/')), ''];
 }
 
-/** Maps each folder to the matching file names in it. */
+/** Maps each directory to the matching file names in it. */
 export function findFoldersWith(facts: RepositoryFacts, name: RegExp): ReadonlyMap<string, readonly string[]> {
   const folders = new Map<string, string[]>();
   for (const path of facts.paths) {

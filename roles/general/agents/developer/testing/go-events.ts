@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { parseJson } from '../../../../../lib/json.ts';
 import type { TestCounts } from './runner-summaries.ts';
 
 /** https://pkg.go.dev/cmd/test2json#hdr-Output_Format */
@@ -55,10 +56,5 @@ function isTerminalAction(action: string): action is keyof typeof KIND_BY_ACTION
 }
 
 function parseEvent(line: string): z.infer<typeof EventSchema> | undefined {
-  if (!line.startsWith('{"')) return undefined;
-  try {
-    return EventSchema.safeParse(JSON.parse(line)).data;
-  } catch {
-    return undefined;
-  }
+  return line.startsWith('{"') ? EventSchema.safeParse(parseJson(line)).data : undefined;
 }

@@ -1,7 +1,7 @@
 import type { TestCounts } from './runner-summaries.ts';
 
 const ATTRIBUTE = /\b(tests|failures|errors|skipped|disabled)="(\d{1,9})"/g;
-/** Longer opening tags of a suite are truncated; they contain folder and host names. */
+/** Longer opening tags of a suite are truncated; they contain directory and host names. */
 const MAX_TAG_CHARS = 4_000;
 
 /**

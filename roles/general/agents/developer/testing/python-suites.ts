@@ -15,7 +15,7 @@ const KEY = /^([\w-]+)\s*=\s*(.*)$/;
 
 const PROJECT_FILE =
   /^(?:pyproject\.toml|setup\.py|setup\.cfg|tox\.ini|pytest\.ini|Pipfile|manage\.py|requirements[^/]*\.txt)$/;
-/** Requirements in these folders belong to a project further up. */
+/** Requirements in these directories belong to a project further up. */
 const SUPPORT_FOLDER = /(?:^|\/)(?:tests?|requirements|docs?|ci)$/;
 const PYTEST_SECTION = /^\[(?:tool\.pytest|tool:pytest|pytest\])/m;
 /** Test functions outside a class need pytest; unittest would find none and exit with 0. */
@@ -66,7 +66,7 @@ function detectSuite({ folder, names, text, tests }: Project, facts: RepositoryF
   return { folder, argv, shown: argv.join(' '), because: tests[0] ?? '' };
 }
 
-/** From the root, unittest discovers only tests in packages, so a single plain folder is named explicitly. */
+/** From the root, unittest discovers only tests in packages, so a single plain directory is named explicitly. */
 function buildUnittestArgv(folder: string, tests: readonly string[], { paths }: RepositoryFacts): string[] {
   const argv = ['python3', '-m', 'unittest', 'discover'];
   const [first = '', ...others] = new Set(tests.map((path) => topSubfolder(folder, path)));
@@ -74,7 +74,7 @@ function buildUnittestArgv(folder: string, tests: readonly string[], { paths }: 
   return others.length > 0 || isPackage ? argv : [...argv, '-s', first];
 }
 
-/** Returns the first folder of the path below `folder`; empty for a file directly in it. */
+/** Returns the first directory of the path below `folder`; empty for a file directly in it. */
 function topSubfolder(folder: string, path: string): string {
   const names = path.slice(folder === '' ? 0 : folder.length + 1).split('/');
   return names.length === 1 ? '' : (names[0] ?? '');

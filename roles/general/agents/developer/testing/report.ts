@@ -32,7 +32,7 @@ export const TestReportSchema = z.object({
    * - missing: a program or package is missing
    * - late: the time limit was exceeded
    * - over: a resource limit was exceeded
-   * - uncounted: exit code 0, but nothing says how many tests ran
+   * - uncounted: exit code 0, but no test count was reported
    * - contradictory: exit code 0, but tests failed
    * - redefined: passed by a command that the change itself edits
    * - left: not run
@@ -58,7 +58,7 @@ export const TestReportSchema = z.object({
   exitCode: z.int().nullable().optional(),
   /** What is missing, or the line that says why the tests could not start. */
   detail: z.string().optional(),
-  /** What went wrong with packages, submodules or `setup`. */
+  /** A problem with installing packages or submodules, or with `setup`. */
   installProblem: z.string().optional(),
 });
 export type TestReport = z.infer<typeof TestReportSchema>;
@@ -71,7 +71,7 @@ export interface SuiteOutcome {
 
 const ZERO_COUNTS: TestCounts = { passed: 0, failed: 0, skipped: 0 };
 const MAX_DETAIL_CHARS = 160;
-/** Marker that the sandbox inserts where it truncates (daemon/sandbox/tail.ts). */
+/** Inserted by the sandbox where it truncates (daemon/sandbox/tail.ts). */
 const TRUNCATION_MARKER = /^\[\d+ bytes before this are left out\]\n/;
 const NO_TESTS =
   /^(?:No tests? files? found|No tests found|Error: No test files found|.*\bno tests ran\b|NO TESTS RAN|No tests executed!)/im;

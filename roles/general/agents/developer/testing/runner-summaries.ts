@@ -1,3 +1,5 @@
+import { sumBy } from '../../../../../lib/sum.ts';
+
 /** Test counts of one run, or the sum of several. */
 export interface TestCounts {
   readonly passed: number;
@@ -144,7 +146,7 @@ export function parseTestCounts(output: string): TestTotals | undefined {
   return runs.length === 0 ? undefined : sumRuns(runs);
 }
 
-/** How pnpm, Turborepo and Yarn mark the lines of scripts that run side by side. */
+/** The prefixes that pnpm, Turborepo and Yarn add to the output of parallel scripts. */
 export const TASK_PREFIX = /^(?:[\w@./-]+ (?:pre|post)?test[\w:-]*: |[\w@./-]+:test[\w:-]*: |\[[a-z@][\w@./-]*\]: )/;
 
 /** Returns the lines of each script together, without their prefix. */
@@ -178,7 +180,7 @@ function sumRuns(runs: readonly RunSummary[]): TestTotals {
     failed,
     skipped,
   }));
-  const total = (kind: keyof TestCounts) => perRun.reduce((sum, counts) => sum + counts[kind], 0);
+  const total = (kind: keyof TestCounts) => sumBy(perRun, (counts) => counts[kind]);
   const isEmpty = ({ runner, passed, failed }: (typeof perRun)[number]) =>
     passed + failed === 0 && RUNNERS[runner]?.isOneOfMany !== true;
   return {

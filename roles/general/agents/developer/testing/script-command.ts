@@ -16,7 +16,7 @@ const BUILD_COMMAND = /\b(?:build|compile|tsc(?! +--noEmit)|turbo|nx|wireit)\b/;
 const OUTPUT_FOLDER = /(?:^|[\s"'/=])(dist|build|lib|out)\//g;
 const RELATIVE_IMPORT = /(?:from|import|require)[ (]*['"](\.[^'"\n]*)['"]/g;
 
-/** Returns the command that runs a folder's test script with its package manager, after the builds that it needs. */
+/** Returns the command that runs a directory's test script with its package manager, after the builds that it needs. */
 export function buildScriptCommand(folder: string, facts: RepositoryFacts): string {
   const { name } = findScriptManager(folder, { has: (path) => facts.paths.includes(path), text: facts.text });
   const { pretest = '', test } = readScripts(folder, facts);
@@ -43,7 +43,7 @@ function readScripts(folder: string, facts: RepositoryFacts) {
   return asObject(parseManifestFields(facts.text(joinPath(folder, 'package.json'))).scripts);
 }
 
-/** Returns the packages of the repository that the folder's packages require and that exist only once built; needed ones first. */
+/** Returns the workspace packages that the directory depends on and that must be built first, in dependency order. */
 function findUnbuiltPackages(folder: string, facts: RepositoryFacts): string[] {
   const packages = [...findFoldersWith(facts, /^package\.json$/).keys()].map((each) => {
     const text = facts.text(joinPath(each, 'package.json'));
@@ -91,7 +91,7 @@ function lacksEntryPoint(folder: string, facts: RepositoryFacts): boolean {
   return entries.some((entry) => !facts.paths.includes(resolvePath(folder, entry)));
 }
 
-/** Accepts a folder, and a file with any ending: TypeScript imports `a.ts` as `a.js`. */
+/** Accepts a directory, and a file with any extension: TypeScript imports `a.ts` as `a.js`. */
 function isTracked(path: string, { paths }: RepositoryFacts): boolean {
   const stem = path.replace(/\.[cm]?jsx?$|\?.*/, '');
   return (

@@ -1,4 +1,4 @@
-/** The tests of one folder and the command that runs them. */
+/** The tests of one directory and the command that runs them. */
 export interface TestSuite {
   /** Working directory of the command; the root is the empty string. */
   readonly folder: string;
@@ -7,9 +7,9 @@ export interface TestSuite {
   readonly shown: string;
   /** The file that this command was derived from. */
   readonly because: string;
-  /** Folders of the other modules of the repository that it requires, directly or not. */
+  /** Directories of the modules that it depends on, directly or transitively. */
   readonly needs?: readonly string[];
-  /** Folders of modules that it can use without saying so. */
+  /** Directories of modules that it can import without declaring them. */
   readonly mayNeed?: readonly string[];
 }
 

@@ -1,3 +1,4 @@
+import { asObject } from '../../../../../lib/json.ts';
 import type { RepositorySettings } from '../../../../../protocols/repositories/repository-settings.ts';
 import { addDependencies } from './dependants.ts';
 import {
@@ -30,7 +31,7 @@ export function detectTestSuites(
   const own: RepositoryFacts = { ...facts, paths: facts.paths.filter((path) => !isInIgnoredFolder(path)) };
   if (configured.length > 0) return addDependencies(configured.map(toConfiguredSuite), own);
   const found = DETECTORS.flatMap((detect) => detect(own));
-  // A Makefile mostly calls what was already found.
+  // A Makefile usually calls a command that was already detected.
   const fromMake = detectMakeSuites(own).filter(
     ({ folder }) => !found.some((each) => isAtOrBelow(each.folder, folder)),
   );
@@ -39,7 +40,7 @@ export function detectTestSuites(
 }
 
 /**
- * Selects the suites whose folder contains a changed file, then those that depend on such a folder; all suites if there
+ * Selects the suites whose directory contains a changed file, then those that depend on such a directory; all suites if there
  * is none.
  */
 export function selectAffectedSuites(suites: readonly TestSuite[], changed: Iterable<string>): readonly TestSuite[] {
@@ -132,7 +133,7 @@ function detectScriptSuites(facts: RepositoryFacts): readonly TestSuite[] {
 
 /** The script that `npm init` writes always fails. */
 function hasTestScript(scripts: unknown): boolean {
-  const test: unknown = typeof scripts === 'object' && scripts !== null && 'test' in scripts ? scripts.test : undefined;
+  const { test } = asObject(scripts);
   return typeof test === 'string' && test.trim() !== '' && !/no test specified/.test(test);
 }
 
@@ -162,7 +163,7 @@ function detectCargoSuites(facts: RepositoryFacts): readonly TestSuite[] {
 
 /** Tools whose topmost manifest covers everything below it; the first matching name wins. */
 const TOPMOST: readonly (readonly [name: RegExp, command: string])[] = [
-  // Beside Gradle, Maven wins: an old wrapper does not run on a new JDK.
+  // Maven takes precedence over Gradle, because an old Gradle wrapper does not run on a new JDK.
   [/^pom\.xml$/, 'mvn --offline --batch-mode test'],
   [/^gradlew$/, 'sh ./gradlew --offline test'],
   [/^(?:build|settings)\.gradle(?:\.kts)?$/, 'gradle --offline test'],

@@ -11,13 +11,13 @@ export interface TestRun {
 }
 
 const NO_TESTS_NOTE =
-  '**No tests were run**: nothing in the repository says how to test it. Set `tests` in its `.mindmesh.yaml`.';
+  '**No tests were run**: no test command was detected. Set `tests` in the repository’s `.mindmesh.yaml`.';
 /** The only text that claims a pass, and only for what the table shows. */
 const PASSED_HEADLINE = 'These tests pass:';
 const AS_BEFORE_HEADLINE = '**Some tests fail.** All of them failed before this change too.';
 const WORSE_HEADLINE = '**Tests fail with this change.**';
 const PARTIAL_HEADLINE = '**Not everything that this change affects was tested.** The tests that ran pass:';
-const INCONCLUSIVE_HEADLINE = '**Nothing shows that the tests pass.** Results by command:';
+const INCONCLUSIVE_HEADLINE = '**The test results are inconclusive.** Results by command:';
 
 /**
  * Describes in a pull request which test commands ran, and their results.
@@ -51,7 +51,7 @@ export function formatTestResults(
   return [
     headline,
     table,
-    ...(reasons === '' ? [] : [`Problems before the tests:\n\n${reasons}`]),
+    ...(reasons === '' ? [] : [`Problems during setup:\n\n${reasons}`]),
     ...(absent === '' ? [] : [`Packages that could not be installed: ${absent}.`]),
   ].join('\n\n');
 }
@@ -70,11 +70,11 @@ export function formatTestReport({ end, counts, exitCode, detail, isPartial }: T
     case 'broken':
       return `**tests could not start**${why}${counts?.passed ? suffix : ''}`;
     case 'missing':
-      return `**tests could not run**: ${escapeCell(renderCode(detail ?? 'something', redact))} is missing`;
+      return `**tests could not run**: ${escapeCell(renderCode(detail ?? 'a dependency', redact))} is missing`;
     case 'late':
-      return '**stopped**: took too long';
+      return '**stopped**: timed out';
     case 'over':
-      return `**stopped**: too much ${detail ?? 'memory'}`;
+      return `**stopped**: exceeded the ${detail ?? 'memory'} limit`;
     case 'uncounted':
       return '**not counted**: exit code 0, but the output does not say how many tests ran';
     case 'contradictory':

@@ -35,7 +35,7 @@ export async function callWorkTools(
   };
   const last = transcript.messages.at(-1);
   const calls = last?.role === 'assistant' ? (last.calls ?? []) : [];
-  // Turns are counted for each conversation, and the names of actions must differ within the task.
+  // Action names must be unique within the task, but turns are counted per conversation.
   const turn = {
     turn: `${trials}-${changes.length}-${plan === undefined ? 0 : 1}-${transcript.turns}`,
     room: transcript.room,

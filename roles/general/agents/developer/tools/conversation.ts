@@ -13,14 +13,14 @@ export type Draft = z.infer<typeof DraftSchema>;
  */
 export const ConversationSchema = z.object({
   transcript: z.custom<Transcript>((value) => decodeTranscript(value) !== undefined),
-  /** Tokens that the task had used before. */
+  /** Tokens that the task had used before this conversation. */
   tokensBefore: z.number(),
   /** Names of the tools that the model was offered. */
   tools: z.array(z.string()),
   draft: DraftSchema,
-  /** Files that the model has seen whole, or has written. */
+  /** Files that the model has seen in full, or has written. */
   seen: z.array(z.string()),
-  /** Files that it has read in part: the line up to which it has seen all. */
+  /** Partly read files, each with the last line of the contiguous part that the model has seen. */
   readTo: z.array(z.tuple([z.string(), z.int()])),
 });
 export type Conversation = z.infer<typeof ConversationSchema>;
@@ -35,7 +35,7 @@ export function toChanges({ edits, remove }: Draft, commitMessage: string): Chan
   return [{ files, tests, remove, rest: [], commitMessage, notes: '', confidence: 1 }];
 }
 
-/** Models like to repeat in their answer what they did with tools. Applied again, an insertion would be there twice. */
+/** Models often repeat their tool edits in the answer. Applying those again would duplicate insertions. */
 export function dropRepeatedEdits(change: Change, draft: Draft): Change {
   const made = new Set(draft.edits.flatMap(({ path, edits }) => edits.map((edit) => toKey(path, edit))));
   const touched = new Set(draft.edits.map(({ path }) => path));

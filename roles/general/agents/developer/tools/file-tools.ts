@@ -10,7 +10,7 @@ import { TOO_LARGE } from './working-copy.ts';
 
 export const LIST_PATHS = defineTool({
   access: 'read',
-  description: 'Lists the paths of files in the repository with your changes, or only those below a folder.',
+  description: 'Lists the paths of files in the repository with your changes, or only those in a directory.',
   arguments: z.strictObject({ below: z.string().max(1_000).optional() }),
   run: async ({ below = '' }, context: WorkContext) => {
     const folder = below.replace(/^\.?(\/|$)/, '');
@@ -21,7 +21,7 @@ export const LIST_PATHS = defineTool({
 
 export const READ_FILE = defineTool({
   access: 'read',
-  description: 'Reads a file with your changes. Long files come in parts: give the line to start from.',
+  description: 'Reads a file with your changes. Long files are paginated: pass fromLine to continue.',
   arguments: z.strictObject({ path: EditPathSchema, fromLine: LineSchema.optional() }),
   run: async ({ path, fromLine: from = 1 }, context: WorkContext) => {
     if (!(await createReadableFilter(context))(path)) return { refusal: `${path} ${EXCLUDED_NOTE}.` };
@@ -38,7 +38,7 @@ export const READ_FILE = defineTool({
 export const GREP = defineTool({
   access: 'read',
   description:
-    'Finds every line with an exact text, or a Perl regex, in the repository with your changes. Use it for callers and definitions. path: a file, folder or glob.',
+    'Finds every line with an exact text, or a Perl regex, in the repository with your changes. Use it for callers and definitions. path: a file, directory or glob.',
   arguments: GrepArgumentsSchema,
   run: async (args, context: WorkContext) => {
     const { copy } = context;
@@ -57,7 +57,7 @@ export const GREP = defineTool({
 export const EDIT_FILE = defineTool({
   access: 'write',
   description:
-    'Replaces texts in an existing file, in order; all or none. Copy each search exactly from the file, without line numbers, and long enough to be unique. The file must parse afterwards.',
+    'Applies replacements to an existing file, in order and atomically. Copy each search text exactly from the file, without line numbers, and long enough to be unique. The file must parse afterwards.',
   arguments: z.strictObject({ path: EditPathSchema, edits: z.array(ReplacementSchema).min(1).max(50) }),
   run: async ({ path, edits }, context: WorkContext) =>
     toOutcome(await context.copy.edit({ path, code: null, edits }), context),
@@ -65,7 +65,7 @@ export const EDIT_FILE = defineTool({
 
 export const WRITE_FILE = defineTool({
   access: 'write',
-  description: 'Creates a file, or replaces one that you have seen whole. At most 50 000 characters.',
+  description: 'Creates a file, or replaces one that you have read in full. At most 50 000 characters.',
   arguments: z.strictObject({ path: EditPathSchema, code: z.string() }),
   run: async ({ path, code }, context: WorkContext) => {
     if (context.copy.has(path) && !context.hasSeen(path))

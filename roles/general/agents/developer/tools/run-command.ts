@@ -6,14 +6,14 @@ import { defineTool } from '../../../tools/tool.ts';
 import { formatTextResult } from '../../../tools/tool-result.ts';
 import type { WorkContext } from './work-context.ts';
 
-/** Runners and linters end with what matters. */
+/** Test runners and linters print their summary last. */
 const KEEP_BYTES = 12_000;
 const MAX_LIST_CHARS = 4_000;
 
 export const RUN_COMMAND = defineTool({
   access: 'write',
   description:
-    'Runs a shell command in a fresh copy of the repository with your changes and its packages, without network and without .git, and returns the end of the output. Use it for one test, the formatter, the linter or a snapshot update. keepChanges: whether the text files that it changes become part of your change; false for tests. To add a dependency, edit its manifest: it is installed for you, and the lock file is renewed.',
+    'Runs a shell command in a fresh copy of the repository with your changes and its packages, without network and without .git, and returns the end of the output. Use it for one test, the formatter, the linter or a snapshot update. keepChanges: whether the text files that it changes become part of your change; false for tests. To add a dependency, edit its manifest: it is installed for you, and the lock file is updated.',
   arguments: z.strictObject({
     command: z
       .string()
@@ -28,7 +28,7 @@ export const RUN_COMMAND = defineTool({
     const timeoutMs = Math.floor(context.remainingMs());
     if (timeoutMs <= 0) return { refusal: 'There is no time left for commands.' };
     const workspace = await copy.checkOut();
-    // Models write the root in many ways. The workspace refuses a folder outside of it.
+    // Models write the root in many ways. The workspace rejects a directory outside it.
     const below = folder.replace(/^\.?(\/|$)|\/$/g, '');
     const where = below === '' ? {} : { folder: below };
     const argv = ['sh', '-c', `PATH="$PWD/node_modules/.bin:$PATH"\n${command}`];
@@ -43,14 +43,15 @@ export const RUN_COMMAND = defineTool({
 });
 
 function describeEnd({ exitCode, timedOut, over }: SandboxResult): string {
-  if (timedOut) return 'The command did not finish in time.';
+  if (timedOut) return 'The command timed out.';
   if (over !== undefined) return `The command exceeded its limit of ${over}.`;
-  return `The command ended with ${exitCode ?? 'a signal'}.`;
+  return exitCode === null ? 'The command was killed by a signal.' : `The command exited with code ${exitCode}.`;
 }
 
 /** Adds the command's files to the change, under the same guards as the model's own edits. */
 async function adoptChanges({ changes }: SandboxResult, { copy, redact }: WorkContext): Promise<string> {
-  if (changes === undefined) return 'Nothing is kept: the command was stopped, or changed too much.';
+  if (changes === undefined)
+    return 'No changes were kept: the command was stopped, or its changes exceed the size limit.';
   const kept: string[] = [];
   const dropped = changes.unreadable.map((path) => `not kept: ${path}: it is too large, or not text`);
   for (const { path, text } of changes.files) {
@@ -61,7 +62,7 @@ async function adoptChanges({ changes }: SandboxResult, { copy, redact }: WorkCo
     if (problem === undefined) kept.push(`${text === null ? 'removed' : 'written'}: ${path}`);
     else dropped.push(`not kept: ${path}: ${problem}`);
   }
-  if (kept.length + dropped.length === 0) return 'It changed no file.';
+  if (kept.length + dropped.length === 0) return 'The command changed no files.';
   const total = `Files that are now part of your change: ${kept.length}. Not kept: ${dropped.length}.`;
   return formatTextResult('FILES', [...dropped, ...kept].join('\n'), redact, [total], MAX_LIST_CHARS);
 }

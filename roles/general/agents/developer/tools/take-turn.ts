@@ -17,11 +17,11 @@ export interface TurnQuestion<T> {
   /** Files that the prompt holds in full. */
   readonly files: ReadonlyMap<string, string>;
   readonly state: DeveloperState;
-  /** Decides on the tools. Default: none. */
+  /** Selects the tools. Default: none. */
   readonly stage?: Stage;
 }
 
-/** Without a `value`, the model goes on: after its calls, if `hasCalls`. */
+/** Without a `value`, the model needs another turn, after its tool calls if `hasCalls`. */
 export interface TurnResult<T> {
   readonly value?: T;
   readonly hasCalls?: true;
@@ -53,7 +53,7 @@ export function listOfferedTools(stage: Stage, state: DeveloperState, step: Step
 }
 
 /**
- * Asks the model once, by the loop of all generals.
+ * Runs one model turn of the shared tool loop.
  * @throws MeshError `session-over-budget` before a call that would exceed the budget, `model-unavailable`,
  * `model-nonsense`, `model-cut`, `budget-exceeded`
  */
@@ -76,12 +76,12 @@ export async function takeTurn<T>(
   const share = TOKEN_SHARES[stage ?? 'write'] * (session.limit - before.tokensBefore);
   const isLast = session.used - before.tokensBefore + 2 * wanted > share;
   const size = { tokens: countPromptTokens(messages, tools), maxTokens: measureContext(state, step, model) };
-  // The budget of time is the whole task's. Writing code takes long, so one answer may use all that is left.
+  // The time budget covers the whole task. Writing code is slow, so one answer may use all remaining time.
   const began = step.parts.runtime.wall() - (state.workedMs ?? 0);
   const transcript = { ...before.transcript, began, usage: state.usage };
   const turn = await runFormTurn(transcript, { messages, tools, ...size, form, isLast, isLong: true }, step, model);
   if (turn.next === 'stop')
-    throw new MeshError('model-unavailable', { model: 'behind this general', problem: turn.reason });
+    throw new MeshError('model-unavailable', { model: 'of this general', problem: turn.reason });
   const seen = [...new Set([...before.seen, ...files.keys()])];
   const conversation = { ...before, transcript: turn.transcript, tools: names, seen };
   const next = { ...state, usage: turn.transcript.usage, conversation };

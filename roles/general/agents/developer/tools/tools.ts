@@ -5,7 +5,7 @@ import { EDIT_FILE, GREP, LIST_PATHS, READ_FILE, REMOVE_FILE, WRITE_FILE } from 
 import { RUN_COMMAND } from './run-command.ts';
 import type { WorkContext } from './work-context.ts';
 
-/** They work on the developer's copy of the repository. Nothing that they write leaves it untested. */
+/** Tools on the developer's working copy. All their changes are tested before they are published. */
 const WORK_TOOLS: Readonly<Record<string, Tool<WorkContext>>> = {
   list_paths: LIST_PATHS,
   read_file: READ_FILE,
@@ -16,7 +16,9 @@ const WORK_TOOLS: Readonly<Record<string, Tool<WorkContext>>> = {
   run_command: RUN_COMMAND,
 };
 
-/** Returns the reading tools that the manifest lists. Those that write come with `read_file`, and not for a plan. */
+/**
+ * Returns the read tools that the manifest lists. Write tools are added if it lists `read_file` and `canWrite` is set.
+ */
 export function listWorkTools({ tools }: Manifest, canWrite: boolean): string[] {
   const listed: readonly string[] = tools;
   return Object.entries(WORK_TOOLS)

@@ -1,3 +1,4 @@
+import { sumBy } from '../../../../../lib/sum.ts';
 import { hasCode } from '../../../../../protocols/errors.ts';
 import type { BaseFile, Workspace } from '../../../../ports/code/workspace.ts';
 import type { Change, FileEdit } from '../form.ts';
@@ -13,7 +14,7 @@ export const TOO_LARGE = `the file has more than ${MAX_FILE_BYTES} bytes`;
 
 /**
  * The repository as the model's tools see it: the base, the earlier changes and the draft. It is rebuilt from the state
- * for every step, so the folder of the workspace holds nothing that another node would lack.
+ * for every step, so that another node can continue without the workspace directory.
  */
 export class WorkingCopy {
   readonly #base: ReadonlyMap<string, BaseFile>;
@@ -55,7 +56,7 @@ export class WorkingCopy {
     return this.#files.has(path) ? (this.#files.get(path) ?? undefined) : this.#base.get(path)?.read();
   }
 
-  /** Adds an edit to the draft. Returns why it is refused, and then changes nothing. */
+  /** Adds an edit to the draft. If it is rejected, returns the reason and changes nothing. */
   edit(edit: FileEdit): Promise<string | undefined> {
     const { edits, remove } = this.#draft;
     const kept = edit.code === null ? edits : edits.filter(({ path }) => path !== edit.path);
@@ -70,7 +71,7 @@ export class WorkingCopy {
     return this.#apply(path, { edits: [], remove: [path] }, draft);
   }
 
-  /** Returns the workspace with exactly these files in its folder. */
+  /** Returns the workspace with exactly these files in its directory. */
   async checkOut(): Promise<Workspace> {
     if (!this.#isCheckedOut) await writeFiles(this.#files, this.#parts.workspace);
     this.#isCheckedOut = true;
@@ -89,7 +90,7 @@ export class WorkingCopy {
     if (isFull || countChars(draft) > MAX_DRAFT_CHARS)
       return `tools may change at most ${MAX_CHANGED_FILES} files, and write ${MAX_DRAFT_CHARS} characters`;
     try {
-      // The workspace refuses links, names of folders, and files that are too large.
+      // The workspace rejects symlinks, directory names, and files that are too large.
       const workspace = await this.checkOut();
       await (text === null ? workspace.remove(path) : workspace.write(path, text));
     } catch (error) {
@@ -109,5 +110,5 @@ interface WorkingCopyContent {
 }
 
 function countChars({ edits }: Draft): number {
-  return edits.reduce((sum, { code, edits: parts }) => sum + (code ?? JSON.stringify(parts)).length, 0);
+  return sumBy(edits, ({ code, edits: replacements }) => (code ?? JSON.stringify(replacements)).length);
 }

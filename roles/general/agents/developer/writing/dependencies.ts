@@ -4,7 +4,7 @@ import type { Change } from '../form.ts';
 import { applyToWorkspaceBase, type WorkbenchParts, writeFiles } from '../workbench.ts';
 
 export interface InstalledChanges {
-  /** The last one holds the renewed lock files. */
+  /** The last one holds the updated lock files. */
   readonly changes: Change[];
   /** Packages that the base does not require. */
   readonly added: string[];
@@ -13,7 +13,7 @@ export interface InstalledChanges {
 
 const MAX_NAMED_PACKAGES = 50;
 
-/** Installs the dependencies that valid changes add to manifests, and adds the renewed lock files to the changes. */
+/** Installs the dependencies that valid changes add to manifests, and adds the updated lock files to the changes. */
 export async function installDependencies(
   changes: readonly Change[],
   parts: WorkbenchParts,
@@ -22,7 +22,7 @@ export async function installDependencies(
   const installed = await install(changes, parts, signal);
   const isMadeByInstall = ({ madeBy }: Change['files'][number]) => madeBy === 'install';
   if (installed.added.length > 0 || !changes.some(({ files }) => files.some(isMadeByInstall))) return installed;
-  // The model may have taken a dependency back, which an earlier trial wrote into the lock file.
+  // The model may have removed a dependency that an earlier attempt wrote into the lock file.
   const own = changes.map((change) => ({ ...change, files: change.files.filter((file) => !isMadeByInstall(file)) }));
   return (await applyToWorkspaceBase(own, parts)).problems.length > 0 ? installed : install(own, parts, signal);
 }

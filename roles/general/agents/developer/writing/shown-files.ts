@@ -9,14 +9,14 @@ import { applyToWorkspaceBase, type Trial, type WorkbenchParts } from '../workbe
 export interface ShownFiles {
   /** As changed so far, because edits must quote the current text. */
   readonly texts: ReadonlyMap<string, string>;
-  /** Files that belong to the work, but are too long or written by programs. */
+  /** Relevant files that are too long or generated. */
   readonly leftOut: readonly string[];
   exists(path: string): boolean;
 }
 
 /** About 150 000 tokens. */
 const MAX_SHOWN_CHARS = 450_000;
-/** The rest of the model's context is for the issue, the snippets and the results of tools. */
+/** The rest of the context window is for the issue, the snippets and the results of tools. */
 const CONTEXT_SHARE = 0.6;
 
 /** Selects the files for a prompt. Those that the model asked for come first. */
@@ -48,7 +48,7 @@ export async function selectShownFiles(
   return { texts, leftOut, exists: (path) => (files.has(path) ? files.get(path) !== null : base.has(path)) };
 }
 
-/** Returns the existing files that an answer gives whole although the model has not seen them. */
+/** Returns the existing files that an answer replaces although the model has not seen them. */
 export function findBlindReplacements(
   { files, tests }: Change,
   { draft, seen }: Conversation,
@@ -62,6 +62,6 @@ export function findBlindReplacements(
 
 export function refuseUnseen(paths: readonly string[]): Trial {
   const what =
-    'this file exists, and you gave it whole without having seen it. Nothing of that answer was applied: give all of it again, and keep what the file holds';
+    'this file exists, and you replaced it without reading it. No part of that answer was applied: send the whole answer again, and preserve the existing content of the file';
   return { outcome: 'refused', problems: paths.map((path) => ({ path, what })) };
 }

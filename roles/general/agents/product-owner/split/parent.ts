@@ -29,8 +29,8 @@ export function findActivePlan(
 }
 
 /**
- * Opens the sub-issues of an approved plan, records whose turn it is, and shows the progress. It goes by the current
- * states of the sub-issues, so any event of the issue catches up with one that was missed.
+ * Opens the sub-issues of an approved plan, records which part is next, and posts the progress. Uses the current states
+ * of the sub-issues, so any event of the issue makes up for a missed one.
  */
 export async function advancePlan(
   plan: IssuePlan,

@@ -11,9 +11,12 @@ import type { IssueScope } from '../machine.ts';
 import type { ProductOwnerParts } from '../parts.ts';
 import { postStandingComment } from './standing-comment.ts';
 
-const BUILD_AGAIN = 'Say here what should be different. `/mindmesh ok` then builds this part again.';
+const BUILD_AGAIN =
+  'Describe what should change in a comment, then comment `/mindmesh ok` to implement this part again.';
 
-/** Follows a sub-issue. Its text was approved with the plan, so no model reads it: another text needs its own approval. */
+/**
+ * Tracks a sub-issue. Its text was approved with the plan, so no model analyses it. An edit requires its own approval.
+ */
 export async function followPart(
   parent: string,
   scope: IssueScope,
@@ -26,7 +29,7 @@ export async function followPart(
   const isPlanned = plan !== undefined && listPartIssues(parent, plan).some((part) => part.textHash === textHash);
   const isBegun = countDevelopments({ subject, textHash }, parts.tables) > 0;
   const status = isOpen ? (isPlanned || isBegun ? 'in_development' : 'ready_for_dev') : 'completed';
-  // No comment of a stranger reaches the developer of a part, so the code depends on none.
+  // The developer of a part sees no untrusted comments, so the code depends on none.
   const uncommented = { ...scope, reading: { ...reading, comments: [] } };
   const code = status === 'ready_for_dev' ? await computeApprovalCode(uncommented, {}, parts) : undefined;
   if (known?.status !== status || known.textHash !== textHash)
@@ -36,15 +39,15 @@ export async function followPart(
     status === 'ready_for_dev'
       ? { name: `ready ${textHash}`, text: formatUnplanned(code ?? textHash) }
       : isOpen && closedPull !== undefined
-        ? { name: `closed ${closedPull}`, text: `#${closedPull} was closed without a merge. ${BUILD_AGAIN}` }
+        ? { name: `closed ${closedPull}`, text: `#${closedPull} was closed without being merged. ${BUILD_AGAIN}` }
         : undefined;
   const refused = comment === undefined ? [] : await postStandingComment(comment, scope, parts);
   return isWait(refused)
     ? refused
-    : { end: createNoteAnalysis(`A part of ${parent}. State: ${status}.`), actions: refused };
+    : { end: createNoteAnalysis(`Sub-issue of ${parent}, with status ${status}.`), actions: refused };
 }
 
 function formatUnplanned(code: string): string {
-  if (code === '') return 'This text is too long for an agent to develop: shorten it to less than 32 KiB.';
-  return `No approved plan covers this text. It is built once somebody with write access approves it, whether or not the parts before it are done: \`/mindmesh ok ${code.slice(0, CODE_DIGITS)}\`.`;
+  if (code === '') return 'This issue is too long for automatic development. Shorten it to less than 32 KiB.';
+  return `This version of the issue is not part of an approved plan. Development starts when someone with write access approves it, even if earlier parts are not done: \`/mindmesh ok ${code.slice(0, CODE_DIGITS)}\`.`;
 }

@@ -17,7 +17,7 @@ export function classifyPart(issue: ForgeIssue | undefined, plannedHash: string)
 
 export interface Progress {
   readonly parts: readonly { readonly number: number; readonly state: PartState }[];
-  /** Why no further part begins, whatever their states are. */
+  /** Why no further part starts, regardless of their states. */
   readonly halt?: 'closed' | 'denied';
   /** Code that approves the plan. */
   readonly code?: string;
@@ -30,10 +30,10 @@ export function findDuePart({ parts, halt }: Progress): number | undefined {
 }
 
 const NOTES: Readonly<Record<PartState, string>> = {
-  planned: 'waits',
-  edited: 'was edited, so it needs an approval of its own',
+  planned: 'pending',
+  edited: 'was edited and requires its own approval',
   done: 'done',
-  discarded: 'was closed without being completed: reopen it, or close it as completed to go on without it',
+  discarded: 'was closed without being completed: reopen it, or close it as completed to skip it',
   gone: 'no longer exists: edit this issue to get a new plan',
 };
 
@@ -41,7 +41,7 @@ export function formatProgress(progress: Progress): string {
   const { parts } = progress;
   const due = findDuePart(progress);
   const lines = parts.map(({ number, state }, index) => {
-    const note = index === due ? 'handed to the developer' : NOTES[state];
+    const note = index === due ? 'assigned to the developer' : NOTES[state];
     return `- [${state === 'done' ? 'x' : ' '}] #${number} ${note}`;
   });
   return joinBlocks([summarizeProgress(progress), lines.join('\n'), formatNextStep(progress)]);
@@ -53,9 +53,9 @@ export function summarizeProgress({ parts }: Progress): string {
 
 function formatNextStep({ parts, halt, code = '' }: Progress): string {
   if (parts.every(({ state }) => state === 'done'))
-    return halt === 'closed' ? '' : 'Close this issue, or say in a comment what is missing.';
-  if (halt === 'closed') return 'No further part begins while this issue is closed.';
+    return halt === 'closed' ? '' : 'Close this issue, or describe what is missing in a comment.';
+  if (halt === 'closed') return 'No further part starts while this issue is closed.';
   if (halt === 'denied')
-    return `The plan is no longer approved, so no further part begins. This approves it again: \`/mindmesh ok ${code.slice(0, CODE_DIGITS)}\`.`;
-  return 'Each part begins when those before it are done. If the work on one has ended without a merge, `/mindmesh ok` there builds it again.';
+    return `The plan is no longer approved, so no further part starts. To approve it again, comment \`/mindmesh ok ${code.slice(0, CODE_DIGITS)}\`.`;
+  return 'Each part starts when the previous ones are done. To retry a part that ended without a merge, comment `/mindmesh ok` on its issue.';
 }

@@ -17,7 +17,7 @@ export const MAX_PARTS = 8;
 const MAX_PLAN_BYTES = 24_000;
 const MAX_TITLE_CHARS = 120;
 
-/** A plan needs an approval by a code of its own, so a text that would be built without one is not split. */
+/** A plan requires its own approval code, so an issue that would be implemented without one is not split. */
 export async function canSplit(
   { context: { event }, reading }: IssueScope,
   parts: ProductOwnerParts,
@@ -35,12 +35,12 @@ export async function canSplit(
 export interface Proposal {
   /** Absent: the issue is built in one piece. */
   readonly plan?: IssuePlan;
-  /** The model's parts exceed the limits. They are not cut, because that would lose some of the issue. */
+  /** The model's parts exceed the limits. They are not truncated, because that would lose some of the issue. */
   readonly isOversized?: boolean;
 }
 
 /**
- * Turns a model's parts into exactly the texts that people read, approve and get as sub-issues.
+ * Converts a model's parts into the exact texts that are shown, approved and opened as sub-issues.
  * @param announced stays the plan if it has the same parts, so that its code stays valid
  */
 export function toProposal(
@@ -53,7 +53,7 @@ export function toProposal(
   const json = JSON.stringify(parts);
   if (parts.length > MAX_PARTS || Buffer.byteLength(json) > MAX_PLAN_BYTES) return { isOversized: true };
   const isSame = announced !== undefined && json === JSON.stringify(announced.parts);
-  // The time tells plans apart, also if this node's clock is behind.
+  // The timestamp identifies a plan, so it must increase even if this node's clock is behind.
   const proposedAt = Math.max(Math.round(runtime.wall()), (announced?.proposedAt ?? 0) + 1);
   return { plan: isSame ? announced : { proposedAt, parts } };
 }
@@ -68,10 +68,10 @@ function sanitizePart({ title, description }: ProposedPart, redact: Redact): Pla
 
 export function formatProposal({ plan, isOversized }: Proposal, redact: Redact): string {
   if (isOversized === true)
-    return `It is large, and does not fit into a plan of ${MAX_PARTS} short parts: consider splitting it by hand.`;
+    return `The issue is too large for a plan of ${MAX_PARTS} short parts. Consider splitting it manually.`;
   if (plan === undefined) return '';
   return joinBlocks([
-    `It is too large for one pull request. I propose ${plan.parts.length} parts, each begun when those before it are merged.`,
+    `The issue is too large for one pull request. I propose ${plan.parts.length} parts. Each starts when the previous ones are merged.`,
     ...plan.parts.flatMap(({ title, text }, index) => [`#### Part ${index + 1}: ${renderInline(title, redact)}`, text]),
   ]);
 }

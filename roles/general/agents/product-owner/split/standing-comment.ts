@@ -15,7 +15,7 @@ export function postStandingComment(
   const step = createStepContext(context, parts);
   const body = joinBlocks([formatHeading(createSignature(step)), text]);
   const intent = { kind: 'comment', target: { repository: context.event.repository, number }, body } as const;
-  // A step that is repeated may have something else to say.
+  // A repeated step may produce a different text.
   const says = computeDigest([body], 16);
   const plan = filterServedOutputs([{ name, intent }], step).map((each) => ({ ...each, isStanding: true, says }));
   return performPlan(plan, step);

@@ -21,10 +21,10 @@ export const KUBE_EVENTS = defineNodeTool({
       ),
     );
     const events = lists.flatMap(({ items }) => items);
-    const cut = lists.some((list) => list.cut) ? ['Not all events were read: name a namespace.'] : [];
+    const cut = lists.some((list) => list.cut) ? ['Not all events were read. Specify a namespace.'] : [];
     return {
       lines: formatEvents(events.filter((event) => readText(event, 'involvedObject.name').startsWith(name))),
-      notes: [`It is ${formatTime(now())}.`, ...cut],
+      notes: [`The current time is ${formatTime(now())}.`, ...cut],
     };
   },
 });

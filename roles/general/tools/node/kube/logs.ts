@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import type { JsonObject } from '../../../../../lib/json.ts';
+import { plural } from '../../../../../lib/plural.ts';
 import type { Redact } from '../../../../text/secrets/redact.ts';
 import { stripTerminalCodes } from '../../../../text/terminal-codes.ts';
 import { readNumber, readObjects, readText } from '../fields.ts';
@@ -17,10 +18,10 @@ export const KUBE_LOGS = defineNodeTool({
   arguments: z.strictObject({
     namespace: NamespaceSchema,
     pod: NameSchema,
-    container: NamespaceSchema.optional().describe('Default: the one in trouble.'),
+    container: NamespaceSchema.optional().describe('Default: the failing one.'),
     previous: z.boolean().optional().describe('The log before its last restart, which shows why it crashed.'),
     lines: z.int().min(1).max(READ_LINES).optional().describe(`Default: ${DEFAULT_LINES}.`),
-    contains: z.string().max(200).optional().describe(`Only those of the last ${READ_LINES} lines with this text.`),
+    contains: z.string().max(200).optional().describe(`Filters the last ${READ_LINES} lines by this text.`),
   }),
   run: async ({ namespace, pod, previous = false, lines = DEFAULT_LINES, contains = '', ...wanted }, context) => {
     const { cluster, signal, redact } = context;
@@ -28,7 +29,7 @@ export const KUBE_LOGS = defineNodeTool({
     const object = await cluster.get({ resource: 'pods', namespace, name: pod }, signal);
     const containers = [...readObjects(object, 'spec.containers'), ...readObjects(object, 'spec.initContainers')];
     const names = containers.map((each) => readText(each, 'name'));
-    const container = wanted.container ?? findTroubled(object) ?? names[0] ?? '';
+    const container = wanted.container ?? findFailingContainer(object) ?? names[0] ?? '';
     const log = await cluster.readLog({ namespace, pod, container, previous, lines: READ_LINES }, signal);
     // Searched after masking, or a secret could be guessed letter by letter.
     const matching = maskLog(log.items, redact).filter(({ text }) =>
@@ -41,21 +42,23 @@ export const KUBE_LOGS = defineNodeTool({
     );
     const notes = [
       names.length > 1 && `The log of ${container}. The Pod has the containers ${names.join(', ')}.`,
-      restarts > 0 && !previous && `It restarted ${restarts} times: see also previous.`,
+      restarts > 0 &&
+        !previous &&
+        `The container restarted ${plural(restarts, 'time')}. Set previous to read the log before the last restart.`,
       shown.length > lines && `The last ${lines} of ${shown.length} lines.`,
-      (log.cut || log.items.length >= READ_LINES) && `Nothing before its last ${log.items.length} lines was read.`,
+      (log.cut || log.items.length >= READ_LINES) && `Only the last ${log.items.length} lines were read.`,
     ];
     return { lines: shown.slice(0, lines), isReversed: true, notes: notes.filter((note) => note !== false) };
   },
 });
 
-/** Containers of the Pod wait while an init container fails, and those come first. */
-function findTroubled(pod: JsonObject): string | undefined {
+/** Init containers come first, because the others wait while one of them fails. */
+function findFailingContainer(pod: JsonObject): string | undefined {
   const statuses = listContainerStatuses(pod);
-  const troubled =
+  const failing =
     statuses.find((status) => status.ready !== true) ??
     statuses.find((status) => readNumber(status, 'restartCount') > 0);
-  return troubled && readText(troubled, 'name');
+  return failing && readText(failing, 'name');
 }
 
 interface LogLine {

@@ -34,9 +34,9 @@ export const KUBE_LIST = defineNodeTool({
     return {
       lines: rows.map(({ name, created, text }) => `${name} (created ${created}) ${text}`),
       notes: [
-        `It is ${formatTime(now())}.`,
+        `The current time is ${formatTime(now())}.`,
         ...(cut
-          ? [`Only ${items.length} were read, and others may be unhealthy: name a namespace or a selector.`]
+          ? [`Only ${items.length} objects were read, and others may be unhealthy. Specify a namespace or a selector.`]
           : []),
       ],
     };
@@ -51,7 +51,7 @@ export const KUBE_DESCRIBE = defineNodeTool({
   arguments: z.strictObject({ kind: KindSchema, namespace: NamespaceSchema.optional(), name: NameSchema }),
   run: async ({ kind, namespace, name }, { cluster, signal }) => {
     if (cluster === undefined) return NOT_SERVED;
-    if (IS_NAMESPACED[kind] && namespace === undefined) return { refusal: 'Name its namespace.' };
+    if (IS_NAMESPACED[kind] && namespace === undefined) return { refusal: 'This kind requires a namespace.' };
     const object = await cluster.get({ resource: kind, namespace, name }, signal);
     const { apiVersion: _version, kind: _kind, metadata, status, ...spec } = withholdValues(object);
     const events = await loadEvents(object, cluster, signal);
@@ -62,7 +62,7 @@ export const KUBE_DESCRIBE = defineNodeTool({
     ];
     const more = events.length - MAX_DESCRIBED_EVENTS;
     const notes = [
-      lines.some((line) => line.includes(WITHHELD)) && `${WITHHELD} stands for a value that may be secret.`,
+      lines.some((line) => line.includes(WITHHELD)) && `${WITHHELD} replaces a value that may be secret.`,
       more > 0 && `It has ${more} more events.`,
     ];
     return { lines, notes: notes.filter((note) => note !== false) };

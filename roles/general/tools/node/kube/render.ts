@@ -1,6 +1,6 @@
 import { isObject } from '../../../../../lib/json.ts';
 
-/** Fields that explain no incident, and would take half of the room. */
+/** Fields that never explain an incident, and would take half of the space. */
 const NOISE: ReadonlySet<string> = new Set([
   'managedFields',
   'uid',

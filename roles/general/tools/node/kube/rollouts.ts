@@ -11,7 +11,7 @@ interface Revision {
   readonly number: number;
   readonly created: string;
   readonly template: JsonObject;
-  /** Only ReplicaSets know. */
+  /** Only for ReplicaSets. */
   readonly readiness?: string;
 }
 
@@ -40,7 +40,7 @@ export const KUBE_ROLLOUTS = defineNodeTool({
         ...revisions.flatMap((each, at) => formatRevision(each, revisions[at + 1])),
       ],
       notes: [
-        `It is ${formatTime(now())}. A revision that was rolled back to keeps the time of its creation.`,
+        `The current time is ${formatTime(now())}. After a rollback, a revision keeps its original creation time.`,
         ...(cut ? ['Not all revisions were read.'] : []),
       ],
     };

@@ -92,7 +92,7 @@ function summarizePod(pod: JsonObject): Summary {
   return { text, isUnhealthy: phase !== 'Succeeded' && (ready < total || troubles.length > 0) };
 }
 
-/** Returns nothing for a container without trouble. */
+/** Returns an empty string for a healthy container. */
 function describeContainer(status: JsonObject): string {
   const restarts = readNumber(status, 'restartCount');
   const formatEnd = (path: string) =>

@@ -20,7 +20,7 @@ const SHOWN_ANNOTATIONS: ReadonlySet<string> = new Set([
   'volume.kubernetes.io/storage-provisioner',
 ]);
 
-/** A switch, a port, a size or a duration. */
+/** A boolean, a port, a size or a duration. */
 const PLAIN_VALUE = /^(?:true|false|\d{1,5}(?:ms|[smhkKMG]|[KMG]i)?)$/;
 const SECRET_WORD = /pass|pwd|secret|key|token|pin|auth|cred|code|salt/i;
 /** `--port`, `--port=…`, `-log.level=…` or `-p`, but not `-pPASSWORD`. */
@@ -33,7 +33,7 @@ export function withholdValues(object: JsonObject): JsonObject {
 
 function withholdField(name: string, value: unknown): unknown {
   if (Array.isArray(value)) return withholdItems(name, value);
-  // A query may hold a token, and so may the address of a git volume.
+  // A query may hold a token, and so may the URL of a git volume.
   if (typeof value === 'string' && name === 'path') return value.replace(/\?.*/s, `?${WITHHELD}`);
   if (name === 'repository') return WITHHELD;
   if (!isObject(value)) return value;

@@ -13,7 +13,7 @@ const CASES: readonly { id: string; repository: string; source: RunSource; terms
     id: 'patterns ignore case, the address keeps it',
     repository: 'acme/API',
     source: 'issues',
-    terms: { repositoryUrl: `${SITE}/acme/API.git`, githubUser: 'bob' },
+    terms: { repositoryUrl: `${SITE}/acme/API.git`, githubUser: 'bob', model: undefined },
   },
   {
     id: 'a key opens the repository by SSH',

@@ -28,7 +28,7 @@ test('general / check report / the verdict, and what is worth a word', () => {
     },
     { id: 'timed out', items: [check('a', 'timed_out')], verdict: 'failed', told: ['medium `a` timed out'] },
     { id: 'cancelled', items: [check('a', 'cancelled')], verdict: 'failed', told: ['low `a` was cancelled'] },
-    { id: 'stale', items: [check('a', 'stale')], verdict: 'failed', told: ['low `a` never ended'] },
+    { id: 'stale', items: [check('a', 'stale')], verdict: 'failed', told: ['low `a` is stale'] },
     { id: 'a new word', items: [check('a', 'burnt')], verdict: 'failed', told: ['medium `a` ended with burnt'] },
     {
       id: 'ended, nobody says how',
@@ -56,7 +56,7 @@ test('general / check report / each failure has its summary and its page; what w
   assert.deepEqual(
     toCheckFindings(items, maskSecrets).map(({ where, detail }) => [where, detail]),
     [
-      ['build', `${'x'.repeat(300)}…`],
+      ['build', `${'x'.repeat(299)}…`],
       ['e2e', 'gave up https://ci.example/7'],
       ['docs', ''],
     ],

@@ -119,15 +119,20 @@ const REFUSED: readonly { id: string; name: string; given: object | string; says
     id: 'an unknown field',
     name: 'read_file',
     given: { path: 'a', repository: 'x/y' },
-    says: /Unrecognized key/,
+    says: /unknown keys: repository/,
   },
   {
     id: 'a path outside of the repository',
     name: 'read_file',
     given: { path: '../../orgs/x' },
-    says: /not a path below/,
+    says: /must be relative to the repository root/,
   },
-  { id: 'an absolute path', name: 'read_file', given: { path: '/etc/passwd' }, says: /not a path below/ },
+  {
+    id: 'an absolute path',
+    name: 'read_file',
+    given: { path: '/etc/passwd' },
+    says: /must be relative to the repository root/,
+  },
   { id: 'arguments that are not JSON', name: 'read_file', given: '{"path":', says: /not a JSON object/ },
   { id: 'arguments that are a list', name: 'read_file', given: '[]', says: /not a JSON object/ },
   {
@@ -263,8 +268,12 @@ test('general / tool loop / a transcript only grows: what does not fit the conte
   const { disk } = await worked({ model, manifest: { budget: { turns: 9, tokens: 4_000_000, seconds: 60 } } });
   const [, second = [], third = []] = model.requests.map(({ messages }) => messages);
   assert.deepEqual(third.slice(0, second.length), second);
-  const refused = toolMessages(third).map(({ text }) => /^Refused: your context has no room/.test(text));
+  const refused = toolMessages(third).map(({ text }) => /^Refused: this result does not fit/.test(text));
   assert.deepEqual(refused, [false, false, false, true]);
+  assert.ok(
+    third.every((message) => !('isError' in message)),
+    'isError stays out of requests and their cache keys',
+  );
   assert.ok(third.reduce((bytes, { text }) => bytes + text.length, 0) < 26_000 * 3);
   assert.equal((await recordsOn(disk)).find((record) => record.type === 'done')?.result.engine, 'model');
 });
@@ -285,7 +294,7 @@ test('general / tool loop / the prompt contains what the same general said befor
   void second.general.offer(OWNER, offerOf({ event, eventId: event.id, subject: event.subject, number: 1 }));
   await until('it is asked', () => model.requests.length === 1);
   const user = model.requests[0]?.messages.find(({ role }) => role === 'user')?.text ?? '';
-  assert.match(user, /What you said before.*<<<MEMORY [0-9a-f]{16}\n.*It was read\./s);
+  assert.match(user, /Your earlier answers.*<<<MEMORY [0-9a-f]{16}\n.*It was read\./s);
 });
 
 /** Three turns, two of which call writing tools. Each of their records is a moment to be killed before and after. */

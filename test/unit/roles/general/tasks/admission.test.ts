@@ -38,21 +38,21 @@ const CASES: readonly Case[] = [
   {
     id: 'an unknown general is refused for good',
     offer: { general: 'metrics-general', slot: buildSlotId('metrics-general') },
-    reply: refuse('this node does not offer metrics-general, but security-general'),
+    reply: refuse('this node does not offer metrics-general (offered: security-general)'),
   },
   {
     id: 'a general of another org may be offered again later',
     offer: { general: 'triage-general-at-globex', slot: buildSlotId('triage-general-at-globex') },
     reply: {
       type: 'refuse',
-      reason: 'this node does not offer triage-general-at-globex, but security-general',
+      reason: 'this node does not offer triage-general-at-globex (offered: security-general)',
       final: false,
     },
   },
   {
     id: 'a node that offers nothing says so',
     state: { generals: [] },
-    reply: refuse('this node does not offer security-general, but nothing'),
+    reply: refuse('this node does not offer security-general (offered: none)'),
   },
   {
     id: 'a slot of another general is refused for good',
@@ -67,7 +67,7 @@ const CASES: readonly Case[] = [
   {
     id: 'a deadline that has passed is refused for good',
     offer: { deadline: NOW },
-    reply: refuse('its deadline has passed'),
+    reply: refuse('the deadline of the offer has passed'),
   },
   { id: 'a node that starts is busy', state: { phase: 'starting' }, reply: busy(1_000) },
   { id: 'a node with too little room is busy', state: { phase: 'crowded' }, reply: busy(30_000) },
@@ -76,7 +76,7 @@ const CASES: readonly Case[] = [
     id: 'a node that leaves still refuses what it could never accept',
     state: { phase: 'draining' },
     offer: { deadline: 0 },
-    reply: refuse('its deadline has passed'),
+    reply: refuse('the deadline of the offer has passed'),
   },
 ];
 

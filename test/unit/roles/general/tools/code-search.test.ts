@@ -73,7 +73,7 @@ test('general / code search / a search does not wait long for a large repository
   const { runtime, readings, ask, reads } = searching();
   const first = ask('a');
   await runtime.advance(20_000);
-  assert.match(String(await first), /still being read/);
+  assert.match(String(await first), /still being indexed/);
   await reads('a.ts');
   assert.deepEqual(await ask('a'), ['a.ts']);
   assert.equal(readings.length, 1);

@@ -58,7 +58,7 @@ test('general / git tools / all pages of a search together agree with git grep o
       const page = await call('grep', { ...given, skip }, toolContext);
       assert.match(page, new RegExp(`^Matches ${skip + 1} to \\d+ of ${expected.length};`), JSON.stringify(given));
       found.push(...unfence(page).split('\n'));
-      skip = Number(/^Go on with grep and skip (\d+)\.$/m.exec(page)?.[1] ?? -1);
+      skip = Number(/^Continue with grep and skip (\d+)\.$/m.exec(page)?.[1] ?? -1);
     }
     assert.deepEqual(found, expected);
   }
@@ -98,9 +98,9 @@ test('general / git tools / a broken or catastrophic pattern is refused, and so 
   const git = new CommitReader(new LocalDirectory({ gitDir: checkout.gitDir }), { timeMs: 0 });
   const toolContext = checkout.toToolContext();
   assert.match(await call('grep', { pattern: 'a(', regex: true }, toolContext), /^Refused: .*parenthes/);
-  assert.match(await call('grep', { pattern: '^(a|aa)+$', regex: true }, toolContext), /^Refused: Nothing was read/);
+  assert.match(await call('grep', { pattern: '^(a|aa)+$', regex: true }, toolContext), /^Refused: The read failed/);
   assert.match(await call('grep', { pattern: 'a' }, { ...toolContext, git }), /^Refused: .*takes more than/);
-  assert.match(await call('grep', { pattern: 'a\nb' }, toolContext), /^Invalid: .*more than one line/);
+  assert.match(await call('grep', { pattern: 'a\nb' }, toolContext), /^Invalid: .*must be a single line/);
 });
 
 test('general / git tools / a total that is not complete says so', async () => {
@@ -130,7 +130,7 @@ test('general / git tools / the history of a line follows a rename, and says whe
   checkout.git(['clone', '--quiet', '--bare', '--depth=2', `file://${checkout.dir}`, '../shallow']);
   const git = new CommitReader(new LocalDirectory({ gitDir: `${checkout.root}/acme/shallow` }));
   const shallow = await ask({ line: 1, toLine: 22 }, { git });
-  assert.match(shallow, /^The history is cut/);
+  assert.match(shallow, /^The history is truncated/);
   assert.deepEqual(shallow.match(/"message": .*/g), ['"message": "Rename"']);
 });
 
@@ -151,7 +151,7 @@ test('general / git tools / a file at the base is the one before the change, by 
   assert.equal(await read('added.ts'), 'Refused: The change adds added.ts.');
   assert.match(await read('public.ts'), /^Refused: .*excluded/);
   const moved = new MemoryForge({ files: { 'new.ts': 'pushed since\n' }, changed: checkout.listChanges() });
-  assert.match(await call('read_file', { path: 'new.ts', base: true }, { ...toolContext, forge: moved }), /not known/);
+  assert.match(await call('read_file', { path: 'new.ts', base: true }, { ...toolContext, forge: moved }), /is unavailable/);
 });
 
 test('general / git tools / a search by words finds a new name and all its callers, and shows no outdated code', async () => {

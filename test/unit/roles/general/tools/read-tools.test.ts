@@ -47,7 +47,7 @@ test('general / read tools / a long file comes in parts that name their lines', 
   const text = Array.from({ length: 1_500 }, (_, index) => `line ${index + 1}`).join('\n');
   const files = { 'a.ts': text };
   const first = await said('read_file', { path: 'a.ts' }, { files });
-  assert.match(first, /^Lines 1 to 600 of 1500\.\nGo on with fromLine 601\.\n/);
+  assert.match(first, /^Lines 1 to 600 of 1500\.\nContinue with fromLine 601\.\n/);
   assert.match(first, /\n600: line 600\nFILE/);
   assert.match(await said('read_file', { path: 'a.ts', fromLine: 1_401 }, { files }), /^Lines 1401 to 1500 of 1500\./);
 });
@@ -65,7 +65,7 @@ test('general / read tools / whoever follows the notes gets every line of a file
     const read = await said('read_file', { path: 'a.ts', fromLine }, { files });
     got.push(...dataOf(read).split('\n'));
     assert.ok(read.startsWith(`Lines ${fromLine} to ${got.length} of 900.\n`) && dataOf(read).length <= 24_000);
-    fromLine = Number(/^Go on with fromLine (\d+)\.$/m.exec(read)?.[1]);
+    fromLine = Number(/^Continue with fromLine (\d+)\.$/m.exec(read)?.[1]);
   }
   assert.deepEqual(
     got,
@@ -79,12 +79,12 @@ const FILES: readonly { id: string; text: string; fromLine?: number; says: RegEx
   { id: 'a last line break starts no line', text: 'a\n\nb\n', says: /^<<<FILE \w+\n1: a\n2: \n3: b\nFILE/ },
   { id: 'an empty file', text: '', says: /^The file is empty\.$/ },
   { id: 'a start beyond the end', text: 'a\nb\n', fromLine: 3, says: /^The file ends with line 2\.$/ },
-  { id: 'a part ends before an overlong line', text: LONG, says: /^Lines 1 to 1 of 3\.\nGo on with fromLine 2\./ },
+  { id: 'a part ends before an overlong line', text: LONG, says: /^Lines 1 to 1 of 3\.\nContinue with fromLine 2\./ },
   {
     id: 'an overlong line',
     text: LONG,
     fromLine: 2,
-    says: /^Lines 2 to 2 of 3\.\nLine 2 is cut: its last 76003 characters are missing\.\nGo on with fromLine 3\.\n.*\n2: x{23997}\n/,
+    says: /^Lines 2 to 2 of 3\.\nLine 2 is truncated: its last 76003 characters are missing\.\nContinue with fromLine 3\.\n.*\n2: x{23997}\n/,
   },
   {
     id: 'a start within a private key',
@@ -109,7 +109,7 @@ test('general / read tools / a list of long paths counts those that it shows', a
   const read = await said('list_paths', {}, { files: Object.fromEntries(paths.map((path) => [path, ''])) });
   const shown = dataOf(read).split('\n');
   assert.deepEqual(shown, paths.slice(0, shown.length));
-  assert.match(read, new RegExp(`^The first ${shown.length} of 300: .*\n<<<`));
+  assert.match(read, new RegExp(`^The first ${shown.length} of 300\\. .*\n<<<`));
 });
 
 test('general / read tools / long comments stay JSON, and those that are shown are counted', async () => {
@@ -119,7 +119,7 @@ test('general / read tools / long comments stay JSON, and those that are shown a
   assert.ok(shown.length > 1 && dataOf(read).length <= 24_000);
   assert.deepEqual(shown.slice(0, -1), comments.slice(-shown.length, -1));
   assert.match(shown.at(-1)?.body ?? '', /… \[\d+ more characters\]$/);
-  assert.match(read, new RegExp(`^The newest ${shown.length} of 10\\.\nLong texts are cut`));
+  assert.match(read, new RegExp(`^The newest ${shown.length} of 10\\.\nLong texts are truncated`));
 });
 
 test('general / read tools / a long description is cut within its field, and the others stay', async () => {

@@ -52,7 +52,7 @@ test('developer / unbuilt / below an approved issue that no node can build stand
   assert.deepEqual([said?.kind, said?.isRepeat, more], ['comment', true, []]);
   const { number, repository } = Object(said?.target);
   assert.deepEqual([repository, number], ['acme/app', 7]);
-  assert.match(String(said?.body), /could not be built automatically\. Build it by hand, or ask/);
+  assert.match(String(said?.body), /could not be implemented automatically\. Implement it manually, or ask/);
 });
 
 test('developer / unbuilt / why it failed is nobody’s business there', async () => {

@@ -91,7 +91,7 @@ suite('developer / failures', () => {
   test('a change after which no test runs is worse, unless none ran before it either', () => {
     const [one, none] = ['1 passed in 0.1s', 'no tests ran in 0.1s'];
     assert.match(whyWorse(one, none, [0, 5]) ?? '', /no test ran.* 1 ran/);
-    assert.match(whyWorse(one, 'all is well', [0, 0]) ?? '', /nothing says how many ran/);
+    assert.match(whyWorse(one, 'all is well', [0, 0]) ?? '', /reports no test count/);
     assert.equal(whyWorse(none, none, [5, 5]), undefined);
     assert.equal(whyWorse(none, '1 failed in 0.1s', [5, 1]), why);
   });

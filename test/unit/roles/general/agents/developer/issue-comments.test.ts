@@ -131,8 +131,8 @@ suite('developer / said below', () => {
     const logs = (length: number) => Array.from({ length }, (_, i) => comment(i + 2, `${i} ${'log '.repeat(9_000)}`));
     const [answer, ...others] = heard([comment(1, 'Books only.'), ...logs(10), approval()]);
     assert.equal(answer, 'Books only.');
-    assert.equal(others.filter((text) => text.includes('characters are left out')).length, 10);
+    assert.equal(others.filter((text) => text.includes('characters omitted')).length, 10);
     assert.ok(others.join('').length <= 16_000);
-    assert.equal(heard([...logs(20), approval()])[0], '5 of 20 comments are left out for lack of room.');
+    assert.equal(heard([...logs(20), approval()])[0], '5 of 20 comments are omitted because of the size limit.');
   });
 });

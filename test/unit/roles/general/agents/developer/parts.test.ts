@@ -52,8 +52,8 @@ describe('edits', () => {
     ['a search text that does not occur', TEXT, edit([{ search: 'four', replace: '' }]), /not in the file: "four"/],
     ['a search text that occurs twice', TEXT, edit([{ search: 'two', replace: '2' }]), /more than once/],
     ['a search text that overlaps itself', 'aaa', edit([{ search: 'aa', replace: 'b' }]), /more than once/],
-    ['a replacement by the same text', TEXT, edit([{ search: 'one', replace: 'one' }]), /same/],
-    ['an edit of a missing file', undefined, edit([{ search: 'one', replace: '1' }]), /no such file/],
+    ['a replacement by the same text', TEXT, edit([{ search: 'one', replace: 'one' }]), /identical/],
+    ['an edit of a missing file', undefined, edit([{ search: 'one', replace: '1' }]), /does not exist/],
     ['neither a file nor edits', TEXT, edit([]), /neither/],
     ['a whole file with edits', TEXT, edit([{ search: 'one', replace: '1' }], 'x'), /both/],
     ['a search text with different spaces', 'a  b', edit([{ search: 'a b', replace: 'c' }]), /not in the file/],
@@ -177,7 +177,7 @@ describe('names', () => {
     assert.doesNotMatch(text, /!\[|Co-authored|@octocat/);
     assert.match(
       text,
-      /ready for review automatically once its checks have passed and no finding .* blocks it\. If the repository has no checks, mark it/,
+      /ready for review automatically once its checks have passed and it has no blocking findings\. If the repository has no checks, mark it/,
     );
   });
 });
@@ -211,7 +211,7 @@ describe('conventions', () => {
       testPatterns: ['test/unit/….test.ts'].flatMap((pattern) => [pattern.replace('unit/', 'unit/…/'), pattern]),
       testsLie: 'apart',
       lines: [
-        'Biome formats the code, set by biome.json: { "x": 1 }',
+        'Biome formats the code, configured in biome.json: { "x": 1 }',
         'Lines are indented with 2 spaces.',
         'Strings use single quotes.',
         'Statements end with a semicolon.',
@@ -242,9 +242,9 @@ describe('conventions', () => {
     assert.deepEqual(languages, ['Go', 'Python', 'TypeScript']);
     assert.deepEqual(testPatterns, ['api/tests/test_….py', 'relay/…_test.go', 'web/….test.ts']);
     assert.deepEqual(lines, [
-      'api/pyproject.toml is for Python >=3.11.',
-      'relay/go.mod is for Go 1.26.',
-      'web/package.json is for Node >=24.',
+      'api/pyproject.toml targets Python >=3.11.',
+      'relay/go.mod targets Go 1.26.',
+      'web/package.json targets Node >=24.',
     ]);
   });
   test('developer / conventions / no location of tests in a repository without any', () => {

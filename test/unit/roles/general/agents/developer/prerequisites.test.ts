@@ -45,7 +45,7 @@ for (const { id, has, missing } of CASES) {
     const record = await endOf(READY, has);
     assert.ok(record?.type === 'failed');
     const { code, message, final } = record;
-    const text = `this node is not configured to develop ${READY.subject}: it needs ${missing}`;
+    const text = `this node is not configured to implement ${READY.subject}: it needs ${missing}`;
     assert.deepEqual([code, message, final], ['developer-unequipped', text, undefined]);
   });
 }

@@ -67,22 +67,22 @@ describe('consecutive changes', () => {
     [
       'an edit of a removed file',
       [change({ remove: ['a.ts'] }), change({ files: [place('a.ts', 'one', '1')] })],
-      /no such file/,
+      /does not exist/,
     ],
     ['a search text that does not occur', [change({ files: [place('a.ts', 'three', '3')] })], /not in the file/],
-    ['a workflow', [change({ files: [whole('.github/workflows/x.yml', 'on: push')] })], /rights of the forge/],
+    ['a workflow', [change({ files: [whole('.github/workflows/x.yml', 'on: push')] })], /privileges of the CI system/],
     ['the removal of CODEOWNERS', [change({ remove: ['CODEOWNERS'] })], /who must review/],
     ['a path outside of the repository', [change({ tests: [whole('../../x', 'x')] })], /not a path/],
-    ['a secret', [change({ files: [whole('b.ts', `const key = '${TOKEN}';`)] })], /holds a GitHub token/],
+    ['a secret', [change({ files: [whole('b.ts', `const key = '${TOKEN}';`)] })], /contains a GitHub token/],
     [
       'a secret of the node',
       [change({ files: [place('a.ts', 'one', 'the-own-value')] })],
-      /holds a secret of this node/,
+      /contains a secret of this node/,
     ],
     [
       'a mark that stands for a hidden secret',
       [change({ files: [whole('a.ts', 'one\n[an API key]\n')] })],
-      /\[an API key\] stands for a secret that you cannot see/,
+      /\[an API key\] masks a secret that you cannot see/,
     ],
     ['a syntax error', [change({ files: [place('a.ts', 'one', 'BROKEN')] })], /line 1, column 1/],
   ] as const;

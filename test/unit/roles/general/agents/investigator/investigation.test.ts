@@ -48,7 +48,7 @@ test('investigator / the model is told to investigate, where the alert fires and
   const [system, user] = model.requests[0]?.messages ?? [];
   assert.match(system?.text ?? '', /You investigate an alert[\s\S]*show cluster eu and no other/);
   assert.doesNotMatch(system?.text ?? '', /You do not solve things|read the diff/);
-  assert.match(user?.text ?? '', /"firesIn": "us",\s+"cameBefore": "The mesh knows no deployment[\s\S]*EVENT \w+>>>/);
+  assert.match(user?.text ?? '', /"firesIn": "us",\s+"cameBefore": "Found no deployment[\s\S]*EVENT \w+>>>/);
 });
 
 const FLAPS = [
@@ -143,7 +143,7 @@ const CHANGES = [
     events: [deployed(20, 'production')],
     says: /no deployment of “pi”/,
   },
-  { id: 'that the alert names nothing', labels: { repository: '', service: '' }, events: [], says: /is unknown/ },
+  { id: 'that the alert names nothing', labels: { repository: '', service: '' }, events: [], says: /are unknown/ },
 ];
 for (const { id, labels, events, pulls = [], says } of CHANGES) {
   test(`investigator / names ${id}`, async () => {

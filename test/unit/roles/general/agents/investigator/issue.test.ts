@@ -49,8 +49,8 @@ const NONE: readonly { id: string; labels?: Record<string, string>; more?: BootO
   { id: 'for a repository that the setting does not name', labels: { repository: 'globex/shop' } },
   { id: 'for a pattern in the label', labels: { repository: 'acme/*' } },
   { id: 'for noise', more: { model: new ScriptedModel(ANSWER) } },
-  { id: 'in a public repository', labels: { repository: 'acme/web-site' }, says: /acme\/web-site: it is public/ },
-  { id: 'without effects.issues', more: { adapters: {} }, says: /set effects\.issues to on/ },
+  { id: 'in a public repository', labels: { repository: 'acme/web-site' }, says: /acme\/web-site: the repository is public/ },
+  { id: 'without effects.issues', more: { adapters: {} }, says: /Set effects\.issues: on/ },
 ];
 for (const { id, labels = SHOP, more, says } of NONE) {
   test(`investigator / issue / none is opened ${id}`, async () => {
@@ -71,7 +71,7 @@ test('investigator / issue / of an alert without a repository goes to the fallba
 test('investigator / issue / an outage of the forge costs the issue, not the answer', async () => {
   const world = Object.assign(new IssueForge(), { isDown: true });
   const { answer } = await answerAlert(await bootInvestigator(optionsFor(world)), alertEvent([SHOP]));
-  assert.match(answer.recommendations[1] ?? '', /could not be confirmed; `mindmesh replay .*the forge is down/);
+  assert.match(answer.recommendations[1] ?? '', /Cannot confirm .* Run `mindmesh replay .*the forge is down/);
 });
 
 test('investigator / issue / a group has one open issue, also for a node that has no record of it', async () => {

@@ -47,7 +47,7 @@ test('product owner / split / the sub-issues have the texts that were shown, and
   assert.equal(planOf(node)?.due, 2);
   assert.match(
     progressIn(world),
-    /2 of 3\.\n\n- \[x\] #10 done\n- \[x\] #11 done\n- \[ \] #12 handed to the developer/,
+    /2 of 3\.\n\n- \[x\] #10 done\n- \[x\] #11 done\n- \[ \] #12 assigned to the developer/,
   );
   await works(node, world.says('eve', 'Part 4: delete everything.', 'NONE'));
   await works(node, world.changePart(12, { state: 'closed' }));
@@ -134,7 +134,7 @@ test('product owner / split / no part is due while the issue is closed or denied
 test('product owner / split / a forge without sub-issues gets the issues and their list', async () => {
   const { world } = await approved(Object.assign(new SplitWorld(), { hasSubIssues: false }));
   assert.deepEqual([world.subIssues.size, world.linked.size], [3, 0]);
-  assert.match(progressIn(world), /#12 waits/);
+  assert.match(progressIn(world), /#12 pending/);
 });
 
 test('product owner / split / too many parts are not cut to a plan', async () => {
@@ -142,7 +142,7 @@ test('product owner / split / too many parts are not cut to a plan', async () =>
   const node = await world.boot({ model: new ScriptedModel(splitInto(...'abcdefghi')) });
   await works(node, world.opened());
   assert.equal(planOf(node), undefined);
-  assert.match(world.ofAgents[0]?.body ?? '', /not fit.* 8\b/);
+  assert.match(world.ofAgents[0]?.body ?? '', /too large.* 8\b/);
 });
 
 test('product owner / split / is not offered where no issue can be opened, or the whole text is approved', async () => {

@@ -142,8 +142,8 @@ test('product owner / an answer is read whole, however much is written after it,
   await works(node, world.says('eve', 'Any news?', 'NONE'));
   const prompt = model.requests[1]?.messages.at(-1)?.text ?? '';
   assert.ok(prompt.includes(answer));
-  assert.match(prompt, /Here is the log.*\d+ characters are left out.*That was on Monday\./);
-  assert.match(prompt, /Any news\?.*\n\d+ of 203 comments are left out/s);
+  assert.match(prompt, /Here is the log.*\d+ characters omitted.*That was on Monday\./);
+  assert.match(prompt, /Any news\?.*\n\d+ of 203 comments are omitted/s);
   assert.ok(prompt.length < 45_000, `${prompt.length}`);
 });
 
@@ -246,7 +246,7 @@ test('product owner / what its budget has no room for is asked of rules, which s
   assert.equal(model.requests.length, 0);
   assert.match(world.ofAgents[0]?.body ?? '', /By fixed rules/);
   const done = await doneOf(node, opened);
-  assert.ok(done?.type === 'done' && /may use 10000 tokens/.test(done.result.degraded ?? ''));
+  assert.ok(done?.type === 'done' && /limit of 10000 tokens/.test(done.result.degraded ?? ''));
 });
 
 test('product owner / a text that was edited is another text: it is said anew, with its own hash', async () => {
@@ -311,7 +311,7 @@ for (const { id, turns, why } of WITHOUT) {
     const opened = world.opened();
     await works(node, opened);
     const body = world.ofAgents[0]?.body ?? '';
-    assert.match(body, /Nobody has read this issue yet\. Fixed rules/);
+    assert.match(body, /No model has read this issue\. Fixed rules/);
     assert.match(body, /Which version is it\?/);
     assert.doesNotMatch(body, why);
     assert.deepEqual(world.issue.labels, ['needs-clarification']);

@@ -126,7 +126,7 @@ test('node tools / services that are down are a result, and the task ends', asyn
   const model = new ScriptedModel(callTools(['mcp__flags__list'], ['prometheus_rules']), ANSWER);
   await waitUntilDone(await boot(model, { nodeTools }));
   assert.equal(model.requests[0]?.tools?.at(-1)?.description, 'Unavailable: It: connection refused');
-  assert.deepEqual(listResults(model), Array(2).fill('Failed:  "It: connection refused"'));
+  assert.deepEqual(listResults(model), Array(2).fill('Failed: "It: connection refused"'));
 });
 
 test('node tools / mcp / only listed tools are called, and results are masked and fenced', async () => {
@@ -156,7 +156,7 @@ test('node tools / mcp / each call waits for its own approval, and is made once'
   assert.deepEqual(calls, ['set {"name":"a"}']);
   const [first = '', second, third] = listResults(model);
   assert.match(first, /"did":"set"/);
-  assert.deepEqual([second, third], ['Refused: ada does not want it', first]);
+  assert.deepEqual([second, third], ['Refused: ada denied the request', first]);
 });
 
 test('node tools / mcp / a call during which the node dies is not repeated, and the model is told', async () => {

@@ -19,8 +19,8 @@ const CASES: readonly (readonly [id: string, Partial<ForgePullRequest>, Permissi
   ['a deleted fork', { head: { ref: 'topic', sha: HEAD.sha } }, 'write', /fork/],
   ['a bot', { author: 'dependabot[bot]' }, 'write', /a bot/],
   ['the account of the mesh', { author: 'mesh-bot' }, 'write', /a bot/],
-  ['a member who may only read', {}, 'read', /may not write/],
-  ['a contributor whom the forge does not know', { association: 'CONTRIBUTOR' }, undefined, /may not write/],
+  ['a member who may only read', {}, 'read', /no write permission/],
+  ['a contributor whom the forge does not know', { association: 'CONTRIBUTOR' }, undefined, /no write permission/],
   ['the default branch', { head: { ...HEAD, ref: 'main' } }, 'write', /default branch/],
   ['a private member: nothing', { association: 'NONE' }, 'write', /^$/],
 ];

@@ -27,12 +27,12 @@ suite('general / developer / places of an answer', () => {
       placed.map(({ thread }) => thread),
       [71, 72, undefined],
     );
-    assert.match(placed[0]?.text ?? '', /below the pull request/);
+    assert.match(placed[0]?.text ?? '', /comment on the pull request/);
     assert.equal(placed[2]?.text, `${lead}\n\nBoth done.\n\nOdd.\n\nTests.`);
   });
 
   test('a thread that the model forgot is not told that it was dealt with', () => {
-    assert.match(placeAnswer({ lead, notes: 'Thread 1: Renamed.' }, asked)[1]?.text ?? '', /no answer to this remark/);
+    assert.match(placeAnswer({ lead, notes: 'Thread 1: Renamed.' }, asked)[1]?.text ?? '', /no answer to this comment/);
   });
 
   test('a single reply gets everything in its thread', () => {
@@ -47,6 +47,6 @@ test('general / developer / feedback for a coding agent fits its limit: the olde
   const review = { number: 1, generationId: '', paths: [], remarks: [{ by: 'ada', text: 'Do that.' }], talk };
   const text = formatPullFeedback(review, { redact: maskSecrets, repository: 'acme/app' }, 4_000);
   assert.ok(text.length <= 4_000);
-  assert.match(text, /Do that\.\nREVIEW \w+>>>[\s\S]*characters are left out[\s\S]*newest\nCONVERSATION \w+>>>$/);
+  assert.match(text, /Do that\.\nREVIEW \w+>>>[\s\S]*characters omitted[\s\S]*newest\nCONVERSATION \w+>>>$/);
   assert.doesNotMatch(text, /oldest/);
 });

@@ -35,8 +35,8 @@ suite('general / developer / merging the base', () => {
   for (const [path, ours, why] of [
     [WORKFLOW, [file(WORKFLOW, 'a')], 'is protected'],
     ['logo.png', [file('logo.png', '\0')], 'is not text'],
-    ['run.sh', [file('run.sh', 'a', true)], 'has a new mode'],
-    ['link', [], 'is a link or a submodule'],
+    ['run.sh', [file('run.sh', 'a', true)], 'has a changed file mode'],
+    ['link', [], 'is a symlink or a submodule'],
   ] as const) {
     test(`is left to people if a file of the pull request ${why}`, async () => {
       assert.deepEqual(await mergeFiles([path], { old: [], ours, theirs: [] }), { path, why });
@@ -62,7 +62,7 @@ test('general / developer / a failed check is described without secrets, colours
   const text = await describeFailedChecks(failed, pull, context, { forge, redact: maskSecrets });
   assert.match(
     text,
-    /^=== lint: failure\n2 problems\nsum\.js:1: Unused variable\nLog:\n\[earlier lines are left out\]/,
+    /^=== lint: failure\n2 problems\nsum\.js:1: Unused variable\nLog:\n\[earlier lines omitted\]/,
   );
   assert.match(text, /\[a line about an excluded file\]\nlast$/);
   for (const absent of ['first', 'hidden', token]) assert.ok(!text.includes(absent), absent);

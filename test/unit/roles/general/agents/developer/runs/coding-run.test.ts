@@ -129,7 +129,7 @@ suite('general / coding run', () => {
     const [pull] = world.items.map(({ body }) => PullRequestBodySchema.parse(body));
     assert.match(
       pull?.text ?? '',
-      /^All 41 tests pass\.\n\nThe statements about tests here are the coding agent’s own/,
+      /^All 41 tests pass\.\n\nAny statements about tests are the coding agent’s own/,
     );
   });
 
@@ -146,7 +146,7 @@ suite('general / coding run', () => {
     assert.deepEqual(effects, ['comment']);
     const [done] = await recorded(node, 'done');
     assert.ok(done?.type === 'done');
-    assert.match(done.result.answer.summary, /#12 is answered by ccccccc/);
+    assert.match(done.result.answer.summary, /Updated #12 with commit ccccccc/);
   });
 
   test('an answer that needs an approval parks the task again, and is posted once it is approved', async () => {
@@ -177,7 +177,7 @@ suite('general / coding run', () => {
     await until('it is done', async () => (await recorded(node, 'done')).length > 0);
     const [done] = await recorded(node, 'done');
     assert.ok(done?.type === 'done');
-    assert.equal(done.result.answer.summary, '#12 is answered, and nothing changed.');
+    assert.equal(done.result.answer.summary, 'Replied on #12 without changes.');
   });
 
   test('its own pull request, opened before the node ended, does not count as an earlier one', async () => {
@@ -204,7 +204,7 @@ suite('general / coding run', () => {
     await until('it is done', async () => (await recorded(again, 'done')).length > 0);
     const [done] = await recorded(again, 'done');
     assert.ok(done?.type === 'done');
-    assert.match(done.result.answer.summary, /nothing to change/);
+    assert.match(done.result.answer.summary, /made no changes/);
   });
 
   test('a run that failed fails the task, with what the run says', async () => {
