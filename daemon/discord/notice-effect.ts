@@ -1,9 +1,10 @@
 import { DiscordAPIError } from '@discordjs/rest';
 import * as z from 'zod';
 import { escapeControls } from '../../lib/control-characters.ts';
+import { truncate } from '../../lib/truncate.ts';
 import type { EffectKey, EffectRef, EffectTarget } from '../../protocols/effects/effects.ts';
 import type { Marker } from '../../protocols/effects/marker.ts';
-import { clipNoticeText, type Notice, NoticeSchema, NoticeTargetSchema } from '../../protocols/effects/notice.ts';
+import { type Notice, NoticeSchema, NoticeTargetSchema } from '../../protocols/effects/notice.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import type { ConvergingAdapter } from '../../roles/ports/effects.ts';
 import { type Clock, Discord, type DiscordCall, type DiscordOptions } from './discord.ts';
@@ -132,8 +133,8 @@ function buildMessage(body: unknown, key: EffectKey) {
 
 function buildEmbed({ title, text, url, colour }: Notice, key: EffectKey) {
   return {
-    title: clipNoticeText(escapeControls(title), MAX_TITLE_CHARS),
-    description: clipNoticeText(escapeMarkdown(escapeControls(text)), MAX_TEXT_CHARS),
+    title: truncate(escapeControls(title), MAX_TITLE_CHARS),
+    description: truncate(escapeMarkdown(escapeControls(text)), MAX_TEXT_CHARS),
     color: colour,
     footer: { text: key },
     url,

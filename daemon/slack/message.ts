@@ -1,6 +1,7 @@
 import { escapeControls } from '../../lib/control-characters.ts';
+import { truncate } from '../../lib/truncate.ts';
 import type { EffectKey } from '../../protocols/effects/effects.ts';
-import { clipNoticeText, type Notice } from '../../protocols/effects/notice.ts';
+import type { Notice } from '../../protocols/effects/notice.ts';
 
 const MAX_TITLE_CHARS = 256;
 /** The length that Slack recommends for a message. */
@@ -18,12 +19,12 @@ const BARE_URL = /(https?:\/\/[^\s<>|]{0,300}[\w/])(?=[.,;:!?)'"]*(?:\s|$))/;
  * nothing: no mentions, no formatting, no disguised links.
  */
 export function buildMessage({ title, text, url }: Notice, key: EffectKey): Record<string, unknown> {
-  const heading = clipNoticeText(escapeControls(title), MAX_TITLE_CHARS);
+  const heading = truncate(escapeControls(title), MAX_TITLE_CHARS);
   const bold = { text: heading, style: { bold: true } };
   const link = url === undefined ? undefined : toWebUrl(url);
   const elements = [
     link === undefined ? { type: 'text', ...bold } : { type: 'link', url: link, ...bold },
-    ...splitLinks(text === '' ? '' : `\n${clipNoticeText(escapeControls(text), MAX_TEXT_CHARS)}`),
+    ...splitLinks(text === '' ? '' : `\n${truncate(escapeControls(text), MAX_TEXT_CHARS)}`),
   ];
   return {
     // Shown in notifications. Here Slack would parse `<!channel>`.

@@ -287,7 +287,7 @@ test('github poll / acts beyond the retention, or behind a damaged cursor, are s
   await pass(8 * DAY_MS);
   for (const node of [await start({ cursors }), await start({ cursors: new Map([[REPOSITORY, '{']]) })]) {
     assert.deepEqual(node.lines(), []);
-    assert.match(node.runtime.lines.find(({ level }) => level === 'warn')?.phrase ?? '', /skipped/);
+    assert.match(node.runtime.lines.find(({ level }) => level === 'warn')?.phrase ?? '', /skipping/);
   }
 });
 

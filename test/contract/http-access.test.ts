@@ -134,7 +134,7 @@ test('http / access / a route without a role cannot be served', () => {
       redact: maskSecrets,
     },
   );
-  return assert.rejects(async () => app.ready(), /GET \/forgotten names no role/);
+  return assert.rejects(async () => app.ready(), /GET \/forgotten has no access role/);
 });
 
 const CI: Caller = { role: 'operator', name: 'ci', proof: 'token ci' };

@@ -106,7 +106,7 @@ test('http / live / a reader that missed too much at once is let go like one tha
   const socket = new WebSocket(`${url.replace('http', 'ws')}/v1/live?after=boot.0`, { headers: BEARER });
   const [code] = await once(socket, 'close');
   assert.equal(code, 1013);
-  assert.match(await (await fetch(`${url}/v1/live?after=boot.0`, { headers: BEARER })).text(), /: too slow/);
+  assert.match(await (await fetch(`${url}/v1/live?after=boot.0`, { headers: BEARER })).text(), /: client too slow/);
   assert.ok(ends >= 2);
   assert.equal((await fetch(`${url}/health`)).status, 200, 'the node goes on');
 });

@@ -151,7 +151,7 @@ test('http / operator socket / a socket that a killed daemon left is taken over,
   await serveRoutes(t, { address: { path }, routes: [operatorRoutes(operatorApi(), 'unmasked')] });
   await assert.rejects(serveRoutes(t, { address: { path } }), (error) => {
     assert.ok(hasCode(error, 'socket-unusable'));
-    assert.match(error.message, /mindmesh\.sock cannot be used \(test\): the address is already in use/);
+    assert.match(error.message, /cannot use the socket .*mindmesh\.sock \(test\): the address is already in use/);
     return true;
   });
   assert.equal((await call(`${path}:/v1/version`)).status, 200);

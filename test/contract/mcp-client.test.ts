@@ -36,7 +36,7 @@ for (const hasSessions of [false, true]) {
     server.forgetSessions();
     assert.equal(await call('set_flag', { name: 'a' }), 'a is off');
     assert.deepEqual(set, ['a']);
-    assert.equal(await call('picture'), '[image left out]');
+    assert.equal(await call('picture'), '[image omitted]');
     assert.equal((await connection.call('variable', {}, SIGNAL)).isError, true);
   });
 }

@@ -63,7 +63,7 @@ test('mcp / http / there is no stream and no session, and pages of other sites a
   }
   const from = (origin: string) =>
     new StreamableHTTPClientTransport(new URL(`${url}/mcp`), { requestInit: { headers: { ...BEARER, origin } } });
-  await assert.rejects(connected(t, from('https://other.example')), /a page of another site/);
+  await assert.rejects(connected(t, from('https://other.example')), /a cross-origin web page/);
   await useTools(await connected(t, from('vscode-file://vscode-app')));
 });
 

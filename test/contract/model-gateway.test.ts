@@ -101,9 +101,9 @@ describe('the model gateway', () => {
       await open.journal.append(runRequestedRecord(1, { attempt: 2 }));
       for (const [token, why] of [
         [FIRST, /has ended/],
-        [SECOND, /another has taken its place/],
+        [SECOND, /replaced by a newer job/],
         [`${FIRST}x`, /has ended/],
-        ['sk-123', /not the token of a run/],
+        ['sk-123', /not a run token/],
       ] as const) {
         const reply = await open.ask('/messages', { messages }, { 'x-api-key': token });
         const { type, error } = (await reply.json()) as { type: string; error: { type: string; message: string } };
@@ -210,7 +210,10 @@ describe('the model gateway', () => {
     await withGateway(async () => {
       const unknown = await open.ask('/messages', { model: 'haiku', messages });
       assert.equal(unknown.status, 404);
-      assert.match(await unknown.text(), /haiku is not available over \/v1\/messages: the configuration has opus/);
+      assert.match(
+        await unknown.text(),
+        /haiku is not available through the endpoint \/v1\/messages: the configuration has opus/,
+      );
       const otherwise = await open.ask('/messages', { model: 'gpt', messages });
       assert.match(await otherwise.text(), /its provider openai does not support this API.*choose an agent/);
       assert.equal((await open.ask('/models', {})).status, 404);

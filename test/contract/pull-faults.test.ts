@@ -21,7 +21,11 @@ test('forge / github / what keeps a pull request from being merged', async (t) =
       ];
       await lab.as('ci').check(sha, { name: 'lint', conclusion: 'failure', annotations });
       const read = () => readCheckOutput(github, { repository, sha, name: 'lint' }, t.signal);
-      assert.deepEqual(await read(), { text: '', annotations: [{ path: 'a.txt', line: 1, message: 'Short' }] });
+      assert.deepEqual(await read(), {
+        text: '',
+        log: undefined,
+        annotations: [{ path: 'a.txt', line: 1, message: 'Short' }],
+      });
       lab.jobLogs.text = `first\n${'noise\n'.repeat(50_000)}##[error]exit code 1\nCleaning up`;
       const { log = '' } = await read();
       assert.equal(log.replaceAll('noise\n', ''), '##[error]exit code 1');

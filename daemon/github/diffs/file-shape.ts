@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { omitUndefined } from '../../../lib/omit-undefined.ts';
 import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
 import { hasBinaryName } from '../../forge/changed-files.ts';
 
@@ -25,7 +26,7 @@ export type FileEntry = z.infer<typeof FileSchema>;
 export function toChangedFile(entry: FileEntry): ChangedFile {
   const { filename: path, additions, deletions, patch, previous_filename: previousPath } = entry;
   const status = toFileStatus(entry.status);
-  const file = { path, status, additions, deletions, previousPath };
+  const file = { path, status, additions, deletions, ...omitUndefined({ previousPath }) };
   if (patch) return isCompletePatch(patch, entry) ? { ...file, patch } : { ...file, isOmitted: true };
   if (additions + deletions > 0) return { ...file, isOmitted: true };
   if (entry.sha === EMPTY_BLOB && (status === 'added' || status === 'removed')) return file;

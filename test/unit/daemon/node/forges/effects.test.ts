@@ -45,6 +45,9 @@ test('node / effects / an App writes check runs, a token writes statuses', async
 test('node / effects / an effect that needs missing access to GitHub is a mistake in the configuration', async () => {
   for (const name of ['comments', 'reviews', 'labels', 'issues', 'checks', 'pullRequests', 'merges']) {
     const { message } = await faultOf({ yaml: `node: {roles: [general]}\neffects: {${name}: on}\n` });
-    assert.match(message, new RegExp(`effects\\.${name}: is on, but requires github\\.token or github\\.app`));
+    assert.match(
+      message,
+      new RegExp(`effects\\.${name}: is on, but requires github\\.token, github\\.app or gitea\\.token`),
+    );
   }
 });
