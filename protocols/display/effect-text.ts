@@ -32,7 +32,7 @@ export function describeEffect({ kind, target, ref }: Pick<EffectView, 'kind' | 
   return `${ref === undefined ? planned : done} ${object} ${formatEffectTarget(target)}`;
 }
 
-export function formatEffectTarget(target: EffectView['target']): string {
+function formatEffectTarget(target: EffectView['target']): string {
   const { repository, number, comment, sha, branch, head, base, channel } = target;
   if (channel !== undefined) return `channel ${channel}`;
   if (repository === undefined) return Object.values(target).join(' ');

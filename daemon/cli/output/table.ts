@@ -68,7 +68,7 @@ type Cell = readonly [
 function renderLine(cells: readonly Cell[]): string {
   const padded = cells.map(([column, text, width, style], i) => {
     const short = truncateToWidth(text, width);
-    const space = ' '.repeat(width - stringWidth(short));
+    const space = ' '.repeat(width - widthOf(short));
     const painted = style === undefined ? short : style(short);
     if (column.right) return space + painted;
     return i === cells.length - 1 ? painted : painted + space;
@@ -81,9 +81,7 @@ function fitWidths<Row>(
   cells: readonly (readonly string[])[],
   width?: number,
 ): number[] {
-  const widths = columns.map(({ head }, i) =>
-    Math.max(stringWidth(head), ...cells.map((row) => stringWidth(row[i] ?? ''))),
-  );
+  const widths = columns.map(({ head }, i) => Math.max(widthOf(head), ...cells.map((row) => widthOf(row[i] ?? ''))));
   if (width === undefined) return widths;
   for (;;) {
     const over = sumBy(widths, (each) => each + GAP.length) - GAP.length - width;
@@ -99,11 +97,16 @@ function fitWidths<Row>(
 
 /** Truncates by terminal columns, of which a character may take none, one or two. */
 function truncateToWidth(text: string, width: number): string {
-  if (stringWidth(text) <= width) return text;
+  if (widthOf(text) <= width) return text;
   let kept = '';
   for (const { segment } of new Intl.Segmenter().segment(text)) {
-    if (stringWidth(kept + segment) >= width) break;
+    if (widthOf(kept + segment) >= width) break;
     kept += segment;
   }
   return `${kept}…`;
+}
+
+/** The first text that is not ASCII costs 35 ms of setup, and the ellipsis is often the only such character. */
+function widthOf(text: string): number {
+  return stringWidth(text.replaceAll('…', '.'));
 }
