@@ -119,7 +119,7 @@ export function parseOptions(args: readonly string[]): { readonly names: readonl
       findsDefect: !values['no-findings'],
       prAgentPath: values['pr-agent'],
     },
-    ...(values.profile !== undefined && { profileDir: values.profile }),
+    profileDir: values.profile,
     tell: (line: string) => console.error(line),
   };
   return { names: positionals, options };

@@ -37,7 +37,7 @@ export class ServerProcess {
   ): Promise<ServerProcess> {
     const [execPath, ...before] = launcher;
     const child = fork(file, [...args], {
-      ...(execPath !== undefined && { execPath }),
+      execPath,
       execArgv: [...before, ...execArgv],
       env: { ...process.env, ...env },
       stdio: ['ignore', 'ignore', 'inherit', 'ipc'],

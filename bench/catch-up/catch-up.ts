@@ -49,7 +49,7 @@ async function runOurs({ records, profileDir, tell }: CatchUpOptions) {
   const mesh = await BenchMesh.prepare({
     nodes: [WRITER, READER],
     overrides: OVERRIDES,
-    ...(profileDir !== undefined && { profileDir }),
+    profileDir,
   });
   try {
     const writer = await mesh.startNode(WRITER.name);

@@ -17,7 +17,7 @@ export async function startOurs({ profileDir }: { readonly profileDir?: string }
   const mesh = await BenchMesh.start({
     nodes: [ORCHESTRATOR, GENERAL],
     overrides: ONE_TASK_EACH,
-    ...(profileDir !== undefined && { profileDir }),
+    profileDir,
   });
   const [orchestrator, general] = [mesh.node(ORCHESTRATOR.name), mesh.node(GENERAL.name)];
   return {

@@ -57,7 +57,7 @@ async function run(load: Load): Promise<Measured> {
     path: pathname,
     secret: load.secret,
     run: randomUUID(),
-    ...(load.repositories !== undefined && { repositories: load.repositories }),
+    repositories: load.repositories,
   });
   if (load.isPrepared !== false) source.prepare(PREPARED_PER_SECOND * (load.warmupSeconds + load.seconds));
   const connections = await Promise.all(

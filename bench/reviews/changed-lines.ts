@@ -42,7 +42,7 @@ export function parseDiff(diff: string): FileChange[] {
       if (names === null) return [];
       const path = pathOf(names);
       const exclusion = Object.keys(NOT_SOURCE).find((reason) => NOT_SOURCE[reason]?.test(path));
-      return [{ path, lines: hunks.flatMap(linesOf), ...(exclusion !== undefined && { exclusion }) }];
+      return [{ path, lines: hunks.flatMap(linesOf), exclusion }];
     });
 }
 

@@ -24,7 +24,7 @@ export function parsePullList(text: string, file: string): readonly ListedPull[]
       throw new InputError(`${file}:${index + 1}: write BASE HEAD, NAME BASE HEAD or NAME ORIGIN BASE HEAD`);
     }
     const [name = `line-${index + 1}`, origin] = words.slice(0, -2);
-    return [{ name, ...(origin !== undefined && { origin }), base, head }];
+    return [{ name, origin, base, head }];
   });
   if (pulls.length === 0 || pulls.length > MAX_PULLS) {
     throw new InputError(`${file} lists ${pulls.length} pull requests: list 1 to ${MAX_PULLS}`);

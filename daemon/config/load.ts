@@ -137,7 +137,7 @@ function prepareResolver(documents: readonly SettingsDocument[], options: LoadOp
   return (expandsHome: boolean) =>
     resolveSettings(merged.value, merged.sources, {
       expandsHome,
-      ...(file !== undefined && { file }),
+      file,
       cwd: options.cwd,
       hostname: options.hostname ?? hostname(),
       home: getHomeDir(options.env),

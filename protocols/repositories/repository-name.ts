@@ -16,7 +16,7 @@ export function parseForgeHost(text: string): string | undefined {
 export function parseRepositoryName(repository: string): RepositoryName {
   const host = parseForgeHost(repository);
   const [owner = '', name = ''] = withoutHost(repository).split('/');
-  return { ...(host !== undefined && { host }), owner, name };
+  return { host, owner, name };
 }
 
 /** Returns `owner/name`, the name that the forge itself uses. */

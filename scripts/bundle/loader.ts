@@ -73,7 +73,7 @@ class Chunks {
   #compile(name: string, filename: string): Script {
     const cachedData = this.#cache?.found.get(name);
     const source = `${HEAD}${readFileSync(filename, 'utf8')}\n})`;
-    const script = new Script(source, { filename, ...(cachedData && { cachedData }) });
+    const script = new Script(source, { filename, cachedData });
     this.#isOutdated ||= cachedData === undefined || script.cachedDataRejected === true;
     this.#cache?.scripts.set(name, script);
     return script;

@@ -83,5 +83,5 @@ export function runCrd(kind: RunKind): JsonObject {
 }
 
 function columnOf([name, type, jsonPath, priority]: Column): JsonObject {
-  return { name, type, jsonPath, ...(priority !== undefined && { priority }) };
+  return { name, type, jsonPath, priority };
 }

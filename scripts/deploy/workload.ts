@@ -119,7 +119,7 @@ function deploymentOf(workload: Workload, metadata: object) {
     kind: 'Deployment',
     metadata,
     spec: {
-      ...(replicas !== undefined && { replicas }),
+      replicas,
       selector: { matchLabels: labels },
       template: { metadata: { labels: { ...PART, ...labels } }, spec: podOf(workload) },
     },

@@ -58,9 +58,14 @@ export const BORDER: readonly Workload[] = [
   },
 ];
 
+/** The other generals have a fixed number of replicas. */
+const SCALING_BY_GENERAL: Readonly<Record<string, Workload['scaling']>> = {
+  'code-review-general': { least: 2, most: 10, cpu: 70, memory: 80 },
+};
+
 export const WORKERS: readonly Workload[] = GENERALS.map(({ name, specialisations, replicas }) => ({
   ...generalWorkload(name),
-  ...(name === 'code-review-general' ? { scaling: { least: 2, most: 10, cpu: 70, memory: 80 } } : { replicas }),
+  ...(name in SCALING_BY_GENERAL ? { scaling: SCALING_BY_GENERAL[name] } : { replicas }),
   env: { GENERAL_TYPE: name, SPECIALIZATION: specialisations.join(',') },
 }));
 

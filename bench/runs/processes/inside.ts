@@ -50,7 +50,7 @@ async function measure({ runs, profileDir }: Ask): Promise<Rounds> {
   const mesh = await BenchMesh.start({
     nodes: [ORCHESTRATOR, DOCUMENTER],
     exposeGc: true,
-    ...(profileDir !== undefined && { profileDir }),
+    profileDir,
     overrides: {
       generals: [{ name: 'documentation', ...ROOM }],
       model: { baseUrl: `http://127.0.0.1:${gathering.port}/v1`, name: 'bench' },

@@ -10,7 +10,7 @@ test('scripts / cluster batches / only files that mostly wait share a cluster', 
     { files: paths('jobs', 'lease'), cluster: '' },
     { files: paths('installs/helm'), cluster: '-helm' },
     { files: paths('daemons'), cluster: '-daemons' },
-    { files: paths('outages/api-server') },
+    { files: paths('outages/api-server'), cluster: undefined },
   ]);
 });
 
@@ -18,6 +18,6 @@ test('scripts / cluster batches / a cluster that is kept serves all files that l
   assert.deepEqual(planBatches(FILES, true), [
     { files: paths('daemons', 'jobs', 'lease'), cluster: '' },
     { files: paths('installs/helm'), cluster: '-helm' },
-    { files: paths('outages/api-server') },
+    { files: paths('outages/api-server'), cluster: undefined },
   ]);
 });
