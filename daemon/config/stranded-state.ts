@@ -12,8 +12,9 @@ interface SearchRoots {
 }
 
 /**
- * Finds state in a directory literally named `~`, which older versions created. Starting over in the real home directory
- * would lose the node's log and identity.
+ * Finds state in a directory literally named `~`. Starting over in the real home directory would lose the node's log
+ * and identity.
+ * compat: b05bbc6 did not expand `~`.
  */
 export async function findStrandedState(
   { node, http }: Settings,
@@ -34,6 +35,7 @@ export async function findStrandedState(
 
 /**
  * Whether a path goes through an existing directory literally named `$HOME`. A node with state there keeps using it.
+ * compat: b05bbc6 did not expand `$HOME`.
  */
 export async function usesLiteralHome(settings: Settings, files: ConfigFileSystem): Promise<boolean> {
   const homes = findPathsWithVariables(settings).filter(({ variable }) => isHomeVariable(variable));

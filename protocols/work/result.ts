@@ -88,7 +88,7 @@ const ReviewNoteSchema = z.object({
    * finding's location.
    */
   repeats: z.record(z.string(), z.string()).optional(),
-  /** One sentence on what was not read: all that older nodes know of `incomplete`. */
+  /** One sentence on what was not read. compat: b05bbc6 reads this instead of `incomplete`. */
   unread: z.string().optional(),
   /** The review is about the results of other checks on that commit. Checks that it no longer lists have passed. */
   ofChecks: z.literal(true).optional(),
@@ -150,7 +150,8 @@ export const ResultSchema = z.object({
   /** Duration of the execution in milliseconds. */
   durationMs: z.number().nonnegative(),
   /**
-   * Set for a review that is not yet published on its pull request. Older nodes write their own comments and omit it.
+   * Set for a review that is not yet published on its pull request.
+   * compat: 1b75ea3 posts its own comments, and omits it.
    */
   review: ReviewNoteSchema.optional(),
   /** The answer to another org, encrypted with the key of its event. `answer` is then a placeholder. */
