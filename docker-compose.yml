@@ -4,7 +4,7 @@
 #   docker compose up -d
 #   docker compose exec mindos-orchestrator mindmesh status
 #
-# `npm ci && npm run image` makes the image; add OPENAI_API_KEY and GITHUB_TOKEN to .env when you have them.
+# `npm ci && npm run image` builds the image; add OPENAI_API_KEY and GITHUB_TOKEN to .env when you have them.
 x-node: &node
   image: ${MINDMESH_IMAGE:-mindmesh:0.2.0}
   command: [run]

@@ -90,10 +90,7 @@ function checkTools({ node, tools }: Settings): Concern[] {
   const unused = [
     !node.roles.includes('general') &&
       listToolNames(tools).length > 0 &&
-      warning(
-        'the tools section has no effect: this node has no generals',
-        'Configure tools on nodes with the role general.',
-      ),
+      warning('tools has no effect: this node has no generals', 'Configure tools on nodes with the role general.'),
     !kubernetes.enabled &&
       kubernetes.namespaces.length > 0 &&
       warning('tools.kubernetes.namespaces has no effect', 'Set tools.kubernetes.enabled, or remove the namespaces.'),

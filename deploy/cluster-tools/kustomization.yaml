@@ -1,4 +1,4 @@
-# Lets the generals read this cluster (docs/cluster-tools.md). List this folder under `components` of your kustomization.
+# Lets the generals read this cluster (docs/cluster-tools.md). List this directory under `components` of your kustomization.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources: [rbac.yaml]

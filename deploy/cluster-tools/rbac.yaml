@@ -1,4 +1,4 @@
-# What the tools of generals read: no Secrets, no exec, no proxy.
+# Read-only access for the generals' tools: no Secrets, no exec, no proxy.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata: { name: mindmesh-cluster-reader }
@@ -9,7 +9,7 @@ rules:
   - apiGroups: ['']
     resources: [pods/log]
     verbs: [get]
-  # Generals see their keys, and no values.
+  # Generals see only the keys, not the values.
   - apiGroups: ['']
     resources: [configmaps]
     verbs: [get, list]

@@ -1,4 +1,4 @@
-# Webhooks come in through a Gateway instead of an Ingress. List this folder under `components` of your kustomization, and name
+# Webhooks come in through a Gateway instead of an Ingress. List this directory under `components` of your kustomization, and name
 # your Gateway there.
 #
 # Orchestrators are not reachable from outside then: use `kubectl port-forward`, or a route of your own on an internal Gateway.

@@ -30,7 +30,7 @@ dns:
   search_domains: []
   extra_records: []
 
-# Relays what two machines cannot send each other directly.
+# Relays traffic between machines that cannot connect directly.
 derp:
   server:
     enabled: true

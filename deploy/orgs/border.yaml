@@ -1,4 +1,4 @@
-# Where other organisations call. Only this port is open to them; border.networks of mindmesh.yaml says from which addresses.
+# The only port that is open to other organisations. border.networks in mindmesh.yaml restricts their source addresses.
 apiVersion: v1
 kind: Service
 metadata: { name: mindmesh-border, namespace: ops }

@@ -1,4 +1,4 @@
-# Orchestrators have the issuing key, which no other Pod can read. They give credentials to the Pods of these service accounts.
+# Orchestrators have the issuing key, which no other Pod can read. They issue credentials to the Pods of these service accounts.
 apiVersion: apps/v1
 kind: Deployment
 metadata: { name: mindos-orchestrator }
@@ -15,5 +15,5 @@ spec:
           volumeMounts: [{ name: issuer, mountPath: /etc/mindmesh-issuer, readOnly: true }]
       volumes:
         - name: issuer
-          # Only the group of the Pod may read it, or the node refuses the key.
+          # Only the group of the Pod may read it, or the node rejects the key.
           secret: { secretName: mindmesh-issuer, optional: true, defaultMode: 0440 }

@@ -1,5 +1,5 @@
-# kubectl apply -k deploy/orgs: everything in deploy/talos, and what work with other organisations needs.
-# docs/organisations.md#in-kubernetes has the commands before that.
+# kubectl apply -k deploy/orgs: everything in deploy/talos, plus the resources for working with other organisations.
+# docs/organisations.md#in-kubernetes lists the commands to run first.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -1,4 +1,4 @@
-# A Pod shows an orchestrator this token of its service account, which is good for nothing else, and gets a credential.
+# A Pod exchanges this service account token for a credential from an orchestrator. The token is valid for nothing else.
 apiVersion: apps/v1
 kind: Deployment
 metadata: { name: member }

@@ -1,4 +1,4 @@
-# Orchestrators ask Kubernetes whose token a Pod shows. They may ask nothing else with this role.
+# Lets orchestrators verify a Pod's token with a TokenReview, and nothing else.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata: { name: mindmesh-token-review }

@@ -1,4 +1,4 @@
-# For a cluster that people rely on: a node or a zone may fail, and bursts of events find room. List this folder under `components`
+# For production: tolerates the loss of a node or a zone, and has capacity for bursts. List this directory under `components`
 # of your kustomization.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component

@@ -1,4 +1,4 @@
-# For a company's proxy and certificate authority (docs/running.md). List this folder under `components` of your
+# For a company's proxy and certificate authority (docs/running.md). List this directory under `components` of your
 # kustomization, and create what you need of these in the namespaces ops and agents:
 #
 #     kubectl create secret generic proxy -n ops --from-literal=HTTPS_PROXY=http://proxy.example.com:3128

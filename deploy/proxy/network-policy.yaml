@@ -1,4 +1,4 @@
-# The policy `runs` closes private addresses to coding agents. This one opens two: replace the examples by a patch.
+# The policy `runs` blocks private addresses for coding agents. This one allows two: replace the examples with a patch.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata: { name: runs-company, namespace: claude-jobs }
@@ -9,6 +9,6 @@ spec:
     # The proxy. Not needed if it has a password: agents then go through the model gateway.
     - to: [{ ipBlock: { cidr: 192.0.2.1/32 } }]
       ports: [{ port: 3128 }]
-    # GitHub Enterprise Server, or a mirror of packages.
+    # GitHub Enterprise Server, or a package mirror.
     - to: [{ ipBlock: { cidr: 192.0.2.2/32 } }]
       ports: [{ port: 22 }, { port: 443 }]

@@ -1,4 +1,4 @@
-# Two Pods: an orchestrator that is also the aggregator, and one with all generals. List this folder under `components` of
+# Two Pods: an orchestrator that is also the aggregator, and one with all generals. List this directory under `components` of
 # your kustomization, after `staging` or `production`.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
@@ -18,7 +18,7 @@ patches:
       - { op: replace, path: /spec/podSelector/matchLabels/app, value: mindos-orchestrator }
       - { op: replace, path: /spec/ingress/0/ports/0/port, value: webhooks }
 
-  # One general's Deployment becomes that of all, so that it keeps the patches made so far.
+  # One general's Deployment is reused for all generals, so that earlier patches still apply.
   - { target: { labelSelector: 'app=llm-general,type!=general-purpose-general' }, path: delete.yaml }
   - { target: { kind: Deployment, name: general-purpose-general }, path: generals.yaml }
   - target: { kind: Service, name: general-purpose-general }

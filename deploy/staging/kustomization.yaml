@@ -1,4 +1,4 @@
-# For a small cluster where changes are tried: one Pod of each role, which may be away for a while. List this folder under
+# For a small cluster for testing changes: one Pod per role, with no high availability. List this directory under
 # `components` of your kustomization.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component

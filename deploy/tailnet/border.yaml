@@ -23,7 +23,7 @@ metadata: { name: mindmesh, namespace: border }
 data:
   mindmesh.yaml: the same as in the namespace ops
 ---
-# From the cluster, only nodes may connect. Who may connect over the tailnet is said by its access rules (deploy/headscale).
+# From the cluster, only nodes may connect. The tailnet's ACLs control connections over the tailnet (deploy/headscale).
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata: { name: mindmesh-border, namespace: border }

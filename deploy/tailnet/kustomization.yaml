@@ -1,5 +1,5 @@
 # kubectl apply -k deploy/tailnet: everything in deploy/orgs, and one orchestrator on a Tailscale or Headscale network, where it
-# meets other organisations. scripts/bootstrap-org.sh makes the Secret that it needs.
+# connects to other organisations. scripts/bootstrap-org.sh creates the Secret that it needs.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
@@ -23,7 +23,7 @@ patches:
                 env:
                   - name: MINDMESH_ORG_PODS
                     value: ops/mindmesh=aggregator,agents/mindmesh=general,border/mindmesh=orchestrator
-  # Partners call over the tailnet alone.
+  # Partners connect only over the tailnet.
   - patch: |
       $patch: delete
       apiVersion: v1

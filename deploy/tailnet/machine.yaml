@@ -3,7 +3,7 @@ apiVersion: apps/v1
 kind: Deployment
 metadata: { name: mindmesh-border }
 spec:
-  # Two machines with one state would disturb each other.
+  # Two Pods with the same tailscaled state would conflict.
   strategy: { type: Recreate }
   template:
     spec:

@@ -1,4 +1,4 @@
-# kubectl apply -k deploy/talos. For changes, list this folder under `resources` of your own kustomization and patch it there.
+# kubectl apply -k deploy/talos. For changes, list this directory under `resources` of your own kustomization and patch it there.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

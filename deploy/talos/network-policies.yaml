@@ -1,5 +1,5 @@
 # Who may connect to whom. Your network plugin must enforce NetworkPolicies (Cilium, Calico, kube-network-policies).
-# Namespaces are selected by name too, because one that existed before lacks our label.
+# Namespaces are selected by name too, because a pre-existing one does not have our label.
 #
 # Webhooks may come from anywhere. The Ingress and ingest.rate limit their number.
 apiVersion: networking.k8s.io/v1

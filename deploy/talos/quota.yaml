@@ -11,8 +11,8 @@ spec:
     limits.memory: 80Gi
     requests.storage: 1Ti
 ---
-# Shares by trust level of the person who caused the event. Owners may use everything. Less trusted people cannot take the
-# room of others.
+# Shares by trust level of the person who caused the event. Owners may use everything. Less trusted people cannot use up the
+# capacity of others.
 apiVersion: v1
 kind: ResourceQuota
 metadata: { name: runs-member, namespace: claude-jobs }

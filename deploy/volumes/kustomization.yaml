@@ -1,5 +1,5 @@
-# Keeps the store of each node on a volume: the Deployments become StatefulSets. List this folder last under `components`
-# of your kustomization. For a mesh that runs, see docs/kubernetes.md#move-to-volumes.
+# Keeps the store of each node on a volume: the Deployments become StatefulSets. List this directory last under `components`
+# of your kustomization. For a running mesh, see docs/kubernetes.md#move-to-volumes.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 patches:

@@ -10,7 +10,7 @@ const DIGITS = 7;
 
 /**
  * Returns the commit of a checkout, with `-dirty` if a tracked file differs from it or the sources have a new one.
- * Other new files, such as the output of an earlier build, do not count. Undefined without git.
+ * Other new files, such as build output, do not count. Undefined without git.
  */
 export function findCommit(root: string = ROOT): string | undefined {
   // An archive may have been unpacked inside another repository.

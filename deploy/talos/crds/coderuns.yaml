@@ -1,4 +1,4 @@
-# Made from protocols/work/run.ts by scripts/generate-crds.ts.
+# Generated from protocols/work/run.ts by scripts/generate-crds.ts.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -63,7 +63,7 @@ spec:
                   maximum: 1000000
                   description: Number of the task, which .taskmaster/docs/task-<id>/ describes.
                 subtaskId:
-                  description: "Only this subtask of the task is implemented: 2 for 3.2."
+                  description: Implement only this subtask, e.g. 2 for subtask 3.2.
                   type: integer
                   minimum: 0
                   exclusiveMinimum: true
@@ -74,7 +74,7 @@ spec:
                   maxLength: 64
                   x-kubernetes-validations:
                     - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_-]*$")
-                      message: "is not a tag of Task Master: letters, digits, - and _"
+                      message: "is not a valid Task Master tag: use letters, digits, - and _"
                 issue:
                   description: Issue <taskId> of the repository, which is implemented instead of a task of the platform repository.
                   type: object
@@ -94,29 +94,29 @@ spec:
                   description: Name of the service. Later runs for it continue in the same workspace.
                   x-kubernetes-validations:
                     - rule: self.matches("^[a-z0-9]([a-z0-9-]*[a-z0-9])?$")
-                      message: is not a name of a service
+                      message: is not a valid service name
                 repositoryUrl:
                   type: string
                   maxLength: 512
                   description: Repository that receives the code.
                   x-kubernetes-validations:
                     - rule: self.matches("^(git@[A-Za-z0-9][A-Za-z0-9.-]*:[A-Za-z0-9_.~][A-Za-z0-9_.~/-]*|(ssh:\\/\\/([a-z][a-z0-9_-]*@)?|https?:\\/\\/)[A-Za-z0-9][A-Za-z0-9.-]*(:[0-9]{1,5})?\\/[A-Za-z0-9_.~][A-Za-z0-9_.~/-]*)$")
-                      message: is not the address of a git repository like git@github.com:acme/api.git or https://github.com/acme/api.git
+                      message: is not a git URL like git@github.com:acme/api.git or https://github.com/acme/api.git
                 docsRepositoryUrl:
                   type: string
                   maxLength: 512
                   description: Platform repository with the description of the task.
                   x-kubernetes-validations:
                     - rule: self.matches("^(git@[A-Za-z0-9][A-Za-z0-9.-]*:[A-Za-z0-9_.~][A-Za-z0-9_.~/-]*|(ssh:\\/\\/([a-z][a-z0-9_-]*@)?|https?:\\/\\/)[A-Za-z0-9][A-Za-z0-9.-]*(:[0-9]{1,5})?\\/[A-Za-z0-9_.~][A-Za-z0-9_.~/-]*)$")
-                      message: is not the address of a git repository like git@github.com:acme/api.git or https://github.com/acme/api.git
+                      message: is not a git URL like git@github.com:acme/api.git or https://github.com/acme/api.git
                 docsProjectDirectory:
                   default: .
-                  description: Folder in the platform repository that contains .taskmaster.
+                  description: Directory in the platform repository that contains .taskmaster.
                   type: string
                   maxLength: 512
                   x-kubernetes-validations:
                     - rule: self.matches("^(\\.|\\.?[\\p{L}\\p{M}\\p{N}_@+=~-][\\p{L}\\p{M}\\p{N}_.@+=~ -]*(\\/\\.?[\\p{L}\\p{M}\\p{N}_@+=~-][\\p{L}\\p{M}\\p{N}_.@+=~ -]*)*)$")
-                      message: is not a folder below the root of the repository
+                      message: is not a directory inside the repository
                 docsBranch:
                   default: main
                   description: Branch of the platform repository.
@@ -124,24 +124,24 @@ spec:
                   maxLength: 200
                   x-kubernetes-validations:
                     - rule: self.matches("^[\\p{L}\\p{N}_][\\p{L}\\p{M}\\p{N}_+=#@-]*(\\.[\\p{L}\\p{M}\\p{N}_+=#@-]+)*(\\/[\\p{L}\\p{M}\\p{N}_+=#@-]+(\\.[\\p{L}\\p{M}\\p{N}_+=#@-]+)*)*$")
-                      message: is not the name of a branch
+                      message: is not a valid branch name
                 targetBranch:
-                  description: "Branch from which the run starts and to which its pull request goes. Default: that of the repository."
+                  description: "Branch that the run starts from and that its pull request targets. Default: the repository’s default branch."
                   type: string
                   maxLength: 200
                   x-kubernetes-validations:
                     - rule: self.matches("^[\\p{L}\\p{N}_][\\p{L}\\p{M}\\p{N}_+=#@-]*(\\.[\\p{L}\\p{M}\\p{N}_+=#@-]+)*(\\/[\\p{L}\\p{M}\\p{N}_+=#@-]+(\\.[\\p{L}\\p{M}\\p{N}_+=#@-]+)*)*$")
-                      message: is not the name of a branch
+                      message: is not a valid branch name
                 workingDirectory:
                   default: .
-                  description: Folder in the repository where the agent works.
+                  description: Directory in the repository where the agent works.
                   type: string
                   maxLength: 512
                   x-kubernetes-validations:
                     - rule: self.matches("^(\\.|\\.?[\\p{L}\\p{M}\\p{N}_@+=~-][\\p{L}\\p{M}\\p{N}_.@+=~ -]*(\\/\\.?[\\p{L}\\p{M}\\p{N}_@+=~-][\\p{L}\\p{M}\\p{N}_.@+=~ -]*)*)$")
-                      message: is not a folder below the root of the repository
+                      message: is not a directory inside the repository
                 model:
-                  description: "Model of the agent. Default: the one of the configuration."
+                  description: "Model of the agent. Default: the configured model."
                   type: string
                   minLength: 1
                   maxLength: 200
@@ -170,7 +170,7 @@ spec:
                     maxLength: 128
                     x-kubernetes-validations:
                       - rule: self.matches("^[A-Za-z0-9_.:-]+$")
-                        message: is not the name of a tool
+                        message: is not a valid tool name
                 remoteTools:
                   default: []
                   description: Additional MCP tools on remote servers.
@@ -181,7 +181,7 @@ spec:
                     maxLength: 128
                     x-kubernetes-validations:
                       - rule: self.matches("^[A-Za-z0-9_.:-]+$")
-                        message: is not the name of a tool
+                        message: is not a valid tool name
                 contextVersion:
                   default: 1
                   description: Increased whenever the description of the task changes.
@@ -211,7 +211,7 @@ spec:
                   maxProperties: 100
                   x-kubernetes-validations:
                     - rule: self.all(name, name.matches("^[A-Za-z_][A-Za-z0-9_]*$"))
-                      message: a name in it is not the name of a variable
+                      message: has a key that is not a valid environment variable name
                 envFromSecrets:
                   default: []
                   description: Environment variables with values from Secrets in the namespace of the runs.
@@ -225,7 +225,7 @@ spec:
                         maxLength: 128
                         x-kubernetes-validations:
                           - rule: self.matches("^[A-Za-z_][A-Za-z0-9_]*$")
-                            message: is not the name of a variable
+                            message: is not a valid environment variable name
                       secretName:
                         type: string
                         maxLength: 253
@@ -248,7 +248,7 @@ spec:
                 - githubUser
               x-kubernetes-validations:
                 - rule: self == oldSelf
-                  message: "a run cannot be changed: delete it and apply another"
+                  message: "the spec of a run is immutable: delete the run and create a new one"
             status:
               type: object
               properties:

@@ -1,4 +1,4 @@
-# Made from protocols/work/run.ts by scripts/generate-crds.ts.
+# Generated from protocols/work/run.ts by scripts/generate-crds.ts.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -62,31 +62,31 @@ spec:
                   description: Repository with .taskmaster/tasks/tasks.json, which receives the documentation.
                   x-kubernetes-validations:
                     - rule: self.matches("^(git@[A-Za-z0-9][A-Za-z0-9.-]*:[A-Za-z0-9_.~][A-Za-z0-9_.~/-]*|(ssh:\\/\\/([a-z][a-z0-9_-]*@)?|https?:\\/\\/)[A-Za-z0-9][A-Za-z0-9.-]*(:[0-9]{1,5})?\\/[A-Za-z0-9_.~][A-Za-z0-9_.~/-]*)$")
-                      message: is not the address of a git repository like git@github.com:acme/api.git or https://github.com/acme/api.git
+                      message: is not a git URL like git@github.com:acme/api.git or https://github.com/acme/api.git
                 workingDirectory:
                   default: .
-                  description: Folder in the repository that contains .taskmaster.
+                  description: Directory in the repository that contains .taskmaster.
                   type: string
                   maxLength: 512
                   x-kubernetes-validations:
                     - rule: self.matches("^(\\.|\\.?[\\p{L}\\p{M}\\p{N}_@+=~-][\\p{L}\\p{M}\\p{N}_.@+=~ -]*(\\/\\.?[\\p{L}\\p{M}\\p{N}_@+=~-][\\p{L}\\p{M}\\p{N}_.@+=~ -]*)*)$")
-                      message: is not a folder below the root of the repository
+                      message: is not a directory inside the repository
                 tag:
                   description: "Tag of the task list in tasks.json. Default: master."
                   type: string
                   maxLength: 64
                   x-kubernetes-validations:
                     - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_-]*$")
-                      message: "is not a tag of Task Master: letters, digits, - and _"
+                      message: "is not a valid Task Master tag: use letters, digits, - and _"
                 sourceBranch:
                   type: string
                   maxLength: 200
-                  description: Branch from which the run starts and to which its pull request goes.
+                  description: Branch that the run starts from and that its pull request targets.
                   x-kubernetes-validations:
                     - rule: self.matches("^[\\p{L}\\p{N}_][\\p{L}\\p{M}\\p{N}_+=#@-]*(\\.[\\p{L}\\p{M}\\p{N}_+=#@-]+)*(\\/[\\p{L}\\p{M}\\p{N}_+=#@-]+(\\.[\\p{L}\\p{M}\\p{N}_+=#@-]+)*)*$")
-                      message: is not the name of a branch
+                      message: is not a valid branch name
                 model:
-                  description: "Model of the agent. Default: the one of the configuration."
+                  description: "Model of the agent. Default: the configured model."
                   type: string
                   minLength: 1
                   maxLength: 200
@@ -98,7 +98,7 @@ spec:
                     - rule: self.matches("^[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?$")
                       message: is not a GitHub login
                 pullRequest:
-                  description: A merged pull request. The run updates the documentation that it made outdated, and documents no tasks.
+                  description: A merged pull request. If set, the run updates the documentation that the pull request made outdated, instead of documenting tasks.
                   type: object
                   properties:
                     number:
@@ -119,14 +119,14 @@ spec:
                       description: Commit of the base branch.
                       x-kubernetes-validations:
                         - rule: self.matches("^[0-9a-f]{40,64}$")
-                          message: is not the hash of a commit
+                          message: is not a commit SHA
                     head:
                       type: string
                       maxLength: 64
-                      description: Newest commit of the pull request.
+                      description: Head commit of the pull request.
                       x-kubernetes-validations:
                         - rule: self.matches("^[0-9a-f]{40,64}$")
-                          message: is not the hash of a commit
+                          message: is not a commit SHA
                   required:
                     - number
                     - title
@@ -138,7 +138,7 @@ spec:
                 - githubUser
               x-kubernetes-validations:
                 - rule: self == oldSelf
-                  message: "a run cannot be changed: delete it and apply another"
+                  message: "the spec of a run is immutable: delete the run and create a new one"
             status:
               type: object
               properties:

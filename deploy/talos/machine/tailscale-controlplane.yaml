@@ -1,4 +1,4 @@
-# Keeps etcd off the tailnet, where machines of a cluster cannot reach each other. For control plane machines only: workers refuse it.
+# Keeps etcd off the tailnet, where machines of a cluster cannot reach each other. For control plane machines only: workers reject it.
 # Apply it before tailscale.yaml or together with it, one machine at a time:
 #
 #     talosctl patch machineconfig --nodes NODE --patch @tailscale-controlplane.yaml --patch @tailscale.yaml

@@ -120,7 +120,7 @@ const failures = [
   { id: 'no network', output: 'npm error code EAI_AGAIN', says: /registry cannot be reached/ },
   { id: 'a refused connection', output: 'npm error code ECONNREFUSED', says: /registry cannot be reached/ },
   { id: 'a full disk', output: 'npm error code ENOSPC', says: /disk is full/ },
-  { id: 'a foreign folder', output: 'npm error code EACCES', says: /see that it belongs to you/ },
+  { id: 'a foreign folder', output: 'npm error code EACCES', says: /check that you own it/ },
   { id: 'an edited package.json', output: 'npm error code EUSAGE', says: /restore both files/ },
   { id: 'anything else', output: 'npm error boom', says: /npm ci ended with exit code 1; its output is above/ },
 ];

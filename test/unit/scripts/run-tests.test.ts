@@ -78,7 +78,7 @@ const cases: readonly Case[] = [
     id: 'a skipped test beside one that ran',
     files: { 'test/a.test.ts': `${passes}test('a / skipped', { skip: 'no tool' }, () => {});\n` },
     status: 1,
-    says: /no test may be skipped or left for later: a \/ skipped\n/,
+    says: /no test may be skipped or marked as todo: a \/ skipped\n/,
   },
   {
     id: 'a skipped suite',
@@ -89,13 +89,13 @@ const cases: readonly Case[] = [
       ),
     },
     status: 1,
-    says: /no test may be skipped or left for later: s\n/,
+    says: /no test may be skipped or marked as todo: s\n/,
   },
   {
     id: 'a test that skips itself',
     files: { 'test/a.test.ts': `${passes}test('a / gives up', (t) => t.skip());\n` },
     status: 1,
-    says: /left for later: a \/ gives up\n/,
+    says: /marked as todo: a \/ gives up\n/,
   },
   {
     id: 'a test whose failure would not count',
@@ -103,7 +103,7 @@ const cases: readonly Case[] = [
       'test/a.test.ts': `${passes}test('a / later', { todo: true }, () => { throw new Error('on purpose'); });\n`,
     },
     status: 1,
-    says: /left for later: a \/ later\n/,
+    says: /marked as todo: a \/ later\n/,
   },
   {
     id: 'a file that never ends',

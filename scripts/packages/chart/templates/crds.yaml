@@ -1,8 +1,8 @@
 {{- include "mindmesh.resolve" . }}
 {{- $v := .Values.resolved }}
 {{- /*
-CRDs are templates, because Helm never upgrades crds/. It also refuses objects without its labels, such as CRDs that came
-from there: a hook applies those once, with the labels.
+CRDs are templates, because Helm never upgrades crds/. It also rejects objects without its labels, such as CRDs that were
+installed from crds/, so a hook applies those once, with the labels.
 */}}
 {{- $unowned := dict }}
 {{- range .Files.Get "files/crds.yaml" | fromYamlArray }}

@@ -1,6 +1,6 @@
 {{- include "mindmesh.resolve" . }}
 {{- $v := .Values.resolved }}
-{{- /* With --reuse-values, one given key would hide the defaults of the others. */}}
+{{- /* With --reuse-values, setting one key would hide the defaults of the others. */}}
 {{- $given := mergeOverwrite (.Files.Get "files/defaults.yaml" | fromYaml).ingress $v.ingress }}
 {{- if $given.enabled }}
 {{- range $ingress := tpl (.Files.Get "files/ingress.yaml") . | fromYamlArray }}

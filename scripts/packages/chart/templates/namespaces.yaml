@@ -3,7 +3,7 @@
 {{- range $part := append $v.parts "jobs" }}
 {{- $name := get $v.namespaces $part }}
 {{- $live := lookup "v1" "Namespace" "" $name }}
-{{- /* --create-namespace makes that of the release after this lookup. */}}
+{{- /* --create-namespace creates the release's namespace after this lookup. */}}
 {{- $exists := or $live (and $v.seesCluster (eq $name $.Release.Namespace)) }}
 {{- if or (not $exists) (include "mindmesh.owns" (list $ $live)) }}
 ---

@@ -1,6 +1,6 @@
 {{- include "mindmesh.resolve" . }}
 {{- $v := .Values.resolved }}
-{{- /* The manifests of deploy/ that no value changes, but for their namespaces. */}}
+{{- /* The manifests of deploy/ that no value changes, except for their namespaces. */}}
 {{- $groups := list "always" }}
 {{- if $v.issuer }}{{ $groups = append $groups "org" }}{{ end }}
 {{- if $v.readsCluster }}{{ $groups = append $groups "clusterTools" }}{{ end }}

@@ -12,7 +12,7 @@ approvals:
 test('config / forge hosts / with Gitea alone, a grant without its host is named', async () => {
   const listFixes = async (env: Record<string, string>) =>
     findSettingsConcerns((await configOf({ yaml, env })).settings).map(({ fix }) => fix);
-  assert.deepEqual(await listFixes({}), ['Write git.example/eli.', 'Write git.example/acme/*.']);
+  assert.deepEqual(await listFixes({}), ['Change it to git.example/eli.', 'Change it to git.example/acme/*.']);
   assert.deepEqual(await listFixes({ GITHUB_TOKEN: 'a-token' }), []);
 });
 

@@ -69,6 +69,6 @@ test('config / home / $HOME is the home, unless the node has its state in a fold
     assert.equal((await settingsOf({ env: given, files: existing() })).settings.node.dataDir, '/home/ada/x');
     const { settings } = await settingsOf({ env: given, files: existing(`/etc/mm/${home}`) });
     assert.equal(settings.node.dataDir, `/etc/mm/${home}/x`);
-    assert.match(findSettingsConcerns(settings)[0]?.problem ?? '', /^node\.dataDir .*folder/);
+    assert.match(findSettingsConcerns(settings)[0]?.problem ?? '', /^node\.dataDir .*directory/);
   }
 });

@@ -65,7 +65,7 @@ test('config / load / every problem of the file is listed at once, with its line
     '  mindmesh.yaml:6: mesh.port: is not a port (0 to 65535)',
     '  mindmesh.yaml:8: mesh.peers[0].peer: is not a peer id',
     '  mindmesh.yaml:9: mesh.peers[0].adresses: is not a known key; did you mean mesh.peers[0].addresses?',
-    '  mindmesh.yaml:11: ingest.readDeadline: needs a time with its unit, like 30s, 5m or 24h',
+    '  mindmesh.yaml:11: ingest.readDeadline: must be a duration with a unit, like 30s, 5m or 24h',
     '  mindmesh.yaml:12: ingest.maxBodyBytes: is not a size like 512, 64KiB, 25MiB or 1GiB',
     '  mindmesh.yaml:14: model.apiKey: must not contain the secret itself: use {file: PATH} or {env: NAME}',
     '  mindmesh.yaml:15: model.temperature: must be a number, not text',
@@ -83,7 +83,7 @@ test('config / load / problems of file, environment and flags come together', as
   });
   assert.deepEqual(fault.message.split('\n').slice(1), [
     '  mindmesh.yaml:1: http.hots: is not a known key; did you mean http.host?',
-    '  $SERVER_PORT: http.port: is not a port (0 to 65535) (it looks like the variable that Kubernetes sets for a Service of that name; enableServiceLinks: false prevents that)',
+    '  $SERVER_PORT: http.port: is not a port (0 to 65535) (Kubernetes probably set this variable for a Service of the same name; set enableServiceLinks: false on the Pod)',
     '  --mesh-port: mesh.port: is not a port (0 to 65535)',
     '  $SPECIALIZATION: generals: has no effect without GENERAL_TYPE',
   ]);
@@ -116,7 +116,7 @@ const BROKEN: readonly { readonly id: string; readonly yaml: string; readonly sa
   {
     id: 'two sources at one path',
     yaml: 'ingest: { grafana: { path: /webhook/alertmanager } }\n',
-    says: /ingest\.grafana\.path: .*\/webhook\/alertmanager\b.* alertmanager/,
+    says: /ingest\.grafana\.path: .*\/webhook\/alertmanager\b.* ingest\.alertmanager\.path/,
   },
   {
     id: 'runs whose pull requests nobody may open',
@@ -186,17 +186,17 @@ const BROKEN: readonly { readonly id: string; readonly yaml: string; readonly sa
   {
     id: 'a model without its provider',
     yaml: 'model: { classes: { small: gpt-4o-mini } }\n',
-    says: /model\.classes\.small\[0\]: .*provider/,
+    says: /model\.classes\.small\[0\]: .*PROVIDER\/MODEL/,
   },
   {
     id: 'a provider of a name that is taken',
     yaml: 'model: { baseUrl: http://127.0.0.1/v1, providers: [{ name: openai, models: [{ name: m }] }] }\n',
-    says: /model\.providers: has openai twice/,
+    says: /model\.providers: has the name openai twice/,
   },
   {
     id: 'a provider without models',
     yaml: 'model: { providers: [{ name: local, models: [] }] }\n',
-    says: /providers\[0\]\.models: names no model/,
+    says: /providers\[0\]\.models: must list at least one model/,
   },
   {
     id: 'a budget of an unknown kind',
@@ -225,7 +225,7 @@ test('config / load / a peer whose address names another peer, and a peer listed
   ];
   const yaml = `mesh: { peers: [{ peer: ${a}, addresses: /ip4/1.2.3.4/tcp/1/p2p/${b} }, { peer: ${a} }] }\n`;
   const fault = await faultOf({ yaml });
-  assert.match(fault.message, /names another peer/);
+  assert.match(fault.message, /ends in a different peer id/);
   assert.match(fault.message, /lists 12D3KooWEyopp\w+ twice/);
 });
 
@@ -238,8 +238,11 @@ test('config / load / peers are found behind names by who has the secret, and by
   ];
   assert.deepEqual(mesh.join, places);
   assert.equal(mesh.secret?.reveal(), 's'.repeat(32));
-  assert.match((await faultOf({ yaml, env: { S: 'short' } })).message, /has 5 characters, but needs 32/);
-  assert.match((await faultOf({ yaml: 'mesh: { join: peers }\n' })).message, /mesh.join: requires mesh.secret/);
+  assert.match((await faultOf({ yaml, env: { S: 'short' } })).message, /has 5 characters, but needs at least 32/);
+  assert.match(
+    (await faultOf({ yaml: 'mesh: { join: peers }\n' })).message,
+    /mesh.join: requires the same mesh.secret/,
+  );
   assert.match(
     (await faultOf({ yaml: 'mesh: { join: [/ip4/10.0.0.1/tcp/1] }\n' })).message,
     /mesh\.join\[0\]: .*node\.example\.org/,

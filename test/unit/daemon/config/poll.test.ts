@@ -17,7 +17,7 @@ for (const [poll, problem] of [
   ['repositories: ["acme/*"]', /poll\.repositories\[0\]: .* acme\/app\b/],
   ['repositories: ["https://github.com/acme/app"]', /poll\.repositories\[0\]: .* acme\/app\b/],
   ['repositories: [acme/app.git]', /poll\.repositories\[0\]: .* acme\/app\b/],
-  ['repositories: [github.com/acme/app]', /is written OWNER\/NAME/],
+  ['repositories: [github.com/acme/app]', /a GitHub repository as OWNER\/NAME/],
   ['repositories: [git.example/acme/app]', /requires gitea\.token/],
   ['repositories: [acme/app, Acme/App]', /twice/],
   ['interval: 10ms', /between 100ms and 1h/],

@@ -28,13 +28,16 @@ test('config / variants / inherit from their route, and are shown with their sha
 const FAULTS: readonly (readonly [routes: string, problem: RegExp])[] = [
   [`{ ${TWO} }`, /needs a name/],
   [`{ name: r, ${TWO} }, { name: r }`, /routes\[\d\]\S*: .*another route/],
-  ['{ name: r, variants: [{ name: a }] }', /needs 2 to 8 variants/],
+  ['{ name: r, variants: [{ name: a }] }', /must have 2 to 8 variants/],
   ['{ name: r, variants: [{ name: a }, { name: a }] }', /routes\[0\]\.variants\S*: .*same name/],
   ['{ name: r, variants: [{ name: a, weight: 0 }, { name: b }] }', /weight/],
-  ['{ name: r, variants: [{ name: a, model: gpt }, { name: b }] }', /routes\[0\]\.variants\[0\]\.model: .*provider/],
-  ['{ name: r, orgs: [self, globex], variants: [{ name: a, model: a/b }, { name: b }] }', /a partner .* uses its own/],
-  ['{ generals: [security, security-general], strategy: learned }', /name at least two/],
-  ['{ name: r, generals: [security], variants: [{ name: a }, { name: b, strategy: learned }] }', /name at least two/],
+  [
+    '{ name: r, variants: [{ name: a, model: gpt }, { name: b }] }',
+    /routes\[0\]\.variants\[0\]\.model: .*PROVIDER\/MODEL/,
+  ],
+  ['{ name: r, orgs: [self, globex], variants: [{ name: a, model: a/b }, { name: b }] }', /partner orgs use their own/],
+  ['{ generals: [security, security-general], strategy: learned }', /list at least two/],
+  ['{ name: r, generals: [security], variants: [{ name: a }, { name: b, strategy: learned }] }', /list at least two/],
 ];
 
 for (const [routes, problem] of FAULTS) {

@@ -82,7 +82,7 @@ const UNREADABLE: readonly {
   {
     id: 'a missing file',
     yaml: 'model: { apiKey: { file: gone } }\n',
-    facts: ['model.apiKey', '/etc/mm/gone', /no such file/],
+    facts: ['model.apiKey', '/etc/mm/gone', /file does not exist/],
   },
   {
     id: 'an empty file',
@@ -97,7 +97,7 @@ const UNREADABLE: readonly {
   {
     id: 'a secret where the path of a file is meant',
     yaml: 'discord: { token: { file: 7f3a9c1e5b7d2f4a6c8e } }\n',
-    facts: ['discord.token', '/etc/mm/***', /no such file.*`file`/],
+    facts: ['discord.token', '/etc/mm/***', /file does not exist.*`file`/],
   },
   {
     id: 'an unset variable',

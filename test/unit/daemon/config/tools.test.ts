@@ -46,9 +46,9 @@ test('config / tools / a server that cannot work is refused', async () => {
     [[{ ...server, command: ['a'] }], /either url or command/],
     [[{ ...server, allow: [] }], /has no tools/],
     [[{ ...server, allow: ['*'] }], /exact name/],
-    [[{ ...server, env: { A: 'b' } }], /need command/],
+    [[{ ...server, env: { A: 'b' } }], /require command/],
     [[{ ...server, url: 'http://a:b@127.0.0.1:1' }], /must not contain credentials/],
-    [[server, server], /name twice/],
+    [[server, server], /two servers with the same name/],
   ] as const;
   for (const [mcp, message] of cases) await assert.rejects(load({ tools: { mcp } }), { message });
 });

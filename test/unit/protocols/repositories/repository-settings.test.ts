@@ -138,21 +138,21 @@ const CASES: readonly Case[] = [
       { folder: '.', command: 'pytest' },
     ],
     problems: [
-      '.mindmesh.yaml:2: tests[0].folder: is not a folder of the repository, like web or services/api',
+      '.mindmesh.yaml:2: tests[0].folder: is not a directory in the repository, like web or services/api',
       '.mindmesh.yaml:4: tests[1].command: is missing',
     ],
   },
   {
     id: 'no space after a colon',
     text: 'reviews: {drafts:off}',
-    problems: ['.mindmesh.yaml:1: reviews.drafts: needs a space after the colon of drafts'],
+    problems: ['.mindmesh.yaml:1: reviews.drafts: needs a space after "drafts:"'],
   },
   {
     id: 'a tab',
     text: 'reviews:\n\tdrafts: off',
     problems: ['.mindmesh.yaml:2: is indented with a tab: use spaces'],
   },
-  { id: 'a list', text: '- reviews', problems: ['.mindmesh.yaml:1: is not a mapping of keys'] },
+  { id: 'a list', text: '- reviews', problems: ['.mindmesh.yaml:1: is not a YAML mapping'] },
   {
     id: 'too many alternatives',
     text: `reviews:\n  paths:\n    - "${'{a,b}'.repeat(6)}"`,
@@ -199,7 +199,7 @@ const CASES: readonly Case[] = [
     id: 'tests as a switch',
     text: 'tests: false',
     problems: [
-      '.mindmesh.yaml:1: tests[0].command: is not a command: tests cannot be switched on or off; without this key they are detected',
+      '.mindmesh.yaml:1: tests[0].command: is not a command: this key cannot enable or disable tests; omit it to detect them automatically',
     ],
   },
 ];
@@ -218,7 +218,7 @@ const LOST: readonly (readonly [text: string, problem: RegExp])[] = [
   ['reviews:\n  paths: "!keys/"\n  paths: src/', /:3: .*unique/],
   ['reviews:\n  paths: src/** !src/keys/', /several patterns/],
   ['reviews:\n  paths: "!*.pem *.key"', /several patterns/],
-  ['reviews:\n  paths: "!private\\notes"', /separate folders with \//],
+  ['reviews:\n  paths: "!private\\notes"', /separate directories with \//],
   ["reviews:\n  paths: '!.*\\.pem'", /regular expression/],
   ["reviews:\n  paths: '!*\\.pem'", /regular expression/],
   ['reviews:\n  paths: "![Ssecrets/"', /\[ without its \]/],
