@@ -1,3 +1,4 @@
+import { omitUndefined } from '../../lib/omit-undefined.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import {
@@ -8,6 +9,7 @@ import {
   computeKeyId,
   type SignedRevocations,
 } from '../../protocols/orgs/credential.ts';
+import type { CredentialProblem } from '../../roles/policy/credential.ts';
 import {
   type CredentialClaims,
   findCredentialProblem,
@@ -37,7 +39,7 @@ export interface CredentialsParts {
   readonly identity: Identity;
   readonly runtime: Pick<Runtime, 'wall'>;
   readonly keysOf: RootKeyLookup;
-  /** Returns the network of another org; undefined if it is that of this node. */
+  /** Returns the network of another org; undefined if it is this node's own. */
   readonly networkOf?: (org: string) => string | undefined;
   readonly record: CredentialRecord;
   /** Returns this node's own credential, as stored on disk. */
@@ -87,13 +89,18 @@ export class SignedCredentials implements Credentials {
     graceSeconds = 0,
   ): Promise<CredentialHolder> {
     const verified = await this.#verify(credential);
-    const problem =
-      typeof verified === 'string' ? verified : this.#findProblem(verified, { peer, role, lateBy: graceSeconds });
+    const problem: CredentialProblem | undefined =
+      typeof verified === 'string' ? { message: verified } : this.#findProblem(verified, { peer, role, graceSeconds });
     if (typeof verified === 'string' || problem !== undefined) {
+      const { message = '', reason, network } = problem ?? {};
       const claimedOrg = CredentialSchema.safeParse(credential).success
         ? readUnverifiedClaims(credential.node)?.iss
         : undefined;
-      throw new MeshError('credential-refused', { peer, problem: problem ?? '', ...(claimedOrg && { claimedOrg }) });
+      throw new MeshError('credential-refused', {
+        peer,
+        problem: message,
+        ...omitUndefined({ claimedOrg, reason, network }),
+      });
     }
     return toHolder(verified);
   }
@@ -101,12 +108,12 @@ export class SignedCredentials implements Credentials {
   problemOf({ org, root, peer, id, issuer, expiresAt }: CredentialHolder): string | undefined {
     const { keysOf, record } = this.#parts;
     const keys = keysOf(org);
-    if (keys.length === 0) return `the org ${org} is no longer known here`;
+    if (keys.length === 0) return `the org ${org} is no longer known to this node`;
     if (root !== undefined && !keys.some((key) => computeKeyId(key) === root))
       return `a root key of ${org} was removed`;
     // The clock tolerance is for handshakes: an open connection has had half a day to present a new credential.
     const now = this.#now() + CREDENTIAL_TIMES.tolerance;
-    return findValidityProblem({ peer, id, issuer, end: expiresAt / 1_000 }, now, record.revoked(org));
+    return findValidityProblem({ peer, id, issuer, end: expiresAt / 1_000 }, now, record.revoked(org))?.message;
   }
 
   /**
@@ -121,9 +128,9 @@ export class SignedCredentials implements Credentials {
     const { claims, signer, issuer } = opened;
     if (org !== undefined && claims.iss !== org) return `it belongs to the org ${claims.iss}`;
     if (issuer !== undefined) {
-      // What an issuer revoked while it was valid stays revoked.
+      // Revocations that an issuer signed while it was valid stay in effect.
       const problem = findIssuerProblem(issuer, Math.min(claims.iat, this.#now()), record.revoked(claims.iss));
-      if (problem !== undefined) return problem;
+      if (problem !== undefined) return problem.message;
     }
     await record.add({ claims, signer, isRoot: issuer === undefined, signed });
     return undefined;
@@ -154,7 +161,7 @@ export class SignedCredentials implements Credentials {
   }
 
   /**
-   * Credentials from issuers of the own org give a lower bound for the time, so a clock that was set back cannot revive
+   * Credentials from issuers of this org give a lower bound for the time, so a clock that was set back cannot revive
    * expired ones.
    */
   async #advanceTimeFloor({ issuer, node }: CredentialClaims): Promise<void> {
@@ -168,9 +175,9 @@ export class SignedCredentials implements Credentials {
     {
       peer,
       role,
-      lateBy: graceSeconds,
-    }: { readonly peer: PeerId; readonly role: CredentialRole | undefined; readonly lateBy: number },
-  ): string | undefined {
+      graceSeconds,
+    }: { readonly peer: PeerId; readonly role?: CredentialRole; readonly graceSeconds: number },
+  ): CredentialProblem | undefined {
     const { record, networkOf } = this.#parts;
     const { iss } = claims.issuer;
     const network = networkOf?.(iss) ?? this.#options.network;

@@ -28,7 +28,7 @@ export async function enrol(url: string, claims: EnrolmentClaims, identity: Iden
   if (ok && reply.success) return reply.data;
   const problem = ProblemSchema.safeParse(body);
   if (!ok && problem.success) throw new MeshError('daemon-refused', { status, ...problem.data });
-  throw new MeshError('issuer-unreachable', { url, problem: `another program answers there, with status ${status}` });
+  throw new MeshError('issuer-unreachable', { url, problem: `the server is not a mindmesh issuer (HTTP ${status})` });
 }
 
 async function post(url: string, request: EnrolmentRequest) {

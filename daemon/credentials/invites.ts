@@ -25,7 +25,7 @@ export type Invite = z.infer<typeof InviteSchema>;
 
 const RedemptionSchema = z.object({ peer: PeerIdSchema });
 
-/** An invite as its new node gets it: the address of the issuer, the token, and the id of the org's root key. */
+/** An invite as the new node receives it: the issuer's URL, the token, and the id of the org's root key. */
 export interface InviteLink {
   readonly url: string;
   readonly token: string;

@@ -20,7 +20,7 @@ import { openPod } from './pods.ts';
 import type { CredentialRecord } from './record.ts';
 import { readUnverifiedClaims } from './signatures.ts';
 
-/** What the Pods of one service account may do. */
+/** Permissions of the Pods of one service account. */
 interface PodRights extends Pick<NodeRights, 'roles' | 'generals'> {
   /** NAMESPACE/NAME */
   readonly serviceAccount: string;
@@ -40,7 +40,7 @@ export interface PodReview {
 }
 
 export interface IssuerOptions {
-  /** Folder with the invites. */
+  /** Directory with the invites. */
   readonly dir: string;
   readonly issuerFile: string;
 }
@@ -74,14 +74,14 @@ export class Issuer {
   async enrol(request: EnrolmentRequest): Promise<EnrolmentReply> {
     const reply = (await this.enrolHere(request)) ?? (await this.#parts.others?.(request));
     if (reply !== undefined) return reply;
-    throw enrolmentRefused('this invite is unknown, or the node that made it cannot be reached');
+    throw enrolmentRefused('this invite is unknown, or the node that created it is unreachable');
   }
 
   /** Like `enrol`, without forwarding to other issuers. Returns undefined if the invite was not created here. */
   async enrolHere({ peer, signed }: EnrolmentRequest): Promise<EnrolmentReply | undefined> {
     const { credentials, record, runtime } = this.#parts;
     const claims = EnrolmentClaimsSchema.safeParse(await credentials.open(signed, ENROLMENT_TYPE, peer));
-    if (!claims.success) throw enrolmentRefused('it is malformed');
+    if (!claims.success) throw enrolmentRefused('the request is malformed');
     const { invite: claimed, pod, credential } = claims.data;
     // Read each time, so that a new key needs no restart.
     const { dir, issuerFile } = this.#options;
@@ -100,7 +100,7 @@ export class Issuer {
     if (pod !== undefined) {
       return { membership: await this.#issue(issuer, peer, await this.#authorizePod(pod, peer)), revocations };
     }
-    if (credential === undefined) throw enrolmentRefused('it has neither an invite nor a credential');
+    if (credential === undefined) throw enrolmentRefused('the request has neither an invite nor a credential');
     // Allow a grace period: no issuer may have been available to renew it in time.
     const holder = await credentials.check(credential, peer, undefined, CREDENTIAL_TIMES.late);
     if (holder.org !== issuer.org) throw enrolmentRefused(`this node belongs to the org ${holder.org}`);
@@ -114,10 +114,11 @@ export class Issuer {
   async #authorizePod(sealed: string, peer: PeerId): Promise<NodeRights> {
     const { runtime } = this.#parts;
     const pods = await this.#parts.pods?.();
-    if (pods === undefined) throw enrolmentRefused('it lists no service accounts in org.pods');
+    if (pods === undefined) throw enrolmentRefused('the issuer lists no service accounts in org.pods');
     const account = await pods.reviewToken(await openPod(sealed, { peer, secret: pods.secret }));
     const rights = pods.rights.find(({ serviceAccount }) => serviceAccount === account);
-    if (rights === undefined) throw enrolmentRefused(`its org.pods does not list the service account ${account}`);
+    if (rights === undefined)
+      throw enrolmentRefused(`org.pods of the issuer does not list the service account ${account}`);
     runtime.log.info({ peer, account, roles: rights.roles }, 'a Pod joined');
     return { ...rights, cluster: pods.cluster };
   }

@@ -23,7 +23,7 @@ export async function joinOrg(invite: InviteLink, identity: Identity): Promise<J
   const { peer } = identity;
   const refuse = (problem: string) => new MeshError('credential-refused', { peer, problem });
   const { membership, welcome } = await enrol(url, { invite: claimInvite(token, peer) }, identity);
-  if (membership === undefined || welcome === undefined) throw refuse('the issuer sent none');
+  if (membership === undefined || welcome === undefined) throw refuse('the issuer sent no credential');
   const keys = membership.keys.filter((key) => computeKeyId(key) === root);
   const certified = await verifyCertificate(membership.credential.issuer, () => keys);
   if (typeof certified === 'string') throw refuse(certified);

@@ -1,6 +1,7 @@
 import { createPublicKey, type KeyObject } from 'node:crypto';
 import { base64url, CompactSign, compactVerify } from 'jose';
 import * as z from 'zod';
+import { parseJson } from '../../lib/json.ts';
 import { KeyIdSchema } from '../../protocols/orgs/credential.ts';
 
 /** The only algorithm: EdDSA with Ed25519 (RFC 8037). */
@@ -32,12 +33,12 @@ export function readJws(text: string, type: string): UnverifiedJws | string {
   const [header, claims, signature] = parts;
   // Require canonical base64url: unused bits of a last character would allow several encodings of one JWS.
   const canonical = parts.map((part) => part.toString('base64url')).join('.');
-  if (!header || !claims || !signature || canonical !== text) return 'it is not a signed text';
-  const read = HeaderSchema.safeParse(tryParseJson(header));
-  if (!read.success) return `its header is not that of a text signed with ${ALGORITHM}`;
+  if (!header || !claims || !signature || canonical !== text) return 'it is not a valid JWS';
+  const read = HeaderSchema.safeParse(parseJson(header.toString()));
+  if (!read.success) return `its JWS header is invalid or does not specify ${ALGORITHM}`;
   if (read.data.typ !== type) return `its type is not ${type}`;
   const input = Buffer.from(text.slice(0, text.lastIndexOf('.')));
-  return { kid: read.data.kid, claims: tryParseJson(claims), input, signature };
+  return { kid: read.data.kid, claims: parseJson(claims.toString()), input, signature };
 }
 
 /** Returns whether the key, 32 bytes in base64url, signed the text. */
@@ -69,12 +70,4 @@ export function signJwsWith(sign: (bytes: Uint8Array) => Uint8Array, type: strin
   const parts = [{ alg: ALGORITHM, typ: type }, claims];
   const input = parts.map((part) => base64url.encode(JSON.stringify(part))).join('.');
   return `${input}.${base64url.encode(sign(Buffer.from(input)))}`;
-}
-
-function tryParseJson(bytes: Buffer): unknown {
-  try {
-    return JSON.parse(bytes.toString('utf8'));
-  } catch {
-    return undefined;
-  }
 }

@@ -27,7 +27,7 @@ export interface MembershipOptions {
   readonly network: string;
   readonly roles: readonly CredentialRole[];
   readonly cluster: string;
-  /** Folder with the credential and the revocation lists. */
+  /** Directory with the credential and the revocation lists. */
   readonly dir: string;
   readonly issuerFile: string;
   /** Public root keys of this node's org. Default: those that came with the credential. */
@@ -48,7 +48,7 @@ export interface MembershipParts {
   readonly record: CredentialRecord;
   /** Returns the root keys of other orgs. */
   readonly keysOf: RootKeyLookup;
-  /** Returns the network of another org; undefined if it is that of this node. */
+  /** Returns the network of another org; undefined if it is this node's own. */
   readonly networkOf?: (org: string) => string | undefined;
 }
 
@@ -110,7 +110,7 @@ export class Membership {
     this.#cancelRenewalPoll();
   }
 
-  /** What this node's org gave it; undefined while it has no credential. */
+  /** This node's membership file; undefined while it has no credential. */
   get member(): MemberFile | undefined {
     return this.#member;
   }
@@ -164,7 +164,7 @@ export class Membership {
       const problem = errorMessage(error);
       this.#problems[what] = problem;
       if (problem === before) return;
-      this.#parts.runtime.log.warn({ problem }, 'the credential of this node is not renewed');
+      this.#parts.runtime.log.warn({ problem }, 'cannot renew the credential of this node');
     }
   }
 
@@ -186,7 +186,7 @@ export class Membership {
     const member = await readMember(dir);
     // A renewal may have replaced the file meanwhile.
     if (this.#member === before) this.#use(member);
-    // In Kubernetes, a Secret brings the issuing key together with what the org revoked.
+    // In Kubernetes, one Secret holds both the issuing key and the revocation lists.
     for (const folder of new Set([dir, dirname(issuerFile)])) await this.#revocations.read(folder);
   }
 
@@ -198,7 +198,7 @@ export class Membership {
     const now = runtime.wall();
     if (issuer === undefined || !isUsable(issuer, now)) return;
     if (issuer.org !== org) {
-      const problem = `it belongs to the org ${issuer.org}, and node.org of this node is ${org}`;
+      const problem = `it belongs to the org ${issuer.org}, but node.org of this node is ${org}`;
       throw new MeshError('file-unusable', { file: issuerFile, problem });
     }
     const own = this.#claims();
@@ -271,7 +271,7 @@ function isUsable(issuer: IssuerFile, now: number): boolean {
   return readIssuerExpiry(issuer) * 1_000 > now;
 }
 
-/** Returns whether an issuer answered and refused, for example because the key behind the credential was revoked. */
+/** Returns whether an issuer rejected the renewal, for example because the credential's issuing key was revoked. */
 async function isRefused(renewal: Promise<void>): Promise<boolean> {
   try {
     await renewal;

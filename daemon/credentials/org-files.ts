@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import * as z from 'zod';
+import { parseJson } from '../../lib/json.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import {
   CREDENTIAL_TYPES,
@@ -16,7 +17,7 @@ import { readJws } from './jws.ts';
 import { type OrgKey, parseOrgKey } from './org-key.ts';
 import { readJson } from './read-json.ts';
 
-/** Files of an org in one folder: of the machine with its root key, of its issuers and of its nodes. */
+/** Names of an org's files, on the machine with its root key, on its issuers and on its nodes. */
 export const ORG_FILES = {
   /** The root key. It stays on the machine that created it. */
   root: 'root.json',
@@ -85,16 +86,7 @@ export function readIssuerExpiry({ certificate }: IssuerFile): number {
 async function readSecretJson<T extends z.ZodType>(file: string, schema: T): Promise<z.output<T> | undefined> {
   if ((await REAL_FILE_SYSTEM.read(file)) === undefined) return undefined;
   const text = (await readSecretFile('org key', file, REAL_FILE_SYSTEM)).reveal();
-  const parsed = schema.safeParse(tryParseJson(text));
+  const parsed = schema.safeParse(parseJson(text));
   if (parsed.success) return parsed.data;
-  throw new MeshError('file-unusable', { file, problem: 'it does not hold a key of an org' });
-}
-
-function tryParseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    // The parser's error message would leak part of the key.
-    return undefined;
-  }
+  throw new MeshError('file-unusable', { file, problem: 'it does not contain an org key' });
 }

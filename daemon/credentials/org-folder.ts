@@ -42,7 +42,7 @@ export async function createOrg(dir: string, info: Pick<RootFile, 'org' | 'netwo
   const file = join(dir, ORG_FILES.root);
   if (!(await createFileAtomic(file, `${JSON.stringify({ ...info, key: toPem(createOrgKey()) })}\n`))) {
     const fix =
-      'It is a root key. `mindmesh org issuer` makes a new issuing key with it; another org needs another --dir.';
+      'The file is a root key. Run `mindmesh org issuer` to create a new issuing key with it, or use another --dir for another org.';
     throw new MeshError('file-exists', { file }, { fix });
   }
   return replaceIssuer(dir, now);
@@ -60,7 +60,7 @@ export async function openOrg(dir: string, info: Pick<RootFile, 'org' | 'network
 }
 
 /**
- * Creates a new issuing key. What the old one signed stays valid until it expires.
+ * Creates a new issuing key. Credentials that the old one signed stay valid until they expire.
  * @throws MeshError `org-key-missing`
  */
 export async function replaceIssuer(dir: string, now: number): Promise<OrgKeys> {
@@ -112,7 +112,7 @@ export interface Revocation {
 }
 
 export interface RevocationPaths {
-  /** Folder with the root key, if it is here, and with the lists. */
+  /** Directory with the root key, if it is here, and with the lists. */
   readonly dir: string;
   readonly issuerFile: string;
   /** The credential record of this machine's node, if there is one. */
@@ -145,15 +145,15 @@ export async function revoke(paths: RevocationPaths, revoked: readonly string[],
   const before = learnt !== undefined && learnt.seq > own.seq ? learnt : own;
   const claims = withRevoked(before, revoked);
   if (claims.issuers.length > 0 && 'certificate' in signer) {
-    throw new MeshError('org-key-missing', { what: 'root key, which alone revokes issuers,', dir });
+    throw new MeshError('org-key-missing', { what: 'root key (required to revoke an issuer)', dir });
   }
   const isChanged = countRevoked(claims) > countRevoked(before);
   const next = { ...(isChanged ? claims : before), iss: signer.org, iat: Math.floor(now) };
   if (!isChanged && before === own) return { file, claims: next, isChanged };
   if (!RevocationClaimsSchema.safeParse(next).success) {
     const fix =
-      'Create a new issuing key with `mindmesh org issuer`, and revoke on a node that has it: its list is new.';
-    throw new MeshError('file-unusable', { file, problem: 'the list is full' }, { fix });
+      'Create a new issuing key with `mindmesh org issuer`, and revoke on a node that has it: a new key starts with an empty list.';
+    throw new MeshError('file-unusable', { file, problem: 'the revocation list is full' }, { fix });
   }
   const list = await signRevocations(next, signer.key);
   await writeOrgFile(file, { list, ...('certificate' in signer && { issuer: signer.certificate }) });
@@ -171,7 +171,7 @@ async function readRevokedIds(file: string): Promise<RevokedIds> {
   if (signed === undefined) return { seq: 0, peers: [], credentials: [], issuers: [] };
   const claims = readUnverifiedRevocations(signed);
   if (claims !== undefined) return claims;
-  throw new MeshError('file-unusable', { file, problem: 'it does not hold a list of revocations' });
+  throw new MeshError('file-unusable', { file, problem: 'it does not contain a revocation list' });
 }
 
 function withRevoked({ seq, peers, credentials, issuers }: RevokedIds, revoked: readonly string[]): RevokedIds {

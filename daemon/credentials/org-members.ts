@@ -56,7 +56,8 @@ export class OrgMembers implements MemberCheck {
   }
 
   async check(credential: Credential | undefined, peer: PeerId): Promise<CredentialHolder> {
-    if (credential === undefined) throw new MeshError('credential-refused', { peer, problem: 'it shows none' });
+    if (credential === undefined)
+      throw new MeshError('credential-refused', { peer, problem: 'the node presented no credential' });
     const holder = await this.#parts.credentials.check(credential, peer, undefined, this.#graceSeconds());
     if (holder.org !== this.#org) {
       throw new MeshError('credential-refused', { peer, problem: `it belongs to the org ${holder.org}` });

@@ -24,7 +24,7 @@ export interface OrgPeersParts {
   readonly issuers: () => readonly PeerId[];
 }
 
-/** Returns undefined if another issuer made the invite. */
+/** Returns undefined if another issuer created the invite. */
 type EnrolHere = (request: EnrolmentRequest) => Promise<EnrolmentReply | undefined>;
 
 /** Anyone can send made-up invites, and each one fans out to every issuer. */
@@ -32,7 +32,7 @@ const MAX_CONCURRENT_LOOKUPS = 8;
 
 /**
  * The org protocol for credentials: nodes forward new revocations at once, and issuers find the one that created an
- * invite. Nodes of older builds do not know the protocol and are skipped.
+ * invite.
  */
 export class OrgPeers {
   readonly #parts: OrgPeersParts;
@@ -83,7 +83,7 @@ export class OrgPeers {
     const requests = this.#parts.issuers().map(async (peer) => {
       const answer = await this.#ask(peer, { type: 'enrol', request });
       if (answer?.type === 'enrolled' || answer?.type === 'refused') return answer;
-      throw new MeshError('peer-unreachable', { peer, problem: 'it did not make the invite' });
+      throw new MeshError('peer-unreachable', { peer, problem: 'it did not create the invite' });
     });
     const answer = await Promise.any(requests).catch(() => undefined);
     if (answer?.type === 'refused') throw new MeshError('enrolment-refused', { problem: answer.problem });
@@ -95,7 +95,7 @@ export class OrgPeers {
     for (const { signed } of rows) await this.#ask(peer, { type: 'revoked', signed });
   }
 
-  /** Returns undefined if the peer does not answer. */
+  /** Returns undefined if the peer does not respond. compat: 1b75ea3 does not know the protocol, and is skipped. */
   async #ask(peer: PeerId, question: OrgRequest): Promise<OrgReply | undefined> {
     const answer = await requestOnce(this.#parts, PROTOCOLS.org, peer, encodeOrgFrame(question));
     return answer && decodeOrgReply(answer, peer);

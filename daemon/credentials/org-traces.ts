@@ -2,7 +2,7 @@ import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isRevocationsFile, ORG_FILES, readIssuer, readMember } from './org-files.ts';
 
-/** Returns a file in the folder that can exist only if the org has a root key. */
+/** Returns a file in the directory that can exist only if the org has a root key. */
 export async function findOrgFile(dir: string): Promise<string | undefined> {
   const names = await readdir(dir).catch(() => []);
   const name = names.find(

@@ -9,7 +9,7 @@ export interface RevocationFilesParts {
   readonly credentials: Pick<SignedCredentials, 'learn'>;
 }
 
-/** Reads the lists of revocations that people, or Kubernetes, put into folders. */
+/** Reads the revocation lists that people, or Kubernetes, put into directories. */
 export class RevocationFiles {
   readonly #parts: RevocationFilesParts;
   readonly #accepted = new Set<string>();
@@ -43,7 +43,7 @@ export class RevocationFiles {
         this.#accepted.add(signed.list);
       } else if (!this.#refused.has(signed.list)) {
         this.#refused.add(signed.list);
-        runtime.log.warn({ file, problem }, 'a list of revocations is refused');
+        runtime.log.warn({ file, problem }, 'rejected a revocation list');
       }
     }
   }

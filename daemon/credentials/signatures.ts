@@ -88,9 +88,9 @@ function findRootKey(
   keysOf: RootKeyLookup,
 ): { id: string; key: string } | string {
   const keys = keysOf(org);
-  if (keys.length === 0) return `the org ${org} is not known here`;
+  if (keys.length === 0) return `the org ${org} is unknown to this node`;
   const key = keys.find((each) => computeKeyId(each) === kid);
-  return key === undefined ? `no known root key of ${org} signed for it` : { id: computeKeyId(key), key };
+  return key === undefined ? `it is not signed by a known root key of ${org}` : { id: computeKeyId(key), key };
 }
 
 function readClaims<T extends z.ZodType>(text: string, type: string, schema: T) {

@@ -39,7 +39,7 @@ export async function verifyStoredProof(
   if (node.iss !== org) return `the node belongs to ${node.iss}`;
   const expected = { peer, network: networkOf(org), now: at / 1_000, revoked: NOTHING_REVOKED };
   const problem = findCredentialProblem({ issuer: certified.claims, node }, expected);
-  if (problem !== undefined) return `the credential of the node was not valid then: ${problem}`;
+  if (problem !== undefined) return `the credential of the node was not valid at that time: ${problem.message}`;
   const read = readJws(signed, type);
   if (typeof read === 'string') return read;
   return verify(peer, read.input, read.signature) ? read : 'it was signed with another key, or modified';

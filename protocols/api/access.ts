@@ -1,7 +1,7 @@
 import * as z from 'zod';
 
 /**
- * What somebody may do at a node; each role includes those before it.
+ * What a caller may do on a node; each role includes those before it.
  * viewer: read · operator: act on work · admin: manage tokens, backups and configuration, and open editors
  */
 export const ACCESS_ROLES = ['viewer', 'operator', 'admin'] as const;

@@ -48,7 +48,7 @@ function toAnswerLine(task: TaskView, { asked }: AskResult): AnswerLine {
   const isAnswered = result !== undefined && result.incomplete?.state !== 'not-done';
   const unanswered = result && [result.answer.summary, result.incomplete?.problem].filter(Boolean).join(' ');
   const failure = dead ?? attempts.at(-1)?.error;
-  const gap = result?.incomplete && `It is partial, because ${formatCause(result.incomplete)}.`;
+  const gap = result?.incomplete && `The answer is partial, because ${formatCause(result.incomplete)}.`;
   const problem = isAnswered ? gap : (unanswered ?? (failure && fix ? `${failure}. ${fix}` : failure));
   return {
     // Only a question to several clusters has slots with their names.

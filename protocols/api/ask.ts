@@ -11,7 +11,11 @@ const name = z.string().min(1).max(100);
 export const AskRequestSchema = z.object({
   question: z.string().trim().min(1).max(MAX_QUESTION_CHARS),
   general: name.optional().describe(`Default: ${DEFAULT_ASKED_GENERAL}.`),
-  clusters: z.array(name).max(100).optional().describe('Each of them answers; "*" stands for all. Default: any one.'),
+  clusters: z
+    .array(name)
+    .max(100)
+    .optional()
+    .describe('Clusters that each answer the question, or "*" for all. Default: any one cluster.'),
   partner: name.optional().describe('Instead of clusters: the other org that runs the general.'),
   /** Name of the person, for the record. */
   by: name.optional(),
@@ -23,12 +27,12 @@ const AskResultSchema = z.object({
   eventId: EventIdSchema,
   /** Such as `triage-general in eu`. */
   asked: z.array(z.string()),
-  /** Why other clusters were left out. */
+  /** Why other clusters were skipped. */
   notAsked: z.array(z.string()),
 });
 export type AskResult = z.infer<typeof AskResultSchema>;
 
-/** A question of a task, or of one of its children. Each follows the one that asked it. */
+/** A question of a task or of one of its children, listed in depth-first order. */
 const ChildLineSchema = z.object({
   eventId: EventIdSchema,
   /** 1 for a question of the task itself. */
@@ -40,7 +44,7 @@ const ChildLineSchema = z.object({
   state: z.string(),
   /** The summary of its answer, or why it has none. */
   outcome: z.string().optional(),
-  /** Of all its attempts, without its own children. A partner pays itself. */
+  /** Of all its attempts, without its own children. Excludes what a partner pays. */
   tokens: z.int(),
   costUsd: z.number(),
 });

@@ -128,7 +128,7 @@ export const AUDIT_ENDPOINTS = {
   audit: {
     method: 'GET',
     path: '/v1/audit',
-    summary: 'What agents did and decided, including refused tools',
+    summary: 'Audit log of agents, including rejected tool calls',
     access: 'viewer',
     request: AuditQuerySchema,
     response: z.array(AuditLineSchema),
@@ -138,7 +138,7 @@ export const AUDIT_ENDPOINTS = {
   auditFeed: {
     method: 'POST',
     path: '/v1/audit/feed',
-    summary: 'The actions that have reached this node since a cursor',
+    summary: 'Audit entries that this node has received since a cursor',
     access: 'viewer',
     request: AuditFeedQuerySchema,
     response: AuditFeedSchema,
@@ -147,7 +147,7 @@ export const AUDIT_ENDPOINTS = {
   auditVerify: {
     method: 'GET',
     path: '/v1/audit/verify',
-    summary: 'Whether stored records and answers of other orgs are what their nodes signed',
+    summary: 'Verify the signatures of stored records and of answers from other orgs',
     access: 'viewer',
     request: VerifyQuerySchema,
     response: VerifyViewSchema,
@@ -157,7 +157,7 @@ export const AUDIT_ENDPOINTS = {
   effects: {
     method: 'GET',
     path: '/v1/effects',
-    summary: 'What the mesh wrote outside, newest first',
+    summary: 'Comments, reviews and other external effects, newest first',
     access: 'viewer',
     request: EffectsQuerySchema,
     response: z.array(EffectLineSchema),

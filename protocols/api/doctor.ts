@@ -15,7 +15,7 @@ export const DOCTOR_ENDPOINTS = {
   doctor: {
     method: 'GET',
     path: '/v1/doctor',
-    summary: 'Tries everything that this node depends on',
+    summary: 'Check the dependencies of this node',
     access: 'operator',
     answerMs: 60_000,
     response: z.array(CheckViewSchema),

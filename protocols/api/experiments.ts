@@ -9,7 +9,7 @@ import { DaySchema } from './usage.ts';
 export const MEASURES = ['done', 'fixed', 'disputed', 'fixes', 'cost', 'time'] as const;
 export type Measure = (typeof MEASURES)[number];
 
-/** unclear: the interval includes no difference · unreliable: too many subjects are left out, or a price is missing */
+/** unclear: the interval includes zero · unreliable: too many subjects are excluded, or a price is missing */
 const VERDICTS = ['better', 'worse', 'unclear', 'too-few', 'unreliable'] as const;
 export type ExperimentVerdict = (typeof VERDICTS)[number];
 
@@ -17,18 +17,18 @@ const FigureSchema = z.object({
   measure: z.enum(MEASURES),
   /** Absent: there is nothing to measure. */
   value: z.number().optional(),
-  /** The subjects behind it, as so many of equal size. */
+  /** Effective sample size. */
   effectiveSubjects: z.int(),
-  /** Compared with the first variant, which has none. */
+  /** Relative to the first variant, which has no verdict itself. */
   verdict: z.enum(VERDICTS).optional(),
-  /** Confidence interval of the difference to the first variant. Absent if numbers are too few or unreliable. */
+  /** Confidence interval of the difference to the first variant. Absent if samples are too small or unreliable. */
   difference: z.object({ low: z.number(), high: z.number() }).optional(),
 });
 export type Figure = z.infer<typeof FigureSchema>;
 
 const VariantLineSchema = z.object({
   name: z.string(),
-  /** Like `strategy` and `model`, absent for a variant of other routes than this node's that has no subject yet. */
+  /** Like `strategy` and `model`, absent for a variant that is not in this node's routes and has no subject yet. */
   generals: z.array(z.string()).optional(),
   strategy: z.string().optional(),
   model: z.string().optional(),
@@ -63,7 +63,7 @@ const ExperimentsViewSchema = z.object({
   needed: z.int(),
   /** The newest first. */
   experiments: z.array(ExperimentSchema),
-  /** About the mesh as it is now. */
+  /** Notes on the current state of the mesh. */
   notes: z.array(NoteSchema),
 });
 export type ExperimentsView = z.infer<typeof ExperimentsViewSchema>;

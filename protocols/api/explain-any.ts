@@ -12,7 +12,7 @@ export async function explainEventOrSubject<E, S>(
   try {
     return await explainEvent(name);
   } catch (error) {
-    // A client has the node's code among the facts.
+    // In a client, the node's error code is among the facts.
     const code = error instanceof MeshError && (error.facts.code ?? error.code);
     if (code === 'not-found' && /\/|#\d/.test(name)) return explainSubject(name);
     throw error;

@@ -19,7 +19,7 @@ export const LENT_ENDPOINTS = {
   readPartnerText: {
     method: 'GET',
     path: '/v1/orgs/text',
-    summary: 'What another organisation sent with a task, and the answer; the audit shows who read it',
+    summary: 'The text that another organisation sent with a task, and the answer. Access is audited',
     access: 'operator',
     request: z.object({ id: z.string() }),
     argument: 'id',

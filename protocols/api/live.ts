@@ -28,8 +28,8 @@ export type LiveList = (typeof LIVE_LISTS)[number];
 const id = z.string();
 
 /**
- * event: a new event, or a new state of one · conversation: one began or changed its state · changed: these endpoints
- * would answer differently now · gap: messages before this one are missing, so ask for everything again
+ * event: an event is new or changed its state · conversation: likewise · changed: the responses of these endpoints have
+ * changed · gap: messages before this one are missing, so reload everything
  */
 export const LiveMessageSchema = z.discriminatedUnion('type', [
   z.object({ id, type: z.literal('event'), event: EventLineSchema }),

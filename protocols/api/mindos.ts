@@ -25,7 +25,7 @@ const TimestampSchema = nullAsMissing(z.iso.datetime({ offset: true }).optional(
 
 /** An event that a script sends to `POST /distribute` or `POST /events`. */
 export const SourceEventSchema = z.looseObject({
-  type: KindSchema.refine((kind) => kind !== 'question', 'questions are put with POST /v1/ask'),
+  type: KindSchema.refine((kind) => kind !== 'question', 'use POST /v1/ask for questions'),
   timestamp: TimestampSchema,
   /** `owner/name`. */
   repository: z.string().min(1),

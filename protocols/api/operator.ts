@@ -35,14 +35,17 @@ export const EventsQuerySchema = z.object({
   before: EventIdSchema.optional(),
 });
 export type EventsQuery = z.input<typeof EventsQuerySchema>;
-/** With any of the added fields, echoes and housekeeping are left out unless `all` or `kind` asks for them. */
+/** With any of the added fields, routine events are omitted unless `all` or `kind` is set. */
 export const SearchQuerySchema = EventsQuerySchema.extend({
-  search: z.string().max(200).optional().describe('Words that all occur in an event or its answers.'),
+  search: z.string().max(200).optional().describe('Words that must all occur in an event or its answers.'),
   person: z.string().max(200).optional().describe('Login of the actor, or of the author of the subject.'),
-  severity: SeveritySchema.optional().describe('Least severity of a finding or an alert.'),
+  severity: SeveritySchema.optional().describe('Minimum severity of a finding or an alert.'),
   since: z.coerce.number().int().nonnegative().optional().describe('Unix milliseconds.'),
   until: z.coerce.number().int().nonnegative().optional().describe('Unix milliseconds, exclusive.'),
-  all: z.stringbool().optional().describe('Also echoes and housekeeping.'),
+  all: z
+    .stringbool()
+    .optional()
+    .describe('Include routine events: housekeeping, and those that the mesh itself caused.'),
 });
 export type SearchQuery = z.output<typeof SearchQuerySchema>;
 /** A recorded event, a hypothetical one, or a payload with the name of its GitHub event. */
@@ -78,12 +81,21 @@ const WaitingGeneralSchema = z.object({
   ...routingFields,
 });
 
+/**
+ * A command from the fix of a concern, for programs. `action` is any string, so that a later version may add one:
+ * retry-dead-letters: the whole queue · retry-review: of the pull request `target` · resolve-dead-letter: retry or drop
+ * the tasks of the event `target`
+ */
+const RemedySchema = z.object({ action: z.string(), target: z.string().optional() });
+export type Remedy = z.infer<typeof RemedySchema>;
+
 /** A problem that a person should know about, with its fix. */
 export const ConcernSchema = z.object({
   level: z.enum(['error', 'warning']),
   about: z.string(),
   problem: z.string(),
   fix: z.string(),
+  remedy: RemedySchema.optional(),
   /** Names of the reporting nodes, which "this node" in its texts refers to. Absent: only the queried node. */
   nodes: z.array(z.string()).optional(),
 });
@@ -125,7 +137,7 @@ export const StatusViewSchema = z.object({
 export type StatusView = z.infer<typeof StatusViewSchema>;
 
 /**
- * joining: catching up after its start · suspect: silent for longer than usual · offline: silent for so long that
+ * joining: catching up after its start · suspect: missed a heartbeat · offline: unreachable for so long that
  * others take over its work · left: shut down gracefully, or another node has its name now · banned: it or its
  * credential is revoked.
  */
@@ -214,7 +226,7 @@ const MatchViewSchema = z.record(z.string(), z.union([z.string(), z.array(z.stri
 export const RouteViewSchema = z.object({
   name: z.string(),
   match: MatchViewSchema,
-  /** The route fires by itself, and matches no event. `next`: its next time, in RFC 3339. */
+  /** The route runs on a schedule instead of matching events. `next`: its next run, in RFC 3339. */
   schedule: z
     .object({
       cron: z.string(),
@@ -317,7 +329,7 @@ const TaskViewSchema = z.object({
   awaits: z
     .object({ org: z.string().optional(), subject: z.string().optional(), textHash: z.string().optional() })
     .optional(),
-  /** The questions that it has put to other generals. Absent when there are none. */
+  /** The questions that it has asked other generals. Absent when there are none. */
   tree: AskedTreeSchema.optional(),
   result: ResultSchema.optional(),
   doneAt: z.int().optional(),
@@ -391,7 +403,7 @@ export const ExplainViewSchema = z.object({
   effects: z.array(EffectViewSchema).optional(),
   /** Checks of the findings, and withdrawals of remarks. Absent when there are none. */
   judgements: z.array(JudgementSchema).optional(),
-  /** The review of its pull request's current head, while that is pending or given up. */
+  /** The review of its pull request's current head, while that is pending or has failed permanently. */
   review: ReviewViewSchema.optional(),
   settled: z.object({ at: z.int(), outcome: z.string(), by: z.string().optional() }).optional(),
   ...nameFields,
@@ -409,7 +421,7 @@ export const NODE_ENDPOINTS = {
   config: {
     method: 'GET',
     path: '/v1/config',
-    summary: 'The configuration in force, without secrets',
+    summary: 'The effective configuration, without secrets',
     access: 'viewer',
     response: z.array(ConfigRowSchema),
   },
@@ -451,7 +463,7 @@ export const NODE_ENDPOINTS = {
   routes: {
     method: 'GET',
     path: '/v1/routes',
-    summary: 'The routing rules in force',
+    summary: 'The effective routing rules',
     access: 'viewer',
     response: z.array(RouteViewSchema),
   },

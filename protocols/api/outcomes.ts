@@ -15,7 +15,7 @@ const OutcomesQuerySchema = z.object({
 
 /** How many remarks had each outcome. */
 const OutcomeFiguresSchema = z.object({
-  // Has every key, which `fromEntries` forgets.
+  // `fromEntries` loses the type of the keys.
   ...(Object.fromEntries(REMARK_OUTCOMES.map((name) => [name, z.int()])) as Record<RemarkOutcome, z.ZodInt>),
   /** `fixed` divided by `posted`; absent if none was posted. */
   fixedShare: z.number().optional(),
@@ -35,7 +35,7 @@ export const OUTCOME_ENDPOINTS = {
   outcomes: {
     method: 'GET',
     path: '/v1/outcomes',
-    summary: 'What became of remarks on pull requests, by general, model, language, repository or day',
+    summary: 'Outcomes of remarks on pull requests, by general, model, language, repository or day',
     access: 'viewer',
     request: OutcomesQuerySchema,
     response: OutcomesViewSchema,

@@ -10,7 +10,7 @@ export type PartnerWork = z.infer<typeof PartnerWorkSchema>;
 const DirectionSchema = PartnerWorkSchema.extend({
   /** Limits and use of the current UTC day. Absent: nothing is accepted, or the partner does not report it. */
   quota: QuotaStateSchema.optional(),
-  /** Why the quota lets no task through. */
+  /** Why the quota blocks all tasks. */
   quotaProblem: z.string().optional(),
 });
 

@@ -60,7 +60,7 @@ const SessionOrderRequestSchema = z
   .strictObject({
     ...SessionQuerySchema.shape,
     order: z.enum(SESSION_ORDERS),
-    /** The message to the agent: required for `steer`, refused for other orders. */
+    /** The message to the agent: required for `steer`, rejected for other orders. */
     text: z.string().min(1).max(MAX_STEER_CHARS).optional(),
     /** Name of the person, for the record. */
     by: z.string().min(1).max(100).optional(),
@@ -154,7 +154,7 @@ export const PEOPLE_ENDPOINTS = {
   sessions: {
     method: 'GET',
     path: '/v1/sessions',
-    summary: 'Work that generals have in progress, that of the oldest event first',
+    summary: 'Active sessions of generals, oldest event first',
     access: 'viewer',
     request: SessionsQuerySchema,
     response: z.array(SessionLineSchema),
@@ -164,7 +164,7 @@ export const PEOPLE_ENDPOINTS = {
   session: {
     method: 'GET',
     path: '/v1/sessions/show',
-    summary: 'One session: its progress, and the messages it got',
+    summary: 'One session: its progress, and the messages it received',
     access: 'viewer',
     request: SessionQuerySchema,
     response: SessionViewSchema,
@@ -183,7 +183,7 @@ export const PEOPLE_ENDPOINTS = {
   approvals: {
     method: 'GET',
     path: '/v1/approvals',
-    summary: 'Requests for approval, the oldest first',
+    summary: 'Approval requests, oldest first',
     access: 'viewer',
     request: ApprovalsQuerySchema,
     response: z.array(ApprovalLineSchema),
@@ -203,7 +203,7 @@ export const PEOPLE_ENDPOINTS = {
   conversations: {
     method: 'GET',
     path: '/v1/conversations',
-    summary: 'Conversations below issues, and their states',
+    summary: 'Conversations on issues, and their states',
     access: 'viewer',
     request: ConversationsQuerySchema,
     response: z.array(ConversationLineSchema),
@@ -212,13 +212,13 @@ export const PEOPLE_ENDPOINTS = {
   lessons: {
     method: 'GET',
     path: '/v1/lessons',
-    summary: 'What people taught the reviewers, by repository, the newest first',
+    summary: 'Lessons for reviewers, by repository, newest first',
     access: 'viewer',
     request: LessonsQuerySchema,
     response: z.array(LessonSchema),
     paged: true,
   },
-  /** Resolves once that is recorded. @throws MeshError `not-found` */
+  /** Resolves once the removal is recorded. @throws MeshError `not-found` */
   forgetLesson: {
     method: 'POST',
     path: '/v1/lessons/forget',

@@ -8,14 +8,14 @@ import { EffectViewSchema, SearchQuerySchema, SeverityCountsSchema } from './ope
 import { ReviewViewSchema } from './review-view.ts';
 import { DaySchema } from './usage.ts';
 
-/** What came of the work, by subject and by day. Times are wall-clock milliseconds. */
+/** Results of the work, by subject and by day. Times are wall-clock milliseconds. */
 
 const SubjectTypeSchema = z.enum(['pull-request', 'issue', 'alert', 'other']);
 export type SubjectType = z.infer<typeof SubjectTypeSchema>;
 
 const SubjectsQuerySchema = SearchQuerySchema.omit({ before: true }).extend({
   type: SubjectTypeSchema.optional(),
-  status: z.enum(SUBJECT_STATUSES).optional().describe('Current status at its source.'),
+  status: z.enum(SUBJECT_STATUSES).optional().describe('Current status in the source system.'),
   unfixed: z.stringbool().optional().describe('Only subjects with an open finding, of `severity` or worse if given.'),
 });
 export type SubjectsQuery = z.output<typeof SubjectsQuerySchema>;
@@ -42,7 +42,7 @@ const SubjectFindingSchema = z.object({
   title: z.string(),
   /** Markdown. */
   detail: z.string(),
-  /** reported: not a remark of a published review, so nothing follows what becomes of it. */
+  /** reported: not a remark of a published review, so its outcome is not tracked. */
   state: z.enum(['open', 'reported', 'fixed', 'resolved', 'withdrawn', 'rejected']),
   generals: z.array(z.string()),
   path: z.string().optional(),
@@ -91,9 +91,9 @@ const SubjectViewSchema = SubjectLineSchema.extend({
   findings: z.array(SubjectFindingSchema),
   /** Oldest first. */
   timeline: z.array(TimelineEntrySchema),
-  /** Echoes and housekeeping that the timeline leaves out. */
+  /** Number of routine events that the timeline omits. */
   hidden: z.int(),
-  /** Older events that are left out of everything. */
+  /** Number of older events that are omitted from the whole view. */
   omitted: z.int(),
   /** Of all its tasks, with the generals that they asked. */
   tokens: z.int(),
@@ -108,9 +108,9 @@ const FiguresSchema = z.object({
   reviews: WorkCountsSchema,
   /** Median from the arrival of an event to the last answer of its complete review. */
   reviewMs: z.int().optional(),
-  /** At pull requests, without those that were rejected or withdrawn. */
+  /** On pull requests, without those that were rejected or withdrawn. */
   findings: SeverityCountsSchema,
-  /** Those of them whose fate is followed, and how many of these were fixed. */
+  /** Findings whose outcome is tracked, and how many of them were fixed. */
   tracked: z.int(),
   fixed: z.int(),
   pullRequests: z.int(),
@@ -123,7 +123,7 @@ const OverviewSchema = z.object({
   /** UTC days, oldest first. Work counts on the day of its event. */
   days: z.array(FiguresSchema.extend({ day: DaySchema })),
   total: FiguresSchema,
-  /** Set if the range begins before `node.retention`: of the time before this, only the cost is known. */
+  /** Set if the range starts before `node.retention`: before this time, only the cost is known. */
   keptSince: z.int().optional(),
 });
 export type Overview = z.infer<typeof OverviewSchema>;

@@ -3,16 +3,16 @@ import type { Incomplete } from '../work/result.ts';
 
 /** What `mindmesh review` reviews. Nothing set: the uncommitted changes of the checkout. */
 export interface ReviewRequest {
-  /** A folder of the checkout. */
+  /** A directory of the checkout. */
   readonly cwd: string;
-  /** Web address of a pull request. */
+  /** URL of a pull request. */
   readonly url?: string;
   readonly base?: string;
   /** Default: `HEAD`. */
   readonly head?: string;
-  /** Empty: those that the routes give a new pull request. */
+  /** Empty: the generals that the routes assign to a new pull request. */
   readonly generals: readonly string[];
-  /** Publishes the review at the pull request. */
+  /** Publishes the review on the pull request. */
   readonly post: boolean;
 }
 
@@ -49,7 +49,7 @@ export interface ReviewFinding {
   readonly replacement?: string;
   /** The lines of the finding, with their neighbours. */
   readonly code?: { readonly firstLine: number; readonly lines: readonly string[] };
-  /** test: a wish for tests, which never fails a review. */
+  /** test: a suggested test, which never fails a review. */
   readonly kind: 'defect' | 'test';
   readonly generals: readonly string[];
   readonly engine: 'model' | 'offline-rules';
@@ -58,7 +58,7 @@ export interface ReviewFinding {
 export interface GeneralReview {
   readonly name: string;
   readonly title: string;
-  /** passed: the change does not concern it, so no model was asked. */
+  /** passed: skipped without a model call, because no file is relevant to the general. */
   readonly state: 'reviewed' | 'passed' | Incomplete['state'];
   readonly engine: 'model' | 'offline-rules';
   readonly model?: string;
@@ -75,7 +75,7 @@ export interface ReviewUsage {
   readonly completionTokens: number;
   readonly costUsd: number;
   readonly models: readonly string[];
-  /** Models whose calls `costUsd` lacks, because their prices are unknown. */
+  /** Models that are missing from `costUsd`, because their prices are unknown. */
   readonly unpriced: readonly string[];
 }
 
@@ -84,10 +84,10 @@ export interface ReviewView {
   /** One sentence. */
   readonly verdict: string;
   readonly change: ReviewedChange;
-  /** Defects by severity, then wishes for tests. */
+  /** Defects by severity, then suggested tests. */
   readonly findings: readonly ReviewFinding[];
   readonly generals: readonly GeneralReview[];
-  /** What else the reader should know, such as files that were left out. */
+  /** Further notes for the reader, such as skipped files. */
   readonly notes: readonly string[];
   /** With `post`: whether the pull request shows this review. */
   readonly posted?: boolean;

@@ -98,7 +98,7 @@ export const RUN_ENDPOINTS = {
   wantRun: {
     method: 'POST',
     path: '/v1/runs/want',
-    summary: 'Have a coding agent work on a repository',
+    summary: 'Start a run of a coding agent on a repository',
     access: 'operator',
     speaker: 'by',
     request: RunRequestSchema,
@@ -108,7 +108,7 @@ export const RUN_ENDPOINTS = {
   renderRun: {
     method: 'POST',
     path: '/v1/runs/render',
-    summary: 'Files, variables and objects that a run would get; nothing is started',
+    summary: 'Dry run: the files, variables and objects that a run would get',
     access: 'operator',
     request: RunTaskRequestSchema,
     argument: 'task',
@@ -119,7 +119,7 @@ export const RUN_ENDPOINTS = {
   runs: {
     method: 'GET',
     path: '/v1/runs',
-    summary: 'Runs of coding agents, the newest first',
+    summary: 'Runs of coding agents, newest first',
     access: 'viewer',
     request: RunsQuerySchema,
     response: z.array(RunLineSchema),

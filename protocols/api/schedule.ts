@@ -12,11 +12,11 @@ const ScheduleRequestSchema = z.object({
   /** `owner/name`. Default: the known repository that the task names, or the only one. */
   repository: z
     .string()
-    .regex(/^[\w.-]+\/[\w.-]+$/, 'is not a repository like owner/name')
+    .regex(/^[\w.-]+\/[\w.-]+$/, 'expected a repository as OWNER/NAME')
     .optional(),
   /** Matched by the rules that decide whether a task may be sent to another org. */
   labels: z.array(z.string().max(100)).max(20).optional(),
-  /** Refuses a task that is known to fail at once, instead of recording it with a `warning`. */
+  /** Rejects a task that is known to fail immediately, instead of recording it with a `warning`. */
   ifRunnable: z.boolean().optional(),
   /** Name of the person, for the record. */
   by: z.string().min(1).max(100).optional(),
@@ -48,7 +48,7 @@ export const SCHEDULE_ENDPOINTS = {
     method: 'POST',
     path: '/v1/schedule',
     status: 202,
-    summary: 'Have a coding agent of an org do a task',
+    summary: 'Schedule a task for a coding agent of an org',
     access: 'operator',
     speaker: 'by',
     request: ScheduleRequestSchema,

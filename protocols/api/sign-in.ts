@@ -29,7 +29,7 @@ export const SessionQuerySchema = z.object({
   prefix: z
     .string()
     .max(200)
-    .regex(/^(\/[\w.~%@:+,=-]+)+$/, 'is not a path like /mesh')
+    .regex(/^(\/[\w.~%@:+,=-]+)+$/, 'expected a path such as /mesh')
     .optional(),
 });
 

@@ -2,12 +2,12 @@ import * as z from 'zod';
 import { AccessRoleSchema } from './access.ts';
 import type { Endpoints } from './endpoint.ts';
 
-/** Bearer tokens of people and programs. Each node has its own; those of browsers hold at every orchestrator. */
+/** Bearer tokens of people and programs. Each node has its own; browser tokens are valid on every orchestrator. */
 
 /** Records identify the actor by token name, so a name must not be able to pass for other text. */
 export const TokenNameSchema = z
   .string()
-  .regex(/^\w[\w.@-]{0,63}$/, 'a token is named with 1 to 64 letters, digits and . _ @ -, like ada or ci');
+  .regex(/^\w[\w.@-]{0,63}$/, 'a token name must have 1 to 64 letters, digits or . _ @ -, such as ada or ci');
 
 const TokenLineSchema = z.object({
   name: TokenNameSchema,
@@ -34,7 +34,7 @@ const NewTokenSchema = TokenLineSchema.extend({ token: z.string() });
 export type NewToken = z.infer<typeof NewTokenSchema>;
 
 const RevokedTokenSchema = TokenLineSchema.extend({
-  /** Orchestrators that accept the token's sign-ins until they are reached. */
+  /** Unreachable orchestrators, which still accept the token's sign-ins until they learn of the revocation. */
   unreached: z.array(z.string()).optional(),
 });
 export type RevokedToken = z.infer<typeof RevokedTokenSchema>;
@@ -52,7 +52,7 @@ export const TOKEN_ENDPOINTS = {
   createToken: {
     method: 'POST',
     path: '/v1/tokens',
-    summary: 'Create a bearer token; only this answer contains it',
+    summary: 'Create a bearer token, which is returned only once',
     access: 'admin',
     request: NewTokenRequestSchema,
     response: NewTokenSchema,

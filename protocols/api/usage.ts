@@ -5,7 +5,7 @@ import type { Endpoints } from './endpoint.ts';
 export const USAGE_GROUPS = ['day', 'general', 'model', 'repository', 'pull-request'] as const;
 export type UsageGroup = (typeof USAGE_GROUPS)[number];
 
-export const DaySchema = z.string().regex(/^\d{4}-\d{2}-\d{2}$/, 'is not a day like 2026-11-21');
+export const DaySchema = z.string().regex(/^\d{4}-\d{2}-\d{2}$/, 'expected a date such as 2026-11-21');
 
 /** `since` is a UTC day. Default: the last thirty days, today included. */
 const UsageQuerySchema = z.object({

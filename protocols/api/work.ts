@@ -76,7 +76,7 @@ const DeadLetterSchema = z.object({
   /** How often an operator retried the slot. */
   round: z.int(),
   dropped: z.boolean(),
-  /** Its cause, and how many dead letters across all pages share it. Absent in responses of older builds. */
+  /** Its cause, and how many dead letters across all pages share it. compat: b05bbc6 omits it. */
   cause: z.object({ id: z.string(), count: z.int() }).optional(),
 });
 export type DeadLetter = z.infer<typeof DeadLetterSchema>;
@@ -88,7 +88,7 @@ const DeadLetterRequestSchema = z.strictObject({ id: z.string(), slot: z.string(
 const DeadLetterChangeSchema = z.object({ eventId: EventIdSchema, slots: z.array(SlotIdSchema) });
 export type DeadLetterChange = z.infer<typeof DeadLetterChangeSchema>;
 
-/** Without a general: all reviewers of the pull request that are behind. */
+/** Without a general: all reviewers of the pull request that have not finished. */
 const ReviewRetryRequestSchema = z.strictObject({
   subject: z.string().min(1).max(2_048),
   general: z.string().max(200).optional(),
@@ -145,7 +145,7 @@ export const WORK_ENDPOINTS = {
   tasks: {
     method: 'GET',
     path: '/v1/tasks',
-    summary: 'Tasks of open events, those of the oldest event first, then pending reviews',
+    summary: 'Tasks of open events, oldest event first, then pending reviews',
     access: 'viewer',
     request: TasksQuerySchema,
     response: z.array(TaskLineSchema),
@@ -155,7 +155,7 @@ export const WORK_ENDPOINTS = {
   deadLetters: {
     method: 'GET',
     path: '/v1/dlq',
-    summary: 'Slots that were given up, the newest first',
+    summary: 'Dead letters, newest first',
     access: 'viewer',
     request: DeadLettersQuerySchema,
     response: z.array(DeadLetterSchema),
@@ -165,7 +165,7 @@ export const WORK_ENDPOINTS = {
   locks: {
     method: 'GET',
     path: '/v1/locks',
-    summary: 'Branches that runs write to, each with its holder and the runs in line',
+    summary: 'Branches that runs write to, each with its holder and the queued runs',
     access: 'viewer',
     request: LocksQuerySchema,
     response: z.array(LockLineSchema),
@@ -182,7 +182,7 @@ export const WORK_ENDPOINTS = {
   drop: {
     method: 'POST',
     path: '/v1/dlq/drop',
-    summary: 'Remove slots from the list of those given up; the log keeps them',
+    summary: 'Remove the dead letters of an event from the queue; they stay in the log',
     access: 'operator',
     request: DeadLetterRequestSchema,
     response: DeadLetterChangeSchema,
@@ -200,7 +200,7 @@ export const WORK_ENDPOINTS = {
   dropAll: {
     method: 'POST',
     path: '/v1/dlq/drop-all',
-    summary: 'Remove all slots from the list of those given up, or those of one cause or general',
+    summary: 'Remove all dead letters from the queue, or those of one cause or general',
     access: 'operator',
     request: DeadLetterSelectionSchema,
     response: z.array(DeadLetterChangeSchema),
@@ -210,7 +210,7 @@ export const WORK_ENDPOINTS = {
   stalledReviews: {
     method: 'GET',
     path: '/v1/reviews/stalled',
-    summary: 'Open pull requests whose review was given up, or waits for a retry or a node',
+    summary: 'Open pull requests whose review has failed permanently, or is waiting for a retry or a node',
     access: 'viewer',
     request: z.object(pageFields()),
     response: z.array(ReviewViewSchema),
@@ -220,7 +220,7 @@ export const WORK_ENDPOINTS = {
   retryReview: {
     method: 'POST',
     path: '/v1/reviews/retry',
-    summary: 'Retry the pending or given-up review of a pull request now',
+    summary: 'Retry the pending or failed review of a pull request now',
     access: 'operator',
     request: ReviewRetryRequestSchema,
     response: z.array(DeadLetterChangeSchema),

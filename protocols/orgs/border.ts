@@ -75,7 +75,7 @@ function sortKeys(_key: string, value: unknown): unknown {
 }
 
 /** Identifies a task between two orgs. A repeated offer with the same id is the same task. */
-const task = z.string().regex(/^[0-9a-f]{32}$/, 'is not the name of a task');
+const task = z.string().regex(/^[0-9a-f]{32}$/, 'is not a task id');
 
 export const BorderRequestSchema = z.discriminatedUnion('type', [
   z.object({ type: z.literal('generals') }),
@@ -122,7 +122,7 @@ export const BorderReplySchema = z.discriminatedUnion('type', [
         readsDiffs: z.literal(true).optional(),
       }),
     ),
-    /** Absent: nothing is accepted, or an older build. */
+    /** Absent: nothing is accepted. compat: b05bbc6 never sends it. */
     quota: QuotaStateSchema.optional(),
   }),
   z.object({ type: z.literal('accepted') }),
@@ -192,7 +192,7 @@ export const BorderResultSchema = z.object({
   model: shortText.optional(),
   /** Name of the coding agent. */
   agent: shortText.optional(),
-  /** Absent: the result is complete, or an older build signed it. */
+  /** Absent: the result is complete. compat: b05bbc6 never sends it. */
   incomplete: z
     .object({
       state: IncompleteSchema.shape.state,

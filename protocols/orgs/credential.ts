@@ -27,7 +27,7 @@ export const CREDENTIAL_TIMES = {
   tolerance: 60,
 } as const;
 
-export const OrgNameSchema = z.string().regex(/^[a-z0-9][a-z0-9-]{0,62}$/, 'is not the name of an org');
+export const OrgNameSchema = z.string().regex(/^[a-z0-9][a-z0-9-]{0,62}$/, 'is not a valid org name');
 /** JWK thumbprint of an Ed25519 key (RFC 7638), in base64url. */
 export const KeyIdSchema = z.string().regex(/^[A-Za-z0-9_-]{43}$/, 'is not a key id');
 
@@ -41,6 +41,10 @@ const seconds = z.int().nonnegative();
 
 export const CREDENTIAL_ROLES = ['aggregator', 'orchestrator', 'general', 'issuer'] as const;
 export type CredentialRole = (typeof CREDENTIAL_ROLES)[number];
+
+/** Reasons for rejecting a credential that have a specific fix. They are never sent to the rejected node (T1). */
+export const CREDENTIAL_REJECTIONS = ['wrong-network', 'missing-role', 'not-yet-valid', 'expired', 'revoked'] as const;
+export type CredentialRejection = (typeof CREDENTIAL_REJECTIONS)[number];
 
 /** Signed by the root. It is valid for 90 days at most. */
 export const IssuerClaimsSchema = z.object({

@@ -7,7 +7,7 @@ export function describeUnenforcedRevocations(names: readonly string[], keys?: r
     ? `org.keys: [${keys.join(', ')}]`
     : 'org.keys to the `keys` in DATA_DIR/org/credential.json of an issuer';
   return {
-    message: `revocations do not act on ${names.toSorted().join(', ')}: there, a revoked node can still read and write everything`,
-    fix: `A node needs the root key of the org to verify them. On each, set ${setting}, upgrade it if it runs an earlier release, and restart it.`,
+    message: `revocations are not enforced on ${names.toSorted().join(', ')}: a revoked node can still read and write everything there`,
+    fix: `On each of these nodes, set ${setting}, upgrade it if it runs an older version, and restart it. A node needs the org's root key to verify revocations.`,
   };
 }

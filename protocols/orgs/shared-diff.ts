@@ -3,7 +3,7 @@ import * as z from 'zod';
 export const SHARED_DIFF_LIMITS = {
   /** The diff as JSON. */
   bytes: 128 * 1024,
-  /** The diff and the rest of its event. Encrypted, they have to fit into one record at the partner. */
+  /** The diff and the rest of its event. Encrypted, they have to fit into one record of the partner. */
   eventBytes: 176 * 1024,
   files: 300,
 } as const;

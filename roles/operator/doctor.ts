@@ -1,3 +1,4 @@
+import { withTimeout } from '../../lib/timeout.ts';
 import type { CheckView } from '../../protocols/api/doctor.ts';
 import { asMeshError, MeshError } from '../../protocols/errors.ts';
 import type { Runtime } from '../ports/runtime.ts';
@@ -11,7 +12,7 @@ export interface DoctorCheck {
   readonly isWarning?: boolean;
 }
 
-/** A problem that a check found, with its remedy. */
+/** A problem that a check found, with its fix. */
 export class CheckFailure extends Error {
   readonly fix: string;
   /** The node works despite the problem. */
@@ -32,18 +33,15 @@ export function runDoctorChecks(checks: readonly DoctorCheck[], runtime: Pick<Ru
 }
 
 async function runCheck({ name, run, isWarning }: DoctorCheck, runtime: Pick<Runtime, 'after'>): Promise<CheckView> {
-  const { promise: timeout, reject } = Promise.withResolvers<never>();
-  const cancel = runtime.after(CHECK_TIMEOUT_MS, () => {
+  const onTimeout = () => {
     const fix = 'Check the network between this node and the service.';
-    reject(new CheckFailure(`timed out after ${CHECK_TIMEOUT_MS / 1_000} s`, fix));
-  });
+    throw new CheckFailure(`timed out after ${CHECK_TIMEOUT_MS / 1_000} s`, fix);
+  };
   try {
-    return { name, state: 'ok', about: await Promise.race([run(), timeout]) };
+    return { name, state: 'ok', about: await withTimeout(runtime, CHECK_TIMEOUT_MS, run(), onTimeout) };
   } catch (error) {
     const { message, fix } = error instanceof CheckFailure || error instanceof MeshError ? error : asMeshError(error);
     const state = isWarning || (error instanceof CheckFailure && error.isWarning) ? 'warning' : 'error';
     return { name, state, about: message, fix };
-  } finally {
-    cancel();
   }
 }

@@ -1,3 +1,4 @@
+import { sumBy } from '../../lib/sum.ts';
 import type { GeneralView } from '../../protocols/api/operator.ts';
 import { compareText } from '../../protocols/ids.ts';
 import type { OfferedGeneral } from '../../protocols/presence.ts';
@@ -56,7 +57,7 @@ function toGeneralView(
 ): GeneralView {
   const { name } = offer;
   const recorded = statusOf(cluster, name);
-  // If no node is available, the capacity of absent ones is still useful.
+  // If no node is available, show the capacity of the unavailable ones.
   const counted = replicas.some(({ isAvailable }) => isAvailable)
     ? replicas.filter(({ isAvailable }) => isAvailable)
     : replicas;
@@ -68,8 +69,8 @@ function toGeneralView(
     status: deriveStatus(replicas, recorded),
     ...(recorded === 'inactive' && { isSwitchedOff: true }),
     specialization: [...new Set(replicas.flatMap((replica) => replica.offer.specialisations))],
-    current_load: counted.reduce((sum, { running, queued }) => sum + running + queued, 0),
-    max_load: counted.reduce((sum, { capacity }) => sum + capacity, 0),
+    current_load: sumBy(counted, ({ running, queued }) => running + queued),
+    max_load: sumBy(counted, ({ capacity }) => capacity),
     replicas: replicas.map(({ member, running, queued }) => ({
       peer: member.peer,
       node: member.presence.card.name,

@@ -10,7 +10,7 @@ export interface OutcomesFilter extends Omit<UsageFilter, 'by'> {
   readonly by: OutcomeGroup;
 }
 
-/** Returns what became of the remarks that the org has made since a day, as far as this node knows. */
+/** Returns the outcomes of the org's remarks since a day, as far as this node knows. */
 export async function loadOutcomesView({ by, since, now }: OutcomesFilter, tables: Tables): Promise<OutcomesView> {
   const first = since ?? computeDefaultSince(now);
   const sums = new Map<string, OutcomeCounts>();

@@ -1,3 +1,4 @@
+import { asList, parseJson } from '../../lib/json.ts';
 import type { Page, PageQuery } from '../../protocols/api/page.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import { compareKeys } from '../ports/store/tables.ts';
@@ -35,16 +36,8 @@ export function mapPage<T, U>(page: Page<T>, transform: (item: T) => U): Page<U>
 }
 
 function parseCursor(cursor: string, list: string): string {
-  const [name, key] = decode(cursor);
+  const [name, key] = asList(parseJson(Buffer.from(cursor, 'base64url').toString()));
   if (name === list && typeof key === 'string') return key;
-  const fix = 'Copy the whole cursor from the previous page of the same list, or begin without one.';
+  const fix = 'Copy the whole cursor from the previous page of the same list, or omit the cursor.';
   throw new MeshError('usage', { problem: `this cursor does not belong to the list of ${list}` }, { fix });
-}
-
-function decode(cursor: string): readonly unknown[] {
-  try {
-    return [JSON.parse(Buffer.from(cursor, 'base64url').toString())].flat();
-  } catch {
-    return [];
-  }
 }

@@ -28,7 +28,7 @@ export interface PartnersViewParts extends EventHistoryParts {
 type Balance = Readonly<Record<'lent' | 'borrowed', PartnerWork>>;
 
 const DEFAULT_DAYS = 7;
-/** The newest events that one request looks at. */
+/** Maximum number of events that one request scans, newest first. */
 const MAX_EVENTS = 100_000;
 
 export async function loadPartnersView(query: PartnersQuery, parts: PartnersViewParts): Promise<PartnersView> {
@@ -57,7 +57,7 @@ function describeConnection(state: PartnerState, { own }: PartnerFacts, members:
   return { connected: false, problem, fix };
 }
 
-/** Adds the tasks of events since `from` to the balances. Returns the time at which it gave up, if it did. */
+/** Adds the tasks of events since `from` to the balances. Returns the time at which the scan was truncated, if it was. */
 async function countWork(from: number, balances: ReadonlyMap<string, Balance>, parts: EventHistoryParts) {
   let count = 0;
   for await (const [, { eventId, at }] of eachRow(parts.tables, 'events')) {
@@ -71,7 +71,7 @@ async function countWork(from: number, balances: ReadonlyMap<string, Balance>, p
 }
 
 function countLent(eventId: EventId, work: PartnerWork, { tables }: EventHistoryParts): void {
-  // After an approval, the same task goes on as an event of its own.
+  // After an approval, the same task continues as a separate event.
   if (toRequestEventId(eventId) === eventId) work.tasks++;
   if (getRow(tables, 'open', eventId) !== undefined) work.open++;
   for (const slot of listSlots(eventId, tables)) {
@@ -88,7 +88,7 @@ async function countBorrowed(eventId: EventId, balances: ReadonlyMap<string, Bal
   for (const task of (await loadEventHistory(eventId, parts)).tasks) {
     const work = task.plan.own === true ? undefined : findWork(task.general)?.borrowed;
     const result = task.done?.result;
-    // The partner was not asked about what a repository excludes from reviews.
+    // Changes that a repository excludes from reviews were never sent to the partner.
     if (work === undefined || task.superseded !== undefined || result?.leftOut !== undefined) continue;
     const usage = result?.lentBy?.usage;
     work.tasks++;

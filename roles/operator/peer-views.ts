@@ -1,3 +1,4 @@
+import { sumBy } from '../../lib/sum.ts';
 import type { PeerState, PeerView } from '../../protocols/api/operator.ts';
 import { compareText, type PeerId } from '../../protocols/ids.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
@@ -36,9 +37,9 @@ function toPeerView({ peer, presence, live, connected, heardAt, driftMs }: Membe
     connected,
     heardAgoMs: isSelf ? 0 : Math.max(0, Math.round(now - heardAt)),
     driftMs,
-    running: sum(load.map(({ running }) => running)),
-    queued: sum(load.map(({ queued }) => queued)),
-    capacity: sum(load.map(({ capacity }) => capacity)),
+    running: sumBy(load, ({ running }) => running),
+    queued: sumBy(load, ({ queued }) => queued),
+    capacity: sumBy(load, ({ capacity }) => capacity),
   };
 }
 
@@ -59,7 +60,7 @@ function toCardView({ peer, name, org, cluster, region, roles, generals, version
 /** What is shown of a node without a presence. */
 const ABSENT_DEFAULTS = { self: false, live: false, connected: false, driftMs: 0, running: 0, queued: 0, capacity: 0 };
 
-/** Shows a node of which only the logs are here. */
+/** Returns the view of a node that is known only from its logs. */
 export function toAbsentView(card: NodeCard, heardAgoMs: number): PeerView {
   return { ...toCardView(card), ...ABSENT_DEFAULTS, state: 'offline', heardAgoMs };
 }
@@ -88,15 +89,15 @@ export function attachLinks(peers: readonly PeerView[], links: readonly LinkFact
   });
 }
 
-/** A peer that is refused because it named another org. */
+/** A peer that is rejected because it named another org. */
 interface ForeignFacts {
   readonly peer: PeerId;
   readonly org: string;
-  /** Monotonic milliseconds at which it last did. */
+  /** Time of its last attempt, in monotonic milliseconds. */
   readonly at: number;
 }
 
-/** Digits of a peer id that stand for the name of a refused node, which is unknown. */
+/** A rejected node's name is unknown, so this many characters of its peer id are shown instead. */
 const SHORT_ID_LENGTH = 8;
 
 /** @param now monotonic milliseconds */
@@ -111,8 +112,4 @@ export function buildForeignViews(foreign: readonly ForeignFacts[], now: number)
     refused: true,
     heardAgoMs: Math.round(now - at),
   }));
-}
-
-function sum(numbers: readonly number[]): number {
-  return numbers.reduce((total, number) => total + number, 0);
 }

@@ -26,11 +26,11 @@ export interface PressureFacts {
   readonly problem?: string;
   readonly storeBytes: number;
   readonly openEvents: number;
-  /** none: not configured · due: about to be created · held: on disk · released: there is no room for it */
+  /** none: not configured · due: about to be created · held: on disk · released: not enough disk space */
   readonly ballast: 'none' | 'due' | 'held' | 'released';
 }
 
-/** Free space shrinks slowly while there is plenty; when it is short, checks are more frequent. */
+/** Free space is checked more often when it is low. */
 const POLL_MS = 1_000;
 const FAST_POLL_MS = 200;
 /** With this much headroom above all limits, polling is slow as long as the number of open events stays the same. */
@@ -56,7 +56,7 @@ export class PressureWatch {
   /** A slow poll counts as the number of regular polls that it replaces. */
   #pollsUntilSizeRead = 0;
   #isCreatingBallast = false;
-  /** There seemed to be room for the ballast, but it could not be written. */
+  /** There seemed to be enough space for the ballast, but it could not be written. */
   #hasBallastFailed = false;
   #cancel: () => void = () => {};
   #stopped = false;
@@ -138,8 +138,8 @@ export class PressureWatch {
     if (stage === this.#previous.stage && closedFor.join() === this.#previous.closedFor.join()) return;
     const facts = { stage, closedFor, ...this.#facts };
     const { log } = this.#parts.runtime;
-    if (stage === 'calm' && closedFor.length === 0) log.info(facts, 'enough room again: work continues');
-    else log.warn(facts, 'room is short: holding back');
+    if (stage === 'calm' && closedFor.length === 0) log.info(facts, 'backpressure has ended: resuming work');
+    else log.warn(facts, 'low disk space or too many open events: applying backpressure');
     for (const listener of this.#listeners) listener(this.#now);
   }
 
@@ -150,7 +150,10 @@ export class PressureWatch {
     const isHeld = await ballast.isHeld();
     if (isHeld && shouldReleaseBallast(freeBytes, ballast)) {
       await ballast.release();
-      runtime.log.warn({ freeBytes, releasedBytes: ballast.bytes }, 'the disk is full: the ballast was released');
+      runtime.log.warn(
+        { freeBytes, releasedBytes: ballast.bytes },
+        'the disk is full: deleted the ballast file to free space',
+      );
       return 'released';
     }
     if (isHeld) return 'held';
@@ -176,14 +179,11 @@ export class PressureWatch {
   /** Logs a problem once, not at each check. */
   #warnOnce(problem: string): void {
     if (this.#facts.problem !== undefined) return;
-    this.#parts.runtime.log.warn({ problem }, 'the free disk space cannot be read');
+    this.#parts.runtime.log.warn({ problem }, 'cannot read the free disk space');
   }
 }
 
-/**
- * Returns true if less is free than the ballast would free. Also checked before a store is opened, which writes at
- * once.
- */
+/** Whether the free space is below the ballast's size. Also checked before opening a store, which writes at once. */
 export function shouldReleaseBallast(freeBytes: number, { bytes }: Pick<BallastFile, 'bytes'>): boolean {
   return freeBytes < bytes;
 }

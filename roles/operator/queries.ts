@@ -166,9 +166,7 @@ export class Queries {
     return buildMindosStatus(this.generals(), await this.distributions({ limit: RECENT_DISTRIBUTIONS }));
   }
 
-  /**
-   * Counts all and the unsettled events of the org. The second number is exact if it is small, otherwise approximate.
-   */
+  /** Counts the org's events, in total and unsettled. Large counts of unsettled events are approximate. */
   async eventCounts(): Promise<{ readonly total: number; readonly open: number }> {
     const { tables, openEvents } = this.#parts;
     const { length } = await tables.range('open', { limit: MAX_EXACT_COUNT });

@@ -72,7 +72,7 @@ function merge(sums: UsageSums, rows: readonly (readonly [string, Row<'usage'>])
   return sums;
 }
 
-/** Returns the range of one part from a day on. */
+/** Returns the key range of one partition from a day on. */
 function rangeSince(partition: string, day: string): KeyRange {
   return { prefix: tableKey(partition, ''), after: tableKey(partition, day) };
 }

@@ -53,7 +53,7 @@ export function buildStatusView(facts: SelfFacts, members: readonly Member[], he
 
 type MatchFacts = Readonly<Record<string, string | readonly string[] | undefined>>;
 
-/** A routing rule, as far as people see it. */
+/** The displayed fields of a routing rule. */
 export interface RouteFacts {
   readonly name: string;
   readonly match: MatchFacts;

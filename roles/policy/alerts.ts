@@ -1,3 +1,4 @@
+import { asList, parseJson } from '../../lib/json.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import { DEFAULT_CLUSTER_LABEL } from '../../protocols/events/event-constants.ts';
 import { isMonitoringAlert } from '../../protocols/node-tools.ts';
@@ -7,7 +8,7 @@ import { MINUTE_MS } from '../../protocols/time.ts';
 /** A group of alerts that fires again within this time is flapping: it is still the same incident. */
 export const FLAP_WINDOW_MS = 30 * MINUTE_MS;
 
-/** Begins the name of a fact that lists, as JSON, the values of a label that not all alerts of a group share. */
+/** Prefix of a fact that lists, as JSON, the values of a label that differs between the alerts of a group. */
 export const LABEL_FACT_PREFIX = 'label.';
 
 type AlertEvent = Pick<MeshEvent, 'type' | 'data'>;
@@ -40,10 +41,5 @@ export function readAlertRepository(event: AlertEvent): string | undefined {
 }
 
 function parseValues(json: string): readonly string[] {
-  try {
-    const values: unknown = JSON.parse(json);
-    return Array.isArray(values) ? values.map(String) : [];
-  } catch {
-    return [];
-  }
+  return asList(parseJson(json)).map(String);
 }

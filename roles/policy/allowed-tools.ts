@@ -76,12 +76,12 @@ export function canAgentWrite(trust: Trust): boolean {
 }
 
 const OWN_TYPES: ReadonlySet<string> = new Set([SCHEDULE_TYPE, OPERATOR_QUESTION_TYPE, INTERNAL_QUESTION_TYPE]);
-/** Each holds text of people at a forge, or names a place there that an answer would be written to. */
+/** Each holds user-written text from a forge, or names a place there to which an answer would be posted. */
 const FORGE_FIELDS = ['pullRequest', 'issue', 'comment', 'review', 'push', 'check', 'deployment', 'release'] as const;
 
 /**
  * Whether a task may see what only its node can: the cluster, metrics, MCP servers, and events of other repositories.
- * Alerts, schedules and questions of operators may; a stranger's text and work for a partner never.
+ * Alerts, schedules and questions of operators may; untrusted text and work for a partner never may.
  */
 export function mayUseNodeTools({ type, data }: Pick<MeshEvent, 'type' | 'data'>): boolean {
   if (data.lentTo !== undefined || FORGE_FIELDS.some((field) => data[field] !== undefined)) return false;

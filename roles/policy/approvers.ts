@@ -5,15 +5,15 @@ import { withHostOf } from '../../protocols/repositories/repository-name.ts';
 import { isFromForge } from './forges/forges.ts';
 import { getTrustLevel } from './trust.ts';
 
-/** Who may approve. An account is a login at GitHub, or `host/login`: see `scopeApprovers`. */
+/** Who may approve. An account is a login on GitHub, or `host/login`: see `scopeApprovers`. */
 export interface ApproverOptions {
   /** Used if GitHub does not report somebody's permission. Default: owners and members. */
   readonly by?: readonly Trust[];
   /** Accounts that the mesh itself writes as. Default: none; texts with the mesh's marker never count. */
   readonly isOwn?: (account: string) => boolean;
   /**
-   * Whether a mention of this account asks the mesh. Undefined, the default: this node does not know the mesh's account
-   * at that forge, and leaves the decision to a general.
+   * Whether a mention of this account addresses the mesh. Undefined, the default: this node does not know the mesh's
+   * account on that forge, and leaves the decision to a general.
    */
   readonly isAskable?: (account: string) => boolean | undefined;
   /** People listed by name may approve whatever GitHub reports. Default: nobody. */
@@ -22,7 +22,7 @@ export interface ApproverOptions {
 
 const DEFAULT_APPROVER_TRUST: readonly Trust[] = ['owner', 'member'];
 
-/** Returns options that take the logins of a repository's forge: at another one, anybody may have the same login. */
+/** Scopes the options to the logins of a repository's forge: on another forge, anybody may have the same login. */
 export function scopeApprovers(options: ApproverOptions | undefined, repository: string): ApproverOptions {
   const toAccount = (login: string) => (login.includes('/') ? login : withHostOf(repository, login));
   return {
@@ -63,7 +63,7 @@ export function canCommentApprove(
   permission?: Permission,
 ): boolean {
   if (comment.isBot || parseHops(comment.body) > 0) return false;
-  // An association that GitHub does not define counts as a stranger's.
+  // An association that GitHub does not define counts as untrusted.
   const authorassociation = comment.association as Association;
   return isApprover(
     comment.author,
@@ -83,6 +83,6 @@ function isApprover(login: string, { trust, permission }: Account, options: Appr
   if (isOwn(login)) return false;
   if (isAlways(login)) return true;
   if (permission === undefined) return by.includes(trust);
-  // If only the owner may approve, an administrator of the repository may.
+  // If only owners may approve, repository administrators count as owners.
   return (permission === 'admin' && by.length > 0) || (permission === 'write' && by.some((each) => each !== 'owner'));
 }

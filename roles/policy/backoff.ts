@@ -1,3 +1,5 @@
+import { exponentialBackoff, withEqualJitter } from '../../lib/backoff.ts';
+
 /** Full jitter, doubling from 1 s to 5 min (W4): callers that failed together retry at different times. */
 const BACKOFF_BASE_MS = 1_000;
 export const BACKOFF_CAP_MS = 300_000;
@@ -13,8 +15,7 @@ const SERVICE_BASE_MS = 5_000;
  * jitter.
  */
 export function serviceBackoffMs(tries: number, random: number): number {
-  const ceiling = Math.min(BACKOFF_CAP_MS, SERVICE_BASE_MS * 2 ** Math.min(tries, 30));
-  return Math.round((ceiling * (1 + random)) / 2);
+  return Math.round(withEqualJitter(exponentialBackoff(tries, SERVICE_BASE_MS, BACKOFF_CAP_MS), random));
 }
 
 /**
@@ -23,6 +24,5 @@ export function serviceBackoffMs(tries: number, random: number): number {
  * @param random 0 ≤ x < 1
  */
 export function backoffMs(tries: number, random: number): number {
-  const ceiling = Math.min(BACKOFF_CAP_MS, BACKOFF_BASE_MS * 2 ** Math.min(tries, 30));
-  return Math.floor(random * ceiling);
+  return Math.floor(random * exponentialBackoff(tries, BACKOFF_BASE_MS, BACKOFF_CAP_MS));
 }

@@ -16,7 +16,7 @@ export type CommentCommand =
   | { readonly name: 'ask' }
   /** Asks for a change to the pull request. The request is the whole comment; `hasText`: this line has some of it. */
   | { readonly name: 'fix'; readonly hasText: boolean }
-  /** Ends a lesson of the repository. */
+  /** Deletes a lesson of the repository. */
   | { readonly name: 'forget'; readonly id: string };
 
 /** A comment with more commands than this is not meant for the mesh. */
@@ -43,7 +43,7 @@ export function isAddressed(text: string): boolean {
   return findCommandLines(text).length > 0;
 }
 
-/** `/mindmesh help` changes nothing, so it is no `CommentCommand`. */
+/** `/mindmesh help` changes nothing, so it is not a `CommentCommand`. */
 export function asksForHelp(text: string): boolean {
   return findCommandLines(text).some((line) => HELP.test(line));
 }

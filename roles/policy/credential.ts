@@ -1,4 +1,5 @@
 import type { PeerId } from '../../protocols/ids.ts';
+import type { CredentialRejection } from '../../protocols/orgs/credential.ts';
 import {
   CREDENTIAL_TIMES,
   type CredentialRole,
@@ -23,16 +24,30 @@ export interface CredentialExpectations {
   readonly role?: CredentialRole;
 }
 
-/** Returns why a node's credential is not accepted; undefined if it is. */
+/** Why a credential is rejected. */
+export interface CredentialProblem {
+  readonly message: string;
+  /** Absent if there is no specific fix. */
+  readonly reason?: CredentialRejection;
+  /** With `wrong-network`: the network that the credential is for. */
+  readonly network?: string;
+}
+
+/** Returns why a node's credential is rejected; undefined if it is accepted. */
 export function findCredentialProblem(
   { issuer, node }: CredentialClaims,
   expected: CredentialExpectations,
-): string | undefined {
+): CredentialProblem | undefined {
   const { peer, network, now, role, revoked } = expected;
-  if (node.iss !== issuer.iss) return `it names the org ${node.iss}, but its issuer belongs to ${issuer.iss}`;
-  if (node.sub !== peer) return `it was issued to another node, ${node.sub}`;
-  if (node.aud !== network) return `it is for the network ${node.aud}, not for ${network}`;
-  if (role !== undefined && !node.roles.includes(role)) return `it does not have the role ${role}`;
+  if (node.iss !== issuer.iss)
+    return { message: `it names the org ${node.iss}, but its issuer belongs to ${issuer.iss}` };
+  if (node.sub !== peer) return { message: `it was issued to another node, ${node.sub}` };
+  if (node.aud !== network) {
+    const message = `it is for the network ${node.aud}, not for ${network}`;
+    return { message, reason: 'wrong-network', network: node.aud };
+  }
+  if (role !== undefined && !node.roles.includes(role))
+    return { message: `it does not have the role ${role}`, reason: 'missing-role' };
   const lifetimeProblem = findLifetimeProblem('it', node, CREDENTIAL_TIMES.node, now);
   return (
     lifetimeProblem ??
@@ -41,13 +56,16 @@ export function findCredentialProblem(
   );
 }
 
-/** Returns why nothing that this issuer signs is accepted; undefined if it is. */
-export function findIssuerProblem(issuer: IssuerClaims, now: number, revoked: RevokedSet): string | undefined {
-  if (computeKeyId(issuer.key) !== issuer.sub) return 'the certificate of its issuer names another key';
-  if (revoked.issuers.has(issuer.sub)) return `its issuer ${issuer.sub} is revoked`;
+/** Returns why everything that this issuer signs is rejected; undefined if the issuer is valid. */
+export function findIssuerProblem(
+  issuer: IssuerClaims,
+  now: number,
+  revoked: RevokedSet,
+): CredentialProblem | undefined {
+  if (computeKeyId(issuer.key) !== issuer.sub) return { message: 'the certificate of its issuer names another key' };
+  if (revoked.issuers.has(issuer.sub)) return revokedProblem(`its issuer ${issuer.sub}`);
   const what = 'the certificate of its issuer';
-  const lifetimeProblem = findLifetimeProblem(what, issuer, CREDENTIAL_TIMES.issuer, now);
-  return lifetimeProblem ?? (isExpired(issuer.exp, now) ? `${what} expired at ${formatTime(issuer.exp)}` : undefined);
+  return findLifetimeProblem(what, issuer, CREDENTIAL_TIMES.issuer, now) ?? findExpiryProblem(what, issuer.exp, now);
 }
 
 /** What can invalidate a credential that was valid. */
@@ -67,11 +85,11 @@ export function findValidityProblem(
   { peer, id, issuer, end }: CredentialValidity,
   now: number,
   revoked: RevokedSet,
-): string | undefined {
-  if (revoked.peers.has(peer)) return `the node ${peer} is revoked`;
-  if (revoked.credentials.has(id)) return `the credential ${id} is revoked`;
-  if (revoked.issuers.has(issuer)) return `its issuer ${issuer} is revoked`;
-  return isExpired(end, now) ? `it expired at ${formatTime(end)}` : undefined;
+): CredentialProblem | undefined {
+  if (revoked.peers.has(peer)) return revokedProblem(`the node ${peer}`);
+  if (revoked.credentials.has(id)) return revokedProblem(`the credential ${id}`);
+  if (revoked.issuers.has(issuer)) return revokedProblem(`its issuer ${issuer}`);
+  return findExpiryProblem('it', end, now);
 }
 
 interface Lifetime {
@@ -85,15 +103,21 @@ function findLifetimeProblem(
   { iat, nbf = iat, exp }: Lifetime,
   maxLifetime: number,
   now: number,
-): string | undefined {
-  if (exp - iat > maxLifetime) return `${what} is valid for longer than ${maxLifetime / 3_600} h`;
+): CredentialProblem | undefined {
+  if (exp - iat > maxLifetime) return { message: `${what} is valid for longer than ${maxLifetime / 3_600} h` };
   const start = Math.max(iat, nbf);
   if (start <= now + CREDENTIAL_TIMES.tolerance) return undefined;
-  return `${what} is not valid before ${formatTime(start)}; compare the clocks of both nodes`;
+  const message = `${what} is not valid before ${formatTime(start)}; compare the clocks of both nodes`;
+  return { message, reason: 'not-yet-valid' };
 }
 
-function isExpired(end: number, now: number): boolean {
-  return now > end + CREDENTIAL_TIMES.tolerance;
+function findExpiryProblem(what: string, end: number, now: number): CredentialProblem | undefined {
+  if (now <= end + CREDENTIAL_TIMES.tolerance) return undefined;
+  return { message: `${what} expired at ${formatTime(end)}`, reason: 'expired' };
+}
+
+function revokedProblem(what: string): CredentialProblem {
+  return { message: `${what} is revoked`, reason: 'revoked' };
 }
 
 /** Claims may hold any integer, but a date cannot. */

@@ -6,7 +6,7 @@ export const READY_LABEL = 'ready-for-dev';
 export const UNCLEAR_LABEL = 'needs-clarification';
 /** Source of the events that report an approval given outside a comment. */
 export const APPROVAL_SOURCE = 'approval';
-/** Source of the events that tell an issue what happened to another subject. */
+/** Source of the events that notify an issue of a change to another subject. */
 export const RELAY_SOURCE = 'relay';
 
 export interface RelayFacts {

@@ -19,10 +19,10 @@ const SERVICE_NAMES: Readonly<Record<string, string>> = {
   discord: 'Discord',
   slack: 'Slack',
   org: 'the other organisation',
-  quota: 'the quota at the other organisation',
+  quota: 'the quota of the other organisation',
 };
 
-/** Display name of a service. Another build may know more services. */
+/** Display name of a service. A newer version may know more services. */
 export function serviceName(service: string): string {
   return (Object.hasOwn(SERVICE_NAMES, service) ? SERVICE_NAMES[service] : undefined) ?? service;
 }
@@ -56,7 +56,7 @@ export function isTooSlow(error: unknown): boolean {
   return hasCode(error, 'model-unavailable') && error.facts.reason === 'slow';
 }
 
-/** The model answered, but not in the requested form or not to the end. It pauses no other task. */
+/** The model answered, but in the wrong format or truncated. It pauses no other task. */
 export function isUnusableAnswer(error: unknown): boolean {
   return hasCode(error, 'model-nonsense') || hasCode(error, 'model-cut');
 }
@@ -88,8 +88,8 @@ export function isAccessRefused(error: MeshError): boolean {
 }
 
 /**
- * Whether a failure counts against the general. A person's decision and a fault of one task alone do not, nor does a
- * repository that is gone or hidden: an App may be installed for only some of those that send webhooks.
+ * Whether a failure counts against the general. A person's decision and a fault of a single task do not, nor does a
+ * deleted or hidden repository: an App may be installed on only some of the repositories that send webhooks.
  */
 export function countsAgainstGeneral(error: MeshError): boolean {
   if (hasCategory(error, 'not-found')) return false;
@@ -131,7 +131,7 @@ function decideRetry(error: MeshError, wall: number): Pick<Failure, 'final' | 'n
 
 /**
  * Errors that recur on every node and on every day until a person changes something. A run had its own attempts, and
- * one more for each lost job: what its agent failed at for hours is not restarted automatically.
+ * one more for each lost job, so hours of failed work are not repeated automatically.
  */
 const FINAL_CODES = [
   'budget-too-small',

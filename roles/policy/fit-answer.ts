@@ -1,4 +1,4 @@
-import { truncateGraphemes } from '../../lib/truncate.ts';
+import { truncate } from '../../lib/truncate.ts';
 import { SEVERITIES } from '../../protocols/events/event-constants.ts';
 import { type Answer, type Finding, isWish } from '../../protocols/work/result.ts';
 import { clipMarkdown } from '../text/markdown/clip-markdown.ts';
@@ -26,7 +26,7 @@ const MAX_DATA_BYTES = 32 * 1024;
 const MAX_BYTES = 128 * 1024;
 
 /**
- * Truncates an answer until it fits a `done` record. Wishes for tests and the least severe findings lose their details
+ * Truncates an answer until it fits a `done` record. Suggested tests and the least severe findings lose their details
  * first and are omitted first; `omitted` counts those. The others keep their order.
  */
 export function fitAnswer(answer: Answer): Answer {
@@ -81,7 +81,7 @@ function fitFindings(findings: readonly Finding[], maxBytes: number): Finding[] 
     .map(({ finding }) => finding);
 }
 
-/** Higher is more important: every defect ranks above every wish for a test. */
+/** Higher is more important: every defect ranks above every suggested test. */
 export function rankFinding(finding: Pick<Finding, 'severity' | 'kind'>): number {
   return SEVERITIES.indexOf(finding.severity) - (isWish(finding) ? SEVERITIES.length : 0);
 }
@@ -99,10 +99,6 @@ function truncateFinding(finding: Finding, detailChars: number): Finding {
     ...(replacement !== undefined && replacement.length <= detailChars && { replacement }),
     ...(kind !== undefined && { kind }),
   };
-}
-
-function truncate(text: string, maxChars: number): string {
-  return text.length <= maxChars ? text : `${truncateGraphemes(text, maxChars)}…`;
 }
 
 function jsonByteLength(value: unknown): number {

@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { sharedKey } from '../../protocols/effects/effects.ts';
 import { type Marker, withMarker } from '../../protocols/effects/marker.ts';
 import { computeDigest } from '../../protocols/ids.ts';
+import { parseIssueSubject } from '../../protocols/repositories/subject-name.ts';
 import { type IssuePlan, IssuePlanSchema } from '../../protocols/work/issue-plan.ts';
 import { issueTextHash } from './text-hash.ts';
 
@@ -41,7 +42,7 @@ export interface PartIssue {
 export function listPartIssues(parent: string, plan: IssuePlan): PartIssue[] {
   const planHash = computePlanHash(plan);
   return plan.parts.map(({ title, text: description }, index) => {
-    const text = `${description}\n\nPart ${index + 1} of ${plan.parts.length} of #${parent.split('#').at(-1)}.`;
+    const text = `${description}\n\nPart ${index + 1} of ${plan.parts.length} of #${parseIssueSubject(parent)?.number}.`;
     const marker = { hops: 1, key: sharedKey(parent, `part ${planHash} ${index}`) };
     return { title, text, marker, textHash: issueTextHash({ title, body: withMarker(text, marker) }) };
   });

@@ -1,17 +1,17 @@
 import { listOwnParagraphs } from '../text/markdown/own-paragraphs.ts';
 
-/** Not an address, a team or a package's scope. A login at Gitea may have dots. */
+/** Excludes e-mail addresses, teams and package scopes. A Gitea login may have dots. */
 const MENTION = /(?<![\w/@.])@([a-z0-9](?:[\w.-]*\w)?)(?:\[bot\])?(?![\w/-])/gi;
 const CODE_SPAN = /`+[^`]*`+/g;
 const URL_TEXT = /https?:\/\/\S+/g;
 const QUESTION_MARK = /[?？؟]/u;
 
 /**
- * Returns the logins, in lower case, to which a comment speaks: one that begins a paragraph, and those in a paragraph
+ * Returns the logins, in lower case, that a comment addresses: one that starts a paragraph, and those in a paragraph
  * with a question mark. Quotes, code and hidden text do not count.
  */
 export function listAddressedLogins(comment: string): readonly string[] {
-  // Anybody may comment: most comments are not parsed.
+  // Fast path: anybody may comment, and most comments mention nobody.
   if (!comment.includes('@')) return [];
   const logins = listOwnParagraphs(comment).flatMap((paragraph) => {
     const text = paragraph.replaceAll(CODE_SPAN, '…').replaceAll(URL_TEXT, '…');

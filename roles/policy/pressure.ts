@@ -1,7 +1,7 @@
 /**
  * Backpressure: how much load a node still accepts (I4). The stages follow in this order as disk space shrinks, and in
  * reverse as it recovers: calm · hold (its orchestrator makes no new offers) · busy (its generals accept none) · closed
- * (ingest answers 503).
+ * (ingest returns 503).
  */
 export const PRESSURE_STAGES = ['calm', 'hold', 'busy', 'closed'] as const;
 export type PressureStage = (typeof PRESSURE_STAGES)[number];
@@ -39,13 +39,13 @@ export interface Pressure {
 
 export const NO_PRESSURE: Pressure = { stage: 'calm', closedFor: [] };
 
-/** Only a full disk stops work: a full store and many open events shrink by working. */
+/** Only a full disk stops work: a full store and a backlog of open events shrink as work is done. */
 const RESERVE_FACTORS = { hold: 1.2, busy: 1.1, closed: 1 } as const;
 /** A stage ends only once the value is this much better than its limit; otherwise a value near the limit would flap. */
 const HYSTERESIS = 1.05;
 
 const DISK_FULL_REASON = 'the disk is nearly full';
-const STORE_FULL_REASON = 'the store has reached its largest size';
+const STORE_FULL_REASON = 'the store has reached its size limit';
 const TOO_MANY_OPEN_REASON = 'too many events are open';
 
 /** @param previous the pressure until now */

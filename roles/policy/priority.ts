@@ -31,7 +31,7 @@ export function highestPriority(priorities: readonly Priority[]): Priority {
   return [...priorities].sort(comparePriority)[0] ?? 'normal';
 }
 
-/** Returns a priority read from a record; one that only a newer build knows counts as `normal`. */
+/** Returns a priority read from a record; one that only a newer version knows counts as `normal`. */
 export function parsePriority(text: string | undefined): Priority {
   const parsed = PrioritySchema.safeParse(text);
   return parsed.success ? parsed.data : 'normal';

@@ -1,14 +1,14 @@
 import { isAddressed, parseCommands } from './commands.ts';
 
-/** Words that ask for nothing. "ok" and "do it" are missing: they may answer a question of the developer. */
+/** Words that request nothing. Omits "ok" and "do it", which may answer a question of the developer. */
 const COURTESIES: ReadonlySet<string> = new Set(
   'a good great job lgtm looks lot me much nice perfect thank thanks thx to ty very work you'.split(' '),
 );
 const MENTION = /(?<![\w`/])@([a-z0-9][\w-]*(?:\/[\w-]+)?)(?:\[bot\])?/gi;
 
 /**
- * Whether the developer answers a comment on its pull request, if its author has a say. Of the commands those are only
- * `steer` and `fix`: the others have answers of their own.
+ * Whether the developer answers a comment on its pull request, provided that its author is authorised. Among commands,
+ * it handles only `steer` and `fix`.
  * @param login the account that opened the pull request
  */
 export function isForDeveloper(body: string, login: string): boolean {

@@ -10,7 +10,7 @@ export interface Question {
   readonly comment: NonNullable<MeshEvent['data']['comment']>;
   /** True for `/mindmesh ask`. False for a mention, and for a reply in a thread, which may be anybody's. */
   readonly isCommand: boolean;
-  /** Logins to which the comment speaks, and which may be the mesh's. For that one it counts as `/mindmesh ask`. */
+  /** Logins that the comment addresses and that may be the mesh's. Addressing the mesh counts as `/mindmesh ask`. */
   readonly mentions: readonly string[];
 }
 

@@ -50,7 +50,7 @@ const WRITER_ROLES: { readonly [T in Exclude<RecordType, 'card' | 'kept'>]: read
   'run-ended': GENERAL_OR_ORCHESTRATOR,
   // The gateway records the usage of the agents of runs.
   usage: GENERAL_OR_ORCHESTRATOR,
-  // Generals learn, and orchestrators forget.
+  // Generals add lessons, and orchestrators delete them.
   lesson: GENERAL_OR_ORCHESTRATOR,
   intended: ANY_ROLE,
   effect: ANY_ROLE,
@@ -86,21 +86,21 @@ export function findRecordProblem(record: MeshRecord, rights: WriterRights | und
   const general = getRecordGeneral(record);
   if (general !== undefined && isForwarder(general, rights) && !isOwnAnswer(record, general, rights)) return undefined;
   if (!allowedRoles.includes('general') || !rights.roles.includes('general')) {
-    return `the credential of its writer lacks the role ${allowedRoles.join(' or ')} for the record ${record.type}`;
+    return `the credential of its writer does not have the role ${allowedRoles.join(' or ')} for the record ${record.type}`;
   }
   if (general === undefined || (SHARED_SLOTS.has(general) && !TASK_RECORD_TYPES.has(record.type))) return undefined;
   if (coversGeneral(general, rights)) return undefined;
   return `the credential of its writer does not name the general ${general}`;
 }
 
-/** Only an orchestrator may copy the records of another node, which it does once that node is gone (L10). */
+/** Only an orchestrator may copy the records of another node, which it does after that node has left (L10). */
 export function findCopyProblem(
   record: MeshRecord,
   writer: PeerId,
   rights: WriterRights | undefined,
 ): string | undefined {
   if (record.type !== 'kept' || record.of.origin === writer || rights?.roles.includes('orchestrator')) return undefined;
-  return 'the credential of its writer lacks the role orchestrator for a copy of the record of another node';
+  return 'the credential of its writer does not have the role orchestrator for a copy of the record of another node';
 }
 
 function getRecordGeneral(record: MeshRecord): string | undefined {
@@ -118,26 +118,26 @@ function isForwarder(general: string, { roles }: WriterRights): boolean {
 }
 
 /**
- * Whether a node that may only forward work gives an answer itself. Released nodes with both roles have answered under
- * such names without being named, and their records keep counting.
+ * Whether a node that may only forward work gives an answer itself. compat: 17d5b54b. Nodes with both roles answered
+ * under such names without having them in their credential, and their records still count.
  */
 function isOwnAnswer(record: MeshRecord, general: string, { roles }: WriterRights): boolean {
   if (record.type !== 'done' || general === APPROVAL_GENERAL || roles.includes('general')) return false;
   const { lentBy, leftOut, review, answer } = record.result;
-  // It may say that the repository's settings kept it from asking.
+  // It may report that the repository's settings excluded the change.
   if (leftOut !== undefined && review === undefined && answer.findings.length === 0) return false;
   const org = lentBy?.org;
   return org === undefined || !general.endsWith(borrowedName('', org));
 }
 
-/** Returns what a node's credential lacks for the work that its card offers; undefined if nothing. */
+/** Returns what a node's credential is missing for the work that its card offers; undefined if nothing. */
 export function findCredentialGap(
   { roles, generals }: Pick<NodeCard, 'roles' | 'generals'>,
   rights: WriterRights | undefined,
 ): string | undefined {
   if (rights === undefined) return 'it has none';
   const role = roles.find((each) => !rights.roles.includes(each));
-  if (role !== undefined) return `it lacks the role ${role}`;
+  if (role !== undefined) return `it does not have the role ${role}`;
   const general = generals.find(({ name }) => !coversGeneral(name, rights) && !isForwarder(name, rights));
   return general && `it does not name the general ${general.name}`;
 }

@@ -2,10 +2,10 @@ import * as z from 'zod';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import { EventIdSchema } from '../../protocols/ids.ts';
 
-/** Type of the event by which the owner of a developer's pull request asks whether it needs a repair. */
+/** Type of the event with which the owner of a developer's pull request checks whether it needs a repair. */
 export const REPAIR_TYPE = 'dev.mindmesh.development.repair';
 
-/** The mesh works on its own for this many rounds after an act of a person (T6). */
+/** Maximum number of automatic repair rounds after a person's last action (T6). */
 export const MAX_REPAIRS = 2;
 
 /** The action that says how the checks of a developer's pull request ended. */
@@ -15,15 +15,15 @@ export const CHECKS_ENDED = {
     eventId: EventIdSchema,
     general: z.string(),
     head: z.string(),
-    /** Whether a check failed in a way that a change could mend. */
+    /** Whether a check failed in a way that a change could fix. */
     hasFailed: z.boolean(),
-    /** What keeps it a draft although its checks have passed. */
+    /** Why the pull request stays a draft although its checks have passed. */
     heldBy: z.enum(['reviews', 'remarks']).optional(),
   }),
 };
 export type ChecksEnd = z.infer<typeof CHECKS_ENDED.schema>;
 
-/** Those who send events choose their type, but not the source in their id. */
+/** Senders can choose the type of an event, but not the source in its id. */
 export function isRepairEvent({ id, type }: Pick<MeshEvent, 'id' | 'type'>): boolean {
   return type === REPAIR_TYPE && id.startsWith('replay:');
 }

@@ -15,7 +15,7 @@ export interface ReviewedHead {
 
 /** The recorded reason for which a general waits if no known node offers it, not even one that is down. */
 export const NOBODY_OFFERS = 'nobody offers it';
-/** `leftOut` of a task that found the pull request at another head, and so says nothing about the one it was for. */
+/** `leftOut` of a task that found the pull request at another head, and so did not review the one it was for. */
 export const OUTDATED_REQUEST = 'outdated';
 
 /** Kinds of events whose own routes name reviewers. */
@@ -56,8 +56,8 @@ export function isReply({ kind, causationid, data }: Pick<MeshEvent, 'kind' | 'c
 }
 
 /**
- * Whether a result is a review of that head: a review that started late saw a newer one. Older nodes do not report the
- * head.
+ * Whether a result is a review of that head: a review that started late saw a newer one.
+ * compat: 1b75ea3 does not report the head.
  */
 export function coversHead(head: string, { leftOut, review }: Pick<Result, 'leftOut' | 'review'>): boolean {
   return leftOut === undefined && (review === undefined || review.head === head);

@@ -32,7 +32,7 @@ export function isRunBranchName(kind: 'issue' | 'docs', branch: string): boolean
 
 /**
  * Returns `owner/name` from any form of a repository URL; longer paths are kept in full.
- * @param forges hosts that begin the names of their repositories
+ * @param forges hosts that prefix the names of their repositories
  */
 export function parseRepositoryUrl(url: string, forges: Iterable<string> = []): string {
   const path = parsePath(url);

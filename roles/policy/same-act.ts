@@ -1,2 +1,2 @@
-/** Name of the rule for an event that another hook has already reported: nobody gets it twice. */
+/** Name of the rule for a duplicate: an event that another webhook has already reported. */
 export const SAME_ACT_RULE = 'same-act';

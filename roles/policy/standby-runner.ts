@@ -2,7 +2,7 @@ import { asMeshError } from '../../protocols/errors.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import { backoffMs } from './backoff.ts';
 
-export interface TurnTakingOptions {
+export interface StandbyOptions {
   readonly self: PeerId;
   /** Delay between the turns of two nodes, milliseconds: time for the previous node to do the work and record it. */
   readonly turnMs: number;
@@ -51,7 +51,7 @@ interface Attempt {
  * backoff, and not before the service is available again.
  */
 export class StandbyRunner {
-  readonly #options: TurnTakingOptions;
+  readonly #options: StandbyOptions;
   readonly #runtime: TurnRuntime;
   readonly #stopping = new AbortController();
   /** Cancels the timer of work that waits, by key. */
@@ -59,7 +59,7 @@ export class StandbyRunner {
   /** Completion of the last work of each group. */
   readonly #running = new Map<string, Promise<void>>();
 
-  constructor(options: TurnTakingOptions, { runtime }: { readonly runtime: TurnRuntime }) {
+  constructor(options: StandbyOptions, { runtime }: { readonly runtime: TurnRuntime }) {
     this.#options = options;
     this.#runtime = runtime;
   }

@@ -40,7 +40,7 @@ export interface NumberedState {
 }
 
 /**
- * Whether another review makes one that has not begun unnecessary.
+ * Whether another review makes one that has not started unnecessary.
  * @param newest the current head of the pull request; if undefined, the order of the events decides
  */
 export function outdates(newer: NumberedState, older: NumberedState, newest: ReviewedHead | undefined): boolean {

@@ -6,18 +6,18 @@ import { isFromForge, requiresWriteAccess } from './forges/forges.ts';
 /** The association that write permission stands for. GitHub does not reveal whether the author is also a member. */
 export const WRITER_ASSOCIATION = 'COLLABORATOR';
 
-/** Why a forge that answered has named no permission. */
+/** Why a forge's response contains no permission. */
 export const UNKNOWN_ACCOUNT = 'GitHub does not know the account, or hides the repository from this credential';
 
 /**
- * What GitHub reports for a member whose membership is private, as it is by default. `UNKNOWN` is missing, because it
+ * What GitHub reports for a member whose membership is private, as it is by default. Omits `UNKNOWN`, because it
  * also marks commits that somebody else pushed to the author's fork.
  */
 const PRIVATE_MEMBER_ASSOCIATIONS: readonly string[] = ['CONTRIBUTOR', 'FIRST_TIME_CONTRIBUTOR', 'FIRST_TIMER', 'NONE'];
 
 /**
  * Returns how far the repository's org trusts the person who caused an event (T6). A missing or unknown association
- * counts as a stranger's: even a past contributor may write anything into a comment.
+ * counts as untrusted: even a past contributor may write anything into a comment.
  */
 export function getTrustLevel({ authorassociation, actortype, type = '' }: Actor): Trust {
   if (actortype === 'bot') return 'bot';
@@ -34,7 +34,7 @@ export function canWrite(permission: Permission | undefined): boolean {
   return permission === 'admin' || permission === 'write';
 }
 
-/** Whether only the repository permission shows if an author is a stranger. At Gitea the association is made from it. */
+/** Whether only the repository permission shows if an author is trusted. On Gitea, the association derives from it. */
 export function mayBePrivateMember({ repository, author, association }: Authorship): boolean {
   if (!PRIVATE_MEMBER_ASSOCIATIONS.includes(association)) return false;
   return repository !== '' && parseForgeHost(repository) === undefined && author !== '' && !author.endsWith('[bot]');
@@ -42,7 +42,7 @@ export function mayBePrivateMember({ repository, author, association }: Authorsh
 
 /**
  * Returns the login whose permission decides the trust of an event; undefined if the event itself does. It is the
- * author whom the association describes, not the actor: a stranger's pull request stays a stranger's when a member
+ * author whom the association describes, not the actor: an external pull request stays untrusted when a member
  * labels it.
  */
 export function findUnconfirmedAuthor(event: MeshEvent): string | undefined {

@@ -23,7 +23,7 @@ export interface LayerRules {
   readonly computed: readonly string[];
   /** Rooms whose files may import any package in package.json. */
   readonly anyPackage: readonly string[];
-  /** Folders whose sub-folders must not import each other, directly or through others. */
+  /** Directories whose subdirectories must not import each other, directly or through others. */
   readonly acyclic: readonly string[];
   /** Literals that only the adapter and the table of a forge may contain. */
   readonly forgeWords: { readonly pattern: RegExp; readonly under: string; readonly except: readonly string[] };
@@ -36,7 +36,7 @@ const ADAPTER = [OWN, 'protocols/', 'roles/ports/', 'daemon/config/', 'daemon/ne
 const FILTER = 'roles/text/secrets/redact.ts';
 /** Which files of a diff matter most, and which need no reading. */
 const RANK = 'roles/text/diff/rank.ts';
-/** Where Markdown may be cut so that its code stays code. */
+/** Where Markdown may be truncated so that its code stays code. */
 const CUT = 'roles/text/markdown/clip-markdown.ts';
 const COMPOSITION = {
   imports: ['protocols/', 'roles/', 'daemon/'],
@@ -116,7 +116,7 @@ export const LAYER_RULES: LayerRules = {
       imports: [...COMMAND, 'daemon/offline/restore.ts'],
       pure: false,
     },
-    // These commands work on folders of generals, without a node.
+    // These commands work on directories of generals, without a node.
     { path: 'daemon/cli/commands/generals/new.ts', imports: [...COMMAND, 'daemon/templates/generals.ts'], pure: false },
     {
       path: 'daemon/cli/commands/config/validate.ts',
@@ -151,7 +151,7 @@ export const LAYER_RULES: LayerRules = {
     // Both run commands in bubblewrap.
     { path: 'daemon/launcher/', imports: [...ADAPTER, 'daemon/sandbox/'], pure: false },
     { path: 'daemon/workspace/', imports: [...ADAPTER, 'daemon/sandbox/', RANK], pure: false },
-    // What the adapters of forges share.
+    // Shared by the forge adapters.
     { path: 'daemon/forge/', imports: [...ADAPTER, CUT], pure: false },
     { path: 'daemon/github/', imports: [...ADAPTER, 'daemon/forge/', RANK, 'roles/policy/failure.ts'], pure: false },
     { path: 'daemon/gitea/', imports: [...ADAPTER, 'daemon/forge/', RANK, 'roles/policy/failure.ts'], pure: false },
@@ -223,7 +223,7 @@ export const LAYER_RULES: LayerRules = {
   anyPackage: ['bench/', 'scripts/'],
   acyclic: ['roles/general/', 'roles/replica/'],
   forgeWords: {
-    // Event types, id prefixes, web addresses and error codes. In a regular expression the dot is escaped.
+    // Event types, id prefixes, URLs and error codes. In a regular expression the dot is escaped.
     pattern: new RegExp([/\bcom\\*\.github|\bgithub(:|\\*\.com)/.source, ...GITHUB_CODES].join('|')),
     under: 'roles/',
     except: ['roles/aggregator/github/', 'roles/policy/forges/'],

@@ -1,4 +1,5 @@
 import type { ComponentChildren } from 'preact';
+import { sumBy } from '../../../lib/sum.ts';
 import { dismiss, notice } from './actions.ts';
 import { isHelpOpen, VIEW_KEYS } from './keys.ts';
 import { isConnected } from './live.ts';
@@ -96,7 +97,7 @@ export function Shell({ children }: { readonly children: ComponentChildren }) {
 /** Returns the badges of the navigation. `200+` means that a list was truncated. */
 function useCounts(concerns: number): Readonly<Record<string, string>> {
   const lists = Object.values(useWaitingLists());
-  const waiting = lists.reduce((sum, { answer = [] }) => sum + answer.length, 0);
+  const waiting = sumBy(lists, ({ answer = [] }) => answer.length);
   const isTruncated = lists.some(({ more }) => more !== undefined);
   return {
     ...(waiting > 0 && { waiting: `${waiting}${isTruncated ? '+' : ''}` }),

@@ -24,7 +24,7 @@ export interface QueryOptions {
 
 const DEFAULT_PAUSE_MS = 500;
 
-/** For queries that may pass over all events: a page on the wall must not keep a busy node from its work. */
+/** For queries that may scan all events: a page that stays open must not slow down a busy node. */
 export const SCANNING: QueryOptions = { changes: isAboutEvents, pauseMs: 5_000 };
 
 /** Whether an event, its tasks, their effects or the verdicts on their findings have changed. */

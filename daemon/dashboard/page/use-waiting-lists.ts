@@ -2,10 +2,10 @@ import type { ReviewView } from '../../../protocols/api/review-view.ts';
 import { type QueryState, SCANNING, useQuery } from './use-query.ts';
 
 const LIMIT = 200;
-/** A review can be given up without a message. */
+/** A review can fail permanently without a live message. */
 const REFRESH_MS = 60_000;
 
-/** Returns the lists of what waits for a person, by the name of one item. */
+/** Returns the lists of items that need a person, keyed by the singular name of an item. */
 export function useWaitingLists() {
   return {
     approval: useQuery('approvals', { limit: LIMIT }),

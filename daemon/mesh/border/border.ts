@@ -1,10 +1,12 @@
 import { isIPv6 } from 'node:net';
 import type { Connection, PrivateKey, Stream } from '@libp2p/interface';
 import { ThrottledLog } from '../../../lib/throttled-log.ts';
+import { abortable } from '../../../lib/timeout.ts';
 import { asMeshError, errorMessage, hasCode, MeshError } from '../../../protocols/errors.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
 import type { BorderReply, BorderRequest } from '../../../protocols/orgs/border.ts';
 import type { Credential, SignedRevocations } from '../../../protocols/orgs/credential.ts';
+import { CREDENTIAL_REJECTIONS } from '../../../protocols/orgs/credential.ts';
 import { decodeHello, encodeHello } from '../../../protocols/wire/border-frames.ts';
 import type { Link } from '../../../roles/ports/mesh/links.ts';
 import type { Border, ConnectionProblem, PartnerState } from '../../../roles/ports/orgs/border.ts';
@@ -45,7 +47,7 @@ export interface BorderParts {
 
 /** The border of this node. It is closed while the policy names no org or this node has no credential. */
 export interface BorderNode extends Border {
-  /** Opens the border if there is a reason to. @throws MeshError `port-in-use`, `address-unusable`. */
+  /** Opens the border if it is needed. @throws MeshError `port-in-use`, `address-unusable`. */
   start(): Promise<void>;
   /** Closes all connections. Takes about 3 s at most. */
   stop(): Promise<void>;
@@ -82,7 +84,7 @@ interface HandshakeState {
 
 type OpenHost = Pick<BorderHost, 'addresses' | 'call' | 'forgetPeers' | 'close'>;
 
-/** Decides who may stay connected, over any host. */
+/** Manages the connections with other orgs, independently of the transport. */
 export class OrgBorder implements BorderNode {
   readonly #options: Required<Pick<BorderOptions, 'announce'>>;
   readonly #parts: OrgBorderParts;
@@ -134,7 +136,7 @@ export class OrgBorder implements BorderNode {
     const policyVersion = this.#policyVersion;
     try {
       const connection = this.#findLeastLoaded(org) ?? (await this.#reach(knownOrg, signal));
-      // The request may contain what the policy no longer shares.
+      // The request may contain data that the policy no longer shares.
       if (policyVersion !== this.#policyVersion)
         throw new MeshError('org-unreachable', { org, problem: POLICY_CHANGED });
       const reply = await connection.ask(request, signal);
@@ -195,8 +197,8 @@ export class OrgBorder implements BorderNode {
 
   async #reach(org: KnownOrg, signal: AbortSignal): Promise<OrgConnection> {
     const unreachable = (problem: string) => new MeshError('org-unreachable', { org: org.name, problem });
-    if (this.#host === undefined) throw unreachable('the border of this node is closed, for lack of a credential');
-    await unlessAborted(this.#dialer.reach(org), signal);
+    if (this.#host === undefined) throw unreachable('the border of this node is closed, because it has no credential');
+    await abortable(this.#dialer.reach(org), signal);
     const connection = this.#findLeastLoaded(org.name);
     if (connection === undefined) throw unreachable('it closed the connection');
     return connection;
@@ -233,7 +235,7 @@ export class OrgBorder implements BorderNode {
     const { credentials, runtime } = this.#parts;
     for (const connection of this.#open) {
       const { holder } = connection;
-      const problem = this.#isKnown(holder.org) ? credentials.problemOf(holder) : 'the policy no longer names its org';
+      const problem = this.#isKnown(holder.org) ? credentials.problemOf(holder) : 'the policy no longer lists its org';
       if (problem === undefined) continue;
       runtime.log.info({ org: holder.org, peer: holder.peer, problem }, 'connection with another org ended');
       connection.close(problem);
@@ -246,7 +248,7 @@ export class OrgBorder implements BorderNode {
     if (!this.#running || orgs.length === 0 || credentials.own() === undefined) {
       const host = this.#host;
       this.#host = undefined;
-      for (const connection of this.#open) connection.close('the border closes');
+      for (const connection of this.#open) connection.close('the border is closing');
       await host?.close();
       return;
     }
@@ -315,13 +317,13 @@ export class OrgBorder implements BorderNode {
       },
     );
     handshake.admitted.catch((error: unknown) => {
-      runtime.log.debug({ problem: asMeshError(error).message }, 'caller not admitted');
+      runtime.log.debug({ problem: asMeshError(error).message }, 'rejected an inbound border connection');
     });
   }
 
   async #dial(org: string, address: HostPort): Promise<OrgConnection> {
     const timeout = new AbortController();
-    const onTimeout = () => timeout.abort(new DOMException('no answer in time', 'TimeoutError'));
+    const onTimeout = () => timeout.abort(new DOMException('the connection timed out', 'TimeoutError'));
     const cancel = this.#parts.runtime.after(LIMITS.callMs, onTimeout);
     try {
       return await this.#connect(org, address, timeout.signal);
@@ -351,7 +353,7 @@ export class OrgBorder implements BorderNode {
     );
     try {
       // Both can fail at the same moment.
-      const [orgConnection] = await unlessAborted(Promise.all([admitted, link.send(encodeHello(own))]), signal);
+      const [orgConnection] = await abortable(Promise.all([admitted, link.send(encodeHello(own))]), signal);
       this.#recordHandshake(orgConnection, { credential: own, isOutbound: true });
       return orgConnection;
     } catch (error) {
@@ -383,10 +385,14 @@ export class OrgBorder implements BorderNode {
     const credential = decodeHello(hello, peer);
     const holder = await this.#parts.credentials.check(credential, peer, 'orchestrator').catch((error: unknown) => {
       if (hasCode(error, 'credential-refused') && this.#isKnown(String(error.facts.claimedOrg))) {
-        this.#obstacles.record(
-          { cause: 'credential', detail: String(error.facts.problem) },
-          String(error.facts.claimedOrg),
-        );
+        const { problem, reason, network, claimedOrg } = error.facts;
+        const obstacle: ConnectionProblem = {
+          cause: 'credential',
+          detail: String(problem),
+          reason: CREDENTIAL_REJECTIONS.find((each) => each === reason),
+          network: network?.toString(),
+        };
+        this.#obstacles.record(obstacle, String(claimedOrg));
       }
       throw error;
     });
@@ -400,7 +406,7 @@ export class OrgBorder implements BorderNode {
     const fairShare = Math.floor(LIMITS.connections / policy.orgs().length);
     const maxConnections = Math.max(1, Math.min(LIMITS.connectionsOfOrg, fairShare));
     if (this.#listConnections(holder.org).length >= maxConnections)
-      throw borderRefusedError(holder.peer, `its org has ${maxConnections} connections already`);
+      throw borderRefusedError(holder.peer, `its org has reached the limit of ${maxConnections} connections`);
     const share = this.#limiters.get(holder.org) ?? new OrgLimiter(this.#handler, this.#parts);
     this.#limiters.set(holder.org, share);
     const admittedAt = runtime.monotonic();
@@ -410,12 +416,13 @@ export class OrgBorder implements BorderNode {
       // A caller receives the credential of this node last, and disconnects at once if it rejects it.
       const isRefused =
         this.#handshakes.get(connection)?.isOutbound === false && runtime.monotonic() - admittedAt < EARLY_CLOSE_MS;
-      if (isRefused) this.#obstacles.record({ cause: 'refused', detail: 'it called, and hung up at once' }, holder.org);
+      if (isRefused)
+        this.#obstacles.record({ cause: 'refused', detail: 'it connected and disconnected immediately' }, holder.org);
       else this.#seenAt.set(holder.org, runtime.monotonic());
     };
     const learn = async (signed: SignedRevocations) => {
       const problem = await credentials.learn(signed, holder.org).catch(errorMessage);
-      if (problem !== undefined) runtime.log.warn({ org: holder.org, problem }, 'a list of revocations is refused');
+      if (problem !== undefined) runtime.log.warn({ org: holder.org, problem }, 'rejected a revocation list');
     };
     const connection: OrgConnection = new OrgConnection(holder, { link, share, runtime, learn, ended });
     this.#open.add(connection);
@@ -428,7 +435,7 @@ export class OrgBorder implements BorderNode {
 
   #refuse(remote: string, reason: string, facts: object): void {
     this.#parts.meter.count('mindmesh_border_refused_total', { reason });
-    this.#throttledLog.warn(remote, { reason, ...facts }, 'connection with another org refused');
+    this.#throttledLog.warn(remote, { reason, ...facts }, 'rejected a connection with another org');
   }
 }
 
@@ -438,17 +445,4 @@ const POLICY_CHANGED = 'the policy changed before the request was sent';
 
 function borderRefusedError(peer: PeerId, problem: string): MeshError {
   return new MeshError('border-refused', { peer, problem });
-}
-
-/** Rejects with the reason of the signal as soon as that aborts. */
-async function unlessAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
-  signal.throwIfAborted();
-  const { promise: aborted, reject } = Promise.withResolvers<never>();
-  const abort = () => reject(signal.reason);
-  signal.addEventListener('abort', abort, { once: true });
-  try {
-    return await Promise.race([work, aborted]);
-  } finally {
-    signal.removeEventListener('abort', abort);
-  }
 }

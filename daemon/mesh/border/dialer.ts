@@ -24,7 +24,7 @@ interface Endpoint {
 
 export interface BorderDialerParts {
   readonly runtime: Runtime;
-  /** Resolves once a node of that org answers at the address and both credentials are accepted. */
+  /** Resolves once a node of that org responds at the address and both credentials are accepted. */
   readonly connect: (org: string, address: HostPort) => Promise<OrgConnection>;
 }
 
@@ -50,12 +50,15 @@ export class BorderDialer {
   }
 
   /**
-   * Resolves as soon as a node of the org answers at one of its addresses. An address in backoff is not dialled.
+   * Resolves as soon as a node of the org responds at one of its addresses. An address in backoff is not dialled.
    * @throws MeshError `org-unreachable` with the reason for each address
    */
   async reach({ name, addresses }: KnownOrg): Promise<void> {
     if (addresses.length === 0) {
-      throw new MeshError('org-unreachable', { org: name, problem: 'it has no address here, and has not called' });
+      throw new MeshError('org-unreachable', {
+        org: name,
+        problem: 'it has no address in orgs.yaml, and has not dialled this node',
+      });
     }
     const problems: string[] = [];
     const dials = addresses.map(async (address) => {
@@ -116,7 +119,7 @@ export class BorderDialer {
       if (endpoint.failures === 0) {
         runtime.log.warn(
           { org, address: endpoint.name, problem: endpoint.obstacle.detail },
-          'another org does not answer',
+          'cannot connect to another org',
         );
       }
       endpoint.failures++;
@@ -141,10 +144,13 @@ const EARLY_CLOSE_ERRORS = /EncryptionFailed|ECONNRESET|EPIPE|Unexpected EOF|res
 
 function toObstacle(error: unknown): ConnectionProblem {
   if (hasCode(error, 'peer-unreachable')) {
-    return { cause: 'refused', detail: 'the org does not accept the credential of this node' };
+    return { cause: 'refused', detail: 'the org rejects the credential of this node' };
   }
   if (error instanceof MeshError) return { cause: 'unreachable', detail: error.message };
   return EARLY_CLOSE_ERRORS.test(`${error instanceof Error ? error.name : ''} ${errorMessage(error)}`)
-    ? { cause: 'unanswered', detail: 'no border answers there, or its border.networks do not include this node' }
+    ? {
+        cause: 'unanswered',
+        detail: 'the address is not a border port, or its border.networks does not include this node',
+      }
     : { cause: 'unreachable', detail: explainDialError(error) };
 }

@@ -23,7 +23,7 @@ export interface HandshakeParts {
    * @throws MeshError if its sender is rejected
    */
   readonly verify: (hello: Uint8Array, peer: PeerId) => Promise<CredentialHolder>;
-  /** Called once the other side is known. @throws MeshError if there is no room for it */
+  /** Called once the other side is known. @throws MeshError if the connection limit is reached */
   readonly admit: (holder: CredentialHolder, link: Link) => OrgConnection;
   /** Reports why the connection is aborted. */
   readonly failed: (error: MeshError, holder: CredentialHolder | undefined) => void;
@@ -70,7 +70,7 @@ export function startHandshake({ first }: HandshakeOptions, parts: HandshakePart
     frame: (bytes) => (org === undefined ? onHello(bytes) : org.frame(bytes)),
     closed: () => {
       isClosed = true;
-      const problem = 'it closed the connection without an answer';
+      const problem = 'it closed the connection without a response';
       reject(failure ?? new MeshError('peer-unreachable', { peer, problem }));
       org?.closed(failure?.message ?? 'the connection closed');
       connection.close().catch((error: unknown) => connection.abort(new Error(errorMessage(error))));

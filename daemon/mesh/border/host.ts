@@ -2,6 +2,7 @@ import type { Connection, ConnectionGater, Libp2p, PrivateKey, Stream } from '@l
 import type { Multiaddr } from '@multiformats/multiaddr';
 import { multiaddr } from '@multiformats/multiaddr';
 import { createLibp2p } from 'libp2p';
+import { withTimeout } from '../../../lib/timeout.ts';
 import { errorMessage } from '../../../protocols/errors.ts';
 import { BORDER_PROTOCOL } from '../../../protocols/orgs/border.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
@@ -48,7 +49,7 @@ export class BorderHost {
     });
     libp2p.addEventListener('connection:close', ({ detail }) => strangers.forget(detail));
     const handle = (stream: Stream, connection: Connection) => {
-      // Only the caller opens a stream, so nobody can ask to be recognised on a connection that this node opened.
+      // Only the dialling side opens a stream, so the other side cannot start a handshake on an outbound connection.
       if (connection.direction === 'outbound') stream.abort(new Error('the caller opens the stream'));
       else parts.called(connection, stream, () => strangers.forget(connection));
     };
@@ -90,19 +91,16 @@ export class BorderHost {
   }
 
   async close(): Promise<void> {
-    const { promise: deadline, resolve } = Promise.withResolvers<void>();
-    const cancel = this.#runtime.after(STOP_DEADLINE_MS, resolve);
     const stopped = Promise.resolve(this.#libp2p.stop()).catch((error: unknown) => {
       this.#runtime.log.warn({ problem: errorMessage(error) }, 'border did not stop cleanly');
     });
-    await Promise.race([stopped, deadline]);
-    cancel();
+    await withTimeout(this.#runtime, STOP_DEADLINE_MS, stopped, () => {});
   }
 }
 
 /** Returns the IP address or name in a multiaddr. */
 export function extractHost(address: Multiaddr): string {
-  // A link-local address begins with its zone.
+  // A link-local address starts with its zone.
   return address.getComponents().find(({ name }) => name !== 'ip6zone')?.value ?? address.toString();
 }
 

@@ -8,7 +8,7 @@ export const LIMITS = {
   /** An org needs no more, even if few orgs are known. */
   connectionsOfOrg: 32,
   /**
-   * Connections whose caller has not been admitted yet. Beyond this the oldest is closed, so that silent callers cannot
+   * Connections whose caller has not been admitted yet. Beyond this the oldest is closed, so that idle callers cannot
    * lock others out.
    */
   strangers: 64,

@@ -4,7 +4,7 @@ import type { Runtime } from '../../../roles/ports/runtime.ts';
 /** A partner redials within a minute, so an older obstacle is stale. */
 const OBSTACLE_TTL_MS = 90_000;
 
-/** Stands for callers whose org is not known. */
+/** Key for callers whose org is unknown. */
 const UNKNOWN_ORG = '';
 
 /** Remembers the latest obstacle of each cause for inbound and outbound connections of an org. */

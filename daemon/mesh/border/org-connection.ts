@@ -10,7 +10,7 @@ import type { OrgLimiter } from './org-limiter.ts';
 
 /** Added to the time spent reading a request, to account for its reply. */
 const REPLY_COST_MS = 0.5;
-/** Each list is checked, written to disk and passed on to all nodes of this org. */
+/** Each list is checked, written to disk and forwarded to all nodes of this org. */
 const REVOCATION_LIST_COST_MS = 50;
 
 interface PendingRequest {
@@ -27,7 +27,7 @@ export interface OrgConnectionParts {
   readonly runtime: Runtime;
   /** Handles a revocation list of the other org. */
   readonly learn: (signed: SignedRevocations) => Promise<unknown>;
-  /** Called once it has closed. */
+  /** Called when the connection has closed. */
   readonly ended: () => void;
 }
 
@@ -108,10 +108,10 @@ export class OrgConnection {
 
   /** Sends a revocation list of this org. */
   sendRevocations(signed: SignedRevocations): void {
-    // A link that cannot send closes, and the next one begins with all lists.
+    // A link that cannot send closes, and the next one starts with all lists.
     const send = async () => this.#link.send(encodeBorderFrame({ type: 'revoked', signed }));
     send().catch((error: unknown) =>
-      this.#runtime.log.warn({ problem: errorMessage(error) }, 'revocations not passed on'),
+      this.#runtime.log.warn({ problem: errorMessage(error) }, 'cannot send a revocation list to another org'),
     );
   }
 
@@ -161,7 +161,8 @@ export class OrgConnection {
   }
 
   #handleRequest(id: number, request: BorderRequest): void {
-    // A side that counts correctly stays below both limits: its reply may have arrived while the write still waits.
+    // A well-behaved peer stays below both limits. The second is higher, as a reply may arrive before its write
+    // resolves.
     const isOverLimit =
       this.#activeHandlers >= BORDER_LIMITS.requests || this.#unanswered.size >= 2 * BORDER_LIMITS.requests;
     if (isOverLimit) throw this.#malformedError(`more than ${BORDER_LIMITS.requests} requests at once`);
@@ -178,7 +179,7 @@ export class OrgConnection {
     const reply = await this.#share.answer(this.holder, request, this.#ended.signal);
     this.#activeHandlers--;
     // Replies that the other side does not read would fill the memory.
-    const cancel = this.#runtime.after(LIMITS.answerMs, () => this.close('the other side does not read'));
+    const cancel = this.#runtime.after(LIMITS.answerMs, () => this.close('the peer does not read responses'));
     try {
       await this.#link.send(encodeReply(id, reply));
     } finally {
@@ -189,7 +190,7 @@ export class OrgConnection {
 
   #settle(id: number, reply: BorderReply): void {
     const pending = this.#inFlight.get(id);
-    if (pending === undefined) throw this.#malformedError(`it answers the request ${id}, which is not open`);
+    if (pending === undefined) throw this.#malformedError(`received a response to the unknown request ${id}`);
     this.#inFlight.delete(id);
     pending.cancelDeadline?.();
     pending.resolve(reply);
@@ -202,7 +203,7 @@ export class OrgConnection {
       if (this.#inFlight.size >= BORDER_LIMITS.requests) return;
       this.#queued.delete(pending);
       this.#inFlight.set(pending.id, pending);
-      pending.cancelDeadline = this.#runtime.after(LIMITS.answerMs, () => this.close('a request was not answered'));
+      pending.cancelDeadline = this.#runtime.after(LIMITS.answerMs, () => this.close('a request timed out'));
       this.#unsent++;
       // A link that cannot send closes, which fails every open request.
       this.#link

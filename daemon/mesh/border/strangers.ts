@@ -1,4 +1,5 @@
 import type { Connection } from '@libp2p/interface';
+import { BoundedMap } from '../../../lib/bounded-map.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import { LIMITS } from './limits.ts';
 
@@ -11,8 +12,10 @@ export interface BorderStrangersParts {
 /** Connections whose caller has not been admitted yet, limited in time and number. */
 export class BorderStrangers {
   readonly #parts: BorderStrangersParts;
-  /** Oldest first. */
-  readonly #cancelTimers = new Map<Connection, () => void>();
+  readonly #cancelTimers = new BoundedMap<Connection, () => void>(LIMITS.strangers, (cancelTimer, oldest) => {
+    cancelTimer();
+    oldest.abort(new Error('too many callers'));
+  });
 
   constructor(parts: BorderStrangersParts) {
     this.#parts = parts;
@@ -25,10 +28,6 @@ export class BorderStrangers {
       connection.abort(new Error('no valid hello in time'));
     };
     this.#cancelTimers.set(connection, this.#parts.runtime.after(LIMITS.helloMs, drop));
-    const [oldest] = this.#cancelTimers.keys();
-    if (this.#cancelTimers.size <= LIMITS.strangers || oldest === undefined) return;
-    this.forget(oldest);
-    oldest.abort(new Error('too many callers'));
   }
 
   /** Must be called once the caller is admitted or the connection has closed. */

@@ -10,12 +10,12 @@ import { readNodeFiles } from '../node-files.ts';
 export function composeBackup(config: Config, { card, runtime, store }: Core): BackupApi {
   return {
     backup: async (withKeys) => {
-      // It would replace the last good backup.
+      // A damaged backup would replace the last good one.
       store.damage.assertNone();
       const { name, peer, org, version } = card;
       const key = withKeys ? { key: await readFile(config.node.keyFile) } : {};
       const { files, leftOut } = await readNodeFiles(getNodePaths(config), withKeys);
-      if (withKeys) runtime.log.info({ files: files.map((file) => file.name) }, 'a backup with keys is fetched');
+      if (withKeys) runtime.log.info({ files: files.map((file) => file.name) }, 'serving a backup that includes keys');
       return streamBackup(
         { about: { node: name, peer, org, version, madeAt: runtime.wall() }, ...key, files, leftOut },
         store,

@@ -80,7 +80,7 @@ function findTargets({ loaded: { config }, roles, servers }: DoctorParts): Probe
 async function reportUntestedPolicies(): Promise<string> {
   throw new CheckFailure(
     'not tested: the test needs a Job, and jobs.host disables Jobs on this node',
-    'Make sure that the network plugin enforces them: Flannel of Talos with kubeNetworkPoliciesEnabled, Cilium or Calico.',
+    'Make sure that the network plugin enforces NetworkPolicies: use Cilium, Calico, or on Talos, Flannel with kubeNetworkPoliciesEnabled.',
   );
 }
 

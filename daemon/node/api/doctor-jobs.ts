@@ -20,19 +20,19 @@ export function checkJobs(
 ): string {
   if (result.state === 'starting') {
     throw new CheckFailure(
-      `still starting: the Job ${namespace}/${result.job}, which may have to pull ${image}`,
+      `the probe Job ${namespace}/${result.job} is still starting, and may be pulling ${image}`,
       RETRY_HINT,
     );
   }
   if (result.state === 'failed') {
     throw new CheckFailure(
-      `a Job did not run: ${result.problem.message}`,
+      `the probe Job did not run: ${result.problem.message}`,
       `${chooseFix(result.problem, namespace)} ${DISABLE_HINT}`,
     );
   }
   const ran = `a Job with ${image} ran in ${namespace}`;
   if (gatewayUrl === undefined) {
-    const fix = `Give the orchestrators model.apiKey or model.baseUrl. ${DISABLE_HINT}`;
+    const fix = `Set model.apiKey or model.baseUrl on the orchestrators. ${DISABLE_HINT}`;
     throw new CheckFailure(`${ran}, but no model is configured, so there is no model gateway`, fix);
   }
   const { gateway } = result.report;
@@ -45,10 +45,10 @@ export function checkJobs(
 
 function chooseFix({ reason, message }: JobProblemDetail, namespace: string): string {
   if (reason === 'image') {
-    return 'Build and push the images with `npm run image -- --push NAME:TAG`, and set jobs.image to that of the agent. A private registry needs jobs.imagePullSecrets.';
+    return 'Build and push the images with `npm run image -- --push NAME:TAG`, and set jobs.image to the agent image. A private registry needs jobs.imagePullSecrets.';
   }
   if (/minimum (cpu|memory) usage per|limit to request ratio/.test(message)) {
-    return 'This Job requests less than runs do, so they may work: try one, or relax the LimitRange of the namespace.';
+    return 'The probe Job requests fewer resources than real runs, which may still work. Try a run, or relax the LimitRange of the namespace.';
   }
   return findRemedy(message, `See \`kubectl get events -n ${namespace}\`.`);
 }
@@ -65,7 +65,7 @@ export async function checkNetworkPolicies(
   if (pod === undefined) {
     throw new CheckFailure(
       'not tested: this orchestrator has no Pod ports that a Job could probe',
-      'Run it on an orchestrator in a Pod with an IPv4 address, the default http.host and a fixed jobs.gateway.port.',
+      'Run `mindmesh doctor` on an orchestrator in a Pod with an IPv4 address, the default http.host and a fixed jobs.gateway.port.',
     );
   }
   if (result.state === 'starting') throw new CheckFailure('not tested: the probe Job is still starting', RETRY_HINT);
@@ -77,7 +77,7 @@ export async function checkNetworkPolicies(
       `Check that the NetworkPolicy \`runs\` exists in ${namespace}, and that the network plugin enforces it: on Talos set kubeNetworkPoliciesEnabled: true for Flannel, or use Cilium or Calico.`,
     );
   }
-  // Without a model nothing listens on the gateway's port, but its reset shows as well that packets arrive.
+  // Without a model nothing listens on the gateway's port, but a reset also proves that packets arrive.
   if (allowed === 'ok' || (allowed === 'ECONNREFUSED' && denied === 'timeout')) {
     return `enforced: a Job can reach port ${pod.allowed} of this orchestrator, but not port ${pod.denied}`;
   }

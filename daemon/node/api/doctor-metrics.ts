@@ -30,7 +30,7 @@ export async function checkMetrics(client: KubeClient): Promise<string> {
   if (names.length === 0) return `${NOT_SERVED}, and no autoscaler of mindmesh in ${client.namespace} needs it`;
   throw new CheckFailure(
     `${NOT_SERVED}, so ${names.join(', ')} cannot scale`,
-    'Install or repair metrics-server: Talos has none.',
+    'Install or repair metrics-server. Talos does not include it.',
   );
 }
 
@@ -39,7 +39,7 @@ async function isServed(client: KubeClient): Promise<boolean> {
     await client.read({ resource: 'metrics.k8s.io/v1beta1' });
     return true;
   } catch (error) {
-    // An API that is registered but whose server is down answers 503.
+    // An API that is registered but whose server is down returns 503.
     if (hasKubeStatus(error, 404) || hasCode(error, 'cluster-unavailable')) return false;
     throw error;
   }

@@ -17,16 +17,21 @@ export function buildPartnerChecks(facts: PartnerFacts | undefined, members: rea
   }));
 }
 
-/** @throws CheckFailure if clock skew keeps a partner from connecting, or may */
+/** @throws CheckFailure if clock skew prevents, or may prevent, a partner from connecting */
 export function assertPartnerClocks(facts: PartnerFacts | undefined): void {
   if (facts === undefined) return;
   const absent = facts.states.filter(({ connections }) => connections === 0);
   const namesWithClocks = (clocks: string) =>
     absent.flatMap((state) => (diagnosePartner(state, facts.own).clocks === clocks ? [state.name] : [])).join(', ');
-  const fix = 'Synchronize the nodes of both orgs with a time server.';
-  if (namesWithClocks('differ') !== '') throw new CheckFailure(`is behind that of ${namesWithClocks('differ')}`, fix);
+  const fix = 'Synchronize the clocks of both orgs with a time server (NTP).';
+  if (namesWithClocks('differ') !== '')
+    throw new CheckFailure(`the clock of this node is behind that of ${namesWithClocks('differ')}`, fix);
   if (namesWithClocks('unknown') === '') return;
-  throw new CheckFailure(`may differ from that of ${namesWithClocks('unknown')}: a credential was rejected`, fix, {
-    isWarning: true,
-  });
+  throw new CheckFailure(
+    `the clock of this node may differ from that of ${namesWithClocks('unknown')}: a credential was rejected`,
+    fix,
+    {
+      isWarning: true,
+    },
+  );
 }

@@ -70,7 +70,7 @@ export async function checkStorageClass(client: KubeClient, wanted: string | und
   throw new CheckFailure(
     `there is no ${wanted === undefined ? 'default StorageClass' : `StorageClass ${wanted}`} for the workspaces of code runs`,
     classes.length === 0
-      ? 'Install a provisioner with a default StorageClass, such as local-path-provisioner: Talos has none.'
+      ? 'Install a provisioner with a default StorageClass, such as local-path-provisioner. Talos does not include one.'
       : `Set jobs.storageClass to one of: ${classes.map(({ name }) => name).join(', ')}.`,
   );
 }

@@ -1,5 +1,6 @@
 import { open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { plural } from '../../../lib/plural.ts';
 import type { DOCTOR_ENDPOINTS } from '../../../protocols/api/doctor.ts';
 import type { Handlers } from '../../../protocols/api/endpoint.ts';
 import { errorMessage } from '../../../protocols/errors.ts';
@@ -56,7 +57,7 @@ export function composeDoctor(parts: DoctorParts): Handlers<typeof DOCTOR_ENDPOI
 async function checkHealth(parts: HealthParts): Promise<string> {
   const [first, ...others] = (await loadOrgHealth(parts)).concerns;
   if (first === undefined) return 'no node reports a problem';
-  const more = others.length === 0 ? '' : ` (and ${others.length} more: mindmesh status)`;
+  const more = others.length === 0 ? '' : ` (and ${others.length} more, see mindmesh status)`;
   const where = first.nodes === undefined ? '' : `on ${first.nodes.join(', ')}: `;
   throw new CheckFailure(`${where}${first.problem}${more}`, first.fix, { isWarning: true });
 }
@@ -71,7 +72,7 @@ function buildOverlayChecks({ overlay }: Core): readonly DoctorCheck[] {
           'Check the overlay section of the configuration, and `tailscale status`.',
         );
       });
-      if (found.length > 0) return `found ${found.length} machines with nodes of this org`;
+      if (found.length > 0) return `found ${plural(found.length, 'machine')} with nodes of this org`;
       const fix =
         'Give the other machines one of the tags in overlay.tags, and make them visible to this one in the ACLs.';
       throw new CheckFailure('found no machine with a node of this org', fix);
@@ -110,17 +111,20 @@ function checkClock({ roster, card }: Core, { partnerServices }: HealthParts['ro
   const [worst] = drifts.sort((a, b) => Math.abs(b.driftMs) - Math.abs(a.driftMs));
   if (worst === undefined || Math.abs(worst.driftMs) < MAX_CLOCK_DRIFT_MS) {
     assertPartnerClocks(partnerServices?.partners());
-    return worst === undefined ? 'there is no other node to compare it with' : 'in sync with the other nodes';
+    return worst === undefined ? 'no other node to compare with' : 'in sync with the other nodes';
   }
   const seconds = Math.round(Math.abs(worst.driftMs) / 1_000);
-  throw new CheckFailure(`differs from that of ${worst.name} by ${seconds} s`, 'Synchronize both with a time server.');
+  throw new CheckFailure(
+    `the clock of this node differs from that of ${worst.name} by ${seconds} s`,
+    'Synchronize the clocks of both machines with a time server (NTP).',
+  );
 }
 
 function checkCredential(core: Core): string {
   const gap = findOwnRevocation(core) ?? findOwnCredentialGap(core) ?? findPartnerCredentialGap(core);
   if (gap !== undefined) throw new CheckFailure(gap.message, gap.fix);
   const facts = core.membership.facts();
-  const fix = '`mindmesh org nodes` shows how to get one.';
+  const fix = 'Run `mindmesh org nodes` to see how this node gets a credential.';
   if (facts?.problem !== undefined) throw new CheckFailure(facts.problem, fix);
   if (facts?.endsAt === undefined) {
     return core.orgPolicy.orgs().length === 0
@@ -128,7 +132,7 @@ function checkCredential(core: Core): string {
       : 'not required: only orchestrators connect to partners';
   }
   const end = new Date(facts.endsAt).toISOString();
-  if (facts.endsAt <= core.runtime.wall()) throw new CheckFailure(`it expired at ${end}`, fix);
+  if (facts.endsAt <= core.runtime.wall()) throw new CheckFailure(`the credential expired at ${end}`, fix);
   const [overdue] = checkOverdueRenewal(facts.endsAt - core.runtime.wall());
   if (overdue !== undefined) throw new CheckFailure(overdue.problem, overdue.fix, { isWarning: true });
   return `valid until ${end}`;
@@ -146,7 +150,7 @@ const SLOW_SYNC_MS = 100;
 
 async function checkStore({ node }: Config, { store: { damage } }: Core): Promise<string> {
   await damage.scrub();
-  if (damage.problem !== undefined) throw new CheckFailure(`it is damaged: ${damage.problem}`, DAMAGE_FIX);
+  if (damage.problem !== undefined) throw new CheckFailure(`the store is damaged: ${damage.problem}`, DAMAGE_FIX);
   const file = join(node.dataDir, `doctor-${process.pid}`);
   const startedAt = performance.now();
   try {
@@ -156,7 +160,7 @@ async function checkStore({ node }: Config, { store: { damage } }: Core): Promis
   } catch (error) {
     throw new CheckFailure(
       `cannot write to ${node.dataDir}: ${errorMessage(error)}`,
-      'Free space, or correct its owner.',
+      'Free up disk space, or correct the owner of the directory.',
     );
   } finally {
     await rm(file, { force: true });
@@ -164,7 +168,7 @@ async function checkStore({ node }: Config, { store: { damage } }: Core): Promis
   const elapsedMs = Math.ceil(performance.now() - startedAt);
   if (elapsedMs < SLOW_SYNC_MS) return `writes and syncs in ${elapsedMs} ms`;
   const fix = 'Put node.dataDir on a local SSD: each acknowledgement waits for the disk.';
-  throw new CheckFailure(`takes ${elapsedMs} ms to write and sync`, fix, { isWarning: true });
+  throw new CheckFailure(`the disk is slow: a write with fsync takes ${elapsedMs} ms`, fix, { isWarning: true });
 }
 
 async function checkEncryption({ node }: Config): Promise<string> {
@@ -186,7 +190,7 @@ function buildModelChecks({ model }: Config): readonly DoctorCheck[] {
       const offered = await fetchModelIds(provider, wanted.join(', '));
       const missing = offered === undefined ? [] : wanted.filter((name) => !offered.includes(name));
       if (missing.length === 0) return offered === undefined ? 'reachable' : `available: ${wanted.join(', ')}`;
-      const fix = 'Configure models that it offers, or ask your provider for access.';
+      const fix = 'Configure models that the provider offers, or ask it for access.';
       throw new CheckFailure(`the provider does not list ${missing.join(', ')}`, fix, { isWarning: true });
     },
   }));

@@ -110,7 +110,9 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
     partners: async ({ since }) => {
       if (roles.partnerServices === undefined) {
         const facts = { who: 'a node without the role orchestrator', action: 'list partners' };
-        throw new MeshError('not-allowed', facts, { fix: 'Run this on an orchestrator: `mindmesh peers` lists them.' });
+        throw new MeshError('not-allowed', facts, {
+          fix: 'Run this command on an orchestrator (see `mindmesh peers`).',
+        });
       }
       const facts = roles.partnerServices.partners();
       return loadPartnersView({ since, now: runtime.wall() }, { ...logs, facts, members: core.roster.members() });

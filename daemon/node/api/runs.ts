@@ -29,14 +29,13 @@ export function composeRunsApi(
   return {
     wantRun: ({ task, by }) => service.request(task, by),
     renderRun: async (task) => {
-      if (host === undefined)
-        throw new MeshError('run-elsewhere', { what: 'what a run is given', where: ORCHESTRATOR });
+      if (host === undefined) throw new MeshError('run-elsewhere', { what: 'the input of a run', where: ORCHESTRATOR });
       return host.render(task);
     },
     runs: (filter) => service.list(filter),
     runLogs: async ({ run, follow = false, raw = false }, signal) => {
       const row = await service.find(run);
-      const what = `what ${deriveRunId(row.eventId, row.slot)} says`;
+      const what = `the log of ${deriveRunId(row.eventId, row.slot)}`;
       if (host === undefined) throw new MeshError('run-elsewhere', { what, where: ORCHESTRATOR });
       const other = host.logs.findRemoteLocation(row);
       if (other !== undefined) throw new MeshError('run-elsewhere', { what, where: describeLocation(other, roster) });

@@ -22,7 +22,7 @@ export function listExpiringTokens(tokens: readonly TokenLine[], now: number): O
   return tokens.flatMap(({ name, role, createdAt, expiresAt = 0 }) => {
     // A short-lived token is meant to expire.
     if (expiresAt <= now || expiresAt - createdAt <= 2 * KEY_EXPIRY_WARNING_MS) return [];
-    const fix = `Give its user a new one (mindmesh token create NAME --role ${role}), then run mindmesh token revoke ${name}`;
+    const fix = `Create a new token with \`mindmesh token create NAME --role ${role}\`, give it to its user, then run \`mindmesh token revoke ${name}\`.`;
     return [{ about: 'token', name: `the token ${name}`, expiresAt, fix }];
   });
 }

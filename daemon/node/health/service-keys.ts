@@ -37,7 +37,7 @@ export class ServiceKeys {
       const last = this.#probedAt.get(secret.state);
       if (last !== undefined && this.#now() - last < everyMs(secret.state)) continue;
       this.#probedAt.set(secret.state, this.#now());
-      // An outage says nothing about the key, and is reported by the work that waits.
+      // An outage does not invalidate the key, and has its own concern.
       probe().catch(() => {});
     }
   }

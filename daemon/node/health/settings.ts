@@ -8,7 +8,7 @@ import type { FilePolicy } from '../../orgs/file-policy.ts';
 export function digestSharedSettings(config: Config, { rules }: Pick<FilePolicy, 'rules'>): Health['settings'] {
   if (!config.node.roles.includes('orchestrator')) return undefined;
   const { routes, routing, approvals, alerts } = config;
-  // The default adds nothing, so that older nodes agree.
+  // compat: 17d5b54b. The default is omitted, so that older nodes compute the same digest.
   const clusterLabel = alerts.clusterLabel === DEFAULT_CLUSTER_LABEL ? [] : [alerts.clusterLabel];
   // Each node may reach a partner at other addresses.
   const orgs = Object.fromEntries([...rules].map(([name, { addresses: _, ...policy }]) => [name, policy]));

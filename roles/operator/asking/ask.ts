@@ -25,13 +25,13 @@ export async function ask(request: AskRequest, self: NodeCard, parts: AskParts):
   const { journal, runtime } = parts;
   // Where credentials are required, events of other nodes do not count (T2).
   if (self.roles.every((role) => role === 'general')) {
-    const fix = 'Put the question to a node with the role orchestrator or aggregator.';
+    const fix = 'Send the question to a node with the role orchestrator or aggregator.';
     throw new MeshError('nobody-to-ask', { problem: `${self.name} only runs generals` }, { fix });
   }
   const facts = await loadDirectoryFacts(self.org, parts);
   if (!canRouteQuestions(facts)) {
-    const fix = 'Start an orchestrator, or upgrade one. `mindmesh peers` shows the nodes.';
-    throw new MeshError('nobody-to-ask', { problem: 'no orchestrator that takes questions is live' }, { fix });
+    const fix = 'Start an orchestrator, or upgrade one. Run `mindmesh peers` to list the nodes.';
+    throw new MeshError('nobody-to-ask', { problem: 'no live orchestrator supports questions' }, { fix });
   }
   const { asked, absent } = resolveRequest(request, self, listAddressees(facts));
   const at = timestamp(runtime);
@@ -80,7 +80,7 @@ function createQuestionEvent(
     correlationid: id,
     data: {
       question: { text: question },
-      // A person waits.
+      // High priority: the request is interactive.
       asked: { generals, ...(clusters.length > 0 && { clusters }), strategy, priority: 'high' },
     },
   };

@@ -1,3 +1,4 @@
+import { sumBy } from '../../../lib/sum.ts';
 import type { AskedTree, ChildLine } from '../../../protocols/api/ask.ts';
 import { MAX_HOPS } from '../../../protocols/effects/marker.ts';
 import type { EventId, SlotId } from '../../../protocols/ids.ts';
@@ -21,7 +22,7 @@ export async function loadAskedTrees(
     const children = await loadChildLines({ eventId, slot: task.slot }, 1, parts);
     if (children.length === 0) continue;
     const all = [readCost(eventId, task, parts), ...children];
-    const sum = (key: 'tokens' | 'costUsd') => all.reduce((total, each) => total + each[key], 0);
+    const sum = (key: 'tokens' | 'costUsd') => sumBy(all, (each) => each[key]);
     trees.set(task.slot, { children, tokens: sum('tokens'), costUsd: sum('costUsd') });
   }
   return trees;
@@ -54,7 +55,7 @@ function describeChild({ general, cluster, question }: AskedRecord, task: Task |
   return { asked, question, state, ...(outcome !== undefined && { outcome }) };
 }
 
-/** The records of usage also have the calls of attempts that failed. */
+/** Prefers usage records, because they include the calls of failed attempts. */
 export function readCost(eventId: EventId, task: Task | undefined, { tables }: EventHistoryParts) {
   const booked = task && getTaskUsage({ eventId, slot: task.slot }, tables);
   const { promptTokens = 0, completionTokens = 0 } = booked ?? task?.done?.result.usage ?? {};

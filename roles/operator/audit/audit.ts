@@ -92,7 +92,7 @@ export function listEffectLines(filter: EffectsFilter, tables: Tables): Promise<
   });
 }
 
-/** Nothing for an effect that is planned but not confirmed. */
+/** Returns no line for an effect that is planned but not confirmed. */
 function toEffectLines({ eventId, slot, kind, target, done }: Row<'effects'>): EffectLine[] {
   if (done === undefined) return [];
   const { repository, number } = target;

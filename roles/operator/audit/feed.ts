@@ -1,3 +1,4 @@
+import { sumBy } from '../../../lib/sum.ts';
 import type { AuditCursor, AuditFeed, AuditFeedQuery, AuditLine } from '../../../protocols/api/audit.ts';
 import { generalOfSlot, type LogId, logKey } from '../../../protocols/ids.ts';
 import type { ActionRecord } from '../../../protocols/records/agent-records.ts';
@@ -16,7 +17,7 @@ export interface AuditFeedParts {
 /** No further batch is read once a response has this many records or lines. */
 const PAGE_LIMITS = { records: 2_000, lines: 200 };
 
-/** A reader's position in one log, and where this node's copy of it begins. */
+/** A reader's position in one log, and where this node's copy of it starts. */
 interface FeedPosition {
   readonly log: LogId;
   readonly floor: number;
@@ -83,7 +84,7 @@ function buildCursor(since: number, positions: readonly FeedPosition[]): AuditCu
 }
 
 function sumFloors(positions: readonly FeedPosition[]): number {
-  return positions.reduce((sum, { floor }) => sum + floor, 0);
+  return sumBy(positions, ({ floor }) => floor);
 }
 
 function createFilter({ since, subject: subjectName, general }: AuditFeedQuery, tables: Tables) {

@@ -1,4 +1,4 @@
-import type { Concern } from '../../../protocols/api/operator.ts';
+import type { Concern, Remedy } from '../../../protocols/api/operator.ts';
 import type { EventId, PeerId } from '../../../protocols/ids.ts';
 import type { QuotaState } from '../../../protocols/orgs/border.ts';
 import type { NodeCard } from '../../../protocols/presence.ts';
@@ -34,14 +34,14 @@ export interface ConcernFacts {
   readonly self: NodeCard;
   /** Monotonic milliseconds. */
   readonly now: number;
-  /** Time since this node could first hear from others. */
+  /** Time since this node could first receive messages from peers. */
   readonly uptimeMs: number;
   readonly members: readonly Member[];
   /** The static list of peers. */
   readonly listed: readonly { readonly peer: PeerId; readonly name?: string }[];
   /** DNS names behind which peers are looked up. */
   readonly joined: readonly string[];
-  /** Why lookups and dials found nobody. */
+  /** Why lookups and dials found no peer. */
   readonly joinProblems?: readonly { readonly where: string; readonly problem: string }[];
   /** Why the machines of the tailnet cannot be listed. */
   readonly overlayProblems?: readonly { readonly where: string; readonly problem: string }[];
@@ -49,7 +49,7 @@ export interface ConcernFacts {
    * Unreachable peers that work waits for: since when (monotonic milliseconds), the addresses dialled and the reason.
    */
   readonly unreached?: readonly { readonly peer: PeerId; readonly since: number; readonly problem: string }[];
-  /** Nodes that members know and that the list of this node lacks. */
+  /** Nodes that members know but that are missing from this node's peer list. */
   readonly unlisted?: readonly NodeCard[];
   /** Generals that receive events, by a route or as the fallback; only an orchestrator knows them. */
   readonly routed: readonly string[];
@@ -59,7 +59,7 @@ export interface ConcernFacts {
     readonly problem?: string;
     /** Models in use that their provider has shut down or soon will. */
     readonly retiring?: readonly RetiringModel[];
-    /** Models that escape the budgets in dollars. */
+    /** Models without a price, which budgets in dollars do not cover. */
     readonly unpriced?: readonly Concern[];
   };
   readonly twins?: readonly DuplicateNode[];
@@ -70,9 +70,9 @@ export interface ConcernFacts {
   readonly refusedHooks?: readonly FailingHook[];
   /** This node is an aggregator for webhooks of GitHub. */
   readonly servesGitHub?: boolean;
-  /** It sweeps none of them, and nobody has switched that off on purpose. */
+  /** The node sweeps none of them, and the sweep was not disabled on purpose. */
   readonly lacksSweep?: boolean;
-  /** Effects that generals may write at GitHub; absent without a token and an App. */
+  /** Effects that generals may write to GitHub; absent without a token or an App. */
   readonly effects?: readonly string[];
   /** `ingest.forwardTo` is set, which has no effect. */
   readonly forwards?: boolean;
@@ -87,16 +87,16 @@ export interface ConcernFacts {
   readonly quarantined: readonly string[];
   /** What the node waits for; absent once it is ready. */
   readonly awaited?: { readonly logs: number; readonly links: number };
-  /** Free disk space, and what is held back for lack of it (I4). */
+  /** Free disk space, and the resulting backpressure (I4). */
   readonly room: Omit<PressureFacts, 'openEvents' | 'storeBytes'> & { readonly stage: PressureStage };
   /** This aggregator acknowledges an event only once another node has a copy (I1). */
   readonly copiesWanted: boolean;
   readonly draining: boolean;
   /** Why this aggregator refuses webhooks; absent while it accepts them. */
   readonly closed?: string;
-  /** Webhooks whose missed deliveries this node cannot query at GitHub (I3). */
+  /** Webhooks whose missed deliveries this node cannot query on GitHub (I3). */
   readonly sweeps?: readonly { readonly hook: string; readonly problem: string; readonly fix: string }[];
-  /** Repositories that this node fails to poll (I5); absent if it is to poll none. */
+  /** Repositories that this node fails to poll (I5); absent if polling is not configured. */
   readonly polls?:
     | readonly { readonly repository: string; readonly problem: string; readonly fix: string }[]
     | undefined;
@@ -105,14 +105,14 @@ export interface ConcernFacts {
   /** Why people are not notified of events. */
   readonly notices?: { readonly text: string; readonly fix: string };
   /** Why findings of generals do not appear on pull requests. */
-  readonly publishProblem?: { readonly text: string; readonly fix: string };
-  /** Settings in use that do not do what their author meant. */
+  readonly publishProblem?: { readonly subject?: string; readonly text: string; readonly fix: string };
+  /** Settings that probably do not work as intended. */
   readonly settings?: readonly Concern[];
   /** Why the changed policy for other orgs is not used. */
   readonly refusedPolicy?: string;
   /** Branches that several runs hold: two nodes each admitted one while they were disconnected (E3). */
   readonly contested?: readonly string[];
-  /** What proves to other orgs that this node belongs to its own; absent without one. */
+  /** Proves to other orgs that this node belongs to its org; absent without a credential. */
   readonly credential?: {
     readonly org: string;
     /** Absent while the node waits for its first one. */
@@ -133,7 +133,7 @@ export interface ConcernFacts {
   readonly bareAgents?: boolean;
   /** Waiting tasks by general; known while one of the generals accepts no work. */
   readonly waiting?: ReadonlyMap<string, number>;
-  /** Tasks that were given up and neither retried nor dropped since. */
+  /** Tasks that were dead-lettered and neither retried nor dropped since. */
   readonly deadLetters?: number;
   readonly stalledReviews?: StalledReviews;
   /** What keeps old records from being dropped (L10). */
@@ -144,11 +144,11 @@ export interface ConcernFacts {
 
 interface QuotaFacts {
   readonly quota?: QuotaState;
-  /** Why it holds tasks back. */
+  /** Why the quota blocks tasks. */
   readonly quotaProblem?: string;
 }
 
-/** The partner's quota here, and that of this org at the partner. */
+/** The partner's quota in this org, and this org's quota in the partner's. */
 export type PartnerQuotas = Readonly<Record<'lent' | 'borrowed', QuotaFacts>>;
 
 export interface PartnerFacts {
@@ -175,8 +175,8 @@ export function error(about: string, problem: string, fix: string): Concern {
   return { level: 'error', about, problem, fix };
 }
 
-export function warning(about: string, problem: string, fix: string): Concern {
-  return { level: 'warning', about, problem, fix };
+export function warning(about: string, problem: string, fix: string, remedy?: Remedy): Concern {
+  return { level: 'warning', about, problem, fix, ...(remedy && { remedy }) };
 }
 
 export function sortErrorsFirst(concerns: readonly Concern[]): Concern[] {

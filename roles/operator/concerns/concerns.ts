@@ -48,18 +48,18 @@ import {
   checkUnofferedGenerals,
 } from './work.ts';
 
-/** Returns what this node finds wrong, errors first, each with its fix. A healthy node has no concerns. */
+/** Returns the problems that this node detects, errors first, each with its fix. A healthy node has none. */
 export function findConcerns(facts: ConcernFacts): Concern[] {
   return runChecks([...ROSTER_CHECKS, ...NODE_CHECKS, ...WORK_CHECKS], facts);
 }
 
-/** Returns the concerns that only this node can know of. They travel with its presence. */
+/** Returns the concerns that only this node can detect. They are gossiped with its presence. */
 export function findNodeConcerns(facts: ConcernFacts): Concern[] {
   return runChecks(NODE_CHECKS, facts);
 }
 
 function runChecks(checks: readonly ConcernCheck[], facts: ConcernFacts): Concern[] {
-  // Whatever else is wrong with a revoked node follows from that.
+  // All other problems of a revoked node are consequences of the revocation.
   if (facts.revocation !== undefined) return [error('org', facts.revocation.message, facts.revocation.fix)];
   return sortErrorsFirst(checks.flatMap((check) => check(facts)));
 }
@@ -104,7 +104,7 @@ const NODE_CHECKS: readonly ConcernCheck[] = [
   checkBareAgents,
 ];
 
-/** Each node finds these itself. They come first, because an absent node explains much of the rest. */
+/** Every node detects these from the roster. They come first, because an absent node explains many others. */
 const ROSTER_CHECKS: readonly ConcernCheck[] = [
   checkShutdown,
   checkAbsentPeers,
@@ -114,7 +114,7 @@ const ROSTER_CHECKS: readonly ConcernCheck[] = [
   checkSettingsDrift,
 ];
 
-/** Each node finds these itself, in its tables. */
+/** Every node detects these from its own tables. */
 const WORK_CHECKS: readonly ConcernCheck[] = [
   checkContestedBranches,
   checkUnavailableServices,
@@ -124,7 +124,7 @@ const WORK_CHECKS: readonly ConcernCheck[] = [
   checkOldestOpenEvent,
 ];
 
-/** Finds custom generals whose slots are also those of the mesh itself, or of a partner's general (W7). */
+/** Finds custom generals whose slots collide with those of the mesh itself or of a partner's general (W7). */
 export function checkNameCollisions({ members, partners }: Pick<ConcernFacts, 'partners' | 'members'>): Concern[] {
   const offered = members.flatMap(({ live, presence }) => (live ? presence.card.generals : []));
   const isPartnerName = (general: string) =>
@@ -133,8 +133,8 @@ export function checkNameCollisions({ members, partners }: Pick<ConcernFacts, 'p
   return [...new Set(colliding.map(({ name }) => name))].map((name) =>
     warning(
       'work',
-      `the custom general ${name} has a name that ${isReservedName(name) ? 'is reserved by the mesh' : 'is reserved for a partner’s general'}, so their tasks collide`,
-      'Rename it in its folder, in `generals` and in the routes.',
+      `the name of the custom general ${name} is reserved ${isReservedName(name) ? 'by the mesh' : 'for a partner’s general'}, so their tasks collide`,
+      'Rename the general in its directory, in `generals` and in the routes.',
     ),
   );
 }

@@ -1,14 +1,15 @@
+import { plural } from '../../../lib/plural.ts';
 import type { Concern } from '../../../protocols/api/operator.ts';
 import { DAY_MS, HOUR_MS } from '../../../protocols/time.ts';
 import { type ConcernFacts, error, warning } from './concern.ts';
 
-/** Renewal begins 12 hours before expiry, so by then it has failed for an hour. */
+/** Renewal starts 12 hours before expiry, so by then it has failed for an hour. */
 const RENEWAL_OVERDUE_MS = 11 * HOUR_MS;
 /** An issuing key is replaced by hand. */
 const ISSUER_EXPIRY_WARNING_MS = 14 * DAY_MS;
 
 const RENEW_FIX =
-  'Start an issuer of the org, or get a new credential: `mindmesh join` with an invite, or `mindmesh org issue`.';
+  'Start an issuer of the org, or get a new credential: run `mindmesh join` with an invite, or `mindmesh org issue`.';
 
 export function checkCredential({ self, credential, refusal }: ConcernFacts): Concern[] {
   const refused = refusal === undefined ? [] : [error('org', refusal.message, refusal.fix)];
@@ -28,7 +29,7 @@ export function checkCredential({ self, credential, refusal }: ConcernFacts): Co
         ]),
     ...(credential.leftMs === undefined ? [warning('org', `this node cannot get a credential${why}`, RENEW_FIX)] : []),
     ...(leftMs <= 0
-      ? [error('org', `the credential has expired, so other orgs reject this node${why}`, RENEW_FIX)]
+      ? [error('org', `the credential of this node has expired, so other orgs reject this node${why}`, RENEW_FIX)]
       : []),
     ...checkOverdueRenewal(leftMs, why),
     ...(issuerLeftMs < ISSUER_EXPIRY_WARNING_MS
@@ -38,7 +39,7 @@ export function checkCredential({ self, credential, refusal }: ConcernFacts): Co
             issuerLeftMs > 0
               ? `the issuing key expires in ${formatRemaining(issuerLeftMs, DAY_MS, 'day')}`
               : 'the issuing key has expired: this node cannot issue or renew credentials',
-            'Create a new one on the machine with the root key (`mindmesh org issuer`), and copy it to each issuer.',
+            'Create a new issuing key on the machine with the root key (`mindmesh org issuer`), and copy it to each issuer.',
           ),
         ]
       : []),
@@ -47,11 +48,10 @@ export function checkCredential({ self, credential, refusal }: ConcernFacts): Co
 
 export function checkOverdueRenewal(leftMs: number, why = ''): Concern[] {
   if (leftMs <= 0 || leftMs >= RENEWAL_OVERDUE_MS) return [];
-  const problem = `the credential expires in ${formatRemaining(leftMs, HOUR_MS, 'hour')}, and has not been renewed${why}`;
-  return [warning('org', `${problem}; other orgs will then reject this node`, RENEW_FIX)];
+  const problem = `the credential of this node expires in ${formatRemaining(leftMs, HOUR_MS, 'hour')} and has not been renewed${why}`;
+  return [warning('org', problem, `${RENEW_FIX} Other orgs reject a node whose credential has expired.`)];
 }
 
 function formatRemaining(ms: number, unit: number, name: string): string {
-  const count = Math.ceil(ms / unit);
-  return count === 1 ? `1 ${name}` : `${count} ${name}s`;
+  return plural(Math.ceil(ms / unit), name);
 }

@@ -1,8 +1,7 @@
 import type { Concern } from '../../../protocols/api/operator.ts';
+import { formatNames } from '../../policy/format-names.ts';
 import { type ConcernFacts, error, STARTUP_GRACE_MS, warning } from './concern.ts';
 import { lacksOrchestrator } from './work.ts';
-
-const MAX_NAMED_REPOSITORIES = 5;
 
 export function checkIngest({ self, webhookSecrets, closed, draining }: ConcernFacts): Concern[] {
   if (!self.roles.includes('aggregator')) return [];
@@ -12,8 +11,8 @@ export function checkIngest({ self, webhookSecrets, closed, draining }: ConcernF
       : [
           error(
             'ingest',
-            'no webhook secret is configured, so no webhook is accepted',
-            'Set ingest.github.secrets (GITHUB_WEBHOOK_SECRET_FILE), or the secrets of another source: docs/sources.md.',
+            'no webhook secret is configured, so all webhooks are rejected',
+            'Set ingest.github.secrets (GITHUB_WEBHOOK_SECRET_FILE), or the secrets of another source. See docs/sources.md.',
           ),
         ]),
     ...(closed === undefined || draining
@@ -21,8 +20,8 @@ export function checkIngest({ self, webhookSecrets, closed, draining }: ConcernF
       : [
           error(
             'ingest',
-            `webhooks are refused: ${closed}`,
-            'Senders get 503. Once this is fixed, ask GitHub to redeliver.',
+            `webhooks are rejected: ${closed}`,
+            'Fix the cause, then redeliver the failed webhooks on GitHub. Until then, senders get HTTP 503.',
           ),
         ]),
   ];
@@ -31,7 +30,7 @@ export function checkIngest({ self, webhookSecrets, closed, draining }: ConcernF
 export function checkRefusedDeliveries({ refusedHooks = [] }: ConcernFacts): Concern[] {
   return refusedHooks.map(({ hook, count, problem, fix }) => {
     const which = count === 1 ? 'the last delivery' : `the last ${count} deliveries`;
-    const refused = `${which} of the webhook ${hook} ${count === 1 ? 'was' : 'were'} refused: ${problem}`;
+    const refused = `${which} of the webhook ${hook} ${count === 1 ? 'was' : 'were'} rejected:  ${problem}`;
     return error('ingest', refused, `${fix} Then redeliver from the sender.`);
   });
 }
@@ -40,9 +39,10 @@ export function checkMissingSweep({ self, members, lacksSweep, uptimeMs }: Conce
   const others = members.filter(({ peer, live, presence }) => live && peer !== self.peer && !presence.draining);
   const isSwept = others.some(({ presence: { card } }) => card.org === self.org && card.sweeps !== undefined);
   if (!lacksSweep || isSwept || (others.length === 0 && uptimeMs < STARTUP_GRACE_MS)) return [];
-  const problem = 'the sweep for missed webhooks is off: GitHub deliveries are lost while no aggregator is reachable';
+  const problem =
+    'the sweep for missed webhooks is disabled: GitHub deliveries are lost while no aggregator is reachable';
   const fix =
-    'Set github.app on the aggregators, or list the webhooks in ingest.github.sweep.hooks: docs/github.md. To silence this warning, set that key to [].';
+    'Set github.app on the aggregators, or list the webhooks in ingest.github.sweep.hooks (see docs/github.md). To silence this warning, set that key to [].';
   return [warning('ingest', problem, fix)];
 }
 
@@ -52,7 +52,7 @@ export function checkMissingAggregator({ self, members }: ConcernFacts): Concern
   const isLive = known.some(({ live, presence }) => live && !presence.draining);
   if (known.length === 0 || isLive || self.roles.includes('aggregator')) return [];
   const problem = `no aggregator of ${self.org} is live: webhooks cannot be received`;
-  return [error('ingest', problem, 'Start one, or fix the connection to it.')];
+  return [error('ingest', problem, 'Start an aggregator, or fix the connection to it.')];
 }
 
 export function checkSweeps({ sweeps = [] }: ConcernFacts): Concern[] {
@@ -61,12 +61,11 @@ export function checkSweeps({ sweeps = [] }: ConcernFacts): Concern[] {
   );
 }
 
-/** Repositories with the same fix are one concern: a forge that is down fails them all. */
+/** Repositories with the same fix are one concern, because a forge outage affects them all. */
 export function checkPolls({ polls = [] }: ConcernFacts): Concern[] {
   return [...Map.groupBy(polls, ({ fix }) => fix)].map(([fix, failed]) => {
-    const names = failed.slice(0, MAX_NAMED_REPOSITORIES).map(({ repository }) => repository);
-    const more = failed.length > names.length ? ` and ${failed.length - names.length} more` : '';
-    return error('ingest', `cannot poll ${names.join(', ')}${more}: ${failed[0]?.problem}`, fix);
+    const names = formatNames(failed.map(({ repository }) => repository));
+    return error('ingest', `cannot poll ${names}: ${failed[0]?.problem}`, fix);
   });
 }
 
@@ -74,18 +73,18 @@ export function checkMissingCopies({ self, members, copiesWanted, uptimeMs }: Co
   if (uptimeMs < STARTUP_GRACE_MS) return [];
   const others = members.filter(({ peer, presence: { card } }) => peer !== self.peer && card.org === self.org);
   if (!copiesWanted || others.some(({ connected }) => connected)) return [];
-  const problem = `ingest.ack is peer, but no other node of ${self.org} is connected: events are stored, but senders get 503`;
+  const problem = `ingest.ack is peer, but no other node of ${self.org} is connected: events are stored, but senders get HTTP 503`;
   return [error('ingest', problem, 'Start another node, fix the connection to it, or set ingest.ack to disk.')];
 }
 
-/** Deployments set `forwardTo` beside a working mesh, where it misleads nobody: warns only without an orchestrator. */
+/** Warns only without an orchestrator: deployments set `forwardTo` in a working mesh, where it is harmless. */
 export function checkUselessForward(facts: ConcernFacts): Concern[] {
   if (!facts.forwards || !facts.self.roles.includes('aggregator') || !lacksOrchestrator(facts)) return [];
   return [
     warning(
       'ingest',
       'ingest.forwardTo (MINDOS_URL) has no effect: events are not forwarded over HTTP',
-      'Add the orchestrator to mesh.peers, with its address and peer id, and add this node there.',
+      'Add the orchestrator to mesh.peers, with its address and peer id, and add this node to the orchestrator’s mesh.peers.',
     ),
   ];
 }

@@ -4,7 +4,7 @@ import type { NodeCard, OfferedGeneral } from '../../../protocols/presence.ts';
 import { DAY_MS } from '../../../protocols/time.ts';
 import { type ConcernFacts, error, warning } from './concern.ts';
 
-/** Time enough to replace a key, even over holidays. */
+/** Enough time to replace a key, even over holidays. */
 export const KEY_EXPIRY_WARNING_MS = 14 * DAY_MS;
 
 export function checkRefusedKeys({ refusedKeys: refused = [] }: ConcernFacts): Concern[] {
@@ -19,7 +19,7 @@ export function checkUnreadableChecks({ unreadableChecks = [] }: ConcernFacts): 
   const where = others.length === 0 ? first : `${first} and ${others.length} more`;
   const problem = `this node cannot read check runs in ${where}: it follows only commit statuses, and neither marks drafts ready nor merges`;
   const fix =
-    'Use a GitHub App with the permission Checks, or a classic token. A fine-grained token cannot have it: docs/github.md.';
+    'Use a GitHub App with the Checks permission, or a classic token: fine-grained tokens cannot read checks. See docs/github.md.';
   return [warning('github', problem, fix)];
 }
 
@@ -44,27 +44,30 @@ export function checkExpiringKeys({ expiringKeys: expiring = [] }: ConcernFacts)
 export function checkGitHubCredentials({ self, members, servesGitHub }: ConcernFacts): Concern[] {
   if (!servesGitHub) return [];
   const withoutCredential = members
-    // Builds that announce no health may not announce their credential either.
+    // compat: b05bbc6. Nodes that announce no health may not announce their credential either.
     .filter(({ live, presence }) => live && !presence.draining && presence.health !== undefined)
     .map(({ presence }) => presence.card)
     .filter(({ org, asksGitHub, generals }) => org === self.org && !asksGitHub && generals.some(needsForge));
   if (withoutCredential.length === 0) return [];
   const names = withoutCredential.map(({ name }) => name).sort();
   const problem = `there is no GitHub credential on ${names.join(', ')}: generals there cannot read diffs or write to GitHub`;
-  return [warning('github', problem, 'Set github.app or github.token there, and restart: docs/github.md.')];
+  return [
+    warning('github', problem, 'Set github.app or github.token on those nodes, and restart them. See docs/github.md.'),
+  ];
 }
 
-/** Checked by the aggregators that have a token, for the same reason. */
+/** Checked by the aggregators that have a Gitea token, because only they know that the org uses Gitea. */
 export function checkGiteaCredentials({ self, members }: ConcernFacts): Concern[] {
   const hosts = self.roles.includes('aggregator') ? (self.forges ?? []) : [];
   const cards = members.flatMap(({ live, presence: { card } }) => (live && card.org === self.org ? [card] : []));
-  return hosts.flatMap((host) => [...checkOlderBuilds(host, cards), ...checkServedGenerals(host, cards)]);
+  return hosts.flatMap((host) => [...checkOlderOrchestrators(host, cards), ...checkServedGenerals(host, cards)]);
 }
 
-function checkOlderBuilds(host: string, cards: readonly NodeCard[]): Concern[] {
+// compat: b05bbc6 knows only GitHub.
+function checkOlderOrchestrators(host: string, cards: readonly NodeCard[]): Concern[] {
   const names = cards.filter(({ forges, roles }) => !forges && roles.includes('orchestrator')).map(({ name }) => name);
-  const problem = `older orchestrators misread the events of ${host}: ${names.sort().join(', ')}`;
-  return names.length === 0 ? [] : [error('gitea', problem, 'Upgrade them: docs/running.md.')];
+  const problem = `orchestrators of an older version cannot process events from ${host}: ${names.sort().join(', ')}`;
+  return names.length === 0 ? [] : [error('gitea', problem, 'Upgrade these nodes. See docs/running.md.')];
 }
 
 function checkServedGenerals(host: string, cards: readonly NodeCard[]): Concern[] {
@@ -75,8 +78,8 @@ function checkServedGenerals(host: string, cards: readonly NodeCard[]): Concern[
         .flatMap(({ generals }) => generals.filter(needsForge).map(({ name }) => name)),
     );
   const unserved = listOffered(cards).difference(listOffered(cards.filter(({ forges }) => forges?.includes(host))));
-  const problem = `work for ${host} waits: no node with a token for it offers ${[...unserved].sort().join(', ')}`;
-  const fix = 'Set the same gitea.url, and gitea.token, on their nodes, and restart: docs/gitea.md.';
+  const problem = `tasks for ${host} are waiting: no node with a token for this host offers ${[...unserved].sort().join(', ')}`;
+  const fix = 'Set gitea.url and gitea.token on the nodes of these generals, and restart them. See docs/gitea.md.';
   return unserved.size === 0 ? [] : [warning('gitea', problem, fix)];
 }
 

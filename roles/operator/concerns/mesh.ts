@@ -13,7 +13,7 @@ const DRIFT_ERROR_MS = 5 * 60_000;
 export function checkShutdown({ draining, damage }: ConcernFacts): Concern[] {
   if (!draining || damage !== undefined) return [];
   const problem = 'this node is shutting down: it accepts no new work';
-  return [warning('node', problem, 'Wait, or start it again once it has stopped.')];
+  return [warning('node', problem, 'Wait until the node has stopped, then start it again if needed.')];
 }
 
 export function checkIsolation({
@@ -24,7 +24,7 @@ export function checkIsolation({
   members,
   uptimeMs,
 }: ConcernFacts): Concern[] {
-  // The first node of a mesh names nobody: the others join it.
+  // The first node of a mesh lists no peers: the others join it.
   if (members.some(({ peer, live }) => live && peer !== self.peer)) return [];
   if (joined.length > 0) {
     if (uptimeMs < STARTUP_GRACE_MS) return [];
@@ -35,7 +35,7 @@ export function checkIsolation({
   if (listed.length > 0) return [];
   const missing = ROLES.filter((role) => !self.roles.includes(role));
   if (missing.length === 0) return [];
-  const problem = `this node has no peers, and lacks the ${missing.length === 1 ? 'role' : 'roles'} ${missing.join(' and ')}`;
+  const problem = `this node has no peers, and does not have the ${missing.length === 1 ? 'role' : 'roles'} ${missing.join(' and ')}`;
   return [
     error(
       'mesh',
@@ -54,9 +54,7 @@ export function checkOverlay({ overlayProblems = [], uptimeMs }: ConcernFacts): 
   );
 }
 
-/**
- * Skips peers that are down: only one that others have heard from since it became unreachable has a connection problem.
- */
+/** Skips peers that are down. A connection problem shows as a peer that is unreachable but still gossips. */
 export function checkUndeliveredWork({ unreached = [], members }: ConcernFacts): Concern[] {
   return unreached.flatMap(({ peer, since, problem }) => {
     const member = members.find((each) => each.peer === peer);
@@ -66,7 +64,7 @@ export function checkUndeliveredWork({ unreached = [], members }: ConcernFacts):
       error(
         'mesh',
         `work is waiting for ${name}, which is running but cannot be reached from this node: ${problem}`,
-        `Open its port to this node, set mesh.announce on ${name} to a reachable address, or list such an address in mesh.peers here.`,
+        `Open the mesh port of ${name} to this node, set mesh.announce on ${name} to a reachable address, or list such an address in mesh.peers here.`,
       ),
     ];
   });
@@ -83,7 +81,7 @@ export function checkUnlistedNodes({ self, unlisted = [] }: ConcernFacts): Conce
       error(
         'mesh',
         `${name} is in the mesh but not in the peer list of this node: they cannot exchange work`,
-        `Add ${peer} to mesh.peers here and this node there, or set the same mesh.secret on all nodes.`,
+        `Add ${peer} to mesh.peers on this node, and this node to mesh.peers on ${name}, or set the same mesh.secret on all nodes.`,
       ),
     );
 }
@@ -97,8 +95,8 @@ export function checkAbsentPeers({ listed, members, now, uptimeMs }: ConcernFact
       return [
         warning(
           'mesh',
-          `${who} has not been heard from since this node started`,
-          'Check that it is running, that mesh.peers has the right address and peer id, and that it lists this node.',
+          `no heartbeat from node ${who} since this node started`,
+          'Check that the node is running, that mesh.peers has its address and peer id, and that it lists this node.',
         ),
       ];
     }
@@ -107,8 +105,8 @@ export function checkAbsentPeers({ listed, members, now, uptimeMs }: ConcernFact
     return [
       warning(
         'mesh',
-        `${who} has not been heard from for ${seconds} s`,
-        'Check that it is running and reachable. The connection is retried automatically.',
+        `no heartbeat from node ${who} for ${seconds} s`,
+        'Check that the node is running and reachable. The connection is retried automatically.',
       ),
     ];
   });
@@ -120,7 +118,7 @@ export function checkClockDrift({ members, self }: ConcernFacts): Concern[] {
     if (peer === self.peer || !live || offsetMs < DRIFT_WARNING_MS) return [];
     const level = offsetMs >= DRIFT_ERROR_MS ? error : warning;
     const problem = `the clock of ${presence.card.name} is ${Math.round(offsetMs / 1_000)} s ${driftMs > 0 ? 'ahead' : 'behind'}`;
-    return [level('clock', problem, 'Synchronize both machines with a time server.')];
+    return [level('clock', problem, 'Synchronize the clocks of both machines with a time server (NTP).')];
   });
 }
 
@@ -129,12 +127,12 @@ export function checkTwins({ twins = [] }: ConcernFacts): Concern[] {
     error(
       'mesh',
       `two processes use the node key ${peer}, so work gets stuck: ${processes.join(' and ')}`,
-      'Stop the copy. To run it as a separate node, start it with an empty data directory.',
+      'Stop the duplicate. To run it as a separate node, start it with an empty data directory.',
     ),
   );
 }
 
-/** Each event is decided by one of the orchestrators, so its outcome would depend on which. */
+/** Any orchestrator may route an event, so with different settings the outcome would depend on which one does. */
 export function checkSettingsDrift({ self, members }: ConcernFacts): Concern[] {
   const digests = members
     .filter(({ live, presence }) => live && !presence.draining && presence.card.org === self.org)
@@ -152,8 +150,8 @@ export function checkSettingsDrift({ self, members }: ConcernFacts): Concern[] {
           .join(', '),
       )
       .sort();
-    const restart = setting === 'orgs.yaml' ? 'No restart is needed.' : 'Restart those that you change.';
+    const restart = setting === 'orgs.yaml' ? 'No restart is needed.' : 'Restart the nodes that you change.';
     const fix = `Give every orchestrator the same ${setting}. ${restart}`;
-    return [warning('settings', `the orchestrators differ in ${setting}: ${sides.join(' vs. ')}`, fix)];
+    return [warning('settings', `the orchestrators have different ${setting}: ${sides.join(' vs. ')}`, fix)];
   });
 }

@@ -31,17 +31,17 @@ export function checkAbsentPartners({ partners, members }: Pick<ConcernFacts, 'p
 
 export function checkPartnerQuotas({ partners }: Pick<ConcernFacts, 'partners'>): Concern[] {
   return [...(partners?.quotas ?? [])].flatMap(([org, { lent, borrowed }]) => {
-    const own = `Raise orgs.${org}.quota in orgs.yaml, or leave it: each day has a new quota, from midnight UTC.`;
-    const theirs = `Ask ${org} to raise the quota. The tasks go on as soon as it does, or at midnight UTC.`;
+    const own = `Raise orgs.${org}.quota in orgs.yaml, or wait until the quota resets at midnight UTC.`;
+    const theirs = `Ask ${org} to raise the quota. The tasks resume as soon as it does, or at midnight UTC.`;
     return [
       lent.quotaProblem && warning('partners', `tasks of the partner ${org} are declined: ${lent.quotaProblem}`, own),
       borrowed.quotaProblem &&
-        warning('partners', `tasks for the partner ${org} wait: ${borrowed.quotaProblem}`, theirs),
+        warning('partners', `tasks for the partner ${org} are waiting: ${borrowed.quotaProblem}`, theirs),
     ].filter((concern) => concern !== undefined && concern !== '');
   });
 }
 
-/** A partner that dials in needs only one of our orchestrators. Older builds do not report their connections. */
+/** A partner that dials in needs only one of our orchestrators. compat: b05bbc6 does not report its connections. */
 export function isConnectedElsewhere(
   { name, hasAddresses, obstacles }: PartnerState,
   members: readonly Member[],
@@ -68,7 +68,7 @@ export function diagnosePartner(
   { name, obstacles, hasAddresses }: PartnerState,
   own: PartnerFacts['own'],
 ): PartnerDiagnosis {
-  // Anybody may have called from outside, so that explains only the absence of a partner that has to call.
+  // Anyone can dial in from outside, so that only explains the absence of a partner that has to dial in.
   const relevant = obstacles.filter(({ cause }) => cause !== 'outside' || !hasAddresses);
   const [obstacle] = relevant.toSorted((a, b) => CAUSES.indexOf(a.cause) - CAUSES.indexOf(b.cause));
   const why = obstacle === undefined ? describeSilence(name) : explainObstacle(name, obstacle, own);
@@ -77,16 +77,13 @@ export function diagnosePartner(
 
 function describeSilence(org: string): PartnerDiagnosis {
   return {
-    problem: 'no inbound connection from it',
-    fix: `Ask ${org} to check \`mindmesh status\`: it needs the address of this node's border.port in its orgs.yaml. Or add its addresses to orgs.yaml here.`,
+    problem: 'it has not dialled this node',
+    fix: `Ask ${org} to run \`mindmesh status\` and to list this node's border address in its orgs.yaml. Or add the addresses of ${org} to orgs.yaml on this node.`,
   };
 }
 
-function explainObstacle(
-  org: string,
-  { cause, detail }: ConnectionProblem,
-  own: PartnerFacts['own'],
-): PartnerDiagnosis {
+function explainObstacle(org: string, obstacle: ConnectionProblem, own: PartnerFacts['own']): PartnerDiagnosis {
+  const { cause, detail } = obstacle;
   switch (cause) {
     case 'no-credential':
       return {
@@ -96,19 +93,19 @@ function explainObstacle(
     case 'closed':
       return {
         problem: `cannot open the border port: ${detail}`,
-        fix: 'Correct border.host or border.port, and restart.',
+        fix: 'Correct border.host or border.port, and restart the node.',
       };
     case 'credential':
-      return { problem: `this node rejects its credential: ${detail}`, ...suggestFix(org, detail) };
+      return { problem: `this node rejects its credential: ${detail}`, ...suggestFix(org, obstacle) };
     case 'refused':
       return {
-        problem: `it does not accept the credential of this node (${detail})`,
-        fix: `\`mindmesh status\` at ${org} shows why. Its orgs.yaml needs ${own.org} with network: ${own.network} and the \`keys\` in DATA_DIR/org/credential.json of this node, and both clocks must agree.`,
+        problem: `it rejects the credential of this node (${detail})`,
+        fix: `Ask ${org} to run \`mindmesh status\` for the reason. Its orgs.yaml needs ${own.org} with network: ${own.network} and the \`keys\` in DATA_DIR/org/credential.json of this node, and both clocks must agree.`,
         clocks: 'unknown',
       };
     case 'outside':
       return {
-        problem: `no inbound connection from it, but one from ${detail} was refused as outside border.networks`,
+        problem: `it has not dialled this node, but a connection from ${detail} was rejected as outside border.networks`,
         fix: `If that address belongs to ${org}, add it to border.networks and restart this node.`,
       };
     case 'unanswered':
@@ -119,25 +116,30 @@ function explainObstacle(
     case 'unreachable':
       return {
         problem: detail,
-        fix: `Correct the addresses of ${org} in orgs.yaml. If they are right, ask it to open that port: its orchestrator listens once it has a credential and an orgs.yaml.`,
+        fix: `Correct the addresses of ${org} in orgs.yaml. If they are right, ask ${org} to open that port: its orchestrator only listens when it has a credential and an orgs.yaml.`,
       };
   }
 }
 
-/** @param problem of `findCredentialProblem`, or of the signatures before it */
-function suggestFix(org: string, problem: string): Omit<PartnerDiagnosis, 'problem'> {
-  const network = /^it is for the network (.+), not for /.exec(problem)?.[1];
-  if (network !== undefined) return { fix: `Set network: ${network} for ${org} in orgs.yaml.` };
-  if (/ is not valid before /.test(problem)) {
-    return { fix: `Synchronize this node and those of ${org} with a time server.`, clocks: 'differ' };
+function suggestFix(org: string, { reason, network }: ConnectionProblem): Omit<PartnerDiagnosis, 'problem'> {
+  const renew = `Ask ${org} to give its orchestrator a new credential: \`mindmesh status\` there shows how.`;
+  switch (reason) {
+    case 'wrong-network':
+      return { fix: `Set network: ${network} for ${org} in orgs.yaml.` };
+    case 'not-yet-valid':
+      return { fix: `Synchronize this node and those of ${org} with a time server.`, clocks: 'differ' };
+    case 'expired':
+      return {
+        fix: `${renew} If the expiry time is in the future, correct the clock of this node.`,
+        clocks: 'unknown',
+      };
+    case 'revoked':
+    case 'missing-role':
+      return { fix: renew };
+    case undefined:
+      // The caller is not authenticated, so its key is never suggested.
+      return {
+        fix: `Compare the keys of ${org} in orgs.yaml with its root key, by phone or in person: anybody can claim to be ${org}.`,
+      };
   }
-  const renew = `${org} must give its orchestrator a new credential: \`mindmesh status\` there shows how.`;
-  if (/ expired at /.test(problem)) {
-    return { fix: `${renew} If that time is still in the future, correct the clock of this node.`, clocks: 'unknown' };
-  }
-  if (/ is revoked$|^it does not have the role /.test(problem)) return { fix: renew };
-  // Nothing is proven about such a caller, so its key is never suggested.
-  return {
-    fix: `Compare the keys of ${org} in orgs.yaml with its root key, by phone or in person: anybody can claim to be ${org}.`,
-  };
 }

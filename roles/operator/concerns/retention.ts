@@ -4,14 +4,18 @@ import type { RetentionHold } from '../../replica/retention/holds.ts';
 import type { WaitingItem } from '../../replica/retention/verdicts.ts';
 import { type ConcernFacts, warning } from './concern.ts';
 
-/** One concern for each cause, however many logs it holds back. */
+/** One concern for each cause, however many logs it blocks. */
 export function checkRetentionHolds({ retentionHolds = [], members }: ConcernFacts): Concern[] {
   const nameOf = (peer: PeerId) => members.find((member) => member.peer === peer)?.presence.card.name ?? peer;
   const formatNames = (peers: readonly PeerId[] = []) => peers.map(nameOf).sort().join(', ');
   return [...Map.groupBy(retentionHolds, ({ by }) => by).values()].flatMap(([hold]) => {
     if (hold === undefined) return [];
     const [cause, fix] = explainHold(hold, formatNames);
-    return [warning('log', `retention is blocked, so the store keeps growing: ${cause}`, fix)];
+    const remedy =
+      hold.by !== 'peers' && hold.item.kind === 'dead-letter'
+        ? { action: 'resolve-dead-letter', target: hold.item.eventId }
+        : undefined;
+    return [warning('log', `retention is blocked, so the store keeps growing: ${cause}`, fix, remedy)];
   });
 }
 
@@ -26,31 +30,31 @@ function explainHold(
       `Start ${names}, or fix the connection. A node that has not replicated for a day no longer blocks retention.`,
     ];
   }
-  const [item, remedy] = describeItem(hold.item);
+  const [item, resolution] = describeItem(hold.item);
   if (hold.by === 'refusal') {
     return [
       `${item} is pending, and this node cannot copy its records: ${hold.problem}`,
-      `To unblock retention, ${remedy}.`,
+      `To unblock retention, ${resolution}.`,
     ];
   }
   if (hold.by === 'cut-off') {
-    const fix = `Start an orchestrator, or fix the connection to the other nodes, or ${remedy}.`;
+    const fix = `Start an orchestrator, or fix the connection to the other nodes, or ${resolution}.`;
     return [`${item} is pending, and this node is cut off from its peers or from every orchestrator`, fix];
   }
   const names = formatNames(hold.peers);
   return [
-    `${item} is pending, and the build of ${names} cannot keep it beyond the retention period`,
-    `Upgrade ${names}, or ${remedy}.`,
+    `${item} is pending, and the older version on ${names} cannot keep it beyond the retention period`,
+    `Upgrade ${names}, or ${resolution}.`,
   ];
 }
 
 /** Returns the item's name, and how a person resolves it. */
-function describeItem(item: WaitingItem): readonly [name: string, end: string] {
+function describeItem(item: WaitingItem): readonly [name: string, resolution: string] {
   switch (item.kind) {
     case 'open-event':
       return [
         `event ${item.eventId}`,
-        `resolve the event: \`mindmesh explain ${item.eventId}\` shows what it waits for`,
+        `resolve the event: \`mindmesh explain ${item.eventId}\` shows what it is waiting for`,
       ];
     case 'dead-letter':
       return [
@@ -60,6 +64,6 @@ function describeItem(item: WaitingItem): readonly [name: string, end: string] {
     case 'conversation':
       return [`the conversation on ${item.subject}`, 'close the issue'];
     case 'lesson':
-      return [`the lesson ${item.id} of ${item.repository}`, 'let an orchestrator of this build copy it'];
+      return [`the lesson ${item.id} of ${item.repository}`, 'start an orchestrator of this version, which copies it'];
   }
 }

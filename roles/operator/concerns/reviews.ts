@@ -1,6 +1,7 @@
 import type { Concern } from '../../../protocols/api/operator.ts';
 import type { ReviewView } from '../../../protocols/api/review-view.ts';
-import { isStalled, suggestFix } from '../reviews/review-view.ts';
+import { formatNames } from '../../policy/format-names.ts';
+import { isStalled, suggestFix, suggestsRetry } from '../reviews/review-view.ts';
 import { type ConcernFacts, warning } from './concern.ts';
 import { formatTime } from './work.ts';
 
@@ -8,7 +9,7 @@ const MAX_NAMES = 5;
 
 type StalledGeneral = ReviewView['generals'][number] & { readonly subject: string };
 
-/** Reviews that are stalled for the same reason are one concern: a model that is down stalls them all. */
+/** Reviews that are stalled for the same reason are one concern: a model outage stalls them all. */
 export function checkStalledReviews({ stalledReviews }: Pick<ConcernFacts, 'stalledReviews'>): Concern[] {
   const { items = [], cut = false } = stalledReviews ?? {};
   const stalled = items.flatMap(({ subject, generals }) =>
@@ -17,8 +18,12 @@ export function checkStalledReviews({ stalledReviews }: Pick<ConcernFacts, 'stal
   const groups = Map.groupBy(stalled, ({ state, why, canRetry }) => [state, why, canRetry].join('\n'));
   const concerns = [...groups.values()].flatMap(describeGroup);
   if (!cut) return concerns;
-  const problem = 'there are too many open pull requests to check all their reviews; `mindmesh tasks` omits the same';
-  return [...concerns, warning('work', problem, '`mindmesh explain SUBJECT` shows the review of any of them.')];
+  const problem =
+    'there are too many open pull requests to check all reviews, so this list and `mindmesh tasks` are incomplete';
+  return [
+    ...concerns,
+    warning('work', problem, 'Run `mindmesh explain SUBJECT` to check the review of one pull request.'),
+  ];
 }
 
 function describeGroup(group: readonly StalledGeneral[]): Concern[] {
@@ -26,17 +31,19 @@ function describeGroup(group: readonly StalledGeneral[]): Concern[] {
   if (first === undefined) return [];
   const subjects = [...new Set(group.map(({ subject }) => subject))];
   const isOne = subjects.length === 1;
-  const verb = first.state === 'pending' ? `${isOne ? 'is' : 'are'} pending` : `${isOne ? 'was' : 'were'} given up`;
+  const verb = first.state === 'pending' ? `${isOne ? 'is' : 'are'} pending` : 'failed permanently';
   const generals = formatNames([...new Set(group.map(({ general }) => general))]);
   const times = group.flatMap(({ nextAttemptAt }) => nextAttemptAt ?? []);
   const next = times.length === 0 ? '' : `; next attempt by ${formatTime(Math.min(...times))}`;
-  const problem = `the ${isOne ? 'review' : 'reviews'} of ${formatNames(subjects)} ${verb} (${generals}): ${first.why}${next}`;
+  const problem = `the ${isOne ? 'review' : 'reviews'} of ${formatNames(subjects, MAX_NAMES)} ${verb} (${generals}): ${first.why}${next}`;
   const state = first.state === 'pending' ? '' : ' --state given-up';
-  const all = subjects.length > MAX_NAMES ? ` \`mindmesh tasks${state}\` lists all.` : '';
-  return [warning('reviews', problem, suggestFix(first, isOne ? first.subject : 'SUBJECT') + all)];
+  const all = subjects.length > MAX_NAMES ? ` Run \`mindmesh tasks${state}\` to list all.` : '';
+  const fix = suggestFix(first, isOne ? first.subject : 'SUBJECT') + all;
+  const remedy = isOne && suggestsRetry(first) ? { action: 'retry-review', target: first.subject } : undefined;
+  return [warning('reviews', problem, fix, remedy)];
 }
 
-/** Repositories with the same fix are one concern. One that cannot be polled has its error already. */
+/** Repositories with the same fix are one concern. Skips those that already have a polling error. */
 export function checkReconciliation({
   unreconciled = [],
   polls = [],
@@ -45,11 +52,6 @@ export function checkReconciliation({
   const own = unreconciled.filter(({ repository }) => !unpolled.has(repository));
   return [...Map.groupBy(own, ({ fix }) => fix)].map(([fix, failed]) => {
     const names = formatNames(failed.map(({ repository }) => repository));
-    return warning('ingest', `reconciliation of ${names}: ${failed[0]?.problem}`, fix);
+    return warning('ingest', `cannot check ${names} for missed reviews: ${failed[0]?.problem}`, fix);
   });
-}
-
-function formatNames(names: readonly string[]): string {
-  const more = names.length - MAX_NAMES;
-  return names.slice(0, MAX_NAMES).join(', ') + (more > 0 ? ` and ${more} more` : '');
 }

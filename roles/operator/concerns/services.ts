@@ -1,4 +1,7 @@
 import type { Concern } from '../../../protocols/api/operator.ts';
+import { parseForgeHost } from '../../../protocols/repositories/repository-name.ts';
+import { GITEA } from '../../policy/forges/gitea.ts';
+import { GITHUB } from '../../policy/forges/github.ts';
 import type { RetiringModel } from '../../ports/models/model.ts';
 import { type ConcernFacts, warning } from './concern.ts';
 
@@ -9,7 +12,7 @@ export function checkModel({ self, model }: ConcernFacts): Concern[] {
     return [
       warning(
         'model',
-        'no model is configured: generals answer with offline-rules',
+        'no model is configured: generals use only their fixed rules (offline-rules)',
         'Set OPENAI_API_KEY, or OPENAI_BASE_URL for a local server.',
       ),
     ];
@@ -17,23 +20,31 @@ export function checkModel({ self, model }: ConcernFacts): Concern[] {
   const persistent = [...unpriced, ...(model.retiring ?? []).map(toRetirementWarning)];
   if (model.problem === undefined) return persistent;
   const problem = `the last model call failed: ${model.problem}`;
-  const fix = 'Check the address, the key and the provider. Work that waits for a model resumes automatically.';
+  const fix = 'Check the model’s URL, its API key and the provider’s status. Waiting tasks resume automatically.';
   return [warning('model', problem, fix), ...persistent];
 }
 
 function toRetirementWarning({ name, date, successor }: RetiringModel): Concern {
   const other = successor === undefined ? 'another model' : successor;
-  return warning('model', `${name} shuts down on ${date}`, `Use ${other} instead, in model.name or model.classes.`);
+  return warning(
+    'model',
+    `the model ${name} is retired on ${date}`,
+    `Use ${other} instead, in model.name or model.classes.`,
+  );
 }
 
 export function checkDisabledEffects({ self, effects }: ConcernFacts): Concern[] {
   if (!self.roles.includes('general') || effects?.length !== 0) return [];
-  const fix = 'Set effects.comments: on, and any other effects you want: docs/github.md.';
-  return [warning('github', 'generals write nothing to GitHub: every effect is off', fix)];
+  const { source, name } = self.forges?.length && !self.asksGitHub ? GITEA : GITHUB;
+  const fix = `Set effects.comments: on, and any other effects you want. See docs/${source}.md.`;
+  return [warning(source, `generals write nothing to ${name}: all effects are disabled`, fix)];
 }
 
 export function checkPublishing({ publishProblem }: ConcernFacts): Concern[] {
-  return publishProblem === undefined ? [] : [warning('github', publishProblem.text, publishProblem.fix)];
+  if (publishProblem === undefined) return [];
+  const { subject = '', text, fix } = publishProblem;
+  const { source } = parseForgeHost(subject) === undefined ? GITHUB : GITEA;
+  return [warning(source, text, fix)];
 }
 
 export function checkNotices({ notices }: ConcernFacts): Concern[] {
@@ -42,6 +53,8 @@ export function checkNotices({ notices }: ConcernFacts): Concern[] {
 
 export function checkPolicy({ refusedPolicy }: ConcernFacts): Concern[] {
   if (refusedPolicy === undefined) return [];
-  const problem = `the earlier policy for other organisations still applies, because the new one is invalid: ${refusedPolicy}`;
-  return [warning('policy', problem, 'Correct the file: `mindmesh policy test` checks it. No restart is needed.')];
+  const problem = `the new policy for other organisations is invalid, so the previous one still applies: ${refusedPolicy}`;
+  return [
+    warning('policy', problem, 'Correct the file, and check it with `mindmesh policy test`. No restart is needed.'),
+  ];
 }

@@ -1,10 +1,11 @@
+import { plural } from '../../../lib/plural.ts';
 import type { Concern } from '../../../protocols/api/operator.ts';
 import { type ConcernFacts, error, STARTUP_GRACE_MS, warning } from './concern.ts';
 
-const FREE_SPACE_FIX = 'Free space or enlarge the volume; the node then resumes automatically.';
+const FREE_SPACE_FIX = 'Free up disk space or enlarge the volume; the node then resumes automatically.';
 
 export const DAMAGE_FIX =
-  'Stop the node, run `mindmesh check --repair` there, and start it: it fetches what is missing from its peers. In Kubernetes, if peers have its events, delete the Pod and any PersistentVolumeClaim of it instead. Check the disk for hardware errors.';
+  'Stop the node, run `mindmesh check --repair` on it, and start it: it fetches the missing records from its peers. In Kubernetes, if peers have its events, delete the Pod and its PersistentVolumeClaim instead. Check the disk for hardware errors.';
 
 export function checkStoreDamage({ damage }: ConcernFacts): Concern[] {
   if (damage === undefined) return [];
@@ -14,10 +15,10 @@ export function checkStoreDamage({ damage }: ConcernFacts): Concern[] {
 export function checkDiskSpace({ room }: ConcernFacts): Concern[] {
   const { stage, problem, freeBytes = 0, reserveBytes = 0 } = room;
   if (problem !== undefined) {
-    const fix = 'Check the volume of the data directory. Until then, the node does not notice when the disk fills up.';
-    return [error('disk', `the free disk space cannot be read: ${problem}`, fix)];
+    const fix = 'Check the volume of the data directory. Until this is fixed, the node cannot detect a full disk.';
+    return [error('disk', `cannot read the free disk space: ${problem}`, fix)];
   }
-  const freeSpace = `${toMib(freeBytes)} MiB of disk space are free`;
+  const freeSpace = `only ${toMib(freeBytes)} MiB of disk space are free`;
   switch (stage) {
     case 'calm':
       return [];
@@ -29,7 +30,7 @@ export function checkDiskSpace({ room }: ConcernFacts): Concern[] {
       return [
         error(
           'disk',
-          `${freeSpace}, less than the reserve of ${toMib(reserveBytes)} MiB: webhooks get 503`,
+          `${freeSpace}, less than the reserve of ${toMib(reserveBytes)} MiB: webhooks get HTTP 503`,
           FREE_SPACE_FIX,
         ),
       ];
@@ -38,12 +39,12 @@ export function checkDiskSpace({ room }: ConcernFacts): Concern[] {
 
 export function checkBallast({ room: { ballast } }: ConcernFacts): Concern[] {
   if (ballast !== 'released') return [];
-  const problem = 'there is no ballast file, because the disk is too full for it';
+  const problem = 'the disk is too full for the ballast file (reserved emergency space)';
   return [
     warning(
       'disk',
       problem,
-      'Free space. The file is then written automatically; it protects accepted work when the disk fills up.',
+      'Free up disk space. The file is then created automatically; it protects accepted work when the disk fills up.',
     ),
   ];
 }
@@ -55,8 +56,8 @@ export function checkLogs({ unreadable, refused = 0, quarantined }: ConcernFacts
       : [
           warning(
             'log',
-            `this build cannot read ${unreadable} records`,
-            'Upgrade this node: newer nodes wrote them. The records are kept and replicated.',
+            `this version cannot read ${plural(unreadable, 'record')} written by newer nodes`,
+            'Upgrade this node. The records are kept and replicated.',
           ),
         ]),
     ...(refused === 0
@@ -65,14 +66,14 @@ export function checkLogs({ unreadable, refused = 0, quarantined }: ConcernFacts
           warning(
             'log',
             `${refused} records are ignored, because the credentials of their writers do not allow them`,
-            'Find their writers with `mindmesh org nodes`. Give them credentials with the required roles, or revoke them.',
+            'Find the writers with `mindmesh org nodes`. Give them credentials with the required roles, or revoke them.',
           ),
         ]),
     ...quarantined.map((log) =>
       error(
         'log',
-        `two signed heads of ${log} disagree, so it is quarantined`,
-        'Two nodes run with one key, or a copy was restored while the original ran. Stop one of them and give it its own key.',
+        `the log ${log} is quarantined: it has two conflicting signed heads`,
+        'Two nodes use the same key, or a backup was restored while the original was running. Stop one of them and give it its own key.',
       ),
     ),
   ];
@@ -81,12 +82,11 @@ export function checkLogs({ unreadable, refused = 0, quarantined }: ConcernFacts
 export function checkReadiness({ awaited, draining, uptimeMs }: ConcernFacts): Concern[] {
   if (awaited === undefined || draining || uptimeMs < STARTUP_GRACE_MS) return [];
   const { logs, links } = awaited;
-  const what =
-    logs === 0 ? 'records of its peers' : `records of ${logs} ${logs === 1 ? 'log' : 'logs'} that its peers announced`;
+  const what = logs === 0 ? 'records of its peers' : `records of ${plural(logs, 'log')} that its peers announced`;
   const fix =
     links === 0
-      ? 'No peer is connected to replicate them from. Start one, or fix the connection.'
-      : 'They are being replicated. If this persists, check the log of this node and the peers listed above.';
+      ? 'No peer is connected to replicate them from. Start a peer, or fix the connection.'
+      : 'Replication is in progress. If this persists, check the log of this node and the peers listed above.';
   return [warning('log', `this node is not ready: it is waiting for ${what}`, fix)];
 }
 

@@ -1,3 +1,5 @@
+import { plural } from '../../../lib/plural.ts';
+import { sumBy } from '../../../lib/sum.ts';
 import type { Concern } from '../../../protocols/api/operator.ts';
 import { borrowedName } from '../../../protocols/orgs/lent-work.ts';
 import type { CircuitStatus } from '../../../protocols/presence.ts';
@@ -13,7 +15,7 @@ export function checkMissingOrchestrator(facts: ConcernFacts): Concern[] {
     error(
       'work',
       `no orchestrator of ${facts.self.org} is live: events are stored, but not processed`,
-      'Start one, or fix the connection to it.',
+      'Start an orchestrator, or fix the connection to it.',
     ),
   ];
 }
@@ -38,7 +40,7 @@ export function checkUnofferedGenerals({ members, routed, uptimeMs }: ConcernFac
   ];
 }
 
-/** Returns the generals that this org has to offer itself, because no other one lends them for the same route. */
+/** Returns the generals that this org has to offer itself, because no partner lends them for the same route. */
 export function listLocallyRouted(
   routes: readonly {
     readonly generals: readonly string[];
@@ -60,7 +62,7 @@ export function checkContestedBranches({ contested = [] }: ConcernFacts): Concer
     warning(
       'work',
       `two runs hold the lock on ${branch}`,
-      'Git rejects the second push, and that run restarts. `mindmesh locks` lists both.',
+      'Git rejects the second push, and that run restarts. Run `mindmesh locks` to list both.',
     ),
   );
 }
@@ -68,7 +70,7 @@ export function checkContestedBranches({ contested = [] }: ConcernFacts): Concer
 export function checkBareAgents({ bareAgents: isBare = false }: ConcernFacts): Concern[] {
   if (!isBare) return [];
   const problem =
-    'bubblewrap is missing: coding agents run only tasks given to this node with `mindmesh task`, and can read and change whatever this user can';
+    'bubblewrap is not installed, so coding agents are not sandboxed: they run only tasks submitted to this node with `mindmesh task`, with all permissions of this user';
   return [warning('runs', problem, 'Run `apt-get install bubblewrap` and restart the node, or set jobs.host.')];
 }
 
@@ -84,12 +86,9 @@ function listPausedGenerals({ members }: ConcernFacts): PausedGeneral[] {
   );
 }
 
-/**
- * Reports since when, for whom, how many tasks wait and until when. Nothing is lost, and nobody has to act if the
- * outage is not theirs.
- */
+/** Reports the start of the outage, the affected generals, the waiting tasks and the next retry. */
 export function checkUnavailableServices(facts: ConcernFacts): Concern[] {
-  // A quota at a partner is a concern of its own.
+  // An exhausted quota of a partner has its own concern.
   const unavailable = listPausedGenerals(facts).filter(({ service }) => service !== undefined && service !== 'quota');
   return [...Map.groupBy(unavailable, ({ service = '' }) => service)].map(([service, paused]) => {
     const name = serviceName(service);
@@ -98,7 +97,7 @@ export function checkUnavailableServices(facts: ConcernFacts): Concern[] {
     return warning(
       service,
       problem,
-      'Work resumes automatically. If this persists, check the address, the key and its rate limits.',
+      'Work resumes automatically. If this persists, check the service’s URL, its key and its rate limits.',
     );
   });
 }
@@ -112,16 +111,16 @@ export function checkFailingGenerals(facts: ConcernFacts): Concern[] {
     return warning(
       'work',
       problem,
-      'One task per minute is retried until one succeeds. `mindmesh tasks` shows the errors.',
+      'One task per minute is retried until one succeeds. Run `mindmesh tasks` to see the errors.',
     );
   });
 }
 
 function describeWaiting(paused: readonly PausedGeneral[], { waiting }: ConcernFacts): string {
   const generals = new Set(paused.map(({ general }) => general));
-  const count = [...generals].reduce((sum, general) => sum + (waiting?.get(general) ?? 0), 0);
+  const count = sumBy([...generals], (general) => waiting?.get(general) ?? 0);
   const next = formatTime(Math.min(...paused.map(({ retryAt }) => retryAt)));
-  return `${count} ${count === 1 ? 'task' : 'tasks'} waiting, next retry at ${next}`;
+  return `${plural(count, 'task')} waiting, next retry at ${next}`;
 }
 
 function formatLocations(paused: readonly PausedGeneral[]): string {
@@ -135,12 +134,13 @@ export function formatTime(wall: number): string {
 
 export function checkDeadLetters({ deadLetters: count = 0 }: ConcernFacts): Concern[] {
   if (count === 0) return [];
-  const problem = `${count} ${count === 1 ? 'task is' : 'tasks are'} in the dead-letter queue`;
+  const problem = `${plural(count, 'task is', 'tasks are')} in the dead-letter queue`;
   return [
     warning(
       'work',
       problem,
-      '`mindmesh dlq ls` lists them by cause. Fix the cause, then run `mindmesh dlq retry --cause ID`.',
+      'Run `mindmesh dlq ls` to list them by cause. Fix the cause, then run `mindmesh dlq retry --cause ID`.',
+      { action: 'retry-dead-letters' },
     ),
   ];
 }
@@ -151,8 +151,8 @@ export function checkOldestOpenEvent({ oldestOpen }: ConcernFacts): Concern[] {
   return [
     warning(
       'work',
-      `${oldestOpen.eventId} has been open for ${minutes} min`,
-      `\`mindmesh explain ${oldestOpen.eventId}\` shows why.`,
+      `event ${oldestOpen.eventId} has been open for ${minutes} min`,
+      `Run \`mindmesh explain ${oldestOpen.eventId}\` to see why.`,
     ),
   ];
 }

@@ -13,7 +13,7 @@ export interface ApiEventContext {
   readonly now: number;
   /** Makes the id of an event without a time unique. */
   readonly unique: string;
-  /** Scripts name a repository, but no server. */
+  /** Builds URLs: scripts name a repository, but no server. */
   readonly addresses: RepositoryAddresses;
 }
 
@@ -27,7 +27,7 @@ export type NormalizePayload = (
 
 /**
  * Returns the event of a payload as GitHub posts it, without the signature and delivery id that only a real delivery
- * has. Undefined for a payload that is no event for the mesh.
+ * has. Undefined for a payload that the mesh ignores.
  */
 export function eventFromPayload(
   name: string,
@@ -88,7 +88,7 @@ export function eventFromSource(input: SourceEvent, context: ApiEventContext): M
   };
 }
 
-/** Reads the severity beside the type or in the metadata. Default for `needs_attention`: high. */
+/** Reads the severity from the top level or in the metadata. Default for `needs_attention`: high. */
 function readSeverity({ type, metadata, severity = metadata.severity }: SourceEvent): Severity | undefined {
   const declared = typeof severity === 'string' ? parseSeverity(severity) : undefined;
   return declared ?? (type === 'needs_attention' ? 'high' : undefined);

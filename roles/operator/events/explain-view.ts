@@ -26,13 +26,13 @@ export interface ExplainFacts {
   readonly offers: readonly OfferNote[];
   /** Current and earlier runs of coding agents for the tasks. */
   readonly runs?: readonly RunLine[];
-  /** Returns, for each node with this general, its open circuit, or undefined if it takes work. */
+  /** Returns, for each node with this general, its open circuit, or undefined if it accepts work. */
   readonly circuitsOf?: (general: string) => readonly (CircuitStatus | undefined)[];
   /** Tasks that wait for a person. */
   readonly awaited?: ReadonlyMap<SlotId, NonNullable<TaskView['awaits']>>;
   /** Tasks that have asked other generals. */
   readonly trees?: ReadonlyMap<SlotId, NonNullable<TaskView['tree']>>;
-  /** What was decided about remarks for this event. */
+  /** Verdicts on remarks for this event. */
   readonly judgements?: readonly Judgement[];
   /** Current owner of the subject; absent if there is none, or this node does not know it. */
   readonly owner?: PeerId;
@@ -69,7 +69,7 @@ export function buildExplainView(history: EventHistory, facts: ExplainFacts): Ex
   return { ...view, names: pickNames(view, facts.names) };
 }
 
-/** A command that counts also matches a route of its own. */
+/** An accepted command would have matched its own route. */
 function isCommandIgnored(event: MeshEvent, { distribution }: EventHistory): boolean {
   return distribution?.rule === 'pull-request-commented' && parseReviewCommand(event) !== undefined;
 }

@@ -10,7 +10,7 @@ import {
 } from '../../replica/tables/event-history.ts';
 import type { Row } from '../../replica/tables/rows.ts';
 
-/** Most advanced first: one running task says more than three offered ones. */
+/** Most advanced first: one running task is more informative than three offered ones. */
 const STATES_BY_PROGRESS = ['running', 'failed', 'accepted', 'offered'] as const satisfies readonly RecordedTaskState[];
 
 function deriveEventState({ settled, distribution, tasks }: EventHistory): EventState {

@@ -19,7 +19,7 @@ export function listEvents(filter: EventsFilter, parts: EventHistoryParts): Prom
   return paginate('events', filter, (after) => iterateMatchingLines(after || start, filter, parts));
 }
 
-/** Returns its key in the table `events`; empty, which precedes all keys, if it is unknown. */
+/** Returns the event's key in the table `events`. For an unknown event it is empty, which precedes all keys. */
 export function findKeyOfEvent(id: string | undefined, tables: Tables): string {
   const known = id === undefined ? undefined : getRow(tables, 'ids', id);
   return known && id ? tableKey(newestFirst(known.at), id) : '';
@@ -45,7 +45,7 @@ async function* iterateMatchingLines(
   }
 }
 
-/** Yields rows of events that follow a key, among them all that have the state and the subject. */
+/** Yields event rows after a key: a superset of those with the state and the subject. */
 async function* iterateCandidates(
   { state, subject }: Pick<EventsFilter, 'state' | 'subject'>,
   after: string,

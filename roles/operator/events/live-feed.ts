@@ -50,7 +50,7 @@ export class LiveFeed {
   }
 
   /**
-   * Calls back with what follows the message `after`, or from now on. The returned function unsubscribes.
+   * Calls back with the messages after `after`, or from now on. The returned function unsubscribes.
    * @param after if it is not known any more, the first message is a `gap`
    */
   follow(after: string | undefined, listener: Listener): () => void {
@@ -119,7 +119,7 @@ export class LiveFeed {
     this.#count += 1;
     const message: LiveMessage = { id: this.#lastId(), ...payload };
     this.#buffer.push(message);
-    // Removed in blocks, because each removal moves all others.
+    // Trimmed in batches, because each removal shifts the whole array.
     if (this.#buffer.length >= 2 * this.#options.bufferSize)
       this.#buffer = this.#buffer.slice(-this.#options.bufferSize);
     for (const listener of this.#listeners) listener(message);

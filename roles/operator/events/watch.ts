@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../../lib/bounded-map.ts';
 import type { EventLine } from '../../../protocols/api/operator.ts';
 import { errorMessage } from '../../../protocols/errors.ts';
 import type { EventId } from '../../../protocols/ids.ts';
@@ -26,17 +27,16 @@ type Listener = (line: EventLine) => void;
 
 /** Reports new events and changed states to listeners: one line for each state, however many records led to it. */
 export class EventWatch {
-  readonly #remembered: number;
   readonly #parts: EventWatchParts;
   readonly #listeners = new Set<Listener>();
-  /** Event → last reported state, oldest report first. */
-  readonly #reported = new Map<EventId, string>();
+  /** Last reported state by event. */
+  readonly #reported: BoundedMap<EventId, string>;
   /** Events with new records since the last flush. */
   readonly #dirty = new Set<EventId>();
   #isFlushing = false;
 
   constructor({ remembered = 1_000 }: EventWatchOptions, parts: EventWatchParts) {
-    this.#remembered = remembered;
+    this.#reported = new BoundedMap(remembered);
     this.#parts = parts;
     parts.journal.onCommit((entries) => this.#onCommit(entries));
   }
@@ -68,7 +68,10 @@ export class EventWatch {
       try {
         this.#emit(eventLineFromHistory(await loadEventHistory(eventId, this.#parts)));
       } catch (error) {
-        this.#parts.runtime.log.warn({ eventId, problem: errorMessage(error) }, 'event not reported');
+        this.#parts.runtime.log.warn(
+          { eventId, problem: errorMessage(error) },
+          'cannot report the state of an event to watchers',
+        );
       }
     }
     this.#isFlushing = false;
@@ -77,14 +80,6 @@ export class EventWatch {
   #emit(line: EventLine | undefined): void {
     if (line === undefined || this.#reported.get(line.eventId) === line.state) return;
     for (const listener of this.#listeners) listener(line);
-    this.#remember(line);
-  }
-
-  #remember({ eventId, state }: EventLine): void {
-    if (this.#listeners.size === 0) return;
-    this.#reported.delete(eventId);
-    this.#reported.set(eventId, state);
-    const [oldest] = this.#reported.keys();
-    if (this.#reported.size > this.#remembered && oldest !== undefined) this.#reported.delete(oldest);
+    if (this.#listeners.size > 0) this.#reported.set(line.eventId, line.state);
   }
 }

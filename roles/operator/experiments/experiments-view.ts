@@ -11,7 +11,7 @@ import { MIN_SUBJECTS } from './statistics.ts';
 import { loadTestedSubjects, type TestedSubject } from './subjects.ts';
 
 export interface ExperimentsFilter {
-  /** UTC day. Experiments without a decision since then are left out, unless they are configured. */
+  /** UTC day. Experiments without a decision since then are omitted, unless they are configured. */
   readonly since?: string;
   readonly now: number;
   /** The variants in this node's routes. */

@@ -1,6 +1,7 @@
+import { sumBy } from '../../../lib/sum.ts';
 import { type ExperimentVerdict, type Figure, MEASURES, type Measure } from '../../../protocols/api/experiments.ts';
 import type { RemarkOutcome } from '../../../protocols/records/outcome-records.ts';
-import { compareRatios, estimateRatio, type Interval, type Observation, sum } from './statistics.ts';
+import { compareRatios, estimateRatio, type Interval, type Observation } from './statistics.ts';
 import type { TestedSubject } from './subjects.ts';
 
 /** The subjects of one variant. */
@@ -11,13 +12,13 @@ export interface Arm {
 
 interface MeasureRule {
   readonly better: 'higher' | 'lower';
-  /** It is a share, or a count of something that may be rare. */
+  /** The measure is a share, or a count of something that may be rare. */
   readonly isCount?: true;
   readonly isOfRemarks?: true;
   readonly observe: (subject: TestedSubject) => Observation;
 }
 
-/** Subjects are not left out by chance, so more than a few could make a difference by themselves. */
+/** Exclusions are not random, so more than a few could bias the result. */
 const MAX_LEFT_OUT_SHARE = 0.1;
 
 const RULES: Readonly<Record<Measure, MeasureRule>> = {
@@ -25,8 +26,8 @@ const RULES: Readonly<Record<Measure, MeasureRule>> = {
     better: 'higher',
     isCount: true,
     observe: ({ ends }) => ({
-      amount: sum(ends, ({ done }) => done),
-      size: sum(ends, ({ done, failed }) => done + failed),
+      amount: sumBy(ends, ({ done }) => done),
+      size: sumBy(ends, ({ done, failed }) => done + failed),
     }),
   },
   fixed: {
@@ -49,13 +50,13 @@ const RULES: Readonly<Record<Measure, MeasureRule>> = {
   },
   cost: {
     better: 'lower',
-    observe: ({ ends }) => ({ amount: sum(ends, ({ costNanoUsd }) => costNanoUsd) / 1e9, size: 1 }),
+    observe: ({ ends }) => ({ amount: sumBy(ends, ({ costNanoUsd }) => costNanoUsd) / 1e9, size: 1 }),
   },
   time: {
     better: 'lower',
     observe: ({ ends }) => {
       const worked = ends.filter(({ done, failed }) => done + failed > 0);
-      return { amount: sum(worked, ({ at, since }) => Math.max(0, at - since)), size: worked.length };
+      return { amount: sumBy(worked, ({ at, since }) => Math.max(0, at - since)), size: worked.length };
     },
   },
 };
@@ -96,7 +97,7 @@ function compareArms(
 }
 
 function judge({ low, high }: Interval, better: MeasureRule['better']): ExperimentVerdict {
-  // Sums of equal amounts differ by their rounding.
+  // Sums of equal amounts can differ by rounding errors.
   if (low <= 1e-9 && high >= -1e-9) return 'unclear';
   return low > 0 === (better === 'higher') ? 'better' : 'worse';
 }

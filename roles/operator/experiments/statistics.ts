@@ -1,4 +1,6 @@
-/** What one subject adds to a ratio. Subjects are independent of one another; their remarks and tasks are not. */
+import { sumBy } from '../../../lib/sum.ts';
+
+/** One subject's contribution to a ratio. Subjects are independent of one another; their remarks and tasks are not. */
 export interface Observation {
   readonly amount: number;
   /** Remarks, tasks or events behind the amount; 1 for a figure per subject. */
@@ -18,32 +20,32 @@ export interface Interval {
 }
 
 export interface ComparisonTerms {
-  /** Number of intervals that the reader gets at once. */
+  /** Number of intervals that are reported together, for the Bonferroni correction. */
   readonly comparisons: number;
-  /** Values that a subject could have had, although none has. */
+  /** Values that are possible even if they were not observed. */
   readonly possible: readonly number[];
 }
 
 /** Below this, a mean is too far from normally distributed. */
 export const MIN_SUBJECTS = 30;
-/** Chance that any interval of an experiment ever misses the truth. */
+/** Probability that any interval of an experiment ever excludes the true value. */
 const ALPHA = 0.05;
 /** Makes the intervals tightest at about a hundred subjects. */
 const MIXTURE_SUBJECTS = 10;
 
 export function estimateRatio(observations: readonly Observation[]): Estimate {
-  const size = sum(observations, (each) => each.size);
+  const size = sumBy(observations, (each) => each.size);
   if (size === 0) return { effectiveSubjects: 0 };
   return {
-    value: sum(observations, ({ amount }) => amount) / size,
-    effectiveSubjects: Math.floor(size ** 2 / sum(observations, (each) => each.size ** 2)),
+    value: sumBy(observations, ({ amount }) => amount) / size,
+    effectiveSubjects: Math.floor(size ** 2 / sumBy(observations, (each) => each.size ** 2)),
   };
 }
 
 /**
- * Returns the interval of the ratio of `other` minus that of `base`; undefined if the numbers are too few. It is an
- * asymptotic confidence sequence with a normal mixture boundary: unlike a t interval, it holds for somebody who looks
- * every day and stops at the first difference.
+ * Returns the interval of the ratio of `other` minus that of `base`; undefined if the samples are too small. It is an
+ * asymptotic confidence sequence with a normal mixture boundary: unlike a t interval, it stays valid under continuous
+ * monitoring and optional stopping.
  */
 export function compareRatios(
   base: readonly Observation[],
@@ -64,17 +66,13 @@ export function compareRatios(
 }
 
 /**
- * Cluster-robust variance of a ratio. It imagines one more subject at each extreme: thirty successes in a row have no
+ * Cluster-robust variance of a ratio. Adds a pseudo-observation at each extreme: thirty successes in a row have no
  * variance, but do not prove that the next one is a success.
  */
 function computeVariance(observations: readonly Observation[], ratio: number, extremes: readonly number[]): number {
   const count = observations.filter(({ size }) => size > 0).length;
-  const total = sum(observations, ({ size }) => size);
-  const observed = sum(observations, ({ amount, size }) => (amount - ratio * size) ** 2);
-  const imagined = sum(extremes, (value) => (((value - ratio) * total) / count) ** 2);
+  const total = sumBy(observations, ({ size }) => size);
+  const observed = sumBy(observations, ({ amount, size }) => (amount - ratio * size) ** 2);
+  const imagined = sumBy(extremes, (value) => (((value - ratio) * total) / count) ** 2);
   return ((count / (count - 1)) * (observed + imagined)) / total ** 2;
-}
-
-export function sum<T>(items: readonly T[], toNumber: (item: T) => number): number {
-  return items.reduce((before, item) => before + toNumber(item), 0);
 }

@@ -5,7 +5,7 @@ import { loadTrialEnd, TRIAL_AFTERMATH_MS } from '../../replica/queries/trial-en
 import { iterateSubjectTrials } from '../../replica/queries/trials.ts';
 import { loadRemarkOutcomes } from '../../replica/tables/outcomes.ts';
 
-/** One subject in one experiment: the unit that was drawn, and so the unit of all statistics. */
+/** One subject in one experiment: the unit of randomisation, and so the unit of all statistics. */
 export interface TestedSubject {
   readonly variant: Variant;
   /** Wall clock of its first and last decision. */

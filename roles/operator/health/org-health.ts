@@ -1,3 +1,4 @@
+import { plural } from '../../../lib/plural.ts';
 import type { Concern, StatusView } from '../../../protocols/api/operator.ts';
 import type { Health, NodeCard } from '../../../protocols/presence.ts';
 import type { Member } from '../../ports/mesh/roster.ts';
@@ -30,5 +31,12 @@ function readConcerns(health: Health | undefined): Concern[] {
   const { concerns = [], omitted } = health ?? {};
   const known = concerns.map((each): Concern => ({ ...each, level: each.level === 'error' ? 'error' : 'warning' }));
   if (omitted === undefined) return known;
-  return [...known, warning('node', `this node has ${omitted} more`, 'Run `mindmesh status` on it to list all.')];
+  return [
+    ...known,
+    warning(
+      'node',
+      `this node has ${plural(omitted, 'more problem')}`,
+      'Run `mindmesh status` on that node to list all.',
+    ),
+  ];
 }

@@ -1,3 +1,4 @@
+import { truncate } from '../../../lib/truncate.ts';
 import type { Concern } from '../../../protocols/api/operator.ts';
 import { errorMessage } from '../../../protocols/errors.ts';
 import type { Health } from '../../../protocols/presence.ts';
@@ -9,7 +10,7 @@ export interface HealthReportParts {
   /** Returns the concerns of this node, the most severe first. */
   readonly concerns: () => Promise<readonly Concern[]>;
   readonly settings: () => Health['settings'];
-  /** Called when a concern has come or gone, or a setting has changed. */
+  /** Called when a concern appears or disappears, or a setting changes. */
   readonly changed: () => void;
   readonly redact: Redact;
   readonly runtime: Pick<Runtime, 'after' | 'ulid'>;
@@ -55,14 +56,19 @@ export class HealthReport {
 }
 
 function toCheckFailedConcern(cause: unknown): Concern {
-  return error('node', `this node cannot check its health: ${errorMessage(cause)}`, 'Run `mindmesh doctor` on it.');
+  return error(
+    'node',
+    `this node cannot check its health: ${errorMessage(cause)}`,
+    'Run `mindmesh doctor` on that node.',
+  );
 }
 
 function limitConcerns(all: readonly Concern[], redact: Redact): Pick<Health, 'concerns' | 'omitted'> {
+  const clean = (text: string) => truncate(redact(text), MAX_CHARS).toWellFormed();
   const concerns: Concern[] = [];
   let bytes = 0;
-  for (const { level, about, problem, fix } of all) {
-    const concern = { level, about, problem: truncate(redact(problem)), fix: truncate(redact(fix)) };
+  for (const { level, about, problem, fix, remedy } of all) {
+    const concern = { level, about, problem: clean(problem), fix: clean(fix), remedy };
     bytes += Buffer.byteLength(JSON.stringify(concern));
     if (bytes > MAX_BYTES) return { concerns, omitted: all.length - concerns.length };
     concerns.push(concern);
@@ -70,11 +76,7 @@ function limitConcerns(all: readonly Concern[], redact: Redact): Pick<Health, 'c
   return { concerns };
 }
 
-function truncate(text: string): string {
-  return text.length <= MAX_CHARS ? text : `${text.slice(0, MAX_CHARS - 1).toWellFormed()}…`;
-}
-
-/** Leaves out the texts: their counts and times change all the time, and can wait for the next regular presence. */
+/** Ignores the texts: their counts and times change constantly, and can wait for the next regular presence. */
 function fingerprintHealth({ concerns, omitted, settings }: Health): string {
   return JSON.stringify([concerns.map(({ level, about }) => [level, about]), omitted, settings]);
 }

@@ -1,6 +1,7 @@
 import type { NamingFields } from '../../../protocols/api/naming-fields.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import { toForgeHost, withoutHost } from '../../../protocols/repositories/repository-name.ts';
+import { formatNames } from '../../policy/format-names.ts';
 import { KEY_SEPARATOR, type Tables } from '../../ports/store/tables.ts';
 import { resolveKnownName, resolveKnownSubject } from '../../replica/tables/repository-names.ts';
 import { getRow, rangeRows } from '../../replica/tables/rows.ts';
@@ -36,16 +37,16 @@ export class NameResolver {
     return { ...resolved, ...(await this.#extractFilters(resolved)) };
   }
 
-  /** Returns a better fix than the general one for a resolved subject without events, if there is one. */
+  /** Returns a specific fix for a resolved subject without events, if there is one. */
   async suggestFix(subject: string): Promise<string | undefined> {
     if (getRow(this.#tables, 'repository_names', subject.toLowerCase()) !== undefined)
-      return `That is a repository. Add a number, like ${subject}#7, or run \`mindmesh events --repository ${subject}\`.`;
+      return `${subject} is a repository. Add a number, such as ${subject}#7, or run \`mindmesh events --repository ${subject}\`.`;
     const [typed] = parseTypedName(subject);
     if (typed === undefined) return undefined;
     const others = (await this.#listCandidates(typed.path))
       .map((name) => name + typed.suffix)
       .filter((each) => each !== subject.toLowerCase());
-    return others.length === 0 ? undefined : `Did you mean ${formatCandidates(others)}?`;
+    return others.length === 0 ? undefined : `Did you mean ${formatNames(others, MAX_NAMED_CANDIDATES)}?`;
   }
 
   async #resolveRepository(text: string): Promise<string> {
@@ -101,11 +102,14 @@ export class NameResolver {
     if (getRow(this.#tables, 'repository_names', path.toLowerCase()) !== undefined) return path;
     const names = await this.#listCandidates(path);
     if (names.length <= 1) return names[0];
-    const candidates = formatCandidates(names.map((name) => name + suffix));
+    const candidates = formatNames(
+      names.map((name) => name + suffix),
+      MAX_NAMED_CANDIDATES,
+    );
     throw new MeshError('repository-ambiguous', { name: path, candidates });
   }
 
-  /** Returns one name of each repository that has or had this `owner/name` or `name`, at any forge. */
+  /** Returns one name of each repository that has or had this `owner/name` or `name`, on any forge. */
   async #listCandidates(path: string): Promise<string[]> {
     const end = `/${path.toLowerCase()}`;
     const names = (await rangeRows(this.#tables, 'repository_names'))
@@ -121,9 +125,4 @@ export class NameResolver {
   async #hasEvents(prefix: string): Promise<boolean> {
     return (await this.#tables.range('subject_events', { prefix, limit: 1 })).length > 0;
   }
-}
-
-function formatCandidates(names: readonly string[]): string {
-  const more = names.length - MAX_NAMED_CANDIDATES;
-  return names.slice(0, MAX_NAMED_CANDIDATES).join(', ') + (more > 0 ? ` and ${more} more` : '');
 }

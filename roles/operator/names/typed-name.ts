@@ -1,9 +1,9 @@
 import { toForgeHost } from '../../../protocols/repositories/repository-name.ts';
 import { DEFAULT_FORGE } from '../../policy/forges/forges.ts';
 
-/** One way to read what somebody typed or pasted. */
+/** One interpretation of a name that a user typed or pasted. */
 export interface TypedName {
-  /** Of a URL or a name with a host, in the form that begins repositories' names. */
+  /** Host of a URL or of a qualified name, in the form that prefixes repository names. */
   readonly host?: string;
   /** `owner/name`, or only `name`. */
   readonly path: string;
@@ -19,14 +19,14 @@ export interface TypedName {
 export const PUBLIC_HOST = toForgeHost(DEFAULT_FORGE.publicUrl);
 
 const SCHEME = /^https?:\/\//i;
-/** Browsers show a URL without its scheme. An owner at Gitea may have a dot too, but only one segment follows it. */
+/** Browsers show a URL without its scheme. An owner on Gitea may have a dot too, but only one segment follows it. */
 const HOST_FIRST = /^[^/#@]*[.:][^/#@]*\/[^/#@]+\/[^/#@]/;
 const SHORT_NAME = /^((?:[\w.-]+\/)?[\w.~-]+)(#\d+|@\S+)?$/;
 /** GitHub writes `pull`, Gitea `pulls`. Both also serve `7.diff`. */
 const THREAD = /^(?:pulls?|issues)\/(\d+)(?:[./]|$)/i;
 const MAX_SUB_PATH_SEGMENTS = 3;
 
-/** Returns the possible readings, the likeliest first; none if the text names no repository. */
+/** Returns the possible interpretations, the most likely first; none if the text names no repository. */
 export function parseTypedName(typed: string): readonly TypedName[] {
   const text = typed.trim();
   if (SCHEME.test(text)) return parseUrl(text);

@@ -6,7 +6,7 @@ import type { Row } from '../../replica/tables/rows.ts';
 
 export interface ApprovalEventOptions {
   readonly conversation: Row<'conversations'>;
-  /** Web address of the conversation's repository. */
+  /** URL of the conversation's repository. */
   readonly source: string;
   /** Hash of the approved text. */
   readonly textHash: string;

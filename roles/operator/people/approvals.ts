@@ -64,7 +64,7 @@ export class Approvals {
     const ready = findReadyConversation(line.subject, this.#parts.tables);
     const { plan } = verdict === 'approved' && ready?.textHash === line.textHash ? parseSplit(ready) : {};
     if (plan !== undefined && (hash === undefined || ready?.code?.startsWith(hash) !== true)) {
-      const problem = `${line.subject} has a plan, which only its code approves: \`mindmesh approvals ls -o yaml\` shows both`;
+      const problem = `${line.subject} has a plan, so approving it requires its approval code: run \`mindmesh approvals ls -o yaml\` to see both`;
       throw new MeshError('usage', { problem });
     }
     const round = verdict === 'approved' ? await findApprovalRound(text, this.#parts) : 0;
@@ -94,7 +94,7 @@ export class Approvals {
     const ready = findReadyConversation(line.subject, this.#parts.tables);
     const understood = AnalysisSchema.safeParse(ready?.analysis).data?.refined_description;
     const parts = parseSplit(ready).plan?.parts.map((part, i) => `Part ${i + 1}: ${part.title}\n${part.text}`) ?? [];
-    const texts = [text, understood && `It was understood as: ${understood}`, ...parts];
+    const texts = [text, understood && `The product owner’s interpretation: ${understood}`, ...parts];
     return { ...line, text: texts.filter(Boolean).join('\n\n') };
   }
 
@@ -163,7 +163,7 @@ export class Approvals {
       const [subject = '', textHash = ''] = key.split(KEY_SEPARATOR);
       return requested.has(key)
         ? []
-        : [{ subject, textHash, what: 'nothing that waits now', at: row.at, ...toDecisionFields(row) }];
+        : [{ subject, textHash, what: 'no pending request', at: row.at, ...toDecisionFields(row) }];
     });
   }
 
@@ -190,14 +190,14 @@ function matchesHash(hash: string, { textHash, code }: ApprovalLine): boolean {
 /** Finds the named request. Decided ones can be named too, so that an approval can be withdrawn. */
 function selectRequest(lines: readonly ApprovalLine[], subject: string, hash: string | undefined): ApprovalLine {
   if (hash !== undefined && !isHashPrefix(hash)) {
-    throw new MeshError('usage', { problem: `a hash needs ${MIN_HASH_PREFIX} hex digits or more, not ${hash}` });
+    throw new MeshError('usage', { problem: `invalid hash ${hash}: expected at least ${MIN_HASH_PREFIX} hex digits` });
   }
   const named = lines.filter((line) => line.subject.toLowerCase() === subject.toLowerCase());
   const matches = named.filter((line) => (hash === undefined ? line.state === 'open' : matchesHash(hash, line)));
   const [line, ...more] = matches;
   if (line === undefined) {
     throw new MeshError('not-found', {
-      what: 'request for approval of',
+      what: 'approval request for',
       id: hash === undefined ? subject : `${subject} ${hash}`,
     });
   }
@@ -205,7 +205,9 @@ function selectRequest(lines: readonly ApprovalLine[], subject: string, hash: st
     const hashes = matches
       .map(({ textHash, code = textHash, what }) => `${code.slice(0, CODE_DIGITS)} (${what})`)
       .join(', ');
-    throw new MeshError('usage', { problem: `several texts of ${subject} wait for approval; name one: ${hashes}` });
+    throw new MeshError('usage', {
+      problem: `${subject} has several pending approval requests; specify one of: ${hashes}`,
+    });
   }
   return line;
 }

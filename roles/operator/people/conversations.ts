@@ -34,7 +34,7 @@ export class Conversations {
     return paginate('conversations', query, async (after) => sortAfter(keyed, after));
   }
 
-  /** Calls back with each conversation that begins or changes its state; the returned function unsubscribes. */
+  /** Calls back with each conversation that starts or changes its state; the returned function unsubscribes. */
   onChange(listener: Listener): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);

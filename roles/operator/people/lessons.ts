@@ -26,7 +26,7 @@ export async function listLessons(
   return paginate('lessons', query, async (after) => sortAfter(keyed, after));
 }
 
-/** Resolves with the lesson once its end is on disk. @throws MeshError `not-found` */
+/** Resolves with the lesson once its removal is on disk. @throws MeshError `not-found` */
 export async function forgetLesson(
   { id, by = 'operator' }: ForgetLessonRequest,
   { journal, tables, runtime }: LessonsParts,

@@ -27,7 +27,7 @@ export interface OperatorActionParts {
 
 /** The general and slot under which the audit lists people. */
 const PEOPLE_SLOT = buildSlotId('people');
-/** Records that share a commit. */
+/** Number of records per commit. */
 const BATCH_SIZE = 100;
 const EventRefSchema = z.object({ eventId: EventIdSchema, subject: z.string().optional() });
 
@@ -63,7 +63,7 @@ export async function recordOperatorAction(
   await journal.append(record);
 }
 
-/** Leaves out the task of a run: every viewer reads the audit, and the variables of a run may be secret. */
+/** Omits the task of a run: every viewer can read the audit, and the variables of a run may be secret. */
 function toAuditPayload(request: unknown): unknown {
   const { by: _by, task: _task, ...fields } = asObject(request);
   return Buffer.byteLength(JSON.stringify(fields)) <= ACTION_PAYLOAD_BYTES ? fields : { cut: true };

@@ -18,7 +18,7 @@ export interface PeopleParts extends Pick<ApprovalsParts, 'org' | 'addresses' | 
 }
 
 export interface PeopleApi extends Handlers<typeof PEOPLE_ENDPOINTS> {
-  /** Calls back with each conversation that begins or changes its state; the returned function unsubscribes. */
+  /** Calls back with each conversation that starts or changes its state; the returned function unsubscribes. */
   onConversation(listener: (line: ConversationLine) => void): () => void;
 }
 

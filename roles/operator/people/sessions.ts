@@ -31,7 +31,7 @@ export interface SessionsParts {
   readonly findEvent: (id: string) => Promise<EventId | undefined>;
 }
 
-/** Name for an operator who gives none. */
+/** Recorded if the request names no operator. */
 const DEFAULT_OPERATOR = 'operator';
 
 /**
@@ -59,7 +59,9 @@ export class SessionService {
     const [line, ...more] = lines;
     if (line === undefined) throw notFoundError(id, slot);
     if (more.length > 0) {
-      throw new MeshError('usage', { problem: `name one of its slots: ${lines.map((each) => each.slot).join(', ')}` });
+      throw new MeshError('usage', {
+        problem: `the event has several sessions; specify one of these slots: ${lines.map((each) => each.slot).join(', ')}`,
+      });
     }
     const { tables } = this.#parts;
     const conversation = getConversation(line.subject, tables);

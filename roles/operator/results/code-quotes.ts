@@ -1,3 +1,5 @@
+import { BoundedMap } from '../../../lib/bounded-map.ts';
+import { withTimeout } from '../../../lib/timeout.ts';
 import type { SubjectFinding } from '../../../protocols/api/results.ts';
 import { errorMessage } from '../../../protocols/errors.ts';
 import type { Forge } from '../../ports/forge/forge.ts';
@@ -21,10 +23,10 @@ const MAX_CACHED_QUOTES = 1_000;
 const TIMEOUT_MS = 5_000;
 const RETRY_MS = 60_000;
 
-/** Reads the code of findings from the forge: records hold none. Cached, because an open page asks at every change. */
+/** Reads the code of findings from the forge, since records hold none. Cached: an open page reloads on every change. */
 export class CodeQuotes {
   readonly #parts: CodeQuotesParts;
-  readonly #cached = new Map<string, Promise<Quote>>();
+  readonly #cached = new BoundedMap<string, Promise<Quote>>(MAX_CACHED_QUOTES);
 
   constructor(parts: CodeQuotesParts) {
     this.#parts = parts;
@@ -35,7 +37,7 @@ export class CodeQuotes {
       const { path, line, head } = finding;
       if (path === undefined || line === undefined || head === undefined) return finding;
       if (index >= MAX_QUOTED_FINDINGS)
-        return { ...finding, codeProblem: `it is read for the first ${MAX_QUOTED_FINDINGS} findings` };
+        return { ...finding, codeProblem: `code is loaded only for the first ${MAX_QUOTED_FINDINGS} findings` };
       return { ...finding, ...(await this.#quote({ repository, path, ref: head }, line)) };
     });
     return Promise.all(quoted);
@@ -49,7 +51,6 @@ export class CodeQuotes {
         this.#parts.runtime.after(RETRY_MS, () => this.#cached.delete(key));
         return { codeProblem: errorMessage(error) };
       });
-    if (this.#cached.size >= MAX_CACHED_QUOTES) this.#cached.clear();
     this.#cached.set(key, quote);
     return quote;
   }
@@ -58,16 +59,14 @@ export class CodeQuotes {
     const { forge, runtime, redact } = this.#parts;
     if (forge === undefined) return { codeProblem: 'this node has no credentials for the forge' };
     // A model wrote the path, and it becomes part of a URL.
-    if (file.path.split(/[\\/]/).includes('..')) return { codeProblem: 'the path leaves the repository' };
+    if (file.path.split(/[\\/]/).includes('..')) return { codeProblem: 'the path is outside the repository' };
     const timeout = new AbortController();
-    const expired = Promise.withResolvers<never>();
-    const cancel = runtime.after(TIMEOUT_MS, () => {
-      expired.reject(new Error('the forge did not answer in time'));
+    // A request that is waiting for a rate limit to reset ignores its signal, so aborting is not enough.
+    const found = await withTimeout(runtime, TIMEOUT_MS, forge.file(file, timeout.signal), () => {
       timeout.abort();
+      throw new Error('the request to the forge timed out');
     });
-    // A request that waits for the end of a rate limit does not notice its signal.
-    const found = await Promise.race([forge.file(file, timeout.signal), expired.promise]).finally(cancel);
     const code = found && quoteLines(redact(found.text), line, line);
-    return code ? { code } : { codeProblem: 'the forge does not show this line' };
+    return code ? { code } : { codeProblem: 'the line was not found on the forge' };
   }
 }

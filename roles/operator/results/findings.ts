@@ -4,10 +4,10 @@ import type { EventId } from '../../../protocols/ids.ts';
 import { isWish } from '../../../protocols/work/result.ts';
 import type { EventHistory } from '../../replica/tables/event-history.ts';
 
-/** Returns the remarks of a pull request as its reviewers merge them, by the event whose review found each first. */
+/** Returns the remarks of a pull request as its reviewers merge them, keyed by the event whose review first found each. */
 export type RemarkLoader = (subject: string) => Promise<ReadonlyMap<EventId, readonly SubjectFinding[]>>;
 
-/** Returns what was found for one event, without wishes for tests. What several generals found is one finding. */
+/** Returns the findings of one event, without suggested tests. Duplicates from several generals are merged. */
 export async function loadFindings(history: EventHistory, loadRemarks: RemarkLoader): Promise<SubjectFinding[]> {
   const { event, eventId } = history;
   const remarks = event && hasRemarks(history) ? (await loadRemarks(event.subject)).get(eventId) : undefined;

@@ -41,7 +41,7 @@ async function loadWorkedEvents(since: number, { summaries }: SearchParts): Prom
   return events;
 }
 
-/** Most events add to no figure. */
+/** Most events contribute to no figure. */
 function isCounted({ type, findings, tasks }: EventSummary): boolean {
   return type === 'alert' || findings.length > 0 || tasks.some(({ isReview, pullRequest }) => isReview || pullRequest);
 }
@@ -80,7 +80,7 @@ function countWork(events: readonly Pick<EventSummary, 'tasks'>[]): WorkCounts {
 const FAILED_STATES = ['not done', 'dead'];
 const RATED_STATES = ['done', 'partial', ...FAILED_STATES];
 
-/** Undefined while the work goes on, and if it was skipped or a newer event replaced it. */
+/** Undefined while the work is in progress, and if it was skipped or superseded. */
 function rateWork(tasks: readonly TaskSummary[]): keyof WorkCounts | undefined {
   const states = tasks.map(({ state }) => state).filter((state) => state !== 'skipped');
   if (states.length === 0 || !states.every((state) => RATED_STATES.includes(state))) return undefined;

@@ -41,7 +41,7 @@ export function searchSubjects(query: SubjectsQuery, parts: SearchParts): Promis
       seen.add(subject);
       const key = toSortKey(summary);
       if (key <= after) continue;
-      // All of them: an open finding may be in the oldest.
+      // All events, because an open finding may be in the oldest.
       const ids = await loadDecidedEventIds(subject, parts.tables, Number.POSITIVE_INFINITY);
       const line = toSubjectLine(subject, await parts.summaries.getAll([eventId, ...ids]));
       if (matchesSubject(line, query)) yield [key, line] as const;
@@ -49,7 +49,7 @@ export function searchSubjects(query: SubjectsQuery, parts: SearchParts): Promis
   });
 }
 
-/** The filters that no single event can answer. */
+/** Applies the filters that depend on more than one event. */
 function matchesSubject(line: SubjectLine, { status, unfixed, severity }: SubjectsQuery): boolean {
   if (status !== undefined && line.status !== status) return false;
   return unfixed !== true || listSeverityCounts(line.findings).some(([each]) => isAtLeast(each, severity ?? each));
@@ -78,7 +78,7 @@ function createMatcher(query: SubjectsQuery, tables: Tables): (summary: EventSum
   return (summary) => {
     const { line, author } = summary;
     return (
-      // Who asks for a kind wants to see it.
+      // Filtering by kind also shows routine events.
       (kind === undefined ? all === true || !summary.isRoutine : line.kind === kind) &&
       (until === undefined || line.at < until) &&
       (state === undefined || line.state === state) &&

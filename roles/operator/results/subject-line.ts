@@ -35,7 +35,7 @@ export function toSubjectLine(subject: string, events: readonly EventSummary[]):
   };
 }
 
-/** Only later work of the same sort makes up for a task: an answer to a comment does not complete a review. */
+/** Only later work of the same type replaces a task's state: a reply to a comment does not complete a review. */
 function findWorstState(events: readonly EventSummary[]): string | undefined {
   const latest = new Map<string, string>();
   for (const { line, tasks } of events.toReversed()) {

@@ -1,3 +1,4 @@
+import { sumBy } from '../../../lib/sum.ts';
 import type { SubjectFinding, SubjectView, TimelineEntry, TimelineTask } from '../../../protocols/api/results.ts';
 import { isUnfixed } from '../../../protocols/display/results-text.ts';
 import { MeshError } from '../../../protocols/errors.ts';
@@ -34,7 +35,7 @@ interface SubjectQuery {
 
 const MAX_EVENTS = 500;
 const FIX =
-  'Name it like acme/app#7. `mindmesh events --search WORDS` finds subjects; events are kept for node.retention. For a pull request from before the repository was connected, comment `/mindmesh review` on it.';
+  'Use the form acme/app#7, or search with `mindmesh events --search WORDS`. Events are kept for node.retention. If the pull request is older than the repository’s connection, comment `/mindmesh review` on it.';
 
 /** @throws MeshError `not-found` */
 export async function loadSubjectView(query: SubjectQuery, parts: SubjectViewParts): Promise<SubjectView> {
@@ -52,7 +53,7 @@ export async function loadSubjectView(query: SubjectQuery, parts: SubjectViewPar
   const steps = await Promise.all(events.map((summary) => loadStep(summary, parts)));
   const shown = steps.filter(({ isRoutine }) => query.all === true || !isRoutine);
   const costs = steps.flatMap((step) => step.costs);
-  // The repository that a partner names is not for this org's credentials to read.
+  // This org's credentials must not be used to read a repository that a partner names.
   const own = steps.some(({ event }) => event?.data.lentTo) ? [] : steps.flatMap(({ event }) => event ?? []);
   const findings = mergeRepeats(events.flatMap((each) => each.findings)).sort(compareFindings);
   const repository = own[0]?.repository;
@@ -66,8 +67,8 @@ export async function loadSubjectView(query: SubjectQuery, parts: SubjectViewPar
     timeline: shown.map(({ entry }) => entry).toReversed(),
     hidden: steps.length - shown.length,
     omitted: Math.max(0, ids.length - MAX_EVENTS),
-    tokens: costs.reduce((sum, { tokens }) => sum + tokens, 0),
-    costUsd: costs.reduce((sum, { costUsd }) => sum + costUsd, 0),
+    tokens: sumBy(costs, ({ tokens }) => tokens),
+    costUsd: sumBy(costs, ({ costUsd }) => costUsd),
   };
 }
 
@@ -94,7 +95,7 @@ async function loadStep({ line: { eventId, at, kind, actor }, isRoutine }: Event
   };
 }
 
-/** A retry or replay is a copy of its event, but not a second act of that person. */
+/** A retry or replay copies its event, but must not be attributed to the original actor again. */
 function describeOrigin(actor: string, event: MeshEvent | undefined): Pick<TimelineEntry, 'actor' | 'label'> {
   if (event === undefined) return { actor };
   if (parseReviewRetry(event) !== undefined) return { actor: '', label: 'review retried' };

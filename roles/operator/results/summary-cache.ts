@@ -1,3 +1,4 @@
+import { sumBy } from '../../../lib/sum.ts';
 import { compareText, type EventId } from '../../../protocols/ids.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { HOUR_MS } from '../../../protocols/time.ts';
@@ -27,7 +28,7 @@ const DEFAULT_MAX_BYTES = 96 * 2 ** 20;
 /** Estimates for objects and their short strings. */
 const OVERHEAD_BYTES = { event: 600, task: 150, finding: 300 } as const;
 const IDLE_MS = 24 * HOUR_MS;
-/** With more changes than this, nobody is watching, and a first page is faster read anew. */
+/** With more changes than this nobody is watching, and reloading the first page is faster. */
 const MAX_STALE_EVENTS = 10_000;
 const PAGE_SIZE = 256;
 
@@ -37,8 +38,8 @@ export function toSortKey({ line }: EventSummary): string {
 }
 
 /**
- * Summaries of the newest events, without a gap. It grows as far as queries read; what does not fit is read from the
- * store each time. Unlike a table, it costs ingest nothing, and no memory on nodes that nobody asks.
+ * A contiguous run of summaries of the newest events. It grows as far as queries read; the rest is read from the store
+ * each time. Unlike a table, it adds no cost to ingest, and uses no memory on nodes that are never queried.
  */
 export class SummaryCache {
   readonly #options: SummaryCacheOptions;
@@ -175,7 +176,7 @@ export class SummaryCache {
     this.#bytes = 0;
   }
 
-  /** Steps run one at a time. One that fails may have lost changes, so the cache begins anew. */
+  /** Steps run one at a time. One that fails may have lost changes, so the cache is cleared. */
   #serialize<T>(step: () => Promise<T>): Promise<T> {
     const done = this.#queue.then(step);
     this.#queue = done.catch(() => this.#clear());
@@ -188,6 +189,6 @@ function compareSummaries({ line: a }: EventSummary, { line: b }: EventSummary):
 }
 
 function estimateBytes({ words, tasks, findings }: EventSummary): number {
-  const ofFindings = findings.reduce((sum, { detail }) => sum + OVERHEAD_BYTES.finding + detail.length, 0);
+  const ofFindings = sumBy(findings, ({ detail }) => OVERHEAD_BYTES.finding + detail.length);
   return OVERHEAD_BYTES.event + words.length + tasks.length * OVERHEAD_BYTES.task + ofFindings;
 }

@@ -11,7 +11,7 @@ import type { Redact } from '../../text/secrets/redact.ts';
 import { toEventLine } from '../events/line.ts';
 import { hasRemarks } from './findings.ts';
 
-/** What searches and figures need of one event. */
+/** The parts of an event that searches and figures need. */
 export interface EventSummary {
   readonly line: EventLine;
   /** Its distinct words: masked, in lower case, joined by spaces. */
@@ -23,7 +23,7 @@ export interface EventSummary {
   /** Later events of the subject may change its findings. */
   readonly hasRemarks: boolean;
   readonly tasks: readonly TaskSummary[];
-  /** An echo or housekeeping, of which nothing came. */
+  /** An echo or a housekeeping event that led to nothing. */
   readonly isRoutine: boolean;
 }
 
@@ -33,7 +33,7 @@ export interface TaskSummary {
   readonly state: string;
   readonly isReview: boolean;
   readonly doneAt?: number;
-  /** Its address or id, if the task has opened one. */
+  /** URL or id of the pull request that the task opened. */
   readonly pullRequest?: string;
 }
 
@@ -51,7 +51,7 @@ const HOUSEKEEPING_KINDS: ReadonlySet<Kind> = new Set([
   'workflow_completed',
   'workflow_progressed',
 ]);
-/** News whoever causes it. */
+/** Never routine, whoever the actor is. */
 const MILESTONE_KINDS: ReadonlySet<Kind> = new Set([
   'pr_created',
   'pr_merged',
@@ -63,7 +63,7 @@ const MILESTONE_KINDS: ReadonlySet<Kind> = new Set([
   'release_published',
   'deployment_status',
 ]);
-/** Every event of a subject repeats its description; only these are found by it. */
+/** Every event of a subject repeats its description, but only these are indexed by it. */
 const DESCRIBING_KINDS: ReadonlySet<Kind> = new Set(['pr_created', 'pr_updated', 'issue_opened', 'issue_updated']);
 
 export function summarizeEvent(
@@ -85,7 +85,7 @@ export function summarizeEvent(
     findings.length === 0 &&
     tasks.every(({ state, isReview }) => state === 'done' && !isReview) &&
     history.tasks.every(({ effects }) => effects.length === 0);
-  // Masked first: else a search would reveal a secret letter by letter.
+  // Masked first, or a search would reveal a secret letter by letter.
   const text = redact(listTexts(line, history).join('\n')).toLowerCase();
   return {
     line,
@@ -108,7 +108,7 @@ function describeSubject({ pullRequest, issue, alert }: EventData): Pick<EventSu
     const { merged, draft, state, author } = pullRequest;
     return { type: 'pull-request', status: merged ? 'merged' : draft && state === 'open' ? 'draft' : state, author };
   }
-  // A comment does not tell a draft or a merge.
+  // A comment does not show whether the pull request is a draft or merged.
   if (issue?.isPullRequest) return { type: 'pull-request', status: undefined, author: issue.author };
   if (issue !== undefined) return { type: 'issue', status: issue.state, author: issue.author };
   return { type: alert === undefined ? 'other' : 'alert', status: alert?.status, author: undefined };
@@ -129,7 +129,7 @@ function summarizeTasks(history: EventHistory): TaskSummary[] {
   ];
 }
 
-/** Returns the generals that no node offers yet. One that was given up has a task. */
+/** Returns the generals that no node offers yet. A dead-lettered one has a task. */
 export function listWaiting({ distribution, settled }: EventHistory): DistributionRecord['waiting'] {
   return settled === undefined ? (distribution?.waiting ?? []) : [];
 }

@@ -7,7 +7,7 @@ import { getRow } from '../../replica/tables/rows.ts';
 import type { KeyedItem } from '../paging.ts';
 import { suggestFix } from './review-view.ts';
 
-/** Sorts after the keys of open events, which begin with a digit. */
+/** Sorts after the keys of open events, which start with a digit. */
 const KEY_PREFIX = 'reviews';
 
 /** Returns a line for each unfinished review that has no open task. */

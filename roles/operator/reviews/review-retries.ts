@@ -17,7 +17,7 @@ export interface ReviewRetriesParts extends ReviewStateParts {
 
 /**
  * "Retry now" for a pull request. Returns the tasks that are repeated.
- * @throws MeshError `not-found` if no review of it waits for a retry or was given up, `not-allowed`
+ * @throws MeshError `not-found` if no review of it waits for a retry or has failed permanently, `not-allowed`
  */
 export async function retryPullReview(
   request: ReviewRetryRequest,
@@ -28,11 +28,11 @@ export async function retryPullReview(
   const changes = await retryReviews(subject, isWanted, parts);
   if (changes.length > 0) return changes;
   const review = await loadReviewView(subject, parts);
-  const what = request.general === undefined ? 'review to retry at' : `review by ${request.general} to retry at`;
+  const what = request.general === undefined ? 'retryable review of' : `retryable review by ${request.general} of`;
   const fix =
     review === undefined
-      ? 'Name an open pull request, like acme/app#7. `mindmesh status` lists the reviews that can be retried.'
-      : `Its state is ${review.state}: ${review.why}. ${review.fix ?? 'For a new review, comment `/mindmesh review` on it.'}`;
+      ? 'Specify an open pull request, such as acme/app#7. Run `mindmesh status` to list the reviews that can be retried.'
+      : `The review is ${review.state}: ${review.why}. ${review.fix ?? 'For a new review, comment `/mindmesh review` on it.'}`;
   throw new MeshError('not-found', { what, id: request.subject }, { fix });
 }
 
@@ -67,7 +67,7 @@ async function retryReviews(
   if (ended.size === 0) return changes;
   if (!parts.mayWriteEvents) {
     const facts = { who: 'a node that has only the role general', action: 'request a review' };
-    throw new MeshError('not-allowed', facts, { fix: 'Run this on an orchestrator: `mindmesh peers` lists them.' });
+    throw new MeshError('not-allowed', facts, { fix: 'Run this command on an orchestrator (see `mindmesh peers`).' });
   }
   const requested = await requestReviewNow(subject, parts, ({ general }) => ended.has(general));
   return [...changes, ...requested.map(({ of }) => ({ eventId: of.eventId, slots: [of.slot] }))];

@@ -13,11 +13,11 @@ export interface StalledReviews {
   readonly cut: boolean;
 }
 
-/** Reconciliation repairs `lost` by itself, or it is given up. */
+/** Omits `lost`: reconciliation either repairs such a review or marks it as failed. */
 const WAITING_REASONS: readonly ReviewProgress['reason'][] = ['retry', 'failed', 'unavailable', 'no-node'];
 const ASK_AGAIN = 'Comment `/mindmesh review` on the pull request.';
 
-/** Whether a review was given up, or waits for anything but its turn. */
+/** Whether a review has failed permanently, or is pending for any reason other than a queue. */
 export function isStalled({ state, reason }: ReviewProgress): boolean {
   return state === 'given-up' || (state === 'pending' && WAITING_REASONS.includes(reason));
 }
@@ -32,7 +32,7 @@ export async function loadReviewView(subject: string, parts: ReviewStateParts): 
   return state && toReviewView(state);
 }
 
-/** Returns the open pull requests with a stalled reviewer, even if another one is still at work. */
+/** Returns the open pull requests with a stalled reviewer, even if another one is still running. */
 export async function listStalledReviews(parts: ReviewStateParts): Promise<StalledReviews> {
   const { items, cut } = await listReviewStates(parts);
   return { items: items.filter(({ generals }) => generals.some(isStalled)).map(toReviewView), cut };
@@ -51,19 +51,24 @@ function toReviewView(state: ReviewState): ReviewView {
 /** Returns what an operator can do about a stalled review. */
 export function suggestFix({ state, reason, cause, canRetry }: GeneralReview, subject: string): string {
   if (reason === 'no-node') {
-    const start = 'Start a node that offers the general, or make it active: `mindmesh generals` lists them.';
+    const start = 'Start a node that offers the general, or set the general to active (see `mindmesh generals`).';
     return state === 'pending' ? start : `${start} ${ASK_AGAIN}`;
   }
-  const explain = `\`mindmesh explain ${subject}\` shows the error.`;
-  if (reason === 'failed' || reason === 'unavailable') return `It is retried automatically. ${explain}`;
+  const explain = `Run \`mindmesh explain ${subject}\` to see the error.`;
+  if (reason === 'failed' || reason === 'unavailable') return `The review is retried automatically. ${explain}`;
   const retry = canRetry ? `Retry now with \`mindmesh dlq retry ${subject}\`.` : ASK_AGAIN;
-  const before = REMEDIES.get(cause);
+  const before = FIXES_BY_CAUSE.get(cause);
   return before === undefined ? retry : `${before} ${retry}`;
 }
 
-/** Causes that a retry alone does not remove. */
-const REMEDIES: ReadonlyMap<string | undefined, string> = new Map([
-  ['no-model', 'Configure a model: docs/models.md.'],
+/** Whether `suggestFix` recommends a manual retry. */
+export function suggestsRetry({ reason, canRetry }: GeneralReview): boolean {
+  return canRetry === true && reason !== 'no-node' && reason !== 'failed' && reason !== 'unavailable';
+}
+
+/** Causes that a retry alone does not fix. */
+const FIXES_BY_CAUSE: ReadonlyMap<string | undefined, string> = new Map([
+  ['no-model', 'Configure a model (see docs/models.md).'],
   ['budget', 'Raise model.budgets, or wait until the budget resets.'],
-  ['size', 'Split the pull request, or use a model with a larger context.'],
+  ['size', 'Split the pull request, or use a model with a larger context window.'],
 ]);

@@ -26,7 +26,7 @@ export interface RunServiceParts {
   readonly inspect?: RunInspector;
 }
 
-/** Name for an operator who gives none. */
+/** Recorded if the request names no operator. */
 const DEFAULT_OPERATOR = 'operator';
 
 /** Runs of the org: takes requests and reports progress. */
@@ -77,7 +77,8 @@ export class RunService {
     const row = await this.find(run);
     const end = await readRunEnd(row, this.#parts);
     const name = artifact === 'patch' ? end?.patch : end?.output;
-    if (name === undefined) throw new MeshError('not-found', { what: `kept ${artifact ?? 'output'} of run`, id: run });
+    if (name === undefined)
+      throw new MeshError('not-found', { what: `stored ${artifact ?? 'output'} of run`, id: run });
     const bytes = await this.#parts.blobs.get(name, row.eventId);
     return artifact === undefined ? tailLines(bytes) : bytes;
   }

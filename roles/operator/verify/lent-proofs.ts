@@ -14,7 +14,7 @@ import type { Proof } from '../../../protocols/orgs/proof.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { cleanJson } from '../../text/markdown/untrusted.ts';
 
-/** Who has to have signed a text, and when. */
+/** The expected signer of a text, and the time of signing. */
 interface ExpectedSigner {
   readonly type: string;
   readonly org: string;
@@ -45,7 +45,7 @@ export async function proveAnswer(record: DoneRecord, self: string, open: ProofO
   if (lentBy === undefined) return undefined;
   const { org, peer, task, proof, usage } = lentBy;
   const base = { what: 'answer', org, peer } as const;
-  if (proof === undefined) return { ...base, problem: 'the signed answer was too long to be kept' };
+  if (proof === undefined) return { ...base, problem: 'the signed answer was too long to store' };
   const expected = { type: RESULT_TYPE, org, peer, at: record.at };
   const claims = await openClaims(BorderResultSchema, proof, expected, open);
   const problem = typeof claims === 'string' ? claims : findMismatch(claims, { iss: org, aud: self, task });
@@ -53,12 +53,12 @@ export async function proveAnswer(record: DoneRecord, self: string, open: ProofO
   const mismatch = findEventMismatch(claims, record);
   if (mismatch !== undefined) return { ...base, problem: mismatch };
   const isSame = isSameAnswer(answer, cleanJson(claims.answer).value) && isSameAnswer(usage, claims.usage);
-  return isSame ? base : { ...base, problem: `${org} signed another answer than the recorded one` };
+  return isSame ? base : { ...base, problem: `${org} signed an answer that differs from the recorded one` };
 }
 
 /** The name of a task is derived from the event, the slot and the shared text. */
 function findEventMismatch({ event, task }: BorderResult, { eventId, slot }: DoneRecord): string | undefined {
-  return computeDigest([eventId, slot, event], 32) === task ? undefined : 'it is the answer to another event';
+  return computeDigest([eventId, slot, event], 32) === task ? undefined : 'the signed answer belongs to another event';
 }
 
 /** Checks the signed request of another org in an event; undefined for an event without one. */

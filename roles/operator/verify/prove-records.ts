@@ -58,7 +58,7 @@ export async function* proveRecords(
 /** Returns a verified batch that includes this record, or the reason for failure. */
 async function readProvenBatch(log: LogId, seq: number, parts: ProveRecordsParts): Promise<Batch | string> {
   const batch = await readAndVerify(log, seq, BATCH_LIMITS, parts);
-  // Damage further on must not cast doubt on this record.
+  // Damage later in the batch must not fail the proof of this record.
   return typeof batch === 'string' ? readAndVerify(log, seq, MIN_LIMITS, parts) : batch;
 }
 
@@ -75,7 +75,7 @@ async function readAndVerify(
     if (!isSameHash(extendTip(start, batch.records).hash, batch.head.hash)) {
       return 'the record was changed: the hash chain does not lead to the signed head';
     }
-    return isSigned(batch.head) ? batch : 'its node did not sign it';
+    return isSigned(batch.head) ? batch : 'the record is not signed by its node';
   } catch (error) {
     return errorMessage(error);
   }

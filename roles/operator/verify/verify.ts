@@ -63,7 +63,7 @@ export async function verifyStored({ event, since, now }: VerifyQuery & { now: n
   return { ...(await buildVerifyView(events, summary.parts(), parts)), since: from };
 }
 
-/** Dropped records have no time. They were the first. */
+/** Dropped records have no time, and sort first because they are the oldest. */
 function byTime(a: VerifiedPart, b: VerifiedPart): number {
   return (a.at ?? 0) - (b.at ?? 0);
 }
@@ -120,10 +120,10 @@ async function verifyLog(records: ReadonlyMap<number, LocatedRecord>, parts: Pro
   return checked;
 }
 
-/** A log of which its node signed two versions proves nothing. */
+/** A forked log, of which its node signed two versions, proves nothing. */
 function checkFork({ origin, epoch }: LogId, tables: Tables): RecordProof | undefined {
   if (getRow(tables, 'quarantine', tableKey(origin, epoch)) === undefined) return undefined;
-  return { state: 'failed', reason: 'its node signed two different versions of this log' };
+  return { state: 'failed', reason: 'the node signed two different versions of this log' };
 }
 
 async function toVerifiedParts(located: LocatedRecord, proof: RecordProof, parts: ProofParts): Promise<VerifiedPart[]> {
@@ -135,7 +135,7 @@ async function toVerifiedParts(located: LocatedRecord, proof: RecordProof, parts
   const stored = decoded.ok ? decoded.record : undefined;
   const record = stored?.type === 'kept' ? stored.record : stored;
   if (record?.type !== type) {
-    return [{ ...own, state: 'failed', reason: 'the tables name another record: run `mindmesh check --rebuild`' }];
+    return [{ ...own, state: 'failed', reason: 'the tables point to another record: run `mindmesh check --rebuild`' }];
   }
   const { at } = record;
   const lent = await proveLentRecord(record, parts);

@@ -41,7 +41,7 @@ const GITHUB_REQUEST = /\b[A-Z]{3,6} \/repos\/[^\s,:)]+/g;
 /** Commits, ids and amounts. An HTTP status stays, because it distinguishes causes. */
 const VARIABLE_PARTS =
   /#\d+|\b(?=[a-f]*\d)[\da-f]{7,}\b|(?<![\w-])(?![45]\d\d\b(?! tokens| s\b))\d+(?:\.\d+)?(?![\w-])/g;
-/** How the task ended, which the orchestrator writes before the last failure. */
+/** The orchestrator's description of how the task ended, which precedes the code of the last failure. */
 const ENDING_PREFIX = /^.*?(?=\b[a-z]+(?:-[a-z]+)+: )/;
 
 /** Returns how many dead letters wait for an operator. */
@@ -201,7 +201,7 @@ type DeadLetterOrder = OrderFields<Extract<MeshRecord, { type: 'retried' | 'drop
 
 /**
  * Returns the id of a dead letter's cause: the same for reasons that differ only in the issue, commit or amount that they
- * name. What GitHub or git refuses is a cause for each repository, because each needs its own remedy.
+ * name. Errors of GitHub or git are separate causes for each repository, because each needs its own fix.
  */
 export function computeCauseId(reason: string, repository: string): string {
   const failure = reason.replace(ENDING_PREFIX, '');

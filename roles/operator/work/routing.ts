@@ -60,7 +60,7 @@ export class RoutingService {
   }
 
   /**
-   * @throws MeshError `not-found` for an unknown event, a payload that is no event, and on a node that is no
+   * @throws MeshError `not-found` for an unknown event, an unsupported payload, and on a node that is not an
    * orchestrator
    */
   async test(request: RouteTestRequest): Promise<RouteTestView> {
@@ -113,7 +113,7 @@ export class RoutingService {
     return { ...orchestrator.routeTest(event), names: Object.fromEntries(names) };
   }
 
-  /** An unknown general would be waited for a week, so a misspelt name is an error at once. */
+  /** An event would wait a week for an unknown general, so a misspelt name fails immediately. */
   #resolveGeneral(text: string): string {
     const name = resolveGeneralName(text);
     if (this.#parts.queries.generals().some((general) => general.name === name)) return name;

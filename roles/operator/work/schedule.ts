@@ -24,7 +24,7 @@ export interface ScheduleContext {
   readonly partners: readonly string[];
   /** Repositories from which events came. */
   readonly repositories: readonly string[];
-  /** Address of the git server. */
+  /** URL of the git server. */
   readonly gitUrl: string;
   /** Wall-clock milliseconds. */
   readonly now: number;
@@ -61,7 +61,7 @@ export async function schedule(
   const event = createScheduledEvent(request, { ...context, repositories, now: at });
   const problem = request.org === context.org ? context.obstacle : undefined;
   if (problem !== undefined && request.ifRunnable === true) {
-    const fix = 'Nothing was recorded. Schedule the task again once a coding agent can start.';
+    const fix = 'The task was not scheduled. Schedule it again when a coding agent can start.';
     throw new MeshError('job-refused', { job: 'of this task', problem }, { fix });
   }
   const decided = Promise.withResolvers<void>();
@@ -123,7 +123,7 @@ export function createScheduledEvent(request: ScheduleRequest, context: Schedule
     subject: `${repository}#${number}`,
     time: new Date(now).toISOString(),
     datacontenttype: 'application/json',
-    // The kind by which orgs share and accept what a coding agent is to build.
+    // Orgs share and accept work for coding agents under this kind.
     kind: 'issue_labeled',
     org,
     repository,
@@ -152,7 +152,9 @@ function inferRepository(task: string, known: readonly string[]): string {
   const named = known.filter((name) => task.toLowerCase().includes(name.toLowerCase()));
   const [only, ...others] = named.length > 0 ? named : known;
   if (only !== undefined && others.length === 0) return only;
-  throw new MeshError('usage', { problem: 'name the repository of the task, like "repository": "acme/api"' });
+  throw new MeshError('usage', {
+    problem: 'cannot infer the repository of the task: specify it, such as "repository": "acme/api"',
+  });
 }
 
 const MIN_TASK_NUMBER = 100_000;

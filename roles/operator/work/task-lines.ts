@@ -82,10 +82,10 @@ function formatNote(task: Task): string | undefined {
   const postponedUntil = getRetryTime(task);
   const prefix = postponedUntil === undefined ? '' : `postponed until ${new Date(postponedUntil).toISOString()}: `;
   if (failed !== undefined) return `${prefix}${failed.code}: ${failed.message}`;
-  return handedBack.length === 0 ? undefined : 'handed back before it began';
+  return handedBack.length === 0 ? undefined : 'handed back before it started';
 }
 
-/** Returns undefined for a slot that was not given up. */
+/** Returns undefined for a slot that is not dead-lettered. */
 export function toDeadLetter({ eventId, event }: EventHistory, task: Task): DeadLetter | undefined {
   const { slot, general, dead, attempts, round } = task;
   if (task.state !== 'dead' || dead === undefined || event === undefined) return undefined;

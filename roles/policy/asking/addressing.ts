@@ -1,8 +1,9 @@
 import { resolveGeneralName } from '../../../protocols/generals.ts';
 import { ALL_CLUSTERS } from '../../../protocols/work/question.ts';
+import { formatNames } from '../format-names.ts';
 import { type Addressee, formatAddressee, getOwnName } from './directory.ts';
 
-/** Whom a question is for, as its author wrote it. */
+/** The recipient of a question, as its author wrote it. */
 export interface Address {
   readonly general?: string;
   readonly specialisation?: string;
@@ -11,26 +12,26 @@ export interface Address {
 }
 
 export interface Asker {
-  /** Is asked if the address names neither a general nor a specialisation. */
+  /** The default if the address names neither a general nor a specialisation. */
   readonly general: string;
-  /** Is preferred if the address names no cluster. */
+  /** Preferred if the address names no cluster. */
   readonly cluster: string;
   /** The asker is that general in that cluster, which need not ask itself. */
   readonly isGeneral: boolean;
 }
 
-/** `absent`: those of all clusters that cannot be asked now. */
+/** `absent`: recipients of a broadcast that cannot be asked now. */
 export type Resolution =
   | { readonly asked: readonly Addressee[]; readonly absent: readonly Addressee[] }
   | { readonly problem: string };
 
-/** Most names in a message. */
+/** Maximum number of names in a message. */
 const MAX_NAMES = 30;
 
 /** Finds who gets a question: one general, or one in each cluster. */
 export function resolveAddress(address: Address, asker: Asker, directory: readonly Addressee[]): Resolution {
   const { partner, cluster } = address;
-  if (partner !== undefined && cluster !== undefined) return { problem: 'name a cluster or a partner, not both' };
+  if (partner !== undefined && cluster !== undefined) return { problem: 'specify a cluster or a partner, not both' };
   // People and models write both.
   const isAll = cluster === ALL_CLUSTERS || (cluster === 'all' && directory.every((each) => each.cluster !== 'all'));
   const there = directory.filter(
@@ -42,7 +43,7 @@ export function resolveAddress(address: Address, asker: Asker, directory: readon
   const others = matching.filter(
     (each) => !asker.isGeneral || each.general !== asker.general || each.cluster !== asker.cluster,
   );
-  if (others.length === 0) return { problem: 'that is you: name another general or another cluster' };
+  if (others.length === 0) return { problem: 'you cannot ask yourself: specify another general or another cluster' };
   const groups = isAll ? [...Map.groupBy(others, (each) => each.cluster).values()] : [others];
   const chosen = groups.flatMap((group) => group.toSorted((a, b) => rank(a, asker) - rank(b, asker)).slice(0, 1));
   const asked = chosen.filter(({ obstacle }) => obstacle === undefined);
@@ -69,23 +70,21 @@ function rank({ obstacle, cluster }: Addressee, asker: Asker): number {
 
 function describeUnknownPlace({ cluster, partner }: Address, directory: readonly Addressee[]): string {
   if (partner !== undefined) {
-    const partners = formatNames(directory.flatMap((each) => each.partner ?? []));
-    return `no partner ${JSON.stringify(partner)} lends a general now (partners: ${partners})`;
+    const partners = listNames(directory.flatMap((each) => each.partner ?? []));
+    return `no partner ${JSON.stringify(partner)} currently lends a general (partners: ${partners})`;
   }
-  const clusters = formatNames(directory.flatMap((each) => each.cluster ?? []));
+  const clusters = listNames(directory.flatMap((each) => each.cluster ?? []));
   return `no general runs in the cluster ${JSON.stringify(cluster ?? ALL_CLUSTERS)} (clusters: ${clusters})`;
 }
 
 function describeUnknownGeneral({ general, specialisation }: Address, asker: Asker, there: readonly Addressee[]) {
-  const generals = formatNames(there.map(getOwnName));
+  const generals = listNames(there.map(getOwnName));
   if (specialisation === undefined)
     return `no general ${JSON.stringify(general ?? asker.general)} is offered there (generals: ${generals})`;
   const who = general === undefined ? 'no general' : `no general ${JSON.stringify(general)}`;
   return `${who} there has the specialisation ${JSON.stringify(specialisation)} (generals: ${generals})`;
 }
 
-function formatNames(names: readonly string[]): string {
-  const all = [...new Set(names)];
-  const more = all.length > MAX_NAMES ? [`and ${all.length - MAX_NAMES} more`] : [];
-  return [...all.slice(0, MAX_NAMES), ...more].join(', ') || 'none';
+function listNames(names: readonly string[]): string {
+  return formatNames([...new Set(names)], MAX_NAMES) || 'none';
 }

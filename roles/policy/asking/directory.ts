@@ -2,7 +2,7 @@ import { compareText } from '../../../protocols/ids.ts';
 import { borrowedName, isBorrowedName } from '../../../protocols/orgs/lent-work.ts';
 import type { NodeCard, Presence } from '../../../protocols/presence.ts';
 
-/** A general in one cluster or at one partner. */
+/** A general in one cluster or of one partner. */
 export interface Addressee {
   /** The name under which nodes offer it. */
   readonly general: string;
@@ -58,8 +58,8 @@ export function listAddressees({ org, members, cards, isDisabled }: DirectoryFac
     if (first === undefined) return [];
     const { addressee } = first;
     const isOff = able.length > 0 && able.every(({ card }) => isDisabled(card.cluster, addressee.general));
-    const absence = group.some(({ live }) => live) ? 'its nodes run an older build' : 'none of its nodes is live';
-    const obstacle = isOff ? 'a person has disabled it' : able.length === 0 ? absence : undefined;
+    const absence = group.some(({ live }) => live) ? 'its nodes run an older version' : 'none of its nodes is live';
+    const obstacle = isOff ? 'an operator has disabled it' : able.length === 0 ? absence : undefined;
     const tools = addressee.partner === undefined ? [...new Set(able.flatMap(({ card }) => card.tools ?? []))] : [];
     return [{ ...addressee, tools, ...(obstacle !== undefined && { obstacle }) }];
   });
@@ -70,7 +70,7 @@ export function parsePartner(general: string): string {
   return general.slice(general.lastIndexOf(AT) + AT.length);
 }
 
-/** Returns the name of a general at its own org. */
+/** Returns the name of a general in its own org. */
 export function getOwnName({ general, partner }: Pick<Addressee, 'general' | 'partner'>): string {
   return partner === undefined ? general : general.slice(0, general.lastIndexOf(AT));
 }

@@ -1,14 +1,14 @@
 import type { Source } from '../../../protocols/names.ts';
 
-/** What the events of one forge mean, where their kind does not tell. */
+/** What the events of one forge mean, where their kind is not specific enough. */
 export interface ForgeTable {
   /** Prefix of the ids of its verified deliveries, and the `forge` of its errors. */
   readonly source: Source;
   /** For messages. */
   readonly name: string;
-  /** Web address of its public instance. */
+  /** URL of its public instance. */
   readonly publicUrl: string;
-  /** All its event types begin with this. */
+  /** Prefix of all its event types. */
   readonly typePrefix: string;
   /** Type of the event for a pull request that was opened. */
   readonly openedType: string;

@@ -5,7 +5,7 @@ import { GITHUB } from './github.ts';
 
 export const FORGES: readonly ForgeTable[] = [GITHUB, GITEA];
 
-/** The forge that made-up events imitate, such as the cases of an evaluation. */
+/** The forge that synthetic events imitate, such as the cases of an evaluation. */
 export const DEFAULT_FORGE: ForgeTable = GITHUB;
 
 /** Follows the source in the id of a polled event. */
@@ -19,7 +19,7 @@ export function isFromForge({ id }: Pick<MeshEvent, 'id'>): boolean {
   return FORGES.some(({ source }) => id.startsWith(`${source}:`));
 }
 
-/** Whether a poll found the event. It then shows its subject as that was at the poll, not at `time`. */
+/** Whether a poll found the event. It then shows its subject as of the poll, not at `time`. */
 export function isPolled({ id }: Pick<MeshEvent, 'id'>): boolean {
   return id.includes(POLLED_ID_MARK);
 }
@@ -105,7 +105,7 @@ export function openedTypeOf(event: TypedEvent): string {
   return (findForge(event) ?? DEFAULT_FORGE).openedType;
 }
 
-/** Returns the globs of all forges for `match.type`. A single one is no list, in the API too. */
+/** Returns the globs of all forges for `match.type`. A single glob is a plain string, as in the API. */
 export function listRouteTypes(topic: RouteTopic): string | readonly string[] {
   const globs = FORGES.flatMap(({ routes }) => routes[topic]);
   const [first, second] = globs;

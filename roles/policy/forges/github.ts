@@ -1,6 +1,6 @@
 import type { ForgeTable } from './forge-table.ts';
 
-/** `milestoned` is missing: a planned issue should be understood, and the product owner asks no model without new text. */
+/** Omits `milestoned`: a planned issue should be analysed, and without new text that costs no model call. */
 const ISSUE_HOUSEKEEPING = [
   'assigned',
   'unassigned',

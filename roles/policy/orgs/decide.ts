@@ -24,12 +24,12 @@ export function shareEvent(
   if (isFromOtherOrg(event)) {
     return {
       allowed: false,
-      reason: 'another org sent this event, and such events are never passed on',
+      reason: 'another org sent this event, and such events are never forwarded',
       fix: 'Ask that org to share it.',
     };
   }
   if (event.type === INTERNAL_QUESTION_TYPE) {
-    const reason = 'the question may quote what the tools of a node have returned';
+    const reason = 'the question may contain the output of a node’s tools';
     return { allowed: false, reason, fix: 'Ask the partner yourself, with `mindmesh ask --partner`.' };
   }
   const verdict = decideShare(policy, toShareQuestion(org, general, event));
@@ -107,7 +107,7 @@ function decide<R extends { readonly name: string }>(
   { list, rules, unmetBy, reason, line }: RuleSearch<R>,
 ): Verdict<R> {
   if (orgRules === undefined) {
-    return { allowed: false, reason: `the policy does not name ${org}`, fix: `Add ${org} to \`orgs\`, with its keys.` };
+    return { allowed: false, reason: `the policy does not list ${org}`, fix: `Add ${org} to \`orgs\`, with its keys.` };
   }
   const tried = rules(orgRules).map((rule) => ({ rule, unmet: unmetBy(rule) }));
   const found = tried.find(({ unmet }) => unmet.length === 0);
@@ -120,7 +120,7 @@ function decide<R extends { readonly name: string }>(
 function findUnmetShareConditions(rule: ShareRule, question: ShareQuestion): string[] {
   const { kind, general, severity, labels } = question;
   const conditions = {
-    // A general may quote in a question whatever it has read, so only a rule that says so shares one.
+    // A question may quote anything that a general has read, so a rule must list that kind explicitly.
     kinds: rule.kinds?.includes(kind) ?? kind !== 'question',
     fields: kind !== 'question' || rule.fields.includes('text'),
     repositories: rule.repositories && isRepositorySelected(rule.repositories, question),

@@ -18,7 +18,7 @@ export interface QuotaProblem {
  * Returns why another org may not use more today; undefined if it may.
  *
  * @param used what it has used since midnight in UTC
- * @param next what the next task is known to take; a quota that is used up ends work even if this is unknown
+ * @param next what the next task is known to need; an exhausted quota stops work even if this is unknown
  * @param now wall-clock milliseconds
  */
 export function findQuotaProblem(
@@ -40,5 +40,5 @@ export function findQuotaProblem(
   if (neverFits !== undefined) return { reason: `${dailyQuota} is too small for this task` };
   const until = (Math.floor(now / DAY_MS) + 1) * DAY_MS;
   if (before >= limit) return { reason: `${dailyQuota} is used up`, until };
-  return { reason: `${dailyQuota} has too little left: ${before} are used, and this task needs ${more}`, until };
+  return { reason: `${dailyQuota} would be exceeded: ${before} are used, and this task needs ${more}`, until };
 }

@@ -31,7 +31,7 @@ export function readPolicy(text: string, { file, self }: ReadPolicyOptions): Pol
   });
   const schemaProblems = [
     ...collectProblems(document, OrgsFileSchema),
-    ...findBlankConditions(document).map((path) => createProblem(path, 'has no value: write one, or delete the key')),
+    ...findBlankConditions(document).map((path) => createProblem(path, 'has no value: set one, or delete the key')),
   ];
   const parsed = OrgsFileSchema.safeParse(document.value);
   if (schemaProblems.length > 0 || !parsed.success) return { ok: false, problems: schemaProblems };
@@ -45,7 +45,7 @@ export function readPolicy(text: string, { file, self }: ReadPolicyOptions): Pol
   const declared = buildPolicy(parsed.data);
   const problems = toProblems([...issues, ...runTests(declared)]);
   if (problems.length > 0) return { ok: false, problems };
-  // Existing nodes run with such exclusions, so neither they nor the tests that they break reject the file.
+  // compat: 17d5b54b. Released configurations may have such exclusions, so they and the tests they break only warn.
   const policy = withoutUnclearRules(declared);
   const failed = runTests(policy);
   const warnings = toProblems([...findUnclearExclusions(declared), ...failed]);
@@ -70,9 +70,9 @@ interface PolicyIssue {
 function checkOrgNames({ orgs }: OrgsFile, self: string | undefined): PolicyIssue[] {
   return Object.keys(orgs).flatMap((name) => {
     const path = ['orgs', name];
-    if (name === self) return [{ path, text: 'is this organisation itself: name only others' }];
+    if (name === self) return [{ path, text: 'is this organisation itself: list only other organisations' }];
     const isName = OrgNameSchema.safeParse(name).success;
-    const text = 'is not the name of an organisation: use lowercase letters, digits and -, at most 63';
+    const text = 'is not a valid organisation name: use at most 63 lowercase letters, digits and -';
     return isName ? [] : [{ path, text }];
   });
 }
@@ -84,7 +84,7 @@ function checkOrgKeys({ orgs }: OrgsFile): PolicyIssue[] {
     keys.flatMap((key) => {
       const owner = owners.get(key) ?? name;
       owners.set(key, owner);
-      return owner === name ? [] : [{ path: ['orgs', name, 'keys'], text: `has a key of ${owner}` }];
+      return owner === name ? [] : [{ path: ['orgs', name, 'keys'], text: `contains a key that ${owner} also uses` }];
     }),
   );
 }
@@ -96,7 +96,7 @@ function checkRuleNames({ orgs }: OrgsFile): PolicyIssue[] {
       const names = rules.map(({ name }, index) => name ?? `${list}-${index + 1}`);
       return names.flatMap((name, index) => {
         const path = ['orgs', org, list, index];
-        return names.indexOf(name) < index ? [{ path, text: `has the name ${name}, like a rule above` }] : [];
+        return names.indexOf(name) < index ? [{ path, text: `has the duplicate name ${name}` }] : [];
       });
     }),
   );
@@ -108,8 +108,7 @@ function runPolicyTest(policy: Policy, { share, accept, expect }: PolicyTest): s
   if (example === undefined) return undefined;
   // A misspelt org is always denied, so the test would prove nothing.
   const suggestion = policy.has(example.org) ? undefined : findNearest(example.org, [...policy.keys()]);
-  if (suggestion !== undefined)
-    return `names ${example.org}, which the policy does not know; did you mean ${suggestion}?`;
+  if (suggestion !== undefined) return `names the unknown org ${example.org}; did you mean ${suggestion}?`;
   const verdict = share ? decideShare(policy, share) : decideAccept(policy, example);
   if (verdict.allowed)
     return expect === 'allow' ? undefined : `expects deny, but the rule ${verdict.rule.name} allows it`;

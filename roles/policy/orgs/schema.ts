@@ -14,12 +14,12 @@ import { SHARED_PARTS } from './shared-parts.ts';
 
 /** An empty list would match nothing, although its author probably means everything. */
 function nonEmptyList<T extends z.ZodType>(item: T) {
-  return listOf(item).refine((items) => items.length > 0, 'is empty: name something, or delete the key');
+  return listOf(item).refine((items) => items.length > 0, 'is empty: add an item, or delete the key');
 }
 
 const general = z
   .string()
-  .regex(/^[a-z0-9][a-z0-9-]*$/, 'is not the name of a general: use lowercase letters, digits and -')
+  .regex(/^[a-z0-9][a-z0-9-]*$/, 'is not a valid general name: use lowercase letters, digits and -')
   .transform(resolveGeneralName);
 
 const repositories = nonEmptyList(
@@ -33,7 +33,7 @@ function isRepositoryRule(pattern: string): boolean {
   return isEventRepository(pattern.replace(/^!/, ''));
 }
 
-/** A star alone stands for every label, even one with a slash. */
+/** A lone `*` matches every label, even one with a slash. */
 function normalizeLabel(text: string): string {
   return normalizePattern(text)
     .toLowerCase()
@@ -43,13 +43,13 @@ function normalizeLabel(text: string): string {
 const labels = nonEmptyList(
   z
     .string()
-    .regex(/^!?\s*[^,\s!][^,]*$/, 'is not a label; write each on its own line')
+    .regex(/^!?\s*[^,\s!][^,]*$/, 'is not a valid label: write each label on its own line')
     .transform(normalizeLabel),
 );
 
 const ruleName = z
   .string()
-  .regex(/^[\w.-]{1,63}$/, 'is not a valid name of a rule: use letters, digits, . _ -, at most 63');
+  .regex(/^[\w.-]{1,63}$/, 'is not a valid rule name: use at most 63 letters, digits and . _ -');
 
 const ShareRuleSchema = z.strictObject({
   name: ruleName.optional(),
@@ -61,15 +61,15 @@ const ShareRuleSchema = z.strictObject({
   generals: nonEmptyList(general).optional(),
   fields: listOf(
     z.enum(SHARED_PARTS, {
-      error: `must be one of ${SHARED_PARTS.join(', ')}; title, kind, severity and time always leave`,
+      error: `must be one of ${SHARED_PARTS.join(', ')}; title, kind, severity and time are always shared`,
     }),
   ).default([]),
   private: z.boolean().default(false),
-  /** Findings of the other org are shown at the pull request. */
+  /** Findings of the other org are shown on the pull request. */
   publish: z.boolean().default(false),
   /** A coding agent of the other org may read the repository while it works on a task. */
   code: z.boolean().default(false),
-  /** The diff of a pull request leaves with its event. No default, which would change the digest of every policy. */
+  /** Shares the diff of a pull request with its event. No default, which would change the digest of every policy. */
   diff: z.boolean().optional(),
 });
 
@@ -89,14 +89,17 @@ const address = z.string().transform((text, ctx) => {
   const [, v6, name, port = String(BORDER_PORT)] = HOST_AND_PORT.exec(text.trim()) ?? [];
   const host = v6 ?? name;
   if (host !== undefined && Number(port) > 0 && Number(port) < 65_536) return { host, port: Number(port) };
-  ctx.addIssue({ code: 'custom', message: `is not an address like mesh.example.org or 192.0.2.7:${BORDER_PORT}` });
+  ctx.addIssue({
+    code: 'custom',
+    message: `is not a valid address: expected HOST[:PORT], such as mesh.example.org or 192.0.2.7:${BORDER_PORT}`,
+  });
   return z.NEVER;
 });
 
 const amount = z.int().nonnegative();
 
 const OrgSchema = z.strictObject({
-  keys: nonEmptyList(z.string().regex(/^[\w-]{43}$/, 'is not a root key: 43 letters, digits, - and _')),
+  keys: nonEmptyList(z.string().regex(/^[\w-]{43}$/, 'is not a valid root key: expected 43 letters, digits, - and _')),
   network: z.string().min(1).max(64).optional(),
   addresses: listOf(address).default([]),
   share: listOf(ShareRuleSchema).default([]),
@@ -130,7 +133,7 @@ const TestSchema = z
   })
   .refine(
     ({ share, accept }) => (share === undefined) !== (accept === undefined),
-    'needs one example: either share or accept',
+    'must have exactly one of share and accept',
   );
 export type PolicyTest = z.output<typeof TestSchema>;
 

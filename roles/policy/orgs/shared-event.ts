@@ -29,7 +29,7 @@ export function toSharedEvent(event: MeshEvent, parts: readonly SharedPart[], re
   });
 }
 
-/** A question leaves in a form that every build of a partner can read. */
+/** Shares a question in a form that every version of a partner can read. */
 function toSharedQuestion(event: MeshEvent, parts: readonly SharedPart[], redact: Redact): SharedEvent {
   const comment = { id: 0, body: event.data.question?.text ?? '', author: '', url: '' };
   const plain = { ...event, kind: 'other', data: { comment, facts: { title: 'A question' } } } as const;

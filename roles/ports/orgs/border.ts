@@ -1,4 +1,5 @@
 import type { BorderReply, BorderRequest } from '../../../protocols/orgs/border.ts';
+import type { CredentialRejection } from '../../../protocols/orgs/credential.ts';
 import type { CredentialHolder } from './credentials.ts';
 
 /** The connection with other orgs, as roles see it. */
@@ -19,14 +20,18 @@ export interface Border {
 export interface ConnectionProblem {
   /**
    * - no-credential, closed: the border of this node is not open
-   * - credential: this node refuses the other's
-   * - refused: the other ends the connection once it has this node's credential; it never says why (T1)
-   * - outside: somebody called from outside `border.networks`
-   * - unanswered: the address takes the call, but no handshake follows
-   * - unreachable: the address does not take the call
+   * - credential: this node rejects the partner's credential
+   * - refused: the partner disconnects after receiving this node's credential; it never says why (T1)
+   * - outside: a connection came from outside `border.networks`
+   * - unanswered: the address accepts the connection, but no handshake follows
+   * - unreachable: the address does not accept the connection
    */
   readonly cause: 'no-credential' | 'closed' | 'credential' | 'refused' | 'outside' | 'unanswered' | 'unreachable';
   readonly detail: string;
+  /** With the cause `credential`, if the rejection has a specific fix. */
+  readonly reason?: CredentialRejection;
+  /** With `wrong-network`: the network that the credential is for. */
+  readonly network?: string;
 }
 
 /** State of this node's connection with an org that the policy names. */

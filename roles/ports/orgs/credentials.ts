@@ -25,7 +25,7 @@ export interface Credentials {
   own(): Credential | undefined;
   /**
    * Verifies the credential that a peer presents, and returns its claims.
-   * @param role refuses a credential without this role
+   * @param role rejects a credential without this role
    * @throws MeshError `credential-refused` with the reason
    */
   check(credential: Credential, peer: PeerId, role?: CredentialRole): Promise<CredentialHolder>;
@@ -35,7 +35,7 @@ export interface Credentials {
   revocations(): readonly SignedRevocations[];
   /**
    * Stores an org's revocation list. Returns the reason if the list is rejected.
-   * @param org refuses lists of other orgs
+   * @param org rejects lists of other orgs
    */
   learn(signed: SignedRevocations, org?: string): Promise<string | undefined>;
   /** Calls the listener when this node's credential changes, or when it learns of a revocation. */

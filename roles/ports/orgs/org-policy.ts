@@ -12,7 +12,7 @@ export interface KnownOrg {
   readonly addresses: readonly { readonly host: string; readonly port: number }[];
   /** Days after the end of a task for this org at which its text and its result are deleted. Default: 7. */
   readonly keepDays?: number;
-  /** No rule accepts anything of that org. */
+  /** No rule accepts anything from that org. */
   readonly acceptsNothing?: true;
 }
 
@@ -31,11 +31,11 @@ export type ShareDecision =
       readonly allowed: true;
       readonly rule: string;
       readonly event: SharedEvent;
-      /** Findings in the answer are shown at the pull request. */
+      /** Findings in the answer are shown on the pull request. */
       readonly publish?: boolean;
       /** Its coding agent may read the repository while it works on the task. */
       readonly code?: boolean;
-      /** The diff of its pull request may leave with it. */
+      /** The diff of its pull request is shared too. */
       readonly diff?: boolean;
     };
 

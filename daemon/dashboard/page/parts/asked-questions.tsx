@@ -5,7 +5,7 @@ import { Markdown } from './markdown.tsx';
 import { State } from './state.tsx';
 import { Text } from './text.tsx';
 
-/** The questions of a task, each below the one that asked it. */
+/** The questions of a task, as a tree. */
 export function AskedQuestions({ tree }: { readonly tree: AskedTree }) {
   return (
     <>
@@ -21,7 +21,7 @@ export function AskedQuestions({ tree }: { readonly tree: AskedTree }) {
           </li>
         ))}
       </ul>
-      <p class="quiet">With these questions: {formatCost(tree)}</p>
+      <p class="quiet">Total including these questions: {formatCost(tree)}</p>
     </>
   );
 }

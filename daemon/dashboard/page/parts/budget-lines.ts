@@ -1,5 +1,5 @@
+import { asObject } from '../../../../lib/json.ts';
 import type { UsageView } from '../../../../protocols/api/usage.ts';
-import { readFields } from './fields.ts';
 
 interface Setting {
   readonly key: string;
@@ -21,7 +21,7 @@ export function formatBudgets(settings: readonly Setting[]): string[] {
 }
 
 function formatLimit(scope: string, limit: unknown, period = 'day'): string[] {
-  const { usd, tokens } = readFields(limit);
+  const { usd, tokens } = asObject(limit);
   const amounts = [
     ...(typeof usd === 'number' ? [`$${usd.toLocaleString('en', { maximumFractionDigits: 9 })}`] : []),
     ...(typeof tokens === 'number' ? [`${tokens.toLocaleString('en')} tokens`] : []),
@@ -43,5 +43,5 @@ export function computeUsedShare(
 }
 
 function readBudget(settings: readonly Setting[], name: string): Readonly<Record<string, unknown>> {
-  return readFields(settings.find(({ key }) => key === `model.budgets.${name}`)?.value);
+  return asObject(settings.find(({ key }) => key === `model.budgets.${name}`)?.value);
 }

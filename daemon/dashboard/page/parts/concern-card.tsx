@@ -1,10 +1,11 @@
 import type { Concern } from '../../../../protocols/api/operator.ts';
 import { Fix } from './fix.tsx';
+import { parseLegacyRemedy } from './legacy.ts';
 import { Remedies } from './remedies.tsx';
 import { State } from './state.tsx';
 import { Text } from './text.tsx';
 
-export function ConcernCard({ concern: { level, about, problem, fix, nodes } }: { readonly concern: Concern }) {
+export function ConcernCard({ concern: { level, about, problem, fix, remedy, nodes } }: { readonly concern: Concern }) {
   return (
     <section class="card">
       <h2>
@@ -16,7 +17,7 @@ export function ConcernCard({ concern: { level, about, problem, fix, nodes } }: 
       <p>
         <Fix>{fix}</Fix>
       </p>
-      <Remedies fix={fix} />
+      <Remedies remedy={remedy ?? parseLegacyRemedy(fix)} />
     </section>
   );
 }

@@ -32,7 +32,7 @@ export function DeadLetters({ letters }: DeadLettersProps) {
 export function RetryQueueButton() {
   return (
     <ActionButton
-      confirm="Retries every task in the dead-letter queue. Those whose cause is not fixed fail again, and may cost model calls."
+      confirm="Retries every task in the dead-letter queue. Tasks whose cause is not fixed will fail again, and may use tokens."
       run={() => runAction('retryAll', {}, describeChanges('Retried'))}
     >
       Retry all dead letters

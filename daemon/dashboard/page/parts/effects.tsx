@@ -4,7 +4,7 @@ import { State } from './state.tsx';
 import { Text } from './text.tsx';
 import { Ago } from './time.tsx';
 
-/** What was written outside the mesh. */
+/** Lists what was written outside the mesh. */
 export function Effects({ effects }: { readonly effects: readonly EffectView[] }) {
   return (
     <ul class="plain">

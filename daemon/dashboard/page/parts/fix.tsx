@@ -1,7 +1,7 @@
 import { buildHref } from '../router.ts';
 import { Text } from './text.tsx';
 
-/** Commands whose output a view shows too. */
+/** Commands that have an equivalent view. */
 const VIEWS: ReadonlyMap<string, string> = new Map([
   ['mindmesh approvals ls', 'waiting'],
   ['mindmesh dlq ls', 'waiting'],
@@ -9,7 +9,7 @@ const VIEWS: ReadonlyMap<string, string> = new Map([
   ['mindmesh tasks', 'work'],
 ]);
 
-/** The remedy for a problem. Its commands are shown as code, and link to the view with the same content. */
+/** The fix for a problem. Its commands are shown as code, and link to the view with the same content. */
 export function Fix({ children }: { readonly children: string }) {
   const parts = children.split(/`([^`]+)`/);
   return (

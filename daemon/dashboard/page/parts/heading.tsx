@@ -7,7 +7,7 @@ interface HeadingProps {
   readonly title: string;
 }
 
-/** The title of a page about one thing, below its breadcrumb. */
+/** The title of a detail page, below its breadcrumb. */
 export function Heading({ parent, place, title }: HeadingProps) {
   return (
     <>

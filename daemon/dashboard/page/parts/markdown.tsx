@@ -14,7 +14,7 @@ const MAX_DEPTH = 12;
 type RenderTokens = (tokens: readonly Token[]) => ComponentChildren;
 
 /**
- * Untrusted Markdown, such as a model's answer. HTML stays text, nothing is loaded, and every link shows its address.
+ * Untrusted Markdown, such as a model's answer. HTML stays text, nothing is loaded, and every link shows its URL.
  * A text that is too large to parse is shown in full, unformatted.
  */
 export function Markdown({ children }: { readonly children: string }) {
@@ -91,7 +91,7 @@ function renderToken(token: MarkedToken, render: RenderTokens): ComponentChildre
   }
 }
 
-/** Only the address can be clicked, so a label cannot disguise the target. */
+/** Only the URL can be clicked, so a label cannot disguise the target. */
 function renderLink({ href, raw, text, tokens }: Tokens.Link | Tokens.Image, render: RenderTokens): ComponentChildren {
   const address = parseWebAddress(decodeEntities(href));
   if (address === undefined) return raw;

@@ -16,7 +16,7 @@ export function OpenTasks({ general, peer }: { readonly general?: string; readon
     <QueryResult asked={query}>
       {() =>
         tasks.length === 0 ? (
-          <Empty title={query.more ? 'None among the oldest open tasks.' : 'No open tasks.'}>
+          <Empty title={query.more ? 'No match among the oldest open tasks.' : 'No open tasks.'}>
             Tasks are created when events arrive.
           </Empty>
         ) : (

@@ -33,7 +33,7 @@ export function decodeEntities(text: string): string {
 }
 
 /**
- * Returns an http(s) address in ASCII, which exposes look-alike hosts. Undefined for any other, and for one with a user
+ * Returns an http(s) URL in ASCII, which exposes look-alike hosts. Undefined for any other, and for one with a user
  * name, which can pose as the host.
  */
 export function parseWebAddress(href: string): string | undefined {

@@ -13,7 +13,7 @@ interface ReviewCardProps {
   readonly isOnSubject?: boolean;
 }
 
-/** An unfinished review: why each reviewer is behind, its next attempt, and what a person can do. */
+/** An unfinished review: the reason for each reviewer, its next attempt, and the fix. */
 export function ReviewCard({ review, isOnSubject = false }: ReviewCardProps) {
   const { subject, head, state, why, fix, canRetry } = review;
   const behind = review.generals.filter((each) => each.state === 'pending' || each.state === 'given-up');
@@ -29,14 +29,14 @@ export function ReviewCard({ review, isOnSubject = false }: ReviewCardProps) {
             </a>
           )}
         </strong>{' '}
-        <State is={state.replace('-', ' ')} />
+        <State is={state === 'given-up' ? 'failed permanently' : state} />
       </p>
       <ul>
         {behind.length === 0 && <li>{why}</li>}
         {behind.map(({ general, state, why, nextAttemptAt }) => (
           <li key={general}>
             <Text>{`${general}: ${why}.`}</Text>
-            {state === 'given-up' && ' No further attempt.'}
+            {state === 'given-up' && ' No more automatic retries.'}
             {nextAttemptAt !== undefined && (
               <>
                 {' Next attempt '}

@@ -45,10 +45,10 @@ export function SearchForm({ children, switches }: SearchFormProps) {
 }
 
 export function RoutineSwitch() {
-  return <Switch label="Show echoes and housekeeping" name="all" />;
+  return <Switch label="Show routine events" name="all" />;
 }
 
-/** Returns the filters in the address as a request, once typing pauses. The node validates them. */
+/** Returns the filters in the URL as a request, once typing pauses. The node validates them. */
 export function useSearchRequest(): Readonly<Record<string, string>> {
   const current = route.value.query;
   const [settled, setSettled] = useState(current);

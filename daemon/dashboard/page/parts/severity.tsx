@@ -1,3 +1,4 @@
+import { sumBy } from '../../../../lib/sum.ts';
 import type { SeverityCounts } from '../../../../protocols/api/operator.ts';
 import { listSeverityCounts } from '../../../../protocols/display/results-text.ts';
 import type { Severity } from '../../../../protocols/events/event.ts';
@@ -6,11 +7,11 @@ export function SeverityTag({ is, count }: { readonly is: Severity; readonly cou
   return <span class={`severity ${is}`}>{count === undefined ? is : `${count} ${is}`}</span>;
 }
 
-/** The most severe findings, and how many others there are: a row has no room for more. */
+/** The most severe findings, and how many others there are: more would not fit in a row. */
 export function WorstFindings({ counts }: { readonly counts: SeverityCounts | undefined }) {
   const [worst, ...others] = listSeverityCounts(counts);
   if (worst === undefined) return null;
-  const more = others.reduce((sum, [, count]) => sum + count, 0);
+  const more = sumBy(others, ([, count]) => count);
   return (
     <>
       <SeverityTag is={worst[0]} count={worst[1]} /> {more > 0 && <small class="quiet">+{more} </small>}

@@ -32,7 +32,7 @@ const TONES: Readonly<Record<string, string>> = {
   ...assignTone(
     'bad',
     'dead',
-    'given up',
+    'failed permanently',
     'not done',
     'failed',
     'offline',

@@ -3,7 +3,7 @@ import type { ComponentChildren } from 'preact';
 /** Scrolls sideways in a narrow window, also by keyboard. */
 export function Table({ children }: { readonly children: ComponentChildren }) {
   return (
-    // biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls must take the focus (WCAG 2.1.1)
+    // biome-ignore lint/a11y/noNoninteractiveTabindex: a scrollable region must be focusable (WCAG 2.1.1)
     <div class="wide" tabIndex={0}>
       <table>{children}</table>
     </div>

@@ -20,7 +20,7 @@ export function Ago({ at }: { readonly at: number }) {
   );
 }
 
-/** By when something will happen. */
+/** How long until something happens. */
 export function Due({ at }: { readonly at: number }) {
   const left = at - now.value;
   return (

@@ -1,3 +1,4 @@
+import { sumBy } from '../../../../lib/sum.ts';
 import type { UsageGroup, UsageLine, UsageView } from '../../../../protocols/api/usage.ts';
 import type { ApiResponse } from '../api.ts';
 import { computeUsedShare, formatBudgets } from '../parts/budget-lines.ts';
@@ -21,7 +22,7 @@ const GROUPS: Readonly<Record<Group, string>> = {
 
 const isGroup = (text: string): text is Group => Object.hasOwn(GROUPS, text);
 
-/** What models cost, and for what. */
+/** Model usage and budgets. */
 export function Cost() {
   const { by: requested = 'general' } = route.value.query;
   const by = isGroup(requested) ? requested : 'general';
@@ -60,7 +61,7 @@ function groupByOrg(lines: readonly UsageLine[], ownOrg: string): UsageLine[] {
   );
   return [...orgs].map(([name, parts]) => {
     const sumOf = (figure: 'calls' | 'promptTokens' | 'completionTokens' | 'costNanoUsd') =>
-      parts.reduce((sum, part) => sum + part[figure], 0);
+      sumBy(parts, (part) => part[figure]);
     return {
       name,
       calls: sumOf('calls'),
@@ -80,8 +81,8 @@ function Usage({ by, usage: { since, lines, total } }: UsageProps) {
   if (lines.length === 0) {
     return (
       <Empty title="No model calls yet.">
-        Without a model, generals use offline rules. <code>mindmesh config explain model.apiKey</code> shows how to set
-        one.
+        Without a model, generals use offline rules. Run <code>mindmesh config explain model.apiKey</code> to see how to
+        set one.
       </Empty>
     );
   }
@@ -154,7 +155,7 @@ function Spent({ period, spent, settings }: SpentProps) {
       {share !== undefined && (
         <>
           , {Math.floor(100 * share)}% of the budget{' '}
-          <meter value={share} low={0.8} high={0.95} optimum={0} aria-label={`Budget of the ${period}`} />
+          <meter value={share} low={0.8} high={0.95} optimum={0} aria-label={`Budget for the ${period}`} />
         </>
       )}
     </p>

@@ -126,7 +126,7 @@ function TaskResult({ result }: { readonly result: Result }) {
       ))}
       <p class="quiet">
         Answered by {engineName}
-        {lentBy && ` at ${lentBy.org}`} in {formatElapsed(durationMs)}
+        {lentBy && ` of the partner ${lentBy.org}`} in {formatElapsed(durationMs)}
         {degraded && ` (${degraded})`}
       </p>
     </div>
@@ -177,15 +177,15 @@ function TaskActions({ eventId, task: { slot, state } }: Pick<EventTaskProps, 'e
       <ActionButton
         asks="Message to the agent"
         run={(text) =>
-          runAction('orderSession', { ...target, order: 'steer', text }, `${slot} reads it at its next turn.`)
+          runAction('orderSession', { ...target, order: 'steer', text }, `${slot} reads the message on its next turn.`)
         }
       >
         Steer
       </ActionButton>
       <ActionButton run={order('pause', 'pauses after its current step')}>Pause</ActionButton>
-      <ActionButton run={order('resume', 'continues')}>Resume</ActionButton>
+      <ActionButton run={order('resume', 'resumes')}>Resume</ActionButton>
       <ActionButton
-        confirm="A cancelled task cannot be resumed. What it has already published is kept."
+        confirm="A cancelled task cannot be resumed. Anything it has already published is kept."
         run={order('cancel', 'is cancelled')}
       >
         Cancel

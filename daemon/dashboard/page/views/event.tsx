@@ -49,8 +49,8 @@ function EventDetails({ view }: { readonly view: ExplainView }) {
       </h1>
       <Facts
         rows={[
-          ['What', <EventKind key="what" view={view} />],
-          ['About', <EventSubject key="about" subject={subject} repository={repository} />],
+          ['Kind', <EventKind key="what" view={view} />],
+          ['Subject', <EventSubject key="about" subject={subject} repository={repository} />],
           [
             'Received',
             <span key="received">
@@ -63,7 +63,7 @@ function EventDetails({ view }: { readonly view: ExplainView }) {
       />
       <div class="acts">
         <ActionButton
-          confirm="Creates a new event with the same content. What was published for the original is kept."
+          confirm="Creates a new event with the same content. Anything published for the original is kept."
           run={async () => {
             const replayed = await runAction('replay', { id: eventId }, 'Replayed as a new event.');
             if (replayed?.eventId !== undefined) navigate(buildHref('events', replayed.eventId));
@@ -141,20 +141,20 @@ function buildDecisionRows(view: ExplainView): readonly (readonly [string, Compo
     owner = '',
     reviewedFor = [],
   } = view;
-  if (distributedAt === undefined) return [['Decided', owner && `not yet: waiting for ${names[owner] ?? owner}`]];
+  if (distributedAt === undefined) return [['Routed', owner && `not yet: waiting for ${names[owner] ?? owner}`]];
   const isUnrouted = view.tasks.length === 0 && view.waiting.length === 0;
   return [
     [
-      'Decided',
+      'Routed',
       `${formatElapsed(distributedAt - view.receivedAt)} after arrival by ${names[distributedBy] ?? distributedBy}`,
     ],
     ['Rule', rule && [rule, strategy, priority && `priority ${priority}`].filter(Boolean).join(' · ')],
     ...describeLearning(view, ['Variant', 'Weights']),
-    ['Goes to', isUnrouted && `nobody: ${explainNoGeneral(view)}`],
+    ['Generals', isUnrouted && `none:  ${explainNoGeneral(view)}`],
     ...reviewedFor.map(({ general, eventId }): [string, ComponentChildren] => [
       general,
       <span key={general}>
-        reviews it for <a href={buildHref('events', eventId)}>{eventId}</a>
+        reviews this commit for <a href={buildHref('events', eventId)}>{eventId}</a>
       </span>,
     ]),
   ];

@@ -80,7 +80,7 @@ function renderEventRow(line: EventLine) {
 function NoEvents() {
   const { answer: status } = useQuery('status', undefined, { changes: isAboutEvents });
   if (status?.events.total !== 0)
-    return <Empty title="No matching events.">Change the filters above, or show echoes and housekeeping.</Empty>;
+    return <Empty title="No matching events.">Change the filters above, or show routine events.</Empty>;
   return (
     <Empty title="No events yet.">
       Point a GitHub webhook at the aggregator, or send a sample: <code>mindmesh emit</code>

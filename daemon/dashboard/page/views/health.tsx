@@ -29,7 +29,7 @@ export function Health() {
         {(status) => (
           <>
             {status.concerns.length === 0 ? (
-              <Empty title={status.unreported ? 'No problem is reported.' : 'Nothing is wrong.'} />
+              <Empty title={status.unreported ? 'No problems reported.' : 'No problems found.'} />
             ) : (
               status.concerns.map((concern) => (
                 <ConcernCard key={concern.level + concern.about + concern.problem} concern={concern} />
@@ -37,8 +37,8 @@ export function Health() {
             )}
             {status.unreported && (
               <p>
-                Health unknown for <Text>{status.unreported.join(', ')}</Text>. Older builds report it only in their own
-                status.
+                Health unknown for <Text>{status.unreported.join(', ')}</Text>: older versions do not report it. Run{' '}
+                <code>mindmesh status</code> on those nodes.
               </p>
             )}
             <Doctor />

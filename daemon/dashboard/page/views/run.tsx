@@ -123,7 +123,7 @@ function Output({ path, isPatch = false }: { readonly path: string; readonly isP
   if (problem !== '') return <p class="quiet">{problem}</p>;
   if (text === '') return <p class="quiet">No output yet.</p>;
   return (
-    // biome-ignore lint/a11y/noNoninteractiveTabindex: without it, nobody could scroll by keyboard
+    // biome-ignore lint/a11y/noNoninteractiveTabindex: a scrollable region must be focusable
     <pre ref={box} tabIndex={0}>
       {isPatch ? sanitizeText(text).split('\n').map(renderPatchLine) : sanitizeText(text)}
     </pre>

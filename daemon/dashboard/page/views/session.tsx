@@ -1,3 +1,4 @@
+import { truncate } from '../../../../lib/truncate.ts';
 import type { AuditLine } from '../../../../protocols/api/audit.ts';
 import { DAY_MS } from '../../../../protocols/time.ts';
 import { runAction } from '../actions.ts';
@@ -37,7 +38,11 @@ export function Session({ id: sessionKey }: { readonly id: string }) {
               isMain
               asks="Message to the agent"
               run={(text) =>
-                runAction('orderSession', { id, slot, order: 'steer', text }, 'The agent reads it at its next turn.')
+                runAction(
+                  'orderSession',
+                  { id, slot, order: 'steer', text },
+                  'The agent reads the message on its next turn.',
+                )
               }
             >
               Steer
@@ -91,5 +96,5 @@ const MAX_PAYLOAD_CHARACTERS = 2_000;
 
 function formatPayload(payload: AuditLine['payload']): string {
   const text = typeof payload === 'string' ? payload : JSON.stringify(payload, null, 2);
-  return text.length > MAX_PAYLOAD_CHARACTERS ? `${text.slice(0, MAX_PAYLOAD_CHARACTERS)} …` : text;
+  return truncate(text, MAX_PAYLOAD_CHARACTERS);
 }

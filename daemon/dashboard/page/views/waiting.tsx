@@ -1,8 +1,8 @@
+import { asObject } from '../../../../lib/json.ts';
 import type { ApprovalLine, ConversationLine } from '../../../../protocols/api/people.ts';
 import { runAction } from '../actions.ts';
 import { ActionButton } from '../parts/action-button.tsx';
 import { DeadLetters } from '../parts/dead-letters.tsx';
-import { readFields } from '../parts/fields.ts';
 import { Markdown } from '../parts/markdown.tsx';
 import { Empty, QueryResult } from '../parts/query-result.tsx';
 import { ReviewCard } from '../parts/review-card.tsx';
@@ -31,7 +31,7 @@ export function Waiting() {
       <QueryResult asked={useStalledReviews()}>
         {(reviews) =>
           reviews.length === 0 ? (
-            <Empty title="No review waits for a retry or was given up." />
+            <Empty title="No unfinished reviews." />
           ) : (
             reviews.map((review) => <ReviewCard key={review.subject} review={review} />)
           )
@@ -125,7 +125,7 @@ function Questions({ talk }: { readonly talk: ConversationLine }) {
 
 /** An agent wrote the analysis, so its shape is not guaranteed. */
 function extractQuestions(analysis: unknown): string[] {
-  const { questions } = readFields(analysis);
+  const { questions } = asObject(analysis);
   return Array.isArray(questions)
     ? questions.map((each) => (typeof each === 'string' ? each : JSON.stringify(each)))
     : [];

@@ -96,7 +96,7 @@ function Runs() {
       {(runs) =>
         runs.length === 0 ? (
           <Empty title="No coding agent has run yet.">
-            Give one a task: <a href={buildHref('schedule')}>schedule it here</a>, or <code>mindmesh task code</code>
+            <a href={buildHref('schedule')}>Schedule a task</a>, or run <code>mindmesh task code</code>
           </Empty>
         ) : (
           <LongList items={runs} keyOf={({ run }) => run} row={renderRunRow} />

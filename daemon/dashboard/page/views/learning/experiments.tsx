@@ -16,8 +16,8 @@ import { Ago } from '../../parts/time.tsx';
 export function Experiments({ view: { since, needed, experiments, notes } }: { readonly view: ExperimentsView }) {
   if (experiments.length === 0)
     return (
-      <Empty title={`No experiment since ${since}.`}>
-        Give a route <code>variants</code> to compare generals or models.
+      <Empty title={`No experiments since ${since}.`}>
+        Add <code>variants</code> to a route to compare generals or models.
       </Empty>
     );
   return (
@@ -38,10 +38,10 @@ function ExperimentCard({ experiment, needed }: { readonly experiment: Experimen
       <h3>Route {route}</h3>
       <p class="quiet">
         {from === undefined ? (
-          'No subject yet.'
+          'No subjects yet.'
         ) : (
           <>
-            Began <Ago at={from} />.
+            Started <Ago at={from} />.
           </>
         )}
       </p>
@@ -55,8 +55,8 @@ function ExperimentCard({ experiment, needed }: { readonly experiment: Experimen
 }
 
 function describeVariant({ generals, model, subjects, open, leftOut }: VariantLine): string {
-  const counts = [count(subjects, 'subject'), open > 0 && `${open} open`, leftOut > 0 && `${leftOut} left out`];
-  return [generals && (generals.join(', ') || 'nobody'), model, ...counts].filter(Boolean).join(' · ');
+  const counts = [count(subjects, 'subject'), open > 0 && `${open} open`, leftOut > 0 && `${leftOut} excluded`];
+  return [generals && (generals.join(', ') || 'no generals'), model, ...counts].filter(Boolean).join(' · ');
 }
 
 interface ComparisonProps {

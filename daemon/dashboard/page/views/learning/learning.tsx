@@ -17,7 +17,7 @@ export function Learning() {
   return (
     <>
       <h1>Learning</h1>
-      <h2>What became of remarks</h2>
+      <h2>Outcomes of remarks</h2>
       <QueryResult asked={useQuery('outcomes', { by: 'general' }, POLLED)}>
         {(view) => <Outcomes view={view} />}
       </QueryResult>
@@ -30,15 +30,15 @@ export function Learning() {
 }
 
 function Lessons({ lessons }: { readonly lessons: readonly Lesson[] }) {
-  // The list is polled, so it would keep them for a while.
+  // The list is polled, so deleted lessons would stay visible for a while.
   const [forgotten, setForgotten] = useState<readonly string[]>([]);
   const forget = async (id: string) => {
-    if (await runAction('forgetLesson', { id }, 'The lesson is forgotten.')) setForgotten((ids) => [...ids, id]);
+    if (await runAction('forgetLesson', { id }, 'Lesson deleted.')) setForgotten((ids) => [...ids, id]);
   };
   const kept = lessons.filter(({ id }) => !forgotten.includes(id));
   if (kept.length === 0)
     return (
-      <Empty title="No lessons yet.">Reply to a remark with a lasting rule, and later reviews are shown it.</Empty>
+      <Empty title="No lessons yet.">Reply to a remark with a general rule, and later reviews will follow it.</Empty>
     );
   return kept.map(({ id, repository, text, paths, by, url, taughtAt }) => (
     <section key={id} class="card">
@@ -49,7 +49,7 @@ function Lessons({ lessons }: { readonly lessons: readonly Lesson[] }) {
       </p>
       <ActionButton
         run={() => forget(id)}
-        confirm="Later reviews are no longer shown this lesson. This cannot be undone."
+        confirm="Later reviews will no longer use this lesson. This cannot be undone."
       >
         Forget
       </ActionButton>

@@ -12,7 +12,7 @@ const COLUMNS = [
 ] as const;
 
 export function Outcomes({ view: { since, lines } }: { readonly view: OutcomesView }) {
-  if (lines.length === 0) return <Empty title={`No remark was counted since ${since}.`} />;
+  if (lines.length === 0) return <Empty title={`No remarks since ${since}.`} />;
   return (
     <Table>
       <thead>

@@ -6,7 +6,7 @@ import { Text } from '../../parts/text.tsx';
 import { buildHref } from '../../router.ts';
 import { describeLink, describeLoad, getPeerState } from './peers.ts';
 
-/** With more nodes on a page, each is a square. */
+/** Above this number, nodes are shown as small squares. */
 export const MAX_TILES = 40;
 
 export function NodeTiles({ nodes, isDense }: { readonly nodes: readonly PeerView[]; readonly isDense: boolean }) {

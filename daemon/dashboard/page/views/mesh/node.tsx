@@ -18,7 +18,7 @@ export function NodePage({ id }: { readonly id: string }) {
     <>
       <Heading parent="Mesh" place="node" title={node?.name ?? 'Node'} />
       <QueryResult asked={peers}>
-        {() => (node ? <NodeDetails node={node} /> : <Empty title="This node is not known, or no longer." />)}
+        {() => (node ? <NodeDetails node={node} /> : <Empty title="Node not found. It may have left the mesh." />)}
       </QueryResult>
     </>
   );
@@ -66,8 +66,8 @@ function NodeDetails({ node }: { readonly node: PeerView }) {
 }
 
 function NodeHealth({ node: { name, self, live }, status }: { readonly node: PeerView; readonly status: StatusView }) {
-  if (!live || status.unreported?.includes(name)) return <p>Its health is unknown.</p>;
+  if (!live || status.unreported?.includes(name)) return <p>The health of this node is unknown.</p>;
   const concerns = status.concerns.filter(({ nodes }) => nodes?.includes(name) ?? self);
-  if (concerns.length === 0) return <p class="quiet">It reports no problem.</p>;
+  if (concerns.length === 0) return <p class="quiet">This node reports no problems.</p>;
   return concerns.map((concern) => <ConcernCard key={concern.about + concern.problem} concern={concern} />);
 }

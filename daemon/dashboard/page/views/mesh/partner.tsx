@@ -17,7 +17,7 @@ export function PartnerPage({ id }: { readonly id: string }) {
       <QueryResult asked={useQuery('partners', {}, POLLED)}>
         {({ partners, since, countedFrom }) => {
           const partner = partners.find(({ name }) => name === id);
-          if (partner === undefined) return <Empty title="The orgs.yaml of this node names no such partner." />;
+          if (partner === undefined) return <Empty title="This partner is not listed in the orgs.yaml of this node." />;
           const { connected, problem, fix, lent, borrowed } = partner;
           return (
             <>
@@ -52,8 +52,8 @@ function Direction({ title, work }: { readonly title: string; readonly work: Par
         rows={[
           ['Tasks', `${tasks}${open > 0 ? ` (${open} open)` : ''}`],
           ['Cost', `${formatDollars(usd * 1e9)} for ${count(tokens, 'token')}`],
-          ['Left today', quota && formatRemainder(quota)],
-          ['Held back', quotaProblem && sanitizeText(quotaProblem)],
+          ['Quota left today', quota && formatRemainder(quota)],
+          ['Blocked', quotaProblem && sanitizeText(quotaProblem)],
         ]}
       />
     </section>

@@ -1,3 +1,4 @@
+import { sumBy } from '../../../../../lib/sum.ts';
 import type { PeerView } from '../../../../../protocols/api/operator.ts';
 import { count, formatElapsed } from '../../parts/format.ts';
 
@@ -9,8 +10,7 @@ export function getPeerState({ state, live, refused }: PeerView): string {
 }
 
 export function describeLoad(nodes: readonly PeerView[]): string {
-  const sum = (field: 'running' | 'queued' | 'capacity') =>
-    nodes.reduce((total, node) => total + (node.live ? node[field] : 0), 0);
+  const sum = (field: 'running' | 'queued' | 'capacity') => sumBy(nodes, (node) => (node.live ? node[field] : 0));
   if (sum('capacity') === 0) return '';
   return `${sum('running')} of ${sum('capacity')} busy${sum('queued') > 0 ? `, ${sum('queued')} queued` : ''}`;
 }

@@ -37,7 +37,9 @@ export function Topology({ peers, partners, matches }: TopologyProps) {
           peers.filter((peer) => !peer.self && !peer.refused),
           toClusterTitle,
         )}
-        {isDense && <p class="quiet">Each square is a node, filled by its load. × is offline, ? suspect.</p>}
+        {isDense && (
+          <p class="quiet">Each square is a node, filled according to its load. × means offline, ? means suspect.</p>
+        )}
       </section>
       {partners.map(({ name, connected }) => (
         <Branch
@@ -51,7 +53,7 @@ export function Topology({ peers, partners, matches }: TopologyProps) {
       ))}
       {renderGroups(
         peers.filter(({ refused }) => refused),
-        ({ org }) => `Nodes that name the organisation ${org}`,
+        ({ org }) => `Rejected nodes of the organisation ${org}`,
       )}
     </div>
   );

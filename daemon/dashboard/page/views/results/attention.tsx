@@ -1,3 +1,4 @@
+import { sumBy } from '../../../../../lib/sum.ts';
 import { count } from '../../parts/format.ts';
 import { QueryResult } from '../../parts/query-result.tsx';
 import { ReviewCard } from '../../parts/review-card.tsx';
@@ -9,7 +10,7 @@ const REFRESH_MS = 15_000;
 const MAX_SHOWN_REVIEWS = 3;
 const SERIOUS = { type: 'pull-request', status: 'open', severity: 'high', unfixed: 'true' } as const;
 
-/** What needs a person. It says "nothing" only once every list has answered. */
+/** Everything that needs attention. Shows the all-clear only when every list has loaded. */
 export function Attention() {
   const status = useQuery('status', undefined, { everyMs: REFRESH_MS });
   const lists = useWaitingLists();
@@ -32,7 +33,7 @@ export function Attention() {
     {
       view: 'results',
       name: 'serious finding',
-      number: (pulls.answer ?? []).reduce((sum, { findings: { critical = 0, high = 0 } }) => sum + critical + high, 0),
+      number: sumBy(pulls.answer ?? [], ({ findings: { critical = 0, high = 0 } }) => critical + high),
       isCut: pulls.more !== undefined,
     },
     { view: 'health', name: 'warning', number: warnings, isCut: false },
@@ -45,7 +46,7 @@ export function Attention() {
         <>
           <p class={`card attention ${errors > 0 ? 'high' : items.length > 0 ? 'medium' : 'clear'}`}>
             <strong>
-              {items.length > 0 ? 'Needs a person' : 'Nothing waits for a person, and no node reports a problem.'}
+              {items.length > 0 ? 'Needs attention' : 'Nothing needs attention, and no node reports a problem.'}
             </strong>
             {items.map(({ view, name, number, isCut }) => (
               <a key={name} href={buildHref(view, '', view === 'results' ? SERIOUS : {})}>

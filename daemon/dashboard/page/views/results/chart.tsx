@@ -1,3 +1,4 @@
+import { sumBy } from '../../../../../lib/sum.ts';
 import type { Figures, Overview } from '../../../../../protocols/api/results.ts';
 import { DAY_MS } from '../../../../../protocols/time.ts';
 
@@ -19,7 +20,7 @@ interface ChartProps {
   readonly format?: (value: number) => string;
   /** A budget for each day. */
   readonly limit?: number;
-  /** Days before it are unknown, which is not zero. */
+  /** Days before this time have no data, which is different from zero. */
   readonly keptSince?: number;
 }
 
@@ -34,13 +35,13 @@ export function Chart({ title, href, value, note, days, series, format = String,
       .filter(({ amount }) => amount > 0);
     const isKnown = start + DAY_MS > keptSince;
     const text =
-      parts.map(({ amount, name }) => `${format(amount)} ${name}`).join(', ') || (isKnown ? 'none' : 'not kept');
+      parts.map(({ amount, name }) => `${format(amount)} ${name}`).join(', ') || (isKnown ? 'none' : 'no data');
     return {
       date: DAY_FORMAT.format(start),
       parts,
       isKnown,
       text,
-      sum: parts.reduce((sum, { amount }) => sum + amount, 0),
+      sum: sumBy(parts, ({ amount }) => amount),
     };
   });
   const max = Math.max(limit ?? 0, ...bars.map(({ sum }) => sum));

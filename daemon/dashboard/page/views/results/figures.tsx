@@ -1,6 +1,7 @@
+import { asObject } from '../../../../../lib/json.ts';
+import { sumBy } from '../../../../../lib/sum.ts';
 import type { Overview, WorkCounts } from '../../../../../protocols/api/results.ts';
 import { SEVERITIES } from '../../../../../protocols/events/event-constants.ts';
-import { readFields } from '../../parts/fields.ts';
 import { formatDollars, formatElapsed } from '../../parts/format.ts';
 import { buildHref } from '../../router.ts';
 import { useQuery } from '../../use-query.ts';
@@ -22,13 +23,13 @@ export function FigureCharts({ overview: { days, total, keptSince } }: { readonl
         {...range}
         title="Findings"
         href={buildHref('results', '', { type: 'pull-request', severity: 'info' })}
-        value={FINDINGS.reduce((sum, { read }) => sum + (read(total) ?? 0), 0).toLocaleString('en')}
+        value={sumBy(FINDINGS, ({ read }) => read(total) ?? 0).toLocaleString('en')}
         note={tracked === 0 ? '' : `${Math.floor((100 * fixed) / tracked)}% fixed (${fixed} of ${tracked})`}
         series={FINDINGS}
       />
       <Chart
         {...range}
-        title="Time to a review"
+        title="Time to review"
         href={pulls}
         value={reviewMs === undefined ? '–' : formatElapsed(reviewMs)}
         note="median"
@@ -37,7 +38,7 @@ export function FigureCharts({ overview: { days, total, keptSince } }: { readonl
       />
       <Chart
         {...range}
-        title="Pull requests built"
+        title="Pull requests opened"
         href={buildHref('results', '', { type: 'issue' })}
         value={total.pullRequests.toLocaleString('en')}
         series={[{ name: 'opened', tone: 'usual', read: (each) => each.pullRequests }]}
@@ -57,7 +58,7 @@ export function FigureCharts({ overview: { days, total, keptSince } }: { readonl
 function CostChart({ days, total }: Pick<Overview, 'days' | 'total'>) {
   const { answer: settings } = useQuery('config');
   const readBudget = (period: string) => {
-    const { usd } = readFields(settings?.find(({ key }) => key === `model.budgets.${period}`)?.value);
+    const { usd } = asObject(settings?.find(({ key }) => key === `model.budgets.${period}`)?.value);
     return typeof usd === 'number' ? usd * 1e9 : undefined;
   };
   const [daily, monthly] = [readBudget('day'), readBudget('month')];

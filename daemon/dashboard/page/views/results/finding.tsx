@@ -6,7 +6,7 @@ import { SeverityTag } from '../../parts/severity.tsx';
 import { State } from '../../parts/state.tsx';
 import { Text } from '../../parts/text.tsx';
 
-/** A finding with its code. Folded once it needs nobody. */
+/** A finding with its code. Collapsed when it needs no more action. */
 export function FindingCard({ finding }: { readonly finding: SubjectFinding }) {
   const { severity, title, detail, state, generals, path, line, head, code, codeProblem } = finding;
   const place = line === undefined ? path : `${path}:${line}${head ? ` at ${head.slice(0, 7)}` : ''}`;
@@ -35,7 +35,7 @@ export function FindingCard({ finding }: { readonly finding: SubjectFinding }) {
       )}
       {codeProblem && (
         <p class="quiet">
-          No code is shown: <Text>{codeProblem}</Text>.
+          Cannot show the code: <Text>{codeProblem}</Text>.
         </p>
       )}
       <Markdown>{detail}</Markdown>

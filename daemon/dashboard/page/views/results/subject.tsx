@@ -41,10 +41,10 @@ function SubjectDetails({ view }: { readonly view: SubjectView }) {
         <li>
           {state ? (
             <>
-              work of the generals: <State is={state} />
+              tasks: <State is={state} />
             </>
           ) : (
-            'no general had work'
+            'no tasks'
           )}
         </li>
         {review?.state === 'reviewed' && <li>{review.head.slice(0, 7)} is reviewed</li>}
@@ -56,13 +56,13 @@ function SubjectDetails({ view }: { readonly view: SubjectView }) {
         <li>{cost}</li>
         {links.map(({ name, url }) => (
           <li key={name}>
-            <Link to={url}>{`${name === 'forge' ? 'view' : name} at ${URL.parse(url)?.hostname ?? 'its source'}`}</Link>
+            <Link to={url}>{`${name === 'forge' ? 'view' : name} on ${URL.parse(url)?.hostname ?? 'its source'}`}</Link>
           </li>
         ))}
       </ul>
       {(review?.state === 'pending' || review?.state === 'given-up') && <ReviewCard review={review} isOnSubject />}
       {omitted > 0 && (
-        <p class="banner">This page leaves out {count(omitted, 'older event')}, with their findings and cost.</p>
+        <p class="banner">This page omits {count(omitted, 'older event')}, with their findings and cost.</p>
       )}
       {findings.length > 0 && (
         <h2>

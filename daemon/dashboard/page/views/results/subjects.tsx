@@ -13,7 +13,7 @@ import { SCANNING, useQuery } from '../../use-query.ts';
 
 const TYPES: readonly SubjectType[] = ['pull-request', 'issue', 'alert', 'other'];
 
-/** Pull requests, issues and alerts, with what came of each. */
+/** Pull requests, issues and alerts, with their results. */
 export function Subjects() {
   const request = useSearchRequest();
   return (
@@ -33,8 +33,8 @@ function SubjectList({ request }: { readonly request: ApiRequest<'subjects'> }) 
     <QueryResult asked={useQuery('subjects', request, SCANNING)}>
       {(lines) =>
         lines.length === 0 ? (
-          <Empty title="Nothing matches.">
-            All events that are kept were searched. Change or clear the filters above.
+          <Empty title="No matching results.">
+            All retained events were searched. Change or clear the filters above.
           </Empty>
         ) : (
           <SubjectRows lines={lines} />

@@ -66,12 +66,12 @@ function TaskSpan({ task, from, to, isAlone }: TaskSpanProps) {
       <div>
         {problem && (
           <p>
-            <strong>Not complete:</strong> <Text>{problem}</Text>
+            <strong>Incomplete:</strong> <Text>{problem}</Text>
           </p>
         )}
         {summary && <Markdown>{summary}</Markdown>}
         {tree && <AskedQuestions tree={tree} />}
-        <p class="quiet">{node ? `On the node ${node}` : 'No node has begun it.'}</p>
+        <p class="quiet">{node ? `On node ${node}` : 'Not started yet.'}</p>
       </div>
     </details>
   );
