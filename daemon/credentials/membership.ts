@@ -127,7 +127,7 @@ export class Membership {
     return {
       org: this.#member?.org ?? this.#options.org,
       ...(this.#member && { endsAt: this.#endsAt() }),
-      ...(problem !== undefined && { problem }),
+      problem,
       ...(this.#issuer && { issuerEndsAt: readIssuerExpiry(this.#issuer) * 1_000 }),
     };
   }

@@ -100,7 +100,7 @@ export async function issueMemberFile(
 ): Promise<MemberFile> {
   const { org, network, keys, certificate, key } = issuer;
   const node = await issueCredential({ ...grant, iss: org, aud: network }, key, now);
-  return { org, keys, credential: { node, issuer: certificate }, ...(url !== undefined && { url }) };
+  return { org, keys, credential: { node, issuer: certificate }, url };
 }
 
 export interface Revocation {

@@ -55,7 +55,7 @@ function toAnswerLine(task: TaskView, { asked }: AskResult): AnswerLine {
     from: slot.includes('@') ? slot.replace('@', ' in ') : (asked[0] ?? slot),
     state: toDisplayState(state, result?.incomplete?.state),
     ...(isAnswered && { answer: result.answer }),
-    ...(problem !== undefined && { problem }),
+    problem,
     ...(tree ?? { tokens: promptTokens + completionTokens, costUsd }),
   };
 }

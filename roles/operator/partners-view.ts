@@ -48,7 +48,7 @@ export async function loadPartnersView(query: PartnersQuery, parts: PartnersView
       borrowed: { ...borrowed, ...quotas?.borrowed },
     };
   });
-  return { since, partners, ...(countedFrom !== undefined && { countedFrom }) };
+  return { since, partners, countedFrom };
 }
 
 function describeConnection(state: PartnerState, { own }: PartnerFacts, members: readonly Member[]) {

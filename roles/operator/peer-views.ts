@@ -53,7 +53,7 @@ function toCardView({ peer, name, org, cluster, region, roles, generals, version
     roles: [...roles],
     generals: generals.map((general) => general.name),
     version,
-    ...(commit !== undefined && { commit }),
+    commit,
   };
 }
 
@@ -80,11 +80,11 @@ export function attachLinks(peers: readonly PeerView[], links: readonly LinkFact
     const { address, rttMs, way, relay, problem } = byPeer.get(view.peer) ?? {};
     return {
       ...view,
-      ...(address !== undefined && { address }),
-      ...(rttMs !== undefined && { rttMs }),
-      ...(way !== undefined && { way }),
-      ...(relay !== undefined && { relay }),
-      ...(problem !== undefined && { problem }),
+      address,
+      rttMs,
+      way,
+      relay,
+      problem,
     };
   });
 }

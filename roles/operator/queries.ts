@@ -124,7 +124,7 @@ export class Queries {
       awaited,
       trees: await loadAskedTrees(history, this.#parts),
       judgements: history.event ? await loadEventJudgements(history.event, this.#parts.tables) : [],
-      ...(owner !== undefined && { owner }),
+      owner,
     });
     return view && review && isUnfinished(review) ? { ...view, review } : view;
   }

@@ -68,7 +68,7 @@ export function detectOutage(error: unknown): ServiceOutage | undefined {
   const isGit = code === 'git-failed' && (retryAt !== undefined || GIT_UNREACHABLE.test(String(facts.problem)));
   const isForge = hasCategory(error, 'rate-limited') || hasCategory(error, 'unavailable');
   const service = isForge ? forgeErrorOf(error)?.forge : isGit ? 'git' : SERVICE_BY_ERROR[code];
-  return service && { service, ...(retryAt !== undefined && { until: retryAt }) };
+  return service && { service, until: retryAt };
 }
 
 /**

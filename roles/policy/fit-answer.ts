@@ -1,3 +1,4 @@
+import { omitUndefined } from '../../lib/omit-undefined.ts';
 import { truncate } from '../../lib/truncate.ts';
 import { SEVERITIES } from '../../protocols/events/event-constants.ts';
 import { type Answer, type Finding, isWish } from '../../protocols/work/result.ts';
@@ -94,10 +95,9 @@ function truncateFinding(finding: Finding, detailChars: number): Finding {
     title: clipMarkdown(title, ANSWER_LIMITS.line),
     detail: clipMarkdown(detail, detailChars),
     ...(where !== undefined && { where: truncate(where, ANSWER_LIMITS.line) }),
-    ...(line !== undefined && { line }),
-    ...(endLine !== undefined && { endLine }),
+    ...omitUndefined({ line, endLine }),
     ...(replacement !== undefined && replacement.length <= detailChars && { replacement }),
-    ...(kind !== undefined && { kind }),
+    ...omitUndefined({ kind }),
   };
 }
 

@@ -25,7 +25,7 @@ export function buildOrderRecords(
   { order, by, at, text }: SessionOrder,
 ): MeshRecord[] {
   const base = { v: WIRE_VERSION, at, eventId, slot } as const;
-  const orderRecord: MeshRecord = { ...base, type: 'session-order', order, by, ...(text !== undefined && { text }) };
+  const orderRecord: MeshRecord = { ...base, type: 'session-order', order, by, text };
   if (order !== 'cancel') return [orderRecord];
   return [
     orderRecord,

@@ -84,13 +84,13 @@ export async function read<N extends EndpointName>(
   request?: ApiRequest<N>,
   { pages = 1, signal }: { readonly pages?: number; readonly signal?: AbortSignal } = {},
 ): Promise<PagedResponse<ApiResponse<N>>> {
-  const response = await open(`${ENDPOINTS[name][1]}${toQueryString(request ?? {})}`, { ...(signal && { signal }) });
+  const response = await open(`${ENDPOINTS[name][1]}${toQueryString(request ?? {})}`, { signal });
   const [answer, next] = [await response.json(), response.headers.get(NEXT_CURSOR_HEADER)];
   if (next === null) return { answer };
   if (pages <= 1) return { answer, next };
   const remaining = await read(name, Object.assign({}, request, { cursor: next }), {
     pages: pages - 1,
-    ...(signal && { signal }),
+    signal,
   });
   return { ...remaining, answer: answer.concat(remaining.answer) };
 }

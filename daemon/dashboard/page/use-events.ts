@@ -45,7 +45,7 @@ export function useEvents(filter: ApiRequest<'events'>): QueryState<readonly Eve
   const last = list?.hasOlder ? list.lines.at(-1) : undefined;
   return {
     ...(list && { answer: list.lines }),
-    ...(first.problem && { problem: first.problem }),
+    problem: first.problem,
     ...(last && { more: () => void more(last) }),
   };
 }

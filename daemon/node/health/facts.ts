@@ -81,7 +81,7 @@ export async function collectNodeFacts(parts: HealthParts): Promise<ConcernFacts
     revocation: findOwnRevocation(core),
     refusal: mesh.refusal() ?? findOwnCredentialGap(core) ?? findPartnerCredentialGap(core),
     bareAgents: roles.runs?.isBare === true,
-    ...(closed !== undefined && { closed }),
+    closed,
   };
 }
 
@@ -109,7 +109,7 @@ function collectCredentialFacts({ membership, runtime }: Core): Pick<ConcernFact
     credential: {
       org,
       ...(endsAt !== undefined && { leftMs: endsAt - now }),
-      ...(problem !== undefined && { problem }),
+      problem,
       ...(issuerEndsAt !== undefined && { issuerLeftMs: issuerEndsAt - now }),
     },
   };

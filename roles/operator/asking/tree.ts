@@ -52,7 +52,7 @@ function describeChild({ general, cluster, question }: AskedRecord, task: Task |
   const { result } = task.done ?? {};
   const outcome = result?.answer.summary ?? task.dead?.reason ?? findLastFailure(task)?.message;
   const state = toDisplayState(task.state, result?.incomplete?.state);
-  return { asked, question, state, ...(outcome !== undefined && { outcome }) };
+  return { asked, question, state, outcome };
 }
 
 /** Prefers usage records, because they include the calls of failed attempts. */

@@ -107,7 +107,7 @@ function toEffectLines({ eventId, slot, kind, target, done }: Row<'effects'>): E
       id,
       ...(repository !== undefined && { repository: String(repository) }),
       ...(typeof number === 'number' && { number }),
-      ...(url !== undefined && { url }),
+      url,
     },
   ];
 }

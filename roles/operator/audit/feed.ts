@@ -109,5 +109,5 @@ function toAuditLine(record: ActionRecord): AuditLine {
     payload = null,
   } = record;
   const general = generalOfSlot(slot);
-  return { id, at, general, action, ...(subject !== undefined && { subject }), actor, eventId, slot, payload };
+  return { id, at, general, action, subject, actor, eventId, slot, payload };
 }

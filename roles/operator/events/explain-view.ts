@@ -57,7 +57,7 @@ export function buildExplainView(history: EventHistory, facts: ExplainFacts): Ex
     receivedAt: receivedAt ?? 0,
     receivedBy: position.origin,
     position: formatPosition(position),
-    ...(facts.owner !== undefined && { owner: facts.owner }),
+    owner: facts.owner,
     ...describeDecision(history),
     ...(isCommandIgnored(event, history) && { isCommandIgnored: true }),
     waiting: (history.distribution?.waiting ?? []).map((waiting) => ({ ...waiting })),
@@ -95,12 +95,12 @@ function describeDecision({ distribution, distributedBy }: EventHistory): Partia
     priority,
     revision,
     distributedAt: at,
-    ...(distributedBy !== undefined && { distributedBy }),
-    ...(trust !== undefined && { trust }),
-    ...(distribution.author && { author: distribution.author }),
-    ...(variants && { variants }),
-    ...(weighings && { weighings }),
-    ...(keptHome && { keptHome }),
+    distributedBy,
+    trust,
+    author: distribution.author,
+    variants,
+    weighings,
+    keptHome,
     ...(reviewedFor && { reviewedFor: reviewedFor.map(({ general, eventId }) => ({ general, eventId })) }),
   };
 }
@@ -112,7 +112,7 @@ function findWaitReason({ state, general }: Task, { circuitsOf }: ExplainFacts):
   const openCircuits = all.filter((circuit) => circuit !== undefined);
   const [first] = openCircuits.toSorted((a, b) => a.retryAt - b.retryAt);
   if (first === undefined || openCircuits.length < all.length) return undefined;
-  return { until: first.retryAt, ...(first.service !== undefined && { service: first.service }) };
+  return { until: first.retryAt, service: first.service };
 }
 
 function toTaskView(task: Task, facts: ExplainFacts): TaskView {
@@ -128,9 +128,9 @@ function toTaskView(task: Task, facts: ExplainFacts): TaskView {
   return {
     slot,
     general,
-    ...(rule !== undefined && { rule }),
-    ...(strategy !== undefined && { strategy }),
-    ...(priority !== undefined && { priority }),
+    rule,
+    strategy,
+    priority,
     state,
     candidates: plan.candidates.map((candidate) => ({ ...candidate })),
     ...(accepted && { acceptedBy: accepted.by }),
@@ -141,12 +141,12 @@ function toTaskView(task: Task, facts: ExplainFacts): TaskView {
       ...(failed && { error: `${failed.code}: ${failed.message}` }),
     })),
     ...(effects.length > 0 && { effects: effects.map(toEffectView) }),
-    ...(run && { run }),
-    ...(awaits && { awaits }),
-    ...(tree && { tree }),
-    ...(fix !== undefined && { fix }),
-    ...(postponedUntil !== undefined && { putOffUntil: postponedUntil }),
-    ...(waits && { waitsFor: waits }),
+    run,
+    awaits,
+    tree,
+    fix,
+    putOffUntil: postponedUntil,
+    waitsFor: waits,
     ...(done && { result: done.result, doneAt: done.at, doneBy: done.by }),
     ...(superseded && { supersededBy: superseded.by }),
     ...(dead && { dead: dead.dropped ? `${dead.reason} (dropped)` : dead.reason }),

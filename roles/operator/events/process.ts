@@ -80,8 +80,8 @@ export function buildProcessReply(result: Result, request: ProcessRequest, times
     findings: answer.findings,
     confidence: answer.confidence,
     engine,
-    ...(model !== undefined && { model }),
-    ...(degraded !== undefined && { degraded }),
+    model,
+    degraded,
     usage,
     duration_ms: durationMs,
   };

@@ -59,7 +59,7 @@ function buildExperiment(
   const figures = computeFigures(arms);
   const variants = arms.map(({ name, counted, leftOut, open }, i): VariantLine => {
     const { generals, strategy, model } = known.find((variant) => variant.name === name) ?? {};
-    const setup = { ...(generals && { generals, strategy }), ...(model !== undefined && { model }) };
+    const setup = { ...(generals && { generals, strategy }), model };
     return { name, ...setup, subjects: counted.length, open, leftOut, figures: figures[i] ?? [] };
   });
   const times = subjects.flatMap(({ from, until }) => [from, until]).sort((a, b) => a - b);

@@ -50,7 +50,7 @@ export function createApprovalEvent(options: ApprovalEventOptions): MeshEvent {
       action: 'approved',
       issue: buildIssue(conversation, last?.data.issue),
       facts: { textHash, ...(parseSplit(conversation).plan && { decidedAt: at }) },
-      ...(defaultBranch !== undefined && { defaultBranch }),
+      defaultBranch,
     },
   };
 }

@@ -58,7 +58,7 @@ export class Approvals {
   async decide({ subject, hash, verdict, reason, by = DEFAULT_OPERATOR }: ApprovalRequest): Promise<ApprovalLine> {
     const line = selectRequest(await this.#listRequested(), resolveKnownSubject(subject, this.#parts.tables), hash);
     const at = timestamp(this.#parts.runtime);
-    const decision = { by, via: 'cli', ...(reason !== undefined && { reason }) } as const;
+    const decision = { by, via: 'cli', reason } as const;
     const text = { subject: line.subject, textHash: line.textHash };
     // Snapshot: a comment that arrives now starts another analysis, but the approval stays valid.
     const ready = findReadyConversation(line.subject, this.#parts.tables);
@@ -180,7 +180,7 @@ function findReadyConversation(subject: string, tables: Pick<Tables, 'get'>): Co
 }
 
 function toDecisionFields({ verdict, by, via, at, reason }: Row<'approvals'>) {
-  return { state: verdict, by, via, saidAt: at, ...(reason !== undefined && { reason }) };
+  return { state: verdict, by, via, saidAt: at, reason };
 }
 
 function matchesHash(hash: string, { textHash, code }: ApprovalLine): boolean {

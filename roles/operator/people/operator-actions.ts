@@ -54,7 +54,7 @@ export async function recordOperatorAction(
     eventId,
     slot: PEOPLE_SLOT,
     actionId: `act-${computeDigest([eventId, runtime.ulid()], 20)}`,
-    ...(subject !== undefined && { conversationId: subject }),
+    conversationId: subject,
     agentType: PEOPLE_SLOT,
     actionType: toKebabCase(name),
     payload: toAuditPayload(request),

@@ -84,7 +84,7 @@ export class SessionService {
     const history = await this.#find(id);
     const tasks = selectTasksForOrder(history, order).filter((task) => slot === undefined || task.slot === slot);
     if (tasks.length === 0) throw notFoundError(id, slot);
-    const command = { order, by, at: timestamp(runtime), ...(text !== undefined && { text }) };
+    const command = { order, by, at: timestamp(runtime), text };
     const { eventId } = history;
     const records = tasks.flatMap((task) => buildOrderRecords(task, command));
     await Promise.all(records.map((record) => journal.append(record)));
@@ -116,7 +116,7 @@ export class SessionService {
       state: state === 'go' ? line.state : state,
       ...(state !== 'go' && { by }),
       ...(row && { step: row.step, turn: row.turn, sessionId: row.sessionId }),
-      ...(node !== undefined && { node }),
+      node,
     };
   }
 

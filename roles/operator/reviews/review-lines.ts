@@ -39,7 +39,7 @@ function toTaskLine(review: GeneralReview, { subject }: ReviewState, tables: Tab
     attempts,
     since,
     note: formatReviewReason(review),
-    ...(nextAttemptAt !== undefined && { nextAttemptAt }),
+    nextAttemptAt,
     fix: suggestFix(review, subject),
   };
 }

@@ -22,7 +22,7 @@ export function toRunLine(row: Row<'runs'>, tables: Pick<Tables, 'get'>): RunLin
   const since = (ended ?? begun ?? admitted ?? requested).at;
   const run = deriveRunId(eventId, slot);
   const usage = getTaskUsage(row, tables);
-  return { run, eventId, slot, attempt, kind, phase, since, repository, branches, cluster, ...(usage && { usage }) };
+  return { run, eventId, slot, attempt, kind, phase, since, repository, branches, cluster, usage };
 }
 
 /** Returns the record of the run's end; undefined while the run is active. */
@@ -60,7 +60,7 @@ export async function describeRuns(
     if (line === undefined) return [];
     if (row.ended === undefined) return [{ ...line, ...statusOf?.(row) }];
     const message = (await readRunEnd(row, parts))?.message;
-    return [{ ...line, ...(message !== undefined && { message }) }];
+    return [{ ...line, message }];
   });
   return (await Promise.all(lines)).flat();
 }

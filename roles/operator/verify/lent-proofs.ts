@@ -73,7 +73,7 @@ export async function proveRequest(
   const claims = await openClaims(OfferClaimsSchema, proof, { type: OFFER_TYPE, org, peer, at }, open);
   const problem =
     typeof claims === 'string' ? claims : findMismatch(claims, { iss: org, aud: self, task, general, event });
-  return { what: 'request', org, peer, ...(problem !== undefined && { problem }) };
+  return { what: 'request', org, peer, problem };
 }
 
 async function openClaims<T extends z.ZodType>(

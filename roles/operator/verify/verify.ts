@@ -76,7 +76,7 @@ async function buildVerifyView(
   const cards = new Map((await rangeRows(tables, 'cards')).map(([, { card }]) => [card.peer, card.name]));
   const named = parts.map(({ signer, ...part }) => {
     const name = cards.get(signer.peer);
-    return { ...part, signer: { ...signer, ...(name !== undefined && { name }) } };
+    return { ...part, signer: { ...signer, name } };
   });
   return { holds: parts.every(({ state }) => state === 'verified'), events, parts: named };
 }

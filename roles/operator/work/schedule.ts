@@ -142,7 +142,7 @@ function describeAssignment(decision?: DistributionRecord): Pick<ScheduleResult,
   const missing = decision?.waiting[0];
   return {
     ...(slot && { agent: slot.general }),
-    ...(cluster !== undefined && { cluster }),
+    cluster,
     ...(missing && { waitsFor: missing.reason }),
   };
 }

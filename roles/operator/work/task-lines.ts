@@ -15,7 +15,7 @@ export function buildTaskLines(history: EventHistory): TaskLine[] {
     state: 'waiting',
     attempts: 0,
     since: receivedAt,
-    ...(priority !== undefined && { priority }),
+    priority,
     note: reason,
   }));
   return [...tasks, ...waiting];
@@ -40,10 +40,10 @@ function toTaskLine(task: Task, eventFields: EventFields, decidedAt: number): Ta
     state,
     attempts: attempts.length,
     since: findStateTime(task) ?? decidedAt,
-    ...(plan.priority !== undefined && { priority: plan.priority }),
-    ...(node !== undefined && { node }),
-    ...(note !== undefined && { note }),
-    ...(nextAttemptAt !== undefined && { nextAttemptAt }),
+    priority: plan.priority,
+    node,
+    note,
+    nextAttemptAt,
   };
 }
 
@@ -92,7 +92,7 @@ export function toDeadLetter({ eventId, event }: EventHistory, task: Task): Dead
   const { kind, subject, repository } = event;
   const fix = findFix(task);
   const letter = { eventId, slot, general, kind, subject, repository, ...dead, attempts: attempts.length, round };
-  return { ...letter, ...(fix !== undefined && { fix }) };
+  return { ...letter, fix };
 }
 
 /** Returns what a person can do about the last failure of an unfinished task. */

@@ -61,7 +61,7 @@ export function listAddressees({ org, members, cards, isDisabled }: DirectoryFac
     const absence = group.some(({ live }) => live) ? 'its nodes run an older version' : 'none of its nodes is live';
     const obstacle = isOff ? 'an operator has disabled it' : able.length === 0 ? absence : undefined;
     const tools = addressee.partner === undefined ? [...new Set(able.flatMap(({ card }) => card.tools ?? []))] : [];
-    return [{ ...addressee, tools, ...(obstacle !== undefined && { obstacle }) }];
+    return [{ ...addressee, tools, obstacle }];
   });
 }
 

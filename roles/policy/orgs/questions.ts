@@ -40,9 +40,9 @@ export function toShareQuestion(org: string, general: string, event: MeshEvent):
     general,
     kind,
     repository,
-    ...(data.knownAs !== undefined && { knownAs: data.knownAs }),
+    knownAs: data.knownAs,
     labels: data.pullRequest?.labels ?? data.issue?.labels ?? [],
-    ...(severity && { severity }),
+    severity,
     // Alerts about leaked secrets and reported vulnerabilities may have a kind that others share.
     private: data.private !== false || data.alert !== undefined,
   };

@@ -1,4 +1,4 @@
-// markdown-it, which the daemon uses, would add twice as much to the page.
+// markdown-it, which the daemon uses, would make the compressed script of the page a third larger.
 import { Lexer, type Token } from 'marked';
 
 /** Some texts take quadratic time to parse. */

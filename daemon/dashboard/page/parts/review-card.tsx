@@ -63,7 +63,7 @@ export function ReviewCard({ review, isOnSubject = false }: ReviewCardProps) {
 export function RetryReviewButton({ subject, confirm }: { readonly subject: string; readonly confirm?: string }) {
   return (
     <ActionButton
-      {...(confirm !== undefined && { confirm })}
+      confirm={confirm}
       run={() => runAction('retryReview', { subject }, `Retrying the review of ${subject}.`)}
     >
       Retry now
