@@ -189,7 +189,6 @@ export const LAYER_RULES: LayerRules = {
     'crc-32': ['daemon/store/'],
     croner: ['daemon/config/cron.ts'],
     'eventsource-parser': ['daemon/', 'roles/models/'],
-    'fastest-levenshtein': ['protocols/settings/'],
     fastify: ['daemon/http/'],
     'fastify-type-provider-zod': ['daemon/http/'],
     handlebars: ['daemon/templates/'],
