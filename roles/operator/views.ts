@@ -30,7 +30,7 @@ export function buildStatusView(facts: SelfFacts, members: readonly Member[], he
     readsKept: _readsKept,
     reconcilesSince: _reconcilesSince,
     answersQuestions: _answers,
-    answersMentions: _answersMentions,
+    level: _level,
     sharesSignIns: _sharesSignIns,
     ...node
   } = card;
