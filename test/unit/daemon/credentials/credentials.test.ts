@@ -85,7 +85,7 @@ test('credentials / a valid credential tells its holder, and stays valid until i
 
 const BAD: Readonly<Record<string, readonly [() => Promise<unknown> | unknown, RegExp]>> = {
   none: [() => undefined, /incomplete/],
-  'with an unsigned part': [async () => ({ ...(await globex.issue(PEER)), node: 'x' }), /not a signed text/],
+  'with an unsigned part': [async () => ({ ...(await globex.issue(PEER)), node: 'x' }), /not a valid JWS/],
   'too long': [async () => ({ ...(await globex.issue(PEER)), node: 'x'.repeat(4_097) }), /too long/],
   stolen: [() => globex.issue(OTHER), /another node/],
   'of another network': [() => globex.issue(PEER, { aud: 'test' }), /network test/],
@@ -120,7 +120,7 @@ const BAD: Readonly<Record<string, readonly [() => Promise<unknown> | unknown, R
       const header = Buffer.from(JSON.stringify({ alg: 'none', typ: CREDENTIAL_TYPES.node })).toString('base64url');
       return { issuer, node: [header, ...text.split('.').slice(1)].join('.') };
     },
-    /header is not/,
+    /header is invalid/,
   ],
   'without an algorithm and signature': [
     async () => {
@@ -128,7 +128,7 @@ const BAD: Readonly<Record<string, readonly [() => Promise<unknown> | unknown, R
       const header = Buffer.from(JSON.stringify({ alg: 'none', typ: CREDENTIAL_TYPES.node })).toString('base64url');
       return { issuer, node: `${header}.${text.split('.')[1]}.` };
     },
-    /not a signed text/,
+    /not a valid JWS/,
   ],
 };
 
@@ -211,7 +211,7 @@ test('credentials / a list that another org signed is refused', async () => {
   const { credentials } = await node({});
   const list = await signRevocations(listOf('globex', 1, { peers: [PEER] }), acme.issuer);
   assert.match((await credentials.learn({ list, issuer: acme.certificate })) ?? '', /another org/);
-  assert.match((await credentials.learn({ list })) ?? '', /no known root key/);
+  assert.match((await credentials.learn({ list })) ?? '', /not signed by a known root key/);
   const signed = { list: await signRevocations(listOf('globex', 1, { peers: [PEER] }), globex.root) };
   assert.match((await credentials.learn(signed, 'initech')) ?? '', /org globex/);
   await credentials.check(await globex.issue(PEER), PEER);

@@ -112,7 +112,10 @@ test('enrolment / made-up, changed and expired invites are refused, and so is an
   await assert.rejects(joinOrg({ ...given, token: 'A'.repeat(43) }, self), refused(/invite is unknown/));
   await assert.rejects(joinOrg({ ...given, root: 'A'.repeat(43) }, self), refused(/credential .* was rejected/));
   await assert.rejects(joinOrg(await invite(-1), self), refused(/invite has expired/));
-  await assert.rejects(joinOrg({ ...given, url: given.url.replace('/enrol', '/health') }, self), refused(/answer/));
+  await assert.rejects(
+    joinOrg({ ...given, url: given.url.replace('/enrol', '/health') }, self),
+    refused(/responded with 404/),
+  );
 });
 
 test('enrolment / a member renews its credential at half-life, until it is revoked', async (t) => {

@@ -64,7 +64,7 @@ test('credentials / members / nobody is cut off for 7 days without an issuer, an
     members.check(await globex.issue(PEER), PEER),
     errorPattern('credential-refused', { peer: PEER, problem: /org globex/ }),
   );
-  await assert.rejects(members.check(undefined, PEER), /it shows none/);
+  await assert.rejects(members.check(undefined, PEER), /presented no credential/);
   const claims = { iss: 'acme', seq: 1, iat: NOW, peers: [PEER], credentials: [], issuers: [] };
   assert.equal(await credentials.learn({ list: await signRevocations(claims, acme.root) }), undefined);
   assert.match((await problemAt(NOW)) ?? '', /revoked/);

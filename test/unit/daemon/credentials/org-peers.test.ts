@@ -92,7 +92,7 @@ test('org peers / without the node that made it, an invite is refused rather tha
   const given = await invite();
   const [one, other] = NEW_NODES;
   assert.ok(one && other);
-  const refused = /unknown, or the node that made it cannot be reached/;
+  const refused = /unknown, or the node that created it is unreachable/;
   await assert.rejects(joinOrg({ ...given, url: second.url }, one), refused);
   assert.equal((await joinOrg({ ...given, url: first.url }, other)).node.sub, other.peer);
   network.connect(first.peer, second.peer);
@@ -173,5 +173,5 @@ test('org peers / an issuer adds to what another one with the same key has revok
     recordFile: join(first.dir, 'none.json'),
   };
   const tooMany = Array.from({ length: 5_000 }, (_, at) => `credential ${at}`);
-  await assert.rejects(revoke(place, tooMany, NOW), /the list is full/);
+  await assert.rejects(revoke(place, tooMany, NOW), /the revocation list is full/);
 });

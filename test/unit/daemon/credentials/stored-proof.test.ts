@@ -28,12 +28,12 @@ test('credentials / earlier proof / holds long after the credential has expired'
 const REFUSED: readonly [id: string, problem: RegExp, given: () => ReturnType<typeof verifyStoredProof>][] = [
   [
     'a credential that had expired by then',
-    /then.*expired/,
+    /at that time.*expired/,
     () => verifyStoredProof({ signed, credential }, { ...expected, at: (NOW + 2 * DAY) * 1_000 }, parts),
   ],
   [
     'a key that orgs.yaml does not have',
-    /globex.*not known/,
+    /globex.*unknown/,
     () => verifyStoredProof({ signed, credential }, expected, { ...parts, keysOf: () => [] }),
   ],
   [

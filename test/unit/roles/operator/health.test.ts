@@ -48,10 +48,17 @@ test('operator / health / a report fits into a presence, hides secrets, and says
   assert.ok(Buffer.byteLength(JSON.stringify(health)) < LIMITS.gossipBytes / 2);
   assert.doesNotMatch(JSON.stringify(health), /hunter2/);
   const { concerns } = mergeOrgHealth(cardOf('me'), [], [memberOf('a', {}, { presence: { health } })]);
-  assert.equal(concerns.at(-1)?.problem, `this node has ${500 - health.concerns.length} more`);
+  assert.equal(concerns.at(-1)?.problem, `this node has ${500 - health.concerns.length} more problems`);
 });
 
 test('operator / health / a node that cannot check itself does not look healthy', async () => {
   const { concerns } = await reportOf(() => Promise.reject(new Error('the store is closed')));
   assert.match(concerns[0]?.problem ?? '', /health.*: the store is closed/);
+});
+
+test('operator / health / the remedy of a concern reaches other nodes', async () => {
+  const remedy = { action: 'resolve-dead-letter', target: 'github:old' };
+  const health = await reportOf(async () => [warning('log', 'retention is blocked', 'Retry it.', remedy)]);
+  const { concerns } = mergeOrgHealth(cardOf('me'), [], [memberOf('a', {}, { presence: { health } })]);
+  assert.deepEqual(concerns[0]?.remedy, remedy);
 });

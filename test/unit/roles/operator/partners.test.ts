@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ConcernFacts } from '../../../../roles/operator/concerns/concern.ts';
 import { checkNameCollisions } from '../../../../roles/operator/concerns/concerns.ts';
-import { checkAbsentPartners } from '../../../../roles/operator/concerns/partners.ts';
+import { checkAbsentPartners, diagnosePartner } from '../../../../roles/operator/concerns/partners.ts';
 import type { Member } from '../../../../roles/ports/mesh/roster.ts';
-import type { PartnerState } from '../../../../roles/ports/orgs/border.ts';
+import type { ConnectionProblem, PartnerState } from '../../../../roles/ports/orgs/border.ts';
 import { memberOf } from '../../../fakes/members.ts';
 
 const SILENT: PartnerState = { name: 'globex', connections: 0, absentMs: 60_000, hasAddresses: false, obstacles: [] };
@@ -27,6 +27,21 @@ test('operator / partners / a custom general may have any name but one that is t
   const member = memberOf('gen', { offers: ['look-at-logs', 'look-at-globex', 'settings'] });
   assert.deepEqual(checkNameCollisions(factsOf({}, [member])), []);
   for (const general of member.presence.card.generals) general.own = true;
-  const named = checkNameCollisions(factsOf({}, [member])).map(({ problem }) => problem.split(' ')[3]);
+  const named = checkNameCollisions(factsOf({}, [member])).map(
+    ({ problem }) => /custom general (\S+)/.exec(problem)?.[1],
+  );
   assert.deepEqual(named, ['look-at-globex', 'settings']);
+});
+
+test('operator / partners / the fix for a rejected credential follows from the reason, not from its text', () => {
+  const diagnose = (rejection: Pick<ConnectionProblem, 'reason' | 'network'>) => {
+    const obstacles = [{ cause: 'credential', detail: 'it expired at noon', ...rejection }] as const;
+    return diagnosePartner({ ...SILENT, obstacles }, { org: 'acme', network: 'mindmesh' });
+  };
+  assert.match(diagnose({ reason: 'wrong-network', network: 'test' }).fix, /^Set network: test for globex/);
+  assert.equal(diagnose({ reason: 'not-yet-valid' }).clocks, 'differ');
+  assert.equal(diagnose({ reason: 'expired' }).clocks, 'unknown');
+  assert.match(diagnose({ reason: 'revoked' }).fix, /new credential/);
+  assert.match(diagnose({ reason: 'missing-role' }).fix, /new credential/);
+  assert.match(diagnose({}).fix, /^Compare the keys of globex/);
 });

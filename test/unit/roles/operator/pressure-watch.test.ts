@@ -101,7 +101,7 @@ describe('operator / pressure watch', () => {
     assert.deepEqual(changes, ['calm: too many events are open', 'calm']);
   });
 
-  test('a disk that cannot be read ends nothing, is said once, and what held goes on to hold', async () => {
+  test('a disk that cannot be read ends nothing, is logged once, and the pressure stays as it was', async () => {
     const { runtime, disk, watch, changes } = setUp();
     disk.used = 950 * MIB;
     await watch.start();
@@ -110,7 +110,7 @@ describe('operator / pressure watch', () => {
     assert.deepEqual(changes, ['closed: the disk is nearly full']);
     assert.equal(watch.facts.problem, 'EIO');
     assert.equal(watch.now.stage, 'closed');
-    assert.equal(runtime.lines.filter(({ phrase }) => phrase.includes('cannot be read')).length, 1);
+    assert.equal(runtime.lines.filter(({ phrase }) => phrase.includes('cannot read')).length, 1);
     disk.broken = false;
     disk.used = 0;
     await runtime.advance(1_000);

@@ -94,9 +94,19 @@ for (const { id, node, issuer, expected, problem } of CASES) {
     const shown = { issuer: { ...ISSUER, ...issuer }, node: { ...NODE, ...node } };
     const found = findCredentialProblem(shown, { ...EXPECTED, ...expected });
     if (problem === undefined) assert.equal(found, undefined);
-    else assert.match(found ?? '', problem);
+    else assert.match(found?.message ?? '', problem);
   });
 }
+
+test('policy / credential / a rejection with a specific fix has a reason', () => {
+  const check = (node: Partial<NodeClaims>, expected: Partial<CredentialExpectations> = {}) =>
+    findCredentialProblem({ issuer: ISSUER, node: { ...NODE, ...node } }, { ...EXPECTED, ...expected });
+  assert.partialDeepStrictEqual(check({ aud: 'test' }), { reason: 'wrong-network', network: 'test' });
+  assert.equal(check({ roles: [] })?.reason, 'missing-role');
+  assert.equal(check({ nbf: NOW + 61 })?.reason, 'not-yet-valid');
+  assert.equal(check({ exp: NOW - 61 })?.reason, 'expired');
+  assert.equal(check({}, { revoked: mergeRevocations([listOf({ peers: [PEER] })]) })?.reason, 'revoked');
+});
 
 test('policy / credential / an issuer revokes no issuers, and the lists of a revoked one do not count', () => {
   const good = listOf({ peers: [PEER], issuers: ['bad'] }, 'good');

@@ -99,7 +99,7 @@ const AWAY: readonly { readonly error: unknown; readonly away: ReturnType<typeof
 ];
 for (const { error, away } of AWAY) {
   test(`policy / failure / ${String(error)} is ${away === undefined ? 'a failure' : `${away.service} being away`}`, () => {
-    assert.deepEqual(detectOutage(error), away);
+    assert.deepEqual(detectOutage(error), away && { until: undefined, ...away });
     assert.equal(isUnavailable(error), away !== undefined);
   });
 }

@@ -48,7 +48,7 @@ describe('policy / pressure', () => {
       id: 'a store at its mark: work goes on, which makes it smaller',
       load: { ...PLENTY, storeBytes: 16 * GIB },
       stage: 'calm',
-      closedFor: [/largest size/],
+      closedFor: [/size limit/],
     },
     {
       id: 'open events at their mark: work goes on, which makes them fewer',
@@ -60,7 +60,7 @@ describe('policy / pressure', () => {
       id: 'all at once',
       load: { ...free(1), storeBytes: 20 * GIB, openEvents: 5_000 },
       stage: 'closed',
-      closedFor: [/nearly full/, /largest size/, /too many events/],
+      closedFor: [/nearly full/, /size limit/, /too many events/],
     },
   ];
   for (const { id, load, marks = MARKS, stage, closedFor } of cases) {

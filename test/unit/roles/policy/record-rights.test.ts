@@ -85,7 +85,7 @@ describe('policy / record rights', () => {
     assert.equal(findRecordProblem(copy, WRITERS.general), undefined);
     assert.match(findRecordProblem(copy, WRITERS.other) ?? '', /not name.*general/);
     assert.equal(findCopyProblem(copy, copy.of.origin, WRITERS.general), undefined);
-    assert.match(findCopyProblem(copy, peerNamed('b'), WRITERS.general) ?? '', /lacks the role orchestrator/);
+    assert.match(findCopyProblem(copy, peerNamed('b'), WRITERS.general) ?? '', /does not have the role orchestrator/);
     assert.equal(findCopyProblem(copy, peerNamed('b'), WRITERS.orchestrator), undefined);
   });
 
@@ -102,7 +102,7 @@ describe('policy / record rights', () => {
   });
 
   test('the problem names what is missing', () => {
-    assert.match(findRecordProblem(approvalRecord(1), WRITERS.general) ?? '', /lacks the role orchestrator/);
+    assert.match(findRecordProblem(approvalRecord(1), WRITERS.general) ?? '', /does not have the role orchestrator/);
     assert.match(findRecordProblem(doneRecord(1, { slot }), WRITERS.other) ?? '', /general security-g/);
     assert.match(findRecordProblem(eventRecord(1), undefined) ?? '', /no valid credential/);
   });

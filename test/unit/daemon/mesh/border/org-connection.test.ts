@@ -99,7 +99,7 @@ test('border / connection / a request that is never answered ends it', async () 
   const runtime = manualRuntime();
   const { connection } = connectionOf('acme', accept, runtime);
   const failed = assert.rejects(connection.ask({ type: 'generals' }, never), (error) => {
-    return hasCode(error, 'org-unreachable') && error.message.includes('not answered');
+    return hasCode(error, 'org-unreachable') && error.message.includes('timed out');
   });
   await runtime.advance(LIMITS.answerMs);
   await failed;

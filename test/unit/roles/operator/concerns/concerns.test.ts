@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { parseLegacyRemedy } from '../../../../../daemon/dashboard/page/parts/legacy.ts';
 import { ConcernSchema } from '../../../../../protocols/api/operator.ts';
 import { buildEventId } from '../../../../../protocols/ids.ts';
 import type { ConcernFacts } from '../../../../../roles/operator/concerns/concern.ts';
@@ -59,6 +60,18 @@ const letter = { kind: 'dead-letter', eventId: buildEventId('github', 'old') } a
 
 const cases: readonly Case[] = [
   {
+    id: 'a review cannot be posted on Gitea',
+    facts: {
+      publishProblem: { subject: 'git.example.org/acme/shop#1', text: 'cannot post', fix: 'Replace the token.' },
+    },
+    expected: [['warning', 'gitea', /^cannot post$/]],
+  },
+  {
+    id: 'all effects are disabled on a node that knows only Gitea',
+    facts: { self: { ...generalCard, asksGitHub: undefined, forges: ['git.example.org'] }, effects: [] },
+    expected: [['warning', 'gitea', /write nothing to Gitea/]],
+  },
+  {
     id: 'an older build holds back the retention of two logs',
     facts: {
       retentionHolds: [
@@ -66,7 +79,7 @@ const cases: readonly Case[] = [
         { by: 'older-builds', peers: [peerNamed('gen')], item: { kind: 'conversation', subject: 'acme/app#7' } },
       ],
     },
-    expected: [['warning', 'log', /retention.*dead letter.*github:old.*build.* gen\b/]],
+    expected: [['warning', 'log', /retention.*dead letter.*github:old.*older version.* gen\b/]],
   },
   {
     id: 'retention is held back for two causes',
@@ -84,7 +97,7 @@ const cases: readonly Case[] = [
   {
     id: 'a renewal is two hours late',
     facts: { credential: { org: 'acme', leftMs: 10 * HOUR } },
-    expected: [['warning', 'org', /10 hours.*other orgs/]],
+    expected: [['warning', 'org', /10 hours.*not been renewed/]],
   },
   { id: 'a credential is renewed in time', facts: { credential: { org: 'acme', leftMs: 11 * HOUR } }, expected: [] },
   {
@@ -119,7 +132,7 @@ const cases: readonly Case[] = [
         retiring: [{ name: 'openai/gpt-4o-mini', date: '2027-01-14', successor: 'gpt-6-luna' }],
       },
     },
-    expected: [['warning', 'model', /openai\/gpt-4o-mini shuts down on 2027-01-14/]],
+    expected: [['warning', 'model', /openai\/gpt-4o-mini is retired on 2027-01-14/]],
   },
   {
     id: 'a model escapes the budgets',
@@ -192,7 +205,7 @@ const cases: readonly Case[] = [
   {
     id: 'agents have no sandbox',
     facts: { bareAgents: true },
-    expected: [['warning', 'runs', /bubblewrap is missing.*can read and change/]],
+    expected: [['warning', 'runs', /bubblewrap is not installed.*all permissions/]],
   },
   {
     id: 'two runs hold one branch',
@@ -208,7 +221,7 @@ const cases: readonly Case[] = [
   {
     id: 'a listed peer was never heard of',
     facts: { listed: [...HEALTHY.listed, { peer: peerNamed('ghost'), name: 'ghost' }] },
-    expected: [['warning', 'mesh', /ghost .*heard.*since/]],
+    expected: [['warning', 'mesh', /no heartbeat.* ghost since/]],
   },
   {
     id: 'the same right after the start',
@@ -221,7 +234,7 @@ const cases: readonly Case[] = [
       members: [orchestrator, memberOf('gen', { offers: ['security-general'] }, { live: false, heardAt: 4 * MINUTE })],
     },
     expected: [
-      ['warning', 'mesh', /gen .*heard.* 60 s/],
+      ['warning', 'mesh', /no heartbeat.* gen for 60 s/],
       ['warning', 'work', /offers: security-general$/],
     ],
   },
@@ -281,7 +294,7 @@ const cases: readonly Case[] = [
   {
     id: 'generals may write nothing at GitHub, although they are somebody there',
     facts: { self: generalCard, effects: [] },
-    expected: [['warning', 'github', /every effect is off/]],
+    expected: [['warning', 'github', /all effects are disabled/]],
   },
   {
     id: 'what was found cannot be told at GitHub',
@@ -296,7 +309,7 @@ const cases: readonly Case[] = [
   {
     id: 'the changed policy for other organisations is invalid',
     facts: { refusedPolicy: 'orgs.yaml:14: tests[1]: expects deny, but the rule reviews allows it' },
-    expected: [['warning', 'policy', /earlier policy .* still applies.*orgs\.yaml:14/]],
+    expected: [['warning', 'policy', /previous one still applies.*orgs\.yaml:14/]],
   },
   { id: 'generals may comment', facts: { self: generalCard, effects: ['comments'] }, expected: [] },
   { id: 'a node without generals shows nothing', facts: { effects: [] }, expected: [] },
@@ -329,12 +342,12 @@ const cases: readonly Case[] = [
   {
     id: 'the disk cannot be read',
     facts: { room: { stage: 'calm', ballast: 'held', problem: 'EIO' } },
-    expected: [['error', 'disk', /cannot be read: EIO/]],
+    expected: [['error', 'disk', /cannot read .*: EIO/]],
   },
   {
     id: 'the ballast was given up',
     facts: { room: { ...HEALTHY.room, ballast: 'released' } },
-    expected: [['warning', 'disk', /no ballast/]],
+    expected: [['warning', 'disk', /too full for the ballast/]],
   },
   { id: 'no ballast is wanted', facts: { room: { ...HEALTHY.room, ballast: 'none' } }, expected: [] },
   {
@@ -401,7 +414,7 @@ const cases: readonly Case[] = [
     facts: { unreadable: 1, webhookSecrets: 0 },
     expected: [
       ['error', 'ingest', /secret/],
-      ['warning', 'log', /records/],
+      ['warning', 'log', /cannot read \d+ record/],
     ],
   },
 ];
@@ -415,8 +428,9 @@ for (const { id, facts, expected } of cases) {
     );
     for (const [i, concern] of found.entries()) {
       assert.match(concern.problem, expected[i]?.[2] ?? /^$/);
-      assert.ok(concern.fix.length > 10, 'says how to mend it');
+      assert.ok(concern.fix.length > 10, 'says how to fix it');
       assert.deepEqual(ConcernSchema.parse(concern), concern);
+      assert.deepEqual(concern.remedy, parseLegacyRemedy(concern.fix), 'older dashboards offer the same buttons');
     }
   });
 }

@@ -104,6 +104,9 @@ test('operator / watch / an event that cannot be read is logged, and the next on
   await write(eventRecord(2));
   assert.deepEqual(told, [`${eventId(2)} received`]);
   const { phrase, facts } = runtime.lines.find(({ level }) => level === 'warn') ?? assert.fail('nothing was logged');
-  assert.deepEqual([phrase, facts], ['event not reported', { eventId: eventId(1), problem: 'the disk is ill' }]);
+  assert.deepEqual(
+    [phrase, facts],
+    ['cannot report the state of an event to watchers', { eventId: eventId(1), problem: 'the disk is ill' }],
+  );
   await replica.stop();
 });

@@ -77,7 +77,7 @@ test('experiments / view / a few subjects that are left out are told, and many e
   const spoilt = (count: number) => viewOf([...base, ...recordsOf('b', { count, end: { flaw: 'older-build' } })]);
   const few = await spoilt(4);
   assert.deepEqual(listVerdicts(few), { done: 'unclear', cost: 'unclear', time: 'better' });
-  assert.match(render(few), /^note 4 subjects .*older build.*Upgrade/m);
+  assert.match(render(few), /^note 4 subjects .*older version.*Upgrade/m);
   assert.deepEqual(new Set(Object.values(listVerdicts(await spoilt(5)))), new Set(['unreliable']));
 });
 
@@ -111,5 +111,8 @@ test('experiments / view / names what keeps subjects away now', async () => {
   const configured = [variantOf('a', { model: 'openai/small' }), variantOf('b', { model: 'openai/large' })];
   const notes = render(await viewOf([], { members, configured })).match(/^note .*/gm) ?? [];
   assert.equal(notes.length, 3);
-  assert.match(notes.join(), /tasks of b wait: .* openai\/large.*do not count: old\..*differ in their routes/);
+  assert.match(
+    notes.join(),
+    /tasks of variant b are waiting: .* openai\/large.*are excluded: old\..*have different routes/,
+  );
 });

@@ -159,7 +159,7 @@ test('operator / approvals / a request shows its text after its event is forgott
   } = await nodeWith(conversationRecord(1, { ...ready, text: 'Discount' }));
   const desk = new Approvals({ journal, tables, runtime, isWanted: () => true, org: 'acme', addresses: ADDRESSES });
   const [line] = (await desk.list({ limit: 10 })).items;
-  assert.equal(line?.text, 'Discount\n\nIt was understood as: A tenth off.');
+  assert.equal(line?.text, 'Discount\n\nThe product owner’s interpretation: A tenth off.');
 });
 
 test('operator / approvals / an answer holds for one text, and may be taken back', async () => {

@@ -21,7 +21,7 @@ test('code of findings / is masked, read once and only within the repository; wh
   }));
   assert.deepEqual(
     (await quotes.attach('acme/app', findings)).map(({ code, codeProblem }) => code?.lines[0] ?? codeProblem),
-    ['login("***")', 'login("***")', 'the forge is away', 'the path leaves the repository'],
+    ['login("***")', 'login("***")', 'the forge is away', 'the path is outside the repository'],
   );
   assert.deepEqual(asked, ['a.js', 'down.js']);
 });

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { parseLegacyRemedy } from '../../../../../daemon/dashboard/page/parts/legacy.ts';
 import type { ExplainView } from '../../../../../protocols/api/operator.ts';
 import type { SubjectView } from '../../../../../protocols/api/results.ts';
 import type { DeadLetter, TaskLine } from '../../../../../protocols/api/work.ts';
@@ -80,6 +81,8 @@ test('pending reviews / tasks, status and explain give the reason, the next atte
   assert.equal((await review(2))?.state, 'reviewed');
   const [concern, ...others] = await concerns();
   assert.deepEqual([concern?.level, concern?.about, others], ['warning', 'reviews', []]);
+  assert.deepEqual(concern?.remedy, { action: 'retry-review', target: subjectOf(1) });
+  assert.deepEqual(parseLegacyRemedy(concern?.fix ?? ''), concern?.remedy, 'older dashboards offer the same button');
   const texts = [`${concern?.problem} ${concern?.fix}`];
   for (const name of [subjectOf(1), eventId(1)]) texts.push((await cli('explain', name)).out);
   for (const text of texts) assert.match(text, /next attempt by 2023-11-14 22:43:20/);

@@ -119,9 +119,13 @@ suite('audit verify', () => {
     {
       id: 'another answer',
       change: ({ answer }) => ({ answer: { ...answer, summary: 'fine' } }),
-      problem: /another answer/,
+      problem: /an answer that differs/,
     },
-    { id: 'other costs', change: ({ usage }) => ({ usage: { ...usage, costUsd: 9 } }), problem: /another answer/ },
+    {
+      id: 'other costs',
+      change: ({ usage }) => ({ usage: { ...usage, costUsd: 9 } }),
+      problem: /an answer that differs/,
+    },
     { id: 'the answer to another text', change: () => ({ event: 'f'.repeat(64) }), problem: /another event/ },
     { id: 'an answer for another org', change: () => ({ aud: 'initech' }), problem: /aud .*initech.*acme/ },
   ];

@@ -64,7 +64,7 @@ test('operator / schedule / the answer says who does it, or only that the task i
     schedule(TASK, { org, partners, gitUrl, unique, ...more }, { journal, tables, runtime, onEvent });
   const late = ask({ unique: 'late' });
   await runtime.advance(3_000);
-  assert.deepEqual(Object.keys(await late), ['eventId', 'status', 'org', 'repository']);
+  assert.deepEqual(Object.keys(JSON.parse(JSON.stringify(await late))), ['eventId', 'status', 'org', 'repository']);
 
   const soon = ask({});
   await runtime.advance(0);

@@ -49,7 +49,7 @@ const LINES: readonly { id: string; said: MeshRecord[]; line: object; open: bool
   {
     id: 'handed back',
     said: [acceptedRecord(1), handedBackRecord(1)],
-    line: { state: 'offered', note: 'handed back before it began' },
+    line: { state: 'offered', note: 'handed back before it started' },
     open: true,
   },
   {
@@ -133,6 +133,7 @@ test('operator / task lines / a dead letter is of a slot that is given up now', 
       attempts: 1,
       round: 0,
       dropped: false,
+      fix: undefined,
     },
   ]);
   assert.deepEqual(letters(deadRecord(1), retriedRecord(1)), []);

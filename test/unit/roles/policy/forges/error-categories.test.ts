@@ -28,7 +28,7 @@ for (const [code, category] of Object.entries(CATEGORIES)) {
     const error = restoreError(code as ErrorCode, {});
     assert.ok(hasCategory(error, category));
     const isOutage = category === 'rate-limited' || category === 'unavailable';
-    assert.deepEqual(detectOutage(error), isOutage ? { service: 'github' } : undefined);
+    assert.deepEqual(detectOutage(error), isOutage ? { service: 'github', until: undefined } : undefined);
     assert.equal(isAccessRefused(error), category === 'forbidden');
     assert.equal(countsAgainstGeneral(error), category !== 'not-found');
   });

@@ -156,7 +156,7 @@ test('policy / orgs / denials / they name the rule that nearly fits, and the lin
   });
   assert.deepEqual(decideShare(NO_POLICY, QUESTION), {
     allowed: false,
-    reason: 'the policy does not name globex',
+    reason: 'the policy does not list globex',
     fix: 'Add globex to `orgs`, with its keys.',
   });
 });

@@ -37,7 +37,7 @@ const CASES: readonly Case[] = [
     quota: { bytes: 1_000 },
     next: { bytes: 300 },
     problem: {
-      reason: 'the quota of 1000 bytes a day has too little left: 800 are used, and this task needs 300',
+      reason: 'the quota of 1000 bytes a day would be exceeded: 800 are used, and this task needs 300',
       until: MIDNIGHT,
     },
   },

@@ -44,8 +44,12 @@ const PROBLEMS: readonly Case[] = [
     text: globexWith('accept: [{ generals: "*" }]'),
     problem: /accept\[0\]\.generals\S*: .*lowercase/,
   },
-  { id: 'a field that always leaves', text: globexWith('share: [{ fields: title }]'), problem: /always leave$/ },
-  { id: 'a port that does not exist', text: globexWith('addresses: globex.example:70000'), problem: /not an address/ },
+  { id: 'a field that always leaves', text: globexWith('share: [{ fields: title }]'), problem: /are always shared$/ },
+  {
+    id: 'a port that does not exist',
+    text: globexWith('addresses: globex.example:70000'),
+    problem: /not a valid address/,
+  },
   { id: 'a name with capitals', text: `orgs: { Globex: { keys: ${KEY} } }`, problem: /orgs\.Globex: .*lowercase/ },
   { id: 'this organisation', text: `orgs: { acme: { keys: ${KEY} } }`, problem: /this organisation itself/ },
   {
@@ -61,12 +65,12 @@ const PROBLEMS: readonly Case[] = [
   {
     id: 'a test of a misspelt org, which would always be denied',
     text: `${globexWith()}\ntests: { accept: { org: glbex, kind: pr_created, general: qa }, expect: deny }`,
-    problem: /tests\[0\]: names glbex.* did you mean globex\?/,
+    problem: /tests\[0\]: names the unknown org glbex.* did you mean globex\?/,
   },
   {
     id: 'a test of nothing',
     text: `${globexWith()}\ntests: { expect: deny }`,
-    problem: /tests\[0\]: needs one example/,
+    problem: /tests\[0\]: must have exactly one of/,
   },
 ];
 
