@@ -8,6 +8,8 @@ const CheckViewSchema = z.object({
   /** The result, or the problem. */
   about: z.string(),
   fix: z.string().optional(),
+  /** For programs. Only some failures have one: `job-starting`, `no-model`. */
+  code: z.string().optional(),
 });
 export type CheckView = z.infer<typeof CheckViewSchema>;
 

@@ -17,11 +17,13 @@ export class CheckFailure extends Error {
   readonly fix: string;
   /** The node works despite the problem. */
   readonly isWarning: boolean;
+  readonly code: CheckView['code'];
 
-  constructor(problem: string, fix: string, { isWarning = false } = {}) {
+  constructor(problem: string, fix: string, { isWarning = false, code }: { isWarning?: boolean; code?: string } = {}) {
     super(problem);
     this.fix = fix;
     this.isWarning = isWarning;
+    this.code = code;
   }
 }
 
@@ -41,7 +43,8 @@ async function runCheck({ name, run, isWarning }: DoctorCheck, runtime: Pick<Run
     return { name, state: 'ok', about: await withTimeout(runtime, CHECK_TIMEOUT_MS, run(), onTimeout) };
   } catch (error) {
     const { message, fix } = error instanceof CheckFailure || error instanceof MeshError ? error : asMeshError(error);
-    const state = isWarning || (error instanceof CheckFailure && error.isWarning) ? 'warning' : 'error';
-    return { name, state, about: message, fix };
+    const failure = error instanceof CheckFailure ? error : undefined;
+    const state = isWarning || failure?.isWarning ? 'warning' : 'error';
+    return { name, state, about: message, fix, code: failure?.code };
   }
 }

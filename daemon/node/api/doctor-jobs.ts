@@ -22,6 +22,7 @@ export function checkJobs(
     throw new CheckFailure(
       `the probe Job ${namespace}/${result.job} is still starting, and may be pulling ${image}`,
       RETRY_HINT,
+      { code: 'job-starting' },
     );
   }
   if (result.state === 'failed') {
@@ -33,7 +34,9 @@ export function checkJobs(
   const ran = `a Job with ${image} ran in ${namespace}`;
   if (gatewayUrl === undefined) {
     const fix = `Set model.apiKey or model.baseUrl on the orchestrators. ${DISABLE_HINT}`;
-    throw new CheckFailure(`${ran}, but no model is configured, so there is no model gateway`, fix);
+    throw new CheckFailure(`${ran}, but no model is configured, so there is no model gateway`, fix, {
+      code: 'no-model',
+    });
   }
   const { gateway } = result.report;
   if (gateway === 'ok') return `${ran} and reached the model gateway at ${gatewayUrl}`;

@@ -15,7 +15,7 @@ test('operator / doctor / each check gives its result, and one that never answer
   const examined = runDoctorChecks(
     [
       { name: 'well', run: said('it is fine') },
-      { name: 'mild', run: said(new CheckFailure('slow disk', 'buy another', { isWarning: true })) },
+      { name: 'mild', run: said(new CheckFailure('slow disk', 'buy another', { isWarning: true, code: 'slow' })) },
       { name: 'coded', run: said(new MeshError('cluster-unavailable', { request: 'GET jobs', problem: 'refused' })) },
       { name: 'unknown', run: said(new TypeError('a bug')) },
       { name: 'silent', run: () => new Promise(() => {}) },
@@ -28,7 +28,7 @@ test('operator / doctor / each check gives its result, and one that never answer
     checks.map(({ name, state }) => `${name} ${state}`),
     ['well ok', 'mild warning', 'coded error', 'unknown error', 'silent error'],
   );
-  assert.deepEqual(checks[1], { name: 'mild', state: 'warning', about: 'slow disk', fix: 'buy another' });
+  assert.deepEqual(checks[1], { name: 'mild', state: 'warning', about: 'slow disk', fix: 'buy another', code: 'slow' });
   assert.equal(checks[4]?.about, 'timed out after 20 s');
   for (const { state, fix } of checks) assert.equal(fix === undefined, state === 'ok');
 });
