@@ -16,8 +16,3 @@ export const NoticeTargetSchema = z.object({
   /** Id of the message that this one replies to. */
   thread: z.string().optional(),
 });
-
-/** Truncates a text that has grown by escaping to a chat's limit. */
-export function clipNoticeText(text: string, limit: number): string {
-  return text.length <= limit ? text : `${text.slice(0, limit - 1).toWellFormed()}…`;
-}
