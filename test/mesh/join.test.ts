@@ -66,7 +66,7 @@ for (const [who, secret] of Object.entries({ 'without the secret': undefined, 'w
     stranger.discovery.replace([{ peer: a.peer, addresses: a.mesh.addresses() }]);
     await waitFor('both fail', () => [a, stranger].every(({ mesh }) => mesh.links()[0]?.problem !== undefined));
     assert.deepEqual([a.mesh.connected(), stranger.mesh.connected()], [[], []]);
-    assert.match(stranger.mesh.links()[0]?.problem ?? '', /mesh\.secret and mesh\.network must be the same/);
+    assert.match(stranger.mesh.links()[0]?.problem ?? '', /set the same mesh\.secret and mesh\.network/);
   });
 }
 

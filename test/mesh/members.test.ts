@@ -87,7 +87,7 @@ test('mesh / members / where credentials are required, only valid ones get in, a
   await waitFor('the refused node says what to do', () => phrases(without).includes('a peer rejected this node'));
   const reported = without.lines.find(({ phrase }) => phrase === 'a peer rejected this node')?.facts;
   assert.match(JSON.stringify(reported), /it shows none.*mindmesh join/);
-  assert.match(a.mesh.links().find(({ peer }) => peer === without.peer)?.problem ?? '', /credential is refused/);
+  assert.match(a.mesh.links().find(({ peer }) => peer === without.peer)?.problem ?? '', /credential rejected/);
   // The other side may finish its check of the credential later.
   await waitFor('the member is served', () => served.length > 0);
   assert.deepEqual([a.mesh.connected(), [...new Set(served)]], [[b.peer], [b.peer]]);
