@@ -20,7 +20,7 @@ export interface Runtime {
   /** Calls `run` once everything that has arrived by now is queued, without a timer. Absent: use a microtask. */
   readonly soon?: (run: () => void) => void;
   readonly log: Logger;
-  /** Absent: no traces are sent. */
+  /** Undefined if tracing is disabled. */
   readonly tracer?: Tracer;
 }
 

@@ -1,3 +1,4 @@
+import type { TASK_STATES } from '../../../protocols/display/task-states.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import type { EventId, PeerId, Position, SlotId } from '../../../protocols/ids.ts';
 import type {
@@ -25,7 +26,6 @@ export function filterByType<T extends RecordType>(facts: readonly Fact[], type:
   return facts.filter((fact): fact is FactOf<T> => fact.record.type === type);
 }
 
-export const TASK_STATES = ['offered', 'accepted', 'running', 'failed', 'done', 'superseded', 'dead'] as const;
 /**
  * Progress of a task:
  * - offered: decided, but nobody has taken the task
