@@ -78,8 +78,6 @@ export const NodeCardSchema = z.object({
    * omits this.
    */
   answersQuestions: z.literal(true).optional(),
-  /** It also answers a mention of the mesh's account. */
-  answersMentions: z.literal(true).optional(),
   /** Tools of the node's generals: `kubernetes`, `prometheus`, `mcp:NAME`. Omitted if there are none. */
   tools: z.array(z.string()).optional(),
   /** The node can read and route the questions of operators and generals. compat: b05bbc6 cannot. */

@@ -371,7 +371,7 @@ async function buildCard(
     ...(github.client && { asksGitHub: true as const }),
     forges: [...others].flatMap(([host, platform]) => (platform.client ? [host] : [])),
     ...(writes.length > 0 && { writes }),
-    ...(writes.includes('comment') && { answersQuestions: true as const, answersMentions: true as const }),
+    ...(writes.includes('comment') && { answersQuestions: true as const }),
     ...describeChannels(config),
     ...(tools.length > 0 && { tools }),
     ...(node.roles.includes('orchestrator') && { sharesSignIns: true as const }),
