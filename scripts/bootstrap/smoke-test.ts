@@ -4,6 +4,7 @@ import type { ExplainView, GeneralView, TaskView } from '../../protocols/api/ope
 import { GENERALS, resolveGeneralName } from '../../protocols/generals.ts';
 import { PORTS, type RoleName } from '../../protocols/names.ts';
 import { mindmesh } from './kubectl.ts';
+import { parseLegacyCheckCode } from './legacy.ts';
 import { refOf } from './manifest.ts';
 import type { ConfiguredNode } from './validate.ts';
 import { waitUntil } from './wait.ts';
@@ -39,10 +40,11 @@ export async function smokeTest(nodes: readonly ConfiguredNode[], orchestrator: 
 
   if (!['auto', 'kubernetes'].includes(orchestrator.settings.jobs.host)) return gaps;
   const job = checks.find(({ name }) => name === 'Jobs');
+  // compat: b05bbc6 has no such check.
   if (job === undefined)
     return [...gaps, 'The Job test was skipped, because the image is older than this script: pass a newer --image.'];
   // A new org has no model yet. The summary reports that.
-  const hasRun = job.state === 'ok' || job.about.includes('but no model is configured');
+  const hasRun = job.state === 'ok' || getCode(job) === 'no-model';
   if (!hasRun) throw new Error(`coding agents cannot run: ${job.about}\n${job.fix}`);
   // A Job also starts where agents are not isolated, or where code runs would wait for a workspace.
   const unmet = checks.filter(({ name, state }) => ['NetworkPolicies', 'volumes'].includes(name) && state !== 'ok');
@@ -74,8 +76,12 @@ async function runDoctor({ workload }: ConfiguredNode): Promise<CheckView[]> {
 }
 
 /** A Job may have to pull its image, and a node that started before its issuer retries. */
-function isTransient({ name, state, about }: CheckView): boolean {
-  return about.startsWith('still starting') || (name === 'credential' && state === 'error');
+function isTransient(check: CheckView): boolean {
+  return getCode(check) === 'job-starting' || (check.name === 'credential' && check.state === 'error');
+}
+
+function getCode(check: CheckView): string | undefined {
+  return check.code ?? parseLegacyCheckCode(check);
 }
 
 function report({ workload }: ConfiguredNode, checks: readonly CheckView[]): void {
