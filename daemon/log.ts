@@ -15,7 +15,7 @@ export interface LogOptions {
   readonly level?: (typeof LOG_LEVELS)[number];
   /** 1 = standard output, 2 = standard error (default), which keeps the log apart from the output of commands. */
   readonly fd?: 1 | 2;
-  /** `auto`, the default: lines for people on a terminal, JSON elsewhere. */
+  /** `auto` (the default) pretty-prints on a terminal and writes JSON elsewhere. */
   readonly format?: LogFormat;
   /** Fields to add to every line, such as the name of the node. */
   readonly fields?: object;
@@ -55,7 +55,7 @@ export function createLog(options: LogOptions, { stream, redact: mask }: LogPart
 
 const REDACTED = '[redacted]';
 
-/** Returns a log line without its secrets. The texts are unescaped first, because JSON escaping can hide a secret. */
+/** Redacts the secrets in a log line. Strings are unescaped first, because JSON escaping can hide a secret. */
 function redactLine(line: string, mask: Redact): string {
   try {
     return `${JSON.stringify(redactValue(JSON.parse(line), mask))}${line.endsWith('\n') ? '\n' : ''}`;
@@ -83,12 +83,12 @@ function isSecretField(name: string): boolean {
   return LOG_SECRET_FIELD.test(name) || isSecretName(name);
 }
 
-/** True for a text or a list with texts. Token counts are numbers and therefore stay. */
+/** True for a string or a list with strings. Token counts are numbers, so they are not redacted. */
 function isText(value: unknown): boolean {
   return typeof value === 'string' || (Array.isArray(value) && value.some((each) => typeof each === 'string'));
 }
 
-/** Short credentials and request signatures. Outside logs, such texts are ordinary words and digests. */
+/** Short credentials and request signatures. Outside logs, such strings are ordinary words and digests. */
 const LOG_SECRET_PATTERN = /\b(Bearer +|Basic +|sha1=(?=[0-9a-f]{40})|sha256=(?=[0-9a-f]{64}))[\w.~+/=-]{1,2000}/g;
 
 function redactText(text: string, mask: Redact): string {

@@ -43,7 +43,7 @@ const CLUSTER_WIDE: ReadonlySet<Resource> = new Set([
 
 export interface KubeRequest {
   readonly resource: Resource;
-  /** Empty: all. Default: that of the client. */
+  /** An empty string selects all namespaces. Defaults to the client's namespace. */
   readonly namespace?: string;
   readonly name?: string;
   /** A subresource. */
@@ -60,7 +60,7 @@ interface RequestBody {
 }
 
 export interface KubeClientOptions {
-  /** Namespace of the requests that name none. */
+  /** Default namespace of requests. */
   readonly namespace: string;
 }
 

@@ -6,36 +6,39 @@ import { CERTIFICATE_FIX } from '../network/connection-fix.ts';
  * Pod was rejected. The first match applies.
  */
 const REMEDIES: readonly (readonly [message: RegExp, fix: string])[] = [
-  [/exceeded quota/, 'Wait until other runs have ended, or raise the ResourceQuota of the namespace.'],
+  [/exceeded quota/, 'Wait for other runs to finish, or raise the ResourceQuota of the namespace.'],
   [
     /(maximum|minimum) (cpu|memory) usage per/,
-    'Set jobs.cpuLimit, jobs.memoryLimit and their requests to what the LimitRange of the namespace allows.',
+    'Set jobs.cpuLimit, jobs.memoryLimit and their requests to values that the LimitRange of the namespace allows.',
   ],
   [
     /Insufficient |Too many pods/,
-    'Add machines, wait until others have ended, or ask for less in jobs.memoryRequest and jobs.cpuRequest.',
+    'Add Kubernetes nodes, wait for other Pods to finish, or lower jobs.memoryRequest and jobs.cpuRequest.',
   ],
   [
     /volume node affinity|PersistentVolume's node affinity/,
-    'Bring back the machine that has its workspace, or cancel the run and delete its PersistentVolumeClaim.',
+    "Restore the Kubernetes node that holds the run's workspace, or cancel the run and delete its PersistentVolumeClaim.",
   ],
   [
     /persistentvolumeclaim\b|unbound .*PersistentVolumeClaims|persistent volumes to bind|enough free storage/i,
-    'Its workspace gets no volume: the cluster needs a StorageClass, the default or jobs.storageClass, that can serve jobs.workspaceSize.',
+    'The workspace volume cannot be provisioned. Provide a StorageClass (the default or jobs.storageClass) that supports jobs.workspaceSize.',
   ],
-  [/nodes (are )?available/, 'Give it a machine that takes Pods: add one, uncordon one, or remove a taint.'],
-  [/secret "[^"]*" not found|couldn't find key/, 'Create that Secret in the namespace of the runs, or name another.'],
-  [/violates PodSecurity/, 'Report it: jobs of mindmesh conform to the profile “restricted”.'],
-  [/namespaces "[^"]*" not found/, 'Create the namespace, or name another in jobs.namespace (KUBERNETES_NAMESPACE).'],
-  [/is being terminated/, 'The namespace is being deleted: wait, and create it again.'],
+  [/nodes (are )?available/, 'Add or uncordon a Kubernetes node, or remove a taint.'],
+  [
+    /secret "[^"]*" not found|couldn't find key/,
+    'Create that Secret in the namespace of the runs, or use another Secret.',
+  ],
+  [/violates PodSecurity/, 'Report this as a bug: mindmesh Jobs should meet the "restricted" Pod Security Standard.'],
+  [/namespaces "[^"]*" not found/, 'Create the namespace, or change jobs.namespace (KUBERNETES_NAMESPACE).'],
+  [/is being terminated/, 'The namespace is being deleted. Wait, then create it again.'],
   [/no PriorityClass with name/, 'Apply deploy/talos/priorities.yaml, or change jobs.priorityClass.'],
   [
     /cannot (list resource "(storageclasses|horizontalpodautoscalers)"|get resource "pods")/,
-    'Give this account the role `mindmesh-discovery` of this version: deploy/talos/rbac.yaml has it.',
+    'Bind the current version of the role `mindmesh-discovery` to this account (see deploy/talos/rbac.yaml).',
   ],
-  [/User "[^"]*" cannot/, 'Give this account the role `mindmesh-launcher` there: deploy/talos/ has it.'],
+  [/User "[^"]*" cannot/, 'Bind the role `mindmesh-launcher` to this account in that namespace (see deploy/talos/).'],
   [/could not find the requested resource/, 'Apply deploy/talos/crds/ first.'],
-  [/^Unauthorized/, 'Renew the credentials: this token or certificate is not valid any more.'],
+  [/^Unauthorized/, 'Renew the credentials: the token or certificate is no longer valid.'],
 ];
 
 export function findRemedy(message: string, fallback: string): string {
@@ -47,9 +50,9 @@ export function findRemedy(message: string, fallback: string): string {
  * @param body a Status object: https://kubernetes.io/docs/reference/kubernetes-api/common-definitions/status/
  */
 export function toClusterError(request: string, status: number, body: string): MeshError {
-  const problem = parseStatusMessage(body) || `it gives no reason`;
+  const problem = parseStatusMessage(body) || 'no reason given';
   if (status === 429 || status >= 500) return new MeshError('cluster-unavailable', { request, problem });
-  const fix = findRemedy(problem, 'Try the same request with kubectl; if that works, please report it.');
+  const fix = findRemedy(problem, 'Try the same request with kubectl. If that works, report a bug.');
   return new MeshError('cluster-refused', { request, status, problem, fix });
 }
 
@@ -61,10 +64,7 @@ export function clusterUnavailableError(request: string, cause: unknown): MeshEr
   return new MeshError('cluster-unavailable', { request, problem }, { cause });
 }
 
-/**
- * 404: no such object · 409: the object exists already, or it has changed · 410: the version is too old to continue
- * from
- */
+/** 404: not found. 409: the object already exists or has changed. 410: the resource version is too old. */
 export function hasKubeStatus(error: unknown, status: 404 | 409 | 410): boolean {
   return hasCode(error, 'cluster-refused') && error.facts.status === status;
 }

@@ -12,7 +12,7 @@ import {
 import type { KubeClient } from './client.ts';
 
 export interface ClusterReaderOptions {
-  /** Empty: all. */
+  /** An empty list allows all namespaces. */
   readonly namespaces: readonly string[];
 }
 
@@ -29,18 +29,18 @@ const PageSchema = z.object({
   items: z.array(z.looseObject({ metadata: ObjectSchema })),
 });
 
-/** Limits of one list. An object may have a megabyte, and the node little memory. */
+/** Limits of one list request. An object can be a megabyte, and the node may have little memory. */
 const PAGE_SIZE = 100;
 const MAX_OBJECTS = 2_000;
 const MAX_LIST_CHARS = 16_000_000;
-/** The end of a log that is kept. */
+/** Only this much of the end of a log is kept. */
 const MAX_LOG_CHARS = 1_000_000;
 const TIMEOUT_MS = 20_000;
 
 const RBAC_FIX =
-  'Bind the role `mindmesh-cluster-reader` to the account of this node: deploy/cluster-tools/rbac.yaml has both.';
+  "Bind the role `mindmesh-cluster-reader` to this node's service account (see deploy/cluster-tools/rbac.yaml).";
 
-/** Reads a cluster for the tools of generals. It sends nothing but GET. */
+/** Reads a cluster for the generals' tools. Sends only GET requests. */
 export class KubeClusterReader implements ClusterReader {
   readonly #namespaces: readonly string[];
   readonly #connect: ClusterReaderParts['connect'];
@@ -107,7 +107,7 @@ export class KubeClusterReader implements ClusterReader {
 
   #assertReadable(namespace: string): void {
     if (this.#namespaces.length === 0 || this.#namespaces.includes(namespace)) return;
-    throw new Error(`this node reads only the namespaces ${this.#namespaces.join(', ')}`);
+    throw new Error(`this node may only read the namespaces ${this.#namespaces.join(', ')}`);
   }
 
   async #use<T>(

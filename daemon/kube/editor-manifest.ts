@@ -66,9 +66,7 @@ export function buildEditorContainer(job: JobName, { image, memoryLimit }: Edito
 
 const EDITOR_HOME = '/home/editor';
 
-/**
- * Folders that the editor writes to, besides the workspace. They are separate from those of the agent, which hold keys.
- */
+/** Directories that the editor writes to, besides the workspace. The agent's are separate because they hold keys. */
 export const EDITOR_FOLDERS = [
   { name: 'editor-home', mountPath: EDITOR_HOME },
   { name: 'editor-tmp', mountPath: '/tmp' },

@@ -16,11 +16,11 @@ const START_DEADLINE_MS = 10_000;
 const RETRY_MS = 250;
 
 const EDITOR_DISABLED_FIX =
-  'Set jobs.editor.enabled to on, on every orchestrator of its cluster: runs that begin after that have an editor.';
+  'Set jobs.editor.enabled to on for every orchestrator of the cluster. Only runs that start afterwards have an editor.';
 const EDITOR_UNREACHABLE_FIX =
-  'Try again in a moment. If it persists, see `kubectl logs` of its container `editor`; a node outside the cluster cannot reach it.';
+  'Try again in a moment. If the error persists, check `kubectl logs` for the container `editor`. Nodes outside the cluster cannot reach editors.';
 
-/** Connects this node with the editors that run beside agents, each through its Service. */
+/** Connects this node to the editor sidecars of agents through their Services. */
 export class KubeEditors {
   readonly #client: KubeClient;
 
@@ -49,7 +49,7 @@ export class KubeEditors {
       if (!hasKubeStatus(error, 404)) throw error;
       throw new MeshError('editor-missing', {
         job,
-        problem: 'the job was started without one',
+        problem: 'the job was started without an editor',
         fix: EDITOR_DISABLED_FIX,
       });
     }
@@ -68,7 +68,7 @@ async function connectWithRetry(host: string, job: JobName): Promise<Socket> {
       if (signal.aborted) {
         throw new MeshError(
           'editor-unreachable',
-          { job, problem: 'it does not respond', fix: EDITOR_UNREACHABLE_FIX },
+          { job, problem: 'the connection timed out', fix: EDITOR_UNREACHABLE_FIX },
           { cause: error },
         );
       }

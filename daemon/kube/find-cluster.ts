@@ -17,7 +17,8 @@ export function findCluster(): KubeConfig {
   }
   if (config.getCurrentContext() === FALLBACK_CONTEXT || config.getCurrentCluster() === null) {
     throw new MeshError('cluster-unknown', {
-      problem: 'neither KUBECONFIG nor ~/.kube/config names one, and this is not a Pod with a service account',
+      problem:
+        'neither KUBECONFIG nor ~/.kube/config defines a cluster, and this process is not in a Pod with a service account',
     });
   }
   return config;

@@ -98,13 +98,13 @@ const MIN_SECRET_LENGTH = 8;
  * Validates the final Job before it is created, so that a mistake elsewhere cannot give an agent excess privileges.
  * @throws MeshError `job-refused`
  */
-export function checkJob(job: unknown, order: JobSpec, settings: Pick<JobSettings, 'priorityClass'>): void {
-  const { name, secrets, files } = order;
+export function checkJob(job: unknown, jobSpec: JobSpec, settings: Pick<JobSettings, 'priorityClass'>): void {
+  const { name, secrets, files } = jobSpec;
   const parsed = JobInvariantsSchema.safeParse(job);
   if (!parsed.success) refuse(name, z.prettifyError(parsed.error));
   const { priorityClassName } = parsed.data.spec.template.spec;
-  if (priorityClassName !== resolvePriorityClass(order, settings).priorityClassName) {
-    refuse(name, `its PriorityClass is ${priorityClassName}, and its event counts as ${order.trust}`);
+  if (priorityClassName !== resolvePriorityClass(jobSpec, settings).priorityClassName) {
+    refuse(name, `the PriorityClass ${priorityClassName} does not match the event's trust level ${jobSpec.trust}`);
   }
   const readable = JSON.stringify([job, files]);
   const leak = Object.entries(secrets).find(
@@ -114,5 +114,8 @@ export function checkJob(job: unknown, order: JobSpec, settings: Pick<JobSetting
 }
 
 function refuse(job: string, violation: string): never {
-  throw new MeshError('job-refused', { job, problem: `it exceeds the privileges of an agent: ${violation}` });
+  throw new MeshError('job-refused', {
+    job,
+    problem: `the Job exceeds the privileges allowed for an agent: ${violation}`,
+  });
 }

@@ -16,9 +16,9 @@ export interface JobSettings {
   readonly cpuRequest: string;
   readonly cpuLimit: string;
   readonly workspaceSize: string;
-  /** Default: that of the cluster. */
+  /** Defaults to the cluster's default StorageClass. */
   readonly storageClass?: string;
-  /** `*` is replaced by the trust level. Default: that of the cluster. */
+  /** `*` is replaced by the trust level. Defaults to the cluster's default PriorityClass. */
   readonly priorityClass?: string;
   readonly editor?: EditorSettings;
 }
@@ -72,16 +72,16 @@ export function parseJobLabels(
  * end of its Pod ends the Job. The failure policy records the reason in the Job, where people still find it after the
  * Pod is gone.
  */
-export function buildJobManifest(order: JobSpec, settings: JobSettings) {
-  const labels = buildLabels(order);
+export function buildJobManifest(jobSpec: JobSpec, settings: JobSettings) {
+  const labels = buildLabels(jobSpec);
   return {
     apiVersion: 'batch/v1',
     kind: 'Job',
-    metadata: { name: order.name, labels },
+    metadata: { name: jobSpec.name, labels },
     spec: {
       suspend: true,
       backoffLimit: 0,
-      activeDeadlineSeconds: Math.ceil(order.deadlineMs / 1_000),
+      activeDeadlineSeconds: Math.ceil(jobSpec.deadlineMs / 1_000),
       ttlSecondsAfterFinished: Math.ceil((settings.ttl + LEADER_OUTAGE_MS) / 1_000),
       podFailurePolicy: {
         rules: [
@@ -89,24 +89,24 @@ export function buildJobManifest(order: JobSpec, settings: JobSettings) {
           { action: 'FailJob', onExitCodes: { containerName: AGENT, operator: 'NotIn', values: [0] } },
         ],
       },
-      template: { metadata: { labels }, spec: buildPodSpec(order, settings) },
+      template: { metadata: { labels }, spec: buildPodSpec(jobSpec, settings) },
     },
   };
 }
 
-function buildPodSpec(order: JobSpec, settings: JobSettings) {
-  const volumes = buildVolumes(order, settings);
-  const editor = settings.editor?.enabled === 'on' ? buildEditorSidecar(order, settings.editor, settings) : undefined;
+function buildPodSpec(jobSpec: JobSpec, settings: JobSettings) {
+  const volumes = buildVolumes(jobSpec, settings);
+  const editor = settings.editor?.enabled === 'on' ? buildEditorSidecar(jobSpec, settings.editor, settings) : undefined;
   return {
-    ...buildRestrictedPodSpec(order, settings),
+    ...buildRestrictedPodSpec(jobSpec, settings),
     ...(editor && { initContainers: [editor.container] }),
-    containers: [buildAgentContainer(order, settings, volumes)],
+    containers: [buildAgentContainer(jobSpec, settings, volumes)],
     volumes: [...volumes.map(({ volume }) => volume), ...(editor?.volumes ?? [])],
   };
 }
 
 /** Returns the spec of a Job's Pod without its containers and volumes. */
-export function buildRestrictedPodSpec(order: Pick<JobSpec, 'trust'>, settings: JobSettings) {
+export function buildRestrictedPodSpec(jobSpec: Pick<JobSpec, 'trust'>, settings: JobSettings) {
   const imagePullSecrets = (settings.imagePullSecrets ?? []).map((name) => ({ name }));
   return {
     restartPolicy: 'Never',
@@ -114,7 +114,7 @@ export function buildRestrictedPodSpec(order: Pick<JobSpec, 'trust'>, settings: 
     // Otherwise the Services of the namespace would add their variables to those of the run.
     enableServiceLinks: false,
     terminationGracePeriodSeconds: GRACE_PERIOD_S,
-    ...resolvePriorityClass(order, settings),
+    ...resolvePriorityClass(jobSpec, settings),
     ...(imagePullSecrets.length > 0 && { imagePullSecrets }),
     securityContext: {
       runAsNonRoot: true,
@@ -141,7 +141,7 @@ function buildEditorSidecar({ name }: JobSpec, editor: EditorSettings, { workspa
   };
 }
 
-/** Quotas apply per priority class, so a trust level that has used up its share leaves the others theirs. */
+/** Quotas apply per PriorityClass, so one trust level cannot exhaust the share of the others. */
 export function resolvePriorityClass(
   { trust }: Pick<JobSpec, 'trust'>,
   { priorityClass }: Pick<JobSettings, 'priorityClass'>,
@@ -149,13 +149,13 @@ export function resolvePriorityClass(
   return priorityClass === undefined ? {} : { priorityClassName: priorityClass.replaceAll('*', trust) };
 }
 
-function buildAgentContainer(order: JobSpec, settings: JobSettings, volumes: readonly MountedVolume[]) {
-  const authorities = order.authorities && buildCaVariables(`${JOB_PATHS.CONFIG_DIR}/${CA_BUNDLE_FILE}`);
-  const env = Object.entries({ ...JOB_PATHS, ...authorities, ...order.env, HOME }).map(([name, value]) => ({
+function buildAgentContainer(jobSpec: JobSpec, settings: JobSettings, volumes: readonly MountedVolume[]) {
+  const authorities = jobSpec.authorities && buildCaVariables(`${JOB_PATHS.CONFIG_DIR}/${CA_BUNDLE_FILE}`);
+  const env = Object.entries({ ...JOB_PATHS, ...authorities, ...jobSpec.env, HOME }).map(([name, value]) => ({
     name,
     value,
   }));
-  const fromSecrets = order.envFromSecrets.map(({ name, secretName, secretKey }) => ({
+  const fromSecrets = jobSpec.envFromSecrets.map(({ name, secretName, secretKey }) => ({
     name,
     valueFrom: { secretKeyRef: { name: secretName, key: secretKey } },
   }));
@@ -165,7 +165,7 @@ function buildAgentContainer(order: JobSpec, settings: JobSettings, volumes: rea
     command: ['bash', `${JOB_PATHS.CONFIG_DIR}/container.sh`],
     workingDir: JOB_PATHS.WORKSPACE_DIR,
     env: [...env, ...fromSecrets],
-    envFrom: [{ secretRef: { name: order.name } }],
+    envFrom: [{ secretRef: { name: jobSpec.name } }],
     resources: {
       requests: { cpu: settings.cpuRequest, memory: settings.memoryRequest },
       limits: { cpu: settings.cpuLimit, memory: settings.memoryLimit },
@@ -186,22 +186,22 @@ interface MountedVolume {
   readonly volume: { readonly name: string; readonly [source: string]: unknown };
 }
 
-function buildVolumes(order: JobSpec, { workspaceSize }: JobSettings): MountedVolume[] {
+function buildVolumes(jobSpec: JobSpec, { workspaceSize }: JobSettings): MountedVolume[] {
   const { CONFIG_DIR, WORKSPACE_DIR, STATE_DIR, GIT_SECRETS_DIR } = JOB_PATHS;
   const empty = { emptyDir: { sizeLimit: workspaceSize } };
-  const workspace = order.workspace ? { persistentVolumeClaim: { claimName: order.workspace } } : empty;
+  const workspace = jobSpec.workspace ? { persistentVolumeClaim: { claimName: jobSpec.workspace } } : empty;
   return [
     {
       path: CONFIG_DIR,
       readOnly: true,
       // Executable, because the agent starts its hooks by file name.
-      volume: { name: 'config', configMap: { name: order.name, defaultMode: 0o555 } },
+      volume: { name: 'config', configMap: { name: jobSpec.name, defaultMode: 0o555 } },
     },
     { path: WORKSPACE_DIR, volume: { name: WORKSPACE, ...workspace } },
     { path: STATE_DIR, volume: { name: 'state', ...empty } },
     { path: HOME, volume: { name: 'home', ...empty } },
     { path: '/tmp', volume: { name: 'tmp', ...empty } },
-    ...order.gitSecrets.map((secretName, index) => ({
+    ...jobSpec.gitSecrets.map((secretName, index) => ({
       path: `${GIT_SECRETS_DIR}/${secretName}`,
       readOnly: true as const,
       // Optional, because the run's own token may be enough. If both are missing, the output of the run says so.
@@ -211,17 +211,17 @@ function buildVolumes(order: JobSpec, { workspaceSize }: JobSettings): MountedVo
 }
 
 /** Metadata of an object that belongs to a job and is deleted with it. @param uid of the Job */
-export function buildOwnedMetadata(order: JobSpec, uid: string) {
-  const { name } = order;
+export function buildOwnedMetadata(jobSpec: JobSpec, uid: string) {
+  const { name } = jobSpec;
   const owner = { apiVersion: 'batch/v1', kind: 'Job', name, uid, controller: true };
-  return { name, labels: buildLabels(order), ownerReferences: [owner] };
+  return { name, labels: buildLabels(jobSpec), ownerReferences: [owner] };
 }
 
 /** Returns the ConfigMap and the Secret that the Pod of a job reads. */
-export function buildContentManifests(order: JobSpec, uid: string) {
-  const { files, authorities, secrets } = order;
+export function buildContentManifests(jobSpec: JobSpec, uid: string) {
+  const { files, authorities, secrets } = jobSpec;
   const data = { ...files, ...(authorities && { [CA_BUNDLE_FILE]: authorities }) };
-  const common = { apiVersion: 'v1', metadata: buildOwnedMetadata(order, uid) };
+  const common = { apiVersion: 'v1', metadata: buildOwnedMetadata(jobSpec, uid) };
   return {
     configMap: { ...common, kind: 'ConfigMap', immutable: true, data },
     secret: { ...common, kind: 'Secret', immutable: true, stringData: secrets },

@@ -69,21 +69,25 @@ function explainFailure(failure: KubeCondition, objects: JobObjects, context: Jo
   const terminated = getTerminatedState(pod);
   if (failure.reason === 'DeadlineExceeded') {
     const waitReason = explainWait(objects, context) ?? objects.waited;
-    if (waitReason) return { ...waitReason, message: `it did not start before its deadline: ${waitReason.message}` };
-    return problem('deadline', 'it exceeded its deadline: raise jobs.deadline, or give it less to do');
+    if (waitReason)
+      return { ...waitReason, message: `the Job did not start before its deadline: ${waitReason.message}` };
+    return problem('deadline', 'the Job exceeded its deadline: raise jobs.deadline, or split the task');
   }
   if (terminated?.reason === 'OOMKilled') {
     const { memoryLimit } = context.settings;
-    return problem('memory', `it needed more memory than ${memoryLimit}: raise jobs.memoryLimit (JOB_MEMORY_LIMIT)`);
+    return problem(
+      'memory',
+      `the agent exceeded its memory limit of ${memoryLimit} (OOMKilled): raise jobs.memoryLimit (JOB_MEMORY_LIMIT)`,
+    );
   }
   const disruption = findDisruption(failure, pod);
-  if (disruption) return problem('lost', `its Pod was evicted: ${disruption}`);
+  if (disruption) return problem('lost', `the Pod was evicted: ${disruption}`);
   // The Pod of a job that ended normally remains as long as its Job.
   if (terminated === undefined || pod?.metadata.deletionTimestamp !== undefined) {
-    return problem('lost', 'its Pod was deleted while it was running');
+    return problem('lost', 'the Pod was deleted while it was running');
   }
   if (!hasStarted(terminated)) return explainStartFailure(terminated.message ?? terminated.reason, context);
-  return problem('exit', `its agent ended with exit code ${terminated.exitCode}: its output says why`);
+  return problem('exit', `the agent exited with code ${terminated.exitCode}: check the run's output`);
 }
 
 /** Condition of a Pod that was evicted, or whose machine is being drained or is gone. */
@@ -105,17 +109,14 @@ function findDisruption({ message }: KubeCondition, pod: KubePod | undefined): s
  */
 const START_FAILURES = ['StartError', 'ContainerCannotRun'];
 
-/**
- * Error of runc if the image lacks the program or the program is not executable. The job cannot start on any other
- * machine either.
- */
+/** runc's error when the program is missing from the image or not executable. Retrying elsewhere cannot help. */
 const EXEC_FAILED = /container process: exec/;
 
 function explainStartFailure(detail: string, { settings }: JobContext): JobProblemDetail {
-  if (!EXEC_FAILED.test(detail)) return problem('lost', `its machine could not start it: ${detail}`);
+  if (!EXEC_FAILED.test(detail)) return problem('lost', `the Kubernetes node could not start the container: ${detail}`);
   return problem(
     'image',
-    `${settings.image} cannot start an agent: set jobs.image (JOB_IMAGE) to one that can (${detail})`,
+    `the image ${settings.image} cannot start an agent: set jobs.image (JOB_IMAGE) to an agent image (${detail})`,
   );
 }
 
@@ -125,11 +126,11 @@ function hasStarted({ reason }: { readonly reason: string }): boolean {
 
 function explainLoss({ job, pod }: JobObjects, { now, isCreating = false }: JobContext): string | undefined {
   if (job.spec.suspend && !isCreating && now - Date.parse(job.metadata.creationTimestamp) > CREATION_DEADLINE_MS) {
-    return 'it never started: the node that created it has stopped';
+    return 'the Job never started: the orchestrator that created it has stopped';
   }
   const { deletionTimestamp } = pod?.metadata ?? {};
   if (deletionTimestamp === undefined || now - Date.parse(deletionTimestamp) < TERMINATION_MARGIN_MS) return undefined;
-  return `the machine ${pod?.spec.nodeName} no longer responds`;
+  return `the Kubernetes node ${pod?.spec.nodeName} is unreachable`;
 }
 
 const IMAGE_PULL_FAILURES = [
@@ -148,8 +149,8 @@ function explainWait(
 ): JobProblemDetail | undefined {
   if (pod === undefined) return refusal === undefined ? undefined : unschedulableProblem(refusal);
   const { containerStatuses, initContainerStatuses } = pod.status;
-  const agent = `${settings.image} cannot be pulled: set jobs.image (JOB_IMAGE) to one that can`;
-  const editor = `${settings.editor?.image} of its editor cannot be pulled: set jobs.editor.image to one that can, or jobs.editor.enabled to off`;
+  const agent = `${settings.image} cannot be pulled: set jobs.image (JOB_IMAGE) to an available image`;
+  const editor = `${settings.editor?.image} of the editor cannot be pulled: set jobs.editor.image to an available image, or jobs.editor.enabled to off`;
   const blocked =
     explainContainerWait(initContainerStatuses[0], editor) ?? explainContainerWait(containerStatuses[0], agent);
   if (blocked) return blocked;
@@ -183,7 +184,7 @@ function explainContainerWait(
 }
 
 function unschedulableProblem(detail: string): JobProblemDetail {
-  return problem('unplaceable', `the cluster cannot schedule it: ${detail}. ${findRemedy(detail, '')}`.trimEnd());
+  return problem('unplaceable', `the cluster cannot schedule the Pod: ${detail}. ${findRemedy(detail, '')}`.trimEnd());
 }
 
 function problem(reason: JobProblem, message: string): JobProblemDetail {

@@ -42,7 +42,7 @@ const FAILED_CREATE_SELECTOR = { fieldSelector: 'involvedObject.kind=Job,reason=
 /** Poll interval for the start or end of a job. */
 const POLL_MS = 500;
 
-/** Nobody has to type the password. */
+/** The password is never typed by hand, so it can be long. */
 const PASSWORD_BYTES = 24;
 
 /** Runs coding agents as Jobs of a Kubernetes cluster. */
@@ -93,25 +93,25 @@ export class KubeJobs implements Jobs {
    * Creates the Job before its other objects, so that they belong to it from the start and are deleted with it, even if
    * this node is killed in between.
    */
-  async create(order: JobSpec, signal: AbortSignal): Promise<void> {
-    const { claim, job: manifest } = this.manifests(order);
+  async create(jobSpec: JobSpec, signal: AbortSignal): Promise<void> {
+    const { claim, job: manifest } = this.manifests(jobSpec);
     // Two agents in one workspace would interfere with each other.
-    while (this.#hasBlockingPod(order)) await delay(POLL_MS, undefined, { signal });
-    this.#creating.add(order.name);
+    while (this.#hasBlockingPod(jobSpec)) await delay(POLL_MS, undefined, { signal });
+    this.#creating.add(jobSpec.name);
     try {
       const isNew = claim !== undefined && (await this.#workspaces.open(claim, signal));
       const created = await this.#createIfAbsent('jobs', manifest, signal);
-      const job = created ?? (await this.#parts.client.read({ resource: 'jobs', name: order.name, signal }));
+      const job = created ?? (await this.#parts.client.read({ resource: 'jobs', name: jobSpec.name, signal }));
       this.#jobs.applyWrite(job);
       const { metadata, spec } = KubeJobSchema.parse(job);
-      if (spec.suspend) await this.#unsuspend(order, metadata.uid, signal);
+      if (spec.suspend) await this.#unsuspend(jobSpec, metadata.uid, signal);
       if (isNew) await this.#workspaces.prune(this.#claimsInUse().add(claim.metadata.name), signal);
     } catch (error) {
       if (!hasCode(error, 'cluster-refused')) throw error;
       const { problem, fix } = error.facts;
-      throw new MeshError('job-refused', { job: order.name, problem: `${problem} (${fix})` }, { cause: error });
+      throw new MeshError('job-refused', { job: jobSpec.name, problem: `${problem} (${fix})` }, { cause: error });
     } finally {
-      this.#creating.delete(order.name);
+      this.#creating.delete(jobSpec.name);
     }
   }
 
@@ -119,10 +119,10 @@ export class KubeJobs implements Jobs {
    * Returns the objects that `create` would make, except the ConfigMap and Secret with the job's contents.
    * @throws MeshError `job-refused`
    */
-  manifests(order: JobSpec) {
-    const job = buildJobManifest(order, this.#settings);
-    checkJob(job, order, this.#settings);
-    return { job, ...(order.workspace && { claim: buildClaimManifest(order.workspace, this.#settings) }) };
+  manifests(jobSpec: JobSpec) {
+    const job = buildJobManifest(jobSpec, this.#settings);
+    checkJob(job, jobSpec, this.#settings);
+    return { job, ...(jobSpec.workspace && { claim: buildClaimManifest(jobSpec.workspace, this.#settings) }) };
   }
 
   async remove(name: JobName, signal: AbortSignal): Promise<void> {
@@ -184,30 +184,30 @@ export class KubeJobs implements Jobs {
     return new Map(pods.map((pod) => [parseJobLabels(pod.metadata.labels)?.name ?? '', pod]));
   }
 
-  #hasBlockingPod(order: JobSpec): boolean {
+  #hasBlockingPod(jobSpec: JobSpec): boolean {
     const now = this.#parts.runtime.wall();
-    return (this.#pods.list() ?? []).some((pod) => isBlockingPod(pod, order, now));
+    return (this.#pods.list() ?? []).some((pod) => isBlockingPod(pod, jobSpec, now));
   }
 
   #claimsInUse(): Set<string> {
     return new Set((this.#pods.list() ?? []).filter(isPodActive).flatMap(getClaimNames));
   }
 
-  async #unsuspend(order: JobSpec, uid: string, signal: AbortSignal): Promise<void> {
-    const { configMap, secret } = buildContentManifests(order, uid);
+  async #unsuspend(jobSpec: JobSpec, uid: string, signal: AbortSignal): Promise<void> {
+    const { configMap, secret } = buildContentManifests(jobSpec, uid);
     await Promise.all([
       this.#createIfAbsent('configmaps', configMap, signal),
       this.#createIfAbsent('secrets', secret, signal),
-      this.#createEditor(order, uid, signal),
+      this.#createEditor(jobSpec, uid, signal),
     ]);
-    const job = { resource: 'jobs', name: order.name, signal } as const;
+    const job = { resource: 'jobs', name: jobSpec.name, signal } as const;
     this.#jobs.applyWrite(await this.#parts.client.merge(job, { spec: { suspend: false } }));
   }
 
-  async #createEditor(order: JobSpec, uid: string, signal: AbortSignal): Promise<void> {
+  async #createEditor(jobSpec: JobSpec, uid: string, signal: AbortSignal): Promise<void> {
     if (this.#settings.editor?.enabled !== 'on') return;
     const password = randomBytes(PASSWORD_BYTES).toString('base64url');
-    const { secret, service } = buildEditorManifests(buildOwnedMetadata(order, uid), password);
+    const { secret, service } = buildEditorManifests(buildOwnedMetadata(jobSpec, uid), password);
     await Promise.all([
       this.#createIfAbsent('secrets', secret, signal),
       this.#createIfAbsent('services', service, signal),

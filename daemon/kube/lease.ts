@@ -134,6 +134,6 @@ export class KubeLease implements Leadership {
   }
 
   #warn(error: unknown): void {
-    this.#parts.runtime.log.warn({ problem: errorMessage(error) }, 'lease could not be renewed');
+    this.#parts.runtime.log.warn({ problem: errorMessage(error) }, 'cannot renew the leader lease');
   }
 }

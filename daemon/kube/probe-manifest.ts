@@ -60,9 +60,9 @@ export const PROBE_DEADLINE_S = 900;
 const RESULT_TTL_S = 300;
 
 /**
- * Returns a Job with the image, limits and restrictions of a run. It lacks the label by which the controller finds
- * runs. Its deadline and TTL remove it if the node does not. Its name follows from node and content, so that the next
- * call finds it, unless the settings have changed.
+ * Returns a Job with the image, limits and restrictions of a run, but without the label by which the controller finds
+ * runs. Its deadline and TTL remove it if the node does not. Its name is a hash of the peer and the spec, so the next
+ * call finds it unless the settings have changed.
  */
 export function buildProbeManifest(peer: string, targets: ProbeTargets, settings: JobSettings) {
   const labels = { ...APP_LABELS, 'app.kubernetes.io/component': 'doctor' };

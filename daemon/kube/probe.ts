@@ -33,7 +33,7 @@ export type ProbeResult =
 const WAIT_TIMEOUT_MS = 15_000;
 const POLL_MS = 500;
 
-/** Starts the probe Job, or continues with that of an earlier call. Deletes it once it has a result. */
+/** Starts the probe Job, or resumes the one from an earlier call. Deletes the Job when it has a result. */
 export async function runProbe({ peer, targets, settings }: ProbeOptions, parts: ProbeParts): Promise<ProbeResult> {
   const { client, runtime } = parts;
   const deadline = runtime.monotonic() + WAIT_TIMEOUT_MS;
@@ -78,13 +78,14 @@ function toProbeResult(objects: JobObjects, settings: JobSettings, now: number):
     return { state: 'done', report: ProbeReportSchema.parse(JSON.parse(exit.message)) };
   }
   const { state, problem } = deriveJobState(objects, { now, settings });
-  if (state === 'succeeded') return failure('lost', 'its Pod left no result');
+  if (state === 'succeeded') return failure('lost', 'the probe Pod reported no result');
   if (problem === undefined) return { state: 'starting', job: objects.job.metadata.name };
-  if (problem.reason === 'deadline') return failure('deadline', `it did not start in ${PROBE_DEADLINE_S / 60} minutes`);
+  if (problem.reason === 'deadline')
+    return failure('deadline', `the probe Job did not start within ${PROBE_DEADLINE_S / 60} minutes`);
   if (problem.reason !== 'exit') return { state: 'failed', problem };
   return failure(
     'image',
-    `${settings.image} cannot run node: ${exit?.message?.trim() ?? `exit code ${exit?.exitCode}`}`,
+    `the image ${settings.image} cannot run Node.js: ${exit?.message?.trim() ?? `exit code ${exit?.exitCode}`}`,
   );
 }
 

@@ -31,7 +31,7 @@ export const RunObjectSchema = z.object({
 });
 export type RunObject = z.infer<typeof RunObjectSchema>;
 
-/** Returns undefined if this build does not know the object's spec. */
+/** Returns undefined if this version cannot parse the object's spec. */
 export function toRunNote({ kind, metadata, spec, status }: RunObject): ObservedRunResource | undefined {
   const task = RunTaskSchema.safeParse({ kind: toRunKind(kind), spec });
   if (!task.success) return undefined;
@@ -127,7 +127,7 @@ function omitDerivedFields(status: RunObject['status']) {
   return rest;
 }
 
-/** The inputs of the agent and the session with it. */
+/** Returns the status fields for the agent's inputs and session. */
 function buildAgentFields({ run, task: { kind, spec } }: RunResourceStatus): Partial<RunStatus> {
   const { contextVersion, promptModification }: Partial<CodeRunSpec> = kind === 'code' ? spec : {};
   return {

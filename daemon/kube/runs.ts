@@ -119,7 +119,7 @@ export class KubeRuns implements RunResources {
     try {
       await client.create({ resource: 'events', signal }, buildPhaseEvent(object, view, runtime.wall()));
     } catch (error) {
-      runtime.log.debug({ run: view.run, problem: errorMessage(error) }, 'Kubernetes event could not be created');
+      runtime.log.debug({ run: view.run, problem: errorMessage(error) }, 'cannot create Kubernetes event');
     }
   }
 

@@ -29,13 +29,13 @@ export async function verifyServiceAccountToken(
   const { status } = ReviewSchema.parse(await client.create({ resource: 'tokenreviews' }, review));
   // A server without audience support returns none, and has accepted a token for any audience.
   if (!status.authenticated || !status.audiences.includes(audience)) {
-    throw invalidTokenError(status.error ?? `it is not for the audience ${audience}`);
+    throw invalidTokenError(status.error ?? `it was not issued for the audience ${audience}`);
   }
   const [, namespace, name] = /^system:serviceaccount:([^:]+):([^:]+)$/.exec(status.user.username) ?? [];
-  if (namespace === undefined) throw invalidTokenError('it belongs to no service account');
+  if (namespace === undefined) throw invalidTokenError('it does not belong to a service account');
   return `${namespace}/${name}`;
 }
 
 function invalidTokenError(problem: string): MeshError {
-  return new MeshError('enrolment-refused', { problem: `the token of this Pod is not valid: ${problem}` });
+  return new MeshError('enrolment-refused', { problem: `this Pod's service account token is invalid: ${problem}` });
 }

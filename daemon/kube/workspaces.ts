@@ -15,7 +15,7 @@ const CLAIMS = 'persistentvolumeclaims';
 const OWN_CLAIMS = { labelSelector: 'app.kubernetes.io/managed-by=mindmesh' };
 /** Annotation with the time when a job last started in the workspace. */
 const LAST_USED_ANNOTATION = 'mindmesh.dev/used';
-/** Follow-ups to a task come within days. After that its branch is enough; only the conversation is lost. */
+/** Follow-ups to a task come within days. After that the branch is enough, and only the conversation is lost. */
 const WORKSPACE_TTL_MS = 14 * DAY_MS;
 /** Half of what the quota in deploy/talos allows. */
 const MAX_IDLE_WORKSPACES = 50;
@@ -71,7 +71,7 @@ export class Workspaces {
   /** Only warns about failures: the role of an earlier version lacks these permissions, and runs work without them. */
   async #bestEffort(work: Promise<unknown>): Promise<void> {
     await work.catch((error: unknown) => {
-      this.#parts.runtime.log.warn({ problem: errorMessage(error) }, 'workspaces of runs could not be cleaned up');
+      this.#parts.runtime.log.warn({ problem: errorMessage(error) }, 'cannot clean up run workspaces');
     });
   }
 }

@@ -5,13 +5,13 @@ import type { Message } from '../../roles/ports/models/model.ts';
 import { ensureObjectArguments, type ModelOutput, normalizeToolCalls } from './model-output.ts';
 
 /**
- * What a server put into an assistant message besides its text and calls, and expects back: DeepSeek's
+ * Extra fields that a server adds to an assistant message and expects back: DeepSeek's
  * `reasoning_content`, OpenRouter's `reasoning_details`, Mistral's parts, Gemini's signature in a call.
  */
 const ExtrasSchema = z.object({
   type: z.literal('chat.extras'),
   message: z.record(z.string(), z.unknown()),
-  /** By the id of the call. */
+  /** Keyed by call id. */
   calls: z.record(z.string(), z.record(z.string(), z.unknown())),
 });
 
@@ -59,7 +59,7 @@ export function toMessageParam(message: Message, omitsReasoning: boolean): ChatC
   };
 }
 
-/** Mistral's models that reason answer with a list of parts. */
+/** Mistral's reasoning models answer with a list of parts. */
 function extractText(content: unknown): string {
   if (typeof content === 'string') return content;
   const texts = asList(content)
@@ -78,7 +78,9 @@ function stripThinking(text: string): string {
   return text.includes('<think>') ? text : text.replace(/^.*?(\n<\/think>|<\/think>\n)\s*/s, '');
 }
 
-/** Servers fill unused fields with null or an empty list. DeepSeek wants even an empty text back. */
+/**
+ * Servers fill unused fields with null or an empty list. Empty strings are kept, because DeepSeek expects them back.
+ */
 function omitEmptyFields(fields: JsonObject): JsonObject {
   const isPresent = (value: unknown) => value != null && (!Array.isArray(value) || value.length > 0);
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => isPresent(value)));

@@ -46,7 +46,7 @@ export class ChatAssembler implements Assembler {
   }
 }
 
-/** Gemini numbers no calls, and Ollama has given all of them the index 0. */
+/** Gemini does not number its calls, and some Ollama versions give all of them the index 0. */
 function startsNewCall(call: JsonObject, delta: JsonObject): boolean {
   const [old, added] = [asObject(call.function), asObject(delta.function)];
   if (!added.name || !old.name) return false;
@@ -77,7 +77,7 @@ function toParts(value: unknown): readonly unknown[] {
 /** Fields of parts that arrive in pieces. Encrypted parts arrive whole. */
 const INCREMENTAL_FIELDS = ['text', 'thinking', 'summary', 'signature'] as const;
 
-/** Joins the pieces of one part, such as OpenRouter's `reasoning_details`: its signature holds only for the whole. */
+/** Joins the pieces of one part, such as OpenRouter's `reasoning_details`: its signature is valid only for the whole. */
 function appendPart(parts: readonly unknown[], part: unknown): readonly unknown[] {
   const [last, next] = [asObject(parts.at(-1)), asObject(part)];
   const isPiece =

@@ -22,7 +22,7 @@ export const CHAT: Protocol = {
 
 function buildBody(original: ModelCall, terms: RequestTerms): Record<string, unknown> {
   const { without } = terms;
-  // The description stays when the form is added later, so that the cached prompt prefix stays valid.
+  // The schema stays in the prompt when the response format is added later, so the cached prefix stays valid.
   const hasCompatTools = !terms.isOwnServer && (original.tools ?? []).length > 0;
   const call = without.has('form') || hasCompatTools ? withFormInPrompt(original) : original;
   const hasForm = !without.has('form') && !(hasCompatTools && canCallTools(original));
@@ -48,8 +48,8 @@ function buildBody(original: ModelCall, terms: RequestTerms): Record<string, unk
 }
 
 /**
- * vLLM and Ollama enforce a form from the first token, which prevents tool calls:
- * https://github.com/vllm-project/vllm/issues/39929. It is enforced once the model must answer, or has tried to.
+ * vLLM and Ollama enforce a response format from the first token, which prevents tool calls:
+ * https://github.com/vllm-project/vllm/issues/39929. So it is sent only when the model must answer, or has tried to.
  */
 function canCallTools({ toolChoice, messages }: ModelCall): boolean {
   const previous = messages.at(-2);

@@ -6,9 +6,9 @@ import { ANTHROPIC_VERSION, buildAuthHeader, type WireProvider } from './provide
 const REQUEST_TIMEOUT_MS = 15_000;
 
 /**
- * Lists the models of a provider, which costs nothing. Success does not validate the key, because some servers list
- * them for anybody.
- * @returns their names; undefined from a server without a list
+ * Lists a provider's models, which is free. Success does not validate the key, because some servers list their models
+ * without authentication.
+ * @returns the model names, or undefined if the server has no list
  * @throws MeshError `model-unavailable`
  */
 export async function fetchModelIds(provider: WireProvider, model: string): Promise<readonly string[] | undefined> {
@@ -23,14 +23,14 @@ export async function fetchModelIds(provider: WireProvider, model: string): Prom
   const signal = AbortSignal.timeout(REQUEST_TIMEOUT_MS);
   const response = await fetch(url, { headers, signal, redirect: 'error' }).catch((error: unknown) => {
     const reason = error instanceof Error && error.cause !== undefined ? error.cause : error;
-    const problem = `no connection: ${errorMessage(reason)}`;
+    const problem = `connection failed: ${errorMessage(reason)}`;
     throw new MeshError('model-unavailable', { model, problem }, { cause: error });
   });
   if (response.status === 401 || response.status === 403) {
     // A restricted key of OpenAI may call models without being allowed to list them.
     if (/missing scopes/i.test(await response.text().catch(() => ''))) return undefined;
-    if (response.status === 401) key.refusal = 'it answered 401';
-    const problem = `${provider.name} refuses the API key (${response.status})`;
+    if (response.status === 401) key.refusal = 'HTTP 401';
+    const problem = `${provider.name} rejected the API key (HTTP ${response.status})`;
     throw new MeshError('model-unavailable', { model, problem }, { fix: 'Set a valid key in model.apiKey.' });
   }
   const { data } = ModelListSchema.safeParse(response.ok ? await response.json().catch(() => undefined) : undefined);

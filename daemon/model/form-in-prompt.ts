@@ -2,8 +2,8 @@ import type { ModelCall } from '../../roles/ports/models/model-provider.ts';
 import { toStrictSchema } from './strict-schema.ts';
 
 /**
- * Describes the form in the prompt, for servers that do not accept it as a parameter. The text is appended to the first
- * system message, because some servers accept only one.
+ * Puts the output schema into the prompt, for servers that do not accept it as a parameter. The text is appended to the
+ * first system message, because some servers accept only one.
  */
 export function withFormInPrompt(call: ModelCall): ModelCall {
   const { form, messages } = call;

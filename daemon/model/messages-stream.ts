@@ -29,7 +29,7 @@ export class MessagesAssembler implements Assembler {
 
   #appendDelta(index: unknown, delta: JsonObject): void {
     const block = this.#blocks.get(index);
-    if (block === undefined) throw new Error('the stream continues a block that it has not begun');
+    if (block === undefined) throw new Error('the stream contains a delta for a content block that was never started');
     const appended = INCREMENTAL_FIELDS.filter((name) => name in delta).map((name) => [
       name,
       `${block[name] ?? ''}${delta[name]}`,
@@ -37,7 +37,7 @@ export class MessagesAssembler implements Assembler {
     this.#blocks.set(index, { ...block, ...Object.fromEntries(appended) });
   }
 
-  /** The figures are totals; those that are null stay as they were at the start. */
+  /** The token counts are totals. A null count keeps its initial value. */
   #update(delta: JsonObject, usage: JsonObject): void {
     const reported = Object.fromEntries(Object.entries(usage).filter(([, count]) => count !== null));
     this.#message = { ...this.#message, ...delta, usage: { ...asObject(this.#message.usage), ...reported } };

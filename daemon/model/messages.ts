@@ -137,13 +137,13 @@ const ResponseSchema = z.object({
 
 const TRUNCATION_REASONS: ReadonlySet<string> = new Set(['max_tokens', 'model_context_window_exceeded']);
 /** Anthropic asks to discard such a response, and not to run its calls. */
-const DISCARDED = { ok: false, problem: 'the server could not keep the answer in its form' } as const;
+const DISCARDED = { ok: false, problem: 'the server could not enforce the output schema' } as const;
 
 function readCompletion<T>(response: unknown, form?: OutputFormat<T>): Completion<T> {
   const parsed = ResponseSchema.safeParse(response);
   const blocks = z.array(BlockSchema).safeParse(parsed.data?.content);
   if (!parsed.success || !blocks.success)
-    return { reading: { ok: false, problem: 'the response is not a message of a model' } };
+    return { reading: { ok: false, problem: 'the response is not a valid Messages API response' } };
   const { content, usage, model, stop_reason: reason } = parsed.data;
   const rawCalls = blocks.data.flatMap((block) =>
     'name' in block ? [{ id: block.id, name: block.name, arguments: block.input }] : [],
@@ -154,7 +154,7 @@ function readCompletion<T>(response: unknown, form?: OutputFormat<T>): Completio
     text: blocks.data.map((block) => ('text' in block ? block.text : '')).join(''),
     calls,
     ...(isReplayable && blocks.data.some(({ type }) => type.includes('thinking')) && { reasoning: content }),
-    refusal: reason === 'refusal' ? 'it does not answer that' : undefined,
+    refusal: reason === 'refusal' ? 'no reason given' : undefined,
     isCut: TRUNCATION_REASONS.has(reason ?? ''),
     isFiltered: false,
   };

@@ -30,17 +30,17 @@ export interface ModelClientOptions extends Pick<Config['model'], 'provider' | '
   readonly baseUrl?: string;
   readonly apiKey?: Config['model']['apiKey'];
   /**
-   * Retries of a request after 408, 409, 429, 5xx and broken connections, but never once its answer has begun. Default
-   * 1, because generals can wait or fall back on rules.
+   * Retries after 408, 409, 429, 5xx and broken connections, but never after the response has started. Default 1,
+   * because generals can wait or fall back on rules.
    */
   readonly maxRetries?: number;
 }
 
-/** Ollama keeps half of its context, which has at least 2 048 tokens. Lower figures are placeholders. */
+/** Ollama keeps half of its context window, which has at least 2 048 tokens. Lower counts are placeholders. */
 const MIN_REPORTED_TOKENS = 1_024;
 /** Tokenizers split a text into such pieces before they encode it, and no token spans two of them. */
 const PRETOKEN = /[^\n\p{L}\p{N}]?[\p{L}\p{M}]+|\p{N}+|[^\s\p{L}\p{N}]+/gu;
-/** Room for tokenizers that split less. */
+/** Margin for tokenizers that split less. */
 const MIN_TOKENS_PER_PIECE = 0.75;
 /** Some gateways only estimate, at four characters per token. */
 const MAX_CHARS_PER_TOKEN = 6;
@@ -52,7 +52,7 @@ const MAX_RETRY_AFTER_S = 20;
 
 const LIST_TIMEOUT_MS = 60_000;
 
-/** Calls models in the protocol of their provider, leaving out what a server does not support. */
+/** Calls models in their provider's protocol, omitting parameters that a server does not support. */
 export class ModelClient {
   readonly #options: ModelClientOptions;
   readonly #runtime: Pick<Runtime, 'log' | 'wall'>;
@@ -74,7 +74,7 @@ export class ModelClient {
     const { tokens } = completion;
     if (tokens === undefined || isOfficialEndpoint(this.#options) || !isPromptTruncated(messages, tokens))
       return completion;
-    const problem = `the server dropped a part of the prompt and read only ${tokens.promptTokens} tokens`;
+    const problem = `the server truncated the prompt and read only ${tokens.promptTokens} tokens`;
     throw contextOverflowError({ model, problem, tokens });
   }
 
@@ -104,7 +104,11 @@ export class ModelClient {
       const isServerError = error instanceof APIError && error.status !== undefined;
       const tokens = (isServerError ? reader.hasOutput : request.isAccepted) ? reader.spent : undefined;
       if (signal.aborted) {
-        throw new MeshError('model-unavailable', { model, problem: 'the call was ended', ...tokens }, { cause: error });
+        throw new MeshError(
+          'model-unavailable',
+          { model, problem: 'the request was cancelled', ...tokens },
+          { cause: error },
+        );
       }
       if (request.isSilent) throw idleTimeoutError({ model, tokens }, timeoutMs);
       if (error instanceof ResponseTooLargeError)
@@ -116,7 +120,10 @@ export class ModelClient {
         throw toModelError(error, { model, key: apiKey?.reveal(), now: this.#runtime.wall(), tokens });
       const newlyRefused = next.refused[plan.refused.length];
       if (newlyRefused)
-        this.#runtime.log.warn({ provider, model, parameter: newlyRefused.part }, 'model refused a parameter');
+        this.#runtime.log.warn(
+          { provider, model, parameter: newlyRefused.part },
+          'model provider rejected a request parameter',
+        );
       return this.#send(call, next);
     }
   }
@@ -146,7 +153,7 @@ export class ModelClient {
   }
 }
 
-const BROKEN_CALL = { ok: false, problem: 'the server could not parse a tool call of the model' } as const;
+const BROKEN_CALL = { ok: false, problem: 'the server could not parse a tool call from the model' } as const;
 
 /**
  * Normalizes a response for the `openai` SDK, which reads errors only from the field `error`, as OpenAI sends them, and

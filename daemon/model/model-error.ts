@@ -54,10 +54,10 @@ function formatProblem(error: unknown, key: string | undefined): string {
 }
 
 function describeError(error: unknown): string {
-  if (error instanceof APIConnectionTimeoutError) return 'no connection in time';
-  if (error instanceof APIConnectionError) return `no connection: ${findRootMessage(error)}`;
-  if (error instanceof APIError && error.status !== undefined) return `it answered ${error.message}`;
-  return `the answer broke off: ${findRootMessage(error)}`;
+  if (error instanceof APIConnectionTimeoutError) return 'connection timed out';
+  if (error instanceof APIConnectionError) return `connection failed: ${findRootMessage(error)}`;
+  if (error instanceof APIError && error.status !== undefined) return `HTTP ${error.message}`;
+  return `the response was interrupted: ${findRootMessage(error)}`;
 }
 
 /**

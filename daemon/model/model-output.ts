@@ -18,7 +18,7 @@ export interface ModelOutput {
 export function readOutput<T>(output: ModelOutput, form: OutputFormat<T> | undefined): ParsedReply<T> {
   const { text, calls, reasoning, refusal, isCut, isFiltered } = output;
   if (refusal) return { ok: false, problem: `the model refused: ${truncateProblem(refusal)}` };
-  if (isFiltered) return { ok: false, problem: 'the content filter of the server stopped the answer' };
+  if (isFiltered) return { ok: false, problem: 'the answer was blocked by a content filter on the server' };
   // The model would have continued, so the arguments of the last call are incomplete.
   if (calls.length > 0)
     return isCut ? { ...TRUNCATED_READING, text } : { ok: true, text, calls, ...(reasoning && { reasoning }) };
@@ -31,7 +31,7 @@ export function readOutput<T>(output: ModelOutput, form: OutputFormat<T> | undef
 const TRUNCATED_READING = {
   ok: false,
   isCut: true,
-  problem: 'the answer was cut off at the token limit: answer shorter',
+  problem: 'the answer was truncated at the token limit: give a shorter answer',
 } as const;
 
 function readText<T>(text: string, form: OutputFormat<T> | undefined): ParsedReply<T> {

@@ -22,7 +22,7 @@ export interface ProviderParts {
 
 const OPEN_AFTER_FAILURES = 5;
 const HALF_OPEN_AFTER_MS = 30_000;
-const CIRCUIT_OPEN_PROBLEM = 'it failed several times in a row and is paused for a while';
+const CIRCUIT_OPEN_PROBLEM = 'requests are paused after several consecutive failures';
 
 /** Calls any server that supports one of the protocols, behind a circuit breaker and the server's rate limits. */
 export class OpenAiProvider implements ModelProvider {
@@ -48,7 +48,11 @@ export class OpenAiProvider implements ModelProvider {
     // Providers lower the limits of clients that do not wait.
     if (remainingMs > 0) {
       const until = Math.ceil(wall() + remainingMs);
-      throw unavailableError(model, `it asked for no request until ${new Date(until).toISOString()}`, until);
+      throw unavailableError(
+        model,
+        `the provider asked to pause requests until ${new Date(until).toISOString()}`,
+        until,
+      );
     }
     const circuitOpenMs = this.#circuitOpenUntil - monotonic();
     if (circuitOpenMs > 0) throw unavailableError(model, CIRCUIT_OPEN_PROBLEM, Math.ceil(wall() + circuitOpenMs));
@@ -71,10 +75,10 @@ export class OpenAiProvider implements ModelProvider {
     try {
       return await this.#client.shutdownDates();
     } catch (error) {
-      // The catalogue of models has the dates too.
+      // The model catalog has the dates too.
       this.#runtime.log.debug(
         { provider: this.#options.name, problem: errorMessage(error) },
-        'shutdown dates could not be read',
+        'cannot read model shutdown dates',
       );
       return new Map();
     }
@@ -82,12 +86,13 @@ export class OpenAiProvider implements ModelProvider {
 
   #recordSuccess(): void {
     const { name: provider, openAfter = OPEN_AFTER_FAILURES } = this.#options;
-    if (this.#consecutiveFailures >= openAfter) this.#runtime.log.info({ provider }, 'model provider is back');
+    if (this.#consecutiveFailures >= openAfter)
+      this.#runtime.log.info({ provider }, 'model provider is available again');
     this.#consecutiveFailures = 0;
     this.#circuitOpenUntil = 0;
   }
 
-  /** When half open, all calls go through, because a single trial may reason for minutes while the others wait. */
+  /** When half open, all calls go through, because a single probe may reason for minutes while the others wait. */
   #recordFailure(model: string, { retryAt }: MeshError): void {
     const { name: provider, openAfter = OPEN_AFTER_FAILURES, halfOpenAfterMs = HALF_OPEN_AFTER_MS } = this.#options;
     const { log, wall, monotonic } = this.#runtime;

@@ -16,7 +16,7 @@ export type OptionalPart =
   | 'usage'
   | 'tools'
   | 'temperature'
-  /** The form of the answer, which is then described in the prompt. */
+  /** The response format. Without it, the schema goes into the prompt. */
   | 'form'
   /** The newer or older name of the token limit. */
   | 'limit'
@@ -34,7 +34,7 @@ export type OptionalPart =
 
 /** A protocol for calling models: builds the requests and reads the responses. */
 export interface Protocol {
-  /** Path below the provider's address. */
+  /** Path below the provider's base URL. */
   readonly path: string;
   body(call: ModelCall, terms: RequestTerms): JsonObject;
   assembler(): Assembler;

@@ -14,7 +14,7 @@ export const PROTOCOLS: Readonly<Record<ProtocolName, Protocol>> = {
 
 type Provider = Pick<Config['model'], 'provider' | 'baseUrl' | 'protocol'>;
 
-/** The preferred protocol at each provider's own address. */
+/** The preferred protocol of each provider's official endpoint. */
 const PREFERRED_PROTOCOLS: Readonly<Record<Provider['provider'], ProtocolName>> = {
   openai: 'responses',
   anthropic: 'messages',
@@ -25,7 +25,7 @@ export function getConfiguredProtocol(provider: Provider): ProtocolName | undefi
   return provider.protocol ?? (isOfficialEndpoint(provider) ? PREFERRED_PROTOCOLS[provider.provider] : undefined);
 }
 
-/** Bedrock and Azure serve Anthropic's protocol below a path of its own. Other servers support chat completions. */
+/** Bedrock and Azure serve Anthropic's protocol under a separate path. Other servers support chat completions. */
 export function resolveProtocol(provider: Provider): ProtocolName {
   return (
     getConfiguredProtocol(provider) ??

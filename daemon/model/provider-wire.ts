@@ -28,7 +28,7 @@ export interface WireProvider extends Pick<Config['model'], 'provider'> {
  */
 const MIN_THINKING_TOKENS = 1_024;
 
-/** Protocols that each provider supports at its own address. */
+/** Protocols that each provider's official endpoint supports. */
 const SUPPORTED_PROTOCOLS: Readonly<Record<WireProvider['provider'], readonly WirePath[]>> = {
   openai: ['chat', 'responses'],
   anthropic: ['messages', 'count', 'chat'],
@@ -61,7 +61,7 @@ export class ProviderWire implements ModelWire {
   async send(name: string, request: ProviderRequest): Promise<WireReply> {
     const { protocol, answerTokens } = request;
     const provider = this.#providers.get(name);
-    if (provider === undefined) throw new TypeError(`there is no provider ${name}`);
+    if (provider === undefined) throw new TypeError(`unknown provider ${name}`);
     const isOpenAi = provider.provider === 'openai' && isOfficialEndpoint(provider);
     const body =
       answerTokens === undefined ? request.body : capOutputTokens(protocol, request.body, answerTokens, isOpenAi);
@@ -69,10 +69,10 @@ export class ProviderWire implements ModelWire {
     const key = provider.apiKey?.state ?? {};
     const response = await post(provider, request, body);
     if (response.ok) key.refusal = undefined;
-    if (response.status === 401) key.refusal = 'it answered 401';
+    if (response.status === 401) key.refusal = 'HTTP 401';
     if (response.status === 404 || response.status === 405) {
       const detail = (await response.text()).replaceAll(/\s+/g, ' ').slice(0, MAX_PROBLEM_CHARS);
-      const problem = `its provider ${name} answers ${response.status}: ${detail}`;
+      const problem = `the provider ${name} returned HTTP ${response.status}: ${detail}`;
       throw new MeshError('model-unknown', { model, path: `/v1${WIRE_PATHS[protocol]}`, problem });
     }
     return {
@@ -94,7 +94,7 @@ async function post(provider: WireProvider, request: ProviderRequest, body: Json
     ...buildProviderAuth(provider, protocol),
     'content-type': 'application/json',
   };
-  // Redirects are refused, so that a key is sent only to the address that it belongs to.
+  // Redirects are refused, so that a key is sent only to the host that it belongs to.
   const init = { method: 'POST', headers, body: JSON.stringify(body), redirect: 'error' } as const;
   const watched = new WatchedRequest(request);
   const { stream_options: streamOptions, ...bodyWithoutOptions } = body;
@@ -110,7 +110,7 @@ async function post(provider: WireProvider, request: ProviderRequest, body: Json
     const reason = error instanceof Error && error.cause !== undefined ? error.cause : error;
     throw new MeshError(
       'model-unavailable',
-      { model, problem: `no connection: ${errorMessage(reason)}` },
+      { model, problem: `connection failed: ${errorMessage(reason)}` },
       { cause: error },
     );
   }
@@ -121,7 +121,7 @@ function buildProviderAuth({ apiKey }: WireProvider, protocol: WirePath): Record
   return apiKey === undefined ? {} : buildAuthHeader(apiKey.reveal(), isAnthropic(protocol));
 }
 
-/** @param isAnthropicApi whether the request has the form of Anthropic's own API */
+/** @param isAnthropicApi whether the request uses the format of Anthropic's own API */
 export function buildAuthHeader(key: string, isAnthropicApi: boolean): Record<string, string> {
   return isAnthropicApi ? { 'x-api-key': key } : { authorization: `Bearer ${key}` };
 }

@@ -30,7 +30,7 @@ const TRANSCRIPT_PARTS: ReadonlySet<OptionalPart> = new Set(['reasoning', 'calls
 /** Some models accept these, and accept tools, but refuse both together. */
 const TOOL_CONFLICT_PARTS: ReadonlySet<OptionalPart> = new Set(['form', 'effort', 'no effort', 'stream', 'chat']);
 
-/** Builds the requests for one provider, leaving out what each of its models has refused. */
+/** Builds the requests for one provider, omitting the parts that each of its models has rejected. */
 export class RequestPlans {
   readonly #provider: Pick<Config['model'], 'provider' | 'baseUrl' | 'protocol'>;
   readonly #refused: RefusedPart[] = [];
@@ -49,7 +49,7 @@ export class RequestPlans {
     const parts = findRefusedParts(error, failed.protocol);
     // A configured protocol is dropped last.
     if (this.#provider.protocol === 'chat') parts.sort((a, b) => Number(a === 'chat') - Number(b === 'chat'));
-    // What other calls have learnt meanwhile may be enough.
+    // Rejections that other calls have recorded in the meantime may be enough.
     const replanned = this.#buildPlan(call, failed.refused);
     if (parts.length > 0 && !isSamePlan(replanned, failed)) return replanned;
     for (const part of parts) {
@@ -60,7 +60,7 @@ export class RequestPlans {
     return undefined;
   }
 
-  /** Remembers what a request that succeeded left out. An error alone may have named a part by chance. */
+  /** Remembers the parts that a successful request omitted. An error alone may have named a part by chance. */
   remember({ refused }: RequestPlan): void {
     this.#refused.push(...refused.filter(({ part }) => !TRANSCRIPT_PARTS.has(part)));
   }
@@ -74,8 +74,8 @@ export class RequestPlans {
     };
     const protocol = this.#selectProtocol(getRefusedParts('chat'));
     const without = getRefusedParts(protocol);
-    // Anthropic's endpoint for chat completions accepts a form but ignores it: docs.anthropic.com, OpenAI SDK
-    // compatibility.
+    // Anthropic's chat completions endpoint accepts a response format but ignores it (docs.anthropic.com, "OpenAI SDK
+    // compatibility").
     if (this.#provider.provider === 'anthropic' && protocol === 'chat') without.add('form');
     const flattened = without.has('calls') ? flattenToolCalls(call) : call;
     const terms = { without, isOwnServer: isOfficialEndpoint(this.#provider) };

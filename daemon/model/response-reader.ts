@@ -20,7 +20,7 @@ export class ResponseReader<T> {
     this.#assembler = protocol.assembler();
   }
 
-  /** @throws APIError for an error in the body; any other error if the answer broke off */
+  /** @throws APIError for an error in the body; any other error if the response was interrupted */
   async read({ body, headers }: Response): Promise<Completion<T>> {
     const assembler = this.#assembler;
     for await (const part of readEventsOrBody(body ?? ReadableStream.from([]))) {
@@ -57,7 +57,8 @@ export class ResponseReader<T> {
     if (error !== undefined) throw error;
     const { choices } = asObject(json);
     // Routers respond like this while no provider behind them is available.
-    if (choices === null || (Array.isArray(choices) && choices.length === 0)) throw new Error('it has no choices');
+    if (choices === null || (Array.isArray(choices) && choices.length === 0))
+      throw new Error('the provider returned no choices');
     return this.#protocol.read(json, this.#call.form);
   }
 
@@ -65,7 +66,7 @@ export class ResponseReader<T> {
     // Anything else only keeps the connection alive.
     if (!/^\s*[{[]/.test(data)) return;
     const json = parseJson(data);
-    if (json === undefined) throw new Error('an event of the stream is not JSON');
+    if (json === undefined) throw new Error('a stream event is not valid JSON');
     const event = asObject(json);
     this.#assembler.add(event);
     this.#outputBytes += countDeltaBytes(event.delta ?? asObject(asList(event.choices)[0]).delta);

@@ -128,14 +128,14 @@ function readCompletion<T>(response: unknown, form?: OutputFormat<T>): Completio
   const parsed = ResponseSchema.safeParse(response);
   const items = z.array(ItemSchema).safeParse(parsed.data?.output);
   if (!parsed.success || !items.success)
-    return { reading: { ok: false, problem: 'the response is not a response of a model' } };
+    return { reading: { ok: false, problem: 'the response is not a valid Responses API response' } };
   const { output, usage, model, status, incomplete_details: incomplete } = parsed.data;
   const messages = items.data.filter((item) => 'content' in item);
   const rawCalls = items.data.flatMap((item) =>
     'name' in item ? [{ id: item.call_id, name: item.name, arguments: item.arguments }] : [],
   );
   const calls = normalizeToolCalls(rawCalls);
-  // Commentary may have the form of an answer, but only announces what the model is about to do.
+  // Commentary may match the output schema, but only announces what the model is about to do.
   const answers = messages.filter(({ phase }) => phase !== 'commentary');
   const visible = calls.length > 0 ? messages : answers.slice(form === undefined ? 0 : -1);
   const isReplayable = calls.every(

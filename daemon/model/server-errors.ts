@@ -3,7 +3,7 @@ import { asList, asObject, isObject, type JsonObject } from '../../lib/json.ts';
 
 export type ServerError = InstanceType<typeof APIError>;
 
-/** Statuses of errors that come in the body of a 200, by their code or type. Any other is a fault of the server. */
+/** Maps the code or type of an error in a 200 response to a status. Any other error counts as a server error. */
 const STATUS_BY_CODE: readonly (readonly [RegExp, number])[] = [
   [/rate_limit|insufficient_quota/, 429],
   [/overloaded/, 529],
@@ -12,7 +12,7 @@ const STATUS_BY_CODE: readonly (readonly [RegExp, number])[] = [
   [/invalid|unsupported|context_length|context_size/, 400],
 ];
 
-/** Finish reasons by which OpenRouter and DeepSeek report that they gave up. */
+/** Finish reasons with which OpenRouter and DeepSeek report a failure. */
 const FAILED_FINISH_REASONS: ReadonlySet<unknown> = new Set(['error', 'insufficient_system_resource']);
 
 /** Returns the error in a response with status 200, or in an event of its stream. */
@@ -27,9 +27,10 @@ function findError(body: JsonObject): unknown {
   const response = isObject(body.response) ? body.response : body;
   if (response.error) return response.error;
   if (body.type === 'error' || body.object === 'error') return body;
-  if (response.status === 'failed' || response.status === 'cancelled') return `the response has ${response.status}`;
+  if (response.status === 'failed' || response.status === 'cancelled')
+    return `the response status is ${response.status}`;
   const { error, finish_reason: reason } = asObject(asList(body.choices)[0]);
-  return error || (FAILED_FINISH_REASONS.has(reason) && `the answer ended with ${reason}`);
+  return error || (FAILED_FINISH_REASONS.has(reason) && `the answer ended with the finish reason ${reason}`);
 }
 
 function inferStatus({ code, type }: JsonObject): number {

@@ -13,7 +13,7 @@ interface RefusalPattern {
   readonly unless?: RegExp;
   /** Default: all. */
   readonly protocols?: readonly ProtocolName[];
-  /** Default: 400, and 422 as servers built on FastAPI answer. */
+  /** Defaults to 400 and 422, which servers built on FastAPI return. */
   readonly statuses?: readonly number[];
 }
 
@@ -41,7 +41,7 @@ const REFUSAL_PATTERNS: readonly RefusalPattern[] = [
   { part: 'stream', parameter: /\bstream(ing)?\b/i },
   { part: 'temperature', parameter: /\btemperature\b/ },
 
-  // Gemini 2.5 calls the form a mime type.
+  // Gemini 2.5 calls the response format a mime type.
   { part: 'form', protocols: CHAT, parameter: /\bresponse_format\b|response mime type/ },
   { part: 'limit', protocols: CHAT, parameter: /\bmax_(completion_)?tokens\b/, unless: TOO_HIGH },
   { part: 'effort', protocols: CHAT, parameter: /\breasoning_effort\b|not support thinking/ },
@@ -91,7 +91,9 @@ export function findRefusedParts(error: ServerError, protocol: ProtocolName): Op
   }).map(({ part }) => part);
 }
 
-/** How servers say that a prompt is too long. The group is the size of the context; patterns with one come first. */
+/**
+ * How servers report that a prompt is too long. The group captures the context window; patterns with one come first.
+ */
 const OVERFLOW_PATTERNS: readonly RegExp[] = [
   // OpenAI, Azure, vLLM, DeepSeek, OpenRouter
   /(?:maximum context length|context length is only|maximum model length)(?: is| of)? \(?(\d+)/i,

@@ -70,7 +70,7 @@ function convertSchema(schema: unknown, dialect: Dialect): Record<string, unknow
   return { ...copy, properties: Object.fromEntries(properties), required: names };
 }
 
-/** zod gives every integer the bounds of a safe one, which tell a model nothing. */
+/** zod gives every integer the safe integer bounds, which are of no use to a model. */
 function isBound(keyword: string, value: unknown): boolean {
   return keyword !== 'default' && typeof value === 'number' && Math.abs(value) < Number.MAX_SAFE_INTEGER;
 }

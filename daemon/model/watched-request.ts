@@ -1,11 +1,11 @@
 /** An answer of 128 000 tokens takes about 40 MiB as a stream of chat completions. */
 export const MAX_RESPONSE_BYTES = 64 * 2 ** 20;
-/** Node's timers fire at once beyond this, which is 24 days. */
+/** Node's timers fire immediately for delays above this (24 days). */
 export const MAX_TIMER_MS = 2 ** 31 - 1;
 
 export class ResponseTooLargeError extends Error {
   constructor() {
-    super(`the answer is longer than ${MAX_RESPONSE_BYTES / 2 ** 20} MiB`);
+    super(`the response exceeds the limit of ${MAX_RESPONSE_BYTES / 2 ** 20} MiB`);
   }
 }
 
@@ -59,7 +59,7 @@ export class WatchedRequest {
   }
 
   #withIdleTimeout<T>(pending: Promise<T>): Promise<T> {
-    const onTimeout = () => this.#idleTimeout.abort(new Error(`it sent nothing for ${this.#timeoutMs} ms`));
+    const onTimeout = () => this.#idleTimeout.abort(new Error(`the server sent no data for ${this.#timeoutMs} ms`));
     const timer = setTimeout(onTimeout, Math.min(this.#timeoutMs, MAX_TIMER_MS));
     return pending.finally(() => clearTimeout(timer));
   }
@@ -67,7 +67,7 @@ export class WatchedRequest {
 
 type Dispatcher = NonNullable<RequestInit['dispatcher']>;
 
-/** Where Node's fetch finds the dispatcher of the process, which knows its proxies. */
+/** Where Node's fetch finds the global dispatcher, which has the proxy settings. */
 const GLOBAL_DISPATCHER = Symbol.for('undici.globalDispatcher.2');
 
 /** The dispatcher of the process, without its 300 s timeouts for headers and body. */

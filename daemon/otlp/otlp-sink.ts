@@ -16,7 +16,7 @@ import type { Span, SpanSink } from '../../roles/ports/tracer.ts';
 import { createOriginConnection } from '../network/process-wide.ts';
 import type { TraceSettings } from './settings.ts';
 
-/** A collector that is away must not use up the time for a shutdown. */
+/** An unreachable collector must not delay shutdown. */
 const STOP_TIMEOUT_MS = 2_000;
 const WARNING_INTERVAL_MS = 60_000;
 
@@ -79,7 +79,8 @@ function logSdkProblems({ origin }: URL, runtime: Runtime): (problem: unknown) =
   const warn = (problem: unknown) => {
     if (runtime.monotonic() - warnedAt < WARNING_INTERVAL_MS) return;
     warnedAt = runtime.monotonic();
-    const fix = 'Check that the collector runs, keeps up, and accepts OTLP over HTTP there (usually at port 4318).';
+    const fix =
+      'Check that the collector is running, is not overloaded, and accepts OTLP over HTTP (usually on port 4318).';
     runtime.log.warn({ collector: origin, problem: errorMessage(problem), fix }, 'traces may be incomplete');
   };
   diag.setLogger({ error: warn, warn, info: warn, debug: warn, verbose: warn }, DiagLogLevel.WARN);

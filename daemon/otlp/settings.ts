@@ -6,7 +6,7 @@ export interface TraceSettings {
   /** The exporter reads path, headers, timeout, compression and certificates itself. */
   readonly collector: URL;
   readonly hasCertificates: boolean;
-  /** Share of the events that are traced. */
+  /** Fraction of events that are traced. */
   readonly ratio: number;
   readonly capturesContent: boolean;
   readonly batch: { readonly [K in keyof typeof BATCH_VARIABLES]?: number };
@@ -26,7 +26,7 @@ const BATCH_VARIABLES = {
 /** With content, the usual 512 spans would exceed the 20 MiB that a collector accepts. */
 const CONTENT_BATCH = { maxExportBatchSize: 32, maxQueueSize: 512 } as const;
 
-/** Returns undefined if nobody has asked for traces. */
+/** Returns undefined if tracing is not enabled. */
 export function readTraceSettings(env: Env): TraceSettings | SettingProblem | undefined {
   const read = (name: string) => env[name]?.trim().toLowerCase() || undefined;
   const pick = (suffix: string) =>
@@ -45,7 +45,7 @@ export function readTraceSettings(env: Env): TraceSettings | SettingProblem | un
   if (typeof ratio !== 'number') return ratio;
   const limits = Object.entries(BATCH_VARIABLES).filter(([, name]) => read(name));
   const [, unusable] = limits.find(([, name]) => !/^[1-9]\d{0,8}$/.test(read(name) ?? '')) ?? [];
-  if (unusable !== undefined) return refuse(unusable, 'a whole number above 0');
+  if (unusable !== undefined) return refuse(unusable, 'a positive integer');
   const capturesContent = read('OTEL_INSTRUMENTATION_GENAI_CAPTURE_MESSAGE_CONTENT') === 'true';
   return {
     collector,
@@ -69,7 +69,7 @@ function parseRatio(sampler = 'always_on', argument = '1'): number | SettingProb
   return ratio >= 0 && ratio <= 1 ? ratio : refuse('OTEL_TRACES_SAMPLER_ARG', 'a number from 0 to 1');
 }
 
-/** The value is left out: an address may hold a password. */
+/** The value is omitted, because a URL may contain a password. */
 function refuse(variable: string, expected: string): SettingProblem {
-  return { problem: `${variable} has a value that is not supported`, fix: `Set it to ${expected}.` };
+  return { problem: `${variable} has an unsupported value`, fix: `Set it to ${expected}.` };
 }

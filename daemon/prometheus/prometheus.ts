@@ -22,7 +22,7 @@ const ResponseSchema = z.union([
   z.object({ status: z.literal('error'), error: z.string() }),
 ]);
 
-/** The server gives up a little earlier, and says why. */
+/** Shorter than the client's timeout, so that the server can report the reason. */
 const QUERY_TIMEOUT = '15s';
 const TIMEOUT_MS = 20_000;
 const MAX_RESPONSE_BYTES = 8_000_000;
@@ -38,12 +38,12 @@ export function createPrometheusReader(options: PrometheusOptions): PrometheusRe
       try {
         const response = await fetch(url, {
           headers: { ...options.headers, ...buildAuthorization(options) },
-          // A redirect leads to a page for signing in, and must not get the headers.
+          // A redirect usually leads to a login page, which must not receive the headers.
           redirect: 'manual',
           signal: AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MS)]),
         });
         const body = ResponseSchema.safeParse(await readJson(response)).data;
-        if (body === undefined) throw new Error(`it answers ${response.status}, and not as the API of Prometheus does`);
+        if (body === undefined) throw new Error(`HTTP ${response.status}, not a Prometheus API response`);
         if (body.status === 'error') throw new Error(body.error);
         return body;
       } catch (cause) {

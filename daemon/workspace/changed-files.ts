@@ -4,7 +4,7 @@ import { MAX_REPORT_BYTES, START_MARKER, WORK_DIR } from './sandbox-args.ts';
 
 const GIT_DIR = '/tmp/.listing';
 const [BEFORE, AFTER] = ['/tmp/.before', '/tmp/.after'];
-/** For an empty repository, these are all files that no `.gitignore` covers: builds write far more than anyone commits. */
+/** With an empty git directory, lists all files that are not ignored. Builds write far more than anyone commits. */
 const LIST = `git -C ${WORK_DIR} --git-dir=${GIT_DIR} --work-tree=${WORK_DIR} ls-files -z --others --exclude-standard -x node_modules -x __pycache__`;
 const [REMOVED, TOO_LARGE, END] = ['-', '!', 'end'];
 const PRINT_REMOVED = `for f; do [ -e "$f" ] || [ -L "$f" ] || printf "%s\\0${REMOVED}\\0" "$f"; done`;
@@ -21,10 +21,10 @@ export function withFileListing(argv: readonly string[]): string[] {
   ];
 }
 
-/** `sh` command that prints `./path NUL content NUL` for each changed file, in base64, and then a last word. */
+/** `sh` command that prints `./path NUL content NUL` for each changed file, in base64, followed by an end marker. */
 export const COLLECT_CHANGES = `cd ${WORK_DIR} && [ -e ${START_MARKER} ] && [ -e ${BEFORE} ] && ${LIST} > ${AFTER} && { LC_ALL=C sort -zu ${BEFORE} ${AFTER} | sed -z 's|^|./|' | xargs -0 -r sh -c '${PRINT_REMOVED}; ${PRINT_WRITTEN}; true' sh && printf ${END}; } | head -c ${MAX_REPORT_BYTES}`;
 
-/** Reads the output of `COLLECT_CHANGES`; undefined if it is incomplete. Its paths are not to be trusted. */
+/** Reads the output of `COLLECT_CHANGES`; undefined if it is incomplete. Its paths are untrusted. */
 export function parseChanges(output: string): CommandChanges | undefined {
   const fields = output.split('\0');
   if (fields.pop() !== END || fields.length % 2 !== 0) return undefined;

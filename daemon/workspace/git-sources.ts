@@ -4,7 +4,7 @@ import { readBlobs } from './reader/blobs.ts';
 import type { GitDirectories } from './reader/git-directories.ts';
 import { listCommitFiles, type TreeFile } from './shallow-clone.ts';
 
-/** Files are read in order, so one process reads those that follow too. */
+/** Files are read in order, so one git process also reads the following ones. */
 const READ_AHEAD_FILES = 500;
 const READ_AHEAD_BYTES = 4 * 2 ** 20;
 

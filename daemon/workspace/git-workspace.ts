@@ -91,7 +91,7 @@ export class GitWorkspace implements Workspace {
     });
   }
 
-  /** Their files lie among those of the repository in the sandbox, but no commit can hold them. */
+  /** Drops changes inside submodules: their files are in the sandbox's tree, but cannot be committed. */
   async #withoutSubmodules(result: SandboxResult): Promise<SandboxResult> {
     if (result.changes === undefined) return result;
     const entries = await this.#listNames('ls-tree', '-r', '-z', this.baseSha);
@@ -116,7 +116,7 @@ export class GitWorkspace implements Workspace {
         return {
           ...result,
           lockFiles: [],
-          problem: `${large.path} cannot be renewed: it has more than ${fileBytes} bytes.`,
+          problem: `${large.path} cannot be updated: it exceeds the limit of ${fileBytes} bytes.`,
         };
       for (const { path, text } of result.lockFiles) await this.write(path, text);
       return result;
@@ -173,7 +173,7 @@ export class GitWorkspace implements Workspace {
     await git.run(['add', '--all'], { signal });
     const tree = (await git.run(['write-tree'], { signal })).trim();
     if (tree === (await git.run(['rev-parse', `${this.baseSha}^{tree}`], { signal })).trim()) {
-      throw new MeshError('git-failed', { what: 'commit', problem: 'nothing differs from the base' });
+      throw new MeshError('git-failed', { what: 'commit', problem: 'there are no changes to commit' });
     }
     const date = `${Math.floor(at / 1_000)} +0000`;
     const env = {

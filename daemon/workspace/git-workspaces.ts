@@ -40,8 +40,8 @@ export interface WorkspacesParts {
 const StateSchema = z.object({ repository: z.string(), base: z.string(), baseSha: z.string() });
 
 /**
- * Keeps shallow clones below one folder: `<digest of the key>/{tree,git,installed,state.json}`. The files of a
- * repository are kept apart from its git directory. The folder `cache` keeps packages between tasks.
+ * Keeps shallow clones in one directory: `<digest of the key>/{tree,git,installed,state.json}`. A repository's files
+ * are kept apart from its git directory. The directory `cache` keeps packages between tasks.
  */
 export class GitWorkspaces implements Workspaces {
   readonly #options: WorkspacesOptions;

@@ -6,7 +6,7 @@ import { resolveProxy } from '../network/process-wide.ts';
 import { getProcessNetwork, hideProxySecrets } from '../network/settings.ts';
 
 export interface GitOptions {
-  /** An empty home folder, so that no user configuration applies. */
+  /** An empty home directory, so that no user configuration applies. */
   readonly home: string;
   /** The repository's git directory; its files are in `workTree`. */
   readonly gitDir: string;
@@ -25,14 +25,14 @@ export interface GitCall {
   readonly signal?: AbortSignal;
 }
 
-/** Login for addresses that begin with `url`. */
+/** Credentials for URLs that start with `url`. */
 export interface GitCredential {
   readonly url: string;
   readonly username: string;
   readonly password: string;
 }
 
-/** Prevent settings of the repository, the machine or a user from deciding what git does, runs or contacts. */
+/** Prevents repository, system or user settings from changing what git does, runs or contacts. */
 const HARDENED_CONFIG = [
   'core.hooksPath=/dev/null',
   'core.fsmonitor=false',
@@ -57,7 +57,7 @@ const MAX_OUTPUT_BYTES = 64 * 2 ** 20;
 const MAX_PROBLEM_CHARS = 300;
 
 const REMOTE_COMMANDS = ['fetch', 'push', 'ls-remote', 'clone'];
-/** Messages of git, in the locale C, about a server that it did not reach. */
+/** What git prints, in the C locale, when it cannot reach a server. */
 const UNREACHABLE_MESSAGE = /unable to access '[^']*': (?!The requested URL returned error: (?!407))/;
 const UNKNOWN_AUTHORITY = /certificate verif|certificate problem|certificate signer not trusted|issuer certificate/i;
 
@@ -89,14 +89,14 @@ export class Git {
     };
     const env = { ...network, ...call.env };
     const { code, output, stderr, isCut } = await this.#spawn(args, { ...call, env }, MAX_OUTPUT_BYTES);
-    if (isCut) throw new MeshError('git-failed', { what: args[0], problem: 'its output is too long' });
+    if (isCut) throw new MeshError('git-failed', { what: args[0], problem: 'the output is too large' });
     const isUnreached = server !== undefined && UNREACHABLE_MESSAGE.test(stderr);
     const problem = `${summarizeStderr(stderr, code, call)}${isUnreached ? `; ${suggestFix(stderr, server, proxy)}` : ''}`;
     return { code, stdout: String(output), problem, isUnreached };
   }
 
   /**
-   * Returns the first bytes that a command on this machine prints, and ends the command if it prints more.
+   * Returns the first `maxBytes` of a local command's output, and kills the command if it prints more.
    * @throws MeshError `git-failed` if git cannot be started or is interrupted
    */
   async read(args: readonly [what: string, ...string[]], maxBytes: number, call: GitCall = {}) {
@@ -133,7 +133,7 @@ export class Git {
     child.on('error', (error) => fail(error.message));
     child.on('close', (code) => {
       call.signal?.removeEventListener('abort', kill);
-      if (call.signal?.aborted === true) fail('it was cancelled');
+      if (call.signal?.aborted === true) fail('the command was cancelled');
       else
         resolve({
           code: code ?? -1,

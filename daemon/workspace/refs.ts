@@ -10,7 +10,10 @@ const SHA = /^[0-9a-f]{40}([0-9a-f]{24})?$/;
 /** @throws MeshError `git-failed` */
 export function validateRepository(name: string): string {
   if (REPOSITORY.test(withoutHost(name)) && !name.includes('..')) return name;
-  throw new MeshError('git-failed', { what: 'clone', problem: `${quote(name)} is not a repository like owner/name` });
+  throw new MeshError('git-failed', {
+    what: 'clone',
+    problem: `${quote(name)} is not a valid repository name (expected OWNER/NAME)`,
+  });
 }
 
 /** @throws MeshError `git-failed` */
@@ -26,7 +29,7 @@ export function toBranchRef(branch: string): string {
   const isUnsafe =
     branch.includes('..') || branch.includes('@{') || /\.(lock)?(\/|$)/.test(branch) || branch.length > 200;
   if (BRANCH.test(branch) && !isUnsafe) return `refs/heads/${branch}`;
-  throw new MeshError('git-failed', { what: 'branch', problem: `${quote(branch)} is not the name of a branch` });
+  throw new MeshError('git-failed', { what: 'branch', problem: `${quote(branch)} is not a valid branch name` });
 }
 
 export function isSha(ref: string): boolean {
@@ -36,7 +39,7 @@ export function isSha(ref: string): boolean {
 /** @throws MeshError `git-failed` */
 export function validateSha(sha: string, what = 'push'): string {
   if (isSha(sha)) return sha;
-  throw new MeshError('git-failed', { what, problem: `${quote(sha)} is not a commit` });
+  throw new MeshError('git-failed', { what, problem: `${quote(sha)} is not a valid commit SHA` });
 }
 
 function quote(text: string): string {

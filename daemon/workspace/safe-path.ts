@@ -16,14 +16,14 @@ const CONTROL = /[\p{Cc}\\]/u;
  */
 export function splitSafePath(path: string): readonly string[] {
   const refuse = (problem: string) => new MeshError('path-outside', { path: path.slice(0, 200), problem });
-  if (path.length > MAX_PATH_CHARS) throw refuse(`it has more than ${MAX_PATH_CHARS} characters`);
-  if (CONTROL.test(path)) throw refuse('it has a control character or a backslash');
+  if (path.length > MAX_PATH_CHARS) throw refuse(`it is longer than ${MAX_PATH_CHARS} characters`);
+  if (CONTROL.test(path)) throw refuse('it contains a control character or a backslash');
   const segments = path.split('/');
   for (const segment of segments) {
-    if (segment === '') throw refuse('it is absolute, or has an empty name');
-    if (segment === '.' || segment === '..') throw refuse('it has `.` or `..`');
+    if (segment === '') throw refuse('it is absolute or has an empty segment');
+    if (segment === '.' || segment === '..') throw refuse('it contains `.` or `..`');
     if (DOT_GIT_ALIAS.test(segment.replaceAll(IGNORED_BY_HFS, '').replace(/[. ]+$/, '')))
-      throw refuse('it leads into .git');
+      throw refuse('it points into .git');
   }
   return segments;
 }

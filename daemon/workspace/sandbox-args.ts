@@ -11,7 +11,7 @@ import {
 
 /** Limits for a command of a repository. */
 export interface SandboxLimits extends BubblewrapLimits {
-  /** Room for new files: in the copy of the repository, in /tmp and beside the packages, each. */
+  /** Space for new files, each in the working tree, in /tmp and in the packages directory. */
   readonly diskBytes: number;
   /** Time limit for one command, in milliseconds. */
   readonly timeMs: number;
@@ -34,8 +34,7 @@ export const START_MARKER = '/tmp/.begun';
 /** File timestamps advance in steps of milliseconds, and a report written in the same step would not be newer. */
 const WAIT_FOR_NEXT_TICK = `until : > /tmp/.tick && [ -n "$(find /tmp/.tick -newer ${START_MARKER})" ]; do :; done`;
 /**
- * Unpacks the files of the repository from concatenated tar archives, because the user inside cannot enter the folders that hold
- * them.
+ * Unpacks the repository from concatenated tar archives, because the sandbox user cannot enter the source directories.
  */
 const UNPACK = `tar -x -i -f - -C / <&${INPUT_FD} && : > ${START_MARKER} && ${WAIT_FOR_NEXT_TICK}`;
 export const MAX_REPORT_BYTES = 8 * 2 ** 20;
@@ -43,11 +42,11 @@ const COLLECT_REPORTS = `find ${WORK_DIR} /tmp -type f -name 'TEST-*.xml' -cnewe
 const HOME_BYTES = 64 * 2 ** 20;
 
 export interface SandboxPlan {
-  /** Size of the files that are copied to the repository's folder. */
+  /** Size of the files that are copied to the working tree. */
   readonly treeBytes: number;
   /** Size of the packages that are copied to `PACKAGES_DIR`. */
   readonly packageBytes?: number;
-  /** Room for new files in each folder. `limits.diskBytes` is the minimum. */
+  /** Space for new files in each directory. `limits.diskBytes` is the minimum. */
   readonly roomBytes?: number;
   /** Path inside → Unix socket of the node. */
   readonly sockets?: Readonly<Record<string, string>>;
@@ -56,10 +55,10 @@ export interface SandboxPlan {
   readonly places: SandboxPaths;
 }
 
-/** The build cache is in /tmp, which has more room than the home folder. */
+/** The build cache is in /tmp, which has more space than the home directory. */
 const ENV = { GOCACHE: '/tmp/go-cache', GOTOOLCHAIN: 'local', GOPROXY: 'off' };
 
-/** Returns the arguments of bubblewrap: an empty home, a folder for the copy of the repository, and no network. */
+/** Returns the arguments of bubblewrap: an empty home, a directory for the copy of the repository, and no network. */
 export function buildSandboxArgs({
   treeBytes,
   packageBytes,

@@ -26,33 +26,31 @@ export interface SandboxOptions {
   readonly limits?: Partial<SandboxLimits>;
   /** The node's data and any other paths that no command of a repository may see. */
   readonly hidden: readonly string[];
-  /**
-   * Folders to search for bubblewrap, choom, prlimit and setpriv, separated by colons. Default: those of the system.
-   */
+  /** Colon-separated directories to search for bubblewrap, choom, prlimit and setpriv. Default: the system's. */
   readonly programs?: string;
 }
 
-/** A tar archive that an earlier sandbox left, and the memory that it takes among the repository's files and beside them. */
+/** A tar archive from an earlier sandbox, and the memory it needs inside the working tree and outside it. */
 export interface SandboxArchive {
   readonly file: string;
   readonly treeBytes: number;
   readonly packageBytes: number;
 }
 
-/** What a sandbox has beside the repository's files, which take precedence. */
+/** Additional content of a sandbox. The repository's files take precedence. */
 export interface SandboxContent {
   readonly archives?: readonly SandboxArchive[];
-  /** Their content is copied among the repository's files. */
+  /** Directories whose content is copied into the working tree. */
   readonly folders?: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
   readonly installation?: InstallationAccess;
 }
 
-/** What only a sandbox that installs packages has. */
+/** Extra access for a sandbox that installs packages. */
 interface InstallationAccess {
   /** Path inside → Unix socket of the node. */
   readonly sockets: Readonly<Record<string, string>>;
-  /** Lets the user of the sandbox use the sockets, if it is not this process's. */
+  /** Gives the sandbox user access to the sockets, if it differs from this process's user. */
   grant(user: number): Promise<void>;
   readonly roomBytes: number;
   /** `sh` command that runs last. Its output goes to `onArchive`. */
@@ -70,7 +68,7 @@ const SELF_TEST_TIMEOUT_MS = 30_000;
 
 /**
  * Runs commands of repositories in bubblewrap. https://github.com/containers/bubblewrap
- * The sandbox shares the machine's kernel, so code that strangers wrote must not run in it (T6).
+ * The sandbox shares the machine's kernel, so code from untrusted authors must not run in it (T6).
  */
 export class Sandbox {
   readonly #limits: SandboxLimits;
@@ -92,21 +90,21 @@ export class Sandbox {
   async check(): Promise<void> {
     const tree = await mkdtemp(join(tmpdir(), 'mindmesh-trial-'));
     try {
-      const trial = await this.run(
+      const selfTest = await this.run(
         tree,
         { argv: ['true'], timeoutMs: SELF_TEST_TIMEOUT_MS },
         AbortSignal.timeout(SELF_TEST_TIMEOUT_MS),
       );
-      if (trial.exitCode === 0) return;
-      throw new MeshError('sandbox-missing', { problem: trial.output.trim() || 'the self-test timed out' });
+      if (selfTest.exitCode === 0) return;
+      throw new MeshError('sandbox-missing', { problem: selfTest.output.trim() || 'the self-test timed out' });
     } finally {
       await rm(tree, { recursive: true, force: true });
     }
   }
 
   /**
-   * @param tree folder whose files are copied for the command
-   * @throws MeshError `sandbox-missing`, `path-outside` for a folder outside the tree
+   * @param tree directory whose files are copied for the command
+   * @throws MeshError `sandbox-missing`, `path-outside` for a directory outside the tree
    */
   async run(
     tree: string | undefined,
@@ -181,7 +179,7 @@ export class Sandbox {
     }
   }
 
-  /** Returns the folders of this machine's programs that commands find in the sandbox, separated by colons. */
+  /** Returns the `PATH` of commands in the sandbox. */
   async path(): Promise<string> {
     const { toolchains = [] } = await this.#getPaths();
     return [...toolchains.map(({ bin }) => bin), '/usr/local/bin', '/usr/bin', '/bin'].join(':');
@@ -212,8 +210,8 @@ async function* streamFiles(archives: readonly SandboxArchive[], folders: readon
 }
 
 /**
- * Packs folders into one tar archive; files of later folders replace those of earlier ones. Files keep their times, so
- * that builds know what is outdated, and links keep their targets.
+ * Packs directories into one tar archive, in which later files replace earlier ones. Files keep their times, so that
+ * builds can detect stale output, and links keep their targets.
  */
 function createTarStream(layers: readonly string[]): Readable {
   const folders = layers.map((from) => from.slice(1));

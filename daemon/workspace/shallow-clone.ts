@@ -42,7 +42,7 @@ export async function assertWithinBounds(
   const sizes = tree.split('\0').map((line) => Number(/ (\d+)\t/.exec(line)?.[1] ?? 0));
   const bytes = sizes.reduce((sum, size) => sum + size, 0);
   if (sizes.length - 1 <= files && bytes <= treeBytes) return;
-  const problem = `${sizes.length - 1} files of ${bytes} bytes, more than ${files} or ${treeBytes}`;
+  const problem = `${sizes.length - 1} files with ${bytes} bytes (the limits are ${files} files and ${treeBytes} bytes)`;
   throw new MeshError('workspace-full', { repository, problem });
 }
 

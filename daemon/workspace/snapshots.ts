@@ -9,7 +9,7 @@ export interface Snapshot {
   readonly id: string;
   readonly files: readonly TreeFile[];
   read(file: TreeFile): Promise<string>;
-  /** Returns a folder with these files. */
+  /** Returns a directory with these files. */
   checkOut(): Promise<string>;
 }
 

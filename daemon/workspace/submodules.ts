@@ -11,7 +11,7 @@ import type { WorkspaceBounds } from './workspace-bounds.ts';
 const SubmodulesSchema = z.object({
   /** Changes with the commits that were fetched. */
   id: z.string(),
-  /** To be laid over the files of the repository. */
+  /** Directories to overlay on the working tree. */
   folders: z.array(z.string()),
   lacking: z.array(z.string()),
   problems: z.array(z.string()),
@@ -19,7 +19,7 @@ const SubmodulesSchema = z.object({
 export type Submodules = z.infer<typeof SubmodulesSchema>;
 
 export interface Superproject {
-  /** Folder of the workspace. */
+  /** Directory of the workspace. */
   readonly dir: string;
   readonly git: Git;
   readonly url: string;
@@ -31,8 +31,8 @@ export interface Superproject {
 const MAX_SUBMODULES = 20;
 
 /**
- * Fetches the submodules of a commit, and theirs, once for each workspace. Only public ones on the same forge are
- * fetched: with the node's login, anybody who can push to one repository could read all others.
+ * Fetches the submodules of a commit recursively, once per workspace. Only public ones on the same forge are fetched:
+ * with the node's credentials, anyone who can push to one repository could read all the others.
  */
 export async function fetchSubmodules(root: Superproject, signal: AbortSignal): Promise<Submodules> {
   const dir = join(root.dir, 'submodules');
@@ -45,11 +45,11 @@ export async function fetchSubmodules(root: Superproject, signal: AbortSignal): 
   await rm(dir, { recursive: true, force: true });
   await mkdir(join(dir, 'files'), { recursive: true, mode: 0o700 });
   const forge = root.url.slice(0, -`${root.repository}.git`.length);
-  const leaveOut = (path: string, why: string) => result.problems.push(`The submodule ${path} is left out: ${why}`);
+  const leaveOut = (path: string, why: string) => result.problems.push(`The submodule ${path} was skipped: ${why}`);
   for (const [index, { path, sha, address, parent }] of queue.entries()) {
     const repository = resolveRepository(address, parent, forge);
-    if (index >= MAX_SUBMODULES) leaveOut(path, `only ${MAX_SUBMODULES} are fetched.`);
-    else if (repository === undefined) leaveOut(path, `it is not on ${new URL(forge).host}.`);
+    if (index >= MAX_SUBMODULES) leaveOut(path, `at most ${MAX_SUBMODULES} submodules are fetched.`);
+    else if (repository === undefined) leaveOut(path, `it is not hosted on ${new URL(forge).host}.`);
     else {
       try {
         const workTree = join(dir, 'files', ...splitSafePath(path));
@@ -71,7 +71,7 @@ export async function fetchSubmodules(root: Superproject, signal: AbortSignal): 
           !(['git-failed', 'workspace-full', 'path-outside'] as const).some((code) => hasCode(error, code))
         )
           throw error;
-        leaveOut(path, `only public ones are fetched, and ${errorMessage(error)}`);
+        leaveOut(path, `only public submodules are fetched, and ${errorMessage(error)}`);
       }
     }
   }
@@ -95,7 +95,7 @@ async function listSubmodules(
   });
 }
 
-/** Returns the repository that a relative, HTTP or SSH address names; undefined if it is not on the forge. */
+/** Returns the repository that a relative, HTTP or SSH URL names; undefined if it is not on the forge. */
 function resolveRepository(address: string, parent: string, forge: string): string | undefined {
   const url = URL.parse(address.replace(/^([\w.-]+@[\w.-]+):\/?/, 'ssh://$1/'));
   const { hostname, pathname } = new URL(forge);

@@ -9,7 +9,7 @@ export interface TreeBounds {
   readonly fileBytes: number;
 }
 
-/** Reads and writes files below one folder. A path that leads through a link is refused. */
+/** Reads and writes files below one directory. Paths through a symbolic link are rejected. */
 export class Tree {
   readonly #dir: string;
   readonly #repository: string;
@@ -39,7 +39,7 @@ export class Tree {
     if (bytes > this.#bounds.fileBytes) throw this.#tooLargeError(path, bytes);
     const { file, stats } = await this.#locate(path);
     if (stats !== undefined && !stats.isFile())
-      throw new MeshError('path-outside', { path, problem: 'it is a folder' });
+      throw new MeshError('path-outside', { path, problem: 'it is a directory' });
     await mkdir(join(file, '..'), { recursive: true });
     const { O_WRONLY, O_CREAT, O_TRUNC, O_NOFOLLOW } = constants;
     const handle = await open(file, O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW, 0o644);
@@ -52,7 +52,7 @@ export class Tree {
 
   async remove(path: string): Promise<void> {
     const { file, stats } = await this.#locate(path);
-    if (stats?.isDirectory() === true) throw new MeshError('path-outside', { path, problem: 'it is a folder' });
+    if (stats?.isDirectory() === true) throw new MeshError('path-outside', { path, problem: 'it is a directory' });
     await rm(file, { force: true });
   }
 
@@ -65,7 +65,7 @@ export class Tree {
       stats = await tryLstat(file);
       if (stats === undefined) return { file: join(this.#dir, ...segments), stats: undefined };
       if (stats.isSymbolicLink())
-        throw new MeshError('path-outside', { path, problem: 'it leads through a symbolic link' });
+        throw new MeshError('path-outside', { path, problem: 'it goes through a symbolic link' });
       const isLast = index === segments.length - 1;
       if (!isLast && !stats.isDirectory())
         throw new MeshError('path-outside', { path, problem: 'one of its parents is a file' });
@@ -74,7 +74,7 @@ export class Tree {
   }
 
   #tooLargeError(path: string, bytes: number): MeshError {
-    const problem = `${path} has ${bytes} bytes, more than ${this.#bounds.fileBytes}`;
+    const problem = `${path} has ${bytes} bytes (the limit is ${this.#bounds.fileBytes})`;
     return new MeshError('workspace-full', { repository: this.#repository, problem });
   }
 }

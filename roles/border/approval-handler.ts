@@ -36,7 +36,7 @@ export function createApprovalHandler<C extends { readonly event: MeshEvent }>({
   return async (_runner: unknown, context: C): Promise<Pick<Result, 'answer' | 'engine' | 'usage'> | ApprovalWait> => {
     const { event } = context;
     if (event.data.lentTo === undefined) {
-      throw new MeshError('not-allowed', { who: 'an event of this org', action: 'ask for this approval' });
+      throw new MeshError('not-allowed', { who: 'an event of this org', action: 'request this approval' });
     }
     const decision = await ask(buildApprovalQuestion(event), context);
     if ('wait' in decision) return decision;
@@ -44,8 +44,8 @@ export function createApprovalHandler<C extends { readonly event: MeshEvent }>({
     const isDue = verdict === 'approved' && isAccepted(event);
     if (isDue) await store(toApprovedEvent(event));
     const because = reason === undefined ? '' : `: ${reason}`;
-    const revoked = verdict === 'approved' ? '. Nothing is done, because orgs.yaml no longer accepts it' : '';
-    const next = isDue ? `. The work is the event ${toApprovedEventId(event.id)}` : revoked;
+    const revoked = verdict === 'approved' ? '. The task was not started, because orgs.yaml no longer accepts it' : '';
+    const next = isDue ? `. The task continues as event ${toApprovedEventId(event.id)}` : revoked;
     return {
       answer: { summary: `${verdict} by ${by}${because}${next}`, findings: [], recommendations: [], confidence: 1 },
       engine: 'offline-rules',

@@ -1,4 +1,5 @@
 import { asObject } from '../../lib/json.ts';
+import { plural } from '../../lib/plural.ts';
 import { sleep } from '../../lib/sleep.ts';
 import { computeBlobName } from '../../protocols/blob-name.ts';
 import { hasCode } from '../../protocols/errors.ts';
@@ -108,7 +109,7 @@ export class BorderHandler {
       case 'cancel':
         return this.#handleCancel(org, request.task);
       case 'code':
-        return this.#parts.shareCode?.(org, request.task) ?? refuse('no code is shared here');
+        return this.#parts.shareCode?.(org, request.task) ?? refuse('this org does not share code');
     }
   }
 
@@ -146,7 +147,7 @@ export class BorderHandler {
     const decision = policy.accept(from, offer);
     if (!decision.allowed) return refuse(decision.reason);
     if (this.#hasTask(from, offer)) return { type: 'accepted' };
-    if (offer.deadline <= runtime.wall()) return refuse('its deadline has passed');
+    if (offer.deadline <= runtime.wall()) return refuse('the deadline of the task has passed');
     if (this.#parts.mayAccept?.() === false) return { type: 'busy', retryAfterMs: BUSY_RETRY_MS };
     return (
       (await this.#verifyProof(from, peer, offer)) ??
@@ -156,7 +157,7 @@ export class BorderHandler {
     );
   }
 
-  /** Declines a request unless its signature proves that this node of the org asks for exactly this. */
+  /** Rejects a request unless its signature proves that this node of the org sent exactly this offer. */
   async #verifyProof(
     from: string,
     peer: PeerId,
@@ -164,7 +165,7 @@ export class BorderHandler {
   ): Promise<BorderReply | undefined> {
     if (proof === undefined) return undefined;
     const { credentials } = this.#parts;
-    const badSignature = refuse('the request is signed for something else, or by another node');
+    const badSignature = refuse('the signature does not match the request or the sending node');
     try {
       const { org } = await credentials.check(proof.credential, peer);
       const { data } = OfferClaimsSchema.safeParse(await credentials.open(proof.signed, OFFER_TYPE, peer));
@@ -189,14 +190,16 @@ export class BorderHandler {
     if (offerings.length === 0) return { ...busy, reason: `no node offers ${general}` };
     const capacity = offerings.reduce((sum, each) => sum + each.capacity, 0);
     const share = Math.max(1, Math.floor(capacity / (policy.orgs().length + 1)));
-    return quotas.countOpenTasks(from) < share ? undefined : { ...busy, reason: `${share} tasks are under way` };
+    return quotas.countOpenTasks(from) < share
+      ? undefined
+      : { ...busy, reason: `the limit of ${plural(share, 'concurrent task')} is reached` };
   }
 
   #checkQuota(from: string, { event }: BorderOffer): BorderReply | undefined {
     const { quotas, runtime } = this.#parts;
     const problem = quotas.findProblem(from, measureSentBytes(event));
     if (problem?.until === undefined) return problem && refuse(problem.reason);
-    // An older build waits as long as it is told, even if the quota is raised meanwhile.
+    // compat: b05bbc6. Older nodes wait for the whole delay, even if the quota is raised meanwhile.
     const retryAfterMs = Math.max(0, Math.min(MAX_QUOTA_PAUSE_MS, Math.ceil(problem.until - runtime.wall())));
     return { type: 'busy', retryAfterMs, reason: problem.reason, limits: quotas.stateOf(from).limits };
   }
@@ -239,15 +242,15 @@ export class BorderHandler {
 
   async #loadState(from: string, name: string): Promise<BorderReply> {
     const { event, tasks } = await this.#loadHistory(from, name);
-    if (event === undefined) return { type: 'refused', reason: 'there is no such task', final: false };
+    if (event === undefined) return { type: 'refused', reason: 'unknown task', final: false };
     const [task] = tasks;
     const isQuestion = event.data.asked?.generals?.includes(APPROVAL_GENERAL) === true;
     if (task === undefined || !isEnded(task)) return { type: 'open', state: isQuestion ? 'waiting' : 'running' };
     const decision = this.#parts.policy.accept(from, { general: event.data.lentTo?.general ?? '', event });
     if (isQuestion && !decision.allowed) return refuse(decision.reason);
     // The reasons may name services of this org.
-    if (task.done === undefined) return { type: 'failed', reason: `${task.general} could not do it` };
-    if (isQuestion) return refuse(`a person of ${this.#options.org} denied it`);
+    if (task.done === undefined) return { type: 'failed', reason: `${task.general} failed to complete the task` };
+    if (isQuestion) return refuse(`an approver in ${this.#options.org} denied the task`);
     return this.#signResult(from, event, { slot: task.slot, ...task.done });
   }
 
@@ -266,7 +269,8 @@ export class BorderHandler {
     const { credentials, runtime, texts, loadPatch } = this.#parts;
     const { org: iss, peer } = this.#options;
     const keepDays = this.#retentionDays(from);
-    if (at + keepDays * DAY_MS < runtime.wall()) return refuse(`results are kept for ${keepDays} days`);
+    if (at + keepDays * DAY_MS < runtime.wall())
+      return refuse(`the result has expired (results are kept for ${plural(keepDays, 'day')})`);
     const credential = credentials.own();
     const { lentTo } = event.data;
     if (credential === undefined || lentTo === undefined) {
@@ -296,7 +300,7 @@ export class BorderHandler {
     return { type: 'done', signed, peer, credential, ...(isSent && { patch: patchBytes.toString('base64') }) };
   }
 
-  /** A node of an older build that joined after the offer has answered without the diff. */
+  /** compat: b05bbc6. An older node that joined after the offer answers without reading the diff. */
   async #findUnreadDiff(event: MeshEvent, by: PeerId): Promise<Incomplete | undefined> {
     const { tables, texts } = this.#parts;
     const card = getRow(tables, 'cards', by)?.card;

@@ -63,7 +63,7 @@ export interface BorrowingParts extends SharedDiffParts {
   readonly journal: Journal;
   readonly tables: Tables;
   readonly runtime: Pick<Runtime, 'wall' | 'monotonic' | 'after'>;
-  /** Holds further offers back while a quota is used up. If absent, this task waits as long as it is told. */
+  /** Pauses further offers while a quota is exhausted. If absent, this task waits for the requested delay. */
   readonly pauses?: Pick<QuotaPauses, 'pause'>;
   /** Stores patches. If absent, they are dropped. */
   readonly blobs?: Pick<Blobs, 'keep'>;
@@ -91,7 +91,7 @@ export const OfferStateSchema = z.object({
   lost: z.int().nonnegative().default(0),
   /** The commit whose diff was sent. */
   head: z.string().optional(),
-  /** What the other org did not get of a diff that the policy shares. */
+  /** The part of a shared diff that could not be sent to the other org. */
   gap: IncompleteSchema.optional(),
 });
 type OfferState = z.infer<typeof OfferStateSchema>;
@@ -116,9 +116,9 @@ const INITIAL_STATE: OfferState = { task: '', event: '', rule: '', publish: fals
 /** The other org holds a request for up to 30 s while the task runs. This limits the rate if it answers earlier. */
 const MIN_POLL_MS = 1_000;
 const MAX_POLL_MS = 300_000;
-/** An org names a longer wait only for a quota that is used up. */
+/** An org asks for a longer delay only when a quota is exhausted. */
 const MAX_BUSY_MS = 30_000;
-/** While a quota is used up, its pause holds the task back, and not this time. */
+/** Kept short, because the quota pause is what holds the task back. */
 const PAUSED_RETRY_MS = 5_000;
 const ZERO_USAGE = { promptTokens: 0, completionTokens: 0, costUsd: 0 } as const;
 /** A signed answer of this size still fits into a record beside the answer itself. */
@@ -148,7 +148,7 @@ async function sendOffer(
 ): Promise<BorrowingTransition> {
   const { event, assignment, signal } = context;
   const { org, general } = options;
-  // Work that ends with its connection would leave the task behind at the other org.
+  // Work that ends with its connection would leave an orphaned task at the other org.
   if (assignment === undefined) throw new MeshError('not-allowed', { who: 'a connection', action: `ask ${org}` });
   const attachment = await loadDiffAttachment({ org, general, event, signal }, parts);
   if ('leftOut' in attachment) return { end: toLeftOutResult(attachment) };
@@ -185,7 +185,7 @@ async function signRequest(claims: Omit<OfferClaims, 'iat'>, { credentials, runt
   return { proof: createProof(signed, credential) };
 }
 
-/** Priority and deadline of the task here also hold there. */
+/** The task's priority and deadline also apply at the other org. */
 async function loadTerms({ eventId, slot }: { eventId: EventId; slot: SlotId }, parts: BorrowingParts) {
   const { distribution } = await loadEventHistory(eventId, parts);
   const plan = distribution?.slots.find((each) => each.slot === slot);
@@ -236,7 +236,7 @@ async function handleFinalReply(
       return { end: { ...answered, ...buildReviewNote(context.event, offered, options) } };
     }
     case 'busy': {
-      const { retryAfterMs: ms, reason = 'it is busy', limits } = reply;
+      const { retryAfterMs: ms, reason = 'no capacity', limits } = reply;
       const pauses = ms > MAX_BUSY_MS ? parts.pauses : undefined;
       pauses?.pause(org, { ms, reason, limits });
       const retryAt = parts.runtime.wall() + (pauses === undefined ? Math.min(ms, DAY_MS) : PAUSED_RETRY_MS);
@@ -250,7 +250,7 @@ async function handleFinalReply(
     case 'open':
     case 'generals':
     case 'code':
-      throw new MeshError('org-result-invalid', { org, problem: `it answered ${reply.type}` });
+      throw new MeshError('org-result-invalid', { org, problem: `unexpected response type ${reply.type}` });
   }
 }
 
@@ -268,7 +268,7 @@ async function verifyResult(
     // Retryable: another credential or a corrected clock can fix this.
     throw hasCode(error, 'credential-refused') ? new MeshError('org-busy', { org, reason: error.message }) : error;
   });
-  if (signer.org !== org) throw invalidResultError(org, `a node of ${signer.org} signed it`);
+  if (signer.org !== org) throw invalidResultError(org, `it was signed by a node of ${signer.org}`);
   const claims = await credentials.open(signed, RESULT_TYPE, peer);
   const parsed = parseResult(claims);
   if (!parsed.success) throw invalidResultError(org, 'it is malformed');
@@ -311,7 +311,7 @@ async function storePatch(
 ): Promise<RunId | undefined> {
   if (signed === undefined || assignment === undefined || blobs === undefined) return undefined;
   const bytes = Buffer.from(patch ?? '', 'base64');
-  if (computeBlobName(bytes) !== signed) throw invalidResultError(org, 'its patch is not the one that was signed');
+  if (computeBlobName(bytes) !== signed) throw invalidResultError(org, 'the patch does not match the signature');
   const { eventId, slot } = assignment;
   const attempt = (getRow(tables, 'runs', tableKey(eventId, slot))?.attempt ?? 0) + 1;
   const blob = await blobs.keep(bytes, eventId);
@@ -345,7 +345,7 @@ function findMismatch(
 ): string | undefined {
   const expected = { iss: options.org, aud: options.self, task, event, general: options.general };
   const wrong = (Object.keys(expected) as (keyof typeof expected)[]).find((name) => result[name] !== expected[name]);
-  return wrong && `its ${wrong} is ${result[wrong]} instead of ${expected[wrong]}`;
+  return wrong && `the field ${wrong} is ${result[wrong]} instead of ${expected[wrong]}`;
 }
 
 /**

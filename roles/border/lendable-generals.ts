@@ -29,7 +29,7 @@ export interface LendableGeneralsParts {
   readonly changed: (generals: readonly LendableGeneral[]) => void;
 }
 
-/** Each running task keeps a request open, and offers need room beside them. */
+/** Each running task keeps a request open, and offers need requests too. */
 const MAX_TASKS = BORDER_LIMITS.requests / 2;
 /**
  * Maximum number of generals that this node offers for all orgs together. Their list is part of each presence, which is
@@ -69,7 +69,7 @@ export class LendableGenerals {
     return this.#reported.get(org)?.some(({ name, readsDiffs }) => name === general && readsDiffs) === true;
   }
 
-  /** Asks an org again soon, because its quota matters now. */
+  /** Polls an org again soon, to get its current quota. */
   refresh(org: string): void {
     if (this.#timers.has(org)) this.#schedulePoll(POLL_MS.min, org);
   }
@@ -105,7 +105,7 @@ export class LendableGenerals {
       }
       hasChanged = this.#announce();
     } catch (error) {
-      runtime.log.debug({ org, problem: errorMessage(error) }, 'generals of another org are unknown');
+      runtime.log.debug({ org, problem: errorMessage(error) }, 'cannot list the generals of a partner org');
     }
     const maxMs = pauses?.pauseOf(org) === undefined ? POLL_MS.max : POLL_MS.paused;
     const nextMs = hasChanged ? POLL_MS.min : Math.min(maxMs, 2 * lastDelayMs);

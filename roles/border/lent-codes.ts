@@ -15,7 +15,7 @@ import { listBorderNodes, type OfferCounterParts } from './offer-counter.ts';
 export type LentCode = Omit<Extract<BorderReply, { type: 'code' }>, 'type'>;
 
 export interface LentCodesParts extends OfferCounterParts {
-  /** Whether a node may begin runs. Only such a node gets a token for the code of another org. */
+  /** Whether a node may start runs. Only such a node gets a token for the code of another org. */
   readonly mayRun: (peer: PeerId) => boolean;
 }
 
@@ -32,7 +32,7 @@ const FORBIDDEN_REPLY = {
 export class LentCodes {
   readonly #parts: LentCodesParts;
   #ask: (wanted: CodeRequest) => Promise<BorderReply> = async ({ org }) => {
-    throw new MeshError('org-unreachable', { org, problem: 'this node has no border' });
+    throw new MeshError('org-unreachable', { org, problem: 'the border is not enabled on this node' });
   };
 
   /** Must be called before the mesh starts. */
@@ -62,7 +62,8 @@ export class LentCodes {
       if (answer !== undefined) reply = decodeLentReply(answer, peer);
     }
     if (reply.type === 'code') return { url: reply.url, ...(reply.token !== undefined && { token: reply.token }) };
-    const reason = 'reason' in reply && reply.reason !== undefined ? reply.reason : `it answered ${reply.type}`;
+    const reason =
+      'reason' in reply && reply.reason !== undefined ? reply.reason : `unexpected response type ${reply.type}`;
     if (reply.type === 'busy') throw new MeshError('org-unreachable', { org, problem: reason });
     throw new MeshError('org-refused', { org, reason });
   }

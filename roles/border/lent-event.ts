@@ -20,8 +20,8 @@ export interface OfferAcceptance {
 }
 
 /**
- * Converts an accepted offer into a local event. It has no repository, counts as a stranger's, names its general
- * itself, and has the maximum hop count. So generals of any build read no code and write nothing outside for it.
+ * Converts an accepted offer into a local event. It has no repository, is untrusted, names its own general, and has
+ * the maximum hop count. So generals of any version read no code for it and cause no effects.
  */
 export function toLentEvent(
   offer: BorderOffer,
@@ -90,6 +90,6 @@ export interface ApprovalQuestion {
 export function buildApprovalQuestion({ id, data: { lentTo } }: MeshEvent): ApprovalQuestion {
   const { org = '', general = '', event = '' } = lentTo ?? {};
   // Without a title, because the question stays in the log.
-  const what = `${org} asks for ${general} (read it: \`mindmesh explain ${id}\`)`;
+  const what = `${org} requests ${general} (details: \`mindmesh explain ${id}\`)`;
   return { name: 'lend', what, textHash: computeDigest([org, general, event]) };
 }

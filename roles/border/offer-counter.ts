@@ -34,7 +34,7 @@ export function listBorderNodes({ org, members }: Pick<OfferCounterParts, 'org' 
     .map(({ peer }) => peer);
 }
 
-/** By then another node has taken over, if this one is gone. */
+/** Long enough for another node to take over if this one is down. */
 const RETRY_MS = 5_000;
 
 /**

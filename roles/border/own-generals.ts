@@ -8,14 +8,15 @@ type GeneralSummary = Extract<BorderReply, { type: 'generals' }>['generals'][num
 
 /**
  * Sums the capacity and load of this org's nodes, by cluster and general. Omits generals that only forward to other
- * orgs, because work is never forwarded twice, and nodes of older builds, which cannot read what others send.
+ * orgs, because work is never forwarded twice.
  */
 export function summarizeOwnGenerals(
   members: readonly Member[],
   { org, others }: { readonly org: string; readonly others: readonly Pick<KnownOrg, 'name'>[] },
 ): GeneralSummary[] {
   const isForwarded = (name: string) => others.some((other) => name.endsWith(borrowedName('', other.name)));
-  // Any orchestrator may get the offer, and any node with the general the task.
+  // compat: b05bbc6. Older nodes cannot read shared diffs, and any orchestrator may get the offer, any general the
+  // task.
   const older = members.flatMap(({ live, presence: { card } }) =>
     live && card.readsSharedDiffs !== true ? [card] : [],
   );
@@ -26,7 +27,9 @@ export function summarizeOwnGenerals(
   const sums = new Map<string, GeneralSummary>();
   for (const { live, presence } of members) {
     const { card, load, draining } = presence;
-    if (!live || draining || card.org !== org || card.opensTexts !== true) continue;
+    if (!live || draining || card.org !== org) continue;
+    // compat: 1b75ea3. Older nodes cannot read what other orgs send.
+    if (card.opensTexts !== true) continue;
     for (const { name, capacity, own } of card.generals) {
       if (name === APPROVAL_GENERAL || (own !== true && isForwarded(name))) continue;
       const key = `${card.cluster}\n${name}`;

@@ -14,10 +14,10 @@ export interface QuotaPausesParts {
   readonly changed: (org: string) => void;
 }
 
-/** Older builds do not report a change of their quota, so an offer is repeated after this time at the latest. */
+/** compat: b05bbc6. Older nodes do not report quota changes, so an offer is repeated after this time at the latest. */
 export const MAX_QUOTA_PAUSE_MS = 15 * 60_000;
 
-/** Holds offers back from partners whose quota is used up, until they change it or the day ends. */
+/** Pauses offers to partners whose quota is exhausted, until they change it or the day ends. */
 export class QuotaPauses {
   readonly #parts: QuotaPausesParts;
   readonly #pauses = new Map<string, { pause: QuotaPause; limits: string | undefined; cancel: () => void }>();
@@ -27,7 +27,7 @@ export class QuotaPauses {
     this.#parts = parts;
   }
 
-  /** @param limits those under which the partner declined */
+  /** @param declined.limits the limits under which the partner declined */
   pause(org: string, declined: { ms: number; reason: string; limits?: QuotaFigures }): void {
     const { runtime, changed } = this.#parts;
     const before = this.#pauses.get(org);
@@ -39,7 +39,7 @@ export class QuotaPauses {
     changed(org);
   }
 
-  /** Notes what a partner says about its quota now. */
+  /** Records the quota that a partner reports now. */
   report(org: string, quota: QuotaState | undefined): void {
     if (quota === undefined) return void this.#reported.delete(org);
     this.#reported.set(org, quota);

@@ -26,7 +26,7 @@ const RESERVED_SHARE = 0.05;
 /** By then a task may have ended, and what it cost is known. */
 const RETRY_MS = 30_000;
 
-/** Holds until the day ends or the quota changes. */
+/** Valid until the day ends or the quota changes. */
 interface QuotaNote {
   readonly problem: QuotaProblem;
   /** The day and the limits. */
@@ -58,7 +58,7 @@ export class Quotas {
     });
   }
 
-  /** Counts what came before this start, and what is still open. */
+  /** Counts the recent and the open events from before this start. */
   async start(): Promise<void> {
     const { journal, tables } = this.#parts;
     for (const [id, row] of await rangeRows(tables, 'ids', { prefix: 'org-' })) {
@@ -90,7 +90,7 @@ export class Quotas {
     for (const orgs of this.#received.values()) orgs.get(org)?.delete(id);
   }
 
-  /** Returns how many tasks of the org generals work on, or soon will. */
+  /** Returns the number of the org's tasks that are running or queued. */
   countOpenTasks(org: string): number {
     const { tables } = this.#parts;
     const working = this.#working.get(org) ?? new Set();
@@ -113,7 +113,7 @@ export class Quotas {
     const tokens = used.tokens + reserved(quota.tokens);
     const usd = used.usd + reserved(quota.usd);
     const isReserved = findQuotaProblem({ ...used, tokens, usd }, quota, next, now) !== undefined;
-    const retryLater = { reason: 'its open tasks may use up its quota of the day', until: now + RETRY_MS };
+    const retryLater = { reason: 'the rest of the daily quota is reserved for open tasks', until: now + RETRY_MS };
     const shortage = this.#getCurrent(this.#shortages, org);
     const problem =
       findQuotaProblem(used, quota, next, now) ?? (shortage && bytes >= shortage.bytes ? shortage.problem : undefined);
@@ -126,7 +126,7 @@ export class Quotas {
     return { limits: this.#parts.policy.quotaOf(org), used: this.#computeUsage(org) };
   }
 
-  /** Returns why the quota has held a task of the org back, unless it was changed or the day has ended since. */
+  /** Returns why the quota last held back a task of the org, unless the quota or the day has changed since. */
   reasonOf(org: string): string | undefined {
     return (this.#getCurrent(this.#declined, org) ?? this.#getCurrent(this.#shortages, org))?.problem.reason;
   }
@@ -144,10 +144,10 @@ export class Quotas {
     if (bytes === undefined || bytes > (this.#getCurrent(this.#shortages, org)?.bytes ?? bytes)) return;
     const problem = isSpent
       ? {
-          reason: 'the quota of the day has too little left for a model call',
+          reason: 'the remaining daily quota is too small for a model call',
           until: (Math.floor(at / DAY_MS) + 1) * DAY_MS,
         }
-      : { reason: 'the quota of a day is too small for a model call for a task of this size' };
+      : { reason: 'the daily quota is too small for a model call on a task of this size' };
     this.#shortages.set(org, { problem, bytes, terms: this.#formatTerms(org) });
   }
 

@@ -31,7 +31,7 @@ export async function grantSharedCode(org: string, task: string, parts: SharedCo
     }
     return { type: 'code', ...code };
   }
-  return refuse('there is no such task, or what the policy shares of it has changed');
+  return refuse('the task is unknown, or the sharing policy for it has changed');
 }
 
 /** Returns the tasks of open events that were given to generals of the org. */

@@ -46,7 +46,7 @@ async function withdraw({ eventId, slot }: SessionOrderRecord, parts: Withdrawal
   } catch (error) {
     runtime.log.info(
       { eventId, org, problem: errorMessage(error) },
-      'the other org does not know that a task is cancelled',
+      'cannot notify the partner org of a cancelled task',
     );
   }
 }

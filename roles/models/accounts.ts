@@ -42,7 +42,7 @@ export function openAccounts({ budgets, perMinute }: AccountsOptions, parts: Acc
   };
 }
 
-/** A month is the sum of all its days, also of later ones: the clock of another node may be ahead. */
+/** Sums all days of a month, including future ones, because another node's clock may be ahead. */
 function sumSpent(
   account: Pick<BudgetAccount, 'scope' | 'name'>,
   today: string,

@@ -34,7 +34,7 @@ export class AnswerCache {
     this.#parts = parts;
   }
 
-  /** Returns undefined if nothing is cached, or if the cached answer does not fit the current form. */
+  /** Returns undefined if nothing is cached, or if the cached answer does not match the current schema. */
   async find<T>(choice: ModelChoice, request: TurnRequest<T>): Promise<CachedAnswer<T> | undefined> {
     const { cache, meter } = this.#parts;
     if (cache === undefined || !isCacheable(choice, request)) return undefined;

@@ -1,7 +1,7 @@
 import type { Limit } from './budget.ts';
 import { type Amount, computeMaxCost, type Prices } from './cost.ts';
 
-/** With fewer tokens an agent that reasons is cut off before it has answered. */
+/** With fewer tokens, a reasoning agent's answer is truncated before it starts. */
 export const MIN_AGENT_ANSWER_TOKENS = 4_096;
 
 export interface AnswerRequest {

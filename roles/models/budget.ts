@@ -39,7 +39,7 @@ export function listLimits({
   return limits.filter((limit) => limit !== undefined);
 }
 
-/** Whoever makes a model call. */
+/** Who a model call is charged to. */
 export type Payer = Pick<Spender, 'general' | 'repository'> & Partial<Pick<Spender, 'eventId'>>;
 
 const SCOPES = ['month', 'day', 'general', 'repository'] as const;
@@ -69,7 +69,7 @@ export function resolveBudgetAccounts(spender: Payer, budgets: Budgets): readonl
     : Object.keys(generals).find((name) => resolveGeneralName(name.toLowerCase()) === general);
   const named = matchBudgetName(repository, Object.keys(repositories));
   const accounts: readonly (Omit<BudgetAccount, 'limit'> & { readonly limit: Limit | undefined })[] = [
-    // First, because the next day does not help if both are spent.
+    // Checked first: if both are exhausted, waiting for the next day does not help.
     { scope: 'month', name: '', limit: budgets.month, key: 'month' },
     { scope: 'day', name: '', limit: budgets.day, key: 'day' },
     ownName === undefined

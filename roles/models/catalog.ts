@@ -112,7 +112,7 @@ export const CATALOG: readonly KnownModel[] = [
     prices: { input: 0.7, output: 2.1, cachedInput: 0.07 },
   },
 
-  // Other models of a family get its smallest context, and no price.
+  // Other models of a family get its smallest context window, and no price.
   { name: 'gpt-5*', context: 400_000 },
   { name: 'gpt-6*', context: 400_000 },
   { name: 'claude-*', context: 200_000 },

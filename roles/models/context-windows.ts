@@ -2,17 +2,17 @@ import { HOUR_MS } from '../../protocols/time.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import { type ModelChoice, modelIdOf } from './model-plan.ts';
 
-/** Assumed for a model that no catalog knows. Few hosted models have less, and a refusal corrects it. */
+/** Assumed for a model that is in no catalog. Few hosted models have less, and a rejection corrects it. */
 export const DEFAULT_CONTEXT_TOKENS = 32_768;
 /** Enough for a short answer. */
 export const MIN_ANSWER_TOKENS = 2_048;
-/** Share of a context that is reserved for the answer at most. */
+/** Maximum fraction of the context window that is reserved for the answer. */
 const ANSWER_SHARE = 0.25;
 /** Prompts are only estimated, and servers add a template. */
 const ESTIMATE_MARGIN = 1.1;
-/** After a refusal that names no useful limit, requests are at most this share of the refused one. */
+/** After a rejection that names no useful limit, requests shrink to this fraction of the rejected one. */
 const SHRINK_FACTOR = 0.7;
-/** A server may be restarted with a larger context. */
+/** A server may be restarted with a larger context window. */
 const LEARNED_LIMIT_TTL_MS = HOUR_MS;
 
 /** A request that a server refused as too long. */
@@ -33,7 +33,7 @@ interface LearnedLimit {
   readonly until: number;
 }
 
-/** Divides each model's context between prompt and answer, and learns lower limits from refusals. */
+/** Divides each model's context window between prompt and answer, and learns lower limits from rejections. */
 export class ContextWindows {
   readonly #runtime: Pick<Runtime, 'monotonic'>;
   readonly #learned = new Map<string, LearnedLimit>();

@@ -85,7 +85,7 @@ const BYTES_PER_TOKEN = 3;
 const TOKENS_PER_MESSAGE = 16;
 /** Instructions that providers put before the tools, some hundreds of tokens. */
 const TOOL_OVERHEAD_TOKENS = 1_024;
-/** A strict schema is longer than the form it is made from, and some models also get it as prose. */
+/** A strict schema is longer than the original, and some models also get it in the prompt. */
 const FORM_OVERHEAD_TOKENS = 512;
 
 /**

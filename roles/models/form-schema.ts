@@ -3,7 +3,7 @@ import type { OutputFormat } from '../ports/models/model.ts';
 
 const CACHE = new WeakMap<z.ZodType, unknown>();
 
-/** Returns a form as JSON schema, computed once. */
+/** Returns the JSON schema of an output format, computed once. */
 export function toFormJsonSchema({ schema }: OutputFormat<unknown>): unknown {
   const cached = CACHE.get(schema) ?? z.toJSONSchema(schema);
   CACHE.set(schema, cached);

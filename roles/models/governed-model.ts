@@ -163,7 +163,7 @@ export class GovernedModel implements Model {
         const next = chain[index + 1];
         if (next !== undefined) {
           const facts = { model: modelIdOf(choice), next: modelIdOf(next), code, problem };
-          this.#parts.runtime.log.info(facts, 'model skipped');
+          this.#parts.runtime.log.info(facts, 'model failed; trying the next one');
         }
       }
     }
@@ -205,9 +205,9 @@ function combineErrors(errors: readonly MeshError[]): MeshError {
   const first = errors.find((error) => hasCode(error, 'model-unavailable') || isUnusableAnswer(error));
   if (first !== undefined && (isTooSlow(first) || isUnusableAnswer(first))) return first;
   if (errors.length === 1 && only !== undefined) return only;
-  const problem = errors.map(({ message }) => message).join('; ') || 'none is configured for this class';
+  const problem = errors.map(({ message }) => message).join('; ') || 'no model is configured for this class';
   const times = unavailable.flatMap(({ retryAt }) => retryAt ?? []);
-  const facts = { model: 'behind this class', problem };
+  const facts = { model: 'for this task', problem };
   return new MeshError('model-unavailable', facts, { retryAt: times.length === 0 ? undefined : Math.min(...times) });
 }
 

@@ -18,7 +18,7 @@ export interface ModelChoice {
   readonly retryMaxTokens?: number;
   readonly temperature?: number;
   readonly effort?: Effort;
-  /** From the table of models: first day without the model, and its replacement. */
+  /** From the catalog: the first day without the model, and its replacement. */
   readonly shutdownDate?: string;
   readonly successor?: string;
   /** Idle timeout of a request, milliseconds. */
@@ -37,7 +37,7 @@ export interface ModelPlan {
   readonly all?: readonly ModelChoice[];
 }
 
-/** Returns the plan for a request that may name its model. Fallback or escalation would falsify an experiment. */
+/** Returns the plan for a request that may name its model. Fallback or escalation would skew an experiment. */
 export function narrowPlan(plan: ModelPlan, model: string | undefined): ModelPlan {
   if (model === undefined) return plan;
   const { classes, all = [...classes.small, ...classes.large] } = plan;

@@ -43,7 +43,7 @@ export async function askModel<T>(call: PaidCall<T>, parts: OneModelParts): Prom
 }
 
 /**
- * Tries once more after an unusable answer: with a higher limit if the answer was cut off, otherwise with an
+ * Tries once more after an unusable answer: with a higher limit if the answer was truncated, otherwise with an
  * explanation of the problem.
  */
 async function askWithRetry<T>(paid: PaidCall<T>, parts: OneModelParts): Promise<CachedAnswer<T>> {
@@ -83,10 +83,10 @@ function toCachedAnswer<T>({ ok: _, ...answer }: UsableReply<T>, model: string):
   return { ...answer, model };
 }
 
-/** Returns the unusable answer and what to do about it. A response that was no completion has no text to show. */
+/** Returns the unusable answer, if it has any text, and an instruction to correct it. */
 function buildRepairMessages({ text, problem }: UnusableReply): Message[] {
   const previous: Message[] = text ? [{ role: 'assistant', text }] : [];
-  const instruction = `Your answer could not be used: ${problem}. Answer once more, with one JSON object in the form that was asked for and nothing else.`;
+  const instruction = `Your answer could not be used: ${problem}. Answer again, with one JSON object in the requested format and nothing else.`;
   return [...previous, { role: 'user', text: instruction }];
 }
 
@@ -107,7 +107,7 @@ function toTurnReply<T>(
   };
 }
 
-/** Returns how confident the model says it is, if the form has a field for that. */
+/** Returns the model's self-reported confidence, if the schema has a field for it. */
 function extractConfidence(value: unknown): number | undefined {
   const confidence =
     typeof value === 'object' && value !== null && 'confidence' in value ? value.confidence : undefined;

@@ -43,7 +43,7 @@ export interface PaidCall<T> {
   readonly modelClass: ModelClass;
   readonly request: TurnRequest<T>;
   readonly tally: Tally;
-  /** The limit at which an earlier answer was cut off. Without a higher one the request is not made. */
+  /** The limit at which an earlier answer was truncated. Without a higher one the request is not made. */
   readonly cutAt?: number;
 }
 
@@ -52,7 +52,7 @@ export interface PaidCompletion<T> extends Completion<T> {
   readonly maxTokens: number;
 }
 
-/** Longest wait for the rate limit. After that, the next model is the faster way. */
+/** Longest wait for the rate limit. Beyond that, falling back to the next model is faster. */
 const MAX_RATE_WAIT_MS = 30_000;
 /** Proxies end a slow request with 504 or a closed connection, the strictest after 29 s. */
 const MIN_PROXY_TIMEOUT_MS = 25_000;
@@ -97,7 +97,7 @@ export class PaidCalls {
     const { windows } = this.#parts;
     const overflow = getContextOverflow(error);
     if (overflow !== undefined) return windows.refused(choice, { ...sent, contextTokens: overflow.contextTokens });
-    // A configured limit has no `retryMaxTokens`: whoever set it must learn that it is refused.
+    // A configured limit has no `retryMaxTokens`. Its rejection is reported, so that the operator can correct it.
     const isLimitRefusal = hasCode(error, 'model-refused') && ANSWER_LIMIT.test(String(error.facts.problem));
     return isLimitRefusal && choice.retryMaxTokens !== undefined && windows.answerRefused(choice, sent.maxTokens);
   }
@@ -121,7 +121,7 @@ export class PaidCalls {
 
   async #ask<T>({ choice, request }: PaidCall<T>): Promise<Completion<T>> {
     const { provider, rate } = this.#parts.providers.get(choice.provider) ?? {};
-    if (provider === undefined) throw new TypeError(`there is no provider ${choice.provider}`);
+    if (provider === undefined) throw new TypeError(`unknown provider ${choice.provider}`);
     const waitedMs = (await rate?.take(Math.min(choice.timeoutMs / 2, MAX_RATE_WAIT_MS), request.signal)) ?? 0;
     if (waitedMs > 0) this.#parts.meter.observe('mindmesh_model_wait_seconds', waitedMs / 1_000, { for: 'rate' });
     const { messages, tools, toolChoice, form, signal, spender } = request;

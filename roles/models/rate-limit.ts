@@ -37,7 +37,7 @@ export class RateLimit {
     const waitMs = this.#estimateWait(this.#waiting.length, now);
     if (waitMs > maxWaitMs) {
       const { name, perMinute } = this.#options;
-      const problem = `its limit of ${perMinute} requests a minute is reached for another ${Math.ceil(waitMs / 1_000)} s`;
+      const problem = `the rate limit of ${perMinute} requests per minute is reached; retry in ${Math.ceil(waitMs / 1_000)} s`;
       throw new MeshError('model-unavailable', { model: name, problem }, { retryAt: this.#runtime.wall() + waitMs });
     }
     await this.#enqueue(signal);

@@ -12,7 +12,7 @@ export interface RetirementsParts {
   readonly runtime: Pick<Runtime, 'wall' | 'monotonic' | 'log'>;
 }
 
-/** Finds configured models that will shut down. Providers are asked once a day; the table of models covers the rest. */
+/** Finds configured models that will shut down. Providers are asked once a day; the catalog covers the rest. */
 export class Retirements {
   readonly #models: readonly ModelChoice[];
   readonly #parts: RetirementsParts;

@@ -35,7 +35,7 @@ export interface RunModelsParts {
 
 /** Answer length assumed for requests without a limit: the most that models for writing code return. */
 const DEFAULT_ANSWER_TOKENS = 32_000;
-/** An agent gives up requests that wait longer. */
+/** Agents time out on requests that wait longer. */
 const RATE_WAIT_MS = 60_000;
 
 /**
@@ -103,7 +103,7 @@ export class GovernedRunModels implements RunModels {
 
   /**
    * If the budget does not allow an answer as long as the agent requests, it allows a shorter one. The provider reports
-   * when an answer was cut off.
+   * when an answer was truncated.
    */
   async #reserve(
     { body, signal }: WireRequest,
@@ -146,11 +146,12 @@ export class GovernedRunModels implements RunModels {
       throw new MeshError('model-unknown', {
         model,
         path,
-        problem: `its provider ${other.provider} does not support this API`,
+        problem: `the provider ${other.provider} does not support this API`,
       });
     }
     const known = this.#models.filter(({ provider }) => wire.speaks(provider, api)).map((each) => each.model);
-    const problem = known.length === 0 ? 'no provider supports this API' : `the configuration has ${known.join(', ')}`;
+    const problem =
+      known.length === 0 ? 'no provider supports this API' : `the configured models are ${known.join(', ')}`;
     throw new MeshError('model-unknown', { model, path, problem });
   }
 

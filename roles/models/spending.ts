@@ -25,7 +25,7 @@ export interface SpendingParts {
 export interface Reservation {
   /** The call cost this much, and no more will follow: releases the rest. */
   charge(actual: Amount): void;
-  /** The cost is recorded, or there was none: from now on the records count. */
+  /** The cost is recorded, or there was none. Releases the reservation. */
   end(): void;
 }
 
@@ -140,7 +140,7 @@ export class Spending {
 function describeOwner({ scope, name, key }: BudgetAccount): string {
   if (scope === 'day' || scope === 'month') return 'the organisation';
   if (scope === 'general') return name;
-  return key.startsWith('orgs.') ? `the other organisation ${name.replace('org/', '')}` : `the repository ${name}`;
+  return key.startsWith('orgs.') ? `the partner org ${name.replace('org/', '')}` : `the repository ${name}`;
 }
 
 function keyOf({ scope, name }: BudgetAccount): string {

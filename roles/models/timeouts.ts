@@ -5,12 +5,12 @@ import { modelIdOf } from './model-plan.ts';
 import { isTimeout, type PaidCall, type PaidCalls, type PaidCompletion } from './paid-calls.ts';
 import { untilAborted } from './until-aborted.ts';
 
-/** The lowest limit that every protocol accepts. An answer that is cut off is a sign of life too. */
+/** The lowest limit that every protocol accepts. Even a truncated answer shows that the model is up. */
 const PROBE_TOKENS = 16;
 /** Doubled after each failure, up to the model's timeout: a local server may need minutes to load its model. */
 const FIRST_PROBE_MS = 60_000;
 const TIMEOUT_FIX =
-  'Raise model.timeout (for a further provider, its timeout in model.providers) and the timeouts of proxies in between, or lower effort. Then run `mindmesh dlq retry EVENT`.';
+  'Raise model.timeout (or the timeout of the provider in model.providers) and the timeouts of any proxies, or lower effort. Then run `mindmesh dlq retry EVENT`.';
 
 /** A model that has not answered since a timeout. */
 interface Suspect {
@@ -40,7 +40,7 @@ export class TimeoutProber {
   async call<T>(paid: PaidCall<T>): Promise<PaidCompletion<T>> {
     const name = modelIdOf(paid.choice);
     const suspect = this.#suspects.get(name);
-    // One task waits for a model that is down; the others go on to the next model.
+    // One task waits for a model that is down; the others move on to the next model.
     if (suspect?.failure !== undefined && suspect.probes > 0) throw suspect.failure;
     if (suspect !== undefined) await this.#probe(paid);
     try {
@@ -66,7 +66,11 @@ export class TimeoutProber {
       if (!isModelFailure(failure)) throw failure;
       return hasCode(failure, 'model-unavailable') ? error : failure;
     }
-    return tooSlowError(paid.choice.model, `${error.facts.problem}, although it answers other requests`, TIMEOUT_FIX);
+    return tooSlowError(
+      paid.choice.model,
+      `${error.facts.problem}, although the model responds to other requests`,
+      TIMEOUT_FIX,
+    );
   }
 
   /** @throws MeshError as `PaidCalls.call`, but a refusal counts as an answer */

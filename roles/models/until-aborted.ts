@@ -11,7 +11,7 @@ export async function untilAborted<T>(
   const controller = new AbortController();
   const { promise: aborted, reject } = Promise.withResolvers<never>();
   const onAbort = () => {
-    const error = new MeshError('model-unavailable', { model, problem: 'the call was aborted' });
+    const error = new MeshError('model-unavailable', { model, problem: 'the request was cancelled' });
     controller.abort(error);
     reject(error);
   };

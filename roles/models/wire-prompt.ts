@@ -34,7 +34,7 @@ export function estimatePromptTokens(
   const pictures = findPictureLengths(body);
   const text = Math.max(0, bytes - pictures.reduce((sum, length) => sum + length, 0));
   return {
-    // The provider refuses what does not fit into the context.
+    // The provider rejects a prompt that exceeds the context window.
     upperBound: Math.min(context, text + pictures.length * PICTURE_TOKENS[protocol]),
     likely: Math.min(context, Math.ceil(text / AVERAGE_BYTES_PER_TOKEN) + pictures.length * LIKELY_PICTURE_TOKENS),
   };

@@ -5,23 +5,18 @@ import { type ApproverOptions, canApprove } from '../policy/approvers.ts';
 import { getNewCommentOrReview, getPermissionLookup, needsPermissionLookup } from '../replica/queries/permissions.ts';
 import { AwaitedTrust, type AwaitedTrustParts } from './awaited-trust.ts';
 
-/**
- * An answer takes about one second, or five if another node must ask. After this time the event's own data about the
- * author decides.
- */
+/** A lookup takes about one second, or five through another node. After this time, the event's own data decides. */
 const APPROVER_WAIT_MS = 20_000;
-/**
- * Without an answer these people may not approve, so waiting longer costs nothing and outlasts a short GitHub outage.
- */
+/** Without the lookup these people cannot approve, so waiting longer costs nothing and outlasts a short outage. */
 const OTHERS_WAIT_MS = 600_000;
 const MAX_EVENTS = 10_000;
 
-/** Limits how long the decision about an event waits for GitHub's answer about its author's permissions. */
+/** Limits how long the decision about an event waits for the lookup of its author's permissions. */
 export class AwaitedPermissions {
   readonly #approvers: ApproverOptions;
   readonly #parts: AwaitedTrustParts;
   readonly #trust: AwaitedTrust;
-  /** When each event first needed an answer. */
+  /** When each event started waiting. */
   readonly #since = new Map<EventId, number>();
 
   constructor(approvers: ApproverOptions, parts: AwaitedTrustParts) {

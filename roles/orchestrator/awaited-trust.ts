@@ -21,7 +21,7 @@ interface Waiter {
   readonly until: number;
 }
 
-/** An answer takes about one second. After this time the author counts as a stranger. */
+/** A lookup takes about one second. After this time the author is treated as untrusted. */
 const ANSWER_WAIT_MS = 20_000;
 /** Time for an event whose wait has ended to be decided. */
 const DECISION_MS = 1_000;
@@ -29,8 +29,8 @@ const ORDER_POLL_MS = 50;
 const MAX_SUBJECTS = 10_000;
 
 /**
- * Holds the decision about an apparent stranger's event until GitHub has reported the author's permission (T6). Later
- * events of the subject wait behind it, so that they keep their order (W2).
+ * Holds the decision about an apparently untrusted author's event until GitHub has reported their permission (T6).
+ * Later events of the subject wait behind it, so that they keep their order (W2).
  */
 export class AwaitedTrust {
   readonly #parts: AwaitedTrustParts;
@@ -55,7 +55,7 @@ export class AwaitedTrust {
     return earlier.some(({ until }) => now < until + DECISION_MS) ? now + ORDER_POLL_MS : undefined;
   }
 
-  /** Returns what is known about an apparent stranger now; undefined for the events of all others. */
+  /** Returns the permission of an apparently untrusted author; undefined for all other authors. */
   describeAuthor(event: MeshEvent): AuthorPermission | undefined {
     const login = findUnconfirmedAuthor(event);
     if (login === undefined) return undefined;
@@ -63,7 +63,7 @@ export class AwaitedTrust {
     if (lookup?.permission !== undefined) return { login, permission: lookup.permission };
     if (lookup !== undefined) return { login, problem: lookup.problem ?? 'GitHub refused the request' };
     const problem = this.#parts.canAsk(event.repository)
-      ? `no node got an answer from GitHub within ${ANSWER_WAIT_MS / 1_000} s`
+      ? `GitHub did not respond to any node within ${ANSWER_WAIT_MS / 1_000} s`
       : 'no node has a GitHub credential';
     return { login, problem };
   }

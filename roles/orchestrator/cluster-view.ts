@@ -24,7 +24,7 @@ export interface ClusterViewParts {
 /** How long absent clusters are waited for after their nodes last wrote a card (W6). */
 const CARD_TTL_MS = 7 * DAY_MS;
 
-/** A node that was heard of this recently may only be restarting. */
+/** A node that was seen this recently may only be restarting. */
 const RESTART_GRACE_MS = 120_000;
 
 /** The roster is read again once the last read is older than this. */
@@ -104,8 +104,9 @@ export class ClusterView {
   }
 
   /**
-   * Returns the nodes that can do the work on an event. They need its forge. Older builds see no text in events of
-   * other orgs, would take a question at a pull request for a change to review, and cannot read any other.
+   * Returns the nodes that can work on an event, which requires access to its forge.
+   * compat: 1b75ea3 sees no text in events of other orgs.
+   * compat: b05bbc6 mistakes a question on a pull request for a change to review, and cannot read other questions.
    */
   eligibleOfferings(
     { id: eventId, subject }: Pick<MeshEvent, 'id' | 'subject'>,
@@ -119,7 +120,7 @@ export class ClusterView {
     return parseRequestingOrg(eventId) === undefined ? all : all.filter(({ opensTexts }) => opensTexts === true);
   }
 
-  /** A cluster is asked for what it can see, so its nodes without tools answer only while no other can. */
+  /** Questions are about what a cluster's tools can see, so nodes without tools answer only if no other node can. */
   #filterForQuestion(offerings: readonly Offering[]): readonly Offering[] {
     const able = offerings.filter(({ knowsAsking }) => knowsAsking === true);
     const seeing = able.filter((each) => each.hasTools === true && this.canTake(each));
@@ -198,8 +199,8 @@ export class ClusterView {
   }
 
   /**
-   * Ends the mark of `countFull` if the node has sent a presence since, or is away: any frame brings it back, and it must
-   * not count as full then. Returns whether the mark has ended.
+   * Clears the mark of `countFull` if the node has sent a presence since, or is unreachable: any frame brings it back,
+   * and it must not count as full then. Returns whether the mark was cleared.
    */
   expireFull(peer: PeerId, general: string): boolean {
     this.#readRosterIfStale();
@@ -292,16 +293,16 @@ export class ClusterView {
 }
 
 /**
- * Marks older builds, so that a cluster's first node that can read what other orgs send, or answer questions, counts as
- * a change for such events.
+ * compat: b05bbc6. Includes the node's capabilities, so that a cluster's first node that can read what other orgs send,
+ * or can answer questions, counts as a change for such events.
  */
 function formatTarget({ cluster, opensTexts, knowsAsking, answersQuestions }: Offering): string {
-  if (opensTexts !== true) return `older builds in ${cluster}`;
+  if (opensTexts !== true) return `older nodes in ${cluster}`;
   const build = knowsAsking === true ? `${cluster} with asking` : cluster;
   return answersQuestions === true ? `${build} with answers` : build;
 }
 
-/** A cluster's first node with a model or a forge is a change for the tasks that wait for it. */
+/** A cluster's first node with a model or a forge counts as a change for the tasks that wait for one. */
 function listEquipment({ cluster, models = [], forges = [], asksGitHub }: Offering): string[] {
   return [...models, ...forges, ...(asksGitHub ? ['GitHub'] : [])].map((each) => `${each} in ${cluster}`);
 }

@@ -20,7 +20,7 @@ export interface EventReopenerParts {
   readonly isOwner: (subject: string) => boolean;
 }
 
-/** Decisions that are scanned after a start: far more than are made during a partition. */
+/** Number of decisions to scan after a start: far more than are made during a partition. */
 const MAX_SCANNED_DECISIONS = 1_000;
 
 /**
@@ -67,7 +67,7 @@ export class EventReopener {
         owners.set(eventId, by);
       }
     } catch (error) {
-      runtime.log.error({ problem: errorMessage(error) }, 'cannot look for events that ended too early');
+      runtime.log.error({ problem: errorMessage(error) }, 'cannot scan for events that ended too early');
     }
   }
 
@@ -96,7 +96,7 @@ export class EventReopener {
 
   async #reopen(eventId: EventId, { slot, round, retried }: Task): Promise<void> {
     const { journal, runtime } = this.#parts;
-    runtime.log.info({ eventId, slot }, 'event ended before this task was done; reopened');
+    runtime.log.info({ eventId, slot }, 'reopened an event that ended before its task was done');
     const at = timestamp(runtime);
     const attempts = retried?.attempts ?? 0;
     await journal.append({ v: WIRE_VERSION, type: 'retried', at, eventId, slot, round: round + 1, attempts });

@@ -80,7 +80,7 @@ export class EventWorker {
     const reviews = initial.event && (await this.#parts.reviews?.load(initial.event));
     // Records about this event may have arrived while those of other events were read.
     const history = reviews?.asks.length ? await this.#parts.events.loadHistory(event) : initial;
-    // The scheduler has dropped the tasks of such an event. Given back to it, they would block their subject for ever.
+    // The scheduler has dropped this event's tasks. Handing them back would block their subject forever.
     if (!canAct()) return false;
     const record =
       this.#nextDecision(event, history, reviews) ??
@@ -113,7 +113,7 @@ export class EventWorker {
     } catch (error) {
       this.#parts.runtime.log.error(
         { eventId: event.id, problem: errorMessage(error) },
-        'cannot decide event ahead of its commit',
+        'cannot route event before its commit',
       );
       return undefined;
     }
@@ -178,7 +178,7 @@ export class EventWorker {
     const revised = planner.revise(distribution, history.event, this.#listTakenSlots(history));
     if (revised !== undefined || !isWaiting || runtime.monotonic() < this.#abandonDeadline(history)) return revised;
     for (const { general, reason } of distribution.waiting) {
-      runtime.log.warn({ eventId: event.id, general, reason }, 'no node offered the general in time');
+      runtime.log.warn({ eventId: event.id, general, reason }, 'timed out waiting for a node that offers the general');
     }
     return planner.giveUpWaiting(distribution);
   }
@@ -288,7 +288,7 @@ export class EventWorker {
       if (revision === 0) meter.count('mindos_distributions_total', { strategy: toStrategyLabel(strategy) });
       log.debug({ eventId, revision, rule, slots: slots.length, waiting: waiting.length }, 'event distributed');
     } else if (record.type === 'dead') {
-      log.warn({ eventId, slot: record.slot, reason: record.reason }, 'task given up');
+      log.warn({ eventId, slot: record.slot, reason: record.reason }, 'task failed permanently');
     } else if (record.type === 'superseded') {
       log.debug({ eventId, slot: record.slot, by: record.by }, 'task superseded');
     } else if (record.type === 'settled') {
@@ -298,7 +298,7 @@ export class EventWorker {
   }
 }
 
-/** Wall-clock time of the first decision that ranked a node for the slot: trying began then. */
+/** Wall-clock time of the first decision that ranked a node for the slot, which starts the retry deadline. */
 function findFirstRankedTime(facts: readonly Fact[], slot: SlotId): number | undefined {
   const times = facts.flatMap(({ record }) => {
     if (record.type !== 'distribution') return [];

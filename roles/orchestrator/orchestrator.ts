@@ -55,9 +55,8 @@ export interface OrchestratorOptions {
   /** How long to wait for a general that nobody offers. Default 7 d (W4). */
   readonly waitingDeadlineMs?: number;
   /**
-   * How long a node only watches after its start, or after it became the owner of an event. Default 2 s: enough to hear
-   * of the other nodes and to receive the former owner's last records. A longer grace period delays the work of a
-   * failed node.
+   * How long a node only watches after it starts or takes over an event. Default 2 s: enough to discover the other
+   * nodes and to receive the former owner's last records. A longer grace period delays failover.
    */
   readonly graceMs?: number;
   /** Who may approve, and where approval is required. */
@@ -104,7 +103,7 @@ export class Orchestrator {
   readonly #flow: EventFlow;
   readonly #waits: DecisionWaits;
   readonly #reopener: EventReopener;
-  readonly #owedReviews: OwedReviews;
+  readonly #pendingReviews: OwedReviews;
   readonly #pullWatch: PullWatch;
   readonly #partStarter: PartStarter;
   readonly #childKeeper: ChildKeeper;
@@ -177,7 +176,7 @@ export class Orchestrator {
     this.#waits = new DecisionWaits(runtime);
     const isOwner = (subject: string) => this.ownerOf(subject) === self.peer;
     this.#reopener = new EventReopener({ graceMs }, { journal, tables, runtime, isOwner });
-    this.#owedReviews = new OwedReviews({ journal, tables, runtime, isOwner });
+    this.#pendingReviews = new OwedReviews({ journal, tables, runtime, isOwner });
     this.#partStarter = new PartStarter({ journal, tables, runtime });
     this.#childKeeper = new ChildKeeper({ journal, tables, runtime, isOwner });
     this.#pullWatch = new PullWatch({ rules }, { journal, tables, runtime, isOwner });
@@ -192,7 +191,7 @@ export class Orchestrator {
     await this.#learner.start();
     this.#flow.start();
     this.#reopener.start();
-    await this.#owedReviews.start();
+    await this.#pendingReviews.start();
     await this.#pullWatch.start();
     await this.#partStarter.start();
     await this.#childKeeper.start();
@@ -205,7 +204,7 @@ export class Orchestrator {
     await Promise.all([
       this.#flow.stop(),
       this.#learner.stop(),
-      this.#owedReviews.stop(),
+      this.#pendingReviews.stop(),
       this.#pullWatch.stop(),
       this.#partStarter.stop(),
       this.#childKeeper.stop(),
@@ -300,7 +299,7 @@ export class Orchestrator {
     let isStatusNew = false;
     this.#detectRivalOwner(entries);
     const ended = this.#flow.closeSettled(listSettledIds(entries));
-    for (const entry of entries) this.#owedReviews.onCommit(entry);
+    for (const entry of entries) this.#pendingReviews.onCommit(entry);
     for (const entry of entries) this.#pullWatch.onCommit(entry);
     for (const entry of entries) this.#partStarter.onCommit(entry);
     for (const entry of entries) this.#childKeeper.onCommit(entry);

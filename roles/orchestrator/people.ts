@@ -53,7 +53,6 @@ export interface PeopleCommandsParts {
   readonly awaited?: Pick<AwaitedPermissions, 'waitDeadline' | 'describeAuthor'>;
 }
 
-/** The general that announces what an approval of an issue covers. */
 /** A full git sha, or a full hash of a text: globally unambiguous. */
 const FULL_HASH = /^(?:[0-9a-f]{40}|[0-9a-f]{64})$/;
 
@@ -87,7 +86,7 @@ export class PeopleCommands {
     return this.#parts.awaited?.waitDeadline(event);
   }
 
-  /** Returns the reason for the trust of an apparent stranger, to be recorded with the decision. */
+  /** Returns why an apparently untrusted author is trusted or not, to be recorded with the decision. */
   describeAuthor(event: MeshEvent): AuthorPermission | undefined {
     return this.#parts.awaited?.describeAuthor(event);
   }
@@ -124,7 +123,7 @@ export class PeopleCommands {
       isWanted: this.#options.isWanted(event.repository),
       verdictOn: (hash) => {
         const approval = getRow(tables, 'approvals', tableKey(event.subject, hash));
-        // Who approves a plan does not want the issue built as a whole.
+        // Approving a plan means that the issue must not be implemented as a whole.
         return approval?.plan === undefined ? approval?.verdict : 'denied';
       },
       approvesAnnounced: this.#approvesAnnounced(event),
@@ -197,7 +196,7 @@ export class PeopleCommands {
     const textHash = this.#findLapsedApproval(event);
     if (textHash === undefined) return [];
     const { subject, id: eventId } = event;
-    const reason = 'somebody without a say added to the issue before it was ready';
+    const reason = 'a user who may not approve added to the issue before it was ready';
     const decision = { verdict: 'denied', lapsed: true, by: 'mindmesh', via: 'comment', eventId, reason } as const;
     return [{ v: WIRE_VERSION, type: 'approval', at, subject, textHash, ...decision }];
   }
@@ -218,7 +217,7 @@ export class PeopleCommands {
     if (textHash === undefined) return [];
     const { plan } = announced?.textHash === textHash ? parseSplit(announced) : {};
     const isForPlan = plan !== undefined && plan.isDone !== true && command.name === 'ok' && command.hash !== textHash;
-    // A comment of anybody may have changed the plan in its place: only the code shows which one was read.
+    // Anyone's comment may have replaced the plan, so only the approval code shows which version was read.
     if (isForPlan && (command.hash === undefined || announced?.code?.startsWith(command.hash) !== true)) return [];
     const { subject, actor, id } = event;
     const verdict = command.name === 'ok' ? 'approved' : 'denied';
@@ -243,7 +242,7 @@ export class PeopleCommands {
     return [{ v: WIRE_VERSION, type: 'approval', at, ...approval }, ...stops, ...relayed];
   }
 
-  /** An approval below a closed issue opens no further round: whoever reopens the issue would start it. */
+  /** An approval on a closed issue starts no new round, because anyone who reopens the issue would trigger it. */
   async #findRound(event: MeshEvent, textHash: string): Promise<number | undefined> {
     if (event.data.issue?.state !== 'open') return this.#getRound(event, textHash);
     return findApprovalRound({ subject: event.subject, textHash }, this.#parts);
@@ -309,7 +308,7 @@ export class PeopleCommands {
     const conversation = this.#conversationOf(event);
     if (conversation?.textHash !== textHash) return false;
     for (const eventId of await loadOpenSubjectEventIds(event.subject, tables)) {
-      // The code that was typed is the one that reading this event led to.
+      // The approval code in the command already covers this event.
       if (eventId === event.id || (hasCode && eventId === conversation.eventId && conversation.code !== undefined))
         continue;
       const { event: other, distribution, tasks } = await loadEventHistory(eventId, this.#parts);

@@ -59,7 +59,7 @@ export type SharingPredicate = (org: string, general: string, event: MeshEvent) 
 
 const NO_REVIEWS: ReviewSnapshot = { asks: [] };
 
-/** Makes distribution records, but does not write them. */
+/** Creates distribution records, but does not write them. */
 export class Planner {
   readonly #options: PlannerOptions;
   readonly #parts: PlannerParts;
@@ -167,7 +167,7 @@ export class Planner {
     return demands.some((demand) => this.#isQuestion(demand));
   }
 
-  /** Whether the general is asked for an answer, by a rule for nothing but questions. */
+  /** Whether the demand comes from a rule that matches only questions. */
   #isQuestion({ rule }: Demand): boolean {
     const steps = [this.#options.rules.find(({ name }) => name === rule)?.match.review].flat();
     return steps.every((step) => step === 'question');
@@ -189,7 +189,7 @@ export class Planner {
     return demands.filter((demand) => demand === chosen || !demand.oneOf);
   }
 
-  /** Leaves out reviewers that review the same head for another event, or have done so. */
+  /** Skips reviewers that are reviewing the same head for another event, or already have. */
   #dedupeReviews(event: MeshEvent, routing: RoutingResult, { asks, pull }: ReviewSnapshot) {
     const wanted = getHeadToReview(event) ?? toReviewedHead(pull);
     if (this.#parts.reviews === undefined || wanted === undefined) return { routing };

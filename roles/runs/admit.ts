@@ -2,8 +2,9 @@ import type { RunId } from '../../protocols/work/run.ts';
 import { branchLockKeys, compareLockOrder, type OpenRun } from '../policy/run-order.ts';
 
 /**
- * holds: the run was admitted and has not ended · admit: all its branches are free and no older run needs one of them ·
- * wait: lists the run right before it on each of its branches.
+ * - holds: the run was admitted and has not ended
+ * - admit: all its branches are free, and no older run needs one of them
+ * - wait: lists the run directly ahead of it on each of its branches
  */
 export type RunAdmission =
   | { readonly run: RunId; readonly decision: 'holds' | 'admit' }
@@ -14,7 +15,7 @@ export type RunAdmission =
  * other. No run passes an older one on any branch, so each waits for a finite number of runs. If two nodes admitted two
  * runs for one branch during a partition, both hold it and no other run gets it; the expected old sha of their pushes
  * lets only one of them through.
- * @param runs those that have not ended, in any order: the result is by turn and the same for every order
+ * @param runs those that have not ended, in any order: the result is always in queue order
  */
 export function admit(runs: readonly OpenRun[]): RunAdmission[] {
   /** Branch → last run in its queue so far. */

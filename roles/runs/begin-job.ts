@@ -12,7 +12,7 @@ import type { OpenRunRow } from '../replica/queries/open-runs.ts';
 import { getRow } from '../replica/tables/rows.ts';
 import { retryTransient } from './retry-transient.ts';
 
-/** A job order without the fields that name it. */
+/** A job spec without the fields that name it. */
 export type PreparedJob = Omit<JobSpec, 'name' | 'run' | 'attempt'>;
 
 export interface BeginJobParts {
@@ -49,7 +49,7 @@ export async function beginJob(row: OpenRunRow, parts: BeginJobParts, signal: Ab
   // If two nodes lead at once, the older record counts, and its author creates the job with the token in it.
   if (getRow(tables, 'runs', tableKey(eventId, slot))?.begun?.tokenHash !== tokenHash) return;
   await retryTransient(() => jobs.create({ ...prepared, name, run, attempt }, signal), { runtime, signal });
-  runtime.log.info({ run, job: name, repository: requested.repository }, 'job of a run created');
+  runtime.log.info({ run, job: name, repository: requested.repository }, 'created job for run');
 }
 
 export function jobNameOf({ eventId, slot, attempt }: Pick<OpenRunRow, 'eventId' | 'slot' | 'attempt'>): JobName {

@@ -119,7 +119,7 @@ export class RunDriver {
       }
       this.#removeSurplus(observed, wanted);
     } catch (error) {
-      runtime.log.warn({ problem: errorMessage(error) }, 'cannot look after the jobs of runs');
+      runtime.log.warn({ problem: errorMessage(error) }, 'cannot reconcile run jobs');
     }
   }
 
@@ -148,10 +148,7 @@ export class RunDriver {
       (error: unknown) => {
         this.#steps.delete(name);
         if (controller.signal.aborted) return;
-        this.#parts.runtime.log.warn(
-          { job: name, step: action.do, problem: errorMessage(error) },
-          'a step of a run failed',
-        );
+        this.#parts.runtime.log.warn({ job: name, step: action.do, problem: errorMessage(error) }, 'run step failed');
       },
     );
     this.#steps.set(name, { controller, ended });
@@ -189,7 +186,7 @@ export class RunDriver {
     await this.#parts.journal.append({ ...requested, attempt, lost });
     this.#parts.runtime.log.info(
       { run: deriveRunId(row.eventId, row.slot), attempt },
-      'job of a run lost: starting the next',
+      'run job lost; starting the next attempt',
     );
   }
 
@@ -207,7 +204,7 @@ export class RunDriver {
     try {
       await this.#parts.jobs.remove(name, this.#stopping.signal);
     } catch (error) {
-      this.#parts.runtime.log.debug({ job: name, problem: errorMessage(error) }, 'job not removed');
+      this.#parts.runtime.log.debug({ job: name, problem: errorMessage(error) }, 'cannot remove job');
     }
     this.#removing.delete(name);
   }

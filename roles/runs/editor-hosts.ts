@@ -11,18 +11,18 @@ interface NoEditorReason {
 }
 
 const ENDED: NoEditorReason = {
-  problem: 'its run has ended, and its editor with it',
-  fix: 'Its work is on its branch: `mindmesh runs --all` names it.',
+  problem: 'the run has ended',
+  fix: "The work is on the run's branch. Use `mindmesh runs --all` to find it.",
 };
 const NOT_STARTED: NoEditorReason = {
-  problem: 'its run has not begun',
-  fix: '`mindmesh runs` shows its phase: try again when it is Running.',
+  problem: 'the run has not started',
+  fix: 'Try again when `mindmesh runs` shows the phase Running.',
 };
 
 const REASONS_BY_PHASE: Readonly<Record<RunPhase, NoEditorReason | undefined>> = {
   Locked: NOT_STARTED,
   Pending: NOT_STARTED,
-  Suspended: { problem: 'its run is suspended', fix: 'Continue it with `mindmesh runs resume`, then try again.' },
+  Suspended: { problem: 'the run is suspended', fix: 'Resume it with `mindmesh runs resume`, then try again.' },
   Running: undefined,
   Succeeded: ENDED,
   Failed: ENDED,
@@ -47,15 +47,15 @@ export function findEditorHosts(
     return isReached && isHost ? [peer] : [];
   });
   if (peers.length > 0) return peers.sort((a, b) => Number(b === self.peer) - Number(a === self.peer));
-  const problem = `this node is connected to no orchestrator of ${line.cluster}`;
+  const problem = `this node is not connected to any orchestrator of the cluster ${line.cluster}`;
   throw new MeshError('editor-unreachable', {
     job,
     problem,
-    fix: '`mindmesh peers` shows who is connected, and why others are not.',
+    fix: 'Run `mindmesh peers` to see which nodes are connected, and why others are not.',
   });
 }
 
 const LOST: NoEditorReason = {
-  problem: 'its job was lost, and another attempt replaced it',
-  fix: 'Call `mindmesh runs editor` again: the new one has its own password.',
+  problem: 'the job was lost and replaced by a new attempt',
+  fix: 'Run `mindmesh runs editor` again. The new editor has a different password.',
 };

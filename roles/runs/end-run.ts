@@ -22,7 +22,7 @@ export interface EndRunParts {
   readonly blobs: Pick<Blobs, 'keep'>;
   readonly runtime: Runtime;
   readonly redact: Redact;
-  /** Encrypts what a run for another org left. Absent: nothing of it is kept. */
+  /** Encrypts the result of a run for another org. If absent, the result is not kept. */
   readonly seal?: (eventId: EventId, left: LentRunEnd) => Promise<Uint8Array>;
 }
 
@@ -33,7 +33,7 @@ export interface RunEnd {
   readonly job?: ObservedJob;
 }
 
-/** Characters kept of a job's output: all of it, unless it repeats itself. Its end shows how the job went, and why. */
+/** Characters kept from the end of a job's output, which shows the outcome. Normally that is all of it. */
 const MAX_OUTPUT_CHARS = 4 * 2 ** 20;
 /** Longest secret: it must not be split, or it is not found. */
 const MAX_SECRET_CHARS = 65_536;
@@ -75,7 +75,7 @@ interface JobOutput {
 
 const EMPTY_OUTPUT: JobOutput = { printed: '' };
 const LENT_FAILURE_MESSAGE =
-  'Its coding agent failed. The output belongs to another organisation and is not kept: `mindmesh runs logs -f` shows it while a run works.';
+  'The coding agent failed. Its output belongs to another org and is not stored. Use `mindmesh runs logs -f` to follow the output while a run is active.';
 
 /** Saves output and patch. A run ends without them if they cannot be saved, because its result matters more. */
 async function saveArtifacts(
@@ -135,7 +135,7 @@ function parseLastPr(text: string, { redact, runtime }: EndRunParts): LastPr | u
   try {
     return LastPrSchema.parse(redactJson(JSON.parse(text), redact));
   } catch (error) {
-    runtime.log.warn({ problem: errorMessage(error) }, 'cannot read what an agent left');
+    runtime.log.warn({ problem: errorMessage(error) }, 'cannot parse the result of a coding agent');
     return undefined;
   }
 }

@@ -1,3 +1,4 @@
+import { plural } from '../../lib/plural.ts';
 import { AgentOutput, type AgentProgress } from './agent-output.ts';
 
 /**
@@ -16,7 +17,7 @@ export async function* formatAgentOutput(lines: AsyncIterable<string>): AsyncGen
   const { toolCalls, promptTokens, completionTokens, costUsd } = output.progress;
   if (promptTokens === 0) return;
   const cost = costUsd === 0 ? '' : `, $${costUsd.toFixed(2)}`;
-  yield `${toolCalls} tool call${toolCalls === 1 ? '' : 's'}, ${promptTokens} tokens read, ${completionTokens} written${cost}`;
+  yield `${plural(toolCalls, 'tool call')}, ${promptTokens} input tokens, ${completionTokens} output tokens${cost}`;
 }
 
 function* formatChanges(previous: AgentProgress, current: AgentProgress): Generator<string> {

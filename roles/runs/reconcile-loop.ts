@@ -23,7 +23,7 @@ export class ReconcileLoop {
     this.#cancel = this.#runtime.after(POLL_MS, () => this.start(), 'poll');
   }
 
-  /** Resolves when the work under way has ended. */
+  /** Resolves when the work in progress has finished. */
   async stop(): Promise<void> {
     this.#isStopped = true;
     this.#cancel();

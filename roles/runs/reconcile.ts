@@ -4,8 +4,10 @@ import type { JobName, ObservedJob } from '../ports/runs/jobs.ts';
 import { computeRunStatus, type RunStages, type RunStatus } from './status.ts';
 
 /**
- * begin: create the job · suspend: end the job for now · repeat: the job is gone, request the next attempt · end: save
- * what is worth keeping and end the run.
+ * - begin: create the job
+ * - suspend: remove the job for now
+ * - repeat: the job was lost, so request the next attempt
+ * - end: save the artifacts and end the run
  */
 export type RunAction =
   | { readonly do: 'begin' }
@@ -40,7 +42,7 @@ const MAX_LOST_JOBS = 8;
  */
 const IMAGE_PULL_TIMEOUT_MS = 300_000;
 
-const JOB_LOST_MESSAGE = `Its job was lost ${MAX_LOST_JOBS} times: the machine went away, or somebody removed it. Make sure that it can stay where it runs (memory, evictions), then \`mindmesh dlq retry\`.`;
+const JOB_LOST_MESSAGE = `The job was lost ${MAX_LOST_JOBS} times: its machine became unavailable, or the job was deleted. Check for memory pressure and evictions, then run \`mindmesh dlq retry\`.`;
 
 /**
  * Decides the next step of a run from its records and the current state of its job. Pure, so the leader may die between
@@ -77,8 +79,8 @@ function chooseAction(
   // A job that ended on its own counts as ended. The next attempt begins once the run is resumed.
   if (isSuspended && (job === undefined || !isFinished(job))) return job && { do: 'suspend' };
   if (job === undefined) return begun === undefined ? { do: 'begin' } : handleLostJob(requested, isResumed);
-  // The record that began this job is still on its way, or lost with the disk of the former leader: then no model
-  // answers the agent.
+  // The `run-begun` record has not arrived yet, or was lost with the former leader's disk. Without it, the model
+  // gateway rejects the agent's token.
   if (begun === undefined) return isFinished(job) ? handleLostJob(requested, isResumed) : undefined;
   switch (job.state) {
     case 'running':
@@ -104,7 +106,7 @@ function handleLostJob({ lost: before = 0 }: NonNullable<RunStages['requested']>
 }
 
 function toFailureAction({ problem, exitCode }: ObservedJob): RunAction {
-  const fallback = `Its agent ended with exit code ${exitCode ?? 'unknown'}: the end of its output says why.`;
+  const fallback = `The agent exited with code ${exitCode ?? 'unknown'}. Check the end of the run's output.`;
   return { do: 'end', outcome: 'failed', message: problem?.message ?? fallback };
 }
 

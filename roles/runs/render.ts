@@ -13,13 +13,13 @@ export interface RunSettings extends ToolSettings {
   readonly run: RunId;
   /** `deriveRunBranch` of the request: every attempt writes to the same branch. */
   readonly branch: string;
-  /** Author address of the run's commits. */
+  /** Author email of the run's commits. */
   readonly commitEmail: string;
   /** `claude`, `pi`, `codex`, `opencode`, `qwen`, or a command that reads its prompt from standard input. */
   readonly agent: string;
   /** Model for tasks that name none. */
   readonly model: string;
-  /** Address of the model gateway for the job, without `/v1`. */
+  /** URL of the model gateway for the job, without `/v1`. */
   readonly gatewayUrl: string;
   /** Protocol of the model's provider, for agents that support both. Default: chat completions. */
   readonly protocol?: 'responses' | 'chat';
@@ -27,7 +27,7 @@ export interface RunSettings extends ToolSettings {
   readonly answerTokens?: number;
 }
 
-/** The part of a job order that depends on the task. */
+/** The part of a job spec that depends on the task. */
 export type RenderedRun = Pick<JobSpec, 'files' | 'env' | 'gitSecrets' | 'envFromSecrets' | 'workspace'>;
 
 /**

@@ -41,7 +41,7 @@ export function isHostedAt(url: string, siteUrl: string): boolean {
   return parseHost(url) === parseHost(siteUrl);
 }
 
-/** Compares any two forms of an address. GitHub ignores case in names. */
+/** Compares any two forms of a repository URL. GitHub ignores case in names. */
 export function isSameRepository(a: string, b: string): boolean {
   return isHostedAt(a, b) && parseRepositoryUrl(a).toLowerCase() === parseRepositoryUrl(b).toLowerCase();
 }

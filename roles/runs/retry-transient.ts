@@ -15,7 +15,7 @@ export async function retryTransient<T>(work: () => Promise<T>, { runtime, signa
     } catch (error) {
       signal.throwIfAborted();
       if (!(error instanceof MeshError && error.retryable)) throw error;
-      runtime.log.warn({ problem: errorMessage(error), tries }, 'step of a run failed: retrying later');
+      runtime.log.warn({ problem: errorMessage(error), tries }, 'run step failed; will retry');
       await pause(backoffMs(tries, runtime.random()), { runtime, signal });
     }
   }

@@ -77,7 +77,7 @@ function validateJson(template: string, text: string, schema: z.ZodType = z.loos
   try {
     return `${JSON.stringify(schema.parse(JSON.parse(text)), null, 2)}\n`;
   } catch (error) {
-    const problem = error instanceof z.ZodError ? z.prettifyError(error) : `it is not JSON: ${String(error)}`;
+    const problem = error instanceof z.ZodError ? z.prettifyError(error) : `invalid JSON: ${String(error)}`;
     throw new MeshError('template-failed', { template, problem }, { cause: error });
   }
 }

@@ -47,12 +47,12 @@ export function buildRequestView(
   tables: Pick<Tables, 'get'>,
 ): RunResourceStatus {
   const common = { eventId, task, attempt: 1, conditions: [] };
-  const isUnderWay = getRow(tables, 'ids', eventId) !== undefined && getRow(tables, 'settled', eventId) === undefined;
-  if (isBeingDeleted && isUnderWay) return { ...common, phase: 'Pending', message: 'The run is being cancelled.' };
+  const isInProgress = getRow(tables, 'ids', eventId) !== undefined && getRow(tables, 'settled', eventId) === undefined;
+  if (isBeingDeleted && isInProgress) return { ...common, phase: 'Pending', message: 'The run is being cancelled.' };
   const endedAt = getRow(tables, 'settled', eventId)?.at ?? at;
   if (isBeingDeleted)
-    return { ...common, phase: 'Cancelled', message: 'The run was deleted before it began.', endedAt };
-  if (isUnderWay) return { ...common, phase: 'Pending', message: 'The request is on its way to a general.' };
-  const message = `No general started the run: \`mindmesh explain ${eventId}\` says why.`;
+    return { ...common, phase: 'Cancelled', message: 'The run was deleted before it started.', endedAt };
+  if (isInProgress) return { ...common, phase: 'Pending', message: 'The request is waiting for a general.' };
+  const message = `No general started the run. Run \`mindmesh explain ${eventId}\` to see why.`;
   return { ...common, phase: 'Failed', message, endedAt };
 }

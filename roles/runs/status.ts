@@ -55,14 +55,18 @@ interface Stage extends Pick<RunStatus, 'phase' | 'message'> {
 
 const FINAL_STAGES: Readonly<Record<RunOutcome, Stage>> = {
   done: { phase: 'Succeeded', reason: 'Done', message: 'The run succeeded.' },
-  failed: { phase: 'Failed', reason: 'Failed', message: 'The run failed: its record in the log says why.' },
+  failed: {
+    phase: 'Failed',
+    reason: 'Failed',
+    message: 'The run failed. Use `mindmesh runs output` to see its output.',
+  },
   cancelled: { phase: 'Cancelled', reason: 'Cancelled', message: 'The run was cancelled.' },
 };
 
 const SUSPENDED: Stage = {
   phase: 'Suspended',
   reason: 'Suspended',
-  message: 'The run is suspended: `mindmesh runs resume` continues it.',
+  message: 'The run is suspended. Use `mindmesh runs resume` to continue it.',
 };
 
 function deriveStage(
@@ -79,17 +83,17 @@ function deriveStage(
     return {
       phase: 'Locked',
       reason: 'BranchTaken',
-      message: `The run waits for a branch, behind ${behind.join(', ')}.`,
+      message: `The run is queued for its branch, behind ${behind.join(', ')}.`,
     };
   }
-  if (begun === undefined) return { phase: 'Pending', reason: 'Admitted', message: 'Its job is being created.' };
+  if (begun === undefined) return { phase: 'Pending', reason: 'Admitted', message: 'The job is being created.' };
   const phase = job === undefined || job.state === 'pending' ? 'Pending' : 'Running';
   if (job?.problem !== undefined) {
     const { reason, message } = job.problem;
     return { phase, reason: `${reason.charAt(0).toUpperCase()}${reason.slice(1)}`, message };
   }
-  if (phase === 'Pending') return { phase, reason: 'JobPending', message: 'Its job has not started yet.' };
-  return { phase, reason: 'AtWork', message: job?.warning ?? 'Its agent is at work.' };
+  if (phase === 'Pending') return { phase, reason: 'JobPending', message: 'The job has not started yet.' };
+  return { phase, reason: 'AtWork', message: job?.warning ?? 'The agent is running.' };
 }
 
 type ConditionFields = Omit<ConditionState, 'type'>;
@@ -113,13 +117,13 @@ function deriveCondition(
     case 'Rendered':
       return milestone(
         run.begun !== undefined,
-        'The files of its job are rendered.',
-        'The files of its job are not rendered yet.',
+        'The files of the job are rendered.',
+        'The files of the job are not rendered yet.',
       );
     case 'JobCreated':
       return milestone(
         run.begun !== undefined && (job !== undefined || run.ended !== undefined),
-        'Its job was created.',
+        'The job was created.',
         message,
       );
     case 'Succeeded':

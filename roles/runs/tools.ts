@@ -9,7 +9,7 @@ interface LocalServer {
 }
 
 export interface ToolSettings {
-  /** Address of the one MCP server for all remote tools. Absent: requested remote tools are not available. */
+  /** URL of the one MCP server for all remote tools. Absent: requested remote tools are not available. */
   readonly toolsUrl?: string;
   /** Programs of the image by name, in addition to LOCAL_SERVERS. */
   readonly localServers?: Readonly<Record<string, LocalServer>>;

@@ -54,7 +54,9 @@ export class EventTracer implements Tracer {
 
   #end(eventId: EventId, describe: (context: TraceContext) => SpanFacts): void {
     const sent = this.#send(eventId, describe)
-      .catch((error: unknown) => this.#parts.runtime.log.warn({ eventId, problem: errorMessage(error) }, 'span lost'))
+      .catch((error: unknown) =>
+        this.#parts.runtime.log.warn({ eventId, problem: errorMessage(error) }, 'cannot report span'),
+      )
       .finally(() => this.#pending.delete(sent));
     this.#pending.add(sent);
   }

@@ -33,7 +33,7 @@ export function describeOperation(
 
 /** Returns prompts, answers, and the arguments and results of tools. */
 export function describeContent(operation: Operation, result: OperationResult, redact: Redact): SpanAttributes {
-  // Masked before it is cut: half a secret is not recognised.
+  // Masked before it is truncated, because half a secret is not recognised.
   const clean = (text: string) => clip(redact(text));
   const { text, calls = [], error } = result;
   if (operation.type === 'tool')

@@ -12,7 +12,7 @@ export function composeAccounts(config: Config['model'], core: Core): Accounts {
   // Nodes that only have generals may lack the policy. Orchestrators have it, and serve all coding agents.
   const isKnown = (org: string) => orgPolicy.orgs().some(({ name }) => name === org);
   const quotaOf = (org: string) => (isKnown(org) ? orgPolicy.quotaOf(org) : undefined);
-  const sharersOf = (purse: Pick<BudgetAccount, 'scope' | 'name'>) => countSharers(roster.members(), card.org, purse);
+  const sharersOf = (budget: Pick<BudgetAccount, 'scope' | 'name'>) => countSharers(roster.members(), card.org, budget);
   const limited = listConfiguredProviders(config).flatMap(({ name, requestsPerMinute: rate }) =>
     rate === undefined ? [] : [[name, rate] as const],
   );
@@ -23,15 +23,15 @@ export function composeAccounts(config: Config['model'], core: Core): Accounts {
 }
 
 /**
- * Counts the live nodes of an org that may spend from a purse: for a general's own purse the nodes that offer it, for
- * any other the nodes that offer any general.
+ * Counts the live nodes of an org that may spend from a budget. For a general's own budget these are the nodes that
+ * offer it, otherwise the nodes that offer any general.
  */
 export function countSharers(
   members: readonly Member[],
   org: string,
-  purse: Pick<BudgetAccount, 'scope' | 'name'>,
+  budget: Pick<BudgetAccount, 'scope' | 'name'>,
 ): number {
   const canSpend = ({ card }: Presence) =>
-    card.org === org && card.generals.some(({ name }) => purse.scope !== 'general' || name === purse.name);
+    card.org === org && card.generals.some(({ name }) => budget.scope !== 'general' || name === budget.name);
   return members.filter(({ live, presence }) => live && canSpend(presence)).length;
 }

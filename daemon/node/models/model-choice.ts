@@ -59,7 +59,7 @@ function computeAnswerLimits(
   return { maxTokens: Math.min(wanted, maxOutput), retryMaxTokens: Math.min(wanted * RETRY_TOKEN_FACTOR, maxOutput) };
 }
 
-/** `input: 0` alone says that the model is free. */
+/** `input: 0` alone means that the model is free. */
 function isPriced({ input, output }: ConfiguredModel['prices']): boolean {
   return input === 0 || (input !== undefined && output !== undefined);
 }

@@ -15,7 +15,7 @@ export function findPriceConcerns({ model, node }: Pick<Config, 'model' | 'node'
     .map((choice) => ({
       level: 'warning',
       about: 'model',
-      problem: `the price of ${modelIdOf(choice)} is unknown, so the budgets in dollars do not limit it`,
-      fix: `Add { name: ${JSON.stringify(choice.model)}, prices: { input: N, output: N } } to model.catalog, in US dollars per million tokens; 0 if it is free.`,
+      problem: `the price of ${modelIdOf(choice)} is unknown, so USD budgets do not apply to it`,
+      fix: `Add { name: ${JSON.stringify(choice.model)}, prices: { input: N, output: N } } to model.catalog, in US dollars per million tokens. Use 0 for a free model.`,
     }));
 }

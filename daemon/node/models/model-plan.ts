@@ -31,7 +31,7 @@ export function formatModelNames(config: ModelConfig): string {
   return [first, ...others].map(modelIdOf).join(', ');
 }
 
-/** Returns the section's own provider, if it has a key or an address, and those of the list. */
+/** Returns the provider of the `model` section, if it has a key or a URL, followed by `model.providers`. */
 export function listConfiguredProviders(config: ModelConfig): readonly ConfiguredProvider[] {
   const { enabled, name, provider, apiKey, baseUrl, protocol, timeout, requestsPerMinute, providers, catalog } = config;
   if (enabled === 'off') return [];
@@ -44,7 +44,7 @@ export function listConfiguredProviders(config: ModelConfig): readonly Configure
   const rate = requestsPerMinute === undefined ? {} : { requestsPerMinute };
   const limits = listLimits(config.budgets);
   const models = listOwnModelNames(config).map((each) => {
-    // Prices belong to the model that they are configured beside.
+    // `model.prices` applies only to the model in `model.name`.
     const { prices, ...rest } = config;
     return resolveModelChoice(
       { name: provider, timeout },
@@ -71,7 +71,7 @@ function listOwnModelNames({ provider, name, classes }: ModelConfig): readonly s
   return [...new Set([name, ...named.map((each) => each.slice(provider.length + 1))])];
 }
 
-/** Returns which models serve which class. Names without a configured key or address are left out. */
+/** Returns the models of each class. Models whose provider has no key or URL are omitted. */
 export function buildModelPlan(
   { classes }: Pick<ModelConfig, 'classes'>,
   offered: readonly ConfiguredProvider[],

@@ -17,7 +17,7 @@ type ModelConfig = Config['model'];
  */
 const CIRCUIT_HALF_OPEN_MS = 5_000;
 
-/** Puts all configured models behind one interface. There must be one. */
+/** Puts all configured models behind one interface. Requires at least one model. */
 export function composeModel(config: ModelConfig, core: Core, accounts: Accounts): Model {
   const offered = listConfiguredProviders(config);
   const { replica, store, runtime, metrics } = core;
@@ -35,7 +35,7 @@ export function composeModel(config: ModelConfig, core: Core, accounts: Accounts
   );
 }
 
-/** Caches answers, unless the disk is nearly full or the answer holds a secret: both can be requested again. */
+/** Caches answers, unless the disk is nearly full or the answer contains a secret. */
 function createModelCache({ cache }: ModelConfig, { store, runtime, pressure, redact }: Core): ModelCache | undefined {
   if (!cache.enabled) return undefined;
   const options = { maxAgeMs: cache.maxAge, maxBytes: cache.maxBytes };

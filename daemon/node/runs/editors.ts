@@ -25,7 +25,7 @@ export function composeOwnEditors({ mesh, runtime, roster, card }: Core, kube: K
     if (kube !== undefined) return kube.editors.open(job);
     throw new MeshError('editor-missing', {
       job,
-      problem: 'its agent works in a process of its node',
+      problem: 'the agent runs as a local process',
       fix: JOBS_ONLY_HINT,
     });
   };
@@ -39,7 +39,7 @@ export function composeOwnEditors({ mesh, runtime, roster, card }: Core, kube: K
 }
 
 const JOBS_ONLY_HINT =
-  'Only Jobs of Kubernetes have editors (jobs.host, jobs.editor.enabled); `mindmesh runs logs -f` shows what the agent does.';
+  'Only Kubernetes Jobs have editors (see jobs.host and jobs.editor.enabled). Use `mindmesh runs logs -f` to follow the agent.';
 
 /** Opens the editor of any run of the org, here or over the mesh. @param own absent if no agents run on this node */
 export function composeEditors(core: Core, own?: OpenOwnEditor): EditorApi {

@@ -9,8 +9,8 @@ import type { Core } from '../core.ts';
 import type { LentRuns } from './lent-runs.ts';
 
 /**
- * Gives the job with a token access to one of the repositories that its task names, while its run is open. The function
- * returns undefined if no App covers the repository's host: the job then signs in with the Secrets of its GitHub user.
+ * Issues a job a git token for one of the repositories in its task, while its run is open. The function returns
+ * undefined if no App covers the repository's host. The job then authenticates with the Secrets of its GitHub user.
  * @throws MeshError `run-token-refused`, `repository-refused`, and the errors of the forge
  */
 export function composeGitTokens(

@@ -44,8 +44,8 @@ export function composeRunHostQueries({ core, host, redact, kube, render }: RunH
     inspect: async () => {
       const observed = await loadRunsSnapshot(card, { tables: store.tables, jobs });
       return (row) => {
-        // A run without a task has no job: the general that requested it does the work. Only the log knows of such
-        // runs, and of all while jobs are unknown.
+        // A run without a task has no job, because the requesting general does the work. The status of such a run comes
+        // from the log, as does every status until the jobs have been listed.
         const isObserved =
           row.requested?.hasTask === true && observed.jobs !== undefined && !logs.findRemoteLocation(row);
         return isObserved ? deriveLiveStatus(row, observed, store.tables) : undefined;

@@ -33,7 +33,7 @@ export interface JobHostParts {
 export async function composeJobHost(config: Config, { core, kube, hasModels }: JobHostParts): Promise<JobHost> {
   const problem = hasModels ? findHostProblem(config, kube) : NO_MODEL;
   if (problem !== undefined) {
-    core.runtime.log.info({ problem }, 'coding agents do not run on this node');
+    core.runtime.log.info({ problem }, 'coding agents are disabled on this node');
     return { jobs: createRefusingJobs(problem), steps: kube?.steps ?? [], obstacle: () => problem };
   }
   if (kube !== undefined) return kube;
@@ -44,7 +44,7 @@ export async function composeJobHost(config: Config, { core, kube, hasModels }: 
   const obstacle = () =>
     isInstalled(agent)
       ? undefined
-      : `there is no program ${agent} in the PATH of this node: install it, or set jobs.agent`;
+      : `the program ${agent} was not found in this node's PATH: install it, or set jobs.agent`;
   const { card, store } = core;
   const jobs = new ProcessJobs({
     dir: resolveWorkspaceFolder(node.dataDir),
@@ -68,7 +68,7 @@ const NO_MODEL = 'no model is configured on this orchestrator: set model.apiKey 
 function findHostProblem({ jobs }: Config, kube: Kube | undefined): string | undefined {
   if (jobs.host === 'off') return 'jobs.host is off';
   if (kube !== undefined || process.platform === 'linux') return undefined;
-  return 'there is no Kubernetes cluster, and agents run as processes of a node on Linux only: set jobs.host';
+  return 'no Kubernetes cluster is configured, and agents can run as local processes only on Linux: set jobs.host';
 }
 
 function isInstalled(program: string): boolean {
@@ -89,7 +89,7 @@ function createRefusingJobs(problem: string): Jobs {
   };
 }
 
-/** Workspaces outlive restarts: the folder is on disk, outside the node's data, and has the same name each time. */
+/** Workspaces outlive restarts: the directory is on disk, outside the node's data, and has the same name each time. */
 function resolveWorkspaceFolder(dataDir: string): string {
   const suffix = createHash('sha256').update(dataDir).digest('hex').slice(0, 12);
   return `/var/tmp/mindmesh-${process.getuid?.() ?? 0}-${suffix}`;

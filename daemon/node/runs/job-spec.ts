@@ -46,23 +46,20 @@ export function composeJobSpecs(config: Config, { platform, gatewayUrl, lent }: 
   };
 }
 
-/** Has the forge sign what a job commits for an issue with the token of an App. A task's commits stay its user's. */
+/** Lets the forge sign the commits that a job creates for an issue with an App token. Task commits stay the user's. */
 function withSigning(job: PreparedJob, { task, repository }: RunRequestedRecord, { github }: Platforms): PreparedJob {
   if (task?.kind !== 'code' || task.spec.issue === undefined || !task.spec.repositoryUrl.startsWith('http')) return job;
   return { ...job, env: { ...job.env, SIGNING_URL: `${github.addresses.apiUrl}/repos/${repository}/git` } };
 }
 
-/** A job for another org gets no Secret of this one, pushes nothing, and leaves no workspace. */
+/** A job for another org gets none of this org's Secrets, pushes nothing, and leaves no workspace. */
 function withoutOwnAccess({ workspace: _workspace, ...job }: PreparedJob): PreparedJob {
   return { ...job, env: { ...job.env, PATCH_ONLY: 'true' }, gitSecrets: [], envFromSecrets: [] };
 }
 
 type RunRequest = Pick<RunRequestedRecord, 'task' | 'branches' | 'eventId' | 'slot' | 'trust'>;
 
-/**
- * Renders the files and variables of a run's job, without a request to any server. The first call
- * loads the templates.
- */
+/** Renders the files and variables of a run's job without contacting any server. The first call loads the templates. */
 export function composeRunRenderer(config: Config, { platform, gatewayUrl }: Omit<JobSpecParts, 'lent'>) {
   const { agent, model: defaultModel = config.model.name } = chooseAgent(
     config.jobs,
@@ -75,7 +72,7 @@ export function composeRunRenderer(config: Config, { platform, gatewayUrl }: Omi
   ): Promise<PreparedJob> => {
     const [branch] = branches;
     if (task === undefined || branch === undefined) {
-      throw new MeshError('record-invalid', { type: 'run-requested', problem: 'it names no task or no branch' });
+      throw new MeshError('record-invalid', { type: 'run-requested', problem: 'the task or the branch is missing' });
     }
     const { createRunTemplatesProvider } = await import('../../templates/runs.ts');
     const { renderRun } = await import('../../../roles/runs/render.ts');

@@ -35,12 +35,15 @@ export function composeLentRuns(
     if (event === undefined) throw new MeshError('not-found', { what: 'event', id });
     return event;
   };
-  /** The address comes from another org: an agent here must not read a server that only this org can reach. */
+  /** The URL comes from another org, so it must not point an agent at a server that only this org can reach. */
   const fetchCode = async ({ data: { lentTo } }: MeshEvent): Promise<LentCode> => {
     const { org = '', task = '' } = lentTo ?? {};
     const code = await codes.fetchCode({ org, task });
     if (isHostedAt(code.url, gitUrl)) return code;
-    throw new MeshError('org-result-invalid', { org, problem: `its code is not at ${gitUrl}, as that of this org` });
+    throw new MeshError('org-result-invalid', {
+      org,
+      problem: `the repository is not hosted on ${gitUrl}, which this org uses`,
+    });
   };
   return {
     loadTask: async (eventId) => {

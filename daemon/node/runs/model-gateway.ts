@@ -12,7 +12,7 @@ import { usesKubernetes } from './kube.ts';
 import type { LentRuns } from './lent-runs.ts';
 
 export interface RunningGateway {
-  /** Address for agents; undefined before the start. */
+  /** URL for agents; undefined until started. */
   readonly url: string | undefined;
   start(): Promise<void>;
   stop(): Promise<void>;

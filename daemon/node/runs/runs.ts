@@ -21,7 +21,7 @@ export interface Runs {
   readonly steps: readonly LifecycleStep[];
   /** Why a run would fail at once. Undefined also if another orchestrator may start its job. */
   readonly obstacle: () => string | undefined;
-  /** Address of the model gateway for agents; undefined if there is none. */
+  /** URL of the model gateway for agents; undefined if there is none. */
   readonly gatewayUrl: () => string | undefined;
 }
 

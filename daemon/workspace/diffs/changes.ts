@@ -12,7 +12,7 @@ export interface ChangeBounds {
   readonly patchBytes: number;
 }
 
-/** Without `fetch`, it has both commits with their files already. */
+/** A source without `fetch` already has both commits and their files. */
 type DiffSource = Pick<ScratchClone, 'run'> & Partial<Pick<ScratchClone, 'fetch'>>;
 
 /** A file in one commit. */
@@ -119,7 +119,7 @@ async function fetchSizes(clone: DiffSource, changes: readonly RawChange[]): Pro
   return list();
 }
 
-/** Groups files so that git's output for each group is bounded. A file that is too large alone is in none. */
+/** Groups files so that git's output for each group is bounded. Oversized files are omitted. */
 function splitIntoBatches(
   changes: readonly RawChange[],
   sizes: ReadonlyMap<string, number>,

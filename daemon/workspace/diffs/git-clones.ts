@@ -5,7 +5,7 @@ import { toCloneUrl } from '../refs.ts';
 import { type ScratchClone, withScratchClone } from './scratch-clone.ts';
 
 export interface GitClonesOptions {
-  /** Folder of the clone, readable only by this user. What an earlier process left there is deleted. */
+  /** Directory of the clone, readable only by this user. Leftovers of an earlier process are deleted. */
   readonly dir: string;
   /** Git server of the forge, e.g. `https://github.com`. */
   readonly baseUrl: string;
@@ -18,7 +18,7 @@ export interface GitClonesParts {
 }
 
 export interface CloneBounds {
-  /** Size of what one clone fetches. */
+  /** Maximum size that one clone may fetch. */
   readonly diskBytes: number;
   /** Lifetime of one clone. */
   readonly timeMs: number;
@@ -26,7 +26,7 @@ export interface CloneBounds {
 
 const DEFAULT_BOUNDS: CloneBounds = { diskBytes: 256 * 2 ** 20, timeMs: 120_000 };
 
-/** Makes one scratch clone at a time. */
+/** Creates one scratch clone at a time. */
 export class GitClones implements Clones {
   readonly #options: GitClonesOptions;
   readonly #parts: GitClonesParts;

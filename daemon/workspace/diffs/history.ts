@@ -17,7 +17,7 @@ export async function loadCommitHistory(clone: ScratchClone, { base, head }: Com
     const mergeBase = (await clone.run(['merge-base', base, head])).trim();
     return { mergeBase, commits: await listCommitsBetween(clone, { base, head }) };
   }
-  const problem = `${base} and ${head} have none within ${FETCH_DEPTHS.at(-1)} commits`;
+  const problem = `${base} and ${head} have no common ancestor within ${FETCH_DEPTHS.at(-1)} commits`;
   throw new MeshError('git-failed', { what: 'merge-base', problem });
 }
 

@@ -6,7 +6,7 @@ import { Git, type GitCredential } from '../git.ts';
 import { measureBytes } from '../measure-bytes.ts';
 
 export interface ScratchCloneOptions {
-  /** Folder of the clone; what is there is deleted. */
+  /** Directory of the clone. Existing content is deleted. */
   readonly dir: string;
   readonly repository: string;
   readonly url: string;
@@ -27,7 +27,7 @@ const DISK_POLL_MS = 500;
 const ENV = { GIT_ALLOC_LIMIT: '256m' };
 
 /**
- * Runs work in a clone of its own, and deletes that afterwards.
+ * Runs work in a temporary clone, which is deleted afterwards.
  * @throws MeshError `git-failed`, `workspace-full`
  */
 export async function withScratchClone<T>(
@@ -45,15 +45,17 @@ export async function withScratchClone<T>(
   const abortAtLimit = (problem: string) => controller.abort(new MeshError('workspace-full', { repository, problem }));
   const checkDisk = async () => {
     if ((await measureBytes(join(gitDir, 'objects'))) > diskBytes)
-      abortAtLimit(`its diff needs more than ${diskBytes} bytes`);
+      abortAtLimit(`computing the diff needs more than ${diskBytes} bytes`);
   };
   const poll = async () => {
     await checkDisk();
     if (!signal.aborted) cancelPoll = clock.after(DISK_POLL_MS, () => void poll());
   };
   let cancelPoll = clock.after(DISK_POLL_MS, () => void poll());
-  const cancelDeadline = clock.after(timeMs, () => abortAtLimit(`its diff takes more than ${timeMs / 1_000} s`));
-  // Any command may fetch objects that it lacks, so each gets the credential.
+  const cancelDeadline = clock.after(timeMs, () =>
+    abortAtLimit(`computing the diff timed out after ${timeMs / 1_000} s`),
+  );
+  // Any command may fetch missing objects, so each gets the credential.
   const run: ScratchClone['run'] = (args, input = '') => git.run(args, { credential, signal, input, env: ENV });
   const fetch: ScratchClone['fetch'] = async (ids, ...extraArgs) => {
     const baseArgs = ['--quiet', '--no-tags', '--no-write-fetch-head', '--no-recurse-submodules'];
@@ -66,7 +68,7 @@ export async function withScratchClone<T>(
     for (const each of [home, workTree]) await mkdir(each, { recursive: true, mode: 0o700 });
     await run(['init', '--quiet', '--template=']);
     await run(['config', 'remote.origin.url', url]);
-    // Otherwise the server leaves out the files of commits that we have, though we have them without their files.
+    // Otherwise the server omits the files of commits that we already have, although we fetched them without files.
     await run(['config', 'fetch.negotiationAlgorithm', 'noop']);
     return await work({ run, fetch });
   } catch (error) {

@@ -6,12 +6,12 @@ import type { InstallOutcome } from './ecosystem.ts';
 import { type Installation, removeInstallation, writeInstallation } from './package-cache.ts';
 
 export interface ArchivePlan extends Omit<SessionPlan, 'archive'> {
-  /** What is done, for a reader. */
+  /** Describes the installation in messages. */
   readonly what: string;
   readonly key: string;
-  /** Of the two files of the installation, without their endings. */
+  /** Path of the installation's two files, without their extensions. */
   readonly path: string;
-  /** Which files in the repository's folder the archive gets. */
+  /** Which files of the working tree go into the archive. */
   readonly keeps: 'all' | 'new' | 'none';
 }
 

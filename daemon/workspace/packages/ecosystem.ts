@@ -13,10 +13,10 @@ export interface ManifestText {
 /** The files of a repository, as one ecosystem sees them. */
 export interface Project {
   readonly paths: readonly string[];
-  /** Those that match `Ecosystem.manifest`. */
+  /** The files that match `Ecosystem.manifest`. */
   readonly manifests: readonly ManifestText[];
   has(path: string): boolean;
-  /** Undefined for a file that is no manifest. */
+  /** Undefined for a file that is not a manifest. */
   text(path: string): string | undefined;
 }
 
@@ -25,7 +25,7 @@ export interface InstallOutcome {
   readonly lacking?: readonly string[];
   /** Why something is missing, or differs from the lock file. */
   readonly problems?: readonly string[];
-  /** Folder of the repository → variables for commands at or below it. The nearest one counts. */
+  /** Variables for commands, by repository directory. The nearest ancestor applies. */
   readonly envByFolder?: Readonly<Record<string, Readonly<Record<string, string>>>>;
 }
 
@@ -34,11 +34,11 @@ export interface Ecosystem {
   readonly name: string;
   /** Files that say what to install. */
   readonly manifest: RegExp;
-  /** Files that an installation may renew. */
+  /** Files that an installation may update. */
   readonly lockFile?: RegExp;
   /** For installations and tests. A `PATH` is searched before the sandbox's. */
   readonly env: Readonly<Record<string, string>>;
-  /** For tests alone. */
+  /** Only for tests. */
   readonly offlineEnv?: Readonly<Record<string, string>>;
   /**
    * - cache: only downloads, so an installation can continue from an earlier one
@@ -51,25 +51,25 @@ export interface Ecosystem {
   listSources?(project: Project): readonly string[];
   /** Returns what the manifests require: the name of each package, and a text that changes with its version. */
   listDependencies(project: Project): readonly Dependency[];
-  /** Makes a sandbox ready for the package manager. */
+  /** Prepares a sandbox for the package manager. */
   prepare?(session: InstallSession): Promise<void>;
-  /** @param changed dependencies for which lock files must be renewed; absent if they must stay */
+  /** @param changed dependencies to update in the lock files; undefined if lock files must not change */
   install(session: InstallSession, project: Project, changed?: readonly Dependency[]): Promise<InstallOutcome>;
-  /** Removes from a renewed lock file what is true only on this node. */
+  /** Removes node-specific details from an updated lock file. */
   cleanLock?(renewed: string, previous: string): string;
 }
 
 export type Dependency = readonly [name: string, version: string];
 
-/** Maximum number of folders that get their own packages. */
+/** Maximum number of directories that get their own packages. */
 const MAX_FOLDERS = 8;
 const MAX_REASON_CHARS = 600;
 const ERROR_LINE = /error|ERR_|fail|cannot|could not|not found|unable|^go: (?!downloading)|[×╰]|^mindmesh: /i;
-/** Advice and places of logs, which say nothing about the cause. */
+/** Hints and log locations, which do not explain the cause. */
 const NOISE_LINE =
   /complete log of this run|^\W*(?:npm error|ERROR)?\W*$|\[Help \d\]$|re-run Maven|^\s+at |^Picked up /i;
 
-/** Says why a step failed: its output from the first error on, and what the gate refused. */
+/** Describes why a step failed: its output from the first error on, and the requests that the gate denied. */
 export function describeFailure(command: string, folder: string, { output }: Pick<StepResult, 'output'>): string {
   const lines = output
     .split('\n')
@@ -85,7 +85,7 @@ export function describeFailure(command: string, folder: string, { output }: Pic
   return `${command} failed${folder === '' ? '' : ` in ${folder}`}: ${clipped}`;
 }
 
-/** Keeps the folders nearest to the root, and names the others. */
+/** Keeps the directories nearest to the root, and reports the others. */
 export function limitFolders(folders: readonly string[]): {
   readonly kept: readonly string[];
   readonly problems: string[];
@@ -94,7 +94,7 @@ export function limitFolders(folders: readonly string[]): {
   const left = sorted.slice(MAX_FOLDERS).join(', ').slice(0, MAX_REASON_CHARS);
   return {
     kept: sorted.slice(0, MAX_FOLDERS),
-    problems: left === '' ? [] : [`Only ${MAX_FOLDERS} folders get packages, so these have none: ${left}`],
+    problems: left === '' ? [] : [`Packages are installed in at most ${MAX_FOLDERS} directories. Skipped: ${left}`],
   };
 }
 
@@ -107,7 +107,7 @@ export function isAtOrBelow(path: string, folder: string): boolean {
   return folder === '' || `${path}/`.startsWith(`${folder}/`);
 }
 
-/** Returns the folders with a file of this name, without those of test input, examples and third-party code. */
+/** Returns the directories that contain a file of this name, except fixtures, examples and third-party code. */
 export function findFolders({ paths }: Project, name: RegExp): string[] {
   const own = paths.filter((path) => name.test(posix.basename(path)) && !IGNORED_DIRS.test(path));
   return [...new Set(own.map(folderOf))];
@@ -115,7 +115,7 @@ export function findFolders({ paths }: Project, name: RegExp): string[] {
 
 const IGNORED_DIRS = /(?:^|\/)(?:\.[^/]+|node_modules|vendor|testdata|fixtures|__fixtures__|examples?|docs?)\//;
 
-/** Returns the files in the folders that a manifest names by the first group of `pattern`. */
+/** Returns the files in the directories that a manifest references, captured by the first group of `pattern`. */
 export function listLinkedFiles({ paths, manifests }: Project, pattern: RegExp): string[] {
   const folders = manifests.flatMap(({ path, text }) =>
     [...text.matchAll(pattern)].map(([, target = '']) => posix.join(folderOf(path), target).replace(/^\.$|\/$/, '')),

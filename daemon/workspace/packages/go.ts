@@ -33,7 +33,7 @@ export const GO: Ecosystem = {
       const env: Record<string, string> = isOutsideWorkspace(folder, project) ? { GOWORK: 'off' } : {};
       envByFolder[folder] = env;
       const added = (changed ?? []).filter(([, where]) => where.endsWith(` ${path}`));
-      if (added.length > 0) problems.push(...(await renewSums(session, folder, added)));
+      if (added.length > 0) problems.push(...(await updateSums(session, folder, added)));
       const result =
         parseRequired(text).length > 0 ? await session.run(['go', 'mod', 'download'], { folder, env }) : undefined;
       if (result?.ok === false) {
@@ -72,7 +72,7 @@ function isOutsideWorkspace(folder: string, project: Project): boolean {
 }
 
 /** Unlike `go mod tidy`, keeps a module that no file imports yet. @returns what went wrong */
-async function renewSums(session: InstallSession, folder: string, added: readonly Dependency[]): Promise<string[]> {
+async function updateSums(session: InstallSession, folder: string, added: readonly Dependency[]): Promise<string[]> {
   const options = { folder, env: { GOWORK: 'off', GOFLAGS: '-modcacherw -mod=mod' } };
   const modules = added.map(([name, where]) => `${name}@${where.split(' ')[0]}`);
   const result = await session.run(['go', 'get', '--', ...modules], options);

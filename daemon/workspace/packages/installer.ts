@@ -37,7 +37,7 @@ const ECOSYSTEMS: Readonly<Record<PackageKinds, readonly Ecosystem[]>> = {
   npm: [JAVASCRIPT],
   none: [],
 };
-/** Increase it when installations of an earlier version no longer fit. */
+/** Increase this when cached installations of an earlier version become incompatible. */
 const CACHE_FORMAT = 1;
 const MAX_PROBLEM_CHARS = 1_500;
 const MAX_LACKING = 30;
@@ -70,7 +70,7 @@ interface Installed {
   readonly path: string;
 }
 
-/** What a command needs, and what is missing of it. */
+/** Runs commands with the installed packages, and reports which are missing. */
 export interface Preparation extends Pick<SandboxResult, 'lacking' | 'installProblem'> {
   /** Undefined if `setup` failed. */
   run?(command: SandboxCommand): Promise<SandboxResult>;
@@ -86,7 +86,7 @@ export class Installer {
     this.#parts = parts;
   }
 
-  /** Installs what the current files name, unless that was done before. */
+  /** Installs the packages that the current files require, unless they are already installed. */
   async prepare(state: WorkspaceState): Promise<Preparation> {
     const { current, submodules, signal } = state;
     const installed: Installed[] = [];
@@ -135,14 +135,14 @@ export class Installer {
       if (!ecosystem.isUsed(project) || (changed.length === 0 && old.size === now.size)) continue;
       const known = new Set(['', ...before.map(([name]) => name)]);
       for (const [name] of changed) if (!known.has(name)) added.add(name);
-      const renewal = await this.#renewLocks(ecosystem, project, changed, state);
+      const renewal = await this.#updateLocks(ecosystem, project, changed, state);
       lockFiles.push(...renewal.lockFiles);
       problems.push(...renewal.problems);
     }
     return { lockFiles, added: [...added].sort(), ...(problems.length > 0 && { problem: joinProblems(problems) }) };
   }
 
-  async #renewLocks(ecosystem: Ecosystem, project: Project, changed: readonly Dependency[], state: WorkspaceState) {
+  async #updateLocks(ecosystem: Ecosystem, project: Project, changed: readonly Dependency[], state: WorkspaceState) {
     const path = await this.#locate(ecosystem.name, 'changed');
     const key = await this.#computeKey(ecosystem, state.current, state);
     const last = await readInstallation(path);
@@ -150,14 +150,14 @@ export class Installer {
     const renewed: ManifestText[] = [];
     const installation = await this.#create(ecosystem, { key, path, from: state.current }, state, async (session) => {
       const outcome = await ecosystem.install(session, project, changed);
-      renewed.push(...(await readRenewedLocks(session, ecosystem, project)));
+      renewed.push(...(await readUpdatedLocks(session, ecosystem, project)));
       return outcome;
     });
     const { problems, lacking } = installation;
-    // The lock files of an incomplete installation would lack packages.
+    // The lock files of an incomplete installation would be missing packages.
     if (problems.length > 0 || state.signal.aborted) return { lockFiles: [], problems };
     if (lacking.length > 0)
-      return { lockFiles: [], problems: [`These packages are not in a registry: ${lacking.join(', ')}`] };
+      return { lockFiles: [], problems: [`These packages were not found in a registry: ${lacking.join(', ')}`] };
     const renewedKey = await this.#computeKey(ecosystem, state.current, state, renewed);
     await writeInstallation(path, { ...installation, key: renewedKey, isRenewed: true });
     return { lockFiles: renewed, problems };
@@ -172,7 +172,7 @@ export class Installer {
     await removeInstallation(path);
     const cached = isBase ? await this.#parts.cache.restore(key, path) : undefined;
     if (cached !== undefined) return { ecosystem, path, installation: cached };
-    // What later tasks reuse is made from the base alone, without any file of a change.
+    // Installations that later tasks reuse are built only from the base, without any changed file.
     const from = isBase ? state.base : state.current;
     const project = await loadProject(from, ecosystem);
     const installation = await this.#create(ecosystem, { key, path, from }, state, (session) =>
@@ -216,7 +216,7 @@ export class Installer {
     });
   }
 
-  /** Runs again for every change and is never cached: what it built from other files would falsify the tests. */
+  /** Runs again for every change and is never cached, because stale build output would invalidate the tests. */
   async #setUp(installed: readonly Installed[], content: SandboxContent, { base, current, signal }: WorkspaceState) {
     const { setup, kinds } = this.#options;
     const key = hash([current.id, setup]);
@@ -245,7 +245,7 @@ export class Installer {
     return { path, installation };
   }
 
-  /** @param replaced files that count with this text */
+  /** @param replaced files whose text overrides the snapshot's */
   async #computeKey(
     ecosystem: Ecosystem,
     snapshot: Snapshot,
@@ -277,7 +277,7 @@ async function loadProject({ files, read }: Snapshot, { manifest }: Ecosystem): 
 }
 
 /** A repository without a lock file gets none, except for go.sum, without which Go does not build. */
-async function readRenewedLocks(
+async function readUpdatedLocks(
   session: InstallSession,
   { lockFile, cleanLock }: Ecosystem,
   project: Project,

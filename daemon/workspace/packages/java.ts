@@ -27,13 +27,13 @@ const MAVEN_PROXIES = ['http', 'https'].map(
   (scheme) =>
     `<proxy><id>${scheme}</id><protocol>${scheme}</protocol><host>127.0.0.1</host><port>${PROXY_PORT}</port></proxy>`,
 );
-/** Surefire downloads its runner only when tests are about to start. With this as their JVM, none does. */
+/** Surefire downloads its runner only when tests are about to start. With this fake JVM, no test actually runs. */
 const IDLE_JVM = '/tmp/idle/bin/java';
 const MAVEN_UNRESOLVED =
   /^.*(?:Could not (?:resolve|transfer|find artifact)|could not be resolved|Non-(?:resolvable|parseable)|COMPILATION ERROR)/m;
 const MAX_CAUSE_LINES = 12;
 const GRADLE_SCRIPT = '/tmp/download.gradle';
-/** Resolves all that tests need, and runs none. */
+/** Resolves all test dependencies without running a test. */
 const SKIP_TESTS =
   'allprojects { tasks.withType(Test).configureEach { doFirst { it.classpath.files; throw new StopExecutionException() } } }';
 
@@ -104,11 +104,11 @@ async function runGradle(
   session: InstallSession,
   project: Project,
   folder: string,
-  isRenewal: boolean,
+  updatesLocks: boolean,
 ): Promise<string | undefined> {
   await session.write(GRADLE_SCRIPT, SKIP_TESTS);
   const program = project.has(posix.join(folder, 'gradlew')) ? ['sh', './gradlew'] : ['gradle'];
-  const flags = ['--quiet', '--continue', '--init-script', GRADLE_SCRIPT, ...(isRenewal ? ['--write-locks'] : [])];
+  const flags = ['--quiet', '--continue', '--init-script', GRADLE_SCRIPT, ...(updatesLocks ? ['--write-locks'] : [])];
   const { ok, output } = await session.run([...program, ...flags, 'test'], { folder });
   if (ok) return undefined;
   return describeCause('gradle', folder, output, output.search(/^FAILURE: /m));

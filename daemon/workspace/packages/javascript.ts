@@ -38,7 +38,7 @@ const NPM_FLAGS = [
   '--fetch-retry-mintimeout=1000',
   '--cache=/tmp/npm',
 ];
-/** For repositories that name no version: by the first digit of `lockfileVersion`. */
+/** Default pnpm versions by the first digit of `lockfileVersion`, for repositories that do not pin one. */
 const PNPM_VERSIONS: Readonly<Record<string, string>> = { 5: '7.33.7', 6: '8.15.9' };
 const PNPM_VERSION = '10.34.10';
 const YARN_CLASSIC_VERSION = '1.22.22';
@@ -78,7 +78,7 @@ export const JAVASCRIPT: Ecosystem = {
     const { kept, problems } = limitFolders(findInstallFolders(project));
     const outcomes: InstallOutcome[] = [];
     for (const folder of kept)
-      outcomes.push(await installFolder({ session, project, folder, isRenewal: changed !== undefined }));
+      outcomes.push(await installFolder({ session, project, folder, updatesLocks: changed !== undefined }));
     return {
       lacking: outcomes.flatMap(({ lacking = [] }) => lacking),
       problems: [...outcomes.flatMap((each) => each.problems ?? []), ...problems],
@@ -100,7 +100,7 @@ interface FolderInstall {
   readonly session: InstallSession;
   readonly project: Project;
   readonly folder: string;
-  readonly isRenewal: boolean;
+  readonly updatesLocks: boolean;
 }
 
 /** Returns where a package manager must run: at the root of a workspace, and in each other project that needs one. */
@@ -123,7 +123,7 @@ function findInstallFolders(project: Project): readonly string[] {
 }
 
 async function installFolder(install: FolderInstall): Promise<InstallOutcome> {
-  const { session, project, folder, isRenewal } = install;
+  const { session, project, folder, updatesLocks } = install;
   const { name, version } = findScriptManager(folder, project);
   if (name === 'npm') return installWithNpm(install);
   const manager = name === 'pnpm' ? describePnpm(install, version) : describeYarn(install, version);
@@ -137,15 +137,17 @@ async function installFolder(install: FolderInstall): Promise<InstallOutcome> {
   const run = (args: readonly string[]) =>
     session.run([name, 'install', ...args], { folder, env: { ...env, ...manager.installEnv } });
   const frozen =
-    fetched.ok && !isRenewal && project.has(posix.join(folder, manager.lock)) ? await run(manager.frozen) : undefined;
+    fetched.ok && !updatesLocks && project.has(posix.join(folder, manager.lock))
+      ? await run(manager.frozen)
+      : undefined;
   if (frozen?.ok === true) return { envByFolder };
   const open = fetched.ok ? await run(manager.open) : fetched;
   if (open.ok)
     return { envByFolder, problems: frozen === undefined ? [] : [describeUnlocked(`${name} install`, folder, frozen)] };
   const problem = describeFailure(fetched.ok ? `${name} install` : `npm install ${manager.package}`, folder, open);
   const lacking = [`the packages of ${name}`];
-  if (isRenewal) return { envByFolder, lacking, problems: [problem] };
-  // Unlike the others, npm can leave out what does not come from the registry.
+  if (updatesLocks) return { envByFolder, lacking, problems: [problem] };
+  // Unlike the other package managers, npm can skip packages that do not come from the registry.
   await session.run(['find', '.', '-name', 'node_modules', '-prune', '-exec', 'rm', '-rf', '{}', '+'], { folder });
   const rest = await installWithNpm(install);
   return {
@@ -159,7 +161,7 @@ interface Manager {
   /** Name and version in the registry. */
   readonly package: string;
   readonly lock: string;
-  /** Arguments of `install` that keep the lock file, and those that renew it. */
+  /** Arguments of `install` that keep the lock file, and those that update it. */
   readonly frozen: readonly string[];
   readonly open: readonly string[];
   readonly env: Readonly<Record<string, string>>;
@@ -175,7 +177,7 @@ function describePnpm({ project, folder }: FolderInstall, version: string | unde
     lock,
     frozen: ['--frozen-lockfile', ...flags],
     open: ['--no-frozen-lockfile', ...flags],
-    // Otherwise it takes the copy of the repository for a changed one, and installs again.
+    // Otherwise pnpm mistakes the copied repository for a changed one, and installs again.
     env: { pnpm_config_verify_deps_before_run: 'false' },
     installEnv: { XDG_CACHE_HOME: '/tmp/cache' },
   };
@@ -201,7 +203,7 @@ function describeYarn({ project, folder }: FolderInstall, named: string | undefi
 }
 
 /** Installs exactly what the lock file says. Without one, or if the manifest differs from it, installs current versions. */
-async function installWithNpm({ session, project, folder, isRenewal }: FolderInstall): Promise<InstallOutcome> {
+async function installWithNpm({ session, project, folder, updatesLocks }: FolderInstall): Promise<InstallOutcome> {
   const own = project.manifests.filter(({ path }) => isAtOrBelow(path, folder) && path.endsWith('package.json'));
   const locks = project.manifests.filter(
     ({ path }) => folderOf(path) === folder && NPM_LOCKS.includes(posix.basename(path)),
@@ -212,14 +214,14 @@ async function installWithNpm({ session, project, folder, isRenewal }: FolderIns
   const isRewritten = leftOut.length > 0 || converted.some(({ text }, index) => text !== own[index]?.text);
   if (isRewritten) for (const { path, text } of files) await session.write(path, text);
   const run = (...args: string[]) => session.run(['npm', ...args, ...NPM_FLAGS], { folder });
-  const frozen = locks.length > 0 && !isRenewal ? await run('ci') : undefined;
+  const frozen = locks.length > 0 && !updatesLocks ? await run('ci') : undefined;
   if (frozen?.ok === true) return { lacking: leftOut, problems };
   const open = ['install', ...(locks.length > 0 ? [] : ['--no-package-lock'])];
   let result = await run(...open);
-  if (!result.ok && result.output.includes('ERESOLVE') && !(isRenewal && locks.length > 0)) {
+  if (!result.ok && result.output.includes('ERESOLVE') && !(updatesLocks && locks.length > 0)) {
     const conflict = describeFailure('npm install', folder, result);
     result = await run(...open, '--legacy-peer-deps');
-    if (result.ok && !isRenewal) problems.push(`Installed with --legacy-peer-deps, because ${conflict}`);
+    if (result.ok && !updatesLocks) problems.push(`Installed with --legacy-peer-deps, because ${conflict}`);
   } else if (result.ok && frozen !== undefined) problems.push(describeUnlocked('npm ci', folder, frozen));
   if (result.ok) return { lacking: leftOut, problems };
   const [, unknown, unversioned] = NOT_IN_REGISTRY.exec(result.output) ?? [];

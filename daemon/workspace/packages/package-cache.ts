@@ -5,19 +5,19 @@ import { parseJson } from '../../../lib/json.ts';
 
 /** Describes the archive of one installation. */
 const InstallationSchema = z.object({
-  /** Digest of the repository, the branch and all that the installation depends on. */
+  /** Digest of the repository, the branch and everything that the installation depends on. */
   key: z.string(),
-  /** Absent if there is no archive. Memory that it takes among the repository's files, and beside them. */
+  /** Memory needed inside the working tree and outside it. Absent if there is no archive. */
   size: z.object({ treeBytes: z.number(), packageBytes: z.number() }).optional(),
   lacking: z.array(z.string()),
   problems: z.array(z.string()),
   envByFolder: z.record(z.string(), z.record(z.string(), z.string())),
-  /** Its lock files were renewed. */
+  /** Whether its lock files were updated. */
   isRenewed: z.boolean().optional(),
 });
 export type Installation = z.infer<typeof InstallationSchema>;
 
-/** @param path of its two files, without their endings */
+/** @param path path of the installation's two files, without their extensions */
 export async function readInstallation(path: string): Promise<Installation | undefined> {
   return InstallationSchema.safeParse(parseJson(await readFile(`${path}.json`, 'utf8').catch(() => ''))).data;
 }
@@ -34,7 +34,7 @@ export async function removeInstallation(path: string): Promise<void> {
 
 export interface CacheBounds {
   readonly bytes: number;
-  /** Versions that no lock file fixes are looked up again after this time. */
+  /** Versions that no lock file pins are resolved again after this time. */
   readonly ageMs: number;
 }
 
@@ -76,7 +76,7 @@ export class PackageCache {
     });
   }
 
-  /** Removes what is old or half written, and then what was not used for the longest time. */
+  /** Removes expired and incomplete entries, then the least recently used ones. */
   async #prune(): Promise<void> {
     const keys = new Set((await readdir(this.#dir)).map((name) => name.replace(/\.\w+$/, '')));
     const entries = await Promise.all(

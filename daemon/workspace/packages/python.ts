@@ -31,7 +31,7 @@ const PIP_FLAGS = [
   '--quiet',
   '--retries=1',
 ];
-/** Maximum number of packages that are left out, one after another, until the rest can be installed. */
+/** Maximum number of packages that are skipped, one after another, until the rest can be installed. */
 const MAX_MISSING = 20;
 const UNAVAILABLE = /No matching distribution found for (.+)|Failed (?:to build|building wheel for) '?([\w.-]+)/;
 const MANAGERS = { uv: 'uv==0.13.15', poetry: 'poetry==2.5.3' };
@@ -76,7 +76,7 @@ export const PYTHON: Ecosystem = {
       const env = { ...buildVenvEnv(venv), PATH: `${venv}/bin:${PACKAGES_DIR}/${manager}/bin` };
       const problem =
         (await createVenv(session, venv)) ??
-        (await installLocked(session, project, { folder, manager, env, isRenewal: changed !== undefined }));
+        (await installLocked(session, project, { folder, manager, env, updatesLocks: changed !== undefined }));
       if (problem === undefined) envByFolder[folder] = env;
       else problems.push(problem, `pip was tried instead, without ${manager}.lock.`);
     }
@@ -101,7 +101,7 @@ function buildVenvEnv(venv: string): Record<string, string> {
   return { PATH: `${venv}/bin`, VIRTUAL_ENV: venv, UV_PROJECT_ENVIRONMENT: venv, UV_PYTHON: `${venv}/bin/python3` };
 }
 
-/** Creates a virtual environment that also has the packages of the machine, such as pip. @returns what went wrong */
+/** Creates a virtual environment that includes the system packages, such as pip. @returns what went wrong */
 async function createVenv(session: InstallSession, venv: string): Promise<string | undefined> {
   const created = await session.run(['python3', '-m', 'venv', '--system-site-packages', '--without-pip', venv], {
     folder: '../tmp',
@@ -118,14 +118,14 @@ interface LockedInstall {
   readonly folder: string;
   readonly manager: keyof typeof MANAGERS;
   readonly env: Readonly<Record<string, string>>;
-  readonly isRenewal: boolean;
+  readonly updatesLocks: boolean;
 }
 
 /** @returns what went wrong */
 async function installLocked(
   session: InstallSession,
   project: Project,
-  { folder, manager, env, isRenewal }: LockedInstall,
+  { folder, manager, env, updatesLocks }: LockedInstall,
 ): Promise<string | undefined> {
   const home = `${PACKAGES_DIR}/${manager}`;
   const problem = await createVenv(session, home);
@@ -165,7 +165,7 @@ async function installLocked(
             ...select('--extras', extras, poetry.extras),
           ],
         ];
-  for (const args of isRenewal ? [['lock'], ...steps] : steps) {
+  for (const args of updatesLocks ? [['lock'], ...steps] : steps) {
     const result = await session.run([manager, ...args], {
       folder,
       env: { ...env, ...VERSION_ENV, UV_LINK_MODE: 'copy' },
@@ -175,7 +175,7 @@ async function installLocked(
   return undefined;
 }
 
-/** Installs into one environment what is required outside of the folders with a lock file. */
+/** Installs the requirements of all directories without a lock file into one environment. */
 async function installWithPip(
   session: InstallSession,
   project: Project,
@@ -221,7 +221,7 @@ async function installAll(wanted: readonly string[], session: InstallSession, en
     const result = await session.run(['pip', 'install', ...flags, ...remaining], { env });
     if (result.ok) return { lacking, problems };
     if (problems.length === 0) problems.push(describeFailure('pip install', '', result));
-    // An index that does not answer is not contacted again.
+    // An unreachable index is not contacted again.
     if (result.output.includes('mindmesh: The node cannot read')) flags = [...PIP_FLAGS, '--no-index'];
     const [, unknown, unbuilt] = UNAVAILABLE.exec(result.output) ?? [];
     const name = parsePackageName(unknown ?? unbuilt ?? '');
@@ -232,7 +232,7 @@ async function installAll(wanted: readonly string[], session: InstallSession, en
     }
     const others = remaining.filter((each) => parsePackageName(each) !== name);
     if (name !== undefined) lacking.push(name);
-    // Leaving out a package does not help: an indirect dependency is missing, versions conflict, or there is no pip.
+    // Skipping a package does not help: an indirect dependency is missing, versions conflict, or there is no pip.
     if (others.length === remaining.length || lacking.length >= MAX_MISSING) break;
     remaining = others;
   }

@@ -22,12 +22,12 @@ const ARCHIVE = /\.(?:tgz|tar|tar\.gz)$/i;
 const FOLDER_SPEC = /^(?:file:(?!\/)|(?=\.{1,2}\/))([\w@./-]+)$/;
 /** Excludes braces and other patterns that can spell `..` in many ways. */
 const WORKSPACE_GLOB = /^!?[\w@./*-]+$/;
-/** Lock files name this registry even if another one is configured: npm then replaces the address. */
+/** Lock files name this registry even if another one is configured: npm then replaces the URL. */
 const PUBLIC_REGISTRY = 'https://registry.npmjs.org';
 
 /**
- * Removes the dependencies that npm would not fetch from the registry or from a folder of the repository. An address
- * can carry anything its writer knows to the server that it names.
+ * Removes the dependencies that npm would fetch from anywhere but the registry or the repository. A URL can leak
+ * anything its author knows to the server that it names.
  */
 export function restrictToRegistry(files: readonly PackageFile[], registry = PUBLIC_REGISTRY) {
   const leftOut = new Set<string>();
@@ -51,7 +51,7 @@ export function restrictToRegistry(files: readonly PackageFile[], registry = PUB
 /** Returns no fields for invalid JSON: the repository's tests will report that. */
 export function parseFields(json: string): Fields {
   try {
-    // Code that copies fields one by one would turn this one into the prototype, and read addresses from it.
+    // Code that copies fields one by one would turn this one into the prototype, and read URLs from it.
     const reviver = (name: string, value: unknown) => (name === '__proto__' ? undefined : value);
     return asFields(JSON.parse(json.replace(/^\uFEFF/, ''), reviver));
   } catch {
@@ -82,7 +82,7 @@ class RegistryFilter {
     };
   }
 
-  /** Filters packages by folder. Packages below a removed one are removed too. */
+  /** Filters packages by directory. Packages below a removed one are removed too. */
   #filterPackages(packages: Fields): Fields {
     const removed = Object.keys(packages).filter(
       (path) => !isWithin(path) || !this.#isAllowed(asFields(packages[path])),
@@ -107,7 +107,7 @@ class RegistryFilter {
     });
   }
 
-  /** Checks `name`, `version` and `resolved`, because npm can build an address from any of them. */
+  /** Checks `name`, `version` and `resolved`, because npm can build a URL from any of them. */
   #isAllowed({ name = 'x', version = '', resolved, link }: Fields): boolean {
     if (!PACKAGE_NAME.test(String(name)) || !isSpec(version)) return false;
     if (link) return isFolder(`file:${resolved}`, '.');
@@ -148,7 +148,7 @@ function isFolder(spec: unknown, from: string): boolean {
   return path !== undefined && !ARCHIVE.test(path) && isWithin(posix.join(from, path));
 }
 
-/** Accepts only paths below the folder where npm runs, without `..`: the files beside it were written by an agent. */
+/** Accepts only paths below npm's working directory, without `..`: the files around it were written by an agent. */
 function isWithin(path: string): boolean {
   return !path.startsWith('/') && !path.split('/').includes('..');
 }

@@ -13,7 +13,7 @@ export const TEST_GROUP = /^(?:tests?|testing|dev|develop|development|all)$/i;
 const NAME = String.raw`[A-Za-z0-9](?:[\w.-]*[A-Za-z0-9])?`;
 const VERSION = String.raw`(?:===?|[<>~!]=|[<>])\s*[\w.*+!-]+`;
 /**
- * A name with extras, versions and a condition, but without an address:
+ * A name with extras, versions and a condition, but without a URL:
  * https://packaging.python.org/specifications/dependency-specifiers/
  */
 const REQUIREMENT = new RegExp(

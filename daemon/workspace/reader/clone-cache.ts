@@ -11,13 +11,13 @@ import type { CommitRequest, GitDirectories, LocalCommit } from './git-directori
 import { SharedFetch } from './shared-fetch.ts';
 
 export interface CloneCacheOptions {
-  /** Parent of the clones, readable only by this user. What an earlier process left there is deleted. */
+  /** Parent of the clones, readable only by this user. Leftovers of an earlier process are deleted. */
   readonly dir: string;
   /** Git server of the forge, e.g. `https://github.com`. */
   readonly siteUrlOf: (repository: string) => string;
   /** `treeBytes` also limits one fetch, and is the size at which a clone is replaced. */
   readonly bounds?: Partial<WorkspaceBounds>;
-  /** Number of clones to keep; the least recently used one goes first. Default: 8, as many as there are indexes. */
+  /** Number of clones to keep; the least recently used is evicted. Defaults to 8, the number of indexes. */
   readonly clones?: number;
 }
 
@@ -41,7 +41,7 @@ const MAX_FETCHES = 200;
 const HISTORY_DEPTH = 200;
 /** A branch is fetched again after this time. */
 const BRANCH_TTL_MS = 60_000;
-/** What was too large is not downloaded again for each call. */
+/** How long an oversized fetch is remembered, so that it is not repeated for each call. */
 const TOO_LARGE_TTL_MS = 60 * 60_000;
 
 /**
@@ -74,7 +74,7 @@ export class CloneCache implements GitDirectories {
     entry.users += 1;
     try {
       const sha = await fetch(source, 1);
-      // Without more history, the reader finds the clone shallow and says so.
+      // If this fails, the reader reports that the history is incomplete.
       if (request.wantsHistory) await fetch(sha, HISTORY_DEPTH).catch(() => signal.throwIfAborted());
       return await work({ git: entry.clone.git, sha });
     } finally {
@@ -83,7 +83,7 @@ export class CloneCache implements GitDirectories {
     }
   }
 
-  /** Returns the repository's entry; a new one if the old one is full and lacks the commit. */
+  /** Returns the repository's entry; a new one if the old one is full and does not have the commit. */
   #touch(repository: string, source: string): Entry {
     const known = this.#entries.get(repository);
     const isFull =
@@ -118,7 +118,7 @@ export class CloneCache implements GitDirectories {
   #removeRetired(): void {
     for (const entry of [...this.#retired].filter(({ users }) => users === 0)) {
       this.#retired.delete(entry);
-      // What cannot be deleted now is deleted by the next process.
+      // A clone that cannot be deleted now is deleted by the next process.
       entry.queue = entry.queue.then(() => entry.clone.remove()).catch(() => undefined);
     }
   }
@@ -135,7 +135,7 @@ export class CloneCache implements GitDirectories {
       const sha = await this.#unlessTooLarge(`${repository} ${key}`, () =>
         this.#fetch(entry.clone, { repository, source, depth }, signal),
       );
-      // A shallow fetch may cut the history of commits that were deepened before.
+      // A shallow fetch may truncate the history of commits that were deepened before.
       if (depth === 1) this.#forgetHistories(entry);
       if (depth === 1) entry.fetches.set(toKey(sha, 1), fetch);
       return sha;
@@ -170,7 +170,7 @@ export class CloneCache implements GitDirectories {
       return await fetch();
     } catch (error) {
       if (hasCode(error, 'workspace-full')) this.#tooLarge.set(key, { error, until: now + TOO_LARGE_TTL_MS });
-      // Such as a full disk: callers go on without the clone.
+      // For example a full disk. Callers continue without the clone.
       throw error instanceof MeshError ? error : new MeshError('git-failed', { what: 'fetch', problem: String(error) });
     }
   }

@@ -9,7 +9,7 @@ export interface CloneOptions {
   readonly dir: string;
   readonly repository: string;
   readonly url: string;
-  /** What one fetch may add. */
+  /** Maximum size that one fetch may add. */
   readonly fetchBytes: number;
 }
 
@@ -100,7 +100,7 @@ export class Clone {
     };
     let cancelPoll = this.#clock.after(DISK_POLL_MS, () => void poll());
     const cancelDeadline = this.#clock.after(FETCH_TIME_MS, () =>
-      abort(`a fetch takes more than ${FETCH_TIME_MS / 1_000} s`),
+      abort(`a fetch timed out after ${FETCH_TIME_MS / 1_000} s`),
     );
     try {
       await work(AbortSignal.any([signal, limit.signal]));

@@ -13,7 +13,7 @@ import type { CommitRequest, GitDirectories, LocalCommit } from './git-directori
 import { grepCommit } from './grep.ts';
 
 export interface CommitReaderOptions {
-  /** Limit of one reading, without the fetch before it. Default: 15 s. */
+  /** Timeout of one read, excluding the fetch before it. Default: 15 s. */
   readonly timeMs?: number;
 }
 
@@ -59,7 +59,7 @@ export class CommitReader implements GitReader {
         return await work(commit, AbortSignal.any([signal, timeout]));
       } catch (error) {
         if (!timeout.aborted) throw error;
-        throw new MeshError('git-failed', { what, problem: `it takes more than ${this.#timeMs / 1_000} s` });
+        throw new MeshError('git-failed', { what, problem: `timed out after ${this.#timeMs / 1_000} s` });
       }
     });
   }

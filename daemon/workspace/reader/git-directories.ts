@@ -4,7 +4,7 @@ import type { Git } from '../git.ts';
 /** Provides a git directory that holds a commit. */
 export interface GitDirectories {
   /**
-   * Runs work that only reads. The directory stays until the work has ended.
+   * Runs read-only work. The directory is kept until the work has finished.
    * @throws MeshError `git-failed`, `workspace-full`
    */
   use<T>(request: CommitRequest, signal: AbortSignal, work: (commit: LocalCommit) => Promise<T>): Promise<T>;
@@ -13,7 +13,7 @@ export interface GitDirectories {
 export interface CommitRequest extends Revision {
   /** Asks for earlier commits too. The history may still be shallow. */
   readonly wantsHistory?: boolean;
-  /** Waits for a fetch however long it takes, as only work in the background can. */
+  /** Waits for the fetch without a timeout. Only for background work. */
   readonly isPatient?: boolean;
 }
 

@@ -4,7 +4,7 @@ import type { LocalCommit } from './git-directories.ts';
 
 /** About 100 000 lines of code with their paths. */
 const MAX_OUTPUT_BYTES = 16 * 2 ** 20;
-/** Fixes the form of the output, which the configuration of a checkout could change. */
+/** Pins the output format, which a checkout's configuration could change. */
 const FORMAT = ['-z', '-n', '-I', '--full-name', '--no-color', '--no-column', '--no-textconv'];
 const NO_MATCH_CODE = 1;
 
@@ -17,7 +17,7 @@ export async function grepCommit(
   const flags = [...FORMAT, '--no-recurse-submodules', ...(ignoresCase ? ['-i'] : []), ...(isWord ? ['-w'] : [])];
   // After `:(top)`, a colon at the start of a path has no meaning.
   const operands = ['-e', pattern, sha, '--', ...paths.map((path) => `:(top)${path}`)];
-  // In the locale C, `.` is one byte and only ASCII has cases.
+  // In the C locale, `.` matches one byte and case folding is ASCII-only.
   const env = { GIT_LITERAL_PATHSPECS: '0', LC_ALL: 'C.UTF-8' };
   const run = (engine: string) => git.read(['grep', engine, ...flags, ...operands], MAX_OUTPUT_BYTES, { env, signal });
   const first = await run(syntax === 'fixed' ? '-F' : '-P');

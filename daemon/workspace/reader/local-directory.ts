@@ -6,18 +6,18 @@ import type { CommitRequest, GitDirectories, LocalCommit } from './git-directori
 export interface LocalDirectoryOptions {
   /** Absolute, as `git rev-parse --absolute-git-dir` prints it. */
   readonly gitDir: string;
-  /** Further variables of git, such as `GIT_ALTERNATE_OBJECT_DIRECTORIES`. */
+  /** Additional environment variables for git, such as `GIT_ALTERNATE_OBJECT_DIRECTORIES`. */
   readonly env?: Readonly<Record<string, string>>;
 }
 
-/** One existing git directory, whatever repository is asked for. Nothing is written to it, and nothing is fetched. */
+/** Serves one existing git directory for every repository. Never writes to it and never fetches. */
 export class LocalDirectory implements GitDirectories {
   readonly #git: Git;
 
   constructor({ gitDir, env }: LocalDirectoryOptions) {
     // Without the files and the index, no `.gitattributes` can hide a file by calling it binary.
     const withoutFiles = { home: gitDir, workTree: gitDir, gitDir };
-    // A partial clone would fetch the objects that it lacks.
+    // A partial clone would otherwise fetch missing objects.
     const offline = { GIT_ALLOW_PROTOCOL: 'none', GIT_NO_LAZY_FETCH: '1' };
     const variables = { GIT_INDEX_FILE: join(gitDir, 'no-index'), ...offline, ...env };
     this.#git = new Git({ ...withoutFiles, protocol: 'https', env: variables });

@@ -4,7 +4,9 @@ import type { Runtime } from '../../../roles/ports/runtime.ts';
 /** Counted from the start of the fetch, so that a task with many calls waits only once. */
 const MAX_WAIT_MS = 30_000;
 
-/** One fetch for all who need its commit. It outlasts their patience, and ends early only if all are cancelled. */
+/**
+ * One fetch shared by all callers that need its commit. It outlives their timeouts, and is aborted only if all cancel.
+ */
 export class SharedFetch {
   /** Never rejects. */
   readonly settled: Promise<void>;
@@ -40,7 +42,7 @@ export class SharedFetch {
     const givenUp = Promise.withResolvers<never>();
     const giveUp = (problem: string) => givenUp.reject(new MeshError('git-failed', { what: 'fetch', problem }));
     const leave = () => {
-      giveUp('it was cancelled');
+      giveUp('the fetch was cancelled');
       this.#waiters -= 1;
       if (this.#waiters === 0) this.#controller.abort();
     };
@@ -51,7 +53,7 @@ export class SharedFetch {
     const remainingMs = Math.max(0, this.#startedAt + MAX_WAIT_MS - this.#clock.monotonic());
     const cancel = isPatient
       ? undefined
-      : this.#clock.after(remainingMs, () => giveUp('it is still running; ask again later'));
+      : this.#clock.after(remainingMs, () => giveUp('the fetch is still in progress, try again later'));
     try {
       return await Promise.race([this.#sha, givenUp.promise]);
     } finally {

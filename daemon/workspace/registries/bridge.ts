@@ -1,13 +1,13 @@
-/** Where a sandbox that installs packages has its sockets to the node. */
+/** Paths, inside an installation sandbox, of its sockets to the node. */
 export const GATE_SOCKET = '/run/gate';
 export const CONTROL_SOCKET = '/run/control';
 export const PROXY_PORT = 3128;
-/** Of the end of a command's output, and of a file that is read. */
+/** Limits the tail of a command's output, and the size of a file that is read. */
 export const MAX_REPLY_CHARS = 4 * 2 ** 20;
 
 /**
- * The program inside that sandbox, for any Node that it may have. It leads a port to the gate, because package managers
- * know no proxy on a Unix socket, and runs the commands that the node sends: one line of JSON each, and one as the reply.
+ * The program inside that sandbox; it must run on any Node version. It forwards a port to the gate, because package
+ * managers cannot use a proxy on a Unix socket. It also runs the node's commands: one JSON line per request and reply.
  */
 export const BRIDGE_SCRIPT = `
 const net = require('node:net');

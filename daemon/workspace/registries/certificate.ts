@@ -12,7 +12,7 @@ export interface ServerIdentity {
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
 const ISSUER = 'CN=mindmesh sandbox';
 
-/** Creates a certificate for these hosts, and an authority whose key is forgotten at once (RFC 5280). */
+/** Creates a certificate for these hosts, signed by a CA whose key is discarded immediately (RFC 5280). */
 export async function createServerIdentity(hosts: readonly string[]): Promise<ServerIdentity> {
   const x509 = await import('@peculiar/x509');
   const generate = () => crypto.subtle.generateKey(ALGORITHM, true, ['sign', 'verify']);

@@ -18,7 +18,7 @@ export interface DownloadRequest {
   readonly signal: AbortSignal;
 }
 
-/** All that a registry learns of a request beside its path. A login or cookie of the repository is not among them. */
+/** The only request headers that are forwarded. The repository's credentials and cookies are not among them. */
 const REQUEST_HEADERS = ['accept', 'accept-encoding', 'range', 'user-agent'];
 const RESPONSE_HEADERS = [
   'content-type',
@@ -32,7 +32,7 @@ const RESPONSE_HEADERS = [
 const MAX_REDIRECTS = 5;
 const IDLE_TIMEOUT_MS = 60_000;
 
-/** Reads files of registries, with the proxy and the authorities of this process. */
+/** Downloads files from registries, using this process's proxy and CAs. */
 export class Downloader {
   readonly #connections = new Map<string, Promise<OriginConnection>>();
 
@@ -56,7 +56,7 @@ export class Downloader {
       );
   }
 
-  /** Follows redirects here: registries send their files from hosts that the sandbox may not choose itself. */
+  /** Follows redirects on the node, because registries serve files from hosts that the sandbox may not contact. */
   async #follow(first: URL, registry: Registry, request: DownloadRequest): Promise<Download> {
     let url = first;
     for (let redirects = 0; redirects <= MAX_REDIRECTS; redirects += 1) {
@@ -94,7 +94,7 @@ export class Downloader {
       ...trust,
     };
     const sent = request(url, options).end();
-    sent.on('timeout', () => sent.destroy(new Error(`no answer within ${IDLE_TIMEOUT_MS / 1_000} s`)));
+    sent.on('timeout', () => sent.destroy(new Error(`no response within ${IDLE_TIMEOUT_MS / 1_000} s`)));
     // An error after the headers also ends the body, which reports it.
     sent.on('error', () => {});
     try {
@@ -107,7 +107,7 @@ export class Downloader {
   }
 }
 
-/** Serves a folder of the node that stands for a registry. */
+/** Serves a local directory as a registry. */
 async function readLocal(url: URL): Promise<Download> {
   const stats = await stat(url).catch(() => undefined);
   if (stats?.isFile() === true)

@@ -13,9 +13,9 @@ const MAX_NOTES = 3;
 const MAX_NOTE_CHARS = 250;
 
 /**
- * The HTTP proxy of a sandbox that installs packages, and its only way out. It ends TLS itself, with an authority that
- * only this sandbox trusts, so that it can allow downloads and nothing else: a plain tunnel to a registry would let the
- * repository's code publish there, or reach any other site of the same CDN.
+ * The HTTP proxy of an installation sandbox, and its only network access. It terminates TLS with a CA that only this
+ * sandbox trusts, so that it can allow downloads and nothing else: a plain tunnel to a registry would let the
+ * repository's code publish there, or reach any other site on the same CDN.
  */
 export class RegistryGate {
   /** Certificate in PEM that the sandbox must trust. */
@@ -48,7 +48,7 @@ export class RegistryGate {
     });
   }
 
-  /** Returns what was refused or could not be reached since the last call, which package managers rarely pass on. */
+  /** Returns the requests that were denied or failed since the last call, which package managers rarely report. */
   takeNotes(): readonly string[] {
     const notes = [...this.#notes];
     this.#notes.clear();
@@ -65,7 +65,7 @@ export class RegistryGate {
     const origins = ['https', 'http'].map((scheme) => URL.parse(`${scheme}://${url}`)?.origin);
     const origin = origins.find((each) => this.#registries.some(({ prefix }) => prefix.startsWith(`${each}/`)));
     if (origin === undefined || this.#origins.has(socket)) {
-      this.#note(`${url.replace(/:443$/, '')} is not a registry of this node.`);
+      this.#note(`${url.replace(/:443$/, '')} is not an allowed registry on this node.`);
       socket.end('HTTP/1.1 403 Forbidden\r\ncontent-length: 0\r\n\r\n');
       return;
     }
@@ -86,7 +86,7 @@ export class RegistryGate {
     const address = url === null ? '' : `${url.origin}${url.pathname}`;
     const registry = this.#registries.find(({ prefix }) => address.startsWith(prefix));
     if (url === null || registry === undefined || hasHiddenParent(url.pathname)) {
-      this.#note(`${address} is not in a registry of this node.`);
+      this.#note(`${address} is not in an allowed registry on this node.`);
       return void response.writeHead(403).end();
     }
     if (method !== 'GET' && method !== 'HEAD') return void response.writeHead(405).end();

@@ -2,13 +2,13 @@ import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Environment } from '../../network/settings.ts';
 
-/** Addresses that a sandbox may read, and where the node gets them. */
+/** URLs that a sandbox may read, and where the node fetches them from. */
 export interface Registry {
-  /** How these addresses begin, up to a slash. */
+  /** Common prefix of these URLs, ending in a slash. */
   readonly prefix: string;
-  /** Tried in turn until one has the file. They may contain a login, which the sandbox never sees. */
+  /** Tried in order until one has the file. They may contain credentials, which the sandbox never sees. */
   readonly sources: readonly URL[];
-  /** File with further authorities. */
+  /** File with additional CAs. */
   readonly caFile?: string;
   readonly isUnverified?: boolean;
 }
@@ -24,7 +24,7 @@ const PUBLIC_PYPI = 'https://pypi.org/simple/';
 const PUBLIC_GO = 'https://proxy.golang.org/';
 const MAVEN_CENTRAL = 'https://repo.maven.apache.org/maven2/';
 
-/** Lock files name the public registry, so its addresses lead to the node's own. */
+/** Lock files name the public registry, so its URLs are mapped to the node's own. */
 export function readNpmAccess(env: Environment): RegistryAccess {
   const own = parseUrls(env.npm_config_registry);
   const sources = own.length > 0 ? own : [new URL(PUBLIC_NPM)];

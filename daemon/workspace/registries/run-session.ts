@@ -16,16 +16,16 @@ import type { RegistryAccess } from './registries.ts';
 import { InstallSession } from './session.ts';
 
 export interface SessionPlan {
-  /** Folder with the files of the repository. */
+  /** Directory with the files of the repository. */
   readonly tree: string;
   readonly content: SandboxContent;
   readonly access: readonly RegistryAccess[];
-  /** File that receives the repository's folder, the packages and the home folder, as a tar archive. */
+  /** File that receives a tar archive of the working tree, the packages and the home directory. */
   readonly archive: string;
   readonly signal: AbortSignal;
 }
 
-/** Room for packages, which are kept in memory: among the repository's files, and the same beside them. */
+/** Space for packages, which are kept in memory. Applies inside the working tree, and again outside it. */
 export const MAX_PACKAGE_BYTES = 2 ** 30;
 const MAX_ARCHIVE_BYTES = 3 * MAX_PACKAGE_BYTES;
 export const AUTHORITY_FILE = '/tmp/registries.pem';
@@ -63,7 +63,7 @@ export async function runSession<T>(
   const onArchive = (chunk: Buffer) => {
     bytes += chunk.length;
     try {
-      if (bytes > MAX_ARCHIVE_BYTES) throw new Error(`they take more than ${MAX_ARCHIVE_BYTES} bytes`);
+      if (bytes > MAX_ARCHIVE_BYTES) throw new Error(`they exceed the limit of ${MAX_ARCHIVE_BYTES} bytes`);
       if (!stop.signal.aborted) writeFileSync(file, chunk);
     } catch (error) {
       stop.abort(error);
@@ -108,8 +108,8 @@ export async function runSession<T>(
 }
 
 function describeEnd({ timedOut, over, output }: SandboxResult): string {
-  if (timedOut) return 'it took longer than sandbox.time of the node';
+  if (timedOut) return "it exceeded the node's sandbox.time";
   return over === undefined
-    ? `its sandbox ended: ${output.trim().slice(-300)}`
-    : `it exceeded sandbox.${over} of the node`;
+    ? `the sandbox exited: ${output.trim().slice(-300)}`
+    : `it exceeded the node's sandbox.${over}`;
 }

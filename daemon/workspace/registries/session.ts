@@ -18,7 +18,7 @@ export interface StepOptions {
 const ReplySchema = z.object({ ok: z.boolean(), output: z.string() });
 export type StepResult = z.infer<typeof ReplySchema>;
 
-/** JSON takes up to six characters for one. */
+/** JSON escaping can turn one character into six. */
 const MAX_LINE_CHARS = 6 * MAX_REPLY_CHARS + 100;
 const ENDED: StepResult = { ok: false, output: '' };
 
@@ -42,7 +42,7 @@ export class InstallSession {
     socket.on('error', () => {}).on('close', () => this.#onReply(ENDED));
   }
 
-  /** Returns the output without colours, followed by what the gate refused. */
+  /** Returns the output without colours, followed by the requests that the gate denied. */
   async run(argv: readonly string[], options: StepOptions = {}): Promise<StepResult> {
     const { ok, output } = await this.#send(argv, options);
     const notes = this.#gate.takeNotes().map((note) => `mindmesh: ${note}`);

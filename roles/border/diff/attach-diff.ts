@@ -12,12 +12,12 @@ export interface SharedDiffParts {
   readonly policy: Pick<OrgPolicy, 'share'>;
   /** Absent: no diff is shared. */
   readonly loadChange?: ChangeLoader;
-  /** Whether a general of a partner reads diffs. An older build would refuse the offer. Default: no. */
+  /** Whether a partner's general reads diffs. Default: no. compat: b05bbc6 rejects an offer with a diff. */
   readonly readsDiffs?: (org: string, general: string) => boolean;
   readonly redact: Redact;
 }
 
-/** The diff for an offer, or the setting of the repository because of which there is nothing to ask. */
+/** The diff for an offer, or the repository setting that excludes the pull request. */
 export type DiffAttachment =
   | { readonly diff?: SharedEvent['data']['diff']; readonly head?: string; readonly gap?: Incomplete }
   | { readonly leftOut: string; readonly because: string };
@@ -30,8 +30,8 @@ interface DiffRequest {
 }
 
 /**
- * Returns the diff of an event if the policy shares it (T4). If it should leave and cannot, the partner is asked about
- * the rest, and `gap` says that its answer is no review of the change.
+ * Returns the diff of an event if the policy shares it (T4). If it should be shared but cannot be, the partner gets the
+ * rest of the event, and `gap` records that its answer is not a review of the change.
  * @throws MeshError while the forge is unavailable
  */
 export async function loadDiffAttachment(request: DiffRequest, parts: SharedDiffParts): Promise<DiffAttachment> {
@@ -45,7 +45,7 @@ export async function loadDiffAttachment(request: DiffRequest, parts: SharedDiff
   const withhold = (problem: string): DiffAttachment => ({ gap: { state: 'not-done', cause: 'diff', problem } });
   const now = parts.policy.share(org, general, change.current);
   if (!now.allowed || now.diff !== true) return withhold('orgs.yaml no longer shares the diff of this pull request');
-  if (parts.readsDiffs?.(org, general) !== true) return withhold(`${org} has nodes of a release that reads no diffs`);
+  if (parts.readsDiffs?.(org, general) !== true) return withhold(`${org} runs an older version that cannot read diffs`);
   const room = Math.min(SHARED_DIFF_LIMITS.bytes, SHARED_DIFF_LIMITS.eventBytes - measureJson(shared.event));
   return { ...packDiff(change.files, room, parts.redact), head: change.head };
 }

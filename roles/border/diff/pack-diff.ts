@@ -8,11 +8,11 @@ type SharedFile = SharedDiff['files'][number];
 
 export interface PackedDiff {
   readonly diff: SharedDiff;
-  /** Set if it lacks lines that a review has to read. */
+  /** Set if the diff is missing lines that a review must read. */
   readonly gap?: Incomplete;
 }
 
-/** Share of the room that the list of files may take from their patches. */
+/** Fraction of the size limit that the file list may use. */
 const LIST_SHARE = 0.25;
 const MAX_UNREAD_PATHS = 10;
 

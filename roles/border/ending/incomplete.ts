@@ -4,19 +4,19 @@ import type { Answer, Incomplete } from '../../../protocols/work/result.ts';
 
 type SignedIncomplete = NonNullable<BorderResult['incomplete']>;
 
-/** Returns what the other org learns of a gap. The problem behind it may name services and budgets of this org. */
+/** Returns what the other org may know about a gap. The underlying problem may name this org's services and budgets. */
 export function toSignedIncomplete({ state, cause, unread }: Incomplete): SignedIncomplete {
   return { state, cause, ...(unread && { unread: { files: unread.files, of: unread.of } }) };
 }
 
-/** Older builds read only the answer, and would take one of fixed rules for the work that they asked for. */
+/** compat: b05bbc6. Older nodes read only the answer, and would mistake a fixed-rules answer for the requested work. */
 export function withCause(answer: Answer, incomplete: Incomplete | undefined): Answer {
   if (incomplete?.state !== 'not-done') return answer;
   return { ...answer, summary: `Not done, because ${formatCause(incomplete)}. ${answer.summary}` };
 }
 
 /**
- * Returns what a borrowed result lacks.
+ * Returns what is missing from a borrowed result.
  * @param unsent what the partner did not get
  * @param reported what the partner says it did not do
  */

@@ -29,7 +29,7 @@ const RETRY_MS = 2_000;
 
 /**
  * Ends the tasks that a change of the policy has revoked, also one that was made while the node was down. It waits until
- * all orchestrators have the same policy: one that lacks the file must not cancel the work of the others.
+ * all orchestrators have the same policy: one without the file must not cancel the work of the others.
  */
 export class RevocationWatch {
   readonly #options: RevocationWatchOptions;
@@ -85,12 +85,15 @@ export class RevocationWatch {
     try {
       await cancelRevokedTasks(options, this.#parts);
     } catch (error) {
-      this.#parts.runtime.log.warn({ problem: errorMessage(error) }, 'cannot end the tasks of a removed partner yet');
+      this.#parts.runtime.log.warn(
+        { problem: errorMessage(error) },
+        'cannot cancel the tasks of a removed partner; will retry',
+      );
       this.#schedule(START_DELAY_MS);
     }
   }
 
-  /** Older builds report no digest. Only a change that this node has seen counts without them. */
+  /** compat: b05bbc6. Older nodes report no digest. While one is present, only a change that this node saw counts. */
   #isAgreed(): boolean {
     const own = this.#parts.digest();
     return this.#parts.members().every(({ peer, live, presence: { card, health } }) => {

@@ -14,7 +14,7 @@ import { eachRow } from '../../replica/tables/rows.ts';
 export interface RevokedTasksOptions {
   /** Orgs that were partners, or that routes name. */
   readonly formerOrgs: readonly string[];
-  /** Routes that name partners and no own general. */
+  /** Routes that name partners and no local general. */
   readonly foreignRules: readonly string[];
   /** Only events about which this node has written a record. Default: all. */
   readonly writtenBy?: PeerId;
@@ -30,8 +30,8 @@ interface RevokedTask extends OrderedTask {
 }
 
 /**
- * Cancels the open tasks that the policy no longer covers: all for and at a removed partner, and those that wait for an
- * approval although no rule accepts them any more. Idempotent.
+ * Cancels the open tasks that the policy no longer covers: those lent to or borrowed from a removed partner, and those
+ * that await an approval although no rule accepts them any more. Idempotent.
  */
 export async function cancelRevokedTasks(options: RevokedTasksOptions, parts: RevokedTasksParts): Promise<void> {
   const { journal, tables, policy, runtime } = parts;

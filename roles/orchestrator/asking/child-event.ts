@@ -4,7 +4,7 @@ import type { AskedRecord } from '../../../protocols/records/asked-record.ts';
 import type { DistributionRecord } from '../../../protocols/records/record.ts';
 import { getChildType } from '../../policy/allowed-tools.ts';
 
-/** What makes routing find a trust level again (T6). */
+/** Event fields from which routing derives each trust level (T6). */
 const STANDINGS: Readonly<Record<Trust, Partial<Pick<MeshEvent, 'actortype' | 'authorassociation'>>>> = {
   owner: { authorassociation: 'OWNER' },
   member: { authorassociation: 'MEMBER' },

@@ -35,8 +35,8 @@ const CHECK_INTERVAL_MS = 5_000;
 const ENDINGS: ReadonlySet<string> = new Set(['done', 'dead', 'superseded', 'settled']);
 
 /**
- * Writes the event of each question that a general has asked, and cancels it once nobody waits for it (W11). Every
- * orchestrator follows all open children, and the owner of a child's subject acts.
+ * Writes the event for each question that a general asks, and cancels it when nobody is waiting for it any more (W11).
+ * Every orchestrator tracks all open children, and the owner of a child's subject acts.
  */
 export class ChildKeeper {
   readonly #parts: ChildKeeperParts;
@@ -50,7 +50,7 @@ export class ChildKeeper {
     this.#parts = parts;
   }
 
-  /** Catches up with what an earlier boot left undone. */
+  /** Resumes the children that were open before this start. */
   async start(): Promise<void> {
     this.#isRunning = true;
     for (const [key] of await this.#parts.tables.range('open')) {
@@ -99,7 +99,10 @@ export class ChildKeeper {
     this.#queue = this.#queue.then(async () => {
       this.#due.delete(child);
       await this.#check(child).catch((error: unknown) =>
-        this.#parts.runtime.log.error({ eventId: child, problem: errorMessage(error) }, 'cannot follow a question'),
+        this.#parts.runtime.log.error(
+          { eventId: child, problem: errorMessage(error) },
+          'cannot process a question between generals',
+        ),
       );
       this.#schedule();
     });

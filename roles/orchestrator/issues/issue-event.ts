@@ -25,7 +25,7 @@ export function createIssueEvent(
   };
 }
 
-/** Generals read the issue itself at the forge. */
+/** Generals read the issue's content from the forge. */
 export function createBlankIssue(number: number): Issue {
   const texts = { title: '', body: '', url: '', author: '' };
   return { number, ...texts, state: 'open', comments: 0, labels: [], isPullRequest: false };

@@ -17,9 +17,9 @@ export interface PartStarterParts extends EventHistoryParts {
 }
 
 /**
- * Begins the part of a split issue whose turn it is. The product owner only says which one that is: the part's text
- * follows from the plan that a person approved, and inherits that approval (T6). The id of the event derives from the
- * part, so several orchestrators begin it once.
+ * Starts the next part of a split issue. The product owner only says which part is next: its text comes from the plan
+ * that a person approved, and inherits that approval (T6). The event id is derived from the part, so several
+ * orchestrators start it only once.
  */
 export class PartStarter {
   readonly #parts: PartStarterParts;
@@ -30,7 +30,7 @@ export class PartStarter {
     this.#parts = parts;
   }
 
-  /** Catches up with what an earlier boot left undone. */
+  /** Resumes the plans that were in development before this start. */
   async start(): Promise<void> {
     this.#isRunning = true;
     const rows = await this.#parts.tables.range('conversations_status', { prefix: tableKey('in_development', '') });
@@ -54,7 +54,9 @@ export class PartStarter {
     const { log } = this.#parts.runtime;
     this.#queue = this.#queue
       .then(() => this.#beginDuePart(parent))
-      .catch((error: unknown) => log.error({ subject: parent, problem: errorMessage(error) }, 'cannot begin a part'));
+      .catch((error: unknown) =>
+        log.error({ subject: parent, problem: errorMessage(error) }, 'cannot start the next part of a split issue'),
+      );
   }
 
   async #beginDuePart(parent: string): Promise<void> {
@@ -72,7 +74,7 @@ export class PartStarter {
     if (isDenied || getRow(tables, 'ids', id) !== undefined) return;
     const { event: cause } = await loadEventHistory(conversation.eventId, this.#parts);
     if (cause === undefined) return;
-    // With the time of the plan's approval, it covers no comment below the sub-issue.
+    // Dated like the plan's approval, so that it covers no comment on the sub-issue.
     const { at, by, via } = approval;
     await journal.append({ v: WIRE_VERSION, type: 'approval', at, subject, textHash, verdict: 'approved', by, via });
     const issue = { ...createBlankIssue(number), title, labels: [READY_LABEL] };

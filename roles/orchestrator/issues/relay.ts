@@ -11,7 +11,7 @@ import { lookupDevelopedPull, toPullCandidate } from '../../replica/tables/devel
 import { getRow } from '../../replica/tables/rows.ts';
 import { createBlankIssue, createIssueEvent } from './issue-event.ts';
 
-/** What the product owner of an issue must hear, and no route would tell it. */
+/** A notification for an issue's product owner that no route would deliver. */
 export interface Relay {
   readonly subject: string;
   readonly facts: RelayFacts;

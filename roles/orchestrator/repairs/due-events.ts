@@ -14,15 +14,15 @@ import { listRecordPositions } from '../../replica/tables/record-positions.ts';
 import { pickNewestHead } from '../../replica/tables/reviews.ts';
 import { getRow } from '../../replica/tables/rows.ts';
 
-/** An older cause starts nothing, for instance after an upgrade. */
+/** Older causes are ignored, for example after an upgrade. */
 const MAX_CAUSE_AGE_MS = DAY_MS;
 /** A general may see the end of a review a little later than the owner, and is then asked again. */
 const MAX_EARLY_LOOKS = 3;
 
 /**
- * Returns the events that the records call for at a developer's pull request: one for the developer if it may need a
- * repair, and one for the general that keeps it a draft. Their ids derive from their causes, so each is written once.
- * The generals decide by what the forge shows.
+ * Returns the events that are due for a developer's pull request: one for the developer if it may need a repair, and
+ * one for the general that keeps it a draft. Their ids are derived from their causes, so each is written once. The
+ * generals decide based on the forge's current state.
  * @param now wall clock
  * @returns undefined once the pull request is closed
  */
@@ -78,7 +78,7 @@ async function summarizeReviews(subject: string, parts: EventHistoryParts) {
   return { ...summary, state: `${summary.count} ${judged.length} ${lines.filter(isThreadChange).length}` };
 }
 
-/** Older owners send its kind to nobody, and older developers do nothing for a bot. */
+/** compat: b05bbc6. Older owners route this kind to nobody, and older developers ignore events from bots. */
 function createRepairEvent(newest: MeshEvent, causes: readonly string[], now: number): MeshEvent {
   const { dataref: _dataref, severity: _severity, data, ...envelope } = newest;
   const { action: _action, label: _label, facts: _facts, asked: _asked, ...about } = data;

@@ -24,12 +24,12 @@ export interface PullWatchParts extends EventHistoryParts {
 const DEBOUNCE_MS = 500;
 /** A node that has just started must discover the others. */
 const START_WAIT_MS = 15_000;
-/** Interval at which a node that does not own the subject checks whether the owner has acted, or is gone. */
+/** Interval at which a node that does not own the subject checks whether the owner has acted, or is down. */
 const STANDBY_POLL_MS = 60_000;
 
 /**
- * Follows the open pull requests of developers, and writes the events that their records call for. Stateless: another
- * owner, or this one after a restart, finds the same events.
+ * Watches the open pull requests of developers, and writes the events that are due for them. Stateless: another owner,
+ * or this one after a restart, finds the same events.
  */
 export class PullWatch {
   readonly #parts: PullWatchParts;
@@ -113,7 +113,10 @@ export class PullWatch {
         else this.#schedule(subject, STANDBY_POLL_MS);
       }
     } catch (error) {
-      runtime.log.error({ subject, problem: errorMessage(error) }, 'cannot follow up on a pull request');
+      runtime.log.error(
+        { subject, problem: errorMessage(error) },
+        'cannot check whether a pull request needs a repair',
+      );
       this.#schedule(subject, STANDBY_POLL_MS);
     }
   }

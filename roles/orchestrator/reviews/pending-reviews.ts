@@ -18,11 +18,11 @@ export interface OwedReviewsParts extends EventHistoryParts {
   readonly isOwner: (subject: string) => boolean;
 }
 
-type OwedReview = Omit<Row<'owed_reviews'>, 'epoch' | 'seq'>;
+type PendingReview = Omit<Row<'owed_reviews'>, 'epoch' | 'seq'>;
 
 /** Minimum delay from a failure to its retry, and from a start to the first one: the node must discover the others. */
 const MIN_WAIT_MS = 15_000;
-/** Interval at which a node that does not own the subject checks whether the owner has retried, or is gone. */
+/** Interval at which a node that does not own the subject checks whether the owner has retried, or is down. */
 const STANDBY_POLL_MS = 60_000;
 
 /**
@@ -33,7 +33,7 @@ const STANDBY_POLL_MS = 60_000;
 export class OwedReviews {
   readonly #parts: OwedReviewsParts;
   /** By the id of their retry, with its time on the monotonic clock. */
-  readonly #owed = new Map<string, { readonly owed: OwedReview; readonly dueAt: number }>();
+  readonly #pending = new Map<string, { readonly review: PendingReview; readonly dueAt: number }>();
   readonly #due: DelayQueue;
   readonly #inFlight = new Set<Promise<void>>();
   #isRunning = false;
@@ -46,9 +46,9 @@ export class OwedReviews {
   async start(): Promise<void> {
     const { tables } = this.#parts;
     this.#isRunning = true;
-    for (const [, owed] of await rangeRows(tables, 'owed_reviews')) {
-      const isRestarted = (getRow(tables, 'cards', owed.origin)?.at ?? 0) > owed.at;
-      if (getRow(tables, 'ids', deriveRetryId(owed)) === undefined) this.#schedule(owed, isRestarted);
+    for (const [, review] of await rangeRows(tables, 'owed_reviews')) {
+      const isRestarted = (getRow(tables, 'cards', review.origin)?.at ?? 0) > review.at;
+      if (getRow(tables, 'ids', deriveRetryId(review)) === undefined) this.#schedule(review, isRestarted);
     }
   }
 
@@ -68,8 +68,8 @@ export class OwedReviews {
     if (record.type !== 'done') return;
     if (record.result.review !== undefined)
       this.#checkReturnedHead(getEventRow(record.eventId, this.#parts.tables)?.subject);
-    const owed = toOwedReview({ position, record });
-    if (owed !== undefined) this.#schedule(owed, false);
+    const review = toOwedReview({ position, record });
+    if (review !== undefined) this.#schedule(review, false);
     const { general, cluster, engine, incomplete } = record.result;
     if (engine !== 'model' || incomplete !== undefined) return;
     this.#expedite((each) => each.general === general && each.cluster === cluster && each.at < record.at);
@@ -91,51 +91,54 @@ export class OwedReviews {
     }
   }
 
-  #expedite(isRecovered: (owed: OwedReview) => boolean): void {
-    for (const { owed } of this.#owed.values()) if (isRecovered(owed)) this.#schedule(owed, true);
+  #expedite(isRecovered: (review: PendingReview) => boolean): void {
+    for (const { review } of this.#pending.values()) if (isRecovered(review)) this.#schedule(review, true);
   }
 
-  #schedule(owed: OwedReview, isLikelyRecovered: boolean): void {
+  #schedule(review: PendingReview, isLikelyRecovered: boolean): void {
     const { runtime } = this.#parts;
     if (!this.#isRunning) return;
-    const id = deriveRetryId(owed);
+    const id = deriveRetryId(review);
     // Never longer than the result intended, whatever this node's clock says.
-    const remainingMs = Math.min(owed.retryAt - runtime.wall(), owed.retryAt - owed.at);
-    const wait = isLikelyRecovered && owed.cause === 'model' ? MIN_WAIT_MS : Math.max(MIN_WAIT_MS, remainingMs);
-    const dueAt = Math.min(runtime.monotonic() + wait, this.#owed.get(id)?.dueAt ?? Number.POSITIVE_INFINITY);
-    this.#owed.set(id, { owed, dueAt });
+    const remainingMs = Math.min(review.retryAt - runtime.wall(), review.retryAt - review.at);
+    const wait = isLikelyRecovered && review.cause === 'model' ? MIN_WAIT_MS : Math.max(MIN_WAIT_MS, remainingMs);
+    const dueAt = Math.min(runtime.monotonic() + wait, this.#pending.get(id)?.dueAt ?? Number.POSITIVE_INFINITY);
+    this.#pending.set(id, { review, dueAt });
     this.#due.set(id, dueAt);
   }
 
   #track(work: Promise<void>): void {
     const tracked = work
       .catch((error: unknown) =>
-        this.#parts.runtime.log.error({ problem: errorMessage(error) }, 'cannot ask for a review again'),
+        this.#parts.runtime.log.error({ problem: errorMessage(error) }, 'cannot retry a pending review'),
       )
       .finally(() => this.#inFlight.delete(tracked));
     this.#inFlight.add(tracked);
   }
 
   async #requestOrStandBy(id: string): Promise<void> {
-    const { owed } = this.#owed.get(id) ?? {};
+    const { review } = this.#pending.get(id) ?? {};
     try {
-      if (owed !== undefined && (await this.#requestRetry(owed))) this.#owed.delete(id);
+      if (review !== undefined && (await this.#requestRetry(review))) this.#pending.delete(id);
     } finally {
-      if (this.#isRunning && this.#owed.has(id)) this.#due.set(id, this.#parts.runtime.monotonic() + STANDBY_POLL_MS);
+      if (this.#isRunning && this.#pending.has(id))
+        this.#due.set(id, this.#parts.runtime.monotonic() + STANDBY_POLL_MS);
     }
   }
 
   /** @returns whether nothing is left to do */
-  async #requestRetry(owed: OwedReview): Promise<boolean> {
+  async #requestRetry(review: PendingReview): Promise<boolean> {
     const { tables, isOwner } = this.#parts;
-    const { event } = await loadEventHistory(owed.eventId, this.#parts);
-    if (event === undefined || getRow(tables, 'ids', deriveRetryId(owed)) !== undefined) return true;
+    const { event } = await loadEventHistory(review.eventId, this.#parts);
+    if (event === undefined || getRow(tables, 'ids', deriveRetryId(review)) !== undefined) return true;
     const asks = Object.values(getRow(tables, 'reviews', event.subject) ?? {});
-    const [newest] = asks.filter(({ generals }) => generals.includes(owed.general)).sort((a, b) => b.number - a.number);
+    const [newest] = asks
+      .filter(({ generals }) => generals.includes(review.general))
+      .sort((a, b) => b.number - a.number);
     // The review of a newer head starts from the last complete one, so it covers this.
-    if (newest !== undefined && newest.at > owed.at && newest.head !== owed.head) return true;
+    if (newest !== undefined && newest.at > review.at && newest.head !== review.head) return true;
     if (!isOwner(event.subject)) return false;
-    await appendRetry(owed, this.#parts);
+    await appendRetry(review, this.#parts);
     return true;
   }
 }

@@ -15,8 +15,8 @@ export interface ReturnedHead {
 }
 
 /**
- * Finds a pull request that is back at a head which was reviewed before, as after a forced push that drops the last
- * commit. That head gets no second review by itself (W10), and its first knows nothing of the remarks since.
+ * Finds a pull request that has returned to an already reviewed head, as after a force push that drops the last commit.
+ * That head is not reviewed again automatically (W10), and its first review does not know the remarks made since.
  */
 export async function findReturnedHead(subject: string, parts: EventHistoryParts): Promise<ReturnedHead | undefined> {
   const asks = Object.entries(getRow(parts.tables, 'reviews', subject) ?? {}).sort(

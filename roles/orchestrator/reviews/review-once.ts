@@ -31,8 +31,8 @@ export interface ReviewRequest extends ReviewedHead {
 
 /**
  * Returns the event for which a general reviews a head or has reviewed it, so that another request for the same review
- * adds nothing. A review that nobody has begun does not count once another head was requested, because it may be given
- * up for that one. `isAgain`: a person asks for a new review, so finished ones do not count.
+ * adds nothing. A review that has not started does not count after another head was requested, because that one may
+ * supersede it. `isAgain`: a person requests a new review, so finished ones do not count.
  */
 export function findCoveringEvent(
   general: string,
@@ -106,7 +106,7 @@ export function deriveProgress(
   return open.length > 0 || isWaiting ? 'idle' : 'ended';
 }
 
-/** For an event whose records have expired. Without a recorded end, an older release did the review. */
+/** For an event whose records have expired. compat: 17d5b54b recorded no end, so a missing end counts as done. */
 export function deriveExpiredProgress(general: string, head: string, row?: Row<'review_ends'>): ReviewProgress {
   const ends = Object.entries<ReviewEnd>(row?.ends ?? {}).flatMap(([slot, end]) =>
     isTaskOf(generalOfSlot(slot as SlotId), general) ? [end] : [],

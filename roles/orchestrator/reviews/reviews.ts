@@ -65,7 +65,7 @@ export class Reviews {
     if (hasReviewableChange(event)) return 'changed';
     if (isReviewOfClosedPull(event)) return 'over';
     if (isReply(event)) return 'reply';
-    // Whose thread it is, and who may ask there, is for the general to find out.
+    // The general checks whose thread it is, and who may ask questions in it.
     const question = parseQuestion(event, this.#approvers);
     if (question?.isCommand === true) return 'question';
     // On its own pull request, the developer answers replies.

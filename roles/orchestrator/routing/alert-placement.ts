@@ -14,8 +14,8 @@ export interface AlertRouting {
 }
 
 /**
- * Turns a broadcast into one task, unless several of the alert's clusters are to get one each. That task belongs to no
- * cluster, so that another one takes it over if its own goes down.
+ * Turns a broadcast into one task, unless the alert names several clusters that each get one. That task is not pinned
+ * to a cluster, so that another cluster takes it over during an outage.
  */
 export function narrowAlertBroadcast(demand: Demand, event: MeshEvent, view: MeshView, routing: AlertRouting): Demand {
   const named = listAlertClusters(event, routing.clusterLabel);
@@ -45,14 +45,15 @@ export function planAlertPlacement(
     const offerings = (general: string) => (general === demand.general ? chosen : view.offerings(general));
     const narrowed = narrowAlertBroadcast(demand, event, view, routing);
     const { slots, waiting } = planPlacement([narrowed], event.subject, { ...view, offerings });
-    const note = reachable.length > 0 ? 'the alert fires there' : 'no node of the alert’s cluster can take it';
+    const note =
+      reachable.length > 0 ? 'the alert is firing in this cluster' : "no node in the alert's cluster is available";
     return { slots: named.length === 0 ? slots : slots.map((slot) => withNote(slot, note)), waiting };
   });
   const placements = [...local, planPlacement(others, event.subject, view)];
   return { slots: placements.flatMap(({ slots }) => slots), waiting: placements.flatMap(({ waiting }) => waiting) };
 }
 
-/** Clusters that a caller chose, partners, and an org's own broadcasts mean what they say. */
+/** Caller-chosen clusters, partners and an org's own broadcasts are never redirected to the alert's cluster. */
 function followsAlert({ rule, strategy, clusters, orgs, partner }: Demand, { rules }: AlertRouting): boolean {
   if (clusters !== undefined || orgs !== undefined || partner !== undefined) return false;
   return strategy !== 'broadcast' || rules.some(({ name, whereItFires }) => name === rule && whereItFires);
@@ -62,7 +63,7 @@ function listLiveClusters(offerings: readonly Offering[], named: readonly string
   return named.filter((name) => offerings.some((each) => each.cluster === name && isLive(each, org)));
 }
 
-/** Leaves out the nodes without tools, in each cluster that has a live one with tools. */
+/** Excludes the nodes without tools, in each cluster that has a live one with tools. */
 function preferTools(offerings: readonly Offering[], org: string): readonly Offering[] {
   const equipped = new Set(
     offerings.filter((each) => each.hasTools && isLive(each, org)).map(({ cluster }) => cluster),

@@ -35,7 +35,7 @@ export const DEFAULT_ROUTES: readonly RouteRule[] = [
     strategy: 'load_balanced',
     priority: 'high',
   },
-  // People talk to one another in the threads of a review.
+  // Replies in review threads are conversations between people.
   {
     name: 'review-reply',
     match: { review: 'reply' },
@@ -249,7 +249,7 @@ export const DEFAULT_ROUTES: readonly RouteRule[] = [
     strategy: 'round_robin',
     priority: 'normal',
   },
-  // Nobody reads replies to a bot's list of updates, and nothing can be written to a deleted or locked issue.
+  // Nobody reads replies to a bot's dependency dashboard, and a deleted or locked issue cannot be written to.
   {
     name: 'issue-unread',
     match: {
@@ -359,7 +359,7 @@ export const DEFAULT_ROUTES: readonly RouteRule[] = [
     strategy: 'round_robin',
     priority: 'low',
   },
-  // People talk to one another there, and the mesh cannot write replies.
+  // These are conversations between people, and the mesh cannot reply to them.
   {
     name: 'talk',
     match: { kind: ['commit_commented', 'discussion'], type: listRouteTypes('all') },
@@ -376,7 +376,7 @@ export const DEFAULT_ROUTES: readonly RouteRule[] = [
     strategy: 'round_robin',
     priority: 'low',
   },
-  // Labels, milestones and boards are people's plans.
+  // Labels, milestones and boards are project planning, not work for a general.
   {
     name: 'project-changed',
     match: { kind: 'project_changed', type: listRouteTypes('all') },

@@ -14,7 +14,7 @@ export interface Offering extends ForgeAccess {
    * - live: takes work
    * - starting: has not caught up yet
    * - draining: is shutting down
-   * - away: not heard of within three presence intervals, or not since this node's start
+   * - away: not seen within three presence intervals, or not since this node's start
    */
   readonly state: 'live' | 'starting' | 'draining' | 'away';
   /** Status that a person set for this general in this cluster. */
@@ -34,9 +34,9 @@ export interface Offering extends ForgeAccess {
   readonly hasTools?: boolean;
   /** The node can read the questions of operators and generals. */
   readonly knowsAsking?: boolean;
-  /** The general is of this org, although its name has the form of a partner's. */
+  /** The general belongs to this org, although its name looks like a partner's. */
   readonly own?: true;
-  /** Models that the node has. Absent: it runs an older build. */
+  /** Models that the node has. compat: b05bbc6 does not report them. */
   readonly models?: readonly string[];
   /** The model that the task needs, if the node does not have it. */
   readonly lackedModel?: string;
@@ -48,17 +48,19 @@ export interface Offering extends ForgeAccess {
 
 /** Returns why a node cannot get offers at all; undefined if it can. */
 export function findUnavailableReason(offering: Offering, org: string): string | undefined {
-  if (offering.org !== org) return `foreign: it belongs to ${offering.org}`;
-  if (offering.status === 'inactive') return `inactive: disabled by a person in ${offering.cluster}`;
+  if (offering.org !== org) return `in another org: ${offering.org}`;
+  if (offering.status === 'inactive') return `inactive: disabled by an operator in ${offering.cluster}`;
   if (offering.lackedModel !== undefined)
-    return offering.models ? `without the model ${offering.lackedModel}` : 'of an older build, which knows no variants';
+    return offering.models
+      ? `missing the model ${offering.lackedModel}`
+      : 'running an older version without route variants';
   switch (offering.state) {
     case 'away':
-      return 'away: not heard of lately';
+      return 'unreachable: no recent heartbeat';
     case 'draining':
-      return 'draining: it is shutting down';
+      return 'draining: shutting down';
     case 'starting':
-      return 'starting: it has not caught up';
+      return 'starting: still catching up';
     case 'live':
       return undefined;
   }

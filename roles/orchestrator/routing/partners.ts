@@ -3,7 +3,7 @@ import type { DistributionRecord } from '../../../protocols/records/record.ts';
 import type { MeshView } from './mesh-view.ts';
 import type { RouteRule } from './rule.ts';
 
-/** Stands for this org in the `orgs` of a rule. */
+/** Denotes this org in the `orgs` of a rule. */
 export const SELF = 'self';
 
 /** Whether the policy shares the event with a general of another org. */
@@ -57,7 +57,7 @@ export function selectOrgs(general: string, rule?: RouteRule): { partner?: strin
   return rule?.orgs === undefined ? {} : { orgs: rule.orgs };
 }
 
-/** A partner that gives a second opinion cannot also stand in for the own general: both would have one slot. */
+/** A partner that gives a second opinion cannot also stand in for the local general: both would have one slot. */
 export function omitAsked(general: string, orgs: readonly string[], asked: readonly string[]): readonly string[] {
   return orgs.filter((org) => !asked.includes(borrowedName(general, org)));
 }

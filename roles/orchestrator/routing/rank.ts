@@ -66,9 +66,9 @@ function scoreCandidate(
   const isFar = context.nearFirst === true && offering.region !== context.region;
   const notes = [
     result.reason,
-    ...(isFar ? [`in ${offering.region}: asked after the nodes in ${context.region}`] : []),
+    ...(isFar ? [`in region ${offering.region}: ranked after the nodes in ${context.region}`] : []),
     ...(hasRoom(offering) ? [] : [`${formatFull(offering)}, queued until it accepts tasks`]),
-    ...(offering.status === 'busy' ? ['set busy by a person: asked last'] : []),
+    ...(offering.status === 'busy' ? ['marked busy by an operator: ranked last'] : []),
   ];
   const value = result.score - (offering.status === 'busy' ? SET_BUSY_PENALTY : 0) - (isFar ? FAR_PENALTY : 0);
   return toCandidate(offering, Math.round(value * 10_000) / 10_000, notes.join('; '));
@@ -92,6 +92,6 @@ function truncateCandidates(candidates: readonly Candidate[]): readonly Candidat
   const kept = candidates.slice(0, MAX_CANDIDATES);
   const last = kept.at(-1);
   if (last === undefined) return kept;
-  const more = `${last.reason}; ${candidates.length - MAX_CANDIDATES} more are not listed`;
+  const more = `${last.reason}; ${candidates.length - MAX_CANDIDATES} more nodes are not listed`;
   return [...kept.slice(0, -1), { ...last, reason: more }];
 }

@@ -60,13 +60,13 @@ export interface RouteRule {
   readonly whereItFires?: true;
   /** Only one of `generals` gets the event: one that is available. */
   readonly oneOf?: true;
-  /** Its subjects are split between these. */
+  /** The route's subjects are split between these variants. */
   readonly variants?: readonly VariantRule[];
   /** The only model that the generals ask. Set by a variant. */
   readonly model?: string;
 }
 
-/** What a route does for a part of its subjects. What is absent is that of the route. */
+/** Overrides the route for a share of its subjects. Absent fields are inherited from the route. */
 interface VariantRule extends Partial<Pick<RouteRule, 'generals' | 'strategy' | 'model'>> {
   readonly name: string;
   /** Its share of the subjects, relative to the other weights. Default 1. */
@@ -108,7 +108,7 @@ function listRepositoryNames({ repository, data }: MeshEvent): string[] {
 }
 
 function listLabels({ data }: MeshEvent): readonly string[] {
-  // Labels that were there before must not trigger again what they triggered then.
+  // Existing labels must not trigger their rules again.
   if (data.label !== undefined) return [data.label];
   return data.pullRequest?.labels ?? data.issue?.labels ?? [];
 }

@@ -49,7 +49,7 @@ const scoreByFit: Scorer = (offering, pool, context) => {
   const load = scoreByLoad(offering, pool, context);
   return {
     score: FIT_WEIGHT * fit + (1 - FIT_WEIGHT) * load.score,
-    reason: `${fitting.length > 0 ? `fits ${fitting.join(', ')}` : 'fits nothing that is wanted'}; ${load.reason}`,
+    reason: `${fitting.length > 0 ? `matches ${fitting.join(', ')}` : 'matches no requested capability'}; ${load.reason}`,
   };
 };
 
@@ -92,7 +92,7 @@ function listForeignCandidates(offerings: readonly Offering[], { org }: Selectio
       peer: each.peer,
       cluster: each.cluster,
       score: 0,
-      reason: findUnavailableReason(each, org) ?? 'foreign',
+      reason: findUnavailableReason(each, org) ?? 'in another org',
     }));
 }
 

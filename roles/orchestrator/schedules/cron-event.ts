@@ -7,9 +7,9 @@ export type ScheduledRoute = RouteRule & { readonly schedule: RouteSchedule };
 
 export interface Firing {
   readonly org: string;
-  /** Wall clock of the time that is fired, which may have passed. */
+  /** The scheduled wall-clock time, which may be in the past. */
   readonly time: number;
-  /** Number of times before it that were not fired. */
+  /** Number of earlier scheduled times that were missed. */
   readonly missed: number;
 }
 

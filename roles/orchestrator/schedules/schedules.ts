@@ -30,19 +30,19 @@ export interface SchedulesParts extends EventHistoryParts {
   readonly isReady: () => boolean;
 }
 
-/** How long other orchestrators leave a time to the owner, which may be gone or may lack the route. */
+/** How long other orchestrators wait for the owner to fire, in case it is down or does not have the route. */
 const OWNER_HEAD_START_MS = 20_000;
-/** While a time is due. */
+/** Poll interval while a scheduled time is due. */
 const DUE_POLL_MS = 1_000;
-/** Timers follow the monotonic clock, so a change of the wall clock is noticed only by looking. */
+/** Timers follow the monotonic clock, so a jump of the wall clock is noticed only by polling. */
 const MAX_SLEEP_MS = 30_000;
 
-/** Where one schedule stands. Times are wall-clock milliseconds. */
+/** State of one schedule. Times are wall-clock milliseconds. */
 interface Cursor {
   readonly route: ScheduledRoute;
   checkedAt: number;
   next: number;
-  /** The latest time that has come, until it is known to be fired. `seenAt` is monotonic. */
+  /** The latest scheduled time that has passed, until it is known to have fired. `seenAt` is monotonic. */
   due?: { readonly time: number; readonly seenAt: number };
 }
 
@@ -108,7 +108,7 @@ export class Schedules {
     cursor.due = undefined;
   }
 
-  /** Of the times that have come, only the latest is due, and only for as long as it may be caught up. */
+  /** Only the latest scheduled time that has passed is due, and only within the catch-up window. */
   #advance(cursor: Cursor): void {
     const { runtime, findNextTime } = this.#parts;
     const { schedule } = cursor.route;
@@ -128,7 +128,7 @@ export class Schedules {
     const id = buildCronEventId(route.name, time);
     const open = (await loadOpenSubjectEventIds(subject, tables)).filter(parseCronRoute);
     const fired = [...open, ...(await loadDecidedEventIds(subject, tables)).filter(parseCronRoute)].sort();
-    // After a change of the expression, its latest time may lie before one that was fired.
+    // After the cron expression changes, its latest time may be earlier than one that has already fired.
     const now = buildCronEventId(route.name, runtime.wall());
     if (fired.some((each) => each >= id && each <= now)) return;
     const missed = await this.#countMissed(
@@ -139,7 +139,7 @@ export class Schedules {
     for (const earlier of open) if (earlier < id) await this.#giveUp(earlier);
     const event = buildCronEvent(route, { org: this.#org, time, missed });
     await journal.append({ v: WIRE_VERSION, type: 'event', at: timestamp(runtime), event });
-    if (missed > 0) runtime.log.warn({ route: route.name, missed }, 'times of a schedule were missed');
+    if (missed > 0) runtime.log.warn({ route: route.name, missed }, 'schedule missed some of its times');
   }
 
   async #countMissed({ schedule }: ScheduledRoute, lastId: EventId | undefined, time: number): Promise<number> {
@@ -153,14 +153,14 @@ export class Schedules {
     return missed;
   }
 
-  /** Ends the tasks that no general has, so that one that was away does not answer the same question many times. */
+  /** Dead-letters untaken tasks, so that a general that was down does not answer the same question many times. */
   async #giveUp(eventId: EventId): Promise<void> {
     const { journal, runtime } = this.#parts;
     const history = await loadEventHistory(eventId, this.#parts);
     const taken = history.tasks.filter(({ state }) => state === 'accepted' || state === 'running');
     for (const { slot, round } of selectTasksForOrder(history, 'cancel')) {
       if (taken.some((task) => task.slot === slot)) continue;
-      const reason = 'it was not answered before the next time of its schedule';
+      const reason = 'no general took the task before its schedule fired again';
       await journal.append({ v: WIRE_VERSION, type: 'dead', at: timestamp(runtime), eventId, slot, reason, round });
     }
   }

@@ -9,7 +9,7 @@ export interface TaskEntry {
   readonly key: string;
   readonly slot: SlotId;
   readonly cluster: string | undefined;
-  /** Set if only the newest event of its sort counts (W2). */
+  /** Set if only the newest event of its kind counts (W2). */
   readonly head: HeadState | undefined;
   readonly priority: Priority;
   /** Monotonic time since which no node has held the task. Unsuccessful offers do not reset it. */

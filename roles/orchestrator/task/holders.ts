@@ -18,7 +18,7 @@ import {
   toReady,
 } from './state.ts';
 
-export function applyRecords(before: TaskState, task: Task, moment: TransitionContext): TransitionResult {
+export function applyRecords(before: TaskState, task: Task, context: TransitionContext): TransitionResult {
   if (isEnded(task)) return stay({ ...before, phase: 'ended' });
   const failures = countFailures(task);
   const ranked = task.plan.candidates.filter(isRanked).map(({ peer }) => peer);
@@ -37,21 +37,21 @@ export function applyRecords(before: TaskState, task: Task, moment: TransitionCo
     case 'held': {
       if (lease === undefined) return stay(state);
       if (hasHandedBack(before, state, lease.holder)) return stay(markDeclined(lease.holder, state));
-      if (hasFailed(before, state, lease.holder)) return handleFailure(state, task, moment);
+      if (hasFailed(before, state, lease.holder)) return handleFailure(state, task, context);
       const hasStarted = state.attempts > before.attempts && task.attempts.at(-1)?.by === lease.holder;
-      return stay(hasStarted ? { ...state, lease: grantLease(lease.holder, moment.now) } : state);
+      return stay(hasStarted ? { ...state, lease: grantLease(lease.holder, context.now) } : state);
     }
     case 'ready':
     case 'waiting':
     case 'put-off':
-      return reconcileHolder(before, state, task, moment);
+      return reconcileHolder(before, state, task, context);
     case 'offering': {
       const { offeredTo } = before;
       if (offeredTo === undefined) return stay(state);
       if (hasHandedBack(before, state, offeredTo)) return stay(markDeclined(offeredTo, state));
       // Records may arrive before the reply to the offer, and that reply may be lost.
-      if (findHolder(task) === offeredTo) return stay(toHeld(state, offeredTo, moment));
-      return hasFailed(before, state, offeredTo) ? handleFailure(state, task, moment) : stay(state);
+      if (findHolder(task) === offeredTo) return stay(toHeld(state, offeredTo, context));
+      return hasFailed(before, state, offeredTo) ? handleFailure(state, task, context) : stay(state);
     }
     case 'dying':
     case 'ended':
@@ -60,13 +60,18 @@ export function applyRecords(before: TaskState, task: Task, moment: TransitionCo
 }
 
 /** A node may hold the task although no reply confirmed it: the reply was lost, or a former owner made the offer. */
-function reconcileHolder(before: TaskState, state: TaskState, task: Task, moment: TransitionContext): TransitionResult {
+function reconcileHolder(
+  before: TaskState,
+  state: TaskState,
+  task: Task,
+  context: TransitionContext,
+): TransitionResult {
   const holder = findHolder(task);
   if (holder !== undefined && !state.lapsed.includes(holder)) {
-    return { state: toHeld(state, holder, moment), effects: [{ type: 'remind', peer: holder }] };
+    return { state: toHeld(state, holder, context), effects: [{ type: 'remind', peer: holder }] };
   }
   const isNew = before.ranked.length === 0;
-  if (isNew && task.state === 'failed') return handleFailure(state, task, moment);
+  if (isNew && task.state === 'failed') return handleFailure(state, task, context);
   if (state.phase === 'put-off') return stay(state);
   const hasNewCandidate = !isNew && state.ranked.some((peer) => !before.ranked.includes(peer));
   return stay(hasNewCandidate ? toReady(state) : state);
@@ -113,17 +118,17 @@ function findRunningAttempts(task: Task): ReadonlyMap<PeerId, number> {
   return new Map(unfailed.map(({ by, number }) => [by, number]));
 }
 
-function handleFailure(state: TaskState, task: Task, moment: TransitionContext): TransitionResult {
+function handleFailure(state: TaskState, task: Task, context: TransitionContext): TransitionResult {
   const spent = countUsedAttempts(state);
   const last = findLastFailure(task);
   const why = `${last?.code}: ${last?.message}`;
   if (last?.away !== undefined) return stay(waitForService(task, why, state));
   // While another node still runs the task, it may yet succeed.
   if (last?.final === true && task.state === 'failed') return endAsDeadLetter(state, `not retryable: ${why}`);
-  if (spent >= MAX_ATTEMPTS) return endAsDeadLetter(state, `${spent} executions failed, the last with ${why}`);
-  const { now, wall, random } = moment;
+  if (spent >= MAX_ATTEMPTS) return endAsDeadLetter(state, `${spent} attempts failed, the last with ${why}`);
+  const { now, wall, random } = context;
   const delayMs = (last?.notBefore ?? 0) - wall;
-  if (delayMs > 0) return postpone(state, delayMs, why, moment);
+  if (delayMs > 0) return postpone(state, delayMs, why, context);
   const dueAt = now + backoffMs(Math.max(0, spent - 1), random);
   return stay({ ...clearPhaseFields(state), phase: 'waiting', declined: [], dueAt });
 }
@@ -145,7 +150,7 @@ function postpone(
   { now, random }: TransitionContext,
 ): TransitionResult {
   if (now + delayMs >= state.giveUpAt)
-    return endAsDeadLetter(state, `no retry is possible before its deadline: ${why}`);
+    return endAsDeadLetter(state, `no retry is possible before the deadline: ${why}`);
   const jitterMs = Math.floor(random * Math.min(delayMs, BACKOFF_CAP_MS));
   const dueAt = Math.min(now + delayMs + jitterMs, state.giveUpAt);
   return stay({ ...clearPhaseFields(state), phase: 'put-off', declined: [], dueAt });

@@ -10,7 +10,7 @@ import type { FullMarks } from './full-marks.ts';
 import { type OfferNote, OffersLog } from './offers-log.ts';
 import { assigneeOf, countPriorAttempts, hasFailed, type OfferOutcome, type TaskState } from './state.ts';
 
-/** What the offers of a task say. All but the model is the same for all tasks of its event. */
+/** The content of a task's offers. Everything but the model is the same for all tasks of an event. */
 export interface Assignment {
   readonly eventId: EventId;
   readonly subject: string;
@@ -84,7 +84,7 @@ export class OfferSender {
     const event = await this.#loadEvent(peer, task);
     const state = stateIfAssigned(peer, task);
     if (state === undefined) return;
-    // Without an answer the task would count as offered for ever.
+    // Without an answer the task would count as offered forever.
     if (event === undefined) return task.onReply({ type: 'unreachable' });
     const answer = await this.#dispatch(peer, this.#buildOffer(peer, task, state, event));
     if (answer.type === 'busy') fullMarks.mark(peer, state.general, answer.retryAfterMs);
@@ -136,8 +136,8 @@ function describeReply(answer: OfferReply): string {
     case 'accept':
       return 'accept';
     case 'busy':
-      return `busy: ${answer.away === undefined ? '' : `${answer.away} is away, `}again in ${answer.retryAfterMs} ms`;
+      return `busy: ${answer.away === undefined ? '' : `${answer.away} is unavailable, `}retry in ${answer.retryAfterMs} ms`;
     case 'refuse':
-      return `${answer.final ? 'refused' : 'refused for now'}: ${answer.reason}`;
+      return `${answer.final ? 'refused' : 'refused temporarily'}: ${answer.reason}`;
   }
 }

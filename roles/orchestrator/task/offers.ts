@@ -17,11 +17,11 @@ export function startOffering(
   state: TaskState,
   view: PeerAvailability,
   patient: boolean,
-  moment: TransitionContext,
+  context: TransitionContext,
 ): TransitionResult {
   if (!isWaiting(state)) return stay(state);
   if (patient && !view.askable.some((peer) => isEligible(state, peer))) return stay(state);
-  return offerNext(state, view, moment);
+  return offerNext(state, view, context);
 }
 
 export function applyReply(
@@ -29,19 +29,19 @@ export function applyReply(
   peer: PeerId,
   answer: OfferOutcome,
   view: PeerAvailability,
-  moment: TransitionContext,
+  context: TransitionContext,
 ): TransitionResult {
   const isAwaited = state.phase === 'offering' && state.offeredTo === peer;
   if (answer.type === 'accept') {
     // A node that declined in this round cannot have the task: if it ever accepted, it has handed the task back since.
     const isFree = isAwaited || (isWaiting(state) && !state.declined.includes(peer));
-    return stay(isFree ? toHeld(state, peer, moment) : extendLease(state, peer, moment));
+    return stay(isFree ? toHeld(state, peer, context) : extendLease(state, peer, context));
   }
   if (!isAwaited) return stay(state);
-  return offerNext(recordRejection(state, peer, answer), view, moment);
+  return offerNext(recordRejection(state, peer, answer), view, context);
 }
 
-function offerNext(state: TaskState, view: PeerAvailability, moment: TransitionContext): TransitionResult {
+function offerNext(state: TaskState, view: PeerAvailability, context: TransitionContext): TransitionResult {
   const peer = state.ranked
     .filter((each) => view.askable.includes(each) && isEligible(state, each))
     .sort(byTrackRecord(state))[0];
@@ -52,14 +52,14 @@ function offerNext(state: TaskState, view: PeerAvailability, moment: TransitionC
     };
   }
   if (view.askable.some((each) => !state.ranked.includes(each) && isEligible(state, each))) {
-    const backedOff = backOff(state, view, moment);
+    const backedOff = backOff(state, view, context);
     if (backedOff.state.phase === 'dying') return backedOff;
     return { state: { ...backedOff.state, isUndecided: true }, effects: [{ type: 'replan' }] };
   }
   if (view.known.length > 0 && view.known.every((each) => state.refused.includes(each))) {
-    return endAsDeadLetter(state, `everybody who offers it refused: ${state.refusal}`);
+    return endAsDeadLetter(state, `every node that offers the general refused the task: ${state.refusal}`);
   }
-  return backOff(state, view, moment);
+  return backOff(state, view, context);
 }
 
 function isWaiting({ phase }: TaskState): boolean {
@@ -80,7 +80,11 @@ function byTrackRecord({ failures, lapsed }: TaskState): (a: PeerId, b: PeerId) 
 function backOff(state: TaskState, view: PeerAvailability, { now, random }: TransitionContext): TransitionResult {
   const isOffered = view.askable.length > 0;
   const end = isOffered ? state.giveUpAt : Math.max(state.giveUpAt, state.abandonAt);
-  if (now >= end) return endAsDeadLetter(state, isOffered ? formatDeadlineReason(state) : 'nobody offered it any more');
+  if (now >= end)
+    return endAsDeadLetter(
+      state,
+      isOffered ? formatDeadlineReason(state) : 'no node offered the general before the deadline',
+    );
   const wait = Math.max(backoffMs(state.tries, random), state.retryAfterMs);
   return stay({
     ...clearPhaseFields(state),
@@ -93,8 +97,8 @@ function backOff(state: TaskState, view: PeerAvailability, { now, random }: Tran
 }
 
 function formatDeadlineReason({ waitsFor }: TaskState): string {
-  const reason = 'nobody took it before its deadline';
-  return waitsFor === undefined ? reason : `${reason}; it waited for a service: ${waitsFor}`;
+  const reason = 'no node accepted the task before the deadline';
+  return waitsFor === undefined ? reason : `${reason}; it was waiting for an unavailable service: ${waitsFor}`;
 }
 
 function recordRejection(state: TaskState, peer: PeerId, answer: Exclude<OfferOutcome, { type: 'accept' }>): TaskState {

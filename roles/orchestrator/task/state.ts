@@ -10,8 +10,8 @@ import type { Task } from '../../replica/tables/event-history.ts';
  * - ready: can be offered
  * - offering: an offer is out
  * - held: a node took the task and renews its lease
- * - waiting: until `dueAt`, or until there is room
- * - put-off: until `dueAt`, even if there is room, because the last execution said that an earlier retry is useless
+ * - waiting: until `dueAt`, or until there is capacity
+ * - put-off: until `dueAt`, even if there is capacity, because the last execution said that an earlier retry is useless
  * - dying: its end is being written
  * - ended
  */
@@ -28,7 +28,7 @@ export interface TaskState {
   readonly lease?: Lease;
   /** Nodes that declined for now in this round. */
   readonly declined: readonly PeerId[];
-  /** Nodes that refused for good. */
+  /** Nodes that refused permanently. */
   readonly refused: readonly PeerId[];
   /** Reason of the last refusal. */
   readonly refusal?: string;
@@ -82,7 +82,7 @@ export type TaskFact =
   | { readonly type: 'answered'; readonly peer: PeerId; readonly answer: OfferOutcome; readonly view: PeerAvailability }
   /** A heartbeat of an execution. */
   | { readonly type: 'running'; readonly peer: PeerId }
-  /** Another task of the subject is in the way. The task is offered as soon as that one is not (W2). */
+  /** Another task of the subject blocks this one. It is offered as soon as it is unblocked (W2). */
   | { readonly type: 'blocked' }
   /** A newer event covers everything that this one would. */
   | { readonly type: 'superseded'; readonly by: EventId }

@@ -246,7 +246,7 @@ function isSupersededBy(older: TaskEntry, newer: TaskEntry): boolean {
   return newer.assignment.number > older.assignment.number && supersedes(newer.head, older.head);
 }
 
-/** A node that had the task in its inbox and went silent did not try it. */
+/** A node that had the task in its inbox and became unreachable did not try it. */
 function isUntried({ attempts, refused, handedBack }: TaskState): boolean {
   return attempts === 0 && refused.length === 0 && handedBack.size === 0;
 }

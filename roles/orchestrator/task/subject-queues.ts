@@ -2,7 +2,7 @@ import type { EventId, PeerId, SlotId } from '../../../protocols/ids.ts';
 import { type SortedEntry, SortedQueue } from './sorted-queue.ts';
 
 /**
- * Where a task stands in its line.
+ * Where a task stands in its queue.
  *
  * - ready: can be offered
  * - undecided: becomes ready with a new decision

@@ -11,22 +11,22 @@ import {
 } from './state.ts';
 
 /** Applies one fact to a task. Pure, so that tests can try every order of facts. */
-export function transition(state: TaskState, fact: TaskFact, moment: TransitionContext): TransitionResult {
+export function transition(state: TaskState, fact: TaskFact, context: TransitionContext): TransitionResult {
   if (state.phase === 'ended') return stay(state);
   switch (fact.type) {
     case 'recorded':
-      return applyRecords(state, fact.task, moment);
+      return applyRecords(state, fact.task, context);
     case 'go':
-      return startOffering(state, fact.view, fact.patient, moment);
+      return startOffering(state, fact.view, fact.patient, context);
     case 'answered':
-      return applyReply(state, fact.peer, fact.answer, fact.view, moment);
+      return applyReply(state, fact.peer, fact.answer, fact.view, context);
     case 'running':
-      return applyHeartbeat(state, fact.peer, moment);
+      return applyHeartbeat(state, fact.peer, context);
     case 'blocked':
       return stay(state.phase === 'waiting' ? toReady(state) : state);
     case 'superseded':
       return applySuperseded(state, fact.by);
     case 'due':
-      return applyDue(state, moment);
+      return applyDue(state, context);
   }
 }

@@ -28,13 +28,13 @@ export interface GrepQuery extends Revision {
   readonly ignoresCase?: boolean;
   /** Matches whole words only. */
   readonly isWord?: boolean;
-  /** Files, folders, or globs in which `*` also matches `/`. Default: all files. */
+  /** Files, directories, or globs in which `*` also matches `/`. Default: all files. */
   readonly paths?: readonly string[];
 }
 
 /** `cut`: there are more matches than the adapter reads, or files that it could not read. */
 export interface GrepResult extends Listing<LineMatch> {
-  /** The commit that `ref` stood for. */
+  /** The commit that `ref` resolved to. */
   readonly sha: string;
 }
 

@@ -4,7 +4,7 @@ import type { IndexedFile } from './retrieval.ts';
 /** Provides copies of repositories, each at one commit and for one task. Nothing in them is trusted. */
 export interface Workspaces {
   /**
-   * Clones the repository, or reuses the folder of an earlier call with the same `key`.
+   * Clones the repository, or reuses the directory of an earlier call with the same `key`.
    * @throws MeshError `git-failed`, `workspace-full`
    */
   open(spec: WorkspaceSpec, signal: AbortSignal): Promise<Workspace>;
@@ -18,42 +18,42 @@ export interface WorkspaceSpec {
   readonly base: string;
   /** Commit of the base branch to start from. Default: the newest. */
   readonly baseSha?: string;
-  /** Shell commands from the repository's settings that prepare the folder for `Workspace.run`. */
+  /** Shell commands from the repository's settings that prepare the working tree for `Workspace.run`. */
   readonly setup?: readonly string[];
 }
 
 export interface Workspace {
   /** Commit of the base branch that the work started from. */
   readonly baseSha: string;
-  /** Returns the existing files that a commit would contain, with `/` between folders. */
+  /** Returns the existing files that a commit would contain, with `/` as the separator. */
   files(): Promise<readonly string[]>;
   /** Returns the files of the base commit, for an index. Does not include later changes. */
   baseFiles(): Promise<readonly BaseFile[]>;
   /**
-   * Returns undefined if no such text file exists. Does not follow links. @throws MeshError `path-outside`,
-   * `workspace-full` if the file is too long
+   * Returns undefined if no such text file exists. Does not follow links.
+   * @throws MeshError `path-outside`, or `workspace-full` if the file is too large
    */
   read(path: string): Promise<string | undefined>;
   /** @throws MeshError `path-outside` for `..`, absolute paths, `.git` and links, `workspace-full` */
   write(path: string, text: string): Promise<void>;
   /** Does nothing if the file does not exist. @throws MeshError `path-outside` */
   remove(path: string): Promise<void>;
-  /** Restores the folder to the base commit and discards all changes, whoever made them. */
+  /** Restores the working tree to the base commit and discards all changes, whoever made them. */
   reset(): Promise<void>;
   /**
-   * Runs a command on a copy of the folder, without network, with its own home folder and without the node's
-   * environment. Whatever the command writes is discarded. This runs code of the repository, so the caller must make
-   * sure that no stranger wrote it (T6). The packages that the folder's manifests name are installed first.
+   * Runs a command on a copy of the working tree, without network, with its own home directory and without the node's
+   * environment. Whatever the command writes is discarded. This runs the repository's code, so the caller must ensure
+   * that no untrusted author wrote it (T6). The packages that the manifests require are installed first.
    * @throws MeshError `sandbox-missing`
    */
   run(command: SandboxCommand, signal: AbortSignal): Promise<SandboxResult>;
   /**
-   * Installs the dependencies in which the folder's manifests differ from the base, from registries only, and writes the
-   * renewed lock files to the folder. Like `run`, this runs code of the repository.
+   * Installs the dependencies that differ from the base, from registries only, and writes the updated lock files to the
+   * working tree. Like `run`, this runs the repository's code.
    * @throws MeshError `sandbox-missing`
    */
   install(signal: AbortSignal): Promise<AddedPackages>;
-  /** Searches the files of the folder; `repository` and `ref` are ignored. @throws MeshError `git-failed` */
+  /** Searches the working tree; `repository` and `ref` are ignored. @throws MeshError `git-failed` */
   grep(query: GrepQuery, signal: AbortSignal): Promise<GrepResult>;
   /** Returns a unified diff against the base commit. */
   diff(): Promise<string>;
@@ -63,12 +63,12 @@ export interface Workspace {
    * @throws MeshError `git-conflict` if the branch is elsewhere, `git-failed`
    */
   push(commit: CommitSpec, signal: AbortSignal): Promise<{ readonly sha: string }>;
-  /** Removes the folder. */
+  /** Removes the workspace. */
   close(): Promise<void>;
 }
 
 export interface AddedPackages {
-  /** Those that this call changed. */
+  /** The lock files that this call changed. */
   readonly lockFiles: readonly { readonly path: string; readonly text: string }[];
   /** Names of the packages that the manifests require and those of the base do not. */
   readonly added: readonly string[];
@@ -82,7 +82,7 @@ export interface BaseFile extends IndexedFile {
 
 export interface SandboxCommand {
   readonly argv: readonly string[];
-  /** Folder to run in, relative to the root of the repository. Default: the root. */
+  /** Directory to run in, relative to the root of the repository. Default: the root. */
   readonly folder?: string;
   /** Default: the node's limit for commands. */
   readonly timeoutMs?: number;

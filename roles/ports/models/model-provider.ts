@@ -33,7 +33,7 @@ export interface UnusableReply {
   readonly ok: false;
   readonly problem: string;
   readonly text?: string;
-  /** True if the answer was cut off at its token limit. */
+  /** True if the answer was truncated at its token limit. */
   readonly isCut?: true;
 }
 
@@ -81,16 +81,16 @@ export interface CallFailure {
 }
 
 export interface ContextOverflow {
-  /** Size of the context, for prompt and answer together; absent if the server does not name it. */
+  /** Size of the context window; absent if the server does not name it. */
   readonly contextTokens?: number;
 }
 
-/** The prompt does not fit the model's context: the server refused it, or dropped a part of it. */
+/** The prompt exceeds the model's context window: the server rejected or truncated it. */
 export function contextOverflowError(failure: CallFailure & ContextOverflow, cause?: unknown): MeshError {
   const { model, problem, tokens, contextTokens } = failure;
   const facts = { model, problem, reason: 'context', ...tokens, ...(contextTokens && { contextTokens }) };
   const fix =
-    'Set the context of the model in model.catalog, give the server a larger one (Ollama: OLLAMA_CONTEXT_LENGTH), or use a larger model.';
+    "Set the model's context window (`context` in model.catalog), raise it on the server (Ollama: OLLAMA_CONTEXT_LENGTH), or use a larger model.";
   return new MeshError('model-refused', facts, { cause, fix });
 }
 
@@ -102,9 +102,9 @@ export function getContextOverflow(error: unknown): ContextOverflow | undefined 
 
 /** The server accepted the request and then sent nothing for `timeoutMs`. It may well answer other requests. */
 export function idleTimeoutError({ model, tokens }: Omit<CallFailure, 'problem'>, timeoutMs: number): MeshError {
-  const facts = { model, problem: `it sent nothing for ${timeoutMs} ms`, reason: 'silence', ...tokens };
+  const facts = { model, problem: `the server sent no data for ${timeoutMs} ms`, reason: 'silence', ...tokens };
   const fix =
-    'If the model needs longer, raise model.timeout (for a further provider, its timeout in model.providers). Otherwise check the server.';
+    'If the model needs more time, raise model.timeout (or the timeout of the provider in model.providers). Otherwise check the server.';
   return new MeshError('model-unavailable', facts, { fix });
 }
 
@@ -112,7 +112,7 @@ export function isIdleTimeout(error: unknown): boolean {
   return hasCode(error, 'model-unavailable') && error.facts.reason === 'silence';
 }
 
-/** Returns the usage of a failed call: one that timed out, broke off, was aborted, or lost a part of its prompt. */
+/** Returns the usage of a failed call: one that timed out, was interrupted or aborted, or had its prompt truncated. */
 export function getSpentTokens(error: unknown): TokenCounts | undefined {
   if (!(error instanceof MeshError) || error.facts.promptTokens === undefined) return undefined;
   const { promptTokens, completionTokens = 0, cachedTokens = 0, cacheWriteTokens } = error.facts;

@@ -51,14 +51,14 @@ export interface ObservedJob {
  * - exit: the agent failed
  * - memory, deadline: a limit was exceeded
  * - image: no image of that name exists
- * - lost: its machine is gone, or somebody removed the job
- * - unplaceable: no room, or a quota
+ * - lost: its machine is unavailable, or someone removed the job
+ * - unplaceable: no capacity, or a quota
  */
 export type JobProblem = 'exit' | 'memory' | 'deadline' | 'image' | 'lost' | 'unplaceable';
 
 /**
  * Where `container.sh` reads and writes its files. A host that uses other paths sets variables of these names. `HOME`
- * is a folder that belongs to the job and is deleted with it; keys are copied there.
+ * is a directory that belongs to the job and is deleted with it; keys are copied there.
  */
 export const JOB_PATHS = {
   /** `files` */
@@ -67,7 +67,7 @@ export const JOB_PATHS = {
   WORKSPACE_DIR: '/workspace',
   /** `last_pr.json` */
   STATE_DIR: '/state',
-  /** One folder for each of `gitSecrets`, with one file for each key of the Secret. */
+  /** One directory for each of `gitSecrets`, with one file for each key of the Secret. */
   GIT_SECRETS_DIR: '/git-secrets',
   /** File that also receives `last_pr.json`. Kubernetes keeps its content after the job's Pod has ended. */
   LEFT_FILE: '/dev/termination-log',

@@ -57,7 +57,7 @@ export class RouteLearner {
     const variants = matched.flatMap(({ variant }) => (variant ? [markOverridden(variant, routing)] : []));
     const weighings = matched.flatMap(({ weighing }) => weighing ?? []);
     const learning = { ...(variants.length > 0 && { variants }), ...(weighings.length > 0 && { weighings }) };
-    return this.#continueTrial(event, routing) ?? { ...routing, learning };
+    return this.#continueVariant(event, routing) ?? { ...routing, learning };
   }
 
   #resolve(route: RouteRule, event: MeshEvent): ResolvedRule {
@@ -78,8 +78,8 @@ export class RouteLearner {
     return { rule: { ...rule, generals: weighing.chosen }, weighing };
   }
 
-  /** The retry of an incomplete review (W10) names its general and no route, but it is work of the same variant. */
-  #continueTrial(event: MeshEvent, routing: RoutingResult): RoutingResult | undefined {
+  /** The retry of an incomplete review (W10) names its general and no route, but belongs to the same variant. */
+  #continueVariant(event: MeshEvent, routing: RoutingResult): RoutingResult | undefined {
     const [demand, ...others] = routing.demands;
     if (parseReviewRetry(event) === undefined || demand === undefined || others.length > 0) return undefined;
     const { data: cause } = EventIdSchema.safeParse(event.causationid);

@@ -12,7 +12,7 @@ export interface TrackRecordCacheParts {
   readonly runtime: Pick<Runtime, 'wall' | 'after' | 'log'>;
 }
 
-/** Prompts and models change, so older remarks say little about a general of today. */
+/** Prompts and models change, so older remarks say little about a general's current quality. */
 const WINDOW_MS = 90 * DAY_MS;
 const RELOAD_DELAY_MS = 60_000;
 

@@ -3,7 +3,7 @@ import type { RemarkOutcomes } from '../../../../protocols/records/outcome-recor
 
 /** How the remarks of one general fared in one language. */
 export interface TrackRecord {
-  /** Pull requests at which it posted remarks. */
+  /** Pull requests on which it posted remarks. */
   readonly pulls: number;
   /** Share of its remarks that helped. Each pull request counts the same, however many it has. */
   readonly score: number;
@@ -28,7 +28,7 @@ export class TrackRecords {
     if (language === '') return;
     const languages = ensure(this.#languages, repository.toLowerCase(), () => new Map<string, Set<string>>());
     ensure(languages, language, () => new Set()).add(subject);
-    // Fixed rules say the same under any general's name.
+    // Fixed rules report the same findings for every general.
     if (model === 'offline-rules') return;
     const pulls = ensure(this.#tallies, `${language}\n${general}`, () => new Map<string, Tally>());
     const tally = ensure(pulls, subject, () => ({ posted: 0, helped: 0 }));
@@ -49,7 +49,7 @@ export class TrackRecords {
     return languages.sort(([a, ofA], [b, ofB]) => ofB.size - ofA.size || compareText(a, b))[0]?.[0];
   }
 
-  /** Returns the generals that have posted remarks at a pull request. */
+  /** Returns the generals that have posted remarks on a pull request. */
   listAuthors(subject: string): readonly string[] {
     return [...(this.#authors.get(subject) ?? [])];
   }

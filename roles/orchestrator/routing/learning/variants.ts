@@ -10,7 +10,7 @@ export interface RouteVariant extends Variant {
   readonly weight: number;
 }
 
-/** Returns the variants of a route; none if it is no experiment. */
+/** Returns the variants of a route; none if it is not an experiment. */
 export function listVariants(rule: RouteRule): RouteVariant[] {
   const variants = (rule.variants ?? []).map(({ name, weight = 1, generals, strategy, model }) => ({
     name,
@@ -20,7 +20,7 @@ export function listVariants(rule: RouteRule): RouteVariant[] {
     ...(model !== undefined && { model }),
   }));
   if (variants.length === 0) return [];
-  // With the weights: variants that were mixed differently at different times would differ by those times too.
+  // Includes the weights, because results under different mixes come from different periods and are not comparable.
   const design = computeDigest([JSON.stringify(variants)], 8);
   const names = variants.map(({ name }) => name);
   return variants.map((variant) => ({ route: rule.name, design, names, ...variant }));

@@ -12,12 +12,14 @@ export interface WeighingFacts {
   readonly isAvailable: (general: string) => boolean;
 }
 
-/** With so many pull requests, the standard error of a score is below 0.1. */
+/** With this many pull requests, the standard error of a score is below 0.1. */
 const MIN_PULLS = 30;
 /** A general without success still gets some subjects, or it could never show that it has improved. */
 const MIN_SCORE = 0.05;
 
-/** The strategy `learned`: chooses one general of the route by its outcomes, or all while the numbers are too few. */
+/**
+ * The strategy `learned`: chooses one of the route's generals by its outcomes, or all while there is too little data.
+ */
 export function weighGenerals(
   { name: route, generals: named }: Pick<RouteRule, 'name' | 'generals'>,
   { subject, repository }: Pick<MeshEvent, 'subject' | 'repository'>,

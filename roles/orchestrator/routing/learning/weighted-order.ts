@@ -1,11 +1,11 @@
 import { computeDigest } from '../../../../protocols/ids.ts';
 
-/** As many as a double holds exactly. */
+/** The number of hex digits that a double represents exactly. */
 const HASH_DIGITS = 13;
 
 /**
- * Weighted rendezvous hashing: each choice comes first for its share of all keys, the same on every node. Another
- * weight, or another choice, moves only as many keys as it must.
+ * Weighted rendezvous hashing: each choice comes first for its share of all keys, on every node. Changing a weight or
+ * adding a choice moves as few keys as possible.
  */
 export function orderByWeight<T extends { readonly name: string; readonly weight: number }>(
   key: readonly string[],
