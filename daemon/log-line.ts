@@ -1,5 +1,5 @@
 import { styleText } from 'node:util';
-import { asObject } from '../lib/json.ts';
+import { asObject, parseJson } from '../lib/json.ts';
 
 /** Fields that are the same for the whole log, or have a fixed position in the line. */
 const STANDARD_FIELDS = new Set(['level', 'time', 'pid', 'node', 'msg']);
@@ -16,12 +16,9 @@ export interface LineStyle {
  * @param json anything else is returned as it is
  */
 export function formatPrettyLine(json: string, { isPlain = false }: LineStyle = {}): string {
-  let entry: Readonly<Record<string, unknown>>;
-  try {
-    entry = asObject(JSON.parse(json));
-  } catch {
-    return json;
-  }
+  const parsed = parseJson(json);
+  if (parsed === undefined) return json;
+  const entry = asObject(parsed);
   const { time, level, msg } = entry;
   const paint = (style: Parameters<typeof styleText>[0], text: string) =>
     isPlain ? text : styleText(style, text, { stream: process.stderr });

@@ -1,3 +1,4 @@
+import { asObject, parseJson } from '../../lib/json.ts';
 import { errorMessage, hasCode, MeshError } from '../../protocols/errors.ts';
 import { CERTIFICATE_FIX } from '../network/connection-fix.ts';
 
@@ -70,10 +71,8 @@ export function hasKubeStatus(error: unknown, status: 404 | 409 | 410): boolean 
 }
 
 function parseStatusMessage(body: string): string {
-  try {
-    const { message } = JSON.parse(body) as { readonly message?: unknown };
-    return typeof message === 'string' ? message : '';
-  } catch {
-    return body.trim();
-  }
+  const status = parseJson(body);
+  if (status === undefined) return body.trim();
+  const { message } = asObject(status);
+  return typeof message === 'string' ? message : '';
 }

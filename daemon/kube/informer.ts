@@ -1,7 +1,9 @@
-import { setTimeout as delay } from 'node:timers/promises';
 import * as z from 'zod';
+import { exponentialBackoff } from '../../lib/backoff.ts';
+import { sleep } from '../../lib/sleep.ts';
 import { errorMessage } from '../../protocols/errors.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
+import { SYSTEM_TIMERS } from '../network/timers.ts';
 import type { KubeClient, Resource } from './client.ts';
 import { toClusterError } from './cluster-errors.ts';
 
@@ -108,8 +110,8 @@ export class Informer<T extends KubeObject> {
         failures += 1;
         this.#log(error, failures);
       }
-      const maxDelayMs = Math.min(MAX_BACKOFF_MS, INITIAL_BACKOFF_MS * 2 ** failures);
-      await delay(maxDelayMs * this.#parts.runtime.random(), undefined, { signal: stopped }).catch(() => undefined);
+      const maxDelayMs = exponentialBackoff(failures, INITIAL_BACKOFF_MS, MAX_BACKOFF_MS);
+      await sleep(SYSTEM_TIMERS, maxDelayMs * this.#parts.runtime.random(), stopped);
     }
   }
 

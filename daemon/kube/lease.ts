@@ -1,7 +1,8 @@
-import { setTimeout as delay } from 'node:timers/promises';
+import { sleep } from '../../lib/sleep.ts';
 import { errorMessage } from '../../protocols/errors.ts';
 import type { Leadership } from '../../roles/ports/runs/leadership.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
+import { SYSTEM_TIMERS } from '../network/timers.ts';
 import type { KubeClient } from './client.ts';
 import { hasKubeStatus } from './cluster-errors.ts';
 import { buildLeaseClaim, type LeaseObject, LeaseSchema } from './lease-claim.ts';
@@ -80,7 +81,7 @@ export class KubeLease implements Leadership {
       await this.#claim().catch((error: unknown) => this.#warn(error));
       if (this.isLeader() !== wasLeader) for (const listener of this.#listeners) listener();
       // Frequent enough that two renewals may fail.
-      await delay(this.#leaseMs / 5, undefined, { signal: stopped }).catch(() => undefined);
+      await sleep(SYSTEM_TIMERS, this.#leaseMs / 5, stopped);
     }
   }
 

@@ -1,4 +1,6 @@
 import { APIConnectionError, APIConnectionTimeoutError, APIError } from 'openai';
+import { sumBy } from '../../lib/sum.ts';
+import { truncate } from '../../lib/truncate.ts';
 import { errorMessage, MeshError } from '../../protocols/errors.ts';
 import { DAY_MS, HOUR_MS } from '../../protocols/time.ts';
 import { contextOverflowError, keyRefusedError, type TokenCounts } from '../../roles/ports/models/model-provider.ts';
@@ -50,7 +52,7 @@ const MAX_PROBLEM_CHARS = 300;
 function formatProblem(error: unknown, key: string | undefined): string {
   const description = describeError(error).replaceAll(/\s+/g, ' ').trim();
   const redacted = key === undefined || key === '' ? description : description.replaceAll(key, '***');
-  return redacted.length <= MAX_PROBLEM_CHARS ? redacted : `${redacted.slice(0, MAX_PROBLEM_CHARS)}…`;
+  return truncate(redacted, MAX_PROBLEM_CHARS);
 }
 
 function describeError(error: unknown): string {
@@ -94,7 +96,7 @@ function parseRetryAt(headers: Headers | undefined, now: number): number | undef
 function parseTime(text: string, now: number): number | undefined {
   const parts = [...text.matchAll(/([\d.]+)(ms|[smhd])/g)];
   if (parts.length > 0 && parts.map(([part]) => part).join('') === text) {
-    return now + parts.reduce((sum, [, count, unit = '']) => sum + Number(count) * (UNITS_MS[unit] ?? 0), 0);
+    return now + sumBy(parts, ([, count, unit = '']) => Number(count) * (UNITS_MS[unit] ?? 0));
   }
   const at = Date.parse(text);
   return Number.isNaN(at) ? undefined : at;

@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { isObject, parseJson } from '../../lib/json.ts';
+import { truncate } from '../../lib/truncate.ts';
 import type { OutputFormat, ToolCall } from '../../roles/ports/models/model.ts';
 import type { ParsedReply } from '../../roles/ports/models/model-provider.ts';
 import { readForm } from './read-form.ts';
@@ -72,5 +73,5 @@ export function toTokenCount(count: number | null | undefined): number {
 const MAX_PROBLEM_CHARS = 600;
 
 function truncateProblem(text: string): string {
-  return text.length <= MAX_PROBLEM_CHARS ? text : `${text.slice(0, MAX_PROBLEM_CHARS)}…`;
+  return truncate(text, MAX_PROBLEM_CHARS);
 }

@@ -1,4 +1,5 @@
 import { asList, asObject, isObject, parseJson } from '../../lib/json.ts';
+import { sumBy } from '../../lib/sum.ts';
 import type { Completion, ModelCall, TokenCounts } from '../../roles/ports/models/model-provider.ts';
 import type { Assembler, Protocol } from './protocol.ts';
 import { extractServerError } from './server-errors.ts';
@@ -79,8 +80,5 @@ export class ResponseReader<T> {
 function countDeltaBytes(delta: unknown): number {
   if (typeof delta === 'string') return Buffer.byteLength(delta);
   const { type: _, role: __, ...texts } = asObject(delta);
-  return (isObject(delta) ? Object.values(texts) : asList(delta)).reduce<number>(
-    (sum, each) => sum + countDeltaBytes(each),
-    0,
-  );
+  return sumBy(isObject(delta) ? Object.values(texts) : asList(delta), countDeltaBytes);
 }

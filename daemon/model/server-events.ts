@@ -1,50 +1,39 @@
-/** A stream of server-sent events begins with a field or a comment. */
+import { createParser } from 'eventsource-parser';
+
+/** A stream of server-sent events starts with a field or a comment. */
 const STREAM_START = /^(data|event|id|retry|error)?:/;
-/** Older llama.cpp reports a failure in a field `error`. */
-const DATA_FIELD = /^(data|error): ?/;
+const LONGEST_START_CHARS = 'event:'.length;
 
 /**
- * Yields the data of each server-sent event, or else the whole body. The body decides, because servers label it wrongly.
- * https://html.spec.whatwg.org/multipage/server-sent-events.html#event-stream-interpretation
+ * Yields the data of each server-sent event, or else the whole body. The body decides which, because servers send the
+ * wrong content type. https://html.spec.whatwg.org/multipage/server-sent-events.html#event-stream-interpretation
  */
 export async function* readEventsOrBody(
   body: AsyncIterable<Uint8Array>,
 ): AsyncGenerator<{ readonly event: string } | { readonly body: string }> {
-  let isStream: boolean | undefined;
-  let pending: string[] = [];
-  for await (const line of readLines(body)) {
-    if (isStream === undefined && line.trim() === '') continue;
-    isStream ??= STREAM_START.test(line);
-    if (!isStream) pending.push(line);
-    else if (line !== '') pending.push(...parseDataLine(line));
-    else if (pending.length > 0) {
-      yield { event: pending.join('\n') };
-      pending = [];
-    }
-  }
-  // Some servers leave out the empty line after the last event.
-  if (pending.length > 0) yield isStream ? { event: pending.join('\n') } : { body: pending.join('\n') };
-}
-
-function parseDataLine(line: string): string[] {
-  const [field, name] = DATA_FIELD.exec(line) ?? [];
-  if (field === undefined) return [];
-  const value = line.slice(field.length);
-  return [name === 'error' ? `{"error":${value}}` : value];
-}
-
-async function* readLines(body: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
   const decoder = new TextDecoder();
-  let partialLine = '';
+  const events: { readonly event: string }[] = [];
+  const parser = createParser({
+    onEvent: ({ data }) => events.push({ event: data }),
+    // Older llama.cpp reports a failure in the non-standard field `error`.
+    onError: ({ field, value }) => field === 'error' && events.push({ event: `{"error":${value}}` }),
+  });
+  let isStream: boolean | undefined;
+  let text = '';
   for await (const chunk of body) {
-    const lines = decoder.decode(chunk, { stream: true }).split('\n');
-    const remainder = lines.pop() ?? '';
-    for (const end of lines) {
-      const line = partialLine + end;
-      partialLine = '';
-      yield line.endsWith('\r') ? line.slice(0, -1) : line;
+    text += decoder.decode(chunk, { stream: true });
+    if (isStream === undefined) {
+      text = text.trimStart();
+      if (text.length >= LONGEST_START_CHARS) isStream = STREAM_START.test(text);
     }
-    partialLine += remainder;
+    if (!isStream) continue;
+    parser.feed(text);
+    text = '';
+    yield* events.splice(0);
   }
-  if (partialLine !== '') yield partialLine;
+  if (isStream ?? STREAM_START.test(text)) {
+    // Some servers omit the empty line after the last event.
+    parser.feed(`${text}\n\n`);
+    yield* events;
+  } else if (text !== '') yield { body: text };
 }

@@ -1,4 +1,3 @@
-import { setTimeout as delay } from 'node:timers/promises';
 import { DiagLogLevel, diag, ROOT_CONTEXT, SpanKind, SpanStatusCode, TraceFlags, trace } from '@opentelemetry/api';
 import { setGlobalErrorHandler } from '@opentelemetry/core';
 import { OTLPTraceExporter } from '@opentelemetry/exporter-trace-otlp-proto';
@@ -9,16 +8,18 @@ import {
   TraceIdRatioBasedSampler,
   TracerProvider,
 } from '@opentelemetry/sdk-trace';
+import { ThrottledLog } from '../../lib/throttled-log.ts';
+import { withTimeout } from '../../lib/timeout.ts';
 import { errorMessage } from '../../protocols/errors.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { Span, SpanSink } from '../../roles/ports/tracer.ts';
 import { createOriginConnection } from '../network/process-wide.ts';
+import { SYSTEM_TIMERS } from '../network/timers.ts';
 import type { TraceSettings } from './settings.ts';
 
 /** An unreachable collector must not delay shutdown. */
 const STOP_TIMEOUT_MS = 2_000;
-const WARNING_INTERVAL_MS = 60_000;
 
 /** Sends spans to a collector in batches, by OTLP over HTTP. */
 export class OtlpSink implements SpanSink {
@@ -66,22 +67,17 @@ export class OtlpSink implements SpanSink {
   }
 
   async stop(): Promise<void> {
-    await Promise.race([
-      this.#provider.shutdown().catch(this.#warn),
-      delay(STOP_TIMEOUT_MS, undefined, { ref: false }),
-    ]);
+    await withTimeout(SYSTEM_TIMERS, STOP_TIMEOUT_MS, this.#provider.shutdown().catch(this.#warn), () => undefined);
   }
 }
 
 /** By default the SDK is silent about failed exports, dropped spans and unreadable certificates. */
 function logSdkProblems({ origin }: URL, runtime: Runtime): (problem: unknown) => void {
-  let warnedAt = Number.NEGATIVE_INFINITY;
+  const log = new ThrottledLog(runtime);
   const warn = (problem: unknown) => {
-    if (runtime.monotonic() - warnedAt < WARNING_INTERVAL_MS) return;
-    warnedAt = runtime.monotonic();
     const fix =
       'Check that the collector is running, is not overloaded, and accepts OTLP over HTTP (usually on port 4318).';
-    runtime.log.warn({ collector: origin, problem: errorMessage(problem), fix }, 'traces may be incomplete');
+    log.warn(origin, { collector: origin, problem: errorMessage(problem), fix }, 'traces may be incomplete');
   };
   diag.setLogger({ error: warn, warn, info: warn, debug: warn, verbose: warn }, DiagLogLevel.WARN);
   setGlobalErrorHandler(warn);

@@ -1,5 +1,6 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { KeyedMutex } from '../../lib/keyed-mutex.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import type { GrepQuery, GrepResult } from '../../roles/ports/code/git-reader.ts';
 import type {
@@ -40,7 +41,7 @@ export class GitWorkspace implements Workspace {
   readonly #parts: GitWorkspaceParts;
   readonly #tree: Tree;
   readonly #snapshots: Snapshots;
-  #queue: Promise<unknown> = Promise.resolve();
+  readonly #mutex = new KeyedMutex();
 
   constructor(options: GitWorkspaceOptions, parts: GitWorkspaceParts) {
     this.baseSha = options.baseSha;
@@ -132,9 +133,7 @@ export class GitWorkspace implements Workspace {
 
   /** Runs one at a time, because installations and snapshots replace one another's files. */
   #enqueue<T>(work: () => Promise<T>): Promise<T> {
-    const result = this.#queue.then(work);
-    this.#queue = result.catch(() => {});
-    return result;
+    return this.#mutex.run(this.#options.dir, work);
   }
 
   async diff(): Promise<string> {

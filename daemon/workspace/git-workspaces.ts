@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as z from 'zod';
+import { parseJson } from '../../lib/json.ts';
 import { withoutHost } from '../../protocols/repositories/repository-name.ts';
 import type { WorkspaceSpec, Workspaces } from '../../roles/ports/code/workspace.ts';
 import { Git, type GitCredential } from './git.ts';
@@ -115,10 +116,6 @@ interface CloneRequest {
 }
 
 async function readState(dir: string): Promise<z.infer<typeof StateSchema> | undefined> {
-  try {
-    return StateSchema.safeParse(JSON.parse(await readFile(join(dir, 'state.json'), 'utf8'))).data;
-  } catch {
-    // Missing or unreadable: the repository is cloned again.
-    return undefined;
-  }
+  // If the file is missing or unreadable, the repository is cloned again.
+  return StateSchema.safeParse(parseJson(await readFile(join(dir, 'state.json'), 'utf8').catch(() => ''))).data;
 }

@@ -4,6 +4,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
+import { sumBy } from '../../lib/sum.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import type { SandboxCommand, SandboxResult } from '../../roles/ports/code/workspace.ts';
 import { Bubblewrap } from '../sandbox/bubblewrap.ts';
@@ -117,8 +118,8 @@ export class Sandbox {
     const timeoutMs = Math.min(command.timeoutMs ?? limits.timeMs, limits.timeMs);
     const places = await this.#getPaths();
     const layers = tree === undefined ? folders : [...folders, tree];
-    const treeBytes = archives.reduce((sum, each) => sum + each.treeBytes, await sumFolderBytes(layers));
-    const packageBytes = archives.reduce((sum, each) => sum + each.packageBytes, 0);
+    const treeBytes = sumBy(archives, (each) => each.treeBytes) + (await sumFolderBytes(layers));
+    const packageBytes = sumBy(archives, (each) => each.packageBytes);
     const hasPackages = archives.length > 0 || installation !== undefined;
     const { sockets, roomBytes, pack, onArchive } = installation ?? {};
     const user = this.#nextUser();
@@ -201,7 +202,7 @@ export class Sandbox {
 }
 
 async function sumFolderBytes(folders: readonly string[]): Promise<number> {
-  return (await Promise.all(folders.map(estimateTmpfsBytes))).reduce((sum, size) => sum + size, 0);
+  return sumBy(await Promise.all(folders.map(estimateTmpfsBytes)), (size) => size);
 }
 
 async function* streamFiles(archives: readonly SandboxArchive[], folders: readonly string[]): AsyncGenerator<Buffer> {

@@ -1,3 +1,4 @@
+import { sumBy } from '../../lib/sum.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import type { Git, GitCredential } from './git.ts';
 import type { WorkspaceBounds } from './workspace-bounds.ts';
@@ -40,7 +41,7 @@ export async function assertWithinBounds(
 ): Promise<void> {
   const tree = await git.run(['ls-tree', '-r', '-l', '-z', sha]);
   const sizes = tree.split('\0').map((line) => Number(/ (\d+)\t/.exec(line)?.[1] ?? 0));
-  const bytes = sizes.reduce((sum, size) => sum + size, 0);
+  const bytes = sumBy(sizes, (size) => size);
   if (sizes.length - 1 <= files && bytes <= treeBytes) return;
   const problem = `${sizes.length - 1} files with ${bytes} bytes (the limits are ${files} files and ${treeBytes} bytes)`;
   throw new MeshError('workspace-full', { repository, problem });

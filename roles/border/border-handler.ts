@@ -1,6 +1,7 @@
 import { asObject } from '../../lib/json.ts';
 import { plural } from '../../lib/plural.ts';
 import { sleep } from '../../lib/sleep.ts';
+import { sumBy } from '../../lib/sum.ts';
 import { computeBlobName } from '../../protocols/blob-name.ts';
 import { hasCode } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
@@ -188,7 +189,7 @@ export class BorderHandler {
     const offerings = this.#parts.generals().filter(({ name }) => name === general);
     const busy = { type: 'busy', retryAfterMs: BUSY_RETRY_MS } as const;
     if (offerings.length === 0) return { ...busy, reason: `no node offers ${general}` };
-    const capacity = offerings.reduce((sum, each) => sum + each.capacity, 0);
+    const capacity = sumBy(offerings, (each) => each.capacity);
     const share = Math.max(1, Math.floor(capacity / (policy.orgs().length + 1)));
     return quotas.countOpenTasks(from) < share
       ? undefined

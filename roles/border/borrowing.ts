@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { exponentialBackoff } from '../../lib/backoff.ts';
 import { sleep } from '../../lib/sleep.ts';
 import { computeBlobName } from '../../protocols/blob-name.ts';
 import { createParser } from '../../protocols/compiled-parser.ts';
@@ -215,7 +216,7 @@ async function fetchResult(
   }
   // The other org has lost the task, for instance with its disk. Offers it again with exponential backoff.
   if (reply.type === 'refused' && !reply.final) {
-    await sleep(runtime, Math.min(MAX_POLL_MS, MIN_POLL_MS * 2 ** offered.lost), signal);
+    await sleep(runtime, exponentialBackoff(offered.lost, MIN_POLL_MS, MAX_POLL_MS), signal);
     return { to: 'offer', state: { ...offered, lost: offered.lost + 1 }, isCheap: true };
   }
   return handleFinalReply(reply, offered, context, options, parts);

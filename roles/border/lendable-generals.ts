@@ -1,3 +1,4 @@
+import { sumBy } from '../../lib/sum.ts';
 import { errorMessage } from '../../protocols/errors.ts';
 import { findGeneralKind, hasTrait } from '../../protocols/generals.ts';
 import { GENERAL_NAME } from '../../protocols/manifest.ts';
@@ -128,7 +129,7 @@ export class LendableGenerals {
     const isUsable = (name: string) => GENERAL_NAME.test(name) && this.#parts.policy.isShared(org, name);
     const names = [...new Set(reported.map(({ name }) => name))].filter(isUsable);
     return names.map((general) => {
-      const sum = reported.filter(({ name }) => name === general).reduce((total, { capacity }) => total + capacity, 0);
+      const sum = sumBy(reported, ({ name, capacity }) => (name === general ? capacity : 0));
       const capacity = Math.min(sum, MAX_TASKS);
       const specialisations = [...(findGeneralKind(general)?.specialisations ?? [])];
       const name = borrowedName(general, org);

@@ -1,3 +1,4 @@
+import { sumBy } from '../../lib/sum.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import type { EventId } from '../../protocols/ids.ts';
 import type { QuotaState } from '../../protocols/orgs/border.ts';
@@ -167,7 +168,7 @@ export class Quotas {
       scope: 'repository',
       name: orgUsageAccount(org),
     });
-    const bytes = [...received.values()].reduce((sum, each) => sum + each, 0);
+    const bytes = sumBy([...received.values()], (size) => size);
     return { offers: received.size, bytes, tokens, usd: nanoUsd / 1e9 };
   }
 

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import * as z from 'zod';
+import { parseJson } from '../../lib/json.ts';
 import { orgUsageAccount } from '../../protocols/orgs/lent-work.ts';
 import type { TurnRequest } from '../ports/models/model.ts';
 import type { ModelCache } from '../ports/models/model-cache.ts';
@@ -85,19 +86,10 @@ export function computeCacheKey(choice: ModelChoice, request: TurnRequest): stri
 
 function decode<T>(text: string | undefined, { form }: TurnRequest<T>): CachedAnswer<T> | undefined {
   if (text === undefined) return undefined;
-  const cached = CachedAnswerSchema.safeParse(tryParseJson(text));
+  const cached = CachedAnswerSchema.safeParse(parseJson(text));
   if (!cached.success) return undefined;
   const { value, ...answer } = cached.data;
   if (form === undefined || answer.calls.length > 0) return answer;
   const fitted = form.schema.safeParse(value);
   return fitted.success ? { ...answer, value: fitted.data } : undefined;
-}
-
-function tryParseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    // A damaged entry counts as missing.
-    return undefined;
-  }
 }

@@ -1,3 +1,4 @@
+import { sumBy } from '../../lib/sum.ts';
 import type { TurnRequest } from '../ports/models/model.ts';
 import type { TokenCounts } from '../ports/models/model-provider.ts';
 
@@ -94,10 +95,8 @@ const FORM_OVERHEAD_TOKENS = 512;
  */
 export function maxPromptTokens(request: PromptContent): number {
   const { messages, tools = [] } = request;
-  const marks = messages.reduce((sum, { ...message }) => {
-    const calls = message.role === 'assistant' ? (message.calls?.length ?? 0) : 0;
-    return sum + (1 + calls) * TOKENS_PER_MESSAGE;
-  }, TOKENS_PER_MESSAGE);
+  const calls = sumBy(messages, (message) => (message.role === 'assistant' ? (message.calls?.length ?? 0) : 0));
+  const marks = (1 + messages.length + calls) * TOKENS_PER_MESSAGE;
   const form =
     request.schema === undefined ? 0 : 2 * Buffer.byteLength(JSON.stringify(request.schema)) + FORM_OVERHEAD_TOKENS;
   return countBytes(request) + marks + form + (tools.length > 0 ? TOOL_OVERHEAD_TOKENS : 0);
@@ -111,7 +110,7 @@ function countBytes({ messages, tools = [], schema }: PromptContent): number {
   });
   const extras = [...(tools.length > 0 ? [tools] : []), ...(schema === undefined ? [] : [schema])];
   const all = [...texts, ...extras.map((each) => JSON.stringify(each))];
-  return all.reduce((sum, text) => sum + Buffer.byteLength(text), 0);
+  return sumBy(all, (text) => Buffer.byteLength(text));
 }
 
 function serializeItems(items: readonly unknown[] | undefined): string {

@@ -13,7 +13,7 @@ import {
 import type { Meter, Runtime } from '../ports/runtime.ts';
 import type { EndSpan, OperationResult } from '../ports/tracer.ts';
 import { type ContextWindows, MIN_ANSWER_TOKENS, type RefusedRequest } from './context-windows.ts';
-import { computeCost, estimateMaxCost, estimateTokenCounts, type PromptContent } from './cost.ts';
+import { type Amount, computeCost, estimateMaxCost, estimateTokenCounts, type PromptContent } from './cost.ts';
 import { toFormJsonSchema } from './form-schema.ts';
 import { type ModelChoice, modelIdOf } from './model-plan.ts';
 import type { RateLimit } from './rate-limit.ts';
@@ -168,7 +168,7 @@ export class PaidCalls {
     const { choice, request, modelClass, tally } = paid;
     const amount = computeCost(tokens, choice.prices);
     tally.add(tokens, amount);
-    this.#measure(choice, tokens, amount.nanoUsd);
+    countUsage(this.#parts.meter, choice, tokens, amount);
     reservation.charge(amount);
     const { spender } = request;
     const end = () => reservation.end();
@@ -176,13 +176,12 @@ export class PaidCalls {
     if (spender === undefined || amount.tokens === 0) end();
     else this.#parts.usage.write(spender, { provider, model, modelClass, tokens, amount }, end);
   }
+}
 
-  #measure({ provider }: ModelChoice, tokens: TokenCounts, nanoUsd: number): void {
-    const { meter } = this.#parts;
-    meter.count('mindmesh_model_tokens_total', { provider, kind: 'prompt' }, tokens.promptTokens);
-    meter.count('mindmesh_model_tokens_total', { provider, kind: 'completion' }, tokens.completionTokens);
-    meter.count('mindmesh_model_cost_usd_total', { provider }, nanoUsd / 1e9);
-  }
+export function countUsage(meter: Meter, { provider }: ModelChoice, tokens: TokenCounts, { nanoUsd }: Amount): void {
+  meter.count('mindmesh_model_tokens_total', { provider, kind: 'prompt' }, tokens.promptTokens);
+  meter.count('mindmesh_model_tokens_total', { provider, kind: 'completion' }, tokens.completionTokens);
+  meter.count('mindmesh_model_cost_usd_total', { provider }, nanoUsd / 1e9);
 }
 
 /** Whether the server hit the idle timeout, or a proxy timed out waiting for it. */

@@ -21,6 +21,7 @@ import { computeCost, computeMaxCost } from './cost.ts';
 import { findModel } from './find-model.ts';
 import { lookUpModel } from './known-model.ts';
 import type { ModelChoice } from './model-plan.ts';
+import { countUsage } from './paid-calls.ts';
 import type { Reservation } from './spending.ts';
 import { AVERAGE_BYTES_PER_TOKEN, estimatePromptTokens } from './wire-prompt.ts';
 import { WireUsage } from './wire-usage.ts';
@@ -186,9 +187,7 @@ export class GovernedRunModels implements RunModels {
     const { accounts, meter } = this.#parts;
     const { provider, model, prices } = choice;
     const amount = computeCost(tokens, prices);
-    meter.count('mindmesh_model_tokens_total', { provider, kind: 'prompt' }, tokens.promptTokens);
-    meter.count('mindmesh_model_tokens_total', { provider, kind: 'completion' }, tokens.completionTokens);
-    meter.count('mindmesh_model_cost_usd_total', { provider }, amount.nanoUsd / 1e9);
+    countUsage(meter, choice, tokens, amount);
     reservation.charge(amount);
     accounts.usage.write(spender, { provider, model, modelClass: 'large', tokens, amount }, () => reservation.end());
   }

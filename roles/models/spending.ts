@@ -1,3 +1,4 @@
+import { abortable } from '../../lib/timeout.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import type { Spender } from '../ports/models/model.ts';
 import type { Meter, Runtime } from '../ports/runtime.ts';
@@ -115,15 +116,7 @@ export class Spending {
 
   /** Waits until a reserved amount is released. */
   #waitForRelease(signal: AbortSignal): Promise<void> {
-    return new Promise((resolve, reject) => {
-      const onAbort = () => reject(signal.reason);
-      if (signal.aborted) return onAbort();
-      signal.addEventListener('abort', onAbort, { once: true });
-      this.#waiting.push(() => {
-        signal.removeEventListener('abort', onAbort);
-        resolve();
-      });
-    });
+    return abortable(new Promise((resolve) => this.#waiting.push(resolve)), signal);
   }
 
   #toRefusal({ account, what, limit, left, wanted }: Shortage): MeshError {

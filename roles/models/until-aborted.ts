@@ -1,3 +1,4 @@
+import { abortable } from '../../lib/timeout.ts';
 import { MeshError } from '../../protocols/errors.ts';
 
 /**
@@ -9,16 +10,12 @@ export async function untilAborted<T>(
   { signal, model }: { readonly signal: AbortSignal; readonly model: string },
 ): Promise<T> {
   const controller = new AbortController();
-  const { promise: aborted, reject } = Promise.withResolvers<never>();
-  const onAbort = () => {
-    const error = new MeshError('model-unavailable', { model, problem: 'the request was cancelled' });
-    controller.abort(error);
-    reject(error);
-  };
+  const onAbort = () =>
+    controller.abort(new MeshError('model-unavailable', { model, problem: 'the request was cancelled' }));
   signal.addEventListener('abort', onAbort, { once: true });
   if (signal.aborted) onAbort();
   try {
-    return await Promise.race([work(controller.signal), aborted]);
+    return await abortable(work(controller.signal), controller.signal);
   } finally {
     signal.removeEventListener('abort', onAbort);
   }

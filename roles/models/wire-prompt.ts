@@ -1,4 +1,5 @@
 import { asObject } from '../../lib/json.ts';
+import { sumBy } from '../../lib/sum.ts';
 import type { WirePath, WireRequest } from '../ports/models/run-models.ts';
 
 /** Size of a prompt sent by an agent. */
@@ -32,7 +33,7 @@ export function estimatePromptTokens(
   context = Number.POSITIVE_INFINITY,
 ): PromptTokens {
   const pictures = findPictureLengths(body);
-  const text = Math.max(0, bytes - pictures.reduce((sum, length) => sum + length, 0));
+  const text = Math.max(0, bytes - sumBy(pictures, (length) => length));
   return {
     // The provider rejects a prompt that exceeds the context window.
     upperBound: Math.min(context, text + pictures.length * PICTURE_TOKENS[protocol]),

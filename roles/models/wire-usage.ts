@@ -1,4 +1,6 @@
+import { createParser, type EventSourceParser } from 'eventsource-parser';
 import * as z from 'zod';
+import { parseJson } from '../../lib/json.ts';
 import type { TokenCounts } from '../ports/models/model-provider.ts';
 
 const count = z.number().int().nonnegative().catch(0);
@@ -28,32 +30,45 @@ const CarrierSchema = z.object({
 });
 
 /** A stream may end with one event that contains the whole response of thousands of lines. */
-const MAX_LINE_CHARS = 16 * 2 ** 20;
+const MAX_BUFFERED_CHARS = 16 * 2 ** 20;
 
 /** Reads the provider's usage figures from an answer in any of the protocols, streamed or not. Never throws. */
 export class WireUsage {
   readonly #isStream: boolean;
   readonly #decoder = new TextDecoder();
-  #buffer = '';
+  readonly #parser: EventSourceParser = createParser({
+    maxBufferSize: MAX_BUFFERED_CHARS,
+    onEvent: ({ data }) => {
+      this.#events += 1;
+      this.#read(data);
+    },
+    onError: ({ type, line = '' }) => {
+      // An oversized event is dropped. An unknown field may be a JSON body with the wrong content type.
+      if (type === 'max-buffer-size-exceeded') this.#parser.reset();
+      else this.#read(line);
+    },
+  });
+  #body = '';
   #usage: Usage | undefined;
   #events = 0;
 
-  /** @param isStream true for events, one per line; otherwise the answer is one JSON value */
+  /** @param isStream true for server-sent events; otherwise the answer is one JSON value */
   constructor({ isStream }: { readonly isStream: boolean }) {
     this.#isStream = isStream;
   }
 
   push(chunk: Uint8Array): void {
-    const text = this.#buffer + this.#decoder.decode(chunk, { stream: true });
-    const lines = this.#isStream ? text.split('\n') : [text];
-    this.#buffer = (lines.pop() ?? '').slice(-MAX_LINE_CHARS);
-    for (const line of lines) this.#read(line);
+    const text = this.#decoder.decode(chunk, { stream: true });
+    if (this.#isStream) this.#parser.feed(text);
+    else this.#body = (this.#body + text).slice(-MAX_BUFFERED_CHARS);
   }
 
   /** Returns undefined if the answer contained no usage. */
   end(): TokenCounts | undefined {
-    this.#read(this.#buffer);
-    this.#buffer = '';
+    // Some servers omit the empty line after the last event.
+    if (this.#isStream) this.#parser.feed('\n\n');
+    else this.#read(this.#body);
+    this.#body = '';
     return this.#usage && toTokenCounts(this.#usage);
   }
 
@@ -62,18 +77,12 @@ export class WireUsage {
     return this.#events;
   }
 
-  #read(line: string): void {
-    const isEvent = line.startsWith('data:');
-    if (isEvent) this.#events += 1;
-    if (!line.includes('"usage"')) return;
-    try {
-      const { usage, message, response } = CarrierSchema.parse(JSON.parse(isEvent ? line.slice(5) : line));
-      const found = usage ?? message?.usage ?? response?.usage;
-      // A stream of messages reports the prompt at its start and the answer at its end.
-      if (found) this.#usage = { ...this.#usage, ...found };
-    } catch {
-      // The answer was truncated, so this line has no usage.
-    }
+  #read(json: string): void {
+    if (!json.includes('"usage"')) return;
+    const { usage, message, response } = CarrierSchema.safeParse(parseJson(json)).data ?? {};
+    const found = usage ?? message?.usage ?? response?.usage;
+    // A stream of messages reports the prompt at its start and the answer at its end.
+    if (found) this.#usage = { ...this.#usage, ...found };
   }
 }
 

@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../lib/bounded-map.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import type { EventId } from '../../protocols/ids.ts';
 import type { AuthorPermission } from '../../protocols/repositories/permission.ts';
@@ -17,7 +18,7 @@ export class AwaitedPermissions {
   readonly #parts: AwaitedTrustParts;
   readonly #trust: AwaitedTrust;
   /** When each event started waiting. */
-  readonly #since = new Map<EventId, number>();
+  readonly #since = new BoundedMap<EventId, number>(MAX_EVENTS);
 
   constructor(approvers: ApproverOptions, parts: AwaitedTrustParts) {
     this.#approvers = approvers;
@@ -54,8 +55,6 @@ export class AwaitedPermissions {
   #startWait(id: EventId, now: number): number {
     const since = this.#since.get(id);
     if (since !== undefined) return since;
-    const [oldest] = this.#since.keys();
-    if (oldest !== undefined && this.#since.size >= MAX_EVENTS) this.#since.delete(oldest);
     this.#since.set(id, now);
     return now;
   }

@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../lib/bounded-map.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import type { EventId } from '../../protocols/ids.ts';
 import type { AuthorPermission } from '../../protocols/repositories/permission.ts';
@@ -35,7 +36,7 @@ const MAX_SUBJECTS = 10_000;
 export class AwaitedTrust {
   readonly #parts: AwaitedTrustParts;
   /** By subject, oldest first. */
-  readonly #queues = new Map<string, readonly Waiter[]>();
+  readonly #queues = new BoundedMap<string, readonly Waiter[]>(MAX_SUBJECTS);
 
   constructor(parts: AwaitedTrustParts) {
     this.#parts = parts;
@@ -85,9 +86,7 @@ export class AwaitedTrust {
   }
 
   #store(subject: string, queue: readonly Waiter[]): void {
-    this.#queues.delete(subject);
     if (queue.length > 0) this.#queues.set(subject, queue);
-    const [oldest] = this.#queues.keys();
-    if (oldest !== undefined && this.#queues.size > MAX_SUBJECTS) this.#queues.delete(oldest);
+    else this.#queues.delete(subject);
   }
 }

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { parseJson } from '../../lib/json.ts';
 
 /** Progress of an agent, read from its output so far. */
 export interface AgentProgress {
@@ -83,12 +84,7 @@ function readLine(line: string): ProgressUpdate {
     return step.startsWith(FAILED_PREFIX) ? { step, problem: step.slice(FAILED_PREFIX.length) } : { step };
   }
   if (!line.startsWith('{')) return {};
-  try {
-    const json: unknown = JSON.parse(line);
-    return AgentLineSchema.safeParse(json).data ?? {};
-  } catch {
-    return {};
-  }
+  return AgentLineSchema.safeParse(parseJson(line)).data ?? {};
 }
 
 const count = z.number().nonnegative().catch(0).default(0);

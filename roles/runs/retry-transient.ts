@@ -1,3 +1,4 @@
+import { sleep } from '../../lib/sleep.ts';
 import { errorMessage, MeshError } from '../../protocols/errors.ts';
 import { backoffMs } from '../policy/backoff.ts';
 import type { Runtime } from '../ports/runtime.ts';
@@ -16,21 +17,8 @@ export async function retryTransient<T>(work: () => Promise<T>, { runtime, signa
       signal.throwIfAborted();
       if (!(error instanceof MeshError && error.retryable)) throw error;
       runtime.log.warn({ problem: errorMessage(error), tries }, 'run step failed; will retry');
-      await pause(backoffMs(tries, runtime.random()), { runtime, signal });
+      await sleep(runtime, backoffMs(tries, runtime.random()), signal);
+      signal.throwIfAborted();
     }
   }
-}
-
-function pause(ms: number, { runtime, signal }: RetryParts): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const onAbort = () => {
-      cancel();
-      reject(signal.reason);
-    };
-    const cancel = runtime.after(ms, () => {
-      signal.removeEventListener('abort', onAbort);
-      resolve();
-    });
-    signal.addEventListener('abort', onAbort, { once: true });
-  });
 }

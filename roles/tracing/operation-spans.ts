@@ -1,3 +1,4 @@
+import { truncateWithCount } from '../../lib/truncate.ts';
 import type { Message } from '../ports/models/model.ts';
 import type { Operation, OperationResult, Span, SpanAttributes } from '../ports/tracer.ts';
 import type { Redact } from '../text/secrets/redact.ts';
@@ -34,7 +35,7 @@ export function describeOperation(
 /** Returns prompts, answers, and the arguments and results of tools. */
 export function describeContent(operation: Operation, result: OperationResult, redact: Redact): SpanAttributes {
   // Masked before it is truncated, because half a secret is not recognised.
-  const clean = (text: string) => clip(redact(text));
+  const clean = (text: string) => truncateWithCount(redact(text), MAX_TEXT_CHARS);
   const { text, calls = [], error } = result;
   if (operation.type === 'tool')
     return {
@@ -67,9 +68,4 @@ function toParts(message: Message, clean: (text: string) => string): object {
     })),
   ];
   return { role, parts };
-}
-
-function clip(text: string): string {
-  const excess = text.length - MAX_TEXT_CHARS;
-  return excess > 0 ? `${text.slice(0, MAX_TEXT_CHARS).toWellFormed()}… (${excess} more characters)` : text;
 }

@@ -1,3 +1,4 @@
+import { sumBy } from '../../../lib/sum.ts';
 import type { DiffRequest } from '../../../roles/ports/forge/diffs.ts';
 import type { ChangedFile, Listing } from '../../../roles/ports/forge/forge.ts';
 import { rankFiles } from '../../../roles/text/diff/rank.ts';
@@ -128,7 +129,7 @@ function splitIntoBatches(
   const batches: RawChange[][] = [];
   let remainingBytes = -1;
   for (const change of changes) {
-    const bytes = getBlobIds(change).reduce((sum, id) => sum + (sizes.get(id) ?? Number.POSITIVE_INFINITY), 0);
+    const bytes = sumBy(getBlobIds(change), (id) => sizes.get(id) ?? Number.POSITIVE_INFINITY);
     if (bytes > maxBytes) continue;
     if (bytes > remainingBytes) {
       batches.push([]);

@@ -1,3 +1,4 @@
+import { KeyedMutex } from '../../../lib/keyed-mutex.ts';
 import type { Clones } from '../../../roles/ports/forge/clones.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import type { GitCredentialProvider } from '../git-workspaces.ts';
@@ -30,7 +31,7 @@ const DEFAULT_BOUNDS: CloneBounds = { diskBytes: 256 * 2 ** 20, timeMs: 120_000 
 export class GitClones implements Clones {
   readonly #options: GitClonesOptions;
   readonly #parts: GitClonesParts;
-  #queue: Promise<unknown> = Promise.resolve();
+  readonly #mutex = new KeyedMutex();
 
   constructor(options: GitClonesOptions, parts: GitClonesParts) {
     this.#options = options;
@@ -41,13 +42,11 @@ export class GitClones implements Clones {
     const { dir, baseUrl, bounds } = this.#options;
     const { diskBytes, timeMs } = { ...DEFAULT_BOUNDS, ...bounds };
     const url = toCloneUrl(baseUrl, repository);
-    const done = this.#queue.then(async () => {
+    return this.#mutex.run(dir, async () => {
       signal.throwIfAborted();
       const login = await this.#parts.credentials(repository, signal);
       const options = { dir, repository, url, credential: login && { ...login, url }, diskBytes, timeMs };
       return withScratchClone(options, this.#parts.clock, signal, work);
     });
-    this.#queue = Promise.allSettled([done]).then(() => undefined);
-    return done;
   }
 }

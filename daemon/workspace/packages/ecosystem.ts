@@ -1,6 +1,7 @@
 import { posix } from 'node:path';
 import { parse } from 'smol-toml';
 import type { JsonObject } from '../../../lib/json.ts';
+import { truncate } from '../../../lib/truncate.ts';
 import type { Environment } from '../../network/settings.ts';
 import type { RegistryAccess } from '../registries/registries.ts';
 import type { InstallSession, StepResult } from '../registries/session.ts';
@@ -81,8 +82,7 @@ export function describeFailure(command: string, folder: string, { output }: Pic
   const reason = [...notes.map((note) => note.replace('mindmesh: ', '')), ...own.slice(first === -1 ? -5 : first)]
     .join(' ')
     .replaceAll(/\s+/g, ' ');
-  const clipped = reason.length > MAX_REASON_CHARS ? `${reason.slice(0, MAX_REASON_CHARS)}…` : reason;
-  return `${command} failed${folder === '' ? '' : ` in ${folder}`}: ${clipped}`;
+  return `${command} failed${folder === '' ? '' : ` in ${folder}`}: ${truncate(reason, MAX_REASON_CHARS)}`;
 }
 
 /** Keeps the directories nearest to the root, and reports the others. */

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { join, posix } from 'node:path';
+import { truncate } from '../../../lib/truncate.ts';
 import type { AddedPackages, SandboxCommand, SandboxResult } from '../../../roles/ports/code/workspace.ts';
 import type { InstallSession } from '../registries/session.ts';
 import type { Sandbox, SandboxContent } from '../sandbox.ts';
@@ -306,8 +307,7 @@ function buildEnv(installed: readonly Installed[], folder: string): Record<strin
 }
 
 function joinProblems(problems: readonly string[]): string {
-  const text = problems.join('\n');
-  return text.length > MAX_PROBLEM_CHARS ? `${text.slice(0, MAX_PROBLEM_CHARS)}…` : text;
+  return truncate(problems.join('\n'), MAX_PROBLEM_CHARS);
 }
 
 function hash(value: unknown): string {

@@ -17,12 +17,11 @@ import {
   type Project,
 } from './ecosystem.ts';
 import { convertToNpm } from './pnpm-manifests.ts';
-import { parseFields, restrictToRegistry } from './registry-only.ts';
+import { DEPENDENCY_KINDS, parseFields, restrictToRegistry } from './registry-only.ts';
 
 const NPM_LOCKS = ['package-lock.json', 'npm-shrinkwrap.json'];
 const LOCK_FILE = /(?:^|\/)(?:package-lock\.json|npm-shrinkwrap\.json|pnpm-lock\.yaml|yarn\.lock)$/;
 const SETTINGS = /(?:^|\/)(?:\.npmrc|\.yarnrc(?:\.yml)?|\.pnpmfile\.[cm]js)$|(?:^|\/)(?:\.yarn|patches)\//;
-const DEPENDENCY_KINDS = ['dependencies', 'devDependencies', 'optionalDependencies', 'peerDependencies'];
 const NOT_FETCHED_NOTE = 'These packages are missing, because packages are installed only from the registry: ';
 /** Messages of npm about a package that its registry does not have. */
 const NOT_IN_REGISTRY =

@@ -2,6 +2,7 @@ import { link, mkdir, readdir, readFile, rename, rm, stat, utimes, writeFile } f
 import { join } from 'node:path';
 import * as z from 'zod';
 import { parseJson } from '../../../lib/json.ts';
+import { KeyedMutex } from '../../../lib/keyed-mutex.ts';
 
 /** Describes the archive of one installation. */
 const InstallationSchema = z.object({
@@ -44,7 +45,7 @@ const DEFAULT_BOUNDS: CacheBounds = { bytes: 4 * 2 ** 30, ageMs: 7 * 86_400_000 
 export class PackageCache {
   readonly #dir: string;
   readonly #bounds: CacheBounds;
-  #queue: Promise<unknown> = Promise.resolve();
+  readonly #mutex = new KeyedMutex();
 
   constructor(dir: string, bounds: CacheBounds = DEFAULT_BOUNDS) {
     this.#dir = dir;
@@ -99,8 +100,6 @@ export class PackageCache {
 
   /** A cache that cannot be read or written only costs time. */
   #enqueue<T>(work: () => Promise<T>): Promise<T | undefined> {
-    const result = this.#queue.then(work).catch(() => undefined);
-    this.#queue = result;
-    return result;
+    return this.#mutex.run(this.#dir, work).catch(() => undefined);
   }
 }

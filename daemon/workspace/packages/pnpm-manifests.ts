@@ -1,10 +1,7 @@
 import { parse } from 'yaml';
+import { asObject, type JsonObject } from '../../../lib/json.ts';
 import type { ManifestText } from './ecosystem.ts';
-import { parseFields } from './registry-only.ts';
-
-type Fields = Readonly<Record<string, unknown>>;
-
-const DEPENDENCY_KINDS = ['dependencies', 'devDependencies', 'optionalDependencies', 'peerDependencies'];
+import { DEPENDENCY_KINDS, parseFields } from './registry-only.ts';
 
 /**
  * Converts the manifests of a pnpm or yarn workspace for npm: package.json names the members, any version of a member
@@ -12,28 +9,28 @@ const DEPENDENCY_KINDS = ['dependencies', 'devDependencies', 'optionalDependenci
  * @param yaml text of pnpm-workspace.yaml
  */
 export function convertToNpm(manifests: readonly ManifestText[], yaml?: string): readonly ManifestText[] {
-  const workspace = yaml === undefined ? {} : asFields(tryParseYaml(yaml));
+  const workspace = yaml === undefined ? {} : asObject(tryParseYaml(yaml));
   const fields = manifests.map(({ path, text }) => ({ path, text, own: parseFields(text) }));
   return fields.map(({ path, text, own }) => {
     const kinds = DEPENDENCY_KINDS.filter((kind) => own[kind] !== undefined);
     const usesPnpmProtocols = kinds.some((kind) => /"(?:workspace|catalog):/.test(JSON.stringify(own[kind])));
     const isRoot = path === 'package.json' && own.workspaces === undefined && workspace.packages !== undefined;
     if (!usesPnpmProtocols && !isRoot) return { path, text };
-    const dependencies = kinds.map((kind) => [kind, resolveVersions(asFields(own[kind]), workspace)]);
+    const dependencies = kinds.map((kind) => [kind, resolveVersions(asObject(own[kind]), workspace)]);
     const workspaceFields = isRoot ? { workspaces: workspace.packages } : {};
     return { path, text: JSON.stringify({ ...own, ...Object.fromEntries(dependencies), ...workspaceFields }) };
   });
 }
 
-function resolveVersions(dependencies: Fields, workspace: Fields): Fields {
+function resolveVersions(dependencies: JsonObject, workspace: JsonObject): JsonObject {
   return Object.fromEntries(
     Object.entries(dependencies).map(([name, spec]) => {
       const [protocol, rest = ''] = String(spec).split(/:(.*)/s);
       if (protocol === 'workspace') return [name, '*'];
       if (protocol !== 'catalog') return [name, spec];
-      const catalogs = asFields(workspace.catalogs);
+      const catalogs = asObject(workspace.catalogs);
       const catalog = rest === '' || rest === 'default' ? (workspace.catalog ?? catalogs.default) : catalogs[rest];
-      return [name, asFields(catalog)[name] ?? spec];
+      return [name, asObject(catalog)[name] ?? spec];
     }),
   );
 }
@@ -44,8 +41,4 @@ function tryParseYaml(yaml: string): unknown {
   } catch {
     return undefined;
   }
-}
-
-function asFields(value: unknown): Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value) ? { ...value } : {};
 }

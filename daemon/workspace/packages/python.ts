@@ -222,7 +222,7 @@ async function installAll(wanted: readonly string[], session: InstallSession, en
     if (result.ok) return { lacking, problems };
     if (problems.length === 0) problems.push(describeFailure('pip install', '', result));
     // An unreachable index is not contacted again.
-    if (result.output.includes('mindmesh: The node cannot read')) flags = [...PIP_FLAGS, '--no-index'];
+    if (result.isRegistryUnreachable) flags = [...PIP_FLAGS, '--no-index'];
     const [, unknown, unbuilt] = UNAVAILABLE.exec(result.output) ?? [];
     const name = parsePackageName(unknown ?? unbuilt ?? '');
     if (name === undefined && !flags.includes('--only-binary=:all:')) {

@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { asObject, type JsonObject } from '../../../lib/json.ts';
 
 /** A manifest or a lock file. */
 export interface PackageFile {
@@ -6,11 +7,9 @@ export interface PackageFile {
   readonly text: string;
 }
 
-type Fields = Readonly<Record<string, unknown>>;
-
 /** Fields of a manifest that npm needs for an installation. All others are removed. */
 const INSTALL_FIELDS = ['name', 'version', 'bin', 'peerDependenciesMeta'];
-const DEPENDENCY_KINDS = ['dependencies', 'devDependencies', 'optionalDependencies', 'peerDependencies'];
+export const DEPENDENCY_KINDS = ['dependencies', 'devDependencies', 'optionalDependencies', 'peerDependencies'];
 const NAME = String.raw`(?:@[\w.-]+\/)?(?!\.)[\w.-]+`;
 const PACKAGE_NAME = new RegExp(`^${NAME}$`);
 /**
@@ -49,11 +48,11 @@ export function restrictToRegistry(files: readonly PackageFile[], registry = PUB
 }
 
 /** Returns no fields for invalid JSON: the repository's tests will report that. */
-export function parseFields(json: string): Fields {
+export function parseFields(json: string): JsonObject {
   try {
     // Code that copies fields one by one would turn this one into the prototype, and read URLs from it.
     const reviver = (name: string, value: unknown) => (name === '__proto__' ? undefined : value);
-    return asFields(JSON.parse(json.replace(/^\uFEFF/, ''), reviver));
+    return asObject(JSON.parse(json.replace(/^\uFEFF/, ''), reviver));
   } catch {
     return {};
   }
@@ -68,71 +67,71 @@ class RegistryFilter {
     this.#onRemoved = onRemoved;
   }
 
-  filterManifest(fields: Fields, folder: string): Fields {
+  filterManifest(fields: JsonObject, folder: string): JsonObject {
     const kept = Object.entries(fields).filter(([name]) => INSTALL_FIELDS.includes(name));
     return { ...Object.fromEntries(kept), ...this.#filterRequirements(fields, folder) };
   }
 
-  filterLock(fields: Fields): Fields {
+  filterLock(fields: JsonObject): JsonObject {
     const { packages, dependencies, ...rest } = fields;
     return {
       ...rest,
-      ...(packages !== undefined && { packages: this.#filterPackages(asFields(packages)) }),
-      ...(dependencies !== undefined && { dependencies: this.#filterV1Packages(asFields(dependencies)) }),
+      ...(packages !== undefined && { packages: this.#filterPackages(asObject(packages)) }),
+      ...(dependencies !== undefined && { dependencies: this.#filterV1Packages(asObject(dependencies)) }),
     };
   }
 
   /** Filters packages by directory. Packages below a removed one are removed too. */
-  #filterPackages(packages: Fields): Fields {
+  #filterPackages(packages: JsonObject): JsonObject {
     const removed = Object.keys(packages).filter(
-      (path) => !isWithin(path) || !this.#isAllowed(asFields(packages[path])),
+      (path) => !isWithin(path) || !this.#isAllowed(asObject(packages[path])),
     );
     for (const path of removed) this.#onRemoved(path.replace(/^.*node_modules\//, ''));
     const kept = Object.keys(packages).filter((path) => !removed.some((each) => `${path}/`.startsWith(`${each}/`)));
     const filterPackage = (path: string) => {
-      const fields = asFields(packages[path]);
+      const fields = asObject(packages[path]);
       return { ...fields, ...this.#filterRequirements(fields, path) };
     };
     return Object.fromEntries(kept.map((path) => [path, filterPackage(path)]));
   }
 
   /** Filters the packages of a version 1 lock file, which nests them. */
-  #filterV1Packages(packages: Fields): Fields {
+  #filterV1Packages(packages: JsonObject): JsonObject {
     return this.#filterFields(packages, (each, name) => {
-      const { dependencies, ...fields } = asFields(each);
+      const { dependencies, ...fields } = asObject(each);
       if (!PACKAGE_NAME.test(name) || !this.#isAllowed(fields)) return undefined;
       return dependencies === undefined
         ? fields
-        : { ...fields, dependencies: this.#filterV1Packages(asFields(dependencies)) };
+        : { ...fields, dependencies: this.#filterV1Packages(asObject(dependencies)) };
     });
   }
 
   /** Checks `name`, `version` and `resolved`, because npm can build a URL from any of them. */
-  #isAllowed({ name = 'x', version = '', resolved, link }: Fields): boolean {
+  #isAllowed({ name = 'x', version = '', resolved, link }: JsonObject): boolean {
     if (!PACKAGE_NAME.test(String(name)) || !isSpec(version)) return false;
     if (link) return isFolder(`file:${resolved}`, '.');
     return resolved === undefined || this.#registries.some((each) => String(resolved).startsWith(each));
   }
 
-  #filterRequirements(fields: Fields, folder: string): Fields {
+  #filterRequirements(fields: JsonObject, folder: string): JsonObject {
     const keepIfAllowed = (spec: unknown) => (isSpec(spec) || isFolder(spec, folder) ? spec : undefined);
     const kinds = DEPENDENCY_KINDS.filter((kind) => fields[kind] !== undefined);
     return {
-      ...Object.fromEntries(kinds.map((kind) => [kind, this.#filterFields(asFields(fields[kind]), keepIfAllowed)])),
-      ...(fields.overrides !== undefined && { overrides: this.#filterOverrides(asFields(fields.overrides)) }),
+      ...Object.fromEntries(kinds.map((kind) => [kind, this.#filterFields(asObject(fields[kind]), keepIfAllowed)])),
+      ...(fields.overrides !== undefined && { overrides: this.#filterOverrides(asObject(fields.overrides)) }),
       ...(fields.workspaces !== undefined && { workspaces: filterWorkspaces(fields.workspaces) }),
     };
   }
 
-  #filterOverrides(overrides: Fields): Fields {
+  #filterOverrides(overrides: JsonObject): JsonObject {
     return this.#filterFields(overrides, (each) => {
-      if (typeof each === 'object') return this.#filterOverrides(asFields(each));
+      if (typeof each === 'object') return this.#filterOverrides(asObject(each));
       // `$name` is the version that the manifest itself requires of that package.
       return isSpec(String(each).replace(/^\$(?:@[\w.-]+\/)?/, '')) ? each : undefined;
     });
   }
 
-  #filterFields(fields: Fields, keep: (value: unknown, name: string) => unknown): Fields {
+  #filterFields(fields: JsonObject, keep: (value: unknown, name: string) => unknown): JsonObject {
     const kept = Object.entries(fields).map(([name, value]) => [name, keep(value, name)] as const);
     for (const [name, value] of kept) if (value === undefined) this.#onRemoved(name);
     return Object.fromEntries(kept.filter(([, value]) => value !== undefined));
@@ -154,12 +153,8 @@ function isWithin(path: string): boolean {
 }
 
 function filterWorkspaces(workspaces: unknown): readonly string[] {
-  const listed = Array.isArray(workspaces) ? workspaces : asFields(workspaces).packages;
+  const listed = Array.isArray(workspaces) ? workspaces : asObject(workspaces).packages;
   const isSafeGlob = (each: unknown) =>
     typeof each === 'string' && WORKSPACE_GLOB.test(each) && isWithin(each.replace('!', ''));
   return Array.isArray(listed) ? listed.filter(isSafeGlob) : [];
-}
-
-function asFields(value: unknown): Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value) ? { ...value } : {};
 }

@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { asObject, type JsonObject } from '../../../lib/json.ts';
 import { type ManifestText, parseToml } from './ecosystem.ts';
 
 export interface Requirements {
@@ -59,37 +60,31 @@ function parseToxDeps(text: string): string[] {
 
 function parsePyproject(text: string, wantedGroups: RegExp): string[] {
   const file = parseToml(text);
-  const project = asFields(file.project);
-  const groups = { ...asFields(project['optional-dependencies']), ...asFields(file['dependency-groups']) };
+  const project = asObject(file.project);
+  const groups = { ...asObject(project['optional-dependencies']), ...asObject(file['dependency-groups']) };
   const testRequirements = Object.entries(groups).flatMap(([name, wanted]) =>
     wantedGroups.test(name) ? asStrings(wanted) : [],
   );
   return [
     ...asStrings(project.dependencies),
     ...testRequirements,
-    ...parsePoetryDeps(asFields(asFields(file.tool).poetry), wantedGroups),
+    ...parsePoetryDeps(asObject(asObject(file.tool).poetry), wantedGroups),
   ];
 }
 
 /**
  * Returns names without versions: Poetry has its own version syntax (`^1.2`), and for tests the names are close enough.
  */
-function parsePoetryDeps(poetry: Fields, wantedGroups: RegExp): string[] {
-  const groups = Object.entries(asFields(poetry.group)).filter(([name]) => wantedGroups.test(name));
-  const tables = [poetry, ...groups.map(([, group]) => asFields(group))].map(({ dependencies }) => dependencies);
-  const names = [...tables, poetry['dev-dependencies']].flatMap((table) => Object.entries(asFields(table)));
+function parsePoetryDeps(poetry: JsonObject, wantedGroups: RegExp): string[] {
+  const groups = Object.entries(asObject(poetry.group)).filter(([name]) => wantedGroups.test(name));
+  const tables = [poetry, ...groups.map(([, group]) => asObject(group))].map(({ dependencies }) => dependencies);
+  const names = [...tables, poetry['dev-dependencies']].flatMap((table) => Object.entries(asObject(table)));
   return names.flatMap(([name, wanted]) => {
-    const { git, path, url } = asFields(wanted);
+    const { git, path, url } = asObject(wanted);
     const address = [git, path, url].find((each) => typeof each === 'string');
     if (name === 'python') return [];
     return [address === undefined ? name : `${name} @ ${String(address)}`];
   });
-}
-
-type Fields = Readonly<Record<string, unknown>>;
-
-function asFields(value: unknown): Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value) ? { ...value } : {};
 }
 
 function asStrings(value: unknown): string[] {

@@ -1,3 +1,4 @@
+import { sumBy } from '../../../lib/sum.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import type { Git } from '../git.ts';
 import { listCommitFiles, type TreeFile } from '../shallow-clone.ts';
@@ -39,7 +40,7 @@ export async function readBlobs(
   signal: AbortSignal,
 ): Promise<ReadonlyMap<string, Buffer>> {
   const input = files.map(({ hash }) => `${hash}\n`).join('');
-  const maxBytes = files.reduce((sum, { bytes }) => sum + bytes + MAX_HEADER_BYTES, 0);
+  const maxBytes = sumBy(files, ({ bytes }) => bytes + MAX_HEADER_BYTES);
   const { output, problem } = await git.read(['cat-file', '--batch'], maxBytes, { input, signal });
   const blobs = new Map<string, Buffer>();
   let at = 0;

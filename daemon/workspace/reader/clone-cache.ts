@@ -1,5 +1,6 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { BoundedMap } from '../../../lib/bounded-map.ts';
 import { hasCode, MeshError } from '../../../protocols/errors.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import type { GitCredentialProvider } from '../git-workspaces.ts';
@@ -53,7 +54,7 @@ export class CloneCache implements GitDirectories {
   readonly #bounds: WorkspaceBounds;
   readonly #parts: CloneCacheParts;
   /** By repository, the most recently used last. */
-  readonly #entries = new Map<string, Entry>();
+  readonly #entries: BoundedMap<string, Entry>;
   /** Replaced or evicted, and deleted once nobody reads them. */
   readonly #retired = new Set<Entry>();
   readonly #tooLarge = new Map<string, { readonly error: unknown; readonly until: number }>();
@@ -64,6 +65,7 @@ export class CloneCache implements GitDirectories {
     this.#options = options;
     this.#bounds = { ...DEFAULT_WORKSPACE_BOUNDS, ...options.bounds };
     this.#parts = parts;
+    this.#entries = new BoundedMap(options.clones ?? DEFAULT_MAX_CLONES, (entry) => this.#retired.add(entry));
   }
 
   async use<T>(request: CommitRequest, signal: AbortSignal, work: (commit: LocalCommit) => Promise<T>): Promise<T> {
@@ -90,10 +92,7 @@ export class CloneCache implements GitDirectories {
       known !== undefined && (known.clone.bytes > this.#bounds.treeBytes || known.clone.fetchCount >= MAX_FETCHES);
     if (isFull && !(isSha(source) && known.fetches.has(toKey(source, 1)))) this.#retire(repository);
     const entry = this.#entries.get(repository) ?? this.#open(repository);
-    this.#entries.delete(repository);
     this.#entries.set(repository, entry);
-    const [oldest = ''] = this.#entries.keys();
-    if (this.#entries.size > (this.#options.clones ?? DEFAULT_MAX_CLONES)) this.#retire(oldest);
     return entry;
   }
 

@@ -28,6 +28,7 @@ export class RegistryGate {
   readonly #origins = new WeakMap<Duplex, string>();
   readonly #sockets = new Set<Duplex>();
   readonly #notes = new Set<string>();
+  #failedDownloads = 0;
 
   static async create(registries: readonly Registry[]): Promise<RegistryGate> {
     const hosts = new Set(['localhost', ...registries.map(({ prefix }) => new URL(prefix).hostname)]);
@@ -46,6 +47,11 @@ export class RegistryGate {
       this.#sockets.add(socket);
       socket.on('error', () => {}).once('close', () => this.#sockets.delete(socket));
     });
+  }
+
+  /** Number of downloads that failed because the node could not read from a registry. */
+  get failedDownloads(): number {
+    return this.#failedDownloads;
   }
 
   /** Returns the requests that were denied or failed since the last call, which package managers rarely report. */
@@ -97,8 +103,10 @@ export class RegistryGate {
       const found = await this.#downloader.download(registry, path, { method, headers, signal: closed.signal });
       await pipeline(found.body, response.writeHead(found.status, found.headers));
     } catch (error) {
-      if (!closed.signal.aborted)
+      if (!closed.signal.aborted) {
+        this.#failedDownloads += 1;
         this.#note(`The node cannot read ${url.host}: ${hideProxySecrets(errorMessage(error), getProcessNetwork())}`);
+      }
       if (!response.headersSent) response.writeHead(502).end();
     }
   }

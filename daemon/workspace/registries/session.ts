@@ -16,7 +16,10 @@ export interface StepOptions {
 }
 
 const ReplySchema = z.object({ ok: z.boolean(), output: z.string() });
-export type StepResult = z.infer<typeof ReplySchema>;
+export interface StepResult extends z.infer<typeof ReplySchema> {
+  /** Whether a download failed during the command because the node could not read from a registry. */
+  readonly isRegistryUnreachable?: boolean;
+}
 
 /** JSON escaping can turn one character into six. */
 const MAX_LINE_CHARS = 6 * MAX_REPLY_CHARS + 100;
@@ -44,9 +47,11 @@ export class InstallSession {
 
   /** Returns the output without colours, followed by the requests that the gate denied. */
   async run(argv: readonly string[], options: StepOptions = {}): Promise<StepResult> {
+    const failedBefore = this.#gate.failedDownloads;
     const { ok, output } = await this.#send(argv, options);
     const notes = this.#gate.takeNotes().map((note) => `mindmesh: ${note}`);
-    return { ok, output: [stripVTControlCharacters(output).trim(), ...notes].join('\n') };
+    const isRegistryUnreachable = this.#gate.failedDownloads > failedBefore;
+    return { ok, output: [stripVTControlCharacters(output).trim(), ...notes].join('\n'), isRegistryUnreachable };
   }
 
   /** Returns undefined if the file is missing or too long. */

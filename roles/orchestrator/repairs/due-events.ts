@@ -1,6 +1,7 @@
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { isAtLeast } from '../../../protocols/events/event-constants.ts';
 import { buildEventId, computeDigest } from '../../../protocols/ids.ts';
+import { parseIssueSubject } from '../../../protocols/repositories/subject-name.ts';
 import { DAY_MS } from '../../../protocols/time.ts';
 import { isPush, isThreadChange } from '../../policy/forges/forges.ts';
 import { CHECKS_ENDED, type ChecksEnd, REPAIR_TYPE } from '../../policy/repair.ts';
@@ -45,7 +46,7 @@ export async function findDueEvents(
   const ends = (await loadSubjectActions(subject, CHECKS_ENDED, tables)).filter((each) => each.head === head);
   const checks = ends.at(-1);
   const reviews = await summarizeReviews(subject, parts);
-  const base = `${subject.slice(0, subject.lastIndexOf('#'))}@refs/heads/${pull.base.ref}`;
+  const base = `${parseIssueSubject(subject)?.repository}@refs/heads/${pull.base.ref}`;
   const push = (await loadDecidedEvents(base, tables)).find(isPush);
   const causes = [
     checks?.hasFailed === true && isFresh(getEventRow(checks.eventId, tables)?.at) ? checks.eventId : '',

@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../../lib/bounded-map.ts';
 import type { MeshEvent, PullRequest } from '../../../protocols/events/event.ts';
 import type { EventId, SlotId } from '../../../protocols/ids.ts';
 import { isSlotOfReviewer } from '../../../protocols/orgs/lent-work.ts';
@@ -52,9 +53,9 @@ export class Reviews {
   readonly #approvers: ApproverOptions;
   readonly #parts: EventHistoryParts;
   /** Decisions of this process. Their records may not be in the tables yet. */
-  readonly #decided = new Map<string, ReviewRequestRows>();
+  readonly #decided = new BoundedMap<string, ReviewRequestRows>(MAX_CACHED_PULLS);
   /** Tasks that end here because another event has their review. */
-  readonly #superseded = new Set<string>();
+  readonly #superseded = new BoundedMap<string, true>(MAX_SUPERSEDED_TASKS);
 
   constructor(approvers: ApproverOptions, parts: EventHistoryParts) {
     this.#approvers = approvers;
@@ -125,12 +126,7 @@ export class Reviews {
     if (review === undefined || review.generals.length === 0) return;
     const { base, head, generals } = review;
     const asks = { ...this.#decided.get(subject), [eventId]: { at, number, base, head, generals } };
-    this.#decided.delete(subject);
     this.#decided.set(subject, asks);
-    for (const oldest of this.#decided.keys()) {
-      if (this.#decided.size <= MAX_CACHED_PULLS) break;
-      this.#decided.delete(oldest);
-    }
   }
 
   /**
@@ -161,7 +157,7 @@ export class Reviews {
       const general = own.generals.find((each) => isSlotOfReviewer(plan, each, own.generals));
       const by = general === undefined ? undefined : findSuccessor(general, request, asks, newest);
       if (by === undefined) return [];
-      this.#markSuperseded(event.id, slot);
+      this.#superseded.set(keyOf(event.id, slot), true);
       return [[slot, by] as const];
     });
   }
@@ -194,14 +190,6 @@ export class Reviews {
 
   #readRequests(subject: string): ReviewRequestRows {
     return { ...this.#decided.get(subject), ...getRow(this.#parts.tables, 'reviews', subject) };
-  }
-
-  #markSuperseded(eventId: EventId, slot: SlotId): void {
-    this.#superseded.add(keyOf(eventId, slot));
-    for (const oldest of this.#superseded) {
-      if (this.#superseded.size <= MAX_SUPERSEDED_TASKS) break;
-      this.#superseded.delete(oldest);
-    }
   }
 }
 

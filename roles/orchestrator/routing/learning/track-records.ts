@@ -1,3 +1,4 @@
+import { sumBy } from '../../../../lib/sum.ts';
 import { compareText } from '../../../../protocols/ids.ts';
 import type { RemarkOutcomes } from '../../../../protocols/records/outcome-records.ts';
 
@@ -24,14 +25,17 @@ export class TrackRecords {
 
   add({ subject, general, model, language, repository, outcomes }: RemarkOutcomes): void {
     if (!outcomes.includes('posted')) return;
-    ensure(this.#authors, subject, () => new Set()).add(general);
+    this.#authors.getOrInsertComputed(subject, () => new Set()).add(general);
     if (language === '') return;
-    const languages = ensure(this.#languages, repository.toLowerCase(), () => new Map<string, Set<string>>());
-    ensure(languages, language, () => new Set()).add(subject);
+    const languages = this.#languages.getOrInsertComputed(
+      repository.toLowerCase(),
+      () => new Map<string, Set<string>>(),
+    );
+    languages.getOrInsertComputed(language, () => new Set()).add(subject);
     // Fixed rules report the same findings for every general.
     if (model === 'offline-rules') return;
-    const pulls = ensure(this.#tallies, `${language}\n${general}`, () => new Map<string, Tally>());
-    const tally = ensure(pulls, subject, () => ({ posted: 0, helped: 0 }));
+    const pulls = this.#tallies.getOrInsertComputed(`${language}\n${general}`, () => new Map<string, Tally>());
+    const tally = pulls.getOrInsertComputed(subject, () => ({ posted: 0, helped: 0 }));
     tally.posted++;
     if (hasHelped(outcomes)) tally.helped++;
   }
@@ -39,7 +43,7 @@ export class TrackRecords {
   get(general: string, language: string): TrackRecord | undefined {
     const pulls = [...(this.#tallies.get(`${language}\n${general}`)?.values() ?? [])];
     if (pulls.length === 0) return undefined;
-    const sum = pulls.reduce((before, { posted, helped }) => before + helped / posted, 0);
+    const sum = sumBy(pulls, ({ posted, helped }) => helped / posted);
     return { pulls: pulls.length, score: sum / pulls.length };
   }
 
@@ -57,10 +61,4 @@ export class TrackRecords {
 
 function hasHelped(outcomes: readonly string[]): boolean {
   return !outcomes.includes('withdrawn') && (outcomes.includes('fixed') || outcomes.includes('thumbsUp'));
-}
-
-function ensure<V>(map: Map<string, V>, key: string, create: () => V): V {
-  const value = map.get(key) ?? create();
-  map.set(key, value);
-  return value;
 }

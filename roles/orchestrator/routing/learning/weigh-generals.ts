@@ -1,3 +1,4 @@
+import { sumBy } from '../../../../lib/sum.ts';
 import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import type { Weighing } from '../../../../protocols/records/trial-records.ts';
 import type { RouteRule } from '../rule.ts';
@@ -34,7 +35,7 @@ export function weighGenerals(
   }));
   const isEnough = known.every(({ pulls }) => pulls >= MIN_PULLS);
   const raise = (score = 0) => Math.max(score, MIN_SCORE);
-  const sum = known.reduce((before, { score }) => before + raise(score), 0);
+  const sum = sumBy(known, ({ score }) => raise(score));
   const weighed = known.map((each) => ({ ...each, weight: raise(each.score) / sum }));
   const facts = { route, ...(language !== undefined && { language }), needed: MIN_PULLS };
   const generals = isEnough ? weighed : known;

@@ -17,3 +17,29 @@ for (const [protocol, usage] of Object.entries(USAGES)) {
     assert.deepEqual(reader.end(), expected);
   });
 }
+
+const EXPECTED = { promptTokens: 7, completionTokens: 3, cachedTokens: 0 };
+const USAGE_JSON = JSON.stringify({ usage: { prompt_tokens: 7, completion_tokens: 3 } });
+
+test('models / wire usage / a stream is read however its bytes are split, without a final empty line', () => {
+  const reader = new WireUsage({ isStream: true });
+  for (const byte of Buffer.from(`: wait\r\n\r\ndata: {"text":"🦀"}\r\n\r\ndata: ${USAGE_JSON}`)) {
+    reader.push(Uint8Array.of(byte));
+  }
+  assert.deepEqual(reader.end(), EXPECTED);
+  assert.equal(reader.events, 2);
+});
+
+test('models / wire usage / an oversized event is dropped, and the usage after it is read', () => {
+  const reader = new WireUsage({ isStream: true });
+  reader.push(Buffer.from(`data: ${'x'.repeat(17 * 2 ** 20)}`));
+  reader.push(Buffer.from(`x\n\ndata: ${USAGE_JSON}\n\n`));
+  assert.deepEqual(reader.end(), EXPECTED);
+  assert.equal(reader.events, 1);
+});
+
+test('models / wire usage / a JSON body that is labelled as a stream is read', () => {
+  const reader = new WireUsage({ isStream: true });
+  reader.push(Buffer.from(USAGE_JSON));
+  assert.deepEqual(reader.end(), EXPECTED);
+});
