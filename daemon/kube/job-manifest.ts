@@ -1,3 +1,4 @@
+import { omitUndefined } from '../../lib/omit-undefined.ts';
 import { DAY_MS } from '../../protocols/time.ts';
 import { RunIdSchema } from '../../protocols/work/run.ts';
 import { JOB_PATHS, type JobSpec, type ObservedJob } from '../../roles/ports/runs/jobs.ts';
@@ -175,7 +176,7 @@ function buildAgentContainer(jobSpec: JobSpec, settings: JobSettings, volumes: r
     volumeMounts: volumes.map(({ volume, path, readOnly }) => ({
       name: volume.name,
       mountPath: path,
-      ...(readOnly && { readOnly }),
+      ...omitUndefined({ readOnly }),
     })),
   };
 }
@@ -237,7 +238,7 @@ export function buildClaimManifest(workspace: string, { workspaceSize, storageCl
     spec: {
       accessModes: ['ReadWriteOnce'],
       resources: { requests: { storage: workspaceSize } },
-      ...(storageClass !== undefined && { storageClassName: storageClass }),
+      ...omitUndefined({ storageClassName: storageClass }),
     },
   };
 }

@@ -61,7 +61,7 @@ export function deriveJobState(objects: JobObjects, context: JobContext): JobSta
   // The Pod has ended, and its Job will soon report the result.
   if (pod && pod.status.phase !== 'Pending') return { state: 'running' };
   const problem = explainWait(objects, context);
-  return { state: 'pending', ...(problem && { problem }) };
+  return { state: 'pending', problem };
 }
 
 function explainFailure(failure: KubeCondition, objects: JobObjects, context: JobContext): JobProblemDetail {

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import * as z from 'zod';
+import { omitUndefined } from '../../lib/omit-undefined.ts';
 import { buildEventId, type EventId, EventIdSchema } from '../../protocols/ids.ts';
 import { deriveAgentSessionId } from '../../protocols/work/agent-session.ts';
 import { type CodeRunSpec, RUN_KINDS, type RunKind, RunTaskSchema } from '../../protocols/work/run.ts';
@@ -104,7 +105,7 @@ export function buildStatusPatch(
     lastUpdate,
     retryCount: view.attempt - 1,
     workCompleted: view.phase === 'Succeeded',
-    ...(view.run && { run: view.run }),
+    ...omitUndefined({ run: view.run }),
     ...(view.job && { jobName: view.job, configmapName: view.job }),
     ...(view.pullRequestUrl && { pullRequestUrl: view.pullRequestUrl }),
     ...(view.endedAt !== undefined && { finishedAt: new Date(view.endedAt).toISOString() }),
@@ -132,7 +133,7 @@ function buildAgentFields({ run, task: { kind, spec } }: RunResourceStatus): Par
   const { contextVersion, promptModification }: Partial<CodeRunSpec> = kind === 'code' ? spec : {};
   return {
     ...(run && { sessionId: deriveAgentSessionId(run) }),
-    ...(contextVersion !== undefined && { contextVersion }),
+    contextVersion,
     ...(promptModification !== undefined && { promptModification, promptMode: 'append' }),
   };
 }

@@ -1,5 +1,6 @@
 import type { ChatCompletionCreateParamsBase, ChatCompletionFunctionTool } from 'openai/resources/chat/completions';
 import * as z from 'zod';
+import { omitUndefined } from '../../lib/omit-undefined.ts';
 import type { Message, OutputFormat, ToolSpec } from '../../roles/ports/models/model.ts';
 import type { Completion, ModelCall, TokenCounts } from '../../roles/ports/models/model-provider.ts';
 import { readChatMessage, toMessageParam } from './chat-message.ts';
@@ -39,7 +40,7 @@ function buildBody(original: ModelCall, terms: RequestTerms): Record<string, unk
     // Ollama knows only the older name and silently ignores the newer one: https://github.com/ollama/ollama/issues/7125
     [terms.isOwnServer === without.has('limit') ? 'max_tokens' : 'max_completion_tokens']: maxTokens,
     ...(temperature !== undefined && !without.has('temperature') && { temperature }),
-    ...(effort !== undefined && { reasoning_effort: effort }),
+    ...omitUndefined({ reasoning_effort: effort }),
     ...(!without.has('stream') && {
       stream: true,
       ...(!without.has('usage') && { stream_options: { include_usage: true } }),
@@ -114,11 +115,7 @@ function readCompletion<T>(response: unknown, form?: OutputFormat<T>): Completio
     isCut: reason === 'length' || reason === 'model_length',
     isFiltered: reason === 'content_filter',
   };
-  return {
-    reading: readOutput(output, form),
-    ...(model !== undefined && { model }),
-    ...(usage && { tokens: toTokenCounts(usage) }),
-  };
+  return { reading: readOutput(output, form), model, tokens: usage ? toTokenCounts(usage) : undefined };
 }
 
 function toTokenCounts(usage: NonNullable<z.infer<typeof CompletionSchema>['usage']>): TokenCounts {

@@ -160,8 +160,8 @@ function readCompletion<T>(response: unknown, form?: OutputFormat<T>): Completio
   };
   return {
     reading: reason === 'schema_enforcement_failed' ? DISCARDED : readOutput(output, form),
-    ...(model !== undefined && { model }),
-    ...(usage && { tokens: toTokenCounts(usage) }),
+    model,
+    tokens: usage ? toTokenCounts(usage) : undefined,
   };
 }
 

@@ -21,8 +21,7 @@ export function readOutput<T>(output: ModelOutput, form: OutputFormat<T> | undef
   if (refusal) return { ok: false, problem: `the model refused: ${truncateProblem(refusal)}` };
   if (isFiltered) return { ok: false, problem: 'the answer was blocked by a content filter on the server' };
   // The model would have continued, so the arguments of the last call are incomplete.
-  if (calls.length > 0)
-    return isCut ? { ...TRUNCATED_READING, text } : { ok: true, text, calls, ...(reasoning && { reasoning }) };
+  if (calls.length > 0) return isCut ? { ...TRUNCATED_READING, text } : { ok: true, text, calls, reasoning };
   const reading = readText(text, form);
   // A truncated answer can still be a complete object if only trailing white space is missing.
   if (isCut && (form === undefined || !reading.ok)) return { ...TRUNCATED_READING, text };

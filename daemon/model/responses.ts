@@ -153,11 +153,7 @@ function readCompletion<T>(response: unknown, form?: OutputFormat<T>): Completio
     isCut: !isFiltered && (status === 'incomplete' || Boolean(incomplete?.reason)),
     isFiltered,
   };
-  return {
-    reading: readOutput(modelOutput, form),
-    ...(model !== undefined && { model }),
-    ...(usage && { tokens: toTokenCounts(usage) }),
-  };
+  return { reading: readOutput(modelOutput, form), model, tokens: usage ? toTokenCounts(usage) : undefined };
 }
 
 function toTokenCounts(usage: NonNullable<z.infer<typeof ResponseSchema>['usage']>): TokenCounts {

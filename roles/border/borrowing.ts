@@ -286,18 +286,11 @@ async function verifyResult(
     task: offered.task,
     rule: offered.rule,
     usage,
-    ...(run && { run }),
+    run,
     ...proof,
   };
   const incomplete = combineGaps(offered.gap, result.incomplete);
-  const by = { engine, ...(model !== undefined && { model }), ...(agent !== undefined && { agent }) };
-  return {
-    answer: sanitizeAnswer(answer, redact),
-    ...by,
-    usage: ZERO_USAGE,
-    lentBy,
-    ...(incomplete && { incomplete }),
-  };
+  return { answer: sanitizeAnswer(answer, redact), engine, model, agent, usage: ZERO_USAGE, lentBy, incomplete };
 }
 
 /**

@@ -61,7 +61,7 @@ export class LentCodes {
       const answer = await requestOnce(this.#parts, PROTOCOLS.code, peer, encodeLentFrame(wanted));
       if (answer !== undefined) reply = decodeLentReply(answer, peer);
     }
-    if (reply.type === 'code') return { url: reply.url, ...(reply.token !== undefined && { token: reply.token }) };
+    if (reply.type === 'code') return { url: reply.url, token: reply.token };
     const reason =
       'reason' in reply && reply.reason !== undefined ? reply.reason : `unexpected response type ${reply.type}`;
     if (reply.type === 'busy') throw new MeshError('org-unreachable', { org, problem: reason });

@@ -50,7 +50,7 @@ export function toLentEvent(
     authorassociation: 'NONE',
     hops: MAX_HOPS,
     correlationid: id,
-    ...(event.severity !== undefined && { severity: event.severity }),
+    severity: event.severity,
     data: {
       ...event.data,
       asked: { generals, priority },
@@ -62,7 +62,7 @@ export function toLentEvent(
         event: digestSharedEvent(event),
         peer,
         ...(runs === true && { runs }),
-        ...(proof && { proof }),
+        proof,
       },
     },
   };

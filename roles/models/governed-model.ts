@@ -218,10 +218,5 @@ function collectRateLimits({ providers }: GovernedModelParts): Map<string, numbe
 }
 
 function withRateLimits({ providers }: GovernedModelParts, rates: Accounts['rates']) {
-  return new Map(
-    [...providers].map(([name, { provider }]) => {
-      const rate = rates.get(name);
-      return [name, { provider, ...(rate && { rate }) }];
-    }),
-  );
+  return new Map([...providers].map(([name, { provider }]) => [name, { provider, rate: rates.get(name) }]));
 }

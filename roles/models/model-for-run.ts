@@ -22,5 +22,5 @@ export function resolveRunModel(
   if (choice === undefined) return undefined;
   const limits = resolveBudgetAccounts(spender, budgets).map(({ limit }) => limit);
   const answerTokens = deriveAnswerLimit(limits, choice.prices);
-  return { choice, ...(answerTokens !== undefined && { answerTokens }) };
+  return { choice, answerTokens };
 }

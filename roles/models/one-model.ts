@@ -99,7 +99,7 @@ function toTurnReply<T>(
   return {
     ...answer,
     ...(reasoning && { reasoning: { by: modelIdOf(choice), items: reasoning } }),
-    ...(confidence !== undefined && { confidence }),
+    confidence,
     model,
     provider: choice.provider,
     usage: tally.usage,

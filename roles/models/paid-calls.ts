@@ -129,15 +129,15 @@ export class PaidCalls {
     const endSpan = spender && this.#parts.runtime.tracer?.begin(spender, { type: 'model', ...choice, messages });
     return this.#complete(provider, endSpan, {
       messages: messages.map((message) => withoutForeignReasoning(message, modelIdOf(choice))),
-      ...(tools && { tools }),
-      ...(toolChoice && { toolChoice }),
-      ...(form && { form }),
+      tools,
+      toolChoice,
+      form,
       signal,
       model,
       maxTokens,
       timeoutMs,
-      ...(temperature !== undefined && { temperature }),
-      ...(effort && { effort }),
+      temperature,
+      effort,
     });
   }
 
@@ -223,5 +223,5 @@ function estimateUsage<T>(request: TurnRequest<T>, { reading }: Completion<T>): 
 }
 
 function toPromptContent<T>({ messages, tools, form }: TurnRequest<T>): PromptContent {
-  return { messages, ...(tools && { tools }), ...(form && { schema: toFormJsonSchema(form) }) };
+  return { messages, tools, schema: form && toFormJsonSchema(form) };
 }

@@ -78,7 +78,7 @@ export class TimeoutProber {
     const name = modelIdOf(choice);
     const suspect = this.#suspects.get(name) ?? createSuspect();
     const messages = [{ role: 'user', text: 'Answer with one word: ok' }] as const;
-    const request = { messages, modelClass, signal, ...(spender && { spender }) };
+    const request = { messages, modelClass, signal, spender };
     const timeoutMs = Math.min(suspect.probeMs, choice.timeoutMs);
     suspect.probes += 1;
     try {

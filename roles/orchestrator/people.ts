@@ -162,7 +162,7 @@ export class PeopleCommands {
   markBegun(event: Pick<MeshEvent, 'id' | 'subject'>, textHash: string): DistributionRecord['development'] {
     const round = this.#getRound(event, textHash);
     this.#begun.set(developmentKey(event.subject, textHash, round), event.id);
-    return { textHash, ...(round !== undefined && { round }) };
+    return { textHash, round };
   }
 
   #getRound({ subject }: Pick<MeshEvent, 'subject'>, textHash: string): number | undefined {

@@ -88,7 +88,7 @@ export class Planner {
     const number = this.#parts.numbers.allocate(event.subject);
     const decision = {
       ...buildFirstDistribution({ event, routing, placement, number, at, deadline }),
-      ...(development !== undefined && { development }),
+      development,
       ...reviews,
       ...(isQuestion && { isQuestion }),
     };

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { parseJson } from '../../lib/json.ts';
+import { omitUndefined } from '../../lib/omit-undefined.ts';
 
 /** Progress of an agent, read from its output so far. */
 export interface AgentProgress {
@@ -145,9 +146,5 @@ function parseContent(content: z.infer<typeof contentParts>, call: string): Prog
   const lastMessage = content.flatMap((part) => (part.type === 'text' && part.text ? [part.text] : [])).at(-1);
   const tools = content.flatMap(({ type, name }) => (type === call && name ? [name] : []));
   const tool = tools.at(-1);
-  return {
-    ...(lastMessage !== undefined && { lastMessage }),
-    ...(tool !== undefined && { tool }),
-    toolCalls: tools.length,
-  };
+  return omitUndefined({ lastMessage, tool, toolCalls: tools.length });
 }

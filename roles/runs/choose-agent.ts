@@ -25,5 +25,5 @@ export function chooseAgent(
   const api = agent === 'claude' ? 'anthropic' : 'openai';
   const first = providers.find(({ provider }) => provider === api) ?? providers[0];
   const model = configured.model ?? first?.models[0]?.model;
-  return { agent, ...(model !== undefined && { model }) };
+  return { agent, model };
 }

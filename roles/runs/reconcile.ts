@@ -55,7 +55,7 @@ export function reconcile(
   { behind = [], problemAgeMs = 0, isSuspended = false, isResumed = false, cancelledBy }: RunCircumstances = {},
 ): ReconcileResult {
   const action = chooseAction(run, job, { problemAgeMs, isSuspended, isResumed, cancelledBy });
-  return { ...(action && { action }), status: computeRunStatus(run, job, { behind, isSuspended }) };
+  return { action, status: computeRunStatus(run, job, { behind, isSuspended }) };
 }
 
 function chooseAction(
@@ -90,7 +90,7 @@ function chooseAction(
         ? toFailureAction(job)
         : undefined;
     case 'succeeded':
-      return { do: 'end', outcome: 'done', ...(job.warning !== undefined && { message: job.warning }) };
+      return { do: 'end', outcome: 'done', message: job.warning };
     case 'failed':
       return job.problem?.reason === 'lost' ? handleLostJob(requested, isResumed) : toFailureAction(job);
   }

@@ -1,3 +1,4 @@
+import { omitUndefined } from '../../lib/omit-undefined.ts';
 import { computeDigest } from '../../protocols/ids.ts';
 import { deriveAgentSessionId } from '../../protocols/work/agent-session.ts';
 import type { CodeRunSpec, DocsRunSpec, RunId, RunTask } from '../../protocols/work/run.ts';
@@ -57,7 +58,7 @@ export function renderRun(task: RunTask, settings: RunSettings, parts: { readonl
     MODEL: model,
     SESSION_ID: deriveAgentSessionId(settings.run),
     BRANCH: settings.branch,
-    ...(settings.protocol !== undefined && { MODEL_PROTOCOL: settings.protocol }),
+    ...omitUndefined({ MODEL_PROTOCOL: settings.protocol }),
     ...(settings.answerTokens !== undefined && { ANSWER_TOKENS: String(settings.answerTokens) }),
     REPO_URL: spec.repositoryUrl,
     GITHUB_USER: spec.githubUser.toLowerCase(),
@@ -127,18 +128,18 @@ function buildDocsVariables({ sourceBranch, pullRequest, tag }: DocsRunSpec) {
     CHANGE_BASE: pullRequest.base,
     CHANGE_HEAD: pullRequest.head,
   };
-  return { SOURCE_BRANCH: sourceBranch, ...(tag !== undefined && { TASK_TAG: tag }), ...change };
+  return { SOURCE_BRANCH: sourceBranch, ...omitUndefined({ TASK_TAG: tag }), ...change };
 }
 
 function buildCodeVariables(spec: CodeRunSpec) {
   return {
     CLAUDE_WORK_DIR: spec.workingDirectory,
-    ...(spec.targetBranch !== undefined && { SOURCE_BRANCH: spec.targetBranch }),
+    ...omitUndefined({ SOURCE_BRANCH: spec.targetBranch }),
     PLATFORM_URL: spec.docsRepositoryUrl,
     PLATFORM_BRANCH: spec.docsBranch,
     PLATFORM_DIR: spec.docsProjectDirectory,
     TASK_ID: formatTaskName(spec),
-    ...(spec.tag !== undefined && { TASK_TAG: spec.tag }),
+    ...omitUndefined({ TASK_TAG: spec.tag }),
     CONTINUE_SESSION: String(spec.continueSession),
     OVERWRITE_MEMORY: String(spec.overwriteMemory),
   };

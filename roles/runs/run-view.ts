@@ -35,9 +35,9 @@ export async function buildRunView(
     attempt,
     run: deriveRunId(eventId, slot),
     task: request.record.task,
-    ...(begun && { job: begun.job }),
-    ...(url !== undefined && { pullRequestUrl: url }),
-    ...(ended && { endedAt: ended.at }),
+    job: begun?.job,
+    pullRequestUrl: url,
+    endedAt: ended?.at,
   };
 }
 

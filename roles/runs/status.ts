@@ -1,3 +1,4 @@
+import { omitUndefined } from '../../lib/omit-undefined.ts';
 import {
   RUN_CONDITIONS,
   type RunCondition,
@@ -74,8 +75,7 @@ function deriveStage(
   job: ObservedJob | undefined,
   { behind = [], isSuspended = false, endMessage }: RunStatusContext,
 ): Stage {
-  if (ended !== undefined)
-    return { ...FINAL_STAGES[ended.outcome], ...(endMessage !== undefined && { message: endMessage }) };
+  if (ended !== undefined) return { ...FINAL_STAGES[ended.outcome], ...omitUndefined({ message: endMessage }) };
   if (isSuspended) return SUSPENDED;
   if (admitted === undefined) {
     if (behind.length === 0)

@@ -40,11 +40,11 @@ export function resolveModelChoice(
     prices,
     ...(known.prices === undefined && !isPriced(model.prices) && { isUnpriced: true }),
     timeoutMs: timeout,
-    ...(context !== undefined && { context }),
+    context,
     ...computeAnswerLimits(ANSWER_TOKENS + reasoning, model, known),
     ...(accepts('temperature') && { temperature }),
     ...(effort && accepts('effort') && { effort }),
-    ...(shutdownDate !== undefined && { shutdownDate, ...(successor !== undefined && { successor }) }),
+    ...(shutdownDate !== undefined && { shutdownDate, successor }),
     long: { ...computeAnswerLimits(CODE_TOKENS + reasoning, model, known), timeoutMs: timeout * CODE_TIMEOUT_FACTOR },
   };
 }

@@ -36,12 +36,6 @@ export function listConfiguredProviders(config: ModelConfig): readonly Configure
   const { enabled, name, provider, apiKey, baseUrl, protocol, timeout, requestsPerMinute, providers, catalog } = config;
   if (enabled === 'off') return [];
   const isConfigured = apiKey !== undefined || baseUrl !== undefined;
-  const address = {
-    ...(apiKey && { apiKey }),
-    ...(baseUrl !== undefined && { baseUrl }),
-    ...(protocol && { protocol }),
-  };
-  const rate = requestsPerMinute === undefined ? {} : { requestsPerMinute };
   const limits = listLimits(config.budgets);
   const models = listOwnModelNames(config).map((each) => {
     // `model.prices` applies only to the model in `model.name`.
@@ -53,7 +47,16 @@ export function listConfiguredProviders(config: ModelConfig): readonly Configure
       limits,
     );
   });
-  const own: ConfiguredProvider = { name: provider, provider, timeout, ...address, ...rate, models };
+  const own: ConfiguredProvider = {
+    name: provider,
+    provider,
+    timeout,
+    apiKey,
+    baseUrl,
+    protocol,
+    requestsPerMinute,
+    models,
+  };
   const others = providers.map(({ models: listed, ...each }) => {
     return { ...each, models: listed.map((model) => resolveModelChoice(each, model, catalog, limits)) };
   });

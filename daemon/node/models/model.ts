@@ -53,11 +53,8 @@ export function openProviders(
 ): GovernedModelParts['providers'] {
   return new Map(
     offered.map(({ requestsPerMinute, models: _, ...options }) => {
-      const rate = requestsPerMinute === undefined ? {} : { requestsPerMinute };
-      return [
-        options.name,
-        { provider: new OpenAiProvider({ halfOpenAfterMs: CIRCUIT_HALF_OPEN_MS, ...options }, parts), ...rate },
-      ];
+      const provider = new OpenAiProvider({ halfOpenAfterMs: CIRCUIT_HALF_OPEN_MS, ...options }, parts);
+      return [options.name, { provider, requestsPerMinute }];
     }),
   );
 }

@@ -50,11 +50,7 @@ export function composeEditors(core: Core, own?: OpenOwnEditor): EditorApi {
     openEditor: async ({ run, attempt }) => {
       const line = toRunLine(await service.find(run), tables);
       if (line === undefined) throw new MeshError('not-found', { what: 'run', id: run });
-      const peers = findEditorHosts(line, {
-        self,
-        members: roster.members(),
-        ...(attempt !== undefined && { attempt }),
-      });
+      const peers = findEditorHosts(line, { self, members: roster.members(), attempt });
       const open = (peer: PeerId) => (own && peer === self.peer ? own(line) : openEditor(mesh, peer, line));
       return { attempt: line.attempt, ...(await openOnFirstPeer(peers, open)) };
     },

@@ -40,7 +40,7 @@ export async function grantRepositoryRead(
 ): Promise<{ readonly url: string; readonly token?: string }> {
   const url = `${platform.addresses.repositoryUrl(repository)}.git`;
   const token = await issueGitToken({ url, access: 'read' }, platform);
-  return { url, ...(token !== undefined && { token }) };
+  return { url, token };
 }
 
 /** Only GitHub issues tokens, and only for its own host. */

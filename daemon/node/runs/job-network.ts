@@ -1,3 +1,4 @@
+import { omitUndefined } from '../../../lib/omit-undefined.ts';
 import type { PreparedJob } from '../../../roles/runs/begin-job.ts';
 import { getCaBundle } from '../../network/authorities.ts';
 import { buildProxyVariables } from '../../network/child-variables.ts';
@@ -33,7 +34,7 @@ export async function withNetwork(job: PreparedJob, network: JobNetwork): Promis
     ...job,
     env: { ...job.env, ...pickVariables(false) },
     secrets: { ...job.secrets, ...pickVariables(true) },
-    ...(authorities !== undefined && { authorities }),
+    ...omitUndefined({ authorities }),
   };
 }
 

@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import { omitUndefined } from '../../../lib/omit-undefined.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import { generalOfSlot } from '../../../protocols/ids.ts';
 import { orgUsageAccount, parseRequestingOrg } from '../../../protocols/orgs/lent-work.ts';
@@ -34,7 +35,7 @@ export function composeJobSpecs(config: Config, { platform, gatewayUrl, lent }: 
     const { buildModelSecretEnv } = await import('../../../roles/runs/model-access.ts');
     const withTokens = (job: PreparedJob, git: string | undefined) => ({
       ...job,
-      secrets: { ...job.secrets, ...buildModelSecretEnv(token), ...(git !== undefined && { GIT_TOKEN: git }) },
+      secrets: { ...job.secrets, ...buildModelSecretEnv(token), ...omitUndefined({ GIT_TOKEN: git }) },
     });
     if (parseRequestingOrg(requested.eventId) !== undefined) {
       const { task, token: git } = await lent.loadTask(requested.eventId);
@@ -125,7 +126,7 @@ function findTemplatesDir({ jobs }: Pick<Config, 'jobs'>): string | undefined {
 function buildToolSettings({ jobs: { tools } }: Pick<Config, 'jobs'>): ToolSettings {
   const { url, servers, allow, deny } = tools;
   const localServers = Object.fromEntries(servers.map(({ name, ...server }) => [name, server]));
-  return { ...(url !== undefined && { toolsUrl: url }), localServers, allow, deny };
+  return { toolsUrl: url, localServers, allow, deny };
 }
 
 /** Reads a model's protocol and answer limit from the configuration. Empty for a model that is not configured. */
@@ -143,6 +144,6 @@ async function resolveModelSettings(
   const { answerTokens } = found;
   return {
     protocol: resolveProtocol(provider) === 'responses' ? 'responses' : 'chat',
-    ...(answerTokens !== undefined && { answerTokens }),
+    answerTokens,
   };
 }

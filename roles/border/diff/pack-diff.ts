@@ -67,7 +67,7 @@ function toEntry(file: ChangedFile, redact: Redact): SharedFile {
     status,
     additions,
     deletions,
-    ...(isBinary && { isBinary }),
+    isBinary,
     ...(hasLines && { isOmitted: true as const }),
   };
 }

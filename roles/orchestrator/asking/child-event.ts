@@ -42,13 +42,13 @@ export function buildChildEvent(asked: AskedRecord, parent: MeshEvent, distribut
     hops: parent.hops + 1,
     correlationid,
     causationid: parent.id,
-    ...(severity !== undefined && { severity }),
+    severity,
     data: {
       question: {
         text: asked.question,
         parent: { slot, cluster: from },
         deadline,
-        ...(tokens !== undefined && { tokens }),
+        tokens,
       },
       asked: {
         generals: [general],
@@ -56,10 +56,10 @@ export function buildChildEvent(asked: AskedRecord, parent: MeshEvent, distribut
         strategy: 'load_balanced',
         priority,
       },
-      ...(repositoryId !== undefined && { repositoryId }),
-      ...(knownAs !== undefined && { knownAs }),
-      ...(defaultBranch !== undefined && { defaultBranch }),
-      ...(isPrivate !== undefined && { private: isPrivate }),
+      repositoryId,
+      knownAs,
+      defaultBranch,
+      private: isPrivate,
     },
   };
 }

@@ -1,3 +1,4 @@
+import { omitUndefined } from '../../../lib/omit-undefined.ts';
 import type { EventData, Issue, MeshEvent } from '../../../protocols/events/event.ts';
 
 /** Returns an event that the mesh itself reports about an issue in the repository of `cause`. */
@@ -21,7 +22,7 @@ export function createIssueEvent(
     hops: 0,
     correlationid,
     causationid: cause.id,
-    data: { ...data, ...(defaultBranch !== undefined && { defaultBranch }) },
+    data: { ...data, ...omitUndefined({ defaultBranch }) },
   };
 }
 

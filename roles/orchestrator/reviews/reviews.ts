@@ -104,7 +104,7 @@ export class Reviews {
     const histories = new Map(
       await Promise.all(ids.map(async (id) => [id, await loadEventHistory(id, this.#parts)] as const)),
     );
-    return { asks: this.#buildRequests(event, histories), ...(pull && { pull }) };
+    return { asks: this.#buildRequests(event, histories), pull };
   }
 
   /**

@@ -40,7 +40,7 @@ export function planPlacement(demands: readonly Demand[], subject: string, meshV
     for (const { cluster, candidates } of SELECTORS[strategy](offerings, context).parts) {
       const base = {
         general,
-        ...(cluster !== undefined && { cluster }),
+        cluster,
         rule,
         strategy,
         priority,
@@ -132,15 +132,15 @@ export function restoreDemands(record: DistributionRecord, event: MeshEvent, rul
       rule: each.rule ?? record.rule,
       strategy: parseStrategy(each.strategy ?? record.strategy),
       priority: parsePriority(each.priority ?? record.priority),
-      ...(each.model !== undefined && { model: each.model }),
+      model: each.model,
       capabilities: resolveCapabilities(
         rules.find(({ name }) => name === each.rule),
         event,
       ),
-      ...(clusters && { clusters }),
+      clusters,
       // A slot stays with its org. Otherwise two orgs might do the same work.
       ...(orgs && !record.slots.includes(each as SlotPlan) && { orgs }),
-      ...(partner !== undefined && { partner }),
+      partner,
     });
   }
   return [...demands.values()];

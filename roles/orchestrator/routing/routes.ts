@@ -43,11 +43,11 @@ function toRoute(rule: FileRule & { readonly name: string }): Route {
     generals: (rule.generals ?? []).map(resolveGeneralName),
     strategy: rule.strategy ?? 'round_robin',
     priority: rule.priority ?? 'normal',
-    ...(rule.schedule && { schedule: rule.schedule }),
-    ...(rule.capabilities && { capabilities: rule.capabilities }),
-    ...(rule.orgs && { orgs: rule.orgs }),
-    ...(rule.alsoAsk && { alsoAsk: rule.alsoAsk }),
-    ...(rule.variants && { variants: rule.variants }),
+    schedule: rule.schedule,
+    capabilities: rule.capabilities,
+    orgs: rule.orgs,
+    alsoAsk: rule.alsoAsk,
+    variants: rule.variants,
     origin: 'file',
   };
 }
@@ -144,10 +144,10 @@ function toDemand(general: string, rule: RouteRule, event: MeshEvent): Demand {
     rule: rule.name,
     // `learned` chooses generals, not their nodes.
     strategy: rule.strategy === 'learned' ? 'load_balanced' : rule.strategy,
-    ...(rule.model !== undefined && { model: rule.model }),
+    model: rule.model,
     priority: rule.priority,
     capabilities: resolveCapabilities(rule, event),
-    ...(clusters && { clusters }),
+    clusters,
     ...(rule.oneOf && { oneOf: true }),
     ...selectOrgs(general, rule),
   };

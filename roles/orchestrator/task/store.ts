@@ -170,7 +170,7 @@ export class TaskStore {
   enqueue({ assignment: { subject, eventId, number }, key, slot, state }: TaskEntry): void {
     const holder = assigneeOf(state);
     const status = toQueueStatus(state);
-    this.#queues.set(subject, slot, eventId, { number, status, ...(holder && { holder }) });
+    this.#queues.set(subject, slot, eventId, { number, status, holder });
     if (status === 'ready' || status === 'undecided') this.#parts.onReady(key);
   }
 

@@ -1,3 +1,4 @@
+import { omitUndefined } from '../../../../lib/omit-undefined.ts';
 import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import { EventIdSchema } from '../../../../protocols/ids.ts';
 import type { Variant, Weighing } from '../../../../protocols/records/trial-records.ts';
@@ -65,7 +66,7 @@ export class RouteLearner {
     if (chosen === undefined) return this.#weigh(route, event);
     const { weight: _, ...variant } = chosen;
     const { generals, strategy, model } = variant;
-    return { ...this.#weigh({ ...route, generals, strategy, ...(model !== undefined && { model }) }, event), variant };
+    return { ...this.#weigh({ ...route, generals, strategy, ...omitUndefined({ model }) }, event), variant };
   }
 
   #weigh(rule: RouteRule, event: MeshEvent): ResolvedRule {
@@ -88,7 +89,7 @@ export class RouteLearner {
       .find((each) => each?.generals.includes(demand.general));
     if (variant === undefined) return undefined;
     const { route: rule, model } = variant;
-    const demands = [{ ...demand, rule, ...(model !== undefined && { model }) }];
+    const demands = [{ ...demand, rule, ...omitUndefined({ model }) }];
     return { ...routing, demands, learning: { variants: [variant] } };
   }
 }

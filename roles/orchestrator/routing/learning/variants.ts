@@ -17,7 +17,7 @@ export function listVariants(rule: RouteRule): RouteVariant[] {
     weight,
     generals: [...(generals ?? rule.generals)],
     strategy: strategy ?? rule.strategy,
-    ...(model !== undefined && { model }),
+    model,
   }));
   if (variants.length === 0) return [];
   // Includes the weights, because results under different mixes come from different periods and are not comparable.

@@ -37,7 +37,7 @@ export function weighGenerals(
   const raise = (score = 0) => Math.max(score, MIN_SCORE);
   const sum = sumBy(known, ({ score }) => raise(score));
   const weighed = known.map((each) => ({ ...each, weight: raise(each.score) / sum }));
-  const facts = { route, ...(language !== undefined && { language }), needed: MIN_PULLS };
+  const facts = { route, language, needed: MIN_PULLS };
   const generals = isEnough ? weighed : known;
   // Only the general that made a remark can settle it, and only its next review replaces its check.
   const earlier = [...reviewers, ...records.listAuthors(subject)];
