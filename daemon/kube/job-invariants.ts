@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { MeshError } from '../../protocols/errors.ts';
+import { describeZodError } from '../../protocols/zod-error.ts';
 import type { JobSpec } from '../../roles/ports/runs/jobs.ts';
 import { EDITOR, EDITOR_FOLDERS, EDITOR_PORT } from './editor-manifest.ts';
 import { type JobSettings, resolvePriorityClass } from './job-manifest.ts';
@@ -101,7 +102,7 @@ const MIN_SECRET_LENGTH = 8;
 export function checkJob(job: unknown, jobSpec: JobSpec, settings: Pick<JobSettings, 'priorityClass'>): void {
   const { name, secrets, files } = jobSpec;
   const parsed = JobInvariantsSchema.safeParse(job);
-  if (!parsed.success) refuse(name, z.prettifyError(parsed.error));
+  if (!parsed.success) refuse(name, describeZodError(parsed.error));
   const { priorityClassName } = parsed.data.spec.template.spec;
   if (priorityClassName !== resolvePriorityClass(jobSpec, settings).priorityClassName) {
     refuse(name, `the PriorityClass ${priorityClassName} does not match the event's trust level ${jobSpec.trust}`);

@@ -1,6 +1,5 @@
 import type { ChatCompletionCreateParamsBase, ChatCompletionFunctionTool } from 'openai/resources/chat/completions';
 import * as z from 'zod';
-import { omitUndefined } from '../../lib/omit-undefined.ts';
 import type { Message, OutputFormat, ToolSpec } from '../../roles/ports/models/model.ts';
 import type { Completion, ModelCall, TokenCounts } from '../../roles/ports/models/model-provider.ts';
 import { readChatMessage, toMessageParam } from './chat-message.ts';
@@ -40,7 +39,7 @@ function buildBody(original: ModelCall, terms: RequestTerms): Record<string, unk
     // Ollama knows only the older name and silently ignores the newer one: https://github.com/ollama/ollama/issues/7125
     [terms.isOwnServer === without.has('limit') ? 'max_tokens' : 'max_completion_tokens']: maxTokens,
     ...(temperature !== undefined && !without.has('temperature') && { temperature }),
-    ...omitUndefined({ reasoning_effort: effort }),
+    reasoning_effort: effort,
     ...(!without.has('stream') && {
       stream: true,
       ...(!without.has('usage') && { stream_options: { include_usage: true } }),

@@ -1,5 +1,6 @@
-import * as z from 'zod';
+import type * as z from 'zod';
 import { asList, asObject, parseJson } from '../../lib/json.ts';
+import { describeZodError } from '../../protocols/zod-error.ts';
 
 export type FormReading<T> =
   | { readonly value: T; readonly problem?: undefined }
@@ -19,19 +20,7 @@ export function readForm<T>(text: string, schema: z.ZodType<T>): FormReading<T> 
   if (parsed.success) return { value: parsed.data };
   for (const issue of parsed.error.issues) coerceInvalidField(present, issue);
   const corrected = schema.safeParse(present);
-  return corrected.success ? { value: corrected.data } : { problem: describeIssues(present, parsed.error) };
-}
-
-/** Describes on one line what does not match the schema. Both the model and `mindmesh status` show this text. */
-function describeIssues(answer: unknown, { issues }: z.ZodError): string {
-  const problems = issues.map(({ path, message }) => {
-    if (path.length === 0) return `the answer is invalid (${message})`;
-    const field = `\`${z.core.toDotPath(path)}\``;
-    return path.reduce(readChild, answer) === undefined
-      ? `the answer is missing ${field}`
-      : `the answer has an invalid ${field} (${message})`;
-  });
-  return problems.join('; ');
+  return corrected.success ? { value: corrected.data } : { problem: describeZodError(parsed.error) };
 }
 
 function extractJsonObject(text: string): string {

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { MeshError } from '../../protocols/errors.ts';
 import type { RunKind } from '../../protocols/work/run.ts';
+import { describeZodError } from '../../protocols/zod-error.ts';
 import type { Templates } from '../ports/templates.ts';
 
 const COMMON_FILES = [
@@ -77,7 +78,7 @@ function validateJson(template: string, text: string, schema: z.ZodType = z.loos
   try {
     return `${JSON.stringify(schema.parse(JSON.parse(text)), null, 2)}\n`;
   } catch (error) {
-    const problem = error instanceof z.ZodError ? z.prettifyError(error) : `invalid JSON: ${String(error)}`;
+    const problem = error instanceof z.ZodError ? describeZodError(error) : `invalid JSON: ${String(error)}`;
     throw new MeshError('template-failed', { template, problem }, { cause: error });
   }
 }

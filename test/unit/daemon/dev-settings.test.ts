@@ -11,7 +11,7 @@ test('dev / settings / an unusable GITHUB_TOKEN is named, and the mesh starts wi
     env: { GITHUB_TOKEN_FILE: '/nowhere/token' },
   });
   assert.equal(env.GITHUB_TOKEN_FILE, '');
-  assert.match(notes.join(), /^GitHub is not read: .*no such file/);
+  assert.match(notes.join(), /^GitHub access is disabled: .*does not exist/);
 });
 
 test('dev / settings / secrets are found beside the file, and an App is left out', async (t) => {

@@ -103,7 +103,7 @@ test('log / writes an error with its code, fix and cause', () => {
   log.error({ error: new MeshError('disk-full', { dir: '/d' }, { cause }) }, 'write failed');
   const { error } = last();
   assert.equal(error.code, 'disk-full');
-  assert.match(error.fix, /Free space/);
+  assert.match(error.fix, /Free up disk space/);
   assert.match(error.stack, /MeshError/);
   assert.equal(error.cause.code, 'ENOSPC');
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { checkJob } from '../../../../daemon/kube/job-invariants.ts';
-import { buildJobManifest } from '../../../../daemon/kube/job-manifest.ts';
+import { buildJobManifest, CONTAINER_SECURITY } from '../../../../daemon/kube/job-manifest.ts';
 import { EDITED, JOB_SETTINGS, jobOrder } from './kube-orders.ts';
 
 type Job = ReturnType<typeof buildJobManifest>;
@@ -62,7 +62,7 @@ const breaches: readonly { readonly id: string; readonly job: unknown; readonly 
   {
     id: 'the priority class of another trust level',
     job: withPod(() => ({ priorityClassName: 'runs-owner' })),
-    names: /counts as member/,
+    names: /trust level member/,
   },
   { id: 'another command', job: withAgent({ command: ['sh', '-c', 'id'] }), names: /command/ },
   { id: 'no resource limits', job: withAgent({ resources: {} }), names: /resources/ },
@@ -86,7 +86,11 @@ const breaches: readonly { readonly id: string; readonly job: unknown; readonly 
     job: withEditor({ restartPolicy: undefined }),
     names: /restartPolicy/,
   },
-  { id: 'privileges', job: withAgent({ securityContext: { privileged: true } }), names: /privileged/ },
+  {
+    id: 'privileges',
+    job: withAgent({ securityContext: { ...CONTAINER_SECURITY, privileged: true } }),
+    names: /privileged/,
+  },
 ];
 
 for (const { id, job, names } of breaches) {

@@ -56,7 +56,7 @@ const cases: readonly {
     id: 'its agent failed',
     objects: { job: failed('PodFailurePolicy'), pod: ended(42) },
     seen: { state: 'failed', exitCode: 42 },
-    says: ['exit', /exit code 42: its output says why/],
+    says: ['exit', /exited with code 42: check the run's output/],
   },
   {
     id: 'its container could not be started',
@@ -83,7 +83,7 @@ const cases: readonly {
     id: 'over its memory limit',
     objects: { job: failed('PodFailurePolicy'), pod: ended(137, { reason: 'OOMKilled' }) },
     seen: { state: 'failed', exitCode: 137 },
-    says: ['memory', /4Gi: raise jobs\.memoryLimit/],
+    says: ['memory', /4Gi \(OOMKilled\): raise jobs\.memoryLimit/],
   },
   {
     id: 'over its deadline',
@@ -177,7 +177,7 @@ const cases: readonly {
     id: 'its machine does not answer',
     objects: { job: job(), pod: pod({ phase: 'Running' }, { deletionTimestamp: '2026-01-31T10:09:00Z' }) },
     seen: { state: 'failed' },
-    says: ['lost', /worker-1 no longer responds/],
+    says: ['lost', /worker-1 is unreachable/],
   },
   {
     id: 'its Pod is terminating and has time left',
@@ -188,7 +188,7 @@ const cases: readonly {
     id: 'its Pod was deleted',
     objects: { job: failed('BackoffLimitExceeded', 'Job has reached the specified backoff limit') },
     seen: { state: 'failed' },
-    says: ['lost', /its Pod was deleted/],
+    says: ['lost', /the Pod was deleted/],
   },
   {
     id: 'its Pod was deleted, and its agent exited when terminated',
@@ -200,7 +200,7 @@ const cases: readonly {
       ),
     },
     seen: { state: 'failed', exitCode: 1 },
-    says: ['lost', /its Pod was deleted/],
+    says: ['lost', /the Pod was deleted/],
   },
   {
     id: 'the node that created it was killed before releasing it',

@@ -155,7 +155,7 @@ test('model / long waits / gateway / a provider that sends no headers is given u
   await asked;
   await pass(2 * MINUTE_MS);
   assert.equal((await reply).status, 503);
-  assert.match(await (await reply).text(), /sent nothing for 60000 ms.*model\.timeout/);
+  assert.match(await (await reply).text(), /sent no data for 60000 ms.*model\.timeout/);
 });
 
 test('model / long waits / a request goes through the proxy of the process, and may be as slow there', async (t) => {

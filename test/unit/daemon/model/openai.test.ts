@@ -182,7 +182,7 @@ describe('model / openai / a server that answers', () => {
     server.on({ userMessage: /./ }, cut(GOOD.slice(0, 60)));
     const error = await failureOf(modelAt(url(), { retryMaxTokens: 2_000 }));
     assert.deepEqual([error.code, error.retryable], ['model-cut', false]);
-    assert.match(error.message, /does not fit into 2000 tokens/);
+    assert.match(error.message, /exceeded the limit of 2000 tokens/);
     assert.deepEqual(limits(), [500, 2_000]);
   });
 
@@ -306,7 +306,7 @@ describe('model / openai / a server that answers', () => {
   const CHAOS = {
     'a rate limit': [{ rateLimitRate: 1 }, 'model-unavailable', /429/],
     'an error 500': [{ dropRate: 1 }, 'model-unavailable', /500/],
-    'a closed connection': [{ disconnectRate: 1 }, 'model-unavailable', /no connection/],
+    'a closed connection': [{ disconnectRate: 1 }, 'model-unavailable', /connection failed/],
     'a body that is not JSON': [{ malformedRate: 1 }, 'model-nonsense', /not JSON/],
   } as const;
   for (const [what, [chaos, code, problem]] of Object.entries(CHAOS)) {
@@ -328,7 +328,7 @@ describe('model / openai / a server that answers', () => {
     const { wall } = runtime;
     t.mock.method(runtime, 'wall', () => wall() - 3_600_000);
     const error = await failureOf(model);
-    assert.match(error.message, /asked for no request/);
+    assert.match(error.message, /asked to pause requests/);
     assert.equal(error.retryAt, runtime.wall() + 1_000);
     await runtime.advance(1_000);
     assert.deepEqual((await ask(model)).value, ANSWER);
@@ -358,7 +358,7 @@ describe('model / openai / a server that answers', () => {
     await runtime.advance(300);
     assert.deepEqual((await ask(model)).value, ANSWER);
     const phrases = runtime.lines.map(({ phrase }) => phrase);
-    assert.deepEqual(phrases, ['model provider paused after repeated failures', 'model provider is back']);
+    assert.deepEqual(phrases, ['model provider paused after repeated failures', 'model provider is available again']);
   });
 });
 
@@ -395,7 +395,7 @@ describe('model / openai / a server that misbehaves', () => {
       const server = await start((socket) => void socket.write(sent));
       const error = await failureOf(modelAt(server.url, { timeout: 200 }));
       assert.equal(error.code, 'model-unavailable');
-      assert.match(error.message, /sent nothing for 200 ms/);
+      assert.match(error.message, /sent no data for 200 ms/);
     });
     it(`model / openai / a call to a server that hangs ${where} ends with its signal`, async () => {
       const server = await start((socket) => void socket.write(sent));
@@ -403,7 +403,7 @@ describe('model / openai / a server that misbehaves', () => {
       const call = ask(modelAt(server.url), controller.signal);
       await waitFor('the request to arrive', () => server.connections > 0);
       controller.abort();
-      await assert.rejects(call, (error) => hasCode(error, 'model-unavailable') && /aborted/.test(error.message));
+      await assert.rejects(call, (error) => hasCode(error, 'model-unavailable') && /cancelled/.test(error.message));
     });
   }
 
@@ -419,7 +419,7 @@ describe('model / openai / a server that misbehaves', () => {
     await server.close();
     const error = await failureOf(modelAt(server.url));
     assert.equal(error.code, 'model-unavailable');
-    assert.match(error.message, /no connection: .*ECONNREFUSED/);
+    assert.match(error.message, /connection failed: .*ECONNREFUSED/);
   });
 });
 

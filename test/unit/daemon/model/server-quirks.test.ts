@@ -278,7 +278,7 @@ for (const [model, dialect] of Object.entries({
 test('model / habits / a model without tools is not asked without them if it must call one', async (t) => {
   const { url } = await serve(t, ollama);
   const error = await failureOf(providerAt(url).complete({ ...WITH_TOOLS, model: 'gemma3', toolChoice: 'required' }));
-  assert.match(error.message, /refused.*does not support tools/);
+  assert.match(error.message, /rejected.*does not support tools/);
 });
 
 for (const [model, dialect] of Object.entries({ 'gemini-3-pro': gemini, 'llama3.1': ollama, qwen3: vllm })) {
@@ -316,7 +316,7 @@ test('model / habits / a 500 for a call that the server cannot parse is a bad an
     500,
   );
   const { reading } = await providerAt(url, { maxRetries: 0 }).complete(WITH_TOOLS);
-  assert.deepEqual(reading, { ok: false, problem: 'the server could not parse a tool call of the model' });
+  assert.deepEqual(reading, { ok: false, problem: 'the server could not parse a tool call from the model' });
 });
 
 test('model / habits / calls without an id or with odd arguments are usable', async (t) => {

@@ -69,7 +69,7 @@ for (const protocol of PROTOCOL_NAMES) {
     for (const _ of lengths) {
       const error = await failureOf(providerAt(url, { protocol }).complete(CALL));
       assert.deepEqual([error.code, isIdleTimeout(error)], ['model-unavailable', false]);
-      assert.match(error.message, /broke off/);
+      assert.match(error.message, /was interrupted/);
     }
     assert.equal(requests.length, lengths.length, 'none is sent twice');
   });
@@ -88,7 +88,7 @@ for (const protocol of PROTOCOL_NAMES) {
     const { url } = await startServer(t, (response) =>
       beginStream(response).end(events.with(3, 'data: {"del\n\n').join('')),
     );
-    assert.match((await failureOf(providerAt(url, { protocol }).complete(CALL))).message, /not JSON/);
+    assert.match((await failureOf(providerAt(url, { protocol }).complete(CALL))).message, /not valid JSON/);
   });
 }
 
@@ -203,7 +203,7 @@ test('model / streams / an endless answer is given up at the byte limit', async 
     sent.resolve(bytes);
   });
   const { reading, tokens } = await providerAt(url).complete(CALL);
-  assert.deepEqual(reading, { ok: false, problem: 'the answer is longer than 64 MiB' });
+  assert.deepEqual(reading, { ok: false, problem: 'the response exceeds the limit of 64 MiB' });
   assert.equal(tokens?.completionTokens, CALL.maxTokens);
   assert.ok((await sent.promise) < MAX_RESPONSE_BYTES * 2, 'the connection is closed');
 });

@@ -71,7 +71,10 @@ test('workspace / clone cache / a slow fetch outlasts a reader that is cancelled
   const gate = Promise.withResolvers<void>();
   fetches.gate = gate.promise;
   const task = new AbortController();
-  const refusals = [assert.rejects(read(sha, task.signal), /cancelled/), assert.rejects(read(sha), /still running/)];
+  const refusals = [
+    assert.rejects(read(sha, task.signal), /cancelled/),
+    assert.rejects(read(sha), /still in progress/),
+  ];
   task.abort();
   await clock.advance(30_000);
   await Promise.all(refusals);

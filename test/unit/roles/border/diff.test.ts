@@ -114,7 +114,7 @@ suite('border / review of a shared diff', () => {
     const { result, prompts } = await review(withDiff([FILE], { readsDiffs: false }));
     assert.doesNotMatch(prompts, /quince/);
     assert.partialDeepStrictEqual(result.incomplete, { state: 'not-done', cause: 'diff' });
-    assert.match(result.incomplete?.problem ?? '', /globex.*release/);
+    assert.match(result.incomplete?.problem ?? '', /globex.*older version/);
   });
 
   test('nor is that of an older node which joined the partner after the offer', async () => {

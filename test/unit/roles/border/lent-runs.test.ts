@@ -47,7 +47,7 @@ suite('border / patches', () => {
     const { last } = await answered((reply) => (reply.type === 'done' ? { ...reply, patch: 'AAAA' } : reply));
     assert.ok(last?.type === 'failed');
     assert.deepEqual([last.code, last.final], ['org-result-invalid', true]);
-    assert.match(last.message, /patch.*signed/);
+    assert.match(last.message, /patch.*signature/);
   });
 });
 
@@ -85,10 +85,10 @@ suite('border / code of a task', () => {
     { id: 'of a public repository without an App', options: { token: false }, got: { type: 'code', url: TOKEN.url } },
     { id: 'of a private one without an App', options: { token: false, isPrivate: true }, why: /only a GitHub App/ },
     { id: 'that no rule shares', options: { code: false }, why: /no rule.*code/ },
-    { id: 'of an event that is no longer shared', options: { isShared: false }, why: /no such task/ },
-    { id: 'of a task that has ended', options: { isOver: true }, why: /no such task/ },
-    { id: 'of another task', name: '0'.repeat(32), why: /no such task/ },
-    { id: 'of a task that another org works on', by: 'initech', why: /no such task/ },
+    { id: 'of an event that is no longer shared', options: { isShared: false }, why: /task is unknown/ },
+    { id: 'of a task that has ended', options: { isOver: true }, why: /task is unknown/ },
+    { id: 'of another task', name: '0'.repeat(32), why: /task is unknown/ },
+    { id: 'of a task that another org works on', by: 'initech', why: /task is unknown/ },
   ] as const;
   for (const { id, ...how } of CASES) {
     test(`${id}: ${'got' in how ? 'given' : 'refused'}`, async () => {

@@ -81,7 +81,7 @@ describe('models / chain', () => {
     assert.equal((await model.turn(asked)).provider, 'b');
     assert.deepEqual(
       runtime.lines.map(({ phrase }) => phrase),
-      ['model skipped'],
+      ['model failed; trying the next one'],
     );
   });
 
@@ -370,7 +370,7 @@ describe('models / usage', () => {
     log.append = () => Promise.reject(new MeshError('overloaded', { reason: 'its log is closed' }));
     assert.deepEqual((await model.turn(asked)).value, sure);
     await model.turn(asked);
-    assert.deepEqual(runtime.lines[0]?.phrase, 'usage not recorded');
+    assert.deepEqual(runtime.lines[0]?.phrase, 'cannot record model usage');
   });
 });
 

@@ -39,7 +39,7 @@ test('models / rate / a caller that would wait too long gets an error at once, w
   });
   const third = limit.take(50_000, never);
   const later = [limit.take(HOUR, never), limit.take(HOUR, never)];
-  await assert.rejects(limit.take(109_000, never), /reached for another 120 s/);
+  await assert.rejects(limit.take(109_000, never), /reached; retry in 120 s/);
   await runtime.advance(50_000);
   assert.equal(await third, 50_000);
   await runtime.advance(HOUR);

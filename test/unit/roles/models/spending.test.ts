@@ -80,7 +80,7 @@ test('models / spending / the amount stays reserved between the answer and its r
 test('models / spending / a call that exceeds a whole day’s budget is another error, because no new day fixes it', async () => {
   const { reserve } = purse(100, 70);
   await assert.rejects(reserve(101), (error) => {
-    return hasCode(error, 'budget-too-small') && /may take 101 tokens, and the limit is 100 tokens/.test(error.message);
+    return hasCode(error, 'budget-too-small') && /may use 101 tokens, and the limit is 100 tokens/.test(error.message);
   });
 });
 

@@ -32,7 +32,7 @@ const CASES: readonly {
     providers: [openai],
     choice: { agent: 'codex', model: 'o9' },
   },
-  { id: 'no provider', providers: [], choice: { agent: 'pi' } },
+  { id: 'no provider', providers: [], choice: { agent: 'pi', model: undefined } },
 ];
 for (const { id, configured = {}, providers, choice } of CASES) {
   test(`runs / choose agent / with ${id}`, () => assert.deepEqual(chooseAgent(configured, providers), choice));

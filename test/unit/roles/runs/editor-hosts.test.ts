@@ -40,7 +40,10 @@ test('runs / editor hosts / are the connected orchestrators of the run’s clust
 
 test('runs / editor hosts / without a connected orchestrator there the error is transient and says so', () => {
   const members = [memberOf('europe', { cluster: 'prod-eu' })];
-  assert.throws(() => findEditorHosts(line, { self, members }), { code: 'editor-unreachable', message: /of prod-us/ });
+  assert.throws(() => findEditorHosts(line, { self, members }), {
+    code: 'editor-unreachable',
+    message: /of the cluster prod-us/,
+  });
 });
 
 test('runs / editor hosts / only a running run has an editor', () => {
@@ -53,6 +56,6 @@ test('runs / editor hosts / only a running run has an editor', () => {
 test('runs / editor hosts / the editor of a lost attempt is not that of the next one', () => {
   assert.throws(() => findEditorHosts(line, { self, members: [boss], attempt: 1 }), {
     code: 'editor-missing',
-    message: /another attempt/,
+    message: /a new attempt/,
   });
 });

@@ -92,7 +92,7 @@ test('runs / board / an object that a person creates becomes one event, and show
   board.put({ eventId: APPLIED, task, at: 1 });
   await node.runtime.advance(20_000);
   assert.deepEqual(wanted, [APPLIED]);
-  assert.match(board.of(APPLIED)?.message ?? '', /on its way to a general/);
+  assert.match(board.of(APPLIED)?.message ?? '', /waiting for a general/);
   await request({ eventId: APPLIED });
   assert.equal(board.of(APPLIED)?.run, deriveRunId(APPLIED, SLOT));
   assert.equal(board.list().length, 1);

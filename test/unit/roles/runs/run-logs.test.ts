@@ -127,7 +127,7 @@ suite('runs / logs', () => {
     })();
     assert.deepEqual(await all(formatAgentOutput(source)), [
       ...['run: claude begins', '{"type":"unknown"}', 'I look.', '-> Read', 'run: done'],
-      '1 tool call, 10 tokens read, 2 written, $0.25',
+      '1 tool call, 10 input tokens, 2 output tokens, $0.25',
     ]);
   });
 });

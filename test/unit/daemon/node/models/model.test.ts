@@ -49,7 +49,16 @@ test('node / model / the single model of a plain configuration is called as conf
   const [offered] = listConfiguredProviders(configured(plain, KEY));
   const long = { maxTokens: 9, timeoutMs: 30_000 };
   assert.deepEqual(offered?.models, [
-    { provider: 'anthropic', model: 'm', prices, maxTokens: 9, temperature: 0.1, timeoutMs: 3_000, long },
+    {
+      provider: 'anthropic',
+      model: 'm',
+      prices,
+      context: undefined,
+      maxTokens: 9,
+      temperature: 0.1,
+      timeoutMs: 3_000,
+      long,
+    },
   ]);
 });
 

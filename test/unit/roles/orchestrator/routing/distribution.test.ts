@@ -55,7 +55,14 @@ test('orchestrator / distribution / each general gets one slot, and a general th
   const record = first('round_robin', { 'triage-general': [offeringOf('a'), offeringOf('b', { cluster: 'dev' })] });
   assert.deepEqual(slots(record), ['triage-general']);
   assert.deepEqual(record.waiting, [
-    { general: 'priority-general', reason: 'nobody offers it', rule: 'r', strategy: 'round_robin', priority: 'high' },
+    {
+      general: 'priority-general',
+      cluster: undefined,
+      reason: 'nobody offers it',
+      rule: 'r',
+      strategy: 'round_robin',
+      priority: 'high',
+    },
   ]);
   assert.deepEqual(
     [record.revision, record.number, record.rule, record.strategy, record.priority, record.trust, record.deadline],
@@ -74,7 +81,7 @@ test('orchestrator / distribution / broadcast makes one slot per cluster, and an
   });
   assert.deepEqual(slots(record), ['triage-general@lab', 'triage-general@prod-us', 'priority-general@prod-us']);
   assert.deepEqual(waiting(record), ['triage-general@dev']);
-  assert.equal(record.waiting[0]?.reason, 'b in dev is away: not heard of lately');
+  assert.equal(record.waiting[0]?.reason, 'b in dev is unreachable: no recent heartbeat');
 });
 
 test('orchestrator / distribution / the record matches its schema unchanged', () => {

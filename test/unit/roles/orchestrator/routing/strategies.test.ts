@@ -24,11 +24,11 @@ function order(strategy: Strategy, offerings: readonly Offering[], context?: Par
 }
 
 const HINDERED: readonly { id: string; fields: Partial<Offering>; reason: RegExp }[] = [
-  { id: 'away', fields: { state: 'away' }, reason: /^away/ },
+  { id: 'away', fields: { state: 'away' }, reason: /^unreachable/ },
   { id: 'draining', fields: { state: 'draining' }, reason: /^draining/ },
   { id: 'starting', fields: { state: 'starting' }, reason: /^starting/ },
   { id: 'inactive', fields: { status: 'inactive' }, reason: /^inactive: / },
-  { id: 'foreign', fields: { org: 'other' }, reason: /^foreign: .* other/ },
+  { id: 'foreign', fields: { org: 'other' }, reason: /^in another org: other/ },
   { id: 'full', fields: { load: 10 }, reason: /^full: 10\/10/ },
 ];
 for (const strategy of STRATEGIES) {
@@ -68,7 +68,7 @@ for (const strategy of STRATEGIES) {
     for (const cursor of [0, 1])
       assert.deepEqual(order(strategy, [far, near], { ...context, cursor }), ['near', 'far']);
     const [part] = select(strategy, [far, near], context);
-    assert.match(part?.candidates[1]?.reason ?? '', /in asia: .*after/);
+    assert.match(part?.candidates[1]?.reason ?? '', /in region asia: .*after/);
     assert.equal(order(strategy, [far, { ...near, load: 10 }], context)[0], 'far');
   });
 
@@ -195,5 +195,5 @@ test('orchestrator / round_robin / a record lists as many nodes as fit and says 
   const offerings = Array.from({ length: 60 }, (_, i) => offeringOf(`node${i}`));
   const candidates = select('round_robin', offerings)[0]?.candidates ?? [];
   assert.equal(candidates.length, 48);
-  assert.match(candidates.at(-1)?.reason ?? '', /; 12 more are not listed$/);
+  assert.match(candidates.at(-1)?.reason ?? '', /; 12 more nodes are not listed$/);
 });

@@ -179,7 +179,7 @@ const CASES: readonly Case[] = [
     id: 'a task that every node refused for good becomes a dead letter',
     facts: [...offered, answer(A, NEVER), answer(B, NEVER)],
     phase: 'dying',
-    effects: [{ type: 'bury', reason: 'everybody who offers it refused: not mine' }],
+    effects: [{ type: 'bury', reason: 'every node that offers the general refused the task: not mine' }],
   },
   {
     id: 'if all reachable nodes refused, the task waits for an absent one',
@@ -333,7 +333,7 @@ const CASES: readonly Case[] = [
     id: 'the eighth failure ends the task',
     facts: [...held, recorded({ state: 'failed', attempts: [1, 2, 3, 4, 5, 6, 7, 8].map((n) => failed(A, n)) })],
     phase: 'dying',
-    effects: [{ type: 'bury', reason: '8 executions failed, the last with internal: boom' }],
+    effects: [{ type: 'bury', reason: '8 attempts failed, the last with internal: boom' }],
   },
   {
     id: 'the eighth execution that goes silent ends the task',
@@ -343,7 +343,7 @@ const CASES: readonly Case[] = [
       [LEASE_MS, { type: 'due' }],
     ],
     phase: 'dying',
-    effects: [{ type: 'bury', reason: '8 executions began, the last went silent' }],
+    effects: [{ type: 'bury', reason: '8 attempts were made, and the last one stopped sending heartbeats' }],
   },
   // records
   { id: 'a done record ends a held task', facts: [...held, recorded({ state: 'done' })], phase: 'ended' },
@@ -417,7 +417,7 @@ const CASES: readonly Case[] = [
     id: 'an inherited task without executions left ends',
     facts: [recorded({ state: 'failed', attempts: [1, 2, 3, 4, 5, 6, 7, 8].map((n) => failed(A, n)) })],
     phase: 'dying',
-    effects: [{ type: 'bury', reason: '8 executions failed, the last with internal: boom' }],
+    effects: [{ type: 'bury', reason: '8 attempts failed, the last with internal: boom' }],
   },
   // handed back (W8)
   {
@@ -502,7 +502,7 @@ const CASES: readonly Case[] = [
     id: 'a task postponed beyond its deadline ends at once',
     facts: [...held, untilHour(25)],
     phase: 'dying',
-    effects: [{ type: 'bury', reason: 'no retry is possible before its deadline: budget-exceeded: all is spent' }],
+    effects: [{ type: 'bury', reason: 'no retry is possible before the deadline: budget-exceeded: all is spent' }],
   },
   {
     id: 'an inherited postponed task stays postponed',
@@ -547,7 +547,7 @@ const CASES: readonly Case[] = [
     id: 'a task that nobody took before its deadline ends',
     facts: [recorded(), [DAY, go()], [DAY, answer(A, BUSY)], [DAY, answer(B, BUSY)]],
     phase: 'dying',
-    effects: [{ type: 'bury', reason: 'nobody took it before its deadline' }],
+    effects: [{ type: 'bury', reason: 'no node accepted the task before the deadline' }],
   },
   {
     id: 'a wait does not go past the deadline',
@@ -571,7 +571,7 @@ const CASES: readonly Case[] = [
     id: 'after seven days without such a node the task ends',
     facts: [recorded(), [7 * DAY, go([], [A])]],
     phase: 'dying',
-    effects: [{ type: 'bury', reason: 'nobody offered it any more' }],
+    effects: [{ type: 'bury', reason: 'no node offered the general before the deadline' }],
   },
 ];
 
@@ -608,7 +608,7 @@ test('orchestrator / task / after an operator’s retry earlier executions do no
   assert.deepEqual([step(8).state.phase, step(8).state.dueAt], ['waiting', 500]);
   assert.deepEqual([step(10).state.phase, step(10).state.dueAt], ['waiting', 1_000]);
   assert.equal(countPriorAttempts(step(10).state, B), 10, 'but the numbering continues');
-  assert.deepEqual(step(16).effects, [{ type: 'bury', reason: '8 executions failed, the last with internal: boom' }]);
+  assert.deepEqual(step(16).effects, [{ type: 'bury', reason: '8 attempts failed, the last with internal: boom' }]);
 });
 
 test('orchestrator / task / an operator’s retry ends a postponement', () => {

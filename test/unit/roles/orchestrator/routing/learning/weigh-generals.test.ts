@@ -25,8 +25,8 @@ test('routing / learned / subjects follow the weights', () => {
   assert.deepEqual(new Set(chosen), new Set(['a', 'b']));
   assert.ok(Math.abs(chosen.filter((name) => name === 'a').length - 750) < 50);
   assert.deepEqual(describeLearning({ weighings: [decide()] }).slice(1), [
-    ['weights', 'a 75%: 75% of its remarks helped at 40 pull requests'],
-    ['weights', 'b 25%: 25% of its remarks helped at 40 pull requests'],
+    ['weights', 'a 75%: 75% of its remarks helped on 40 pull requests'],
+    ['weights', 'b 25%: 25% of its remarks helped on 40 pull requests'],
   ]);
 });
 
@@ -49,7 +49,7 @@ for (const [name, ofB] of Object.entries(TOO_FEW)) {
   test(`routing / learned / ${name} are too few, and all generals get the event`, () => {
     const weighing = weigh([...remarksOf('a', 40, 30), ...ofB])();
     assert.deepEqual(weighing.chosen, ['a', 'b']);
-    assert.match(describeLearning({ weighings: [weighing] }).join(), /load_balanced.*too few/);
+    assert.match(describeLearning({ weighings: [weighing] }).join(), /load_balanced.*not enough data/);
   });
 }
 
