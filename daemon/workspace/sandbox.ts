@@ -170,7 +170,7 @@ export class Sandbox {
       const wasKilled = timedOut || signal.aborted || over !== undefined;
       if (!hasRun && !wasKilled) throw new MeshError('sandbox-missing', { problem: output.trim().slice(0, 300) });
       const reportText = reports.text();
-      const end = { exitCode, timedOut, output, ...(over && { over }) };
+      const end = { exitCode, timedOut, output, ...(over && { over }), ...(tail.isTruncated && { isTruncated: true }) };
       const changes = command.returnsChanges ? parseChanges(reportText) : undefined;
       if (command.returnsChanges) return { ...end, ...(changes && { changes }) };
       return { ...end, ...(reportText !== '' && { reports: reportText }) };

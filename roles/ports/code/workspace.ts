@@ -108,6 +108,8 @@ export interface SandboxResult {
   readonly over?: 'memory' | 'processes';
   /** Tail of standard output and error, in the order written. */
   readonly output: string;
+  /** Whether the start of the output was dropped. */
+  readonly isTruncated?: boolean;
   /**
    * JUnit reports that the command wrote to files `TEST-*.xml`, concatenated. What the command prints cannot get in
    * here.
