@@ -19,7 +19,7 @@ export function listOrchestrators(org: string, members: readonly Member[]): Peer
 /** The nodes that may own subjects. */
 export interface Owners {
   readonly all: readonly PeerId[];
-  /** Those that can read questions. */
+  /** The owners that can read questions. compat: b05bbc6 cannot. */
   readonly ofQuestions: readonly PeerId[];
 }
 
