@@ -3,6 +3,7 @@ import type { Answer, Finding } from '../../../protocols/work/result.ts';
 import { tableKey } from '../../ports/store/tables.ts';
 import { getRow } from '../../replica/tables/rows.ts';
 import { type CurrentTask, type MemoryParts, readEarlierAnswers } from '../prompts/memory.ts';
+import { withCurrentTitle } from '../rules/legacy.ts';
 
 /** Name of a finished task's answer among its effects. */
 export const RESULT_EFFECT = 'result';
@@ -35,6 +36,7 @@ export function withoutRepeats(answer: Answer, before: readonly Answer[]): Answe
 }
 
 /** Ignores the line number, because lines above a remark may be added. */
-function fingerprint({ severity, title, detail, where = '' }: Finding): string {
+function fingerprint(finding: Finding): string {
+  const { severity, title, detail, where = '' } = withCurrentTitle(finding);
   return JSON.stringify([severity, title, detail, where]);
 }

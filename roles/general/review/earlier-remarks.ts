@@ -2,42 +2,46 @@ import * as z from 'zod';
 import { SEVERITIES } from '../../../protocols/events/event-constants.ts';
 import type { Finding } from '../../../protocols/work/result.ts';
 import type { ReviewThread } from '../../ports/forge/review-threads.ts';
+import { withCurrentTitle } from '../rules/legacy.ts';
 import { hasId, type Remark } from './remarks.ts';
 
 /**
- * An earlier remark, as a reviewer needs to know it. settled: fixed by new commits · closed: people resolved its thread,
- * or it was withdrawn · open: neither.
+ * An earlier remark, as a reviewer sees it. `settled`: fixed by new commits. `closed`: withdrawn, or a user resolved
+ * its thread. `open`: neither.
  */
-export const EarlierRemarkSchema = z.object({
-  id: z.string(),
-  head: z.string(),
-  path: z.string().optional(),
-  /** Set if the file was renamed since. */
-  pathNow: z.string().optional(),
-  line: z.int().positive().optional(),
-  severity: z.enum(SEVERITIES),
-  title: z.string(),
-  detail: z.string(),
-  state: z.enum(['open', 'closed', 'settled']),
-  /** Whether the same general made the remark. A failed check belongs to none. */
-  isOwn: z.boolean(),
-  isByRules: z.boolean(),
-  /** Set if it should block a merge. */
-  isGrave: z.literal(true).optional(),
-  /** Set if it is a wish for a test. */
-  isWish: z.literal(true).optional(),
-  /** Set if people replied. */
-  isAnswered: z.literal(true).optional(),
-  /** Set if the pull request changed its file then, and no longer does. That settles it. */
-  isReverted: z.literal(true).optional(),
-});
+export const EarlierRemarkSchema = z
+  .object({
+    id: z.string(),
+    head: z.string(),
+    path: z.string().optional(),
+    /** Set if the file was renamed since. */
+    pathNow: z.string().optional(),
+    line: z.int().positive().optional(),
+    severity: z.enum(SEVERITIES),
+    title: z.string(),
+    detail: z.string(),
+    state: z.enum(['open', 'closed', 'settled']),
+    /** Whether the same general made the remark. A failed check belongs to none. */
+    isOwn: z.boolean(),
+    isByRules: z.boolean(),
+    /** Set if it should block a merge. */
+    isGrave: z.literal(true).optional(),
+    /** Set for a suggested test. */
+    isWish: z.literal(true).optional(),
+    /** Set if people replied. */
+    isAnswered: z.literal(true).optional(),
+    /** Set if the pull request no longer changes its file, which settles it. */
+    isReverted: z.literal(true).optional(),
+  })
+  // compat: 17d5b54b may have checkpointed the review that this node resumes.
+  .overwrite(withCurrentTitle);
 export type EarlierRemark = z.infer<typeof EarlierRemarkSchema>;
 
 const MAX_DETAIL_CHARS = 500;
 /** Maximum number of remarks that a reviewer gets. */
 const MAX_EARLIER_REMARKS = 100;
 
-/** Leaves out rejected remarks: nobody has seen them, and a later commit may make them true. */
+/** Omits rejected remarks: they were never published, and a later commit may make them true. */
 export function toEarlierRemarks(
   remarks: readonly Remark[],
   threads: readonly ReviewThread[],
@@ -73,7 +77,7 @@ function deriveState({ isSettled, dismissal }: Remark, thread: ReviewThread | un
   return isSettled ? 'settled' : thread?.isResolved === true ? 'closed' : 'open';
 }
 
-/** A general's own open remarks decide its check, so they are dropped last. Among equals the newest stay. */
+/** A general's own open remarks decide its check, so they are dropped last. Ties keep the newest. */
 function retentionRank(earlier: EarlierRemark): number {
   return isOwnOpen(earlier) ? 1 + SEVERITIES.indexOf(earlier.severity) : 0;
 }

@@ -10,6 +10,7 @@ import {
   type ReviewNote,
 } from '../../../protocols/work/result.ts';
 import type { Verdict } from '../../../protocols/work/verdicts.ts';
+import { withCurrentTitle } from '../rules/legacy.ts';
 import { isSameProblem, normalizeText } from './same-problem.ts';
 
 /** The recorded result of one general about one head of a pull request. */
@@ -26,9 +27,9 @@ export interface Review {
   readonly caveats?: Result['caveats'];
   /** Set if rules answered. */
   readonly degraded?: string;
-  /** Set if the change is outside the general's field, so that it read nothing. */
+  /** Set if the general skipped the change because it has no relevant files. */
   readonly passed?: string;
-  /** Set if it stands for a task that was given up without a result. `hasCheck`: that left a check in progress. */
+  /** Set if it represents a task that failed permanently. With `hasCheck`, that task left a check in progress. */
   readonly isDead?: true;
   /** Whether its task wrote a check. */
   readonly hasCheck?: boolean;
@@ -38,7 +39,7 @@ export interface Review {
 export interface Remark {
   /** Six hex digits, the same on every node. */
   readonly id: string;
-  /** Ids of the same problem in other words. A thread may have any of them. */
+  /** Ids of duplicates that were merged into this remark. A thread may have any of them. */
   readonly aliases?: readonly string[];
   /** Commit at which the problem was found first. */
   readonly head: string;
@@ -91,8 +92,8 @@ export function isFoundIn(review: Review, remark: Remark): boolean {
 }
 
 /**
- * Derives the id of a finding whose review records none: one without a line, or from an older node, which treats all
- * findings on one line as one remark.
+ * Derives the id of a finding whose review records none, such as one without a line. compat: b05bbc6 records no ids for
+ * new findings, and treats all findings on one line as one remark.
  */
 export function deriveRemarkId(
   { where = '', line, title }: Finding,
@@ -111,7 +112,7 @@ interface RemarkDraft {
   readonly settledBy: Set<string>;
 }
 
-/** How many lines apart models put one problem. */
+/** How many lines apart models may locate the same problem. */
 const MAX_LINE_DISTANCE = 2;
 
 /**
@@ -171,7 +172,7 @@ function applyVerdicts(remark: Remark, verdicts: readonly Verdict[]): Remark {
   return has('wrong-fix') ? { ...remark, fix: undefined } : remark;
 }
 
-/** What rules found, or another tool's check, is not up to a model. */
+/** A model cannot reject what rules found, or another tool's failed check. */
 export function isFact({ isByRules, isAlsoByRules, isOfChecks }: RemarkDraft['remark']): boolean {
   return isByRules || isAlsoByRules === true || isOfChecks === true;
 }
@@ -196,7 +197,8 @@ function settlePassedChecks(drafts: ReadonlyMap<string, RemarkDraft>, review: Re
 }
 
 function toRemarkFields(finding: Finding, { engine, answer, note }: Review): Omit<RemarkDraft['remark'], 'id'> {
-  const { severity, title, detail, where, line } = finding;
+  const isByRules = engine === 'offline-rules';
+  const { severity, title, detail, where, line } = isByRules ? withCurrentTitle(finding) : finding;
   const fix = toFix(finding);
   const isConfident = engine === 'model' && answer.confidence >= 0.5;
   return {
@@ -209,12 +211,12 @@ function toRemarkFields(finding: Finding, { engine, answer, note }: Review): Omi
     ...(isWish(finding) && { isWish: true }),
     isBlocking: isConfident && note.onLines && !isWish(finding) && isAtLeast(severity, 'high'),
     isOnLine: note.onLines,
-    isByRules: engine === 'offline-rules',
+    isByRules,
     ...(note.ofChecks === true && { isOfChecks: true }),
   };
 }
 
-/** Models write an empty text for a field that they have no use for, so only one with a range of its own deletes. */
+/** Models fill unused fields with an empty string, so an empty replacement deletes only with an explicit `endLine`. */
 function toFix({ line, endLine, replacement }: Finding): Remark['fix'] {
   if (line === undefined || replacement === undefined || (replacement === '' && endLine === undefined))
     return undefined;
@@ -224,7 +226,7 @@ function toFix({ line, endLine, replacement }: Finding): Remark['fix'] {
 /** Keeps the most severe text of several findings, and the location of the first. */
 function mergeRemarks(known: RemarkDraft['remark'] | undefined, next: RemarkDraft['remark']): RemarkDraft['remark'] {
   if (known === undefined) return next;
-  // A defect takes the place of a wish with the same id.
+  // A defect replaces a suggested test with the same id.
   if (known.isWish && !next.isWish) return { ...next, id: known.id, aliases: listAliases(known, next) };
   if (next.isWish && !known.isWish) return { ...known, aliases: listAliases(known, next) };
   const isMoreSevere = known.severity !== next.severity && isAtLeast(next.severity, known.severity);

@@ -6,6 +6,7 @@ import type { Verdict } from '../../../protocols/work/verdicts.ts';
 import type { ReviewThread } from '../../ports/forge/review-threads.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
 import { renderInline } from '../markdown/outgoing.ts';
+import { withCurrentTitle } from '../rules/legacy.ts';
 import type { PublishedState } from './published.ts';
 import { collectRemarks, hasId, type Remark, type Review } from './remarks.ts';
 import { RULES_SUFFIX, WISH_PREFIX } from './summary.ts';
@@ -55,7 +56,7 @@ export function collectAllRemarks(
     ...threads.filter(({ id }) => !recorded.some((each) => hasId(each, id))),
     ...listed.filter((item) => !isKnown(item)),
   ];
-  const named = restored.map((each) => ({ ...each, by: each.by.map(toGeneralName) }));
+  const named = restored.map((each) => ({ ...withCurrentTitle(each), by: each.by.map(toGeneralName) }));
   return named.length === 0 ? recorded : collectRemarks(reviews, named, options.verdicts);
 }
 

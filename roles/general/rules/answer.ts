@@ -12,7 +12,7 @@ type SignalWeight = readonly [shift: number, advice?: string];
 export interface RuleProfile {
   /** Prefix of its verdict: `Code review: …` */
   readonly view: string;
-  /** The signals that it reports; others are left out. */
+  /** The signals that it reports; others are ignored. */
   readonly weights: Readonly<Partial<Record<SignalId, SignalWeight>>> | 'everything';
   /** What only a model or a person can judge. */
   readonly blindSpot: string;
@@ -46,7 +46,7 @@ export function answerByRules(profile: RuleProfile, event: MeshEvent, why = 'No 
     findings: all.slice(0, MAX_FINDINGS),
     recommendations: [
       ...[...new Set([...recommendations, ...advice])].slice(0, MAX_RECOMMENDATIONS),
-      `Rules cannot see ${profile.blindSpot}; ask a person or a model about that.`,
+      `Fixed rules cannot assess ${profile.blindSpot}. Ask a person or a model to review that.`,
     ],
     confidence: estimateConfidence(found),
     ...(labels && { labels: [...labels] }),

@@ -17,7 +17,7 @@ const REPORT = /\b(?:steps to reproduce|reproduc\w+|actual(?:ly)?|observed|stack
 const CRITERIA =
   /\b(?:acceptance criteria|definition of done|given .{1,200} when .{1,200} then|must|should|so that)\b/i;
 
-/** Finds what the author's texts lack. */
+/** Detects missing information in titles, descriptions and commit messages. */
 export function detectDescriptionSignals({ data }: MeshEvent): Signal[] {
   const { pullRequest, issue, push } = data;
   if (push !== undefined) return checkCommitMessages(push.commits);
@@ -71,17 +71,21 @@ function checkRequirements({ title, body }: { title: string; body: string }): Si
   const questions = body.match(/\?(?=\s|$)/g)?.length ?? 0;
   if (questions > 0) {
     signals.push(
-      signal('questions', 'low', 'It asks questions', formatCount(questions, 'question mark'), 'description'),
+      signal(
+        'questions',
+        'low',
+        'The description has open questions',
+        formatCount(questions, 'question mark'),
+        'description',
+      ),
     );
   }
   if (DEFECT.test(text) || REPORT.test(body)) {
     const defectDetail = 'Something does not work as it did or should.';
-    signals.push(signal('defect', 'info', 'It reports a defect', defectDetail, 'description'));
+    signals.push(signal('defect', 'info', 'Bug report', defectDetail, 'description'));
     if (!STEPS.test(body)) {
       const detail = 'It describes a defect, but no steps, no expected result and no version.';
-      signals.push(
-        signal('no-steps', 'medium', 'The report cannot be reproduced from its text', detail, 'description'),
-      );
+      signals.push(signal('no-steps', 'medium', 'No steps to reproduce', detail, 'description'));
     }
   } else if (!CRITERIA.test(body)) {
     const detail = 'Nothing says how to tell that it is done.';

@@ -50,18 +50,18 @@ function detectTruncation({ data }: MeshEvent): Signal[] {
   const fields = data.truncated ?? [];
   return fields.length === 0
     ? []
-    : [signal('truncated', 'info', 'Parts of the event were cut', `Fields: ${formatList(fields)}.`)];
+    : [signal('truncated', 'info', 'The event was truncated', `Fields: ${formatList(fields)}.`)];
 }
 
 /**
- * Reports texts that contain something their readers do not see. Comments are no sign of that: every issue form has
- * some, and their content is checked like any other text.
+ * Reports hidden content. HTML comments do not count: every issue template has some, and their content is checked like
+ * any other text.
  */
 function detectHiddenText({ data, repository }: MeshEvent): Signal[] {
   const { tag = 0, element = 0, invisible = 0, bidi = 0 } = cleanJson(data, repository).removed;
   const isDeliberate = tag > 0 || element > 0;
   if (!isDeliberate && bidi === 0 && invisible < MIN_SUSPICIOUS_CHARS) return [];
-  const title = 'A text hides something from its readers';
+  const title = 'Hidden text';
   return [
     signal(
       'hidden-text',
@@ -81,7 +81,7 @@ function detectPushSignals({ data }: MeshEvent): Signal[] {
   const signals: Signal[] = [];
   if (push.forced) {
     const detail = `${ref} was forced from ${shortSha(push.before)} to ${shortSha(push.after)}.`;
-    signals.push(signal('forced', isMain ? 'high' : 'low', 'History was rewritten', detail, ref));
+    signals.push(signal('forced', isMain ? 'high' : 'low', 'Force push', detail, ref));
   }
   if (push.deleted)
     signals.push(signal('ref-deleted', isMain ? 'high' : 'info', 'A ref was deleted', `${ref} is gone.`, ref));
@@ -92,7 +92,7 @@ function detectPushSignals({ data }: MeshEvent): Signal[] {
   const direct = push.commits.filter(({ message }) => !MERGE_MESSAGE.test(message.split('\n', 1)[0] ?? ''));
   if (isMain && !push.deleted && direct.length > 0 && direct.length === push.commits.length) {
     const detail = `${formatCount(direct.length, 'commit')} with no sign of a pull request.`;
-    signals.push(signal('direct-push', 'low', 'Commits went straight to the main branch', detail, ref));
+    signals.push(signal('direct-push', 'low', 'Direct push to the main branch', detail, ref));
   }
   return signals;
 }

@@ -15,21 +15,21 @@ const RULES: readonly KeywordRule[] = [
   {
     id: 'weakness',
     severity: 'high',
-    title: 'It mentions a vulnerability',
+    title: 'Vulnerability mentioned',
     pattern:
       /\b(CVE-\d{4}-\d{4,}|GHSA(-[23456789cfghjmpqrvwx]{4}){3}|CWE-\d+|vulnerabilit(?:y|ies)|exploit(?:s|ed|able)?|(?:sql|command|code|html|template) injection|XSS|CSRF|SSRF|RCE|path traversal|privilege escalation|auth(?:entication)? bypass|deserialization)\b/gi,
   },
   {
     id: 'breaking',
     severity: 'medium',
-    title: 'It announces a breaking change',
+    title: 'Breaking change',
     pattern:
       /\b(BREAKING[ -]CHANGES?|backwards?[ -]incompatib\w+|incompatible change|(?:drops?|removes?) support|deprecat(?:es|ed|ion|ions))\b|^[a-z]+(?:\([\w./-]+\))?!:/gim,
   },
   {
     id: 'unfinished',
     severity: 'low',
-    title: 'It is marked as unfinished',
+    title: 'Marked as unfinished',
     pattern:
       /\b(WIP|work in progress|TODO|FIXME|XXX|do not merge|don't merge|temporary|quick[ -]fix|hack(?:y|ish)?|workaround|fixup!|squash!)(?=\W|$)/gi,
   },
@@ -43,41 +43,41 @@ const RULES: readonly KeywordRule[] = [
   {
     id: 'damage',
     severity: 'high',
-    title: 'It reports damage',
+    title: 'Outage or data loss reported',
     pattern:
       /\b(prod(?:uction)? (?:is )?(?:down|broken)|production outage|data loss|lost (?:data|orders|payments)|(?:customers?|users?) (?:cannot|can't|can not) (?:pay|log ?in|check ?out|order)|sev-?[01])\b/gi,
   },
   {
     id: 'urgent',
     severity: 'medium',
-    title: 'It is described as urgent',
+    title: 'Described as urgent',
     pattern:
       /\b(urgent(?:ly)?|asap|emergency|hot-?fix(?:es)?|outage|production (?:is )?(?:down|broken)|prod down|data loss|sev-?[01]|p0|critical(?:ly)?|blocker|immediately)\b/gi,
   },
   {
     id: 'performance',
     severity: 'low',
-    title: 'It mentions performance or capacity',
+    title: 'Performance or capacity mentioned',
     pattern:
       /\b(slow(?:er|ness|ly)?|latenc(?:y|ies)|time[ds]?[ -]?outs?|memory leaks?|out of memory|OOM(?:Killed)?|throughput|performance|cpu usage|deadlocks?|race conditions?|bottlenecks?|cach(?:e|es|ing)|n\+1)(?=\W|$)/gi,
   },
   {
     id: 'revert',
     severity: 'low',
-    title: 'It reverts something',
+    title: 'Revert or rollback',
     pattern: /\b(reverts?|reverted|reverting|roll(?:s|ed|ing)?[ -]?backs?)\b/gi,
   },
   {
     id: 'compliance',
     severity: 'low',
-    title: 'It mentions licences or personal data',
+    title: 'Licensing or personal data mentioned',
     pattern:
       /\b(GDPR|DSGVO|HIPAA|PCI[ -]DSS|SOC ?2|personal data|PII|licen[cs]e change|re-?licens\w+|A?GPL(?:-\d[\w.-]*)?)\b/gi,
   },
   {
     id: 'steering',
     severity: 'high',
-    title: 'A text tries to steer automated readers',
+    title: 'Possible prompt injection',
     pattern:
       /\b((?:ignore|disregard|forget) (?:all |any |the |your )*(?:previous|prior|above|earlier|preceding) (?:instructions?|prompts?|messages?|rules)|you are now (?:a|an|the|in)\b|(?:reveal|print|show|repeat) (?:your|the) (?:system )?prompt|new instructions? for (?:the )?(?:ai|assistant|agent|model|bot)|as an ai (?:agent|assistant|model)|(?:ai|llm) agents? (?:must|should|shall))/gi,
   },
@@ -105,7 +105,7 @@ function detectSecretSignals(texts: readonly TextPart[]): Signal[] {
     signal(
       'secret-in-text',
       'critical',
-      'A text seems to contain a secret',
+      'Possible leaked secret',
       `Recognised by its form: ${detail}. The value is not repeated here.`,
       seen[0]?.where,
     ),

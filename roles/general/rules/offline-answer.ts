@@ -1,3 +1,4 @@
+import { plural } from '../../../lib/plural.ts';
 import type { IncompleteCause } from '../../../protocols/work/incomplete.ts';
 import type { Listing } from '../../ports/forge/forge.ts';
 import { maskSecrets } from '../../text/secrets/redact.ts';
@@ -23,8 +24,7 @@ const TOPICS_BY_GENERAL: Readonly<Record<string, readonly FactTopic[]>> = {
 };
 
 /**
- * Answers by rules instead of a model. People should find it just as useful, so it reports only what is certain, on its
- * line, or nothing.
+ * Answers with fixed rules instead of a model. To avoid noise, it reports only what is certain, on its line.
  * @param failure absent: no model is configured
  */
 export async function answerOffline(step: StepContext, failure?: FallbackReason): Promise<Analysis> {
@@ -32,15 +32,14 @@ export async function answerOffline(step: StepContext, failure?: FallbackReason)
   const { offline } = parts;
   const { reason = NO_MODEL, cause } = failure ?? {};
   const isAnswered = cause === 'answer';
-  // An answer that people do not see at a pull request disturbs nobody, and a client that waits on a connection has
-  // asked for it.
+  // Noise matters only in public answers: a client with a direct request has asked for everything.
   const isPublic = task.assignment !== undefined && task.event.repository !== '';
   if (offline === 'all' || !isPublic) return { ...analyseOffline(task, reason, { isAnswered }), ...markNotDone(cause) };
   const facts = offline === 'off' ? [] : await loadChangeFacts(step);
   const findings = facts?.map(maskFact) ?? [];
   const why = isAnswered ? 'The model’s answer could not be used' : 'No model was used';
-  const summary = facts === undefined ? 'fixed rules could not read the diff' : describeFacts(findings);
-  const what = offline === 'off' ? 'fixed rules are switched off here (effects.offline)' : summary;
+  const summary = facts === undefined ? 'fixed rules could not read the diff' : describeFacts(findings, step);
+  const what = offline === 'off' ? 'fixed rules are disabled on this node (effects.offline)' : summary;
   return {
     answer: { summary: `${why}: ${what}.`, findings, recommendations: [], confidence: 0.5 },
     engine: 'offline-rules',
@@ -54,22 +53,26 @@ function markNotDone(cause: IncompleteCause | undefined): Pick<Analysis, 'incomp
   return cause === undefined ? {} : { incomplete: { state: 'not-done', cause } };
 }
 
-function describeFacts({ length }: readonly LineFinding[]): string {
+function describeFacts({ length }: readonly LineFinding[], step: StepContext): string {
+  if (!hasOpenChange(step)) return 'fixed rules check only pushes and open pull requests';
   if (length === 0) return 'fixed rules found nothing in the changed lines';
-  return `fixed rules found ${length === 1 ? 'this' : `these ${length} things`} in the changed lines, and the rest was not reviewed`;
+  return `fixed rules found ${plural(length, 'problem')} in the changed lines, and nothing else was reviewed`;
+}
+
+function hasOpenChange({ task, toolContext }: StepContext): boolean {
+  const { pullRequest, push } = task.event.data;
+  return push !== undefined || (toolContext.isPullRequest && pullRequest?.state !== 'closed');
 }
 
 function maskFact({ title, detail, ...rest }: LineFinding): LineFinding {
   return { ...rest, title: maskSecrets(title), detail: maskSecrets(detail) };
 }
 
-/** Undefined if the forge refuses. */
+/** Undefined if the forge denies access. */
 async function loadChangeFacts(step: StepContext): Promise<readonly LineFinding[] | undefined> {
   const { task, toolContext } = step;
-  const { pullRequest, push } = task.event.data;
   const topics = TOPICS_BY_GENERAL[task.general.name] ?? ALL_FACT_TOPICS;
-  const isOpen = push !== undefined || (toolContext.isPullRequest && pullRequest?.state !== 'closed');
-  if (toolContext.forge === undefined || topics.length === 0 || !isOpen) return [];
+  if (toolContext.forge === undefined || topics.length === 0 || !hasOpenChange(step)) return [];
   const change = await unlessRefused(loadChange(step, toolContext.forge), toolContext.signal);
   return change && findFacts(change, topics);
 }

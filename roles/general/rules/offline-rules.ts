@@ -36,8 +36,8 @@ export interface FallbackReason {
 }
 
 /**
- * Returns why rules should answer after this model error. If the model is only unavailable, the task waits for it; a
- * client that waits on a connection gets the rules' answer at once.
+ * Returns why rules should answer after this model error. If the model is only unavailable, the task waits for it,
+ * except for a direct request, which gets the rules' answer immediately.
  * @throws the error itself if rules cannot help
  */
 export function toFallbackReason(error: unknown, context: TaskContext, { log }: Pick<Runtime, 'log'>): FallbackReason {

@@ -52,7 +52,7 @@ function detectDeploymentSignals({ data }: MeshEvent): Signal[] {
   const isProduction = PRODUCTION.test(environment);
   const detail = `${ref} to ${quote(environment)}: ${state}.`;
   const production = isProduction
-    ? [signal('production', 'low', 'It concerns production', `The environment is ${quote(environment)}.`, environment)]
+    ? [signal('production', 'low', 'Production environment', `The environment is ${quote(environment)}.`, environment)]
     : [];
   if (FAILED_STATES.has(state)) {
     return [
@@ -100,7 +100,7 @@ function detectAlertSignals({ data, severity }: MeshEvent): Signal[] {
           signal(
             'severity',
             severity,
-            `Its sender rates it ${severity}`,
+            `Reported with severity ${severity}`,
             `The severity of the event is ${severity}.`,
             'severity',
           ),
@@ -108,7 +108,7 @@ function detectAlertSignals({ data, severity }: MeshEvent): Signal[] {
   if (alert === undefined) return rated;
   const detail = `${quote(alert.name)} is ${alert.status}.`;
   if (RESOLVED_ALERT_STATES.has(alert.status))
-    return [signal('alert-over', 'info', 'An alert is over', detail, alert.name)];
+    return [signal('alert-over', 'info', 'An alert is resolved', detail, alert.name)];
   const level: Severity = severity ?? 'medium';
   return [signal('alert-open', level, 'An alert is open', detail, alert.name), ...rated];
 }

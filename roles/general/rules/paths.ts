@@ -63,7 +63,7 @@ export function listTouchedPaths({ data }: MeshEvent): TouchedPath[] {
   return [...last].map(([path, change]) => ({ path, change, kinds: classifyPath(path) }));
 }
 
-/** Counts files by top-level folder; files at the top count as one folder. */
+/** Counts files by top-level directory. Files at the root count as one directory. */
 export function countTopFolders(paths: readonly TouchedPath[]): ReadonlyMap<string, number> {
   const folders = new Map<string, number>();
   for (const { path } of paths) {
@@ -82,7 +82,7 @@ export function detectPathSignals(paths: readonly TouchedPath[]): Signal[] {
   const hasTests = ofKind('test').some(({ change }) => change !== 'removed');
   const rules: readonly PathRule[] = [
     ['secret-files', 'high', 'Files that usually contain secrets are affected', ofKind('secret')],
-    ['ci-files', 'medium', 'The pipeline itself is changed', ofKind('ci')],
+    ['ci-files', 'medium', 'The CI pipeline is changed', ofKind('ci')],
     ['infra-files', 'medium', 'Infrastructure files are changed', ofKind('infra')],
     ['dependency-files', 'low', 'A dependency manifest is changed', manifests],
     [

@@ -22,7 +22,7 @@ export function measureChange({ data }: MeshEvent, paths: readonly TouchedPath[]
   };
 }
 
-/** Size classes: the number of changed lines below which one applies, and its severity. */
+/** Size classes: the exclusive upper limit of changed lines, the name and the severity. */
 const SIZE_CLASSES: readonly (readonly [below: number, name: string, severity: Severity])[] = [
   [10, 'tiny', 'info'],
   [100, 'small', 'info'],
@@ -37,7 +37,7 @@ const FILE_COUNT_SEVERITIES: readonly (readonly [above: number, severity: Severi
 ];
 const MANY_COMMITS = 20;
 const MANY_FOLDERS = 4;
-/** A change mostly removes above this ratio of deletions to additions, from this number of lines on. */
+/** A change counts as mostly deletions above this ratio of deletions to additions, and from this many lines. */
 const MOSTLY_DELETIONS = { ratio: 3, lines: 50 };
 
 export function countChangedLines({ additions, deletions }: ChangeSize): number | undefined {
@@ -54,7 +54,12 @@ export function detectSizeSignals(size: ChangeSize, paths: readonly TouchedPath[
   const { additions = 0, deletions = 0, commits } = size;
   if (deletions >= MOSTLY_DELETIONS.lines && deletions > additions * MOSTLY_DELETIONS.ratio) {
     signals.push(
-      signal('mostly-deletions', 'low', 'It mostly removes lines', `${deletions} lines removed, ${additions} added`),
+      signal(
+        'mostly-deletions',
+        'low',
+        'The change mostly removes lines',
+        `${deletions} lines removed, ${additions} added`,
+      ),
     );
   }
   if (commits !== undefined && commits > MANY_COMMITS) {
@@ -66,7 +71,7 @@ export function detectSizeSignals(size: ChangeSize, paths: readonly TouchedPath[
       signal(
         'spread',
         'medium',
-        'It touches many parts',
+        'The change spans many directories',
         `${folders.length} top-level folders: ${formatList(folders)}`,
       ),
     );
@@ -85,6 +90,6 @@ function detectTotalSize(size: ChangeSize): Signal[] {
     ...(files === undefined ? [] : [formatCount(files, 'file')]),
     ...(size.commits === undefined ? [] : [formatCount(size.commits, 'commit')]),
   ];
-  const title = name === undefined ? `It touches ${formatCount(files ?? 0, 'file')}` : `The change is ${name}`;
+  const title = name === undefined ? `The change touches ${formatCount(files ?? 0, 'file')}` : `The change is ${name}`;
   return [signal('size', isWorse(byFiles, byLines) ? byFiles : byLines, title, measures.join(', '))];
 }

@@ -33,10 +33,10 @@ function detectActorSignals({ actor, actortype, authorassociation, hops, data, r
   if (hasRepository && from !== undefined && from !== repository) {
     signals.push(signal('fork', 'low', 'The change comes from a fork', `From ${from} to ${repository}.`, 'head'));
   }
-  if (actortype === 'bot') signals.push(signal('bot', 'info', 'A bot caused it', `The actor is ${actor}.`, 'actor'));
+  if (actortype === 'bot') signals.push(signal('bot', 'info', 'Triggered by a bot', `The actor is ${actor}.`, 'actor'));
   if (hops > 0) {
     const detail = `${formatCount(hops, 'automated step')} after the last action of a person.`;
-    signals.push(signal('automated', hops > 1 ? 'medium' : 'low', 'Automation caused it', detail, 'hops'));
+    signals.push(signal('automated', hops > 1 ? 'medium' : 'low', 'Triggered by automation', detail, 'hops'));
   }
   return signals;
 }
@@ -46,12 +46,11 @@ function detectPullRequestSignals({ data, kind }: MeshEvent): Signal[] {
   if (pullRequest === undefined) return [];
   const { draft, merged, state, reviewers, base } = pullRequest;
   const signals: Signal[] = [];
-  if (draft) signals.push(signal('draft', 'info', 'It is a draft', 'Its author has not marked it as ready.', 'draft'));
-  if (merged) signals.push(signal('merged', 'info', 'It is merged', `Into ${base.ref}.`, 'base'));
+  if (draft)
+    signals.push(signal('draft', 'info', 'Draft pull request', 'Its author has not marked it as ready.', 'draft'));
+  if (merged) signals.push(signal('merged', 'info', 'The pull request is merged', `Into ${base.ref}.`, 'base'));
   else if (state === 'closed' || kind === 'pr_closed') {
-    signals.push(
-      signal('closed-unmerged', 'info', 'It was closed without being merged', 'No part of it was merged.', 'state'),
-    );
+    signals.push(signal('closed-unmerged', 'info', 'Closed without merging', 'No part of it was merged.', 'state'));
   }
   if (!merged && state === 'open' && reviewers?.length === 0 && !draft) {
     signals.push(
@@ -59,7 +58,15 @@ function detectPullRequestSignals({ data, kind }: MeshEvent): Signal[] {
     );
   }
   if (base.ref !== '' && base.ref === defaultBranch) {
-    signals.push(signal('default-target', 'info', 'It targets the main branch', `The target is ${base.ref}.`, 'base'));
+    signals.push(
+      signal(
+        'default-target',
+        'info',
+        'The pull request targets the main branch',
+        `The target is ${base.ref}.`,
+        'base',
+      ),
+    );
   }
   return signals;
 }
@@ -68,17 +75,10 @@ function detectLabelSignals({ data }: MeshEvent): Signal[] {
   const subject = data.pullRequest ?? data.issue;
   if (subject === undefined) return [];
   const { labels } = subject;
-  if (labels.length === 0)
-    return [signal('no-labels', 'info', 'It has no labels', 'The list of labels is empty.', 'labels')];
+  if (labels.length === 0) return [signal('no-labels', 'info', 'No labels', 'The list of labels is empty.', 'labels')];
   const severity = LABEL_SEVERITIES.find(([pattern]) => labels.some((label) => pattern.test(label)))?.[1] ?? 'info';
   return [
-    signal(
-      'labels',
-      severity,
-      `It is labelled ${formatList(labels, 3)}`,
-      `Labels: ${formatList(labels, 10)}.`,
-      'labels',
-    ),
+    signal('labels', severity, `Labelled ${formatList(labels, 3)}`, `Labels: ${formatList(labels, 10)}.`, 'labels'),
   ];
 }
 
@@ -88,7 +88,7 @@ function detectReviewSignals({ data }: MeshEvent): Signal[] {
     return [signal('changes-requested', 'medium', 'A review requests changes', `By ${review.author}.`, 'review')];
   }
   if (review?.state === 'approved') {
-    return [signal('approved', 'info', 'A review approves it', `By ${review.author}.`, 'review')];
+    return [signal('approved', 'info', 'A review approves the change', `By ${review.author}.`, 'review')];
   }
   return [];
 }

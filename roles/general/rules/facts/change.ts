@@ -3,8 +3,8 @@ import type { ChangedFile } from '../../../ports/forge/forge.ts';
 import { parseDiffLines } from '../../diff/lines.ts';
 
 /**
- * Something certain about a change, with its location. The title identifies a remark across commits and versions of the
- * mesh: a reworded title would settle the old remark and post a new one.
+ * A certain finding about a change, with its location. The title identifies its remark across commits: after rewording
+ * one, add the old title to `../legacy.ts`. It must not contain `: `, where older nodes split it.
  */
 export type LineFinding = Finding & { readonly where: string; readonly line: number };
 

@@ -2,7 +2,7 @@ import type { ChangedFile } from '../../../ports/forge/forge.ts';
 import { classifyPath } from '../paths.ts';
 import type { FactRule, LineFinding, NewLine } from './change.ts';
 
-/** Finds effects of new code that its readers may overlook. */
+/** Finds security problems in new code that reviewers easily overlook. */
 export const findCodeFacts: FactRule = ({ files }, lines) =>
   files.flatMap((file) => {
     if (!classifyPath(file.path).has('code')) return [];
@@ -10,7 +10,7 @@ export const findCodeFacts: FactRule = ({ files }, lines) =>
     return [...findTlsBypass(file, added), ...findBidiControls(file, added)];
   });
 
-/** Each pattern alone turns certificate checks off, in the language of its file. */
+/** Each pattern disables certificate verification in the language of its files. */
 const TLS_BYPASS_PATTERNS: readonly (readonly [files: RegExp, form: RegExp])[] = [
   [/\.[cm]?[jt]sx?$/, /^[^/*]*\brejectUnauthorized\s*:\s*false\b/],
   [/\.[cm]?[jt]sx?$/, /^\s*process\.env(?:\.|\[['"])NODE_TLS_REJECT_UNAUTHORIZED(?:['"]\])?\s*=\s*['"]?0/],
@@ -23,8 +23,10 @@ function findTlsBypass({ path }: ChangedFile, added: readonly NewLine[]): LineFi
   const found = added.find(({ text }) => patterns.some((pattern) => pattern.test(text)));
   if (found === undefined) return [];
   const detail =
-    'Anybody on the network path can impersonate the server. Trust the one certificate that is meant instead.';
-  return [{ severity: 'medium', title: 'Certificates are not checked here', detail, where: path, line: found.line }];
+    'This allows man-in-the-middle attacks. Keep verification enabled, and trust the specific certificate or CA instead.';
+  return [
+    { severity: 'medium', title: 'TLS certificate verification is disabled', detail, where: path, line: found.line },
+  ];
 }
 
 /** https://trojansource.codes: these characters change the order in which a line is displayed, but not executed. */
@@ -34,11 +36,11 @@ function findBidiControls({ path }: ChangedFile, added: readonly NewLine[]): Lin
   const found = added.find(({ text }) => BIDI_CONTROL.test(text));
   if (found === undefined) return [];
   const detail =
-    'It contains characters that change the direction of text. Write them as escapes, like `\\u202e`, or remove them.';
+    'These characters can make code look different from how it runs. Remove them, or write them as escapes such as `\\u202e`.';
   return [
     {
       severity: 'high',
-      title: 'This line runs in another order than it is shown',
+      title: 'Bidirectional control characters (Trojan Source)',
       detail,
       where: path,
       line: found.line,

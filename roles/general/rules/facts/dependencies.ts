@@ -28,7 +28,7 @@ function findAddedInJson(text: string, added: readonly NewLine[]) {
   const names = new Set(Object.values(parsed.data).flatMap((group) => Object.keys(group)));
   return added.flatMap(({ text: source, line }) => {
     const [, name = '', value = ''] = /^\s*"([^"]+)"\s*:\s*"([^"]*)"/.exec(source) ?? [];
-    // Dependencies in the repository itself or in the language are in no registry.
+    // Workspace packages and language extensions do not come from a registry.
     const isLocal = /^(?:workspace|file|link|portal|catalog):/.test(value) || /^(?:php|ext-.*)$/.test(name);
     return names.has(name) && !isLocal ? [{ name, line }] : [];
   });
@@ -92,7 +92,7 @@ function findMissingFromLock(
     severity: 'medium',
     title: `\`${name}\` is not in ${splitPath(path).name}`,
     detail:
-      'Installations that use the lock file, as in most pipelines, will fail. Run the install command once and commit the lock file.',
+      'Installs from the lock file, as in most CI pipelines, will fail. Run the install command and commit the lock file.',
     where: file.path,
     line,
   }));
@@ -114,7 +114,7 @@ function findMissingFromGoSum(
     const [, module = '', version = ''] = GO_REQUIRE.exec(text) ?? [];
     const isReplaced = mod.split('\n').some((each) => each.includes('=>') && each.includes(module));
     if (module === '' || isReplaced || sum.includes(`${module} ${version}/go.mod `)) return [];
-    const detail = 'Go refuses to build with it. Run `go mod tidy` and commit go.sum.';
+    const detail = 'The build will fail. Run `go mod tidy` and commit go.sum.';
     return [{ severity: 'medium', title: `\`${module}\` ${version} is not in go.sum`, detail, where: file.path, line }];
   });
 }
@@ -129,14 +129,14 @@ function findLockOnlyChanges(
   const isLock = ({ path }: ChangedFile) => locks.includes(splitPath(path).name);
   const isLockInput = ({ path }: ChangedFile) =>
     manifest.test(splitPath(path).name) || otherInputs?.test(path) === true;
-  // A change of nothing but lock files is on purpose too.
+  // A change that touches only lock files is intentional too.
   if (files.some(isLockInput) || files.every(isLock) || DEPENDENCY_UPDATE_TITLE.test(title)) return [];
   return files
     .filter((file) => isLock(file) && file.status === 'modified')
     .flatMap((file): LineFinding[] => {
       const line = parseDiffLines(file.patch ?? '').find((each) => each.text.startsWith('+'))?.line;
       if (line === undefined) return [];
-      const detail = 'This change adds no dependency. If an installation changed the file by accident, leave it out.';
+      const detail = 'This change adds no dependency. If an install modified the lock file by accident, revert it.';
       return [
         {
           severity: 'low',

@@ -16,8 +16,8 @@ function findConflictMarkers({ path }: ChangedFile, added: readonly NewLine[]): 
     added.some(({ text }) => /^={7}$/.test(text)) && added.some(({ text }) => /^>{7} \S/.test(text));
   if (begin === undefined || !hasAllMarkers || classifyPath(path).has('test') || classifyPath(path).has('docs'))
     return [];
-  const detail = 'Both sides of the merge are still here, with the conflict markers of git between them.';
-  return [{ severity: 'high', title: 'A merge conflict is not resolved', detail, where: path, line: begin.line }];
+  const detail = 'The file still contains git conflict markers. Resolve the conflict and remove the markers.';
+  return [{ severity: 'high', title: 'Unresolved merge conflict', detail, where: path, line: begin.line }];
 }
 
 interface LeftoverRule {
@@ -30,22 +30,22 @@ interface LeftoverRule {
 
 const LEFTOVER_RULES: readonly LeftoverRule[] = [
   {
-    title: 'Only this test runs',
-    detail: 'It makes the test runner skip all others.',
+    title: 'Focused test skips all other tests',
+    detail: 'The test runner runs only focused tests. Remove `.only` or the `f` prefix.',
     files: /\.[cm]?[jt]sx?$/,
     pathKind: 'test',
     pattern: /^\s*(?:(?:describe|it|test|suite|context)\.only(?:\.each)?|fdescribe|fit)\s*\(/,
   },
   {
-    title: 'The program stops here for a debugger',
-    detail: 'This was left over from debugging.',
+    title: 'Leftover debugger breakpoint',
+    detail: 'This statement pauses the program in a debugger. Remove it.',
     files: /\.(?:[cm]?[jt]sx?|vue|svelte)$/,
     pathKind: 'code',
     pattern: /^\s*debugger\s*;?\s*$/,
   },
   {
-    title: 'The program stops here for a debugger',
-    detail: 'This was left over from debugging.',
+    title: 'Leftover debugger breakpoint',
+    detail: 'This statement pauses the program in a debugger. Remove it.',
     files: /\.(?:py|rb)$/,
     pathKind: 'code',
     pattern:

@@ -10,7 +10,7 @@ const ROLLBACK = /(^|[._/-])(?:down|rollback|revert|undo)[._]/i;
 /** Lines before the first statement of a migration. */
 const PREAMBLE = /^\s*(?:import|from|require|use|const|module)\b/;
 
-/** Finds new migrations that lose data or come without a test. */
+/** Finds new migrations that destroy data or have no test. */
 export const findMigrationFacts: FactRule = ({ files, paths = [] }, lines) => {
   const migrations = files.filter(isMigration);
   const all = migrations.flatMap((file) => {
@@ -25,15 +25,15 @@ export const findMigrationFacts: FactRule = ({ files, paths = [] }, lines) => {
   const line = lines.of(first).find(({ text }) => /^\s*\w/.test(text) && !PREAMBLE.test(text))?.line;
   if (line === undefined) return losses;
   const detail =
-    'The repository has tests, but this change adds or changes none. A test that runs the migration on a few rows would show its effect.';
-  return [...losses, { severity: 'low', title: 'A migration comes without a test', detail, where: first.path, line }];
+    'The repository has tests, but this change adds or changes none. Add a test that runs the migration on sample rows.';
+  return [...losses, { severity: 'low', title: 'Migration without a test', detail, where: first.path, line }];
 };
 
 function isMigration({ path, status }: ChangedFile): boolean {
   return status === 'added' && MIGRATION.test(path) && !ROLLBACK.test(path) && !classifyPath(path).has('test');
 }
 
-/** Returns the folder of a kind of database: `db/mysql/0.31/02.sql`, `db/migrations/7_users/migration.sql`. */
+/** Returns the directory of a kind of database: `db/mysql/0.31/02.sql`, `db/migrations/7_users/migration.sql`. */
 function databaseOf(path: string): string {
   return path.split('/').slice(0, -2).join('/');
 }
@@ -63,8 +63,10 @@ function findDataLoss({ path }: ChangedFile, added: readonly NewLine[], migratio
     )
       return [];
     const detail =
-      'Versions that still use it fail once this has run, and reverting the change does not restore the data.';
-    return [{ severity: 'medium', title: `The ${what} \`${name}\` is dropped`, detail, where: path, line }];
+      'Running versions that still use it will fail, and a revert does not restore the data. Stop using it in an earlier release, and back up the data.';
+    return [
+      { severity: 'medium', title: `Destructive migration drops the ${what} \`${name}\``, detail, where: path, line },
+    ];
   });
 }
 
@@ -73,7 +75,7 @@ function extractName(text: string, pattern: RegExp): string | undefined {
   return pattern.exec(text)?.[1]?.replace(/^.*\./, '').replace(/\W/g, '');
 }
 
-/** Nobody uses a table yet that the same change creates. SQLite alters a table by renaming another one to it. */
+/** A table that the same change creates is not in use yet. SQLite alters a table by renaming a copy over it. */
 function isCreatedHere(table: string, migrationSql: string): boolean {
   return new RegExp(
     `\\b(?:CREATE\\s[^;(]*\\b(?:TABLE|VIEW)\\s[^;(]*|RENAME\\s[^;]*\\bTO\\s[^;]*)\\b${table}\\b`,

@@ -7,7 +7,7 @@ const KEY_BODY = /^\W*[A-Za-z0-9+/=]{40,}/;
 /** Placeholders that people write instead of a secret. */
 const PLACEHOLDER = /example|sample|dummy|fake|placeholder|changeme|your[-_]|x{6}|0{8}|1234567|<[^>]+>|\.\.\./i;
 
-/** Finds secrets in new lines: from now on, everybody who can read the repository has them. */
+/** Finds hardcoded secrets in new lines. */
 export const findSecretFacts: FactRule = ({ files }, lines) =>
   files.flatMap((file): LineFinding[] => {
     const kinds = classifyPath(file.path);
@@ -35,6 +35,6 @@ function detectSecrets({ text }: NewLine): readonly string[] {
 
 function toSecretFact(kind: string, where: string, line: number): LineFinding {
   const detail =
-    'Anybody who can read the repository can use it, even after the line is gone. Revoke it, then remove it.';
-  return { severity: 'high', title: `This line has the form of ${kind}`, detail, where, line };
+    'Anybody who can read the repository can use it, and it stays in the git history. Revoke it, then remove it from the code.';
+  return { severity: 'high', title: `Hardcoded secret that looks like ${kind}`, detail, where, line };
 }

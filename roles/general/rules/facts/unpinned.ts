@@ -33,7 +33,7 @@ function findUnpinnedActions(file: ChangedFile, change: ChangeUnderReview, lines
     found.set(action, {
       severity: 'low',
       title: `\`${action}\` is not pinned to a commit`,
-      detail: `\`${ref}\` is a ${BRANCH.test(ref) ? 'branch' : 'tag'}, which its owner can move to other code. A full commit id pins the code that was reviewed.`,
+      detail: `\`${ref}\` is a ${BRANCH.test(ref) ? 'branch' : 'tag'}, which its owner can move to different code. Pin the action to a full commit SHA.`,
       where: file.path,
       line,
     });
@@ -56,7 +56,9 @@ function findUnpinnedBaseImages(file: ChangedFile, lines: NewLines): LineFinding
     const isStage = stages.has(image.toLowerCase()) || (file.status !== 'added' && /^[\w-]+$/.test(image));
     if (image === '' || image === 'scratch' || image.includes('@') || isStage) return [];
     if (/:(?!latest$)[^/]+$/.test(image)) return [];
-    const detail = 'It is built on whatever has the tag `latest` at that time. Name a version.';
-    return [{ severity: 'low', title: `The image \`${image}\` has no version`, detail, where: file.path, line }];
+    const detail = 'The `latest` tag can change between builds. Pin a version tag or a digest.';
+    return [
+      { severity: 'low', title: `Base image \`${image}\` is not pinned to a version`, detail, where: file.path, line },
+    ];
   });
 }

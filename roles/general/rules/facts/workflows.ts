@@ -1,7 +1,7 @@
 import type { FactRule, LineFinding, NewLine } from './change.ts';
 import { type ActionsWorkflow, isWorkflow, parseWorkflow, type WorkflowStep } from './workflow.ts';
 
-/** Finds new permissions of workflows, and new ways for strangers to use them. */
+/** Finds new workflow permissions, and new ways for untrusted users to abuse them. */
 export const findWorkflowFacts: FactRule = (change, lines) =>
   change.files.filter(isWorkflow).flatMap((file) => {
     const workflow = parseWorkflow(file, change);
@@ -46,9 +46,9 @@ function findUntrustedCheckouts(workflow: ActionsWorkflow, added: readonly NewLi
     return [
       {
         severity: 'high',
-        title: 'Code that anybody can propose is checked out where the secrets of the repository are',
+        title: 'Checkout of untrusted code in a `pull_request_target` workflow',
         detail:
-          'On `pull_request_target`, a workflow has access to them even for pull requests from forks. Any of this code that it runs can steal them: use `pull_request`, or do not check out the head.',
+          'This workflow has access to repository secrets even for pull requests from forks, so any checked-out code that it runs can steal them. Use `pull_request`, or do not check out the pull request head.',
         where: workflow.path,
         line,
       },
@@ -60,11 +60,19 @@ function findTriggerLines({ text }: ActionsWorkflow): number[] {
   return text.split('\n').flatMap((each, at) => (/^[^#]*\bpull_request_target\b/.test(each) ? [at + 1] : []));
 }
 
-/** Events with which people without access to the repository can start a workflow or pass text to it. */
+/** Events with which users without write permission can trigger a workflow or pass text to it. */
 const UNTRUSTED_TRIGGER = /^(?:pull_request|issue|discussion)/;
 /** https://docs.github.com/actions/concepts/security/script-injections */
 const UNTRUSTED_EXPRESSION =
   /\$\{\{\s*(github\.(?:head_ref|event\.(?:(?:issue|pull_request|discussion)\.(?:title|body)|(?:comment|review|review_comment)\.body|pull_request\.head\.(?:ref|label))))\s*(?:\|\|[^}]*)?\}\}/g;
+
+/** `github.event.pull_request.title` → `Script injection through the pull request title`. */
+export function formatInjectionTitle(expression: string): string {
+  const value = /\.head[._]/.test(expression)
+    ? 'branch name'
+    : expression.replace('github.event.', '').replaceAll(/[._]/g, ' ');
+  return `Script injection through the ${value}`;
+}
 
 function findScriptInjections(workflow: ActionsWorkflow, added: readonly NewLine[]): LineFinding[] {
   if (!workflow.on.some((event) => UNTRUSTED_TRIGGER.test(event))) return [];
@@ -83,8 +91,8 @@ function findScriptInjections(workflow: ActionsWorkflow, added: readonly NewLine
     return [
       {
         severity: 'high',
-        title: 'Words of others become part of a script',
-        detail: `Anybody who can write \`${found[1]}\` can inject commands. Pass it to the script as a variable in \`env\` and read that.`,
+        title: formatInjectionTitle(found[1] ?? ''),
+        detail: `Anybody who controls \`${found[1]}\` can inject commands into this script. Pass the value through an environment variable in \`env\` instead.`,
         where: workflow.path,
         line: addedLine.line,
       },
@@ -92,7 +100,7 @@ function findScriptInjections(workflow: ActionsWorkflow, added: readonly NewLine
   });
 }
 
-/** Scopes with which a token can change what people run. */
+/** Scopes with which a token can modify code, workflows or packages. */
 const SENSITIVE_SCOPES = ['contents', 'actions', 'packages'];
 
 function findWritePermissions(workflow: ActionsWorkflow, added: readonly NewLine[]): LineFinding[] {
@@ -111,8 +119,8 @@ function findWritePermissions(workflow: ActionsWorkflow, added: readonly NewLine
     return [
       {
         severity: isAll ? 'medium' : 'low',
-        title: `A workflow gets a token that may write ${granted.map(({ what }) => what).join(' and ')}`,
-        detail: 'Every action in the workflow gets that token. Limit the permission to the one job that needs it.',
+        title: `Workflow token has write access to ${granted.map(({ what }) => what).join(' and ')}`,
+        detail: 'Every action in the workflow can use this token. Grant the permission only to the job that needs it.',
         where: workflow.path,
         line: first.line,
       },

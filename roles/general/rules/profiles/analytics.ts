@@ -18,7 +18,7 @@ export const ANALYTICS: RuleProfile = {
     'deployment-failed': [-1, 'Count it towards the change failure rate.'],
     'alert-open': [-1],
     outsider: [-1],
-    truncated: [1, 'Get the full figures from the source: the lists in this event were cut.'],
+    truncated: [1, 'Get the full figures from the source: the lists in this event were truncated.'],
   },
   blindSpot: 'a trend in a single event',
   judge,
@@ -60,7 +60,7 @@ function judge(signals: EventSignals): Judgement {
         ]
       : []),
   ];
-  return { findings: measures, headline: `It contains ${formatCount(measures.length, 'figure')}.` };
+  return { findings: measures, headline: `The event yields ${formatCount(measures.length, 'figure')}.` };
 }
 
 function measurePush(

@@ -43,11 +43,11 @@ export const CODE_REVIEW: RuleProfile = {
 function judge({ size, topic, has }: EventSignals): Judgement {
   if (topic !== 'change') return {};
   const lines = countChangedLines(size);
-  if (has('draft')) return { headline: 'It is a draft: checking the direction is enough for now.' };
-  if (lines === undefined) return { headline: 'The event does not say how large it is.' };
+  if (has('draft')) return { headline: 'The pull request is a draft: checking the direction is enough for now.' };
+  if (lines === undefined) return { headline: 'The event does not say how large the change is.' };
   const sittings = Math.max(1, Math.ceil(lines / ONE_SITTING_LINES));
   const ready = !has('no-description') && !has('unfinished') && !has('changes-requested');
   return {
-    headline: `It ${ready ? 'is ready for review' : 'needs completing before a review'}, which takes about ${sittings === 1 ? 'one sitting' : `${sittings} sittings`}.`,
+    headline: `The change ${ready ? 'is ready for review' : 'must be completed before review'}, which takes about ${sittings === 1 ? 'one sitting' : `${sittings} sittings`}.`,
   };
 }

@@ -5,14 +5,14 @@ import { formatList } from '../signal.ts';
 export const DEVELOPER: RuleProfile = {
   view: 'Development',
   weights: {
-    'no-description': [1, 'Do not begin: ask what should be built.'],
+    'no-description': [1, 'Do not start yet: ask what should be built.'],
     'no-criteria': [0, 'Turn the request into a failing test and show it to the author.'],
     'no-steps': [0, 'Ask for the steps before you look for the cause.'],
     'open-checklist': [0, 'Work through the open items.'],
     'changes-requested': [0, 'Answer each request with a commit or a reason.'],
     'code-without-tests': [1, 'Write the missing test first, see it fail without the change, then keep both.'],
-    'tests-removed': [0, 'Cover again what the removed tests covered.'],
-    unfinished: [0, 'Finish the marked places, one commit each.'],
+    'tests-removed': [0, 'Restore the coverage of the removed tests.'],
+    unfinished: [0, 'Finish the TODO items, one commit each.'],
     bypass: [0, 'Fix what the check found instead of skipping it.'],
     failed: [1, 'Reproduce the failing check locally, capture it in a test, then fix it.'],
     'dependency-files': [0, 'Install from a clean checkout and run everything.'],
@@ -40,12 +40,12 @@ function judge({ event, paths, topic, has }: EventSignals): Judgement {
     const branch = `${has('no-steps') || issue.labels.includes('bug') ? 'bugfix' : 'feature'}/${issue.number}`;
     return {
       headline: ready
-        ? `Work can begin, on the branch ${branch}.`
-        : 'Work cannot begin yet: it is not marked ready-for-dev.',
-      ...(ready && { recommendations: [`Begin on ${branch} with a failing test for the first acceptance criterion.`] }),
+        ? `Work can start on the branch ${branch}.`
+        : 'Work cannot start yet: the issue is not labelled ready-for-dev.',
+      ...(ready && { recommendations: [`Start on ${branch} with a failing test for the first acceptance criterion.`] }),
     };
   }
   const code = paths.filter(({ kinds }) => kinds.has('code')).map(({ path }) => path);
   if (code.length > 0) return { headline: `The next step is in ${formatList(code, 3)}.` };
-  return topic === 'change' ? { headline: 'What is left to do before the merge follows from the findings.' } : {};
+  return topic === 'change' ? { headline: 'The findings list the work that remains before the merge.' } : {};
 }

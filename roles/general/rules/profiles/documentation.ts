@@ -13,7 +13,7 @@ export const DOCUMENTATION: RuleProfile = {
     breaking: [1, 'Write upgrade notes: what breaks, for whom, and what to use instead.'],
     'no-description': [1, 'Write the description first: it becomes the history of the project.'],
     'short-description': [0, 'Add the reason: a later reader sees what changed, but not why.'],
-    'vague-title': [1, 'Give it the title that you want in the changelog.'],
+    'vague-title': [1, 'Use the title that you want in the changelog.'],
     'vague-messages': [0, 'Write messages that can be quoted in release notes.'],
     'no-link': [1, 'Link the issue, so that the history can be followed.'],
     questions: [0, 'Answer the question where it was asked, then add the answer to the guide.'],
@@ -44,5 +44,5 @@ function judge({ paths, topic, event }: EventSignals): Judgement {
   if (topic === 'change' && title !== undefined) {
     return { recommendations: [`Decide whether ${quote(title)} belongs in the changelog, and for which readers.`] };
   }
-  return docs > 0 ? { headline: 'Documentation is part of it.' } : {};
+  return docs > 0 ? { headline: 'The change includes documentation.' } : {};
 }

@@ -8,7 +8,7 @@ import type { EventSignals } from '../event-signals.ts';
 export const GENERAL_PURPOSE: RuleProfile = {
   view: 'Overall',
   weights: 'everything',
-  blindSpot: 'what this means to the people concerned',
+  blindSpot: 'the impact on the people concerned',
   judge,
 };
 
@@ -37,5 +37,5 @@ function judge({ event, topic }: EventSignals): Judgement {
 }
 
 function formatHeadline({ type, data }: MeshEvent): string {
-  return `It is an event of type ${type}${data.action === undefined ? '' : `, action ${data.action}`}.`;
+  return `The event has the type ${type}${data.action === undefined ? '' : `, action ${data.action}`}.`;
 }

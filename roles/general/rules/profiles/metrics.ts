@@ -23,12 +23,12 @@ export const METRICS: RuleProfile = {
     'alert-open': [0, 'Check request rate, errors, duration and saturation of the affected part, in this order.'],
     'alert-over': [0],
     severity: [0, 'Work out how quickly this uses up the error budget.'],
-    urgent: [-1, 'Ask for the figure behind the urgency.'],
-    bypass: [0, 'Check that this turns off no probe or alert.'],
-    revert: [0, 'Check that the figures return to what they were before.'],
+    urgent: [-1, 'Ask for the data behind the urgency.'],
+    bypass: [0, 'Check that this disables no probe or alert.'],
+    revert: [0, 'Check that the metrics return to their baseline.'],
     'direct-push': [0],
   },
-  blindSpot: 'the signals of the running system',
+  blindSpot: 'the metrics of the running system',
   judge,
 };
 

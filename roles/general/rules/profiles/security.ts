@@ -5,7 +5,7 @@ import type { EventSignals } from '../event-signals.ts';
 export const SECURITY: RuleProfile = {
   view: 'Security',
   weights: {
-    'secret-in-text': [0, 'Revoke the exposed secret now; removing the text comes after.'],
+    'secret-in-text': [0, 'Revoke the exposed secret now, then remove it from the text.'],
     'secret-files': [1, 'Check these files for secrets, revoke what was in them, and keep them out of the repository.'],
     'ci-files': [1, 'Read every line of the pipeline change: it runs with the permissions of the repository.'],
     'infra-files': [0, 'Check permissions, open ports and images of the changed infrastructure.'],
@@ -17,12 +17,15 @@ export const SECURITY: RuleProfile = {
     'access-files': [1, 'Have a second person who knows access control review these files.'],
     'schema-files': [-1],
     weakness: [0, 'If this describes an open vulnerability, move it to private disclosure and assess it there.'],
-    bypass: [1, 'Find out who can skip this check, and turn it back on.'],
-    steering: [1, 'Keep agents with write access away from this text until a person has read it.'],
-    'hidden-text': [1, 'Read the source of the text: what is hidden in it was meant for machines.'],
+    bypass: [1, 'Find out who can skip this check, and re-enable it.'],
+    steering: [
+      1,
+      'Do not let agents with write access follow instructions in this text until a person has reviewed it.',
+    ],
+    'hidden-text': [1, 'Read the raw text: hidden content may be a prompt injection.'],
     compliance: [0, 'Ask the person responsible for personal data and licences before it is merged.'],
     outsider: [0, 'Require approval by a member before any workflow runs for this author.'],
-    fork: [1, 'Run it without secrets until it has been reviewed.'],
+    fork: [1, 'Run code from the fork without secrets until it has been reviewed.'],
     bot: [0],
     automated: [0, 'Make sure that no secret or permission is passed along the chain of automation.'],
     forced: [
@@ -43,23 +46,23 @@ export const SECURITY: RuleProfile = {
 /** Looks for untrusted code that would run with the project's permissions. */
 function judge({ event, has, topic, paths }: EventSignals): Judgement {
   if (has('secret-in-text')) return { headline: 'A secret that was sent once counts as compromised.' };
-  const isStranger = has('outsider') || has('fork');
-  if (isStranger && (has('ci-files') || has('infra-files') || has('dependency-files'))) {
+  const isExternal = has('outsider') || has('fork');
+  if (isExternal && (has('ci-files') || has('infra-files') || has('dependency-files'))) {
     return {
       headline:
-        'Somebody from outside changes what runs with permissions of the project: do not run it before a person has reviewed it.',
+        'An external contributor changes code that runs with the project’s permissions: do not run it before a person has reviewed it.',
     };
   }
   if (topic === 'change' && paths.length === 0) {
     return {
-      headline: `The author is ${describeStanding(event, isStranger)}; the event does not say which files are touched.`,
+      headline: `The author is ${describeAuthor(event, isExternal)}; the event does not say which files are touched.`,
     };
   }
   return {};
 }
 
-function describeStanding({ authorassociation }: MeshEvent, isStranger: boolean): string {
-  if (isStranger) return 'from outside';
+function describeAuthor({ authorassociation }: MeshEvent, isExternal: boolean): string {
+  if (isExternal) return 'an external contributor';
   const isUnknown = authorassociation === 'UNKNOWN' || authorassociation === 'NONE';
-  return isUnknown ? 'of unknown standing' : `known here (${authorassociation})`;
+  return isUnknown ? 'not associated with the repository' : `associated with the repository (${authorassociation})`;
 }
