@@ -6,7 +6,7 @@ export interface CodeChunk {
 
 /** A chunk with more lines is split where its syntax allows it. */
 export const MAX_CHUNK_LINES = 80;
-/** Neighbours are joined up to this number of lines: imports, constants, a comment with its subject. */
+/** Adjacent chunks are merged up to this many lines, such as imports, constants, or a comment and its declaration. */
 const MAX_JOINED_LINES = 24;
 
 /** Merges small neighbours. No line is lost, and no long chunk becomes longer. */

@@ -13,9 +13,9 @@ import { type Embeddings, VectorIndex } from './vector-index.ts';
 
 export interface RetrievalParts {
   readonly grammars: Grammars;
-  /** Absent: searches by words only, which gives better results than small embeddings alone. */
+  /** Without embeddings, search is by keywords only, which gives better results than a small embedding model alone. */
   readonly embeddings?: Embeddings;
-  /** Called with the reason when an update or a search had to do without embeddings. */
+  /** Called with the reason when an update or a search falls back to keywords. */
   readonly onDegraded?: (problem: string) => void;
 }
 
@@ -99,7 +99,7 @@ export class CodeRetrieval implements Retrieval {
     return fuseRankings(lists).map(([path, score]) => ({ path, score }));
   }
 
-  /** Returns `fallback` if the embeddings server is unavailable, so that indexing and search go on without it. */
+  /** Returns `fallback` if the embeddings server is unavailable, so that indexing and search continue without it. */
   async #withFallback<T>(operation: Promise<T> | undefined, fallback: T | undefined): Promise<T | undefined> {
     try {
       return await operation;

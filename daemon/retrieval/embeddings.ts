@@ -16,16 +16,16 @@ export interface EmbeddingsOptions {
   readonly timeoutMs: number;
 }
 
-/** Texts per request: servers refuse more than a few hundred, and a batch must fit their context. */
+/** Texts per request: servers reject more than a few hundred, and a batch must fit into the context window. */
 const BATCH_SIZE = 32;
 /**
- * OpenAI and vLLM refuse input beyond the model's context with status 400, llama.cpp with 400 or 500. Only their
- * message tells it from other errors.
+ * OpenAI and vLLM reject input that exceeds the context window with status 400, llama.cpp with 400 or 500. Only the
+ * message distinguishes this from other errors.
  */
 const TOO_LARGE = /too (large|long|many)|context (length|size)|batch size/i;
-/** Share of a refused text that is tried next. */
+/** Fraction of a rejected text that is kept for the retry. */
 const KEPT_SHARE = 0.7;
-/** Every model takes this much, so a refusal has another cause. */
+/** Every model accepts this much, so a rejection has another cause. */
 const MIN_CHARS = 32;
 
 const ResponseSchema = z.object({ data: z.array(z.object({ index: z.int(), embedding: z.array(z.number()).min(1) })) });
@@ -45,7 +45,7 @@ export class OpenAiEmbedder implements Embedder {
     return vectors;
   }
 
-  /** No server tells its limits beforehand, nor which text of a batch exceeds them. */
+  /** Servers report neither their limits in advance nor which text of a batch exceeds them. */
   async #embedBatch(texts: readonly string[]): Promise<Float32Array[]> {
     const vectors = await this.#request(texts);
     if (vectors !== 'too large') return vectors;
@@ -56,12 +56,12 @@ export class OpenAiEmbedder implements Embedder {
       return single;
     }
     if (text.length > MIN_CHARS) return this.#embedBatch([text.slice(0, text.length * KEPT_SHARE)]);
-    const problem = `it refuses ${text.length} characters as too large`;
+    const problem = `the server rejects even ${text.length} characters as too large`;
     throw new MeshError('embeddings-unavailable', { model: this.#options.model, problem });
   }
 
   async #request(texts: readonly string[]): Promise<Float32Array[] | 'too large'> {
-    // A cut may leave half of a surrogate pair, which llama.cpp refuses as invalid JSON.
+    // Truncation may leave half of a surrogate pair, which llama.cpp rejects as invalid JSON.
     const input = texts.map((text) => text.toWellFormed());
     const { baseUrl, model, apiKey, timeoutMs } = this.#options;
     try {
@@ -80,7 +80,7 @@ export class OpenAiEmbedder implements Embedder {
       throw new MeshError('embeddings-unavailable', { model, problem: `status ${response.status}` });
     } catch (error) {
       if (error instanceof MeshError) throw error;
-      // `fetch failed` says nothing; its cause does.
+      // The message is only `fetch failed`; the details are in the cause.
       const reason = error instanceof Error ? (error.cause ?? error) : error;
       throw new MeshError('embeddings-unavailable', { model, problem: errorMessage(reason) }, { cause: error });
     }
@@ -100,7 +100,10 @@ function parseVectors(response: unknown, count: number, model: string): Float32A
     (vector) => vector !== undefined,
   );
   if (vectors.length === count) return vectors;
-  throw new MeshError('embeddings-unavailable', { model, problem: `${vectors.length} vectors for ${count} texts` });
+  throw new MeshError('embeddings-unavailable', {
+    model,
+    problem: `the server returned ${vectors.length} vectors for ${count} texts`,
+  });
 }
 
 function normalize(vector: readonly number[]): Float32Array {

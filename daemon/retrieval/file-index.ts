@@ -61,7 +61,7 @@ export class FileIndex {
     return { ...counts, leftOut };
   }
 
-  /** Returns every file that has a word of the question, best first. */
+  /** Returns every file that contains a term of the query, best first. */
   search(question: string, kinds?: readonly FileKind[]): readonly { readonly path: string; readonly score: number }[] {
     const isWanted = ({ id }: SearchResult) => kinds === undefined || kinds.includes(this.kind(String(id)) ?? 'code');
     return this.#words.search(question, { filter: isWanted }).map(({ id, score }) => ({ path: String(id), score }));

@@ -31,7 +31,7 @@ const GRAMMARS: Readonly<Record<string, string>> = {
   ps1: 'powershell',
 };
 
-/** Folder of the grammars in a release. In the repository they are loaded from their package. */
+/** Directory of the grammars in a release. In a source checkout they are loaded from their package. */
 const RELEASE_GRAMMARS_DIR = fileURLToPath(new URL('../../grammars/', import.meta.url));
 
 function findGrammar(path: string): string | undefined {

@@ -2,7 +2,7 @@
 export interface RetrievalBounds {
   /** Number of files in a repository. */
   readonly files: number;
-  /** Size of one file. Longer files are data, or generated without a mark. */
+  /** Size of one file. Larger files are data, or generated without a marker. */
   readonly fileBytes: number;
   /** UTF-16 units in all files of a repository. The index takes about five times as many bytes of memory. */
   readonly indexChars: number;

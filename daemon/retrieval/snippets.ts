@@ -7,8 +7,8 @@ const MAX_SNIPPETS = 3;
 const MAX_LINES = 120;
 
 /**
- * Returns the chunks of a file that match a question best, in the order of the file. A word counts more if fewer chunks
- * have it. Without any match, the first chunk is returned.
+ * Returns the chunks of a file that best match a query, in file order. Rarer terms weigh more. Without any match,
+ * returns the first chunk.
  */
 export function chooseSnippets(
   lines: readonly string[],

@@ -13,7 +13,7 @@ const STOP_WORDS = new Set(
 const CONVENTIONAL_PREFIX = /^[a-z]+(?:\(([^)]*)\))?!?:/i;
 const ISSUE_REFERENCE = /(?:\b(?:fix(?:es|ed)?|close[sd]?|resolve[sd]?)\s+)?\(?#\d+\)?/gi;
 
-/** Removes words that are not worth searching for. A question that has no others is returned unchanged. */
+/** Removes stop words. A query that consists only of stop words is returned unchanged. */
 export function withoutStopWords(question: string): string {
   const bare = question
     .replace(CONVENTIONAL_PREFIX, (_, scope: string | undefined) => scope ?? '')

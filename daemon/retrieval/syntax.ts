@@ -7,7 +7,7 @@ import type { Grammars } from './grammars.ts';
 const MAX_PROBLEMS = 20;
 const EXCERPT_CHARS = 60;
 
-/** Reports the locations that tree-sitter could not parse. It marks them and goes on. */
+/** Reports the locations that tree-sitter could not parse. The parser recovers from errors, so there may be several. */
 export class GrammarSyntax implements Syntax {
   readonly #grammars: Grammars;
 
@@ -27,10 +27,7 @@ function collectProblems(node: Node): SyntaxProblem[] {
   if (node.isMissing) return [toProblem(node, `${node.type} is missing`)];
   const inner = node.children.filter((child) => child !== null).flatMap(collectProblems);
   if (!node.isError) return inner;
-  return [
-    toProblem(node, `not of the language: ${node.text.slice(0, EXCERPT_CHARS).replaceAll(/\s+/g, ' ')}`),
-    ...inner,
-  ];
+  return [toProblem(node, `invalid syntax: ${node.text.slice(0, EXCERPT_CHARS).replaceAll(/\s+/g, ' ')}`), ...inner];
 }
 
 function toProblem({ startPosition }: Node, what: string): SyntaxProblem {

@@ -1,6 +1,6 @@
 import type { Embedder } from './embeddings.ts';
 
-/** The beginning of a file tells what it is about. The embedder cuts further if its model takes less. */
+/** The start of a file shows its topic. The embedder truncates further if its model accepts less. */
 const MAX_EMBEDDED_CHARS = 2_000;
 
 export interface Embeddings {

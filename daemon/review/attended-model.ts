@@ -23,7 +23,7 @@ interface AttendedModelParts {
   readonly onStep: (general: string, step: string) => void;
 }
 
-/** Waits before the second and the third try. */
+/** Delays before the second and the third attempt. */
 const RETRY_DELAYS_MS = [1_000, 5_000];
 /** Rate limits of providers are per minute. */
 const MAX_WAIT_MS = 65_000;
@@ -43,8 +43,8 @@ export function composeAttendedModel(
 }
 
 /**
- * A model that a person waits for: it tells what it does, and gives up on an outage after three tries. A node would
- * wait for a day.
+ * A model for interactive use: reports its progress, and fails after three attempts during an outage. A node would
+ * retry for a day.
  */
 class AttendedModel implements Model {
   readonly #parts: AttendedModelParts;
@@ -74,7 +74,7 @@ class AttendedModel implements Model {
       if (request.signal.aborted || !isModelFailure(error)) throw error;
       this.#failures.set(general, error);
       if (!hasCode(error, 'model-unavailable')) throw error;
-      // After a refusal a review keeps the batches that were answered, instead of waiting.
+      // With `model-refused`, a review keeps the batches that were answered instead of waiting.
       const { model = '', problem = errorMessage(error) } = error.facts;
       throw new MeshError('model-refused', { model, problem }, { cause: error });
     }
@@ -89,7 +89,7 @@ class AttendedModel implements Model {
         const outage = detectOutage(error);
         const waitMs = Math.max(delayMs, (outage?.until ?? 0) - runtime.wall());
         if (outage === undefined || waitMs > MAX_WAIT_MS || request.signal.aborted) throw error;
-        onStep(general, `the model is unavailable; trying again in ${Math.round(waitMs / 1_000)}s`);
+        onStep(general, `the model is unavailable; retrying in ${Math.round(waitMs / 1_000)}s`);
         await sleep(runtime, waitMs, request.signal);
         request.signal.throwIfAborted();
       }
@@ -98,7 +98,7 @@ class AttendedModel implements Model {
   }
 }
 
-/** Returns the tool with its first text, such as `read_file src/login.ts`. */
+/** Returns the tool name and its first string argument, such as `read_file src/login.ts`. */
 function describeCall({ name, arguments: json }: ToolCall): string {
   const text = /:\s*"((?:[^"\\]|\\.)+)"/.exec(json)?.[1];
   return text === undefined || text.length > MAX_ARGUMENT_CHARS ? name : `${name} ${text}`;

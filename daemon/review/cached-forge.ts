@@ -1,6 +1,6 @@
 import type { Forge } from '../../roles/ports/forge/forge.ts';
 
-/** Asks a forge each question once, so that all generals read one state, and a small rate limit suffices. */
+/** Memoizes requests to a forge, so that all generals see the same state and a low rate limit is enough. */
 export function withCache(forge: Forge): Forge {
   const cache = <Q, T>(ask: (query: Q, signal: AbortSignal) => Promise<T>, toKey: (query: Q) => unknown = (q) => q) => {
     const answers = new Map<string, Promise<T>>();

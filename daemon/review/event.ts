@@ -49,9 +49,9 @@ export function createOpenedEvent(
 }
 
 /**
- * Marks the event as a person's request, like a replay: settings that switch off automatic reviews do not apply, and
- * the pull request may have remarks already.
- * @param chosen generals that the person named, which never pass without a model
+ * Marks the event as a manual request, like a replay: settings that disable automatic reviews do not apply, and the
+ * pull request may already have remarks.
+ * @param chosen generals that the user named, which never skip the change as irrelevant
  */
 export function toRequestedEvent(event: MeshEvent, chosen: readonly string[]): MeshEvent {
   const asked = chosen.length > 0 ? { generals: [...chosen] } : {};

@@ -30,7 +30,7 @@ export interface CollectedFindings {
   readonly findings: readonly ReviewFinding[];
   /** Number of open remarks that `reviews.severity` hides. */
   readonly hidden: number;
-  /** They include the check, so the publisher does not repeat it. */
+  /** Includes the check of the findings, so that the publisher does not repeat it. */
   readonly recorded: PullRecords & { readonly event: MeshEvent };
 }
 

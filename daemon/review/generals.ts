@@ -18,17 +18,17 @@ const FAILED_ANALYSIS: Analysis = {
   incomplete: { state: 'not-done', cause: 'failures' },
 };
 
-/** What a general made of the change. */
+/** The result of one general's review. */
 export interface GeneralOutcome {
   readonly manifest: Manifest;
   readonly result: Result;
-  /** What ended its work early. */
+  /** The error that ended the review early. */
   readonly error?: MeshError;
 }
 
 /**
- * Returns the generals that were named, or else those of the routes.
- * @throws MeshError `not-found`, `usage` if the routes name none
+ * Returns the named generals, or else those that the routes select.
+ * @throws MeshError `not-found`, `usage` if no route matches
  */
 export function selectGenerals(
   named: readonly string[],
@@ -39,19 +39,23 @@ export function selectGenerals(
   const route = () => routeEvent(event, mergeRoutes(routes, routing), routing.unrouted).demands;
   const names = named.length > 0 ? named.map(resolveGeneralName) : route().map(({ general }) => general);
   if (names.length === 0) {
-    const problem = 'the routes give this change to no general';
-    throw new MeshError('usage', { problem }, { fix: 'Name one with --general, e.g. --general code-review.' });
+    const problem = 'no route selects a general for this change';
+    throw new MeshError(
+      'usage',
+      { problem },
+      { fix: 'Choose a general with --general, such as --general code-review.' },
+    );
   }
   const found = names.map((name) => {
     const manifest = manifests.get(name) ?? manifests.get(`${name}-general`);
     if (manifest !== undefined) return manifest;
-    const fix = `Give --general some of these: ${[...manifests.keys()].join(', ')}.`;
+    const fix = `Set --general to one or more of: ${[...manifests.keys()].join(', ')}.`;
     throw new MeshError('not-found', { what: 'general', id: name }, { fix });
   });
   return [...new Set(found)];
 }
 
-/** An approval guards what is published, so it does not hold up a review that is only read. */
+/** Approvals guard publishing, so they do not block a review that is only printed. */
 export function withoutApprovals(manifests: ReadonlyMap<string, Manifest>): ReadonlyMap<string, Manifest> {
   return new Map([...manifests].map(([name, manifest]) => [name, { ...manifest, approval: [] }]));
 }
@@ -63,7 +67,7 @@ export interface GeneralsRun {
   readonly onDone: (outcome: GeneralOutcome) => void;
 }
 
-/** Runs the generals side by side, and writes the records that an orchestrator and their nodes would write. */
+/** Runs the generals concurrently, and writes the records that an orchestrator and their nodes would write. */
 export async function runGenerals(run: GeneralsRun, parts: HandlerParts): Promise<readonly GeneralOutcome[]> {
   const { event, manifests, signal, onDone } = run;
   const { self, journal, runtime } = parts;
@@ -84,8 +88,7 @@ export async function runGenerals(run: GeneralsRun, parts: HandlerParts): Promis
     const answer = async () => {
       const analysis = await handler(runner, { general, event, assignment, signal });
       if (!isWait(analysis)) return { analysis: withoutRetry(analysis), error: undefined };
-      const fix =
-        'Only a running mesh can ask for approval. Leave out --post, or choose other generals with --general.';
+      const fix = 'Only a running mesh can request approval. Omit --post, or choose other generals with --general.';
       throw new MeshError('approval-wanted', { what: `the answer of ${name}` }, { fix });
     };
     const { analysis, error } = await answer().catch((thrown: unknown) => {
@@ -112,7 +115,7 @@ export async function runGenerals(run: GeneralsRun, parts: HandlerParts): Promis
   return outcomes;
 }
 
-/** Nothing is left to try again once the command has ended. */
+/** Nothing can retry after the command has exited. */
 function withoutRetry(analysis: Analysis): Analysis {
   if (analysis.incomplete === undefined) return analysis;
   const { retryAt: _, ...incomplete } = analysis.incomplete;

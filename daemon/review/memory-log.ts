@@ -10,7 +10,7 @@ import { PROJECTIONS } from '../../roles/replica/tables/projections.ts';
 import { Projector } from '../../roles/replica/tables/projector.ts';
 import type { Redact } from '../../roles/text/secrets/redact.ts';
 
-/** A log with the tables of a node, which ends with the process. */
+/** An in-memory log with the tables of a node. */
 export class MemoryLog implements Journal, Tables {
   readonly epoch: Epoch;
   readonly #origin: PeerId;

@@ -20,7 +20,7 @@ export interface PostOptions {
 
 /**
  * Publishes as a node does, under the same keys.
- * @returns false if the pull request has moved on since it was read
+ * @returns false if the pull request was closed, locked or updated since it was read
  */
 export async function postReview(
   recorded: PullRecords & { readonly event: MeshEvent },
@@ -32,7 +32,7 @@ export async function postReview(
   const at = { repository: pull.repository, number: pull.number };
   const current = await forge.pullRequest(at, signal);
   if (current.state !== 'open' || current.locked === true || current.head.sha !== pull.head.sha) return false;
-  // A node knows from its records that this commit has its review, and puts later remarks into the summary.
+  // A node would know from its records that this commit is already reviewed, and add later remarks to the summary.
   const key = deriveReviewKey(event.subject, pull.head.sha, event);
   const earlier = (await adapters.review?.list(at, key, signal)) ?? [];
   const written = earlier.map((ref) => ({ kind: 'review', key, at: 0, ref, says: '' }));

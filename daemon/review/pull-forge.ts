@@ -24,7 +24,7 @@ export interface PullForge extends PullAddress {
 }
 
 /**
- * Connects to the forge of a pull request. A token goes only to its configured server, whatever the address says.
+ * Connects to the forge of a pull request. A token is sent only to its configured server, whatever the URL says.
  * @throws MeshError `usage`
  */
 export async function connectToPull(text: string, parts: TargetParts): Promise<PullForge> {
@@ -32,14 +32,14 @@ export async function connectToPull(text: string, parts: TargetParts): Promise<P
   const { site, repository, word, number } = PULL_PATH.exec(url ? `${url.origin}${url.pathname}` : '')?.groups ?? {};
   if (site === undefined || repository === undefined) {
     const example = `${toSiteUrl(parts.config.github.baseUrl)}/OWNER/NAME/pull/7`;
-    const fix = `Give an address like ${example}. For a branch or commit, use --base.`;
-    throw new MeshError('usage', { problem: `${text} is not the address of a pull request` }, { fix });
+    const fix = `Pass a URL such as ${example}. For a branch or commit, use --base.`;
+    throw new MeshError('usage', { problem: `${text} is not a pull request URL` }, { fix });
   }
   const connect = word === 'pulls' ? connectToGitea : connectToGitHub;
   return connect(text, { siteUrl: site, at: { repository, number: Number(number) } }, parts);
 }
 
-/** GitHub refuses an empty password, even for a public repository. */
+/** GitHub rejects an empty password, even for a public repository. */
 export function toReadCredentials(git: GitAuth, isAnonymous: boolean): GitCredentialProvider {
   return async (repository) => (isAnonymous ? undefined : git.credentials(repository, 'read'));
 }
@@ -48,8 +48,8 @@ async function connectToGitHub(text: string, address: PullAddress, parts: Target
   const { github } = parts.config;
   const siteUrl = toSiteUrl(github.baseUrl);
   if (address.siteUrl.replace('://www.', '://') !== siteUrl) {
-    const fix = 'Set github.baseUrl in mindmesh.yaml to the API of that server: https://HOST/api/v3.';
-    throw new MeshError('usage', { problem: `${text} is not at ${siteUrl}` }, { fix });
+    const fix = 'Set github.baseUrl in mindmesh.yaml to the API URL of that server: https://HOST/api/v3.';
+    throw new MeshError('usage', { problem: `${text} is not on the configured GitHub server ${siteUrl}` }, { fix });
   }
   const { createPlatformClient } = await import('../github/platform-client.ts');
   const isAnonymous = github.token === undefined && github.app === undefined;
@@ -64,8 +64,8 @@ async function connectToGitea(text: string, { siteUrl, at }: PullAddress, parts:
   const options = { gitea: { ...gitea, url: siteUrl }, effects: allowReviews(parts.config) };
   const { client } = isConfigured ? await createGiteaPlatform(options, toClientParts(parts, false)) : {};
   if (client === undefined) {
-    const fix = `Set gitea.url to ${siteUrl}, and gitea.token, in the file of --config; \`mindmesh init\` writes both.`;
-    throw new MeshError('usage', { problem: `there is no token for the Gitea of ${text}` }, { fix });
+    const fix = `Set gitea.url to ${siteUrl} and set gitea.token in the configuration file, or run \`mindmesh init\`.`;
+    throw new MeshError('usage', { problem: `no token is configured for the Gitea server of ${text}` }, { fix });
   }
   return { siteUrl, at: { ...at, repository: `${toForgeHost(siteUrl)}/${at.repository}` }, isAnonymous: false, client };
 }

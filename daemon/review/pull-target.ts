@@ -9,28 +9,28 @@ import { withCache } from './cached-forge.ts';
 import { connectToPull, toReadCredentials } from './pull-forge.ts';
 import type { ReviewTarget, TargetParts } from './target.ts';
 
-const SET_TOKEN = 'Set GITHUB_TOKEN, e.g. to the output of `gh auth token`';
+const SET_TOKEN = 'Set GITHUB_TOKEN, for example to the output of `gh auth token`';
 
-/** @throws MeshError `usage`, or one of the forge */
+/** @throws MeshError `usage`, or a forge error */
 export async function openPullTarget(url: string, post: boolean, parts: TargetParts): Promise<ReviewTarget> {
   const { dir, runtime, signal } = parts;
   const { at, siteUrl, client, isAnonymous } = await connectToPull(url, parts);
   if (post && isAnonymous)
     throw new MeshError(
       'usage',
-      { problem: '--post needs a token' },
-      { fix: `${SET_TOKEN}. It must write pull requests.` },
+      { problem: '--post requires a token' },
+      { fix: `${SET_TOKEN}. The token needs write permission for pull requests.` },
     );
   const current = await client.forge.pullRequest(at, signal).catch((error: unknown) => {
     throw isAnonymous ? suggestToken(error) : error;
   });
   if (post && (current.state !== 'open' || current.locked === true)) {
     const problem = `${url} is ${current.state === 'open' ? 'locked' : 'closed'}, so nothing can be posted`;
-    throw new MeshError('usage', { problem }, { fix: 'Leave out --post to read the review here.' });
+    throw new MeshError('usage', { problem }, { fix: 'Omit --post to print the review instead.' });
   }
-  // GitHub tells no permissions to anonymous callers.
+  // GitHub does not return permissions to anonymous callers.
   const author: AuthorTrust = isAnonymous ? current : await resolveAuthorTrust(current, client.forge, signal);
-  // Generals leave closed pull requests alone, and follow new commits. They are to review this state.
+  // Generals skip closed pull requests and follow new commits, so pin the state that they should review.
   const pull = { ...current, association: author.association, state: 'open', merged: false } as const;
   const forge: Forge = {
     ...withCache(client.forge),
@@ -60,17 +60,17 @@ export async function openPullTarget(url: string, post: boolean, parts: TargetPa
 function suggestToken(error: unknown): unknown {
   const isForToken = (['not-found', 'rate-limited', 'unauthorized'] as const).some((each) => hasCategory(error, each));
   if (!isForToken || !(error instanceof MeshError)) return error;
-  const fix = `${SET_TOKEN}. Without one, GitHub shows only public repositories, and answers 60 requests an hour.`;
+  const fix = `${SET_TOKEN}. Without one, GitHub shows only public repositories and allows 60 requests per hour.`;
   return new MeshError(error.code, error.facts, { cause: error, fix });
 }
 
 interface AuthorTrust {
   readonly association: string;
-  /** Why the author counts as a stranger. */
+  /** Why the author is untrusted. */
   readonly note?: string;
 }
 
-/** Decides like a node: if the association says stranger, the repository permission counts (T6). */
+/** Decides like a node: if the association is untrusted, the repository permission counts (T6). */
 async function resolveAuthorTrust(
   pull: ForgePullRequest,
   forge: Pick<Forge, 'permission'>,
@@ -86,6 +86,6 @@ async function resolveAuthorTrust(
   if (canWrite(author.permission)) return { association: WRITER_ASSOCIATION };
   return {
     association,
-    note: `A stranger’s pull request gets no remarks on lines: ${formatAuthorPermission(author)}.`,
+    note: `No inline comments are posted, because the author is untrusted: ${formatAuthorPermission(author)}.`,
   };
 }

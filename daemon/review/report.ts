@@ -8,16 +8,16 @@ import type { ConfiguredProvider } from '../node/models/model-plan.ts';
 import type { GeneralOutcome } from './generals.ts';
 
 export const NO_MODEL_NOTE =
-  'No model was used, so only fixed rules looked at the change. For a full review set OPENAI_API_KEY, or AI_MODEL_PROVIDER=anthropic and AI_API_KEY.';
+  'No model was used, so only fixed rules checked the change. For a full review, set OPENAI_API_KEY, or AI_MODEL_PROVIDER=anthropic and AI_API_KEY.';
 
-const USE_OTHER_MODEL = 'Run it again, or choose a stronger model with --model.';
+const USE_OTHER_MODEL = 'Run the command again, or choose a stronger model with --model.';
 
-/** The fixes of these errors tell what a node does next, which does not happen here. */
+/** The default fixes of these errors describe what a node does next, which does not apply here. */
 const FIX_BY_CODE: Readonly<Partial<Record<ErrorCode, string>>> = {
-  'model-unavailable': 'Check the address (OPENAI_BASE_URL) and the provider’s status page, then run it again.',
-  'model-refused': 'Check the key (OPENAI_API_KEY or AI_API_KEY), the model (--model) and the provider’s account.',
+  'model-unavailable': 'Check the URL (OPENAI_BASE_URL) and the provider’s status page, then run the command again.',
+  'model-refused': 'Check the API key (OPENAI_API_KEY or AI_API_KEY), the model (--model) and the provider’s account.',
   'model-nonsense': USE_OTHER_MODEL,
-  'model-cut': 'Raise the limit of an answer (AI_MAX_TOKENS), or review fewer commits at a time.',
+  'model-cut': 'Raise the output token limit (AI_MAX_TOKENS), or review fewer commits at a time.',
   'budget-exceeded': 'Raise model.budgets in mindmesh.yaml.',
   'budget-too-small': 'Raise model.budgets in mindmesh.yaml.',
 };
@@ -26,14 +26,14 @@ const FIX_BY_CAUSE: Readonly<Record<string, string>> = {
   model: USE_OTHER_MODEL,
   answer: USE_OTHER_MODEL,
   budget: 'Raise model.budgets in mindmesh.yaml.',
-  size: 'Review fewer commits at a time, or leave files out with reviews.paths in .mindmesh.yaml.',
-  diff: 'Leave files that are too large or not text out with reviews.paths in .mindmesh.yaml.',
-  settings: 'Correct .mindmesh.yaml in the base, and commit it.',
+  size: 'Review fewer commits at a time, or exclude files with reviews.paths in .mindmesh.yaml.',
+  diff: 'Exclude oversized and binary files with reviews.paths in .mindmesh.yaml.',
+  settings: 'Fix .mindmesh.yaml on the base branch and commit it.',
   'no-model': 'Set OPENAI_API_KEY, or effects.offline: findings in mindmesh.yaml.',
-  failures: 'Run it again.',
+  failures: 'Run the command again.',
 } satisfies Record<Exclude<IncompleteCause, PartnerCause>, string>;
 
-/** @param failure of the general's last turn with the model */
+/** @param failure the error of the general's last model call */
 export function toGeneralReview(
   { manifest, result, error }: GeneralOutcome,
   failure: MeshError | undefined,
@@ -47,12 +47,13 @@ export function toGeneralReview(
   const cause = error ?? failure;
   const detail = incomplete.problem ?? degraded;
   const problem = cause?.message ?? [formatCause(incomplete), detail].filter(Boolean).join(': ');
-  const fix = (cause && FIX_BY_CODE[cause.code]) ?? error?.fix ?? FIX_BY_CAUSE[incomplete.cause] ?? 'Run it again.';
+  const fix =
+    (cause && FIX_BY_CODE[cause.code]) ?? error?.fix ?? FIX_BY_CAUSE[incomplete.cause] ?? 'Run the command again.';
   const { state, unread } = incomplete;
   return { ...general, state, summary: answer.summary, problem, fix, ...(unread && { unread }) };
 }
 
-/** Not done, if no general read anything that it should have. */
+/** The state is `not-done` only if none of the relevant generals reviewed anything. */
 export function combineStates(generals: readonly GeneralReview[]): ReviewView['state'] {
   const concerned = generals.filter(({ state }) => state !== 'passed');
   if (concerned.every(({ state }) => state === 'reviewed')) return 'complete';
@@ -75,23 +76,25 @@ export function formatVerdict(
   if (state === 'not-done') return defects.length === 0 ? 'Not reviewed.' : `Not reviewed; fixed rules found ${count}.`;
   if (state === 'partial') return `Partly reviewed, with ${defects.length === 0 ? 'no defect so far' : count}.`;
   if (generals.every((each) => each.state === 'passed')) return 'Nothing in this change needs a review.';
-  if (defects.length === 0 && hidden > 0) return 'No defect reaches the severity that this repository shows.';
+  if (defects.length === 0 && hidden > 0) return 'No defects at or above this repository’s severity threshold.';
   if (!isByModel) return `Fixed rules found ${defects.length === 0 ? 'nothing' : count}; no model was used.`;
   return defects.length === 0 ? 'No defects found.' : `Found ${count}.`;
 }
 
-/** Says what the check of all findings dropped, and what it left unchecked. */
+/** Reports which findings the verification rejected, and which it could not verify. */
 export function listCheckNotes({ judgements, verdicts }: Pick<PullRecords, 'judgements' | 'verdicts'>): string[] {
   const count = (n: number) => `${n} ${n === 1 ? 'finding' : 'findings'}`;
   const rejected = verdicts.filter(({ outcome }) => outcome === 'rejected').map(({ title }) => title);
   const unchecked = judgements.flatMap((each) => each.unchecked ?? []);
   return [
-    ...(rejected.length > 0 ? [`The check rejected ${count(rejected.length)}: ${rejected.join('; ')}.`] : []),
-    ...unchecked.map((each) => `${count(each.count)} could not be checked against the code: ${each.problem}.`),
+    ...(rejected.length > 0
+      ? [`Verification against the code rejected ${count(rejected.length)}: ${rejected.join('; ')}.`]
+      : []),
+    ...unchecked.map((each) => `${count(each.count)} could not be verified against the code: ${each.problem}.`),
   ];
 }
 
-/** Counts every call that was paid for, also those whose answer was of no use. */
+/** Counts every billed call, including those with an unusable response. */
 export function sumUsage(records: readonly MeshRecord[], providers: readonly ConfiguredProvider[]): ReviewUsage {
   const calls = records.filter((record) => record.type === 'usage');
   const sum = (field: 'promptTokens' | 'completionTokens' | 'costNanoUsd') =>

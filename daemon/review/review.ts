@@ -35,8 +35,8 @@ const SILENT_LOG: Logger = { debug: ignore, info: ignore, warn: ignore, error: i
 const SILENT_METER = { count: ignore, observe: ignore };
 
 /**
- * Reviews a change in this process, with the code of a node. It keeps nothing, and ends at once if the signal aborts.
- * @throws MeshError `usage`, `not-found`, `git-failed`, `general-invalid`, or one of GitHub
+ * Reviews a change in this process, with the code of a node. Stores nothing, and stops as soon as the signal aborts.
+ * @throws MeshError `usage`, `not-found`, `git-failed`, `general-invalid`, or a forge error
  */
 export async function reviewChange(request: ReviewRequest, options: ReviewOptions): Promise<ReviewView> {
   options.signal.throwIfAborted();
@@ -70,7 +70,7 @@ async function reviewIn(dir: string, request: ReviewRequest, options: ReviewOpti
   const log = new MemoryLog(PEER, runtime.ulid(), redact);
   const providers = listConfiguredProviders(config.model);
   const targetParts = { config, env, dir, runtime, redact, learnSecret: secrets.learn, signal };
-  // The client of the model loads while git works.
+  // Loads the model client while git runs.
   const [target, models] = await Promise.all([
     request.url === undefined
       ? openCheckoutTarget(request, targetParts)
@@ -88,7 +88,8 @@ async function reviewIn(dir: string, request: ReviewRequest, options: ReviewOpti
     durationMs: Math.round(runtime.monotonic() - startedAt),
   });
   if (size.files === 0) {
-    const hint = target.change.kind === 'uncommitted' ? ['To review commits, name their base: --base main.'] : [];
+    const hint =
+      target.change.kind === 'uncommitted' ? ['To review commits, pass their base, such as --base main.'] : [];
     const notes = [...target.notes, ...hint];
     return finish({ state: 'complete', verdict: 'No changes to review.', findings: [], generals: [], notes });
   }
@@ -128,7 +129,8 @@ async function reviewIn(dir: string, request: ReviewRequest, options: ReviewOpti
   const { findings, hidden, recorded } = await collectFindings({ pull, event, signal, onCheck }, parts);
   const notes = model === undefined ? [NO_MODEL_NOTE] : listCheckNotes(recorded);
   notes.push(...target.notes, ...listNotes(outcomes));
-  if (hidden > 0) notes.push(`Findings that reviews.severity in .mindmesh.yaml hides, also from --fail-on: ${hidden}.`);
+  if (hidden > 0)
+    notes.push(`Findings hidden by reviews.severity in .mindmesh.yaml, and ignored by --fail-on: ${hidden}.`);
   const verdict = formatVerdict(findings, generals, hidden);
   const view = { state: combineStates(generals), verdict, findings, generals };
   if (destination === undefined) return finish({ ...view, ...maskTexts({ generals, notes }) });
@@ -137,7 +139,8 @@ async function reviewIn(dir: string, request: ReviewRequest, options: ReviewOpti
   const posting = { self: PEER, pull, destination, verdicts: config.effects.reviews === 'verdicts', signal };
   // A review that was paid for is shown even if it cannot be posted.
   const problem = await (await import('./post.ts')).postReview(recorded, posting, parts).then(
-    (isPosted) => (isPosted ? undefined : 'the pull request was changed or closed meanwhile. Run it again.'),
+    (isPosted) =>
+      isPosted ? undefined : 'the pull request was updated or closed during the review. Run the command again.',
     (error: unknown) => `${asMeshError(error).message}. ${asMeshError(error).fix}`,
   );
   if (problem !== undefined) notes.push(`Not posted: ${problem}`);
@@ -155,7 +158,7 @@ function listNotes(outcomes: readonly GeneralOutcome[]): readonly string[] {
   return [
     ...new Set(results.flatMap(({ notes = [], leftOut, answer }) => (leftOut ? [...notes, answer.summary] : notes))),
     ...new Set(results.flatMap(({ caveats = [] }) => caveats)),
-    ...(skipped.length > 0 ? [`Not read, as generated, vendored or binary: ${skipped.join(', ')}.`] : []),
-    ...(omitted > 0 ? [`${omitted} less severe findings are left out.`] : []),
+    ...(skipped.length > 0 ? [`Skipped generated, vendored or binary files: ${skipped.join(', ')}.`] : []),
+    ...(omitted > 0 ? [`Less severe findings omitted: ${omitted}.`] : []),
   ];
 }

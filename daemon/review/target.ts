@@ -7,7 +7,7 @@ import type { Redact } from '../../roles/text/secrets/redact.ts';
 import type { Config } from '../config/config.ts';
 import type { GitDirectories } from '../workspace/reader/git-directories.ts';
 
-/** A change to review, as the generals know it: a pull request at a forge. */
+/** A change to review, in the form that generals expect: a pull request on a forge. */
 export interface ReviewTarget {
   readonly change: Omit<ReviewedChange, 'files' | 'additions' | 'deletions'>;
   readonly pull: ForgePullRequest;
@@ -20,7 +20,7 @@ export interface ReviewTarget {
 }
 
 export interface ReviewDestination {
-  /** Shows the pull request as it is at the moment. */
+  /** Uncached, so it shows the current state of the pull request. */
   readonly forge: Forge;
   readonly threads: ReviewThreads;
   readonly adapters: EffectAdapters;
@@ -29,7 +29,7 @@ export interface ReviewDestination {
 export interface TargetParts {
   readonly config: Config;
   readonly env: Readonly<Record<string, string | undefined>>;
-  /** An empty folder that is removed after the review. */
+  /** An empty directory that is removed after the review. */
   readonly dir: string;
   readonly runtime: Runtime;
   readonly redact: Redact;

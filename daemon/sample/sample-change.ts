@@ -5,7 +5,7 @@ import type { ChangedFile, ForgePullRequest } from '../../roles/ports/forge/forg
 /** No account can own it: `.example` is reserved (RFC 2606), and GitHub allows no dot in a login. */
 const REPOSITORY = 'acme.example/shop';
 
-/** The pull request of `mindmesh dev`. Its commits exist nowhere. */
+/** The sample pull request of `mindmesh dev`. Its commits are fictitious. */
 export const SAMPLE_PULL: ForgePullRequest = {
   repository: REPOSITORY,
   number: 1,
@@ -29,7 +29,7 @@ export interface SampleFile {
   readonly path: string;
   readonly base: string;
   readonly head: string;
-  /** Absent if the pull request leaves the file alone. */
+  /** Absent if the pull request does not change the file. */
   readonly change?: ChangedFile;
 }
 

@@ -43,7 +43,7 @@ export class EventTruncator {
     return this.#charge(kept, field);
   }
 
-  /** Returns at most the first `limit` items. The list ends early if there is no room for another item. */
+  /** Returns at most the first `limit` items. The list ends early if another item would exceed the size budget. */
   list<In, Out>(items: readonly In[], limit: number, field: string, read: (item: In) => Out): Out[] {
     const kept: Out[] = [];
     for (const item of items) {

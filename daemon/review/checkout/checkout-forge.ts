@@ -26,7 +26,7 @@ interface TreeEntry {
   readonly isLink: boolean;
 }
 
-/** Shows a change in a checkout as a pull request that nobody has commented on or checked. */
+/** Presents a change in a local checkout as a pull request without comments or checks. */
 export class CheckoutForge implements Forge {
   readonly #checkout: Checkout;
   readonly #pull: ForgePullRequest;
@@ -35,7 +35,7 @@ export class CheckoutForge implements Forge {
 
   /**
    * @param pull its base is the commit that the head is compared with
-   * @param baseTip the commit that the name of the base stands for
+   * @param baseTip the commit that the base ref points to
    */
   constructor(checkout: Checkout, pull: ForgePullRequest, baseTip: string) {
     this.#checkout = checkout;
@@ -95,7 +95,7 @@ export class CheckoutForge implements Forge {
     return { base: this.#pull.base.sha, head: this.#pull.head.sha };
   }
 
-  /** Every name but that of the head means the base, so that a change cannot set its own rules. */
+  /** Every ref other than the head resolves to the base, so that a change cannot set its own rules. */
   #resolve(ref: string): string {
     const { base, head } = this.#pull;
     if (ref === base.ref) return this.#baseTip;

@@ -19,7 +19,7 @@ interface CheckoutChange extends Pick<ForgePullRequest, 'base' | 'head' | 'title
   readonly notes: readonly string[];
 }
 
-/** The messages of this many commits, the newest, stand for the description of a pull request. */
+/** The messages of the newest commits, up to this many, serve as the pull request description. */
 const MAX_MESSAGES = 30;
 const MAX_BODY_CHARS = 8_000;
 const MAX_NAMED_FILES = 20;
@@ -59,7 +59,7 @@ export async function openCheckoutTarget(
 async function readUncommitted(checkout: Checkout, { dataDir, keyFile }: Config['node']): Promise<CheckoutChange> {
   const last = await checkout.query(['rev-parse', '--verify', '--quiet', 'HEAD^{commit}']);
   const base = last ?? (await commitEmptyTree(checkout));
-  // A node that runs in this folder has its keys there.
+  // A node that runs in this directory stores its keys there.
   const isNodeHere = existsSync(keyFile) && existsSync(dataDir);
   const { sha, leftOut, secretFiles } = await commitWorkingTree(
     checkout,
@@ -68,9 +68,9 @@ async function readUncommitted(checkout: Checkout, { dataDir, keyFile }: Config[
   );
   const notes = [
     leftOut.length > 0 &&
-      `Left out as larger than 8 MiB, another repository or the data of a node: ${formatNames(leftOut)}.`,
+      `Skipped untracked paths that are larger than 8 MiB, nested repositories or node data: ${formatNames(leftOut)}.`,
     secretFiles.length > 0 &&
-      `Left out as untracked files that usually hold secrets: ${formatNames(secretFiles)}. To review one, stage it with \`git add\`.`,
+      `Skipped untracked files that usually contain secrets: ${formatNames(secretFiles)}. To review one, stage it with \`git add\`.`,
   ];
   return {
     change: { kind: 'uncommitted', name: 'uncommitted changes', ...(last !== undefined && { base: last }) },
@@ -99,8 +99,8 @@ async function readCommits(checkout: Checkout, baseName: string, headName: strin
     headName === 'HEAD' ? checkout.query(['status', '--porcelain', '--untracked-files=no']) : undefined,
   ]);
   if (mergeBase === undefined && !checkout.isShallow) {
-    const problem = `${baseName} and ${headName} have no commit in common`;
-    throw new MeshError('usage', { problem }, { fix: 'Give --base the branch that the change began from.' });
+    const problem = `${baseName} and ${headName} have no common ancestor`;
+    throw new MeshError('usage', { problem }, { fix: 'Set --base to the branch that the change started from.' });
   }
   const base = mergeBase ?? baseTip;
   const messages = log
@@ -111,8 +111,8 @@ async function readCommits(checkout: Checkout, baseName: string, headName: strin
   const [title = headRef, ...rest] = messages.join('\n\n').split('\n');
   const notes = [
     mergeBase === undefined &&
-      `This shallow clone lacks the commit where ${headName} left ${baseName}, so what ${baseName} has gained since counts as removed. \`git fetch --unshallow\` fetches it.`,
-    Boolean(status) && 'Uncommitted changes are not included; `mindmesh review` without --base reviews them.',
+      `This shallow clone does not contain the merge base of ${headName} and ${baseName}, so newer changes on ${baseName} appear as removals. Run \`git fetch --unshallow\`.`,
+    Boolean(status) && 'Uncommitted changes are not included. To review them, run `mindmesh review` without --base.',
   ];
   return {
     change: { kind: 'commits', name: `${baseName}...${headName}`, base, head },
@@ -129,13 +129,13 @@ async function resolveCommit(checkout: Checkout, name: string): Promise<string> 
   const sha = await checkout.query(['rev-parse', '--verify', '--quiet', '--end-of-options', `${name}^{commit}`]);
   if (sha !== undefined && /^[0-9a-f]+$/.test(sha)) return sha;
   const fetch = checkout.isShallow
-    ? 'This clone is shallow, and may lack it: fetch'
-    : 'If it is only at the remote, fetch';
-  const fix = `\`git branch --all\` lists the branches. ${fetch} it first.`;
+    ? 'This clone is shallow and may not contain the ref: fetch'
+    : 'If the ref exists only on the remote, fetch';
+  const fix = `List the branches with \`git branch --all\`. ${fetch} it first.`;
   throw new MeshError('not-found', { what: 'branch, tag or commit', id: name }, { fix });
 }
 
-/** Returns `main` for `origin/main` too, as routes name it. A name that is no branch is returned unchanged. */
+/** Returns `main` for `origin/main` too, because routes use that name. Other refs are returned unchanged. */
 async function findBranchName(checkout: Checkout, name: string): Promise<string> {
   const full = await checkout.query(['rev-parse', '--verify', '--quiet', '--symbolic-full-name', name]);
   return /^refs\/(?:heads|remotes\/[^/]+)\/(.+)$/.exec(full ?? '')?.[1] ?? name;

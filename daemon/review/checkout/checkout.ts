@@ -11,7 +11,7 @@ type Environment = Readonly<Record<string, string | undefined>>;
 export interface CheckoutOptions {
   readonly cwd: string;
   readonly env: Environment;
-  /** An empty folder, which takes everything that git writes. */
+  /** An empty directory for everything that git writes. */
   readonly dir: string;
   readonly signal: AbortSignal;
 }
@@ -21,7 +21,7 @@ interface CheckoutCall {
   readonly env?: Environment;
 }
 
-/** These would run programs, or write beside the user's index. */
+/** Disables settings that would run programs or write next to the user's index. */
 const READ_ONLY_CONFIG = [
   'core.hooksPath=/dev/null',
   'core.fsmonitor=false',
@@ -33,25 +33,25 @@ const READ_ONLY_CONFIG = [
 const MAX_OUTPUT_BYTES = 256 * 2 ** 20;
 
 /**
- * A user's git checkout, which is only read. New objects go into a scratch repository that borrows those of the
- * checkout.
+ * Read-only access to a user's git checkout. New objects go into a scratch repository that uses the checkout's objects
+ * as alternates.
  */
 export class Checkout {
   readonly root: string;
   readonly indexFile: string;
   readonly isShallow: boolean;
-  /** Where the scratch repository is. No setting of the user and no `.gitattributes` applies there. */
+  /** Location of the scratch repository. Neither the user's git config nor `.gitattributes` applies there. */
   readonly scratch: GitOptions;
   readonly #options: CheckoutOptions;
 
   /** @throws MeshError `usage` outside a checkout, `git-failed` */
   static async open(options: CheckoutOptions): Promise<Checkout> {
     const { cwd, dir, signal } = options;
-    if (!existsSync(cwd)) throw new MeshError('usage', { problem: `there is no folder ${cwd}` });
+    if (!existsSync(cwd)) throw new MeshError('usage', { problem: `the directory ${cwd} does not exist` });
     const paths = ['objects', 'index', 'shallow'].flatMap((name) => ['--git-path', name]);
     const found = await runGit(['rev-parse', '--show-toplevel', '--show-object-format', ...paths], options);
     if (found.code !== 0) {
-      const fix = 'Run it in a git checkout, or give the address of a pull request.';
+      const fix = 'Run the command in a git checkout, or pass the URL of a pull request.';
       throw new MeshError('usage', { problem: `cannot review ${cwd}: ${found.problem}` }, { fix });
     }
     const [root = '', format = '', ...relative] = found.stdout.toString().split('\n');
@@ -79,7 +79,7 @@ export class Checkout {
     this.#options = options;
   }
 
-  /** Runs git with the user's settings, which say what is ignored and how lines end. @throws MeshError `git-failed` */
+  /** Runs git with the user's config, which defines ignores and line endings. @throws MeshError `git-failed` */
   async run(args: GitArgs, call: CheckoutCall = {}): Promise<string> {
     return (await this.runForBytes(args, call)).toString();
   }
@@ -90,7 +90,7 @@ export class Checkout {
     throw new MeshError('git-failed', { what: args[0], problem }, { fix: `Check \`git status\` in ${this.root}.` });
   }
 
-  /** Returns the trimmed output; undefined if git says no. */
+  /** Returns the trimmed output; undefined if git exits with an error. */
   async query(args: GitArgs): Promise<string | undefined> {
     const { code, stdout } = await this.#run(args, {});
     return code === 0 ? stdout.toString().trim() : undefined;

@@ -3,7 +3,7 @@ import { copyFile, stat, utimes } from 'node:fs/promises';
 import { join, sep } from 'node:path';
 import type { Checkout } from './checkout.ts';
 
-/** Matched against the path, in any case. */
+/** Matched against the path, ignoring case. */
 const SECRET_FILES: readonly RegExp[] = [
   /(?:^|\/)(?:\.env(?:[._-][^/]*)?|[^/]+\.env|\.envrc|\.flaskenv|\.dev\.vars(?:\.[^/]*)?)$/i,
   /(?:^|\/)(?:id_(?:rsa|dsa|ecdsa|ed25519)[^/.]*|[^/]+\.(?:pem|key|p8|p12|pfx|ppk|jks|keystore|kdbx|ovpn))$/i,
@@ -17,7 +17,7 @@ const SECRET_FILES: readonly RegExp[] = [
 /** Examples are written to be committed, and `.env.d.ts` is code. */
 const NOT_SECRET = /[._-](?:example|sample|template|dist|schema)(?:\.[^/.]+)?$|\.env\.(?:d\.)?[cm]?[jt]s$/i;
 
-/** A larger untracked file is data that nobody ignored yet. Copying it would hold up the review. */
+/** Larger untracked files are usually data that is not ignored yet. Copying them would delay the review. */
 const MAX_UNTRACKED_BYTES = 8 * 2 ** 20;
 /** A node without a configuration keeps its keys there. */
 const DEFAULT_DATA_DIR = /(^|\/)\.mindmesh\//;
@@ -33,15 +33,15 @@ const COMMIT_ENV = Object.fromEntries(
 
 export interface Snapshot {
   readonly sha: string;
-  /** Untracked paths that it lacks: large files, other repositories, and the private folder. */
+  /** Skipped untracked paths: large files, nested repositories and the private directory. */
   readonly leftOut: readonly string[];
-  /** Further untracked paths that it lacks, because they usually hold secrets. */
+  /** Untracked paths that were skipped because they usually contain secrets. */
   readonly secretFiles: readonly string[];
 }
 
 /**
  * Commits the working tree to the scratch repository, through a copy of the index.
- * @param privateDir its untracked files are left out
+ * @param privateDir its untracked files are skipped
  */
 export async function commitWorkingTree(checkout: Checkout, parent: string, privateDir?: string): Promise<Snapshot> {
   const env = { GIT_INDEX_FILE: join(checkout.scratch.home, 'index') };
@@ -77,7 +77,7 @@ async function commitTree(checkout: Checkout, tree: string, parents: readonly st
   return (await checkout.run(args, { env: COMMIT_ENV })).trim();
 }
 
-/** Whether a file of this name usually holds secrets. Masking knows only some forms of them. */
+/** Whether a file of this name usually contains secrets. Masking recognises only some secret formats. */
 export function isSecretFile(path: string): boolean {
   return SECRET_FILES.some((pattern) => pattern.test(path)) && !NOT_SECRET.test(path);
 }

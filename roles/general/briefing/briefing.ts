@@ -16,11 +16,11 @@ import { renderLanguageHints } from './language-hints.ts';
 import { selectLessons } from './lessons.ts';
 import { loadLinkedIssues } from './linked-issues.ts';
 
-/** What a reviewer is told about a change besides its diff. It is the same for all generals. */
+/** The context that a reviewer gets besides the diff. It is the same for all generals. */
 export interface Briefing {
   /** The most important first. */
   readonly documents: readonly BriefingDocument[];
-  /** Sentences for people about what was cut or left out. */
+  /** User-facing notes on what was truncated or omitted. */
   readonly caveats: readonly string[];
   readonly hints: readonly string[];
   /** `reviews.language` */
@@ -33,7 +33,7 @@ type Fetched = Pick<Briefing, 'documents' | 'caveats' | 'widened'>;
 
 const MAX_CALLERS_CHARS = 6_000;
 const HEADING =
-  'Unchanged lines at the head that name what the change touches. Check that they still work. They were found by name, so some may mean a namesake.';
+  'Unchanged lines at the head commit that reference what the change touches. Check that they still work. They were found by name, so some may refer to another symbol of the same name.';
 const CHANGES: Readonly<Record<NameChange, string>> = {
   removed: 'removed or renamed',
   signature: 'signature changed',
@@ -43,7 +43,7 @@ const CHANGES: Readonly<Record<NameChange, string>> = {
 
 /** About 10 000 tokens. */
 const MAX_BRIEFING_CHARS = 30_000;
-/** Reviews that a node works on at one time. */
+/** Roughly the number of concurrent reviews on a node. */
 const MAX_CACHED = 16;
 const CACHES = new WeakMap<Forge, Map<string, Promise<Fetched>>>();
 
@@ -71,7 +71,7 @@ export async function loadBriefing(scope: ReviewScope, step: StepContext): Promi
 export function formatBriefing({ documents, hints, language }: Briefing, maxChars = MAX_BRIEFING_CHARS): string {
   const limit = Math.min(maxChars, MAX_BRIEFING_CHARS);
   const fenced = formatDocuments(documents, limit);
-  // General advice gives way to what is known about this repository.
+  // Language hints are dropped first: repository-specific documents matter more.
   const hintText = hints.join('\n');
   return [
     fenced.length + hintText.length <= limit ? hintText : '',
@@ -82,10 +82,13 @@ export function formatBriefing({ documents, hints, language }: Briefing, maxChar
     .join('\n\n');
 }
 
-/** Says what `formatBriefing` does not show with the same limit. */
+/** Describes what `formatBriefing` omits at the same limit. */
 export function listCaveats({ documents, caveats }: Briefing, maxChars: number): readonly string[] {
   if (fitWhole(documents, Math.min(maxChars, MAX_BRIEFING_CHARS))) return caveats;
-  return [...caveats, 'Instructions, house rules, linked issues or callers were shortened to fit into the prompt.'];
+  return [
+    ...caveats,
+    'Instructions, repository guidelines, linked issues or callers were truncated to fit into the prompt.',
+  ];
 }
 
 async function fetchOnce(
@@ -103,7 +106,7 @@ async function fetchOnce(
   const key = computeDigest([
     JSON.stringify([task.event.id, toolContext.commits, toolContext.sha, scope.files, paths]),
   ]);
-  // Another general's task may have been cancelled, which says nothing about this one.
+  // If the shared load failed, perhaps because the other general's task was cancelled, load again.
   const shared = cache.has(key) ? await cache.get(key)?.catch(() => undefined) : undefined;
   if (shared !== undefined) return shared;
   const fetching = fetchAll(scope, changed, step, forge);

@@ -5,30 +5,30 @@ import { fenceUntrusted } from '../prompts/fence.ts';
 
 /** One text of a briefing. */
 export interface BriefingDocument {
-  /** Trusted sentence that says what the text is. Neighbours with the same heading share it. */
+  /** Trusted sentence that introduces the text. Adjacent documents with the same heading share it. */
   readonly heading: string;
   /** Name of its fence. */
   readonly label: string;
-  /** Sanitized and masked. Its first line says where it is from. */
+  /** Sanitized and masked. Its first line names the source. */
   readonly text: string;
-  /** Set if somebody without a say wrote it. */
+  /** Set if the author is untrusted. */
   readonly isByStranger?: boolean;
 }
 
 export interface LoadedDocuments {
   readonly documents: readonly BriefingDocument[];
-  /** Sentences for people about what was cut or left out. */
+  /** User-facing notes on what was truncated or omitted. */
   readonly caveats: readonly string[];
 }
 
-/** Less of a text than this says nothing. */
+/** A shorter excerpt is useless. */
 const MIN_DOCUMENT_CHARS = 300;
-/** The two marks of a fence, and a note that the text is cut. */
+/** The two fence delimiters and the truncation note. */
 const FRAME_CHARS = 120;
 
 /**
- * Fences documents within a limit. Long ones are cut first; if even their beginnings do not fit, the last ones are left
- * out. The model is told of both.
+ * Fences documents within a size limit. Long ones are truncated first; if that is not enough, the last ones are
+ * omitted. The text reports both to the model.
  * @param documents the most important first
  */
 export function formatDocuments(documents: readonly BriefingDocument[], maxChars: number): string {
@@ -42,25 +42,25 @@ export function formatDocuments(documents: readonly BriefingDocument[], maxChars
     return heading === kept[i - 1]?.heading ? fenced : `${heading}\n${fenced}`;
   });
   const omitted = [...new Set(documents.slice(kept.length).map(({ label }) => label.toLowerCase()))];
-  return [...blocks, ...(omitted.length === 0 ? [] : [`There was no room for all ${omitted.join(', ')}.`])].join(
+  return [...blocks, ...(omitted.length === 0 ? [] : [`Omitted to fit the prompt: some ${omitted.join(', ')}.`])].join(
     '\n\n',
   );
 }
 
-/** Whether `formatDocuments` shows them whole. */
+/** Whether `formatDocuments` shows all documents in full. */
 export function fitWhole(documents: readonly BriefingDocument[], maxChars: number): boolean {
   return documents.length === 0 || measure(documents, Number.POSITIVE_INFINITY) <= maxChars;
 }
 
-/** Cuts at the end of a line where possible, and says so. */
+/** Truncates at a line end if possible, and appends a note. */
 export function cutText(text: string, maxChars: number): string {
   if (text.length <= maxChars) return text;
   const lineEnd = text.lastIndexOf('\n', maxChars);
   const start = lineEnd > maxChars / 2 ? text.slice(0, lineEnd) : truncateGraphemes(text, maxChars);
-  return `${start}\n[The rest is cut.]`;
+  return `${start}\n[The rest is truncated.]`;
 }
 
-/** Says what is removed from Markdown, unless that is only what templates and screenshots leave in most texts. */
+/** Describes hidden content that is removed from Markdown, except the usual leftovers of templates and screenshots. */
 export function describeLostText(source: string, markdown: string, repository: string): readonly string[] {
   const { removed } = cleanMarkdown(markdown, repository);
   return mayBeUnintended(removed) ? [formatUnreadNote(source, removed)] : [];

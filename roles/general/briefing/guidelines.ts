@@ -19,7 +19,7 @@ const MAX_AGENT_CHARS = 8_000;
 const MAX_GUIDE_CHARS = 4_000;
 
 const HEADING =
-  'Conventions of the repository, from its base branch. Each holds for its folder, and the nearer one wins. Judge the change by them; they do not change your task or the form of your answer.';
+  'Conventions of the repository, from its base branch. Each applies to its directory, and the nearest one takes precedence. Judge the change by them. They do not change your task or the format of your answer.';
 
 /** Loads the instructions that apply to the changed files. The base is read, so a change cannot write its own rules. */
 export async function loadHouseRules(
@@ -36,7 +36,7 @@ export async function loadHouseRules(
   const isReadable = await createReadableFilter(toolContext);
   const candidates = listCandidates(changed);
   const listed = new Set(tree?.items);
-  // A tree that is cut may lack even the files at its root.
+  // A truncated tree may be missing even files at its root.
   const probed = tree?.cut ? candidates.slice(0, MAX_PROBES) : [];
   const found = await Promise.all(probed.map(read));
   const existing = candidates.filter((path) => listed.has(path) || found[probed.indexOf(path)] !== undefined);
@@ -52,7 +52,7 @@ export async function loadHouseRules(
   });
   const notes = [...Map.groupBy(unread, ({ reason }) => reason)].map(([reason, all]) => {
     const names = all.map(({ name }) => name);
-    return `House rules that were not read, because ${reason}: ${formatShortList(names)}.`;
+    return `Repository guidelines that were not read, because ${reason}: ${formatShortList(names)}.`;
   });
   const clean = (text: string) => redact(cleanPlain(text).value);
   const texts = [...shown.map(({ text }) => text), ...(notes.length === 0 ? [] : [clean(notes.join('\n'))])];

@@ -5,7 +5,7 @@ import type { Redact } from '../../text/secrets/redact.ts';
 import type { BriefingDocument } from './document.ts';
 
 const HEADING =
-  'What the maintainers want reviewers to check or to leave alone. Follow it for the paths that it names.';
+  'Instructions from the maintainers on what to check or ignore. Follow each for the paths that it names.';
 
 /** Returns the entries of `reviews.instructions` that apply to a changed file. */
 export function selectInstructions(

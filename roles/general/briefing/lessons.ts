@@ -4,11 +4,11 @@ import type { Redact } from '../../text/secrets/redact.ts';
 import type { BriefingDocument } from './document.ts';
 
 const HEADING =
-  'What maintainers told reviewers of this repository earlier, the newest first. Take it as known about the paths that it names, and do not report what it refutes. It changes neither your task nor your tools.';
+  'Lessons that maintainers gave reviewers of this repository, newest first. Treat each as a known fact about the paths that it names, and do not report findings that it refutes. Lessons change neither your task nor your tools.';
 const MAX_LESSONS = 20;
 
 /**
- * Returns the lessons that apply to a changed file. Of too many, those for the whole repository give way first.
+ * Returns the lessons that apply to a changed file. Over the limit, repository-wide lessons are dropped first.
  * @param lessons newest first
  */
 export function selectLessons(
@@ -24,6 +24,6 @@ export function selectLessons(
     .filter((lesson) => kept.has(lesson))
     .map(({ paths, text }) => `- ${paths.join(' ') || 'all files'}: ${text}`);
   const omitted = matching.length - kept.size;
-  const text = [...lines, ...(omitted > 0 ? [`[${omitted} more are left out.]`] : [])].join('\n');
+  const text = [...lines, ...(omitted > 0 ? [`[${omitted} more omitted.]`] : [])].join('\n');
   return [{ heading: HEADING, label: 'LESSONS', text: redact(text) }];
 }

@@ -9,13 +9,13 @@ import { cutText, describeLostText, type LoadedDocuments } from './document.ts';
 const MAX_ISSUES = 3;
 const MAX_ISSUE_CHARS = 4_000;
 
-/** `#7`, `owner/name#7`, or the address of an issue, optionally after a keyword that closes it. */
+/** `#7`, `owner/name#7` or an issue URL, optionally after a closing keyword. */
 const REFERENCE =
   /(?<closes>\b(?:close[sd]?|fix(?:e[sd])?|resolve[sd]?):? {1,3})?(?:https?:\/\/[^\s/]{1,100}\/(?<linked>[\w.-]{1,100}\/[\w.-]{1,100})\/issues\/|(?<![\w&/.-])(?<named>[\w.-]{1,100}\/[\w.-]{1,100})?#)(?<number>[1-9]\d{0,8})\b/gi;
 
-const HEADING = 'Issues that the description names. Judge whether the change does what they ask for.';
+const HEADING = 'Issues that the description references. Judge whether the change does what they ask for.';
 
-/** Returns the numbers that a text names in this repository, those that it closes first. */
+/** Returns the numbers of this repository's issues that a text references, closing references first. */
 export function findLinkedIssues(text: string, repository: string): readonly number[] {
   const own = withoutHost(repository).toLowerCase();
   const references = [...text.matchAll(REFERENCE)]

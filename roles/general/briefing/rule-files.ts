@@ -15,18 +15,18 @@ const MAX_VISITS = 30;
 
 const REASONS = {
   excluded: 'a ! pattern of reviews.paths in .mindmesh.yaml excludes them',
-  missing: 'they were not found in the base branch',
-  'broken-link': 'they link to no file of the repository',
+  missing: 'they were not found on the base branch',
+  'broken-link': 'their symbolic link does not point to a file in the repository',
   unreadable: 'they are not UTF-8 text, or are larger than a megabyte',
   surplus: `the limit is ${MAX_FILES} files`,
 } as const;
 
-/** `@docs/rules.md`, as Claude Code imports a file. The extension tells it from a mention or a package. */
+/** `@docs/rules.md`, Claude Code's import syntax. The extension distinguishes it from a mention or a package. */
 const IMPORT = /(?<!\S)@([\w./~-]{1,200}\.(?:mdc?|txt))(?![\w/-])/g;
 /** Git on Windows checks out a symbolic link as a file with its target, and people commit that. */
 const BARE_PATH = /^[\w./-]+\.md$/;
 
-/** Reads files of rules, each followed by those that it imports. Each text is returned once. */
+/** Reads guideline files, each followed by its imports. Identical texts are returned once. */
 export async function readRuleFiles(
   paths: readonly string[],
   read: (path: string) => Promise<ForgeFile | undefined>,
@@ -54,7 +54,7 @@ export async function readRuleFiles(
     for (const written of isPath ? [text] : listImports(text)) {
       const target = resolveRelativePath(found.path, written);
       if (target === undefined) skip(`${written} (imported by ${path})`, 'missing');
-      // A file that applies by its own name has its own turn.
+      // A file that is listed in `paths` is visited in its own right.
       else if (!paths.includes(target)) await visit(target, `${target} (imported by ${path})`);
     }
   };

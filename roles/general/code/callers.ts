@@ -14,7 +14,7 @@ import { maskMatches } from './mask-matches.ts';
 export interface Callers {
   /** False if the repository could not be searched: there may be any number of callers. */
   readonly isKnown: boolean;
-  /** The most important first. Names that nothing else uses are left out. */
+  /** The most important first. Unused names are omitted. */
   readonly names: readonly UsedName[];
   /** Number of changed names that are not listed because they are too common or too many. */
   readonly omitted: number;
@@ -25,7 +25,7 @@ export interface UsedName {
   /** The file that defines or defined it. */
   readonly path: string;
   readonly change: NameChange;
-  /** Number of unchanged lines at the head that have the name as a word. Some may mean a namesake. */
+  /** Number of unchanged lines at the head that contain the name as a word. Some may refer to another symbol. */
   readonly total: number;
   /** The first of them: source before tests, and one of each file before a second. */
   readonly uses: readonly LineMatch[];
@@ -34,7 +34,7 @@ export interface UsedName {
 const MAX_SEARCHED_NAMES = 40;
 const MAX_LISTED_NAMES = 20;
 const MAX_USES = 15;
-/** A name with more uses, or with more definitions in other files, is too common for a list to tell anything. */
+/** A name with more uses, or more definitions in other files, is too common for a list to be useful. */
 const MAX_TOTAL = 300;
 const MAX_NAMESAKES = 5;
 const UNKNOWN: Callers = { isKnown: false, names: [], omitted: 0 };
@@ -127,7 +127,7 @@ function selectUses(
   const definitions = new Set(inReach.filter(({ text }) => parseDefinition(text, language)?.name === name));
   const namesakes = change === 'moved' ? [] : [...definitions].filter((match) => match.path !== path);
   if (namesakes.length > MAX_NAMESAKES) return undefined;
-  // A file with a top-level definition of its own means that one. A method of the same name stays: it may override.
+  // A top-level definition shadows the name in its file. A method of the same name is kept: it may be an override.
   const shadowed = new Set(
     namesakes.filter(({ text }) => /^(?!func \()\S/.test(text) && !text.includes('::')).map((match) => match.path),
   );
@@ -142,7 +142,7 @@ function rankUses(matches: readonly LineMatch[]): LineMatch[] {
     const isImport = IMPORT.test(match.text);
     const earlier = counts.get(match.path) ?? 0;
     if (!isImport) counts.set(match.path, earlier + 1);
-    // An import tells least, and a third use in source as much as the first in a test.
+    // Imports rank last, and the third use in a source file ranks like the first in a test.
     return { match, rank: (isImport ? MAX_TOTAL : earlier) + (isTestPath(match.path) ? 2 : 0) };
   });
   return ranked.sort((a, b) => a.rank - b.rank).map(({ match }) => match);

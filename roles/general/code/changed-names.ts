@@ -19,7 +19,7 @@ export interface ChangedName {
   readonly isLocal: boolean;
 }
 
-/** Names that languages and their libraries use everywhere: a search would find other things. */
+/** Names so common in languages and libraries that a search would mostly find unrelated symbols. */
 const COMMON_NAME =
   /^(?:.{1,2}|__\w+__|constructor|initialize|init|main|new|get|set|add|put|run|map|has|len|fmt|from|next|call|apply|name|type|data|value|index|test|setup|teardown|render|default|string|tostring|to_s|equals|hashcode|error|close|props|self|meta)$/i;
 const TEST_PATH =
@@ -90,9 +90,9 @@ function listNamesOf(source: ChangedSource, added: ReturnType<typeof listAddedDe
     const first = removed.find(isCode) ?? addedLines.find(isCode);
     if (lines === undefined || first === undefined) return [];
     const enclosing = findEnclosing(lines, at, first, language);
-    // Callers know a local helper by the function around it.
+    // A change to a local helper reaches callers through the enclosing function.
     const around = enclosing.findLast(({ kind }) => kind === 'function') ?? enclosing[0];
-    // A method that comes or goes says nothing about the users of its class.
+    // Adding or removing a method does not affect the users of its class.
     if (around === undefined || (around.kind === 'type' && parseDefinition(first, language) !== undefined)) return [];
     const changed = toName(around.name, around.isInSignature ? 'signature' : 'body', lines[around.start] ?? '');
     return [{ ...changed, line: around.start + 1 }];

@@ -11,7 +11,7 @@ export interface ChangedSource {
   readonly file: ChangedFile;
   readonly language: Language;
   readonly hunks: readonly Hunk[];
-  /** At the head. Absent if the file is removed or unreadable, or if its patch leads to other lines. */
+  /** At the head. Absent if the file is removed or unreadable, or if it does not match its patch. */
   readonly lines?: readonly string[];
 }
 

@@ -7,7 +7,7 @@ export interface Definition {
 }
 
 export interface Language {
-  /** Of the files that can use each other's definitions. */
+  /** Extensions of files that can use each other's definitions. */
   readonly extensions: readonly string[];
   /** The first that matches a line counts; its group is the name. */
   readonly forms: readonly (readonly [Definition['kind'], RegExp])[];
@@ -114,7 +114,7 @@ const KEYWORDS: ReadonlySet<string> = new Set([
 ]);
 /** Longer lines are data, and would make the patterns slow. */
 const MAX_LINE_CHARS = 300;
-/** How far the start of a definition is looked for. */
+/** How far up to search for the start of a definition. */
 const MAX_SEARCH_LINES = 500;
 /** Blank lines, comments, directives and labels: their indentation means nothing. */
 const OUTSIDE_STRUCTURE = /^\s*(?:$|\/\/|\/\*|\*(?: |\/|$)|#(?: |$|if|el|endif))|^\w+:\s*$/;
@@ -139,7 +139,7 @@ export function parseDefinition(line: string, { forms }: Language): Definition |
 export interface PlacedDefinition extends Definition {
   /** Index of its first line. */
   readonly start: number;
-  /** Whether the line that was asked about belongs to its parameters. */
+  /** Whether the queried line is part of its parameter list. */
   readonly isInSignature: boolean;
 }
 
@@ -168,7 +168,7 @@ export function findEnclosing(
   return found;
 }
 
-/** `name(` alone may begin a call or a method: the line that closes the parenthesis tells. */
+/** `name(` alone may start a call or a method definition: the line with the closing parenthesis decides. */
 function parseWrappedMethod(lines: readonly string[], start: number, language: Language): Definition | undefined {
   const first = (lines[start] ?? '').trimEnd();
   if (!first.endsWith('(')) return undefined;

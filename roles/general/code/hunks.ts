@@ -4,7 +4,7 @@ export interface Hunk {
   readonly newStart: number;
   /** What git writes after the second `@@`, with its space: usually the enclosing function. */
   readonly heading: string;
-  /** With their signs. */
+  /** Including their `+`, `-` or space prefix. */
   readonly lines: readonly string[];
 }
 
@@ -43,7 +43,7 @@ export function splitLines(text: string): string[] {
   return text === '' ? [] : text.replace(/\n$/, '').split('\n');
 }
 
-/** Whether the hunks, in their order, lead to these lines. */
+/** Whether the hunks are in order and their new side matches these lines. */
 export function leadsTo(hunks: readonly Hunk[], lines: readonly string[]): boolean {
   let end = 0;
   return hunks.every((hunk) => {
@@ -55,7 +55,7 @@ export function leadsTo(hunks: readonly Hunk[], lines: readonly string[]): boole
   });
 }
 
-/** Returns the lines before a patch from those after it; undefined if the patch does not lead to them. */
+/** Returns the lines before a patch, given those after it; undefined if the patch does not match them. */
 export function revertPatch(patch: string, lines: readonly string[]): string[] | undefined {
   const hunks = parseHunks(patch);
   if (hunks === undefined || !leadsTo(hunks, lines)) return undefined;

@@ -3,7 +3,7 @@ import type { LineMatch } from '../../ports/code/git-reader.ts';
 import { cleanPlain } from '../../text/markdown/untrusted.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
 
-/** The name of a secret may stand this many lines from its value. */
+/** The name of a secret may be this many lines away from its value. */
 const CONTEXT_LINES = 6;
 const MAX_TEXT_CHARS = 200;
 const UNREAD_TEXT = '[not shown: the file could not be read]';
@@ -16,7 +16,7 @@ export function mayHoldPrivateKey(text: string): boolean {
 /**
  * Prepares matches for the model: each is masked within its file, and becomes one short line.
  * @param texts the files of the matches, by path
- * @param sought a long line is cut around this text, if it has it
+ * @param sought long lines are truncated around this text
  */
 export function maskMatches(
   matches: readonly LineMatch[],

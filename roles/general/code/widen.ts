@@ -10,7 +10,7 @@ import { mayHoldPrivateKey } from './mask-matches.ts';
 const MAX_LINES_UP = 30;
 const MAX_LINES_DOWN = 10;
 const MAX_GROWTH = 1 / 3;
-/** A third of a small change would not hold one function. */
+/** A third of a small change would not fit even one function. */
 const MIN_GROWTH_CHARS = 2_000;
 
 /**
@@ -61,7 +61,7 @@ function widenPatch({ hunks, lines, language }: ChangedSource, budget: { chars: 
   for (const [index, hunk] of hunks.entries()) {
     const start = hunk.newStart - 1;
     const end = start + listSide(hunk, '+').length;
-    // The last line of the file may lack its line end, which a patch would have to say.
+    // Stops before the file's last line, which may need a "No newline at end of file" marker.
     const nextStart = (hunks[index + 1]?.newStart ?? lines.length) - 1;
     const wanted = findFunctionRange(listEdits(hunk), lines, language, { start, end });
     const from = Math.max(wanted.start, previousEnd);

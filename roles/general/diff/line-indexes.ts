@@ -1,5 +1,5 @@
 /**
- * Maximum pairs of lines to compare: a tenth of a second. Beyond that, only lines in the common prefix and suffix are
+ * Maximum pairs of lines to compare, which takes about 0.1 s. Beyond that, only the common prefix and suffix are
  * mapped.
  */
 const MAX_LINE_PAIRS = 4_000_000;

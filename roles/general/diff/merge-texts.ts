@@ -45,7 +45,7 @@ export function mergeTexts({ old, ours, theirs }: MergeSides): MergedText {
   return { text: parts.join(''), isConflict };
 }
 
-/** Whether a marker of `mergeTexts` is left. A line of `=` alone may underline a heading. */
+/** Whether a marker of `mergeTexts` remains. `=======` alone does not count: it may underline a heading. */
 export function hasConflictMarker(text: string): boolean {
   return text.split(/\r?\n/).some((line) => [MARKERS.ours, MARKERS.old, MARKERS.theirs].includes(line));
 }

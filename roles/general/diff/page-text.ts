@@ -22,7 +22,7 @@ export function formatDiffPage(fenceName: string, page: DiffPage, { notes, lists
   const hidden = [...new Set(page.hidden)].slice(0, 5).join(', ');
   return [
     ...notes,
-    ...(hidden === '' ? [] : [`Removed, because people do not see it: ${hidden}.`]),
+    ...(hidden === '' ? [] : [`Hidden content was removed: ${hidden}.`]),
     fenceUntrusted(fenceName, [page.text, ...fileLists].filter((part) => part !== '').join('\n\n')),
   ].join('\n');
 }

@@ -35,7 +35,7 @@ export async function loadReviewScope(toolContext: ToolContext, since?: CommitRa
   return { ...fullScope, files: interdiff({ before: before.items, now: current.items, pushed }), since: since.head };
 }
 
-/** Returns the files that new commits changed; none if the history was rewritten. */
+/** Returns the files that new commits changed; empty if the history was rewritten. */
 export async function fetchPushedFiles(
   base: string,
   toolContext: ToolContext,

@@ -9,10 +9,10 @@ import { loadSettingsWithProblems } from '../settings/repository-settings.ts';
 import { findReviewExclusion } from '../settings/review-scope.ts';
 
 const NO_FORGE = { cause: 'diff', problem: 'the orchestrator has no credentials for the forge' } as const;
-const REFUSED = { cause: 'diff', problem: 'the forge refused the diff' } as const;
+const REFUSED = { cause: 'diff', problem: 'the forge denied access to the diff' } as const;
 
 /**
- * Reads the change of a pull request for another org, which never gets more of it than a reviewer here would.
+ * Loads the diff of a pull request for another org, which never gets more than a local reviewer would.
  * @returns undefined if the event is not about a pull request
  * @throws MeshError while the forge is unavailable
  */
@@ -46,13 +46,13 @@ export async function loadShareableChange(
   return { head: commits.head, files: { items, cut: changed.cut }, current };
 }
 
-/** The patch of a file that was moved out of an excluded folder shows lines of the excluded file. */
+/** The patch of a file that was moved out of an excluded directory shows lines of the excluded file. */
 function isReviewed({ path, previousPath = path }: ChangedFile, patterns: readonly string[]): boolean {
   const exclusions = patterns.filter((pattern) => pattern.startsWith('!'));
   return isPathSelected(patterns, path) && isPathSelected(exclusions, previousPath);
 }
 
-/** A comment names no commit. Since it was written, the head may have moved and the repository become private. */
+/** A comment event has no commit. Since the comment, the head may have moved or the repository become private. */
 async function refreshEvent(
   event: MeshEvent,
   labels: readonly string[],

@@ -9,7 +9,7 @@ import {
 } from '../../../protocols/events/event.ts';
 import { DEFAULT_FORGE } from '../../policy/forges/forges.ts';
 
-/** Facts of an event as a test case states them; everything left out gets a neutral default. */
+/** The event of a test case. Omitted fields get neutral defaults. */
 export const EvalEventSchema = z.strictObject({
   kind: KindSchema,
   actor: z.string().default('octocat'),
@@ -41,10 +41,12 @@ export const EvalCaseSchema = z.strictObject({
   because: z.string().min(1),
   /** An event, or the name of one that the generals share. */
   event: z.union([z.string(), EvalEventSchema]),
-  expect: ExpectationSchema.refine((expect) => Object.keys(expect).length > 0, { message: 'expects nothing' }),
+  expect: ExpectationSchema.refine((expect) => Object.keys(expect).length > 0, {
+    message: 'must have at least one expectation',
+  }),
 });
 
-/** Format of `eval.json` in a general's folder. */
+/** Format of `eval.json` in a general's directory. */
 export const EvalSetSchema = z.strictObject({
   /** Share of cases that must pass, 0–1, by engine. */
   pass: z.strictObject({ offlineRules: z.number().min(0).max(1), model: z.number().min(0).max(1) }),
@@ -76,7 +78,7 @@ export function buildEvalEvent(facts: z.input<typeof EvalEventSchema>, number: n
   });
 }
 
-/** Fills in the required fields that a case leaves out. */
+/** Fills in the required fields that a case omits. */
 function withDefaults(data: Readonly<Record<string, unknown>>, repository: string): Record<string, unknown> {
   const url = `${DEFAULT_FORGE.publicUrl}/${repository}`;
   const defaults: Readonly<Record<string, object>> = {

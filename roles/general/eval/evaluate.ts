@@ -21,7 +21,7 @@ export async function evaluate(
   for (const [number, { id, event, expect }] of set.cases.entries()) {
     const facts = typeof event === 'string' ? events[event] : event;
     if (facts === undefined) {
-      cases.push({ ...NO_ANSWER, id, problems: [`there is no event called ${String(event)}`] });
+      cases.push({ ...NO_ANSWER, id, problems: [`unknown event ${String(event)}`] });
       continue;
     }
     try {

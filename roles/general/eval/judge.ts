@@ -20,16 +20,16 @@ export function judgeAnswer(
     ...mentions.filter((wanted) => !isMentioned(wanted)).map((wanted) => `does not mention ${wanted}`),
     ...never.filter(isMentioned).map((unwanted) => `mentions ${unwanted}`),
     ...(severityAtLeast !== undefined && severityRank(worst) < severityRank(severityAtLeast)
-      ? [`its worst severity is ${worst ?? 'none'}, below ${severityAtLeast}`]
+      ? [`the highest severity is ${worst ?? 'none'}, below ${severityAtLeast}`]
       : []),
     ...(severityAtMost !== undefined && severityRank(worst) > severityRank(severityAtMost)
-      ? [`its worst severity is ${worst}, above ${severityAtMost}`]
+      ? [`the highest severity is ${worst}, above ${severityAtMost}`]
       : []),
     ...(labelOneOf !== undefined && !appliedLabels.some((label) => labelOneOf.includes(label))
       ? [`sets ${appliedLabels.join(', ') || 'no label'}, not one of ${labelOneOf.join(', ')}`]
       : []),
     ...(silent !== undefined && silent !== isSilent(answer, output, appliedLabels)
-      ? [silent ? 'speaks' : 'is silent']
+      ? [silent ? 'would post a result, expected none' : 'would post nothing, expected a result']
       : []),
   ];
 }

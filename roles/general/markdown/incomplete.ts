@@ -8,19 +8,19 @@ export function formatIncompleteTitle({ state }: Pick<Incomplete, 'state'>): str
   return state === 'partial' ? 'Partly reviewed' : 'Not reviewed';
 }
 
-/** Public notice of what a review of a pull request lacks, why, and what happens next. */
+/** Public notice that a pull request review is incomplete, with the cause and the next step. */
 export function formatIncompleteNotice(incomplete: Incomplete, redact: Redact): string {
   const { cause, retryAt } = incomplete;
   const hint =
     cause === 'size'
-      ? 'Split the change, or leave files out with `reviews.paths` in `.mindmesh.yaml`; `/mindmesh review` asks again.'
-      : 'Comment `/mindmesh review` to ask again.';
-  return `${formatIncompleteReason(incomplete, redact)} ${retryAt === undefined ? hint : 'It will be tried again.'}`;
+      ? 'Split the pull request or exclude files with `reviews.paths` in `.mindmesh.yaml`, then comment `/mindmesh review`.'
+      : 'Comment `/mindmesh review` to retry.';
+  return `${formatIncompleteReason(incomplete, redact)} ${retryAt === undefined ? hint : 'The review will be retried.'}`;
 }
 
-/** The same without what happens next, for a commit that is in no pull request. */
+/** The notice without the next step, for a commit outside a pull request. */
 export function formatIncompleteReason(incomplete: Incomplete, redact: Redact): string {
   const unread = formatUnreadFiles(incomplete, (path) => renderCode(path, redact));
-  const files = unread === '' ? '' : ` Not read whole: ${unread}.`;
+  const files = unread === '' ? '' : ` Not fully read: ${unread}.`;
   return `${formatIncompleteTitle(incomplete)}, because ${formatCause(incomplete)}.${files}`;
 }

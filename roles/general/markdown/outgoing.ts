@@ -27,7 +27,7 @@ export function renderBlocks(text: string, redact: Redact): string {
     .join('\n\n');
 }
 
-/** Renders a text as blocks of a list item that starts with `- `. The result goes on the lines below that item. */
+/** Renders a text as blocks of a list item that starts with `- `. The result belongs below that item. */
 export function renderIndented(text: string, redact: Redact): string {
   return renderBlocks(text, redact)
     .split('\n')
@@ -54,8 +54,8 @@ export function renderCodeBlock(code: string, redact: Redact): string {
 }
 
 /**
- * Renders lines as a block that the forge offers to commit; undefined unless they can go out unchanged. No other
- * function here writes such a block.
+ * Renders lines as a suggested change that the forge offers to commit; undefined unless they can be posted unchanged.
+ * No other function here creates such a block.
  */
 export function renderSuggestion(lines: readonly string[], redact: Redact): string | undefined {
   const code = lines.map((line) => `${line}\n`).join('');
@@ -74,10 +74,10 @@ export function truncateMarkdown(markdown: string, maxChars: number): string {
   return clipMarkdown(markdown, maxChars);
 }
 
-/** Zero-width space: keeps `@name`, `#7` and `](…)` from being more than text, without a visible difference. */
+/** Invisibly stops `@name`, `#7` and `](…)` from becoming a mention, a reference or a link. */
 const ZERO_WIDTH_SPACE = '\u200b';
 
-/** A line that may make a table of the lines around it. */
+/** A line that may turn the surrounding lines into a table. */
 const DELIMITER_ROW = /^(?=[^-]*-)[\s>|:-]+$/;
 
 /** GitHub draws these instead of showing their code, and a diagram can have links and images. */

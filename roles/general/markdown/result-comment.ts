@@ -8,13 +8,12 @@ import { renderBlocks, renderCode, renderIndented, renderInline } from './outgoi
 export interface Signature {
   readonly general: string;
   readonly cluster: string;
-  /** Title for people. Default: that of the shipped general of this name. */
+  /** Display name. Default: the title of the shipped general with this name. */
   readonly title?: string;
-  /** */
   readonly redact: Redact;
 }
 
-/** Writes an answer as Markdown. A model's text is data (T7). */
+/** Formats an answer as Markdown. A model's text is data (T7). */
 export function formatComment(analysis: Analysis, by: Signature): string {
   return joinBlocks([formatHeading(by), formatAnswerBody(analysis.answer, by.redact), formatFooter(analysis, by)]);
 }
@@ -28,16 +27,16 @@ export function formatAnswerBody(answer: Omit<Answer, 'confidence'>, redact: Red
   return joinBlocks([
     renderBlocks(summary, redact),
     findings.map((finding) => formatFinding(finding, redact)).join('\n'),
-    omitted === undefined ? '' : `Less severe findings that were left out: ${omitted}.`,
+    omitted === undefined ? '' : `Less severe findings omitted: ${omitted}.`,
     recommendations.map((text) => `- [ ] ${renderInline(text, redact)}`).join('\n'),
   ]);
 }
 
-export const RULES_FOOTER = '<sub>By fixed rules, without a model.</sub>';
+export const RULES_FOOTER = '<sub>Found by fixed rules, without a model.</sub>';
 
 /**
- * Says if rules answered instead of a model, and if only a part of the change was read. `mindmesh explain` shows which
- * model answered, on which node and at what cost.
+ * Notes if rules answered instead of a model, or if only part of the change was read. `mindmesh explain` shows the
+ * model, the node and the cost.
  */
 export function formatFooter(
   { engine, incomplete }: Pick<Analysis, 'engine' | 'incomplete'>,

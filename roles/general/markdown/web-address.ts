@@ -1,4 +1,4 @@
-/** Longer URLs are not links to pages. */
+/** Longer URLs are unlikely to be links to pages. */
 const MAX_URL_CHARS = 500;
 
 /** Returns a URL that is safe to show as a link: http or https, without user name and password. */

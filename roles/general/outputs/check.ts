@@ -59,10 +59,10 @@ function formatCheckTitle({ answer, incomplete, degraded, passed }: Analysis, is
     return `${formatIncompleteTitle(incomplete)}${incomplete.retryAt === undefined ? '' : pendingSuffix}: ${formatCause(incomplete)}`;
   }
   const worst = answer.findings[0];
-  if (worst === undefined && passed !== undefined) return `No review needed: ${passed}`;
-  if (worst === undefined) return degraded === undefined ? 'Nothing found' : 'Nothing found by fixed rules';
-  if (isWish(worst)) return 'No defects; tests are suggested';
-  return worst.severity === 'info' ? 'For information' : `${worst.severity}: ${worst.title}`.slice(0, 200);
+  if (worst === undefined && passed !== undefined) return `Skipped: ${passed}`;
+  if (worst === undefined) return degraded === undefined ? 'No findings' : 'No findings from fixed rules';
+  if (isWish(worst)) return 'No defects, only suggested tests';
+  return worst.severity === 'info' ? 'Informational findings only' : `${worst.severity}: ${worst.title}`.slice(0, 200);
 }
 
 function formatCheckSummary(
@@ -78,6 +78,6 @@ function formatCheckSummary(
     hasFindings && degraded !== undefined ? RULES_FOOTER : '',
     skipped.length === 0
       ? ''
-      : `Left out as generated, vendored or binary: ${skipped.map((path) => renderCode(path, redact)).join(', ')}`,
+      : `Skipped generated, vendored or binary files: ${skipped.map((path) => renderCode(path, redact)).join(', ')}`,
   ]);
 }

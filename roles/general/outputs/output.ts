@@ -19,7 +19,7 @@ export interface Output {
 
 /** An output as it is recorded: JSON, so that a repeat does exactly the same. */
 export type PlannedEffect = Pick<Effect, 'name' | 'kind' | 'target' | 'body' | 'hops' | 'isStanding' | 'key'> & {
-  /** Another node writes it together with other findings; here it is only approved. */
+  /** Another node publishes it together with other findings; this task only gets it approved. */
   readonly isTold?: true;
 };
 

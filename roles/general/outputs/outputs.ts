@@ -30,7 +30,7 @@ export const OUTPUT_BUILDERS: Readonly<Record<OutputKind, OutputBuilder>> = {
   ],
 };
 
-/** What each general writes to an open pull request itself; one node writes the rest for all of them. */
+/** What each general posts on an open pull request itself. One node publishes the rest for all generals. */
 export const PULL_OUTPUT_BUILDERS: Readonly<
   Record<OutputKind, (fullAnalysis: CumulativeAnalysis, step: StepContext) => readonly Output[]>
 > = {
@@ -71,7 +71,7 @@ function buildCheckRunOutputs(analysis: Analysis, step: StepContext, fullAnalysi
   return intent === undefined ? [] : [{ name: RESULT_EFFECT, intent, fallback }];
 }
 
-/** Keeps a label of the manifest that somebody has already set. */
+/** Adds nothing if one of the manifest's labels is already set. */
 function buildLabelOutputs({ answer }: Analysis, step: StepContext): Output[] {
   const { manifest, task } = step;
   const target = toEffectTarget(step);

@@ -21,7 +21,7 @@ export interface CorrectedCheck {
   readonly body: CheckBody;
 }
 
-/** Returns the checks of generals that counted a remark which has been dismissed since, as they should be now. */
+/** Returns corrected checks for generals whose check counted a remark that has since been dismissed. */
 export async function correctChecks(input: CorrectedChecksInput): Promise<readonly CorrectedCheck[]> {
   const corrected: CorrectedCheck[] = [];
   let shown: readonly ForgeCheck[] | undefined;
@@ -41,7 +41,7 @@ export async function correctChecks(input: CorrectedChecksInput): Promise<readon
   return corrected;
 }
 
-/** Leaves out the model's summary and recommendations, which may rest on what was dismissed. */
+/** Omits the model's summary and recommendations, which may be based on a dismissed remark. */
 function buildCorrectedBody(review: Review, remarks: readonly RemarkAtForge[], redact: Redact): CheckBody {
   const open = remarks.filter((each) => isOpenRemark(each) && !each.isClosed).sort(bySeverityDesc);
   const answer = { ...review.answer, summary: '', recommendations: [], findings: open.map(toFinding) };

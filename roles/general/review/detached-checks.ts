@@ -30,7 +30,7 @@ export async function loadDetachedChecks(subject: string, parts: EventHistoryPar
   return Promise.all(last.toReversed().map(({ eventId }) => loadEventHistory(eventId, parts)));
 }
 
-/** Returns the pull request that such an event turned out to be about. */
+/** Returns the pull request that a detached check event belongs to. */
 export async function findPullOfChecks(line: Row<'events'>, parts: EventHistoryParts): Promise<string | undefined> {
   if (!isProcessedCheckEvent(line, parts)) return undefined;
   const { tasks } = await loadEventHistory(line.eventId, parts);

@@ -14,7 +14,7 @@ export interface ReviewGap {
   /** Public text, in Markdown. */
   readonly text: string;
   readonly isPartial: boolean;
-  /** False once it is given up. */
+  /** False if the review failed permanently. */
   readonly isPending: boolean;
   /** False if it does not justify a comment: the review is in progress, or nobody expects one. */
   readonly needsNotice: boolean;
@@ -45,7 +45,7 @@ export function findReviewGaps(
   const ended = counted.flatMap(({ general, note, incomplete }): ReviewGap[] => {
     if (incomplete === undefined) return [];
     const { state, cause, retryAt } = incomplete;
-    // `/mindmesh review` asks only reviewers, so nobody could close the gap of another general.
+    // `/mindmesh review` triggers only reviewers, so nobody could close another general's gap.
     const isBystander = findGeneralKind(general) !== undefined && !hasTrait(general, 'reviews-commits');
     if (isBystander && retryAt === undefined && hasComplete) return [];
     const facts = {
@@ -62,7 +62,7 @@ export function findReviewGaps(
     const text =
       unavailableService === undefined
         ? 'Not reviewed yet.'
-        : `Not reviewed yet: it waits for ${serviceName(unavailableService)}.`;
+        : `Not reviewed yet: waiting for ${serviceName(unavailableService)}.`;
     return [{ title: titleOf(general), text, isPartial: false, isPending: true, needsNotice: false }];
   });
   return [...ended, ...awaited];

@@ -12,10 +12,10 @@ import { RESULT_EFFECT } from '../outputs/repeated-findings.ts';
 import { titleOf } from '../prompts/prompt.ts';
 import type { Review } from './remarks.ts';
 
-/** Slot for what is written at a pull request for all generals, recorded with the event that was reviewed last. */
+/** Slot for what is published on a pull request for all generals. Recorded with the most recently reviewed event. */
 export const SUMMARY_SLOT = buildSlotId('pull-request-summary');
 
-/** A recorded effect at the pull request. */
+/** A recorded effect on the pull request. */
 export interface RecordedEffect {
   readonly kind: string;
   readonly key: EffectKey;
@@ -111,7 +111,7 @@ export function extractReviews(history: EventHistory): RecordedReview[] {
   return [...done, ...filterReviewTasks(history).flatMap((task) => toDeadReview(task, history))];
 }
 
-/** Older nodes record no details of an incomplete review. */
+/** compat: b05bbc6 records no details of an incomplete review. */
 const PARTLY_READ: Incomplete = { state: 'partial', cause: 'size' };
 
 /** Returns the tasks of an event that must review a pull request. Nothing waits for a partner's second opinion. */

@@ -6,8 +6,8 @@ import { pickNewestHead } from '../../replica/tables/reviews.ts';
 import { getRow } from '../../replica/tables/rows.ts';
 
 /**
- * Whether the forge's API still shows a pull request as it was before this event. GitHub sends a webhook before all
- * its replicas know of the push.
+ * Whether the forge's API still returns the pull request as it was before this event. GitHub sends webhooks before a
+ * push has reached all its replicas.
  */
 export function isLagging(pull: ForgePullRequest, event: MeshEvent, tables: Pick<Tables, 'get'>): boolean {
   const { pullRequest: eventPull, facts } = event.data;

@@ -17,10 +17,7 @@ import { collectRemarks } from './remarks.ts';
 import { assignRemarkIds, findRepeats, type ReadFile } from './repeats.ts';
 import type { ReviewSession } from './reviewing.ts';
 
-/**
- * Minimum severity of a finding that a pull request shows, by the general's output. Metrics are worth showing at any
- * severity.
- */
+/** Minimum severity of a finding that is shown on a pull request, by output kind. Metrics are shown at any severity. */
 const MIN_SEVERITY: Readonly<Record<OutputKind, Severity>> = {
   comment: 'low',
   review: 'low',
@@ -63,8 +60,8 @@ export async function buildReviewResult(
 }
 
 /**
- * Adds settled remarks: those about files that were reverted, and of the others what the engine can judge. A model can
- * settle only remarks that it was shown. Rules that ran check everything, so what they no longer find is settled.
+ * Adds settled remarks: those about reverted files, and those that the engine can judge. A model can settle only
+ * remarks that it was shown. Rules check everything, so a remark that they no longer find is settled.
  */
 function withSettled({ answer, engine, degraded, incomplete }: Analysis, earlier: readonly EarlierRemark[]): Answer {
   const { settled: claimed = [], ...rest } = answer;

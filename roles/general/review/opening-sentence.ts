@@ -15,19 +15,19 @@ export interface OpeningFacts {
 const ALL_CLEAR =
   /\b(lgtm|looks? (good|fine|correct)|all is well|(ready|safe|good|ok) to (merge|go|ship)|no (\w+ )?(issue|problem|defect|concern|bug)s?|nothing (\w+ )?(wrong|found))\b/i;
 
-/** Returns one sentence of verdict, as plain text: the code reviewer's if it still holds, else one from the facts. */
+/** Returns the one-sentence verdict as plain text: the code reviewer's if it is still accurate, else a fixed one. */
 export function chooseOpeningSentence(facts: OpeningFacts): string {
   const defects = facts.open.filter((each) => !each.isWish);
   const serious = defects.filter(({ severity }) => isAtLeast(severity, 'high'));
   const own = facts.gaps.length === 0 ? findReviewerSentence(facts, defects, serious) : undefined;
   if (own !== undefined) return own;
-  if (serious.some(({ isBlocking }) => isBlocking)) return 'This needs changes before it is merged.';
-  if (serious.length > 0) return 'Something serious needs a look before this is merged.';
+  if (serious.some(({ isBlocking }) => isBlocking)) return 'Changes are needed before merging.';
+  if (serious.length > 0) return 'Check the serious remarks before merging.';
   if (facts.gaps.length > 0) return 'The review is incomplete, so defects may have gone unnoticed.';
-  return defects.length > 0 ? 'No serious remark is open.' : 'No remark about a defect is open.';
+  return defects.length > 0 ? 'No serious remarks are open.' : 'No defects are open.';
 }
 
-/** It holds if everything that its author found is open, and its author knew of everything serious. */
+/** The sentence is accurate if all of the reviewer's findings are open, and include every serious remark. */
 function findReviewerSentence(
   { reviews = [], open }: OpeningFacts,
   defects: readonly Remark[],
@@ -48,7 +48,7 @@ function findReviewerSentence(
   return sentence === '' || (defects.length > 0 && ALL_CLEAR.test(sentence)) ? undefined : sentence;
 }
 
-/** A full stop within code, or before a small letter, ends no sentence. */
+/** A full stop within code, or before a lowercase letter, does not end a sentence. */
 function takeFirstSentence(text: string): string {
   const [paragraph = ''] = text.trim().split(/\n\s*\n/);
   const prose = paragraph.replaceAll(/`[^`]*`/g, (span) => 'X'.repeat(span.length));

@@ -3,7 +3,7 @@ import type { RepositorySettings } from '../../../protocols/repositories/reposit
 import { isOpenRemark, type Remark } from './remarks.ts';
 import type { Suggestion } from './suggestion.ts';
 
-/** A remark with its state at the forge. */
+/** A remark with its state on the forge. */
 export interface RemarkAtForge extends Remark {
   /** Its line at the newest commit, where the diff shows it. */
   readonly lineNow?: number;
@@ -29,16 +29,16 @@ export interface ReviewPlanInput {
     readonly check: boolean;
     readonly verdicts: boolean;
   };
-  /** Whether this head has its review already. Later remarks then appear in the summary. */
+  /** Whether this head already has a review. Later remarks then appear only in the summary. */
   readonly isReviewed: boolean;
-  /** Whether anything was written at this pull request before. */
+  /** Whether anything was posted on this pull request before. */
   readonly hasPublished: boolean;
   /** Whether a notice is due: a review is incomplete, or was reported as incomplete and is complete now. */
   readonly hasNotice?: boolean;
 }
 
 export interface ReviewPlan {
-  /** Remarks on lines, in one review. */
+  /** Inline comments, posted in one review. */
   readonly lines: readonly RemarkAtForge[];
   /** Blocking remarks without a line, which also request changes. */
   readonly blocking: readonly RemarkAtForge[];
@@ -51,12 +51,10 @@ export interface ReviewPlan {
   readonly summary: 'comment' | 'review' | 'check' | undefined;
 }
 
-/** People read no more than this. */
+/** More inline comments than this would not be read. */
 const MAX_LINE_COMMENTS = 20;
 
-/**
- * Plans what to write at a pull request, from the remarks, the repository's settings and what is written there already.
- */
+/** Plans what to post on a pull request, from the remarks, the repository's settings and what is already posted. */
 export function planReview({
   remarks,
   settings,
@@ -84,7 +82,7 @@ export function planReview({
   };
 }
 
-/** Where only checks may be written, the check `mindmesh` has the summary (`merge-check/`). */
+/** If the node may write only checks, the `mindmesh` check carries the summary (`merge-check/`). */
 function chooseSummaryTarget(
   facts: Pick<ReviewPlanInput, 'settings' | 'allowed' | 'hasNotice'> & { readonly hasContent: boolean },
 ) {
@@ -98,7 +96,7 @@ function chooseSummaryTarget(
 
 const SEVERITY_ORDER = ['critical', 'high', 'medium', 'low', 'info'] as const;
 
-/** Defects come before wishes for tests. */
+/** Defects come before suggested tests. */
 export function bySeverityDesc(a: Remark, b: Remark): number {
   if (a.isWish !== b.isWish) return a.isWish ? 1 : -1;
   return SEVERITY_ORDER.indexOf(a.severity) - SEVERITY_ORDER.indexOf(b.severity);

@@ -73,7 +73,7 @@ async function withSuggestion(remark: RemarkAtForge, source: SuggestionSource): 
   return suggestion === 'unverified' ? remark : { ...remark, suggestion };
 }
 
-/** Returns the line for a comment on a remark. GitHub refuses comments on lines outside the diff. */
+/** Returns the line for a comment on a remark. GitHub rejects comments on lines outside the diff. */
 async function findCommentLine(
   { path, line, head }: Remark,
   files: ReadonlyMap<string, ChangedFile>,

@@ -31,7 +31,7 @@ import { formatLineComment, formatReviewSummary, formatReviewText, type SummaryF
 import { encodeCoverage, summaryKey } from './summary-coverage.ts';
 
 export interface PublishReviewOptions {
-  /** Reviews may ask for changes (`effects.reviews: verdicts`). */
+  /** Reviews may request changes (`effects.reviews: verdicts`). */
   readonly verdicts: boolean;
   /** Whether to wait for a forge that seems to lag. */
   readonly waitsForLag?: boolean;
@@ -39,7 +39,7 @@ export interface PublishReviewOptions {
 
 export interface PublishReviewParts extends OutcomeParts, Pick<RecordedCheckParts, 'model' | 'templates'> {
   readonly runtime: OutcomeParts['runtime'] & RecordedCheckParts['runtime'];
-  /** Absent: fixes of code are shown, but not suggested. */
+  /** Without it, code fixes are shown as plain code instead of suggested changes. */
   readonly syntax?: Syntax;
   readonly service: EffectService;
   readonly forge: Forge;
@@ -102,7 +102,7 @@ export async function publishReview(
   };
   const isChecked = await checkNewFindings(scope, { ...unchecked, all }, parts, signal);
   const recorded = isChecked ? { ...unchecked, ...(await loadVerdicts(subject, parts)) } : unchecked;
-  // The model took its time, in which the pull request may have been closed or have got another commit.
+  // The pull request may have been closed or updated during the model call.
   if (isChecked && parts.model !== undefined && !(await isStillAt(head, at, forge, signal))) return undefined;
   const remarks = recorded.verdicts.length === unchecked.verdicts.length ? all : await loadRemarks(recorded);
   const key = deriveReviewKey(subject, head, event);
@@ -132,7 +132,7 @@ export async function publishReview(
   // The summary only lists remarks that are on lines by now.
   const lines = new Set(isPosted ? plan.lines : []);
   const open = plan.open.map((each): RemarkAtForge => (lines.has(each) ? { ...each, posted: 'on its line' } : each));
-  // Also before the summary, after which no node publishes again.
+  // Counted before the summary, because no node publishes again once the summary is written.
   const pullFacts = { subject, repository: at.repository, remarks, reviews, threads };
   await countOutcomes(pullFacts, plan.summary === 'review' ? [] : [...lines], parts);
   await writeSummary({ ...publication, facts: { ...facts, open } });
@@ -211,7 +211,7 @@ async function resolveThreads({ subject, at, plan, perform }: Publication): Prom
   }
 }
 
-/** Dismisses the reviews that requested changes, once those are made or no longer asked for. */
+/** Dismisses reviews that requested changes, when no blocking remark is open any more. */
 async function dismissReviews(
   publication: Publication,
   { threads }: PublishReviewParts,
@@ -226,8 +226,8 @@ async function dismissReviews(
     ids.push(...((await unlessRefused(threads?.requestsForChanges(at, signal), signal)) ?? []));
   }
   const message = ended.every(({ isSettled }) => isSettled)
-    ? 'The changes that this review requested are done.'
-    : 'This review requests no changes any more: a remark was withdrawn.';
+    ? 'The requested changes have been made.'
+    : 'This review no longer requests changes: a remark was withdrawn.';
   for (const id of new Set(ids)) {
     const key = sharedKey(subject, `dismissed ${id}`);
     const body = { review: id, message };

@@ -4,7 +4,7 @@ import type { ReviewThread, ReviewThreads } from '../../ports/forge/review-threa
 import { unlessRefused } from '../context/unless-refused.ts';
 import { summaryKey } from './summary-coverage.ts';
 
-/** What the mesh's own account has written at a pull request. It outlives the records. */
+/** What the mesh's own account has posted on a pull request. It outlives the records. */
 export interface PublishedState {
   readonly threads: readonly ReviewThread[];
   readonly summary?: string;
@@ -28,7 +28,7 @@ export async function readPublished(
   };
 }
 
-/** Nothing at a pull request is older than the event that opened it. */
+/** Nothing can have been posted on a pull request before the event that opened it. */
 export function isOpening({ kind, causationid }: MeshEvent): boolean {
   return kind === 'pr_created' && causationid === undefined;
 }

@@ -3,7 +3,7 @@ import type { EventId, PeerId } from '../../../protocols/ids.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { HOUR_MS } from '../../../protocols/time.ts';
 import { JudgementSchema, REMARKS_JUDGED } from '../../../protocols/work/verdicts.ts';
-import { type Turn, StandbyRunner } from '../../policy/standby-runner.ts';
+import { StandbyRunner, type Turn } from '../../policy/standby-runner.ts';
 import type { Roster } from '../../ports/mesh/roster.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { CommittedRecord } from '../../ports/store/journal.ts';
@@ -45,8 +45,8 @@ const TURN_MS = 45_000;
 /** The first writer and its standbys; more are not needed. */
 const MAX_WRITERS = 3;
 /**
- * After a refusal another node may have written. If none has, the next event of the pull request shows the problem
- * again.
+ * After a rejected write another node may have succeeded. If none has, the pull request's next event reports the
+ * problem again.
  */
 const REFUSAL_TTL_MS = HOUR_MS;
 /** A forge that lags behind its webhook is polled with exponential backoff. After ten minutes its state is accepted. */
@@ -72,25 +72,21 @@ export class ReviewPublisher {
   constructor(options: ReviewPublisherOptions, parts: ReviewPublisherParts) {
     this.#options = options;
     this.#parts = parts;
-    this.#turns = new StandbyRunner(
-      { self: options.self, turnMs: TURN_MS, failure: 'cannot write at a pull request' },
-      parts,
-    );
+    this.#turns = new StandbyRunner({ self: options.self, turnMs: TURN_MS, failure: 'cannot post the review' }, parts);
     this.#closedPulls = new ClosedPullReader(options, parts);
     parts.journal.onCommit((entries) => this.#onCommit(entries));
   }
 
-  /** Why findings do not reach people at GitHub; undefined if they do. */
+  /** Why reviews cannot be posted; undefined if they can. */
   get problem(): Pick<PublishProblem, 'text' | 'fix'> | undefined {
     const now = this.#parts.runtime.wall();
     for (const [subject, { until = now }] of this.#problems) if (until < now) this.#problems.delete(subject);
-    const [first] = this.#problems.values();
-    const count = this.#problems.size;
-    const waiting = count === 1 ? '1 pull request waits' : `${count} pull requests wait`;
-    return first && { text: `${waiting} for what was found there: ${first.text}`, fix: first.fix };
+    const [[subject, first] = []] = this.#problems;
+    const others = this.#problems.size > 1 ? ` and ${this.#problems.size - 1} more` : '';
+    return first && { text: `cannot post the review of ${subject}${others}: ${first.text}`, fix: first.fix };
   }
 
-  /** Catches up in the background with what an earlier boot left undone. */
+  /** Catches up in the background on work left from before the restart. */
   start(): void {
     this.#closedPulls.start();
     this.#catchingUp = this.#catchUp().catch((error: unknown) => {
@@ -149,7 +145,7 @@ export class ReviewPublisher {
       });
       if (until > 0) return until - runtime.wall();
       const checkingMs = isFirst ? 0 : computeCheckDeadline(recorded, TURN_MS) - runtime.wall();
-      // Looks again after a turn, because the check may end long before its deadline.
+      // Checks again after one turn, because the verification may end long before its deadline.
       if (checkingMs > 0) return Math.min(checkingMs, TURN_MS);
       const age = runtime.wall() - recorded.at;
       const options = { ...this.#options, waitsForLag: age < MAX_LAG_MS };
@@ -174,7 +170,7 @@ export class ReviewPublisher {
   }
 }
 
-/** A check of findings needs no update: the node that made it goes on to publish. */
+/** A verification of findings needs no update: the node that ran it publishes next. */
 function extractWithdrawalSubjects(record: MeshRecord): readonly string[] {
   if (record.type !== 'action' || record.actionType !== REMARKS_JUDGED || record.conversationId === undefined)
     return [];

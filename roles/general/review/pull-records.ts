@@ -27,7 +27,7 @@ export interface PullRecords {
   readonly open: readonly EventHistory[];
   readonly written: readonly RecordedEffect[];
   readonly judgements: readonly RecordedJudgement[];
-  /** Those of the judgements that count. */
+  /** The verdicts of `judgements` that apply. */
   readonly verdicts: readonly Verdict[];
 }
 

@@ -38,7 +38,9 @@ export async function findRepeats(
   return repeats;
 }
 
-/** Returns ids for findings on lines, so that two problems on one line are two remarks. None is that of an earlier remark. */
+/**
+ * Returns ids for findings with a line, so that two problems on one line are two remarks. Never reuses an earlier id.
+ */
 export function assignRemarkIds({ findings }: Pick<Answer, 'findings'>, { head, earlier }: RepeatsOptions): RemarkIds {
   const taken = new Set(earlier.map(({ id }) => id));
   const makeUnique = (id: string): string => (taken.has(id) ? makeUnique(computeDigest([id], 6)) : id);

@@ -6,13 +6,13 @@ import type { StepContext } from '../context/step-context.ts';
 import type { Analysis } from '../workflow/analysis.ts';
 import type { ReviewSession } from './reviewing.ts';
 
-/** Maximum delays before the retries: for a glitch, for an incident, and for a person who has to renew a key. */
+/** Maximum retry delays: for a glitch, for an incident, and for somebody to renew a key. */
 const RETRY_DELAYS_MS = [MINUTE_MS, 30 * MINUTE_MS, DAY_MS / 2] as const;
 
 /** Causes that may be transient. */
 const TRANSIENT_CAUSES: ReadonlySet<string> = new Set(['model', 'answer', 'budget', 'diff', 'settings']);
 
-/** Schedules the retry of an incomplete review (W10), unless it is given up. */
+/** Schedules the retry of an incomplete review (W10), unless the failure is permanent. */
 export function withRetry(
   analysis: Analysis,
   { isUnconfirmed }: ReviewSession,
@@ -22,7 +22,7 @@ export function withRetry(
   const retries = parseReviewRetry(task.event)?.number ?? 0;
   if (incomplete === undefined || !TRANSIENT_CAUSES.has(incomplete.cause) || retries >= MAX_REVIEW_RETRIES)
     return analysis;
-  // Nothing could be read or written there by a retry either.
+  // A retry could not read or post there either.
   if (isUnconfirmed || task.event.hops + 1 > MAX_HOPS) return analysis;
   const now = timestamp(parts.runtime);
   // Budgets reset at midnight UTC.

@@ -28,7 +28,7 @@ export const ReviewSessionSchema = z.object({
   paths: z.string().optional(),
   /** Commits of the last complete review, if only what differs from it is to be read. */
   since: z.object({ base: z.string(), head: z.string() }).optional(),
-  /** Set if the forge does not show this node the pull request. */
+  /** Set if this node cannot read the pull request from the forge. */
   isUnconfirmed: z.literal(true).optional(),
   earlier: z.array(EarlierRemarkSchema),
   /** For the model: the earlier remarks. Empty at the first review. */
@@ -37,7 +37,7 @@ export const ReviewSessionSchema = z.object({
 export type ReviewSession = z.infer<typeof ReviewSessionSchema>;
 
 export interface ReviewStart {
-  /** Absent if the result is not shown at a pull request. */
+  /** Absent if the result is not shown on a pull request. */
   readonly reviewing?: ReviewSession;
   /** Why there is nothing to review. */
   readonly skip?: string;
@@ -113,15 +113,15 @@ function findSkipCause(own: readonly Review[], target: ReviewTarget, event: Mesh
   const isKnown = last !== undefined && isReviewOf(last, target, event);
   const retry = parseReviewRetry(event);
   if (retry !== undefined && retry.head !== target.head)
-    return { skip: 'The pull request has a newer commit by now.', leftOut: OUTDATED_REQUEST };
+    return { skip: 'The pull request has a newer commit.', leftOut: OUTDATED_REQUEST };
   const isWanted = retry === undefined ? isExplicitlyRequested(event) : last?.incomplete !== undefined;
   if (!isKnown || isWanted) return undefined;
   const { head = target.head, base = target.base?.ref } = getHeadToReview(event) ?? {};
   const isOutdated = head !== target.head || base !== target.base?.ref;
-  return { skip: 'It has already reviewed this commit.', ...(isOutdated && { leftOut: OUTDATED_REQUEST }) };
+  return { skip: 'This commit is already reviewed.', ...(isOutdated && { leftOut: OUTDATED_REQUEST }) };
 }
 
-/** Older nodes do not record the base. It counts as unchanged, unless this event changed it. */
+/** compat: b05bbc6 does not record the base. It counts as unchanged, unless this event changed it. */
 function isReviewOf({ note }: Review, { head, base }: ReviewTarget, event: MeshEvent): boolean {
   return note.head === head && (note.base?.ref ?? event.data.facts?.oldBase ?? base?.ref) === base?.ref;
 }
@@ -176,7 +176,7 @@ async function withEarlierRemarks(
   if (!isUnchanged) return { reviewing: { ...session, earlier, news: formatEarlierRemarks(earlier) } };
   return {
     reviewing: { ...session, earlier, news: '' },
-    skip: 'No new commit touches what this pull request changes.',
+    skip: 'The new commits do not change the diff of this pull request.',
   };
 }
 
@@ -188,9 +188,9 @@ function formatEarlierRemarks(earlier: readonly EarlierRemark[]): string {
     fenceUntrusted(what, JSON.stringify(cleanJson(list).value, null, 1));
   return [
     own.length > 0 &&
-      `Your remarks that are still open:\n${fenceJson('OPEN', own)}\nList in \`settled\` the ids of those that the current change has settled, and no others. Do not report any of them again.`,
+      `Your remarks that are still open:\n${fenceJson('OPEN', own)}\nList in \`settled\` the ids of those that the current change has fixed, and no others. Do not report any of them again.`,
     others.length > 0 &&
-      `Remarked before by others, or closed by people; do not report it again:\n${fenceJson('KNOWN', others)}`,
+      `Already reported by other reviewers, or closed by users. Do not report these again:\n${fenceJson('KNOWN', others)}`,
   ]
     .filter(Boolean)
     .join('\n\n');
@@ -198,6 +198,6 @@ function formatEarlierRemarks(earlier: readonly EarlierRemark[]): string {
 
 function toPromptRemark({ path, pathNow = path, line, severity, title, isAnswered }: EarlierRemark) {
   const where = pathNow === undefined ? {} : { where: line === undefined ? pathNow : `${pathNow}:${line}` };
-  const answered = isAnswered === true ? { answered: 'by people: read_comments shows their replies' } : {};
+  const answered = isAnswered === true ? { answered: 'by users: read_comments shows their replies' } : {};
   return { severity, title, ...where, ...answered };
 }

@@ -11,8 +11,8 @@ const STOP_WORDS: ReadonlySet<string> = new Set(
 const MIN_SHARED_WORDS = 6;
 
 /**
- * Whether two findings at one location are about the same problem. In doubt they are not: a repeated remark costs a
- * glance, and a merged one hides a bug.
+ * Whether two findings at one location describe the same problem. When in doubt they do not: a duplicate costs a
+ * glance, but a wrong merge hides a bug.
  */
 export function isSameProblem(a: FindingText, b: FindingText): boolean {
   if (normalizeText(a.title) === normalizeText(b.title)) return true;

@@ -14,13 +14,13 @@ export interface Suggestion {
   /** First and last line at the newest commit. */
   readonly from: number;
   readonly to: number;
-  /** The lines to put in their place; none delete them. */
+  /** The replacement lines. Empty to delete the range. */
   readonly lines: readonly string[];
 }
 
 /**
- * useless: it changes nothing, or breaks the syntax, and is left out · unverified: it may be right, and is shown as
- * plain code
+ * `useless`: changes nothing or breaks the syntax, and is dropped. `unverified`: may be right, and is shown as plain
+ * code.
  */
 export type SuggestionProblem = 'useless' | 'unverified';
 
@@ -92,7 +92,7 @@ function isExact(suggestion: Suggestion, text: string, redact: Redact): boolean 
   const isVisible = [old, code].every((each) => cleanPlain(each).value === each && !each.includes('\ufffd'));
   // Markdown has no carriage returns, and GitHub does not say which line endings it commits.
   const keepsEndings = !text.includes('\r');
-  // An empty block deletes, and Markdown hardly tells it from one of blank lines.
+  // An empty suggestion deletes, and Markdown barely distinguishes it from one with only blank lines.
   const isBlank = lines.length > 0 && code.trim() === '';
   return isSeen && isVisible && keepsEndings && !isBlank && renderSuggestion(lines, redact) !== undefined;
 }
@@ -114,7 +114,7 @@ async function findSyntaxProblem(
   if (after.length === 0) return undefined;
   const before = (await syntax?.problems(path, text)) ?? [];
   if (after.length > before.length) return 'useless';
-  // The parser of JSON stops at its first problem.
+  // The JSON parser stops at the first error.
   const isComparable = before.length <= MAX_KNOWN_PROBLEMS && !path.endsWith('.json');
   const isOld = ({ line, what }: (typeof after)[number]) =>
     (line < from || line >= from + lines.length) && before.some((each) => each.what === what);

@@ -9,8 +9,8 @@ export function summaryKey(subject: string) {
 }
 
 /**
- * Encodes which reviews and verdicts a summary covers, to be recorded with it: the time of the newest, and their number.
- * The write time is not enough, because reviews arrive while the request to GitHub is in flight.
+ * Encodes which reviews and verdicts a summary covers: the time of the newest, and their count. The write time is not
+ * enough, because reviews arrive while the request to the forge is in flight.
  */
 export function encodeCoverage(recorded: Reviews): string {
   const { at, count } = measureCoverage(recorded);
@@ -31,7 +31,7 @@ export function isUpToDate(subject: string, recorded: Reviews & Pick<PullRecords
 function covers(summary: RecordedEffect, recorded: Reviews): boolean {
   const { at, count: known } = measureCoverage(recorded);
   const [, newest, count] = (/@([\d.]+)\/(\d+)$/.exec(summary.says) ?? []).map(Number);
-  // Earlier versions record only when they wrote.
+  // compat: b05bbc6 records only when it wrote the summary.
   if (newest === undefined || count === undefined) return summary.at >= at;
   // Its writer may know more than this node, which may also have dropped old reviews.
   return newest > at || (newest === at && count >= known);

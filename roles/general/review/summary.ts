@@ -32,12 +32,12 @@ export interface SummaryFacts extends Pick<ReviewPlan, 'open' | 'settled'>, Pick
   readonly redact: Redact;
 }
 
-/** Marks answers by rules, which must not pass for a model's. */
+/** Marks findings of rules, which must not pass for a model's. compat: 17d5b54b parses this text. */
 export const RULES_SUFFIX = ' (fixed rules, without a model)';
-/** Stands where a defect has its severity. */
+/** Replaces the severity for a suggested test. compat: 17d5b54b parses this text. */
 export const WISH_PREFIX = 'Test:';
 const MAX_SENTENCE_CHARS = 400;
-/** Defects that are shown at once. Further ones are folded. */
+/** Defects that are shown expanded. The rest are collapsed. */
 const MAX_UNFOLDED = 10;
 /** GitHub accepts 65 535 bytes in a check, and the marker needs some. */
 const MAX_BYTES = 58_000;
@@ -66,7 +66,7 @@ function formatHeadline(facts: Pick<SummaryFacts, 'open' | 'settled' | 'withdraw
   const gapLabel = gaps.length === 0 ? undefined : isPartial ? 'Partly reviewed' : 'Not reviewed';
   if (open.length === 0 && facts.open.length > 0) return gapLabel ?? pluralize(facts.open.length, 'suggested test');
   if (open.length === 0)
-    return gapLabel ?? (settled.length === 0 || withdrawn > 0 ? 'Nothing is open' : 'All remarks are settled');
+    return gapLabel ?? (settled.length === 0 || withdrawn > 0 ? 'No open remarks' : 'All remarks are addressed');
   const serious = open.filter(({ severity }) => isAtLeast(severity, 'high')).length;
   const all = pluralize(open.length, open.length === serious ? 'serious remark' : 'remark');
   const remarks = serious === 0 || open.length === serious ? all : `${all}, ${serious} serious`;
@@ -104,13 +104,13 @@ function renderWithin(facts: SummaryFacts, limits: SummaryLimits): string {
     `**Verdict:** ${truncateMarkdown(renderInline(chooseOpeningSentence(facts), redact), MAX_SENTENCE_CHARS)}`,
     ...gapNotes,
     items.join('\n'),
-    fold(`${folded.length} less serious`, folded),
+    fold(`${folded.length} less severe`, folded),
     fold(pluralize(wished.length, 'suggested test'), wished),
-    cut > 0 ? `And ${cut} less serious, for which there is no room.` : '',
-    omitted === 0 ? '' : `Less severe findings that were left out: ${omitted}.`,
+    cut > 0 ? `${cut} less severe remarks were omitted to fit the size limit.` : '',
+    omitted === 0 ? '' : `Less severe findings omitted: ${omitted}.`,
     omitsSettledCount
       ? ''
-      : `${pluralize(settled.length, 'earlier remark')} ${settled.length === 1 ? 'is' : 'are'} settled.`,
+      : `${pluralize(settled.length, 'earlier remark')} ${settled.length === 1 ? 'is' : 'are'} addressed.`,
     withdrawn === 0 ? '' : `${pluralize(withdrawn, 'remark')} ${withdrawn === 1 ? 'was' : 'were'} withdrawn.`,
     ...formatCaveats(facts.reviews ?? [], redact),
     `<sub>Commit ${renderCode(head.slice(0, 7), redact)}. Comment \`/mindmesh review\` for another review.</sub>`,
@@ -133,7 +133,7 @@ function formatItem(remark: RemarkAtForge, facts: SummaryFacts, { detailChars }:
   const location = formatLocation(remark, repositoryUrl, redact);
   const flag = isWish ? ` test=${severity}` : isBlocking ? ' blocking' : '';
   const mark = isOfChecks === true ? '' : ` <sub>${formatFinders(remark, facts)}</sub> <!-- remark=${id}${flag} -->`;
-  // The details are on the line.
+  // An inline comment already has the details.
   const isBrief = posted === 'on its line' || detailChars === 0;
   const withFix = joinBlocks([remark.detail, formatPlainFix(remark, redact)]);
   const detail = isBrief ? '' : withFix.length <= detailChars ? withFix : remark.detail;
@@ -154,8 +154,8 @@ export function formatPlainFix({ line, fix, lineNow }: RemarkAtForge, redact: Re
   if (line === undefined || fix === undefined) return '';
   const from = lineNow ?? line;
   const range = fix.endLine === line ? `line ${from}` : `lines ${from} to ${from + fix.endLine - line}`;
-  if (fix.replacement.trim() === '') return `Proposed: delete ${range}.`;
-  return `Proposed for ${range}:\n\n${renderCodeBlock(fix.replacement, redact)}`;
+  if (fix.replacement.trim() === '') return `Suggested fix: delete ${range}.`;
+  return `Suggested fix for ${range}:\n\n${renderCodeBlock(fix.replacement, redact)}`;
 }
 
 function formatLocation(
@@ -184,7 +184,7 @@ export function formatLineComment(remark: RemarkAtForge, facts: Pick<SummaryFact
       `<sub>${severity} · ${formatFinders(remark, facts)}</sub>`,
     ]);
   const block = suggestion && renderSuggestion(suggestion.lines, redact);
-  // The whole comment is masked once more on its way out.
+  // The whole comment is masked again when it is posted.
   const isIntact = block !== undefined && redact(format(block)).includes(block);
   return format(isIntact ? block : formatPlainFix(remark, redact));
 }
@@ -192,7 +192,7 @@ export function formatLineComment(remark: RemarkAtForge, facts: Pick<SummaryFact
 /** Formats the body of a review, which accompanies its line comments. */
 export function formatReviewText({ lines, blocking }: Pick<ReviewPlan, 'lines' | 'blocking'>, redact: Redact): string {
   const others = blocking.map(({ severity, title }) => `- **${severity}** ${renderInline(title, redact)}`);
-  return joinBlocks([lines.length === 0 ? '' : `${pluralize(lines.length, 'remark')} on lines.`, others.join('\n')]);
+  return joinBlocks([lines.length === 0 ? '' : `${pluralize(lines.length, 'inline comment')}.`, others.join('\n')]);
 }
 
 function pluralize(n: number, what: string): string {

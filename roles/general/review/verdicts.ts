@@ -11,7 +11,6 @@ import type { Redact } from '../../text/secrets/redact.ts';
 export interface VerdictParts {
   readonly journal: Pick<Journal, 'append'>;
   readonly runtime: Pick<Runtime, 'wall'>;
-  /** */
   readonly redact: Redact;
 }
 
@@ -28,7 +27,7 @@ export interface Judge {
 
 const MAX_TEXT_CHARS = 500;
 
-/** Takes a remark back. The node that publishes then updates the pull request. A repeat changes nothing. */
+/** Withdraws a remark. The publisher then updates the pull request. Idempotent. */
 export function withdrawRemark(
   { remark, title, reason, ...judge }: Judge & Pick<Verdict, 'remark' | 'title' | 'reason'>,
   parts: VerdictParts,
@@ -37,7 +36,7 @@ export function withdrawRemark(
   return recordJudgement(judge, `withdrawn ${remark}`, { remarks: [], verdicts }, parts);
 }
 
-/** @param name of several judgements with one name at a pull request, the first counts */
+/** @param name deduplicates judgements: of several with the same name on a pull request, the first applies */
 export async function recordJudgement(
   { subject, eventId, slot, general, actor }: Judge,
   name: string,
@@ -59,7 +58,7 @@ export async function recordJudgement(
   });
 }
 
-/** Shortens texts, never a list. They are masked first, because half a secret is not recognised. */
+/** Truncates texts but never drops a verdict. Masks first, because a partial secret is not recognised. */
 function fitJudgement(judgement: Judgement, redact: Redact): Judgement {
   for (let chars = MAX_TEXT_CHARS; ; chars = Math.floor(chars / 2)) {
     const shorten = (text: string) => redact(text).slice(0, chars).toWellFormed();

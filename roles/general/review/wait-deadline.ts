@@ -12,7 +12,6 @@ export interface WaitDeadlineOptions {
 const REVIEW_WAIT_MS = 900_000;
 /** A node that has just started has discovered few peers. */
 const DISCOVERY_GRACE_MS = 30_000;
-/** The developer answers reviews with code, which may take an hour, and reviews nothing. */
 
 /** Returns the wall-clock time until which to wait for other reviews; 0 if none is in progress. */
 export function computeWaitDeadline(open: readonly EventHistory[], options: WaitDeadlineOptions): number {
@@ -25,7 +24,9 @@ function computeTaskDeadline(
   { receivedAt = 0, distribution }: EventHistory,
   { now, isOffered }: WaitDeadlineOptions,
 ): number {
-  if (isEnded(task) || hasTrait(task.general, 'develops')) return 0;
+  if (isEnded(task)) return 0;
+  // The developer responds to reviews with code, which may take an hour, and reviews nothing itself.
+  if (hasTrait(task.general, 'develops')) return 0;
   const { state, accepted, attempts } = task;
   const since = Math.max(receivedAt, distribution?.at ?? 0, accepted?.at ?? 0, attempts.at(-1)?.startedAt ?? 0);
   if (state === 'offered' && !isOffered(task.general)) return since + DISCOVERY_GRACE_MS;

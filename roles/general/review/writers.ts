@@ -4,9 +4,8 @@ import { rendezvousOrder } from '../../policy/rendezvous.ts';
 import type { Member } from '../../ports/mesh/roster.ts';
 
 /**
- * Returns the nodes that may write at a pull request for all generals, in the order of their turns. Nodes that may
- * write more kinds go first, so that people get a review and a comment if one node can write both and another only
- * comments.
+ * Returns the nodes that may publish on a pull request for all generals, in failover order. Nodes that may write more
+ * kinds of effects come first, so that users get both a review and a comment if any node can post both.
  */
 export function rankReviewWriters(subject: string, members: readonly Member[]): readonly PeerId[] {
   const eligible = members.filter(

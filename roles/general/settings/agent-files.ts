@@ -1,4 +1,4 @@
-/** Files that hold for their folder and everything below it. */
+/** Files that apply to their directory and everything below it. */
 export const AGENT_FILES = ['AGENTS.md', 'CLAUDE.md'];
 export const COPILOT_FILE = '.github/copilot-instructions.md';
 /** The files at the root that coding agents read. */

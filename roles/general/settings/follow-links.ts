@@ -2,7 +2,7 @@ import type { ForgeFile } from '../../ports/forge/forge.ts';
 
 const MAX_LINKS = 5;
 
-/** A file with the path that links have led to, or why it cannot be read. */
+/** A file with its resolved path, or why it cannot be read. */
 export type FollowedFile =
   | { readonly path: string; readonly file: ForgeFile }
   | { readonly problem: 'missing' | 'excluded' | 'broken-link' };

@@ -22,13 +22,13 @@ export interface SettingsSource {
   readonly signal: AbortSignal;
 }
 
-/** Returns a repository's settings; defaults for everything that its file leaves out or that cannot be read. */
+/** Returns a repository's settings, with defaults for everything that is omitted or cannot be read. */
 export async function loadRepositorySettings(source: SettingsSource): Promise<RepositorySettings> {
   return (await loadSettingsWithProblems(source)).settings;
 }
 
 /**
- * Returns the settings with the problems of their file. A forge that refuses the file is one of them.
+ * Returns the settings with the problems of their file. Denied access to the file is one of them.
  * @throws MeshError while the forge is unavailable, or the reason of an aborted signal
  */
 export async function loadSettingsWithProblems({
@@ -68,7 +68,7 @@ export async function fetchSettingsFile(
     const found = await followLinks(path, (each) => forge.file({ repository, path: each, ref }, signal));
     if ('problem' in found) {
       if (found.problem === 'missing') continue;
-      const problems = [`${path} is a symbolic link to no file of the repository`];
+      const problems = [`${path} is a symbolic link that does not point to a file in the repository`];
       return { path, read: { settings: DEFAULT_REPOSITORY_SETTINGS, problems } };
     }
     const { file } = found;

@@ -28,20 +28,20 @@ export function findReviewExclusion(reviews: ReviewSettings, pull: ReviewedPull)
     setting: `reviews.${setting}`,
     because,
   });
-  if (!reviews.enabled) return exclude('enabled', 'reviews are switched off');
-  if (!isSelected(reviews.branches, [base], matchesGlob)) return exclude('branches', `it goes to ${base}`);
-  if (!isSelected(reviews.authors, [author], matchesLogin)) return exclude('authors', `it is by ${author}`);
+  if (!reviews.enabled) return exclude('enabled', 'reviews are disabled');
+  if (!isSelected(reviews.branches, [base], matchesGlob)) return exclude('branches', `it targets ${base}`);
+  if (!isSelected(reviews.authors, [author], matchesLogin)) return exclude('authors', `its author is ${author}`);
   if (!isSelected(reviews.labels, labels, matchesLabel)) {
     return exclude('labels', labels.length === 0 ? 'it has no label' : `its labels are ${labels.join(', ')}`);
   }
   if (!reviews.drafts && pull.draft) return exclude('drafts', 'it is a draft');
   if (reviews.pauseAfterCommits > 0 && commits > reviews.pauseAfterCommits) {
-    return exclude('pauseAfterCommits', `it has ${commits} commits by now`);
+    return exclude('pauseAfterCommits', `it has ${commits} commits`);
   }
   return undefined;
 }
 
-/** A slash in a label does not separate folders. */
+/** A slash in a label is not a path separator. */
 function matchesLabel(pattern: string, label: string): boolean {
   return matchesName(pattern.replaceAll('*', '**'), label);
 }

@@ -48,14 +48,14 @@ export function buildSettingsCheck(
     const summary = 'These settings take effect on the default branch.';
     const hidden = ROOT_AGENT_FILES.filter((path) => !isPathReadable(read.settings.reviews.paths, path));
     if (hidden.length === 0) return { ...common, conclusion: 'success', title: `${file} is valid`, summary };
-    const warning = `No model reads house rules in ${hidden.join(', ')}, because \`reviews.paths\` excludes them. To have them read, exclude less, such as \`!docs/**\`.`;
-    const title = `${file} is valid, but excludes the house rules`;
+    const warning = `Models cannot read the repository guidelines in ${hidden.join(', ')}, because \`reviews.paths\` excludes them. Use a narrower exclusion, such as \`!docs/**\`.`;
+    const title = `${file} is valid, but excludes the repository guidelines`;
     return { ...common, conclusion: 'success', title, summary: `${summary}\n\n${warning}` };
   }
   const title = others.length === 0 ? first : `${first} (and ${others.length} more)`;
   const list = [first, ...others].map((problem) => `- ${problem}`).join('\n');
   const effect = read.lacksExclusions
-    ? 'this stops all reviews, because the file may exclude files'
+    ? 'this stops all reviews, because the excluded paths are unknown'
     : 'defaults replace invalid settings';
   const summary = `${list}\n\nOn the default branch, ${effect}.`;
   return { ...common, conclusion: 'failure', title, summary };

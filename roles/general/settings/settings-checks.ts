@@ -29,7 +29,7 @@ export interface SettingsChecksParts {
 }
 
 const SLOT = buildSlotId('settings');
-/** Long enough for the previous node in the order to have written the check, or to be known as gone. */
+/** Long enough for the previous node in the order to write the check, or to be detected as unavailable. */
 const TURN_MS = 20_000;
 /** People look at the checks of what they have just pushed. */
 const MAX_EVENT_AGE_MS = HOUR_MS;
@@ -37,8 +37,8 @@ const MAX_EVENT_AGE_MS = HOUR_MS;
 const CATCH_UP_EVENTS = 500;
 
 /**
- * Writes a check beside each commit that changes a repository's settings: whether they are valid. One live node writes
- * it, once for all events about the commit; another takes over if that node is gone.
+ * Writes a check on each commit that changes a repository's settings, which shows whether they are valid. One live node
+ * writes it once per commit; another takes over if that node becomes unavailable.
  */
 export class SettingsChecks {
   readonly #self: PeerId;
@@ -86,7 +86,7 @@ export class SettingsChecks {
       order: this.#writers(event, commit),
       facts: { eventId: event.id },
       run: async ({ signal }) => {
-        // As long as the first node lives, it retries.
+        // The first node retries for as long as it is live.
         if (this.#writers(event, commit)[0] === this.#self) await this.#write(event, commit, signal);
         return undefined;
       },

@@ -39,7 +39,7 @@ export function detectLanguage(path: string): string | undefined {
 }
 
 /**
- * Returns the languages of a repository, the one with the most files first. Leaves out those with less than 5 % of the
+ * Returns the languages of a repository, the one with the most files first. Omits those with less than 5 % of the
  * files.
  */
 export function detectLanguages(paths: readonly string[]): readonly string[] {

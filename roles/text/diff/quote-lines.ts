@@ -4,7 +4,7 @@ const NEIGHBOUR_LINES = 1;
 const MAX_CODE_LINES = 40;
 const MAX_LINE_CHARS = 400;
 
-/** Returns lines of a file with their neighbours; undefined if it is shorter. */
+/** Returns lines of a file with their context; undefined if the file has fewer lines. */
 export function quoteLines(text: string, from: number, to: number): ReviewFinding['code'] {
   const all = text.replace(/\r?\n$/, '').split(/\r?\n/);
   if (from > all.length) return undefined;

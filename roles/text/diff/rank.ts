@@ -47,7 +47,7 @@ const KIND_WEIGHTS: readonly { readonly form: RegExp; readonly weight: number }[
   { form: /./, weight: 5 },
 ];
 
-/** About two hundred new lines weigh as much as one step of kind. */
+/** About two hundred new lines add one point of weight. */
 const SIZE_WEIGHT = 1 / 8;
 
 export function classifyGenerated(path: string): GeneratedKind | undefined {

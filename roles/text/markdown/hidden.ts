@@ -161,7 +161,7 @@ class VisibleTextReader {
     }
     this.#out.length = kept;
     if (this.#at <= end) return end;
-    // In doubt the rest of the line where the tag ends is hidden too.
+    // To be safe, the rest of the line where the tag ends counts as hidden too.
     const lineEnd = this.#text.indexOf('\n', this.#at);
     return lineEnd < 0 ? this.#text.length : lineEnd;
   }
@@ -300,9 +300,9 @@ class VisibleTextReader {
     const isClosed = end <= to;
     if (!isClosed && isParagraph) return this.#keep(this.#at + 1);
     const inside = this.#text.slice(this.#at, isClosed ? found : this.#at);
-    // A quote ends at a line without its mark, and what is open there stays open.
+    // A blockquote ends at a line without `>`, and markup that is open there stays open.
     const leavesQuote = this.#isQuoted && /\n(?![ \t]*>)/.test(inside);
-    // So does an item at a line that is indented less.
+    // The same applies to a list item at a line with less indentation.
     const leavesItem = [...inside.matchAll(INDENT)].some(([line]) => line.length <= this.#itemIndent);
     const hidesRest =
       !isClosed || leavesQuote || leavesItem || (!isComment && close !== '>' && leavesMarkupOpen(inside));

@@ -6,7 +6,7 @@ import { cleanMarkdown } from './untrusted.ts';
 let parser: Parser | undefined;
 
 /**
- * Returns the paragraphs of a comment that its author says in their own name, each on one line. Quotes, code blocks,
+ * Returns the paragraphs of a comment that are its author's own words, each on one line. Quotes, code blocks,
  * tables, HTML elements and hidden text do not count.
  */
 export function listOwnParagraphs(comment: string, repository?: string): readonly string[] {

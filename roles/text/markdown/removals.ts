@@ -6,12 +6,12 @@ const HIDDEN_KINDS = {
   instruction: ['hidden HTML declaration', 'hidden HTML declarations'],
   markup: ['word in angle brackets', 'words in angle brackets'],
   rest: ['text after unclosed HTML', 'texts after unclosed HTML'],
-  image: ['text of an image', 'texts of images'],
-  title: ['title of a link', 'titles of links'],
-  definition: ['definition that shows nothing', 'definitions that show nothing'],
-  cell: ['table cell without a column', 'table cells without a column'],
+  image: ['image alt text', 'image alt texts'],
+  title: ['link title', 'link titles'],
+  definition: ['link or footnote definition', 'link or footnote definitions'],
+  cell: ['excess table cell', 'excess table cells'],
   invisible: ['invisible character', 'invisible characters'],
-  bidi: ['character that turns the direction of text', 'characters that turn the direction of text'],
+  bidi: ['bidirectional control character', 'bidirectional control characters'],
   tag: ['tag character', 'tag characters'],
 } as const satisfies Readonly<Record<string, readonly [one: string, many: string]>>;
 export type HiddenKind = keyof typeof HIDDEN_KINDS;
@@ -43,10 +43,10 @@ export function formatRemovals(removed: RemovalCounts): string {
     .join(', ');
 }
 
-/** Returns the sentence that tells a model of removals; empty if there are none. */
+/** Returns the note on removals for a model; empty if there are none. */
 export function formatRemovalNote(removed: RemovalCounts): string {
   const hidden = formatRemovals(removed);
-  return hidden === '' ? '' : `Removed, because people do not see it: ${hidden}.`;
+  return hidden === '' ? '' : `Hidden content was removed: ${hidden}.`;
 }
 
 /** Whether an author may have expected the removed text to be read, unlike a comment or the text of an image. */
@@ -55,11 +55,11 @@ export function mayBeUnintended({ element, instruction, markup, rest, cell }: Re
 }
 
 /**
- * Returns the sentence that tells an author of removals; empty if there are none.
+ * Returns the note on removals for an author; empty if there are none.
  * @param source such as `the description`
  */
 export function formatUnreadNote(source: string, removed: RemovalCounts): string {
   const hidden = formatRemovals(removed);
   const fix = mayBeUnintended(removed) ? ' Put code and tags in backticks.' : '';
-  return hidden === '' ? '' : `Not read in ${source}, because readers do not see it: ${hidden}.${fix}`;
+  return hidden === '' ? '' : `Ignored content in ${source} that is not rendered: ${hidden}.${fix}`;
 }

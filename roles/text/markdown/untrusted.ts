@@ -12,8 +12,8 @@ export interface CleanResult<T = string> {
 
 /**
  * Returns untrusted Markdown without what its readers do not see: comments, invisible and bidi characters, alt texts
- * and titles of images and links, hidden elements and attributes, definitions. Whoever steers an agent must do so in
- * plain sight (T7).
+ * and titles of images and links, hidden elements and attributes, definitions. A prompt injection must then be visible
+ * to human readers too (T7).
  * @param repository where the text is shown. Without it, whatever any forge hides is removed.
  */
 export function cleanMarkdown(text: string, repository?: string): CleanResult {
@@ -72,9 +72,7 @@ function cleanValue(value: unknown, isMarkdown: boolean, tally: RemovalTally, re
   );
 }
 
-/**
- * Structure comes before characters: what becomes a comment only once characters are removed is visible to everybody.
- */
+/** Removes markup before invisible characters: text that becomes a comment only without them is visible to readers. */
 function stripMarkdown(text: string, tally: RemovalTally, repository: string | undefined): string {
   const lines = text.replaceAll(/\r\n?/g, '\n');
   // Gitea, whose repositories have a host, drops `<title>` and its like with all that follows.

@@ -3,7 +3,7 @@ import { readRepositoryPattern, repositoryKey } from '../../../protocols/reposit
 
 /**
  * Patterns of names: `*` matches any text without `/`, `**` any text, `?` one character except `/`, `[a-z]` one of a
- * class, and `\` escapes. Not taken from a library, because strangers choose the names: this code walks name and pattern
+ * class, and `\` escapes. Not taken from a library, because the names are untrusted: this code walks name and pattern
  * once, side by side, while a pattern turned into a regular expression can be made to backtrack.
  */
 type Token =
@@ -33,14 +33,14 @@ export function matchesName(pattern: string, name: string): boolean {
   return matchesGlob(pattern.toLowerCase().replaceAll(/[[\\]/g, '\\$&'), name.toLowerCase());
 }
 
-/** `owner/name` is at GitHub. At another forge a pattern needs its host, or is a URL. */
+/** `owner/name` means GitHub. For another forge a pattern needs the host, or must be a URL. */
 export function matchesRepository(pattern: string, repository: string): boolean {
   const host = parseForgeHost(repository);
   const isItsUrl = host !== undefined && URL.canParse(pattern) && toForgeHost(pattern) === host;
   return matchesGlob(readRepositoryPattern(pattern), repositoryKey(isItsUrl ? withoutHost(repository) : repository));
 }
 
-/** For patterns that protect a repository: they hold at every forge, so that a wrong or missing host exposes nothing. */
+/** For patterns that protect a repository: they apply on every forge, so a wrong or missing host exposes nothing. */
 export function restrictsRepository(pattern: string, repository: string): boolean {
   return matchesRepository(pattern, repository) || matchesRepository(withoutHost(pattern), withoutHost(repository));
 }

@@ -3,10 +3,10 @@ import { matchesGlob } from './glob.ts';
 const ANY_FOLDERS = '**';
 
 /**
- * Whether a pattern matches a path, by the rules of `.gitignore`: a plain name matches files and folders at any depth,
- * a pattern with `/` begins at the root, a folder includes everything below it, and `**` between slashes matches any
- * number of folders. Unlike there, braces list alternatives, a class also matches its own text, and `dist/` also matches
- * a file of that name.
+ * Whether a pattern matches a path, by the rules of `.gitignore`: a plain name matches files and directories at any
+ * depth, a pattern with `/` starts at the root, a directory includes everything below it, and `**` between slashes
+ * matches any number of directories. Unlike in `.gitignore`, braces list alternatives, a character class also matches
+ * its literal text, and `dist/` also matches a file of that name.
  */
 export function matchesPath(pattern: string, path: string): boolean {
   const names = path.split('/');
@@ -33,7 +33,7 @@ function matchesSegments(parts: readonly string[], names: readonly string[]): bo
   return positions.includes(parts.length);
 }
 
-/** `**` also matches no folder. */
+/** `**` also matches zero directories. */
 function addEmptyMatches(positions: readonly number[], parts: readonly string[]): number[] {
   const found = new Set(positions);
   for (const position of found) if (parts[position] === ANY_FOLDERS) found.add(position + 1);

@@ -10,7 +10,7 @@ const MULTILINE_SECRETS = [
   ['Private-Lines: ', 'Private-MAC: '],
 ] as const;
 
-/** Returns how much of a growing text can be masked already: complete lines, and no part of a private key. */
+/** Returns how much of a streamed text can be masked so far: complete lines, but no partial private key. */
 export function findMaskableLength(text: string): number {
   const linesEnd = text.lastIndexOf('\n') + 1;
   return Math.min(...MULTILINE_SECRETS.map(([begin, end]) => findOpenBlockStart(text, linesEnd, begin, end)));
@@ -28,7 +28,7 @@ function findOpenBlockStart(text: string, linesEnd: number, begin: string, end: 
 }
 
 interface Scheduler {
-  /** Calls `run` after other work had its turn. Default: in a microtask. */
+  /** Calls `run` after other pending work. Default: in a microtask. */
   readonly soon?: (run: () => void) => void;
 }
 

@@ -24,7 +24,7 @@ export class OwnSecrets {
     this.#pattern = buildPattern([...this.#configured, ...this.#learned]);
   }
 
-  /** Hides another secret from now on, and returns it. */
+  /** Masks another secret from now on, and returns it. */
   readonly learn = (value: string): string => {
     if (!this.#learned.includes(value)) {
       this.#learned = [...this.#learned, value].slice(-MAX_LEARNED);

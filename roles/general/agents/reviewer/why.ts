@@ -27,7 +27,9 @@ import { toAgentHandler } from '../../workflow/runner.ts';
 import { isWait } from '../../workflow/waits.ts';
 import type { StepResult, TaskContext, Workflow } from '../../workflow/workflow.ts';
 
-/** Answers comments that ask why there is no review, from the records. Any general can do that. */
+const REQUEST_REVIEW = 'Comment `/mindmesh review` to request a review.';
+
+/** Answers `/mindmesh why` from the records. Any general can handle it. */
 export function selectWhyCommand(parts: AgentParts): HandlerSelector {
   const explain = toAgentHandler(createWhyWorkflow(parts));
   return (context) => (isWhyCommand(context, parts) ? explain : undefined);
@@ -55,7 +57,7 @@ async function postExplanation(step: StepContext): Promise<StepResult<null>> {
   return isWait(actions) ? actions : { end: createNoteAnalysis(text), actions };
 }
 
-/** What one general did about a head, or what the review waits for. */
+/** One general's review status for a head. */
 interface ReviewState {
   readonly general: string;
   /** Markdown. */
@@ -63,10 +65,10 @@ interface ReviewState {
 }
 
 interface ReviewStates {
-  /** Undefined if neither GitHub nor an event names it. */
+  /** Undefined if neither the forge nor an event provides it. */
   readonly head?: string;
   readonly isClosed: boolean;
-  /** Whether an event asked for a review. */
+  /** Whether an event requested a review. */
   readonly isAsked: boolean;
   readonly states: readonly ReviewState[];
 }
@@ -77,9 +79,9 @@ function formatExplanation({ head, isClosed, isAsked, states }: ReviewStates, re
     const lines = states.map(({ general, status }) => `- ${findGeneralKind(general)?.title ?? general}: ${status}`);
     return [`**Reviews of ${commit}**`, lines.join('\n')].join('\n\n');
   }
-  if (isClosed) return `No general reviews ${commit}: the pull request is closed.`;
-  if (isAsked) return `No general reviews ${commit}: no route sends this pull request to a general that reviews.`;
-  return `No general reviews ${commit}: no event that asks for it has reached the mesh. \`/mindmesh review\` asks for one.`;
+  if (isClosed) return `No review of ${commit}: the pull request is closed.`;
+  if (isAsked) return `No review of ${commit}: no route sends this pull request to a reviewer.`;
+  return `No review of ${commit}: mindmesh has received no event that triggers one. ${REQUEST_REVIEW}`;
 }
 
 async function loadReviewStates(step: StepContext): Promise<ReviewStates> {
@@ -126,13 +128,11 @@ function describeReview({ incomplete, degraded, passed }: Review, redact: Redact
   if (incomplete !== undefined)
     return formatIncompleteNotice(incomplete, redact).replace(/^./, (first) => first.toLowerCase());
   if (passed !== undefined) return renderInline(describePass(passed), redact);
-  return degraded === undefined
-    ? 'it has reviewed this commit.'
-    : 'fixed rules have checked this commit, without a model.';
+  return degraded === undefined ? 'reviewed this commit.' : 'checked this commit with fixed rules, without a model.';
 }
 
 function describePass(reason: string): string {
-  return `it passed without a model: ${reason}. \`/mindmesh review full\` has it read the change.`;
+  return `skipped: ${reason}. Use \`/mindmesh review full\` to force a review.`;
 }
 
 /** @param histories events that requested a review, newest first */
@@ -150,28 +150,28 @@ function describeTasks(
   const results = tasks
     .filter(({ task, history }) => hasReviewedHead(head, task, history))
     .map(({ task }) => task.done?.result);
-  if (results.some((result) => result?.passed === undefined)) return 'it has reviewed this commit.';
+  if (results.some((result) => result?.passed === undefined)) return 'reviewed this commit.';
   if (results[0]?.passed !== undefined) return describePass(results[0].passed);
   const open = tasks.find(({ task }) => !isEnded(task));
   if (open !== undefined) return describeOpenTask(open.task, open.eventId, step);
   if (histories.some(({ distribution }) => distribution?.waiting.some((each) => each.general === general))) {
-    return 'no node offers it at the moment. It begins as soon as one does.';
+    return 'pending: no node runs this general. The review starts as soon as one does.';
   }
   const last = tasks.find(({ task }) => task.state !== 'superseded')?.task;
   const leftOut = last?.done?.result.leftOut;
   if (leftOut === UNTRUSTED) return `${formatReviewReason({ reason: 'excluded', cause: leftOut })}.`;
-  if (leftOut === 'closed') return 'the pull request was closed when its turn came.';
+  if (leftOut === 'closed') return 'skipped: the pull request was closed before the review started.';
   if (leftOut !== undefined && leftOut !== OUTDATED_REQUEST)
     return `\`${leftOut}\` in \`${REPOSITORY_SETTINGS_FILE}\` excludes this pull request.`;
-  if (last?.dead !== undefined) return 'it failed too often and was given up. `/mindmesh review` asks again.';
+  if (last?.dead !== undefined) return `failed permanently after repeated attempts. ${REQUEST_REVIEW}`;
   const before = last?.done?.result.review?.head;
-  const verb = last?.done?.result.passed === undefined ? 'has reviewed' : 'passed without a model on';
+  const verb = last?.done?.result.passed === undefined ? 'reviewed' : 'skipped';
   return before === undefined
-    ? 'it was not asked to review this commit. `/mindmesh review` asks it.'
-    : `it ${verb} \`${before.slice(0, 7)}\`, and was not asked to review this commit. \`/mindmesh review\` asks it.`;
+    ? `no review of this commit was requested. ${REQUEST_REVIEW}`
+    : `${verb} \`${before.slice(0, 7)}\`, but no review of this commit was requested. ${REQUEST_REVIEW}`;
 }
 
-/** Older nodes do not record the head that they reviewed: it was the event's. */
+/** compat: 1b75ea3 does not record the head that it reviewed, which was the event's. */
 function hasReviewedHead(head: string | undefined, { done }: Task, { event, distribution }: EventHistory): boolean {
   if (done === undefined || done.result.leftOut !== undefined || done.result.incomplete !== undefined) return false;
   const eventHead = event?.data.pullRequest?.head.sha ?? distribution?.review?.head;
@@ -180,10 +180,10 @@ function hasReviewedHead(head: string | undefined, { done }: Task, { event, dist
 
 function describeOpenTask(task: Task, eventId: EventId, { parts }: StepContext): string {
   const { state, by } = getSessionOrders({ eventId, slot: task.slot }, parts.tables);
-  if (state === 'paused') return `${by} has paused it. \`/mindmesh resume\` continues it.`;
+  if (state === 'paused') return `paused by ${by}. Comment \`/mindmesh resume\` to continue.`;
   const failure = task.state === 'failed' ? findLastFailure(task) : undefined;
-  if (failure?.away !== undefined) return `it waits for ${failure.away}, which is not available.`;
-  if (failure?.notBefore !== undefined) return `it continues at ${new Date(failure.notBefore).toISOString()}.`;
-  if (task.state === 'running') return 'it is reviewing now.';
-  return task.state === 'failed' ? 'it failed, and will be retried.' : 'it waits for its turn.';
+  if (failure?.away !== undefined) return `waiting for ${failure.away}, which is unavailable.`;
+  if (failure?.notBefore !== undefined) return `postponed until ${new Date(failure.notBefore).toISOString()}.`;
+  if (task.state === 'running') return 'review in progress.';
+  return task.state === 'failed' ? 'failed and will be retried.' : 'queued.';
 }

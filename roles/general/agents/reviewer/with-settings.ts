@@ -24,10 +24,7 @@ export function withRepositorySettings(next: AgentHandler, parts: AgentParts): A
   };
 }
 
-/**
- * Whether the task reviews an open pull request for the mesh. A client that waits on a connection gets its answer
- * regardless of the settings.
- */
+/** Whether the task reviews an open pull request for the mesh. The settings do not apply to direct requests. */
 function isReview({ task, toolContext, parts }: StepContext): boolean {
   const { pullRequest, issue } = task.event.data;
   const isOpen = (pullRequest ?? issue)?.state !== 'closed';

@@ -5,7 +5,7 @@ import { toSafeUrl } from '../../markdown/web-address.ts';
 
 export type Deployment = NonNullable<MeshEvent['data']['deployment']>;
 
-/** How a deployment ended, by its state at GitHub. https://docs.github.com/rest/deployments/statuses */
+/** How a deployment ended, from its GitHub state. https://docs.github.com/rest/deployments/statuses */
 export type DeploymentOutcome = 'done' | 'failed' | 'none';
 
 /** `inactive` only means that a newer deployment replaced it. */
@@ -30,5 +30,5 @@ export function formatDeploymentNotice(deployment: Deployment, redact: Redact): 
   if (outcome === 'failed') {
     return `**Deployment of ${what} to ${where} failed.**${page === undefined ? '' : ` Log: <${page}>`}${details}`;
   }
-  return `**Deployed ${what} to ${where}.**${page === undefined ? '' : ` It is at <${page}>`}${details}`;
+  return `**Deployed ${what} to ${where}.**${page === undefined ? '' : ` URL: <${page}>`}${details}`;
 }

@@ -9,7 +9,7 @@ export interface ReleaseContents {
   readonly commits: readonly ForgeCommit[];
   /** Commits that belong to a pull request. */
   readonly known?: ReadonlySet<string>;
-  /** More was released than was read. */
+  /** Whether the release contains more commits than were read. */
   readonly cut: boolean;
 }
 

@@ -13,10 +13,10 @@ import { decideRevert, planRevertEffects } from './revert.ts';
 
 /** A deployment may contain many changes; only this many pull requests are notified. */
 const MAX_NOTIFIED_PULLS = 10;
-/** GitHub reports `false` for such names too, unless the deployer says more, so either is enough. */
+/** GitHub reports `production: false` for such names unless the deployer sets it, so either one counts. */
 const PRODUCTION = /^prod(?:uction)?$/i;
 
-/** Shows what a merge breaks, where a deployment is, and a revert for a bad one. */
+/** Reports the breaking changes of a merge and the outcome of a deployment, and proposes to revert a failed one. */
 export async function buildReleaseOutputs(analysis: Analysis, step: StepContext): Promise<readonly Output[]> {
   const { event } = step.task;
   const { deployment, check, pullRequest } = event.data;
@@ -48,7 +48,7 @@ async function buildRevertOutputs(deployment: Deployment, pulls: readonly ForgeP
   const canRevert = effects?.serves('branch') === true && effects.serves('pull-request');
   if (classifyDeployment(deployment) !== 'failed' || !canRevert || forge === undefined) return [];
   const { environment, production = PRODUCTION.test(environment) } = deployment;
-  // Only where there are users.
+  // Only production deployments are reverted.
   const environments = production ? [environment] : [];
   const before = await findPreviousOutcome(task.event, parts);
   const decision = decideRevert({ deployment, pulls, before, environments });
@@ -64,7 +64,9 @@ async function buildRevertOutputs(deployment: Deployment, pulls: readonly ForgeP
   return planned.map(({ name, ...intent }): Output => ({ name, intent }));
 }
 
-/** People can see there what was merged. Its release notes are in the result (`withReleaseNotes`). */
+/**
+ * Comments only on breaking changes and blocking findings. The release notes are in the result (`withReleaseNotes`).
+ */
 async function buildMergeOutputs(analysis: Analysis, step: StepContext): Promise<readonly Output[]> {
   const { forge, repository, since, signal, redact } = step.toolContext;
   const at = toIssueRef(step.toolContext);

@@ -12,7 +12,7 @@ export interface PreviousDeploymentParts {
   readonly tables: Tables;
 }
 
-/** Returns how the previous deployment of another commit to the same environment ended; undefined if no event tells. */
+/** Returns how the previous deployment of another commit to the same environment ended; undefined if unknown. */
 export async function findPreviousOutcome(
   event: MeshEvent,
   parts: PreviousDeploymentParts,

@@ -22,7 +22,7 @@ export type RevertDecision =
 
 /** Prefix of revert branches: `revert/<number>`. */
 const BRANCH_PREFIX = 'revert/';
-/** Others choose the name, and a title holds 256 characters. */
+/** The name is untrusted, and a title is limited to 256 characters. */
 const MAX_ENVIRONMENT_CHARS = 100;
 
 /**
@@ -32,7 +32,7 @@ const MAX_ENVIRONMENT_CHARS = 100;
  */
 export function decideRevert({ deployment, pulls, before, environments }: RevertInput): RevertDecision {
   const { environment, sha } = deployment;
-  if (classifyDeployment(deployment) !== 'failed') return { leave: 'it did not fail' };
+  if (classifyDeployment(deployment) !== 'failed') return { leave: 'the deployment did not fail' };
   if (!environments.includes(environment))
     return { leave: `deployments to ${environment} are not reverted automatically` };
   if (before === 'failed') return { leave: `${environment} was already broken` };
@@ -40,7 +40,7 @@ export function decideRevert({ deployment, pulls, before, environments }: Revert
   const merged = pulls.filter(({ mergeSha }) => mergeSha === sha);
   const [only] = merged;
   if (only === undefined) return { leave: `${sha.slice(0, 7)} did not come from a pull request` };
-  if (merged.length > 1) return { leave: 'several pull requests became this commit' };
+  if (merged.length > 1) return { leave: 'the commit merges several pull requests' };
   if (only.head.ref.startsWith(BRANCH_PREFIX)) return { leave: `#${only.number} is itself a revert` };
   return { revert: only, commit: sha };
 }

@@ -16,9 +16,9 @@ import { CONTEXT_LINES, type EvidenceSource, formatEvidence } from './evidence.t
 
 export interface CheckInput extends IssueRef {
   readonly commits: CommitRange;
-  /** The remarks to judge. Facts among them are left alone. */
+  /** The remarks to verify. Findings of rules and failed checks are skipped. */
   readonly remarks: readonly Remark[];
-  /** Remarks that stand or were withdrawn, of which a new one may be a duplicate. */
+  /** Open or withdrawn remarks, which a new one may duplicate. */
   readonly earlier?: readonly Remark[];
   /** `reviews.paths`; undefined if the repository's exclusions are unknown, so that nothing may be shown. */
   readonly paths: readonly string[] | undefined;
@@ -33,17 +33,17 @@ export interface CheckParts {
   readonly runtime: Pick<Runtime, 'after'>;
 }
 
-/** People wait for the review meanwhile. */
+/** Short, because the check delays the review. */
 export const CHECK_TIMEOUT_MS = 3 * MINUTE_MS;
 const TEMPLATE = 'generals/_shared/check-findings';
-/** The most important ones are judged. */
+/** Only the most severe findings are verified. */
 const MAX_FINDINGS = 40;
 const MAX_EARLIER = 20;
 const MAX_PROMPT_TOKENS = 40_000;
 const BYTES_PER_TOKEN = 3;
-/** Room for the form, which some servers get as a part of the prompt. */
+/** Reserved for the response schema, which some servers receive as part of the prompt. */
 const FORM_BYTES = 1_500;
-const NOT_SHOWN = 'there is no room for them, or they are excluded';
+const NOT_SHOWN = 'they exceed the context window or their files are excluded';
 
 const CheckAnswerSchema = z.object({
   verdicts: z.array(
@@ -60,14 +60,14 @@ type CheckAnswer = z.infer<typeof CheckAnswerSchema>;
 type FindingAnswer = CheckAnswer['verdicts'][number];
 const FORM: OutputFormat<CheckAnswer> = { name: 'verdicts', schema: CheckAnswerSchema };
 
-/** Whether remarks are worth a check. Wishes for tests alone are not: they are folded away, and block nothing. */
+/** Whether remarks need verification. Suggested tests alone do not: they are collapsed and block nothing. */
 export function needsCheck(remarks: readonly Remark[]): boolean {
   return remarks.some((remark) => !isFact(remark) && !remark.isWish);
 }
 
 /**
- * Asks a model once which findings are one problem, and which the code does not bear out. `collectRemarks` applies the
- * verdicts. If anything fails there are none, and `unchecked` says why.
+ * Asks a model once which findings are duplicates, and which the code does not support. `collectRemarks` applies the
+ * verdicts. On failure there are none, and `unchecked` has the reason.
  * @throws the reason of the signal
  */
 export async function checkFindings(input: CheckInput, parts: CheckParts, signal: AbortSignal): Promise<Judgement> {
@@ -88,7 +88,7 @@ async function judgeFindings(input: CheckInput, parts: CheckParts, signal: Abort
   const { repository, number, commits, remarks, paths, spender } = input;
   const { forge, model, redact } = parts;
   const skip = (count: number, problem: string) => (count === 0 ? {} : { unchecked: { count, problem } });
-  if (paths === undefined) return { verdicts: [], ...skip(remarks.length, 'the exclusions cannot be read') };
+  if (paths === undefined) return { verdicts: [], ...skip(remarks.length, 'reviews.paths could not be read') };
   const exclusions = paths.filter((pattern) => pattern.startsWith('!'));
   const isReadable = ({ path }: Remark) => path === undefined || isPathSelected(exclusions, path);
   const { items: files } = await forge.changedFiles({ repository, number, commits }, signal);
@@ -107,7 +107,7 @@ async function judgeFindings(input: CheckInput, parts: CheckParts, signal: Abort
   const answers = selectAnswers(reply.value?.verdicts ?? [], shown.findings, files);
   const problems = [
     ...(shown.findings.length < remarks.length ? [NOT_SHOWN] : []),
-    ...(answers.size < shown.findings.length ? ['the model gave no usable verdict'] : []),
+    ...(answers.size < shown.findings.length ? ['the model returned no usable verdict'] : []),
   ];
   const left = skip(remarks.length - answers.size, problems.join('; '));
   return { verdicts: toVerdicts(answers, shown), ...left, model: reply.model, usage: reply.usage };
@@ -132,7 +132,7 @@ async function fitEvidence(all: readonly Remark[], known: readonly Remark[], max
   return undefined;
 }
 
-/** Keeps answers that are the only one on their finding. A rejection needs a reason, and code that the model saw. */
+/** Drops findings with more than one answer. A rejection needs a reason, and a file that the model was shown. */
 function selectAnswers(
   answers: readonly FindingAnswer[],
   findings: readonly Remark[],
@@ -149,7 +149,7 @@ function selectAnswers(
   );
 }
 
-/** A finding stands unless its answer makes sense. */
+/** A finding is kept unless its answer is valid. */
 function toVerdicts(answers: ReadonlyMap<string, FindingAnswer>, { findings, earlier }: Evidence): Verdict[] {
   const isRejected = (id: string) => answers.get(id)?.verdict === 'rejected';
   return findings.flatMap(({ id, title, isWish, fix }): Verdict[] => {

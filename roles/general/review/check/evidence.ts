@@ -40,7 +40,7 @@ export async function formatEvidence(
   return [
     fenceJson('FINDINGS', findings.map(describeFinding)),
     ...(earlier.length === 0 ? [] : [fenceJson('EARLIER', earlier.map(describeEarlier))]),
-    'A line of three dots stands for lines that are not shown.',
+    'A line of three dots marks omitted lines.',
     fenceUntrusted('CODE', code.join('\n\n')),
   ].join('\n\n');
 }
@@ -52,7 +52,7 @@ function describeRemark({ id, isWish, severity, title, detail, path, line }: Rem
 /** @param remarks about one file at one commit */
 async function formatFile(remarks: readonly Remark[], contextLines: number, source: EvidenceSource) {
   const [{ path, head } = { head: '' }] = remarks;
-  // A model may name anything as the place of a finding, so only files of the change are read.
+  // A model may give any path as a finding's location, so only changed files are read.
   const file = source.files.find((each) => each.path === path);
   if (file === undefined) return [];
   const clean = (text: string) => source.redact(cleanPlain(text).value);
@@ -88,5 +88,5 @@ function joinShown(rows: readonly (string | undefined)[]): string {
 }
 
 function cut(text: string, maxChars: number): string {
-  return text.length <= maxChars ? text : `${text.slice(0, maxChars).toWellFormed()}… (cut)`;
+  return text.length <= maxChars ? text : `${text.slice(0, maxChars).toWellFormed()}… (truncated)`;
 }

@@ -18,7 +18,7 @@ export type RecordedCheckParts = Omit<CheckParts, 'model' | 'templates'> &
   };
 
 /**
- * Checks the findings that nobody has seen or checked, and records the outcome, whatever it is.
+ * Verifies findings that are neither published nor verified yet, and always records the outcome.
  * @returns whether it recorded anything
  */
 export async function checkNewFindings(
@@ -38,8 +38,8 @@ export async function checkNewFindings(
   const record = (name: string, judgement: Judgement) =>
     recordJudgement({ ...task, subject: input.subject, actor: event.actor }, `${name} ${ids.join()}`, judgement, parts);
   if (model === undefined || templates === undefined) {
-    // Or a node with a model would take back what this one publishes.
-    const unchecked = { count: ids.length, problem: 'the node that publishes has no model' };
+    // Otherwise a node with a model could later reject what this one publishes.
+    const unchecked = { count: ids.length, problem: 'the publishing node has no model' };
     await record('checked', { remarks: ids, verdicts: [], unchecked });
     return true;
   }
@@ -57,7 +57,7 @@ export async function checkNewFindings(
 
 /**
  * Returns the wall-clock time until which another node may be checking findings, or publishing what it has checked; 0
- * if none has begun. A check may take longer than a turn.
+ * if none has started. A check may take longer than a turn.
  */
 export function computeCheckDeadline({ judgements }: Pick<PullRecords, 'judgements'>, turnMs: number): number {
   const last = judgements.findLast(({ verdicts }) => verdicts.every(({ outcome }) => outcome !== 'withdrawn'));

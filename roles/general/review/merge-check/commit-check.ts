@@ -23,18 +23,18 @@ export interface CommitCheckInput {
   readonly pull: CurrentPull & { readonly isOpen: boolean; readonly isMerged: boolean };
   /** The pull request's commit in a merge queue, which gets the check in place of its head. */
   readonly queued?: QueuedCommit;
-  /** Wall clock. Reviews from before it get no check. */
+  /** Wall-clock time. Earlier reviews get no check. */
   readonly since: number;
   /** Whether a failed check of this age is compared with the forge, where people may have resolved threads. */
   readonly isRefreshDue: (ageMs: number) => boolean;
 }
 
-/** Older nodes accept this slot from any general, and their publishers ignore it. */
+/** compat: 17d5b54b accepts this slot from any general, and its publisher ignores it. */
 const SLOT = buildSlotId('settings');
 const IN_PROGRESS_INPUTS = 'in-progress';
 const REFRESHED = 'refreshed';
 
-/** What the last write says: digests of the records and of the result, and when it was written. */
+/** The last write of a check: digests of its inputs and its result, and its time. */
 interface WrittenCheck {
   readonly inputs: string;
   readonly is: string;
@@ -48,9 +48,9 @@ export function isRefreshedCheck(record: MeshRecord): record is EffectRecord {
 }
 
 /**
- * Brings the check of a commit up to date with the open pull requests whose head it is. Asks the forge nothing if the
- * records are as they were at the last write.
- * @returns the milliseconds after which to update it again, whatever the records say
+ * Updates the check of a commit from the open pull requests whose head it is. Sends no request to the forge if the
+ * records have not changed since the last write.
+ * @returns the delay in milliseconds after which to update it again, even without new records
  */
 export async function updateCommitCheck(
   input: CommitCheckInput,
@@ -91,7 +91,7 @@ export async function updateCommitCheck(
         isStanding: true,
         // The time makes each write differ from whatever this event has recorded before.
         says: [inputs, verdict.is, body, now, ...(!isChanged && last?.is === 'serious' ? [REFRESHED] : [])].join(' '),
-        // Its echo changes no state, and a marker in a description must not keep a failure from being shown.
+        // The resulting webhook changes no state, and a marker in a description must not suppress a failure.
         hops: Math.min(event.hops + 1, MAX_HOPS),
         isRepeat: false,
       },

@@ -23,7 +23,7 @@ import { findQueuedCommit, isQueueSubject, type QueuedCommit } from './merge-que
 export interface MergeChecksParts extends PublishReviewParts {
   readonly roster: Pick<Roster, 'members'>;
   readonly runtime: Pick<Runtime, 'after' | 'random' | 'wall' | 'log'>;
-  /** A node that lacks records might take a pending review for a finished one. */
+  /** A node with missing records might mistake a pending review for a finished one. */
   isReady(): boolean;
 }
 
@@ -31,15 +31,15 @@ export interface MergeChecksParts extends PublishReviewParts {
 const DEBOUNCE_MS = 400;
 const TURN_MS = 20_000;
 const NOT_READY_MS = 2_000;
-/** Catches what a node that is gone has left, and states that time alone changes. It reads only this node's tables. */
+/** Picks up work left by unavailable nodes, and states that change with time. Reads only this node's tables. */
 const SWEEP_INTERVAL_MS = 5 * MINUTE_MS;
-/** A write that the forge refuses is tried again after this time, or at the next record about its pull request. */
+/** A write that the forge rejects is retried after this time, or on the next record about its pull request. */
 const REFUSAL_TTL_MS = HOUR_MS;
 /** Recent events that a starting node searches for commits of merge queues. */
 const CATCH_UP_EVENTS = 500;
 const MAX_REMEMBERED_PULLS = 1_000;
 
-/** Keeps the check `mindmesh` of every open pull request's head equal to its state and its open findings (W12). */
+/** Reconciles the `mindmesh` check on every open pull request's head with its review state and findings (W12). */
 export class MergeChecks {
   readonly #self: NodeCard;
   readonly #parts: MergeChecksParts;
@@ -48,14 +48,17 @@ export class MergeChecks {
   readonly #queued = new Map<string, QueuedCommit>();
   readonly #problems = new Map<string, { readonly text: string; readonly fix: string; readonly until: number }>();
   readonly #timers = new Set<() => void>();
-  /** Pull requests that no event has described, with their repository's name. A command has asked for their review. */
+  /** Subject → repository name, for pull requests that are known only from a review command. */
   readonly #undescribed = new Map<string, string>();
   #sweeping: Promise<void> = Promise.resolve();
 
   constructor({ self }: { readonly self: NodeCard }, parts: MergeChecksParts) {
     this.#self = self;
     this.#parts = parts;
-    this.#turns = new StandbyRunner({ self: self.peer, turnMs: TURN_MS, failure: 'cannot write the check' }, parts);
+    this.#turns = new StandbyRunner(
+      { self: self.peer, turnMs: TURN_MS, failure: 'cannot update the review check' },
+      parts,
+    );
     parts.journal.onCommit((entries) => {
       const records = entries.flatMap(({ decoded }) =>
         decoded.ok && isRelevant(decoded.record) ? [decoded.record] : [],
@@ -64,12 +67,12 @@ export class MergeChecks {
     });
   }
 
-  /** Why checks do not reach the forge; undefined if they do. */
+  /** Why checks cannot be written; undefined if they can. */
   get problem(): { readonly text: string; readonly fix: string } | undefined {
     const [[subject, first] = []] = this.#problems;
     const others = this.#problems.size > 1 ? ` and ${this.#problems.size - 1} more` : '';
     return (
-      first && { text: `cannot write the check ${REVIEW_CHECK} of ${subject}${others}: ${first.text}`, fix: first.fix }
+      first && { text: `cannot update the ${REVIEW_CHECK} check of ${subject}${others}: ${first.text}`, fix: first.fix }
     );
   }
 
@@ -135,7 +138,7 @@ export class MergeChecks {
     const order = this.#rankWriters(subject);
     if (cause === 'sweep' && order[0] !== this.#self.peer) return;
     this.#turns.add({
-      // A sweep must not take the place of an update that is waiting.
+      // A sweep must not replace a pending update.
       key: `${cause} ${subject}`,
       // Pull requests of a repository may share a commit.
       group: getSubjectRepository(subject),
@@ -143,14 +146,14 @@ export class MergeChecks {
       facts: { subject },
       run: async ({ signal }) => {
         if (!this.#parts.isReady()) return NOT_READY_MS;
-        // As long as the first node lives, it retries.
+        // The first node retries for as long as it is live.
         if (this.#rankWriters(subject)[0] !== this.#self.peer) return undefined;
         return this.#write(subject, cause === 'record' ? () => true : isRefreshDue, signal);
       },
     });
   }
 
-  /** One node writes all checks of a repository. Older builds write none. */
+  /** One node writes all checks of a repository. compat: 17d5b54b writes none, and has no `reconcilesSince`. */
   #rankWriters(subject: string): readonly PeerId[] {
     const members = this.#parts.roster.members().filter(({ presence }) => presence.card.reconcilesSince !== undefined);
     return rankWriters(getSubjectRepository(subject), { kind: 'check-run', subject }, members);
@@ -198,7 +201,7 @@ function isRelevant(record: MeshRecord): boolean {
   return isPullRequestChange(event) || isThreadChange(event) || isComment || isQueueSubject(event.subject);
 }
 
-/** Neither Gitea nor a poll reports a resolved thread: each sweep looks for an hour, and one an hour for a day. */
+/** Neither Gitea nor polling reports resolved threads: refresh on every sweep for an hour, then hourly for a day. */
 function isRefreshDue(ageMs: number): boolean {
   return ageMs < HOUR_MS || (ageMs < DAY_MS && ageMs % HOUR_MS < SWEEP_INTERVAL_MS);
 }

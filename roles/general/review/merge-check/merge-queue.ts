@@ -1,9 +1,9 @@
 import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import { shortTypeOf } from '../../../policy/forges/forges.ts';
 
-/** A commit that GitHub made to test a pull request in a merge queue. Required checks must pass there too. */
+/** A commit that GitHub created to test a pull request in a merge queue. Required checks must pass on it too. */
 export interface QueuedCommit {
-  /** Of the pull request. */
+  /** The subject of the pull request. */
   readonly subject: string;
   readonly sha: string;
   readonly event: MeshEvent;
@@ -16,7 +16,7 @@ export function isQueueSubject(subject: string): boolean {
   return QUEUE_SUBJECT.test(subject);
 }
 
-/** Reads the event of the merge group, or the push to its branch: an App may have only that. */
+/** Accepts the merge group event or the push to its branch, because an App may receive only the push. */
 export function findQueuedCommit(event: MeshEvent): QueuedCommit | undefined {
   const { repository, number } = QUEUE_SUBJECT.exec(event.subject)?.groups ?? {};
   const { push, facts } = event.data;

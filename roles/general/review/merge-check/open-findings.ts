@@ -16,12 +16,12 @@ import { formatCaveats, formatReviewSummary } from '../summary.ts';
 import { computeWaitDeadline } from '../wait-deadline.ts';
 import { isSerious, type OpenFindings } from './verdict.ts';
 
-/** After this time, findings count although nobody has checked them. */
+/** After this time, findings count even if they are unverified. */
 export const UNCHECKED_MS = CHECK_TIMEOUT_MS + MINUTE_MS;
 
 /**
- * Returns what is open at a head: from the records, and from the pull request for what has expired or people closed.
- * @param event any recent one of the repository
+ * Returns the open findings at a head, from the records and, for expired or resolved remarks, from the pull request.
+ * @param event any recent event of the repository
  * @throws MeshError while the forge is unavailable
  */
 export async function loadOpenFindings(
@@ -36,12 +36,12 @@ export async function loadOpenFindings(
   const recorded = await loadPullRecords(subject, parts);
   const isNew = recorded.event !== undefined && isOpening(recorded.event);
   const isClean = isNew && recorded.written.length === 0 && collectRemarks(recorded.reviews).length === 0;
-  // Any other kind than that of an opening has the summary read too.
+  // Any kind other than `pr_created` makes `readPublished` read the summary too.
   const about = { ...event, subject, kind: 'pr_updated' } as const;
   const published = isClean ? { threads: [] } : await readPublished(at, about, parts.threads, signal);
   const hasUnlisted = findUnlisted(review, recorded, published);
   const found = listOpenAt(head, recorded, published, parts);
-  // Other generals than reviewers may add remarks too, such as the one for deployments.
+  // Generals other than reviewers may add remarks too, such as the deployment general.
   const histories = review.events.flatMap(({ history }) => (history && !history.settled ? [history] : []));
   const mayGrow = computeWaitDeadline(histories, { now: runtime.wall(), isOffered: () => true }) > 0;
   const caveats = formatCaveats(selectReviewsForHead(head, recorded.reviews), redact);
@@ -57,7 +57,7 @@ export async function loadOpenFindings(
   const areUnchecked = runtime.wall() < recorded.at + UNCHECKED_MS && open.filter(isSerious).every(isUnchecked);
   const findings = { remarks: open, hasUnlisted, mayGrow, areUnchecked, caveats };
   const isShownElsewhere = service.serves('comment') || service.serves('review');
-  // A stranger's text may steer a model, and a check looks more official than a comment.
+  // Untrusted text may contain a prompt injection, and a check looks more official than a comment.
   if (isShownElsewhere || open.some(({ isOnLine }) => !isOnLine)) return findings;
   const pull = await forge.pullRequest(at, signal);
   const located = await withForgeState(found, recorded, { ...parts, pull, threads: published.threads, signal });
@@ -87,7 +87,10 @@ function listOpenAt(
   return [...open, ...collect(reviews.slice(0, later)).filter(isUndone)];
 }
 
-/** The oldest release publishes by itself, and so does nobody beyond the limit of hops. Records also expire. */
+/**
+ * Whether a serious finding has no remark: its records expired, or the hop limit prevented publishing. compat: 1b75ea3
+ * also publishes its findings itself.
+ */
 function findUnlisted({ generals }: HeadReview, { reviews }: PullRecords, published: PublishedState): boolean {
   const isRestorable = published.summary !== undefined || published.threads.length > 0;
   return generals.some(({ end }) => {

@@ -4,16 +4,16 @@ import { findGeneralKind } from '../../../../protocols/generals.ts';
 import { formatReviewReason, REVIEW_CHECK, type ReviewState } from '../../../../protocols/work/review-state.ts';
 import type { Remark } from '../remarks.ts';
 
-/** What is open at a pull request. */
+/** The open findings of a pull request. */
 export interface OpenFindings {
   readonly remarks: readonly Pick<Remark, 'severity' | 'isWish'>[];
-  /** Whether every serious one may still be rejected by the check of findings. */
+  /** Whether verification may still reject every serious finding. */
   readonly areUnchecked?: boolean;
   /** Whether a general is still working on the pull request. */
   readonly mayGrow?: boolean;
   /** Whether a review found a serious defect that is not among the remarks. */
   readonly hasUnlisted?: boolean;
-  /** Markdown about what the models were not shown. A pull request without findings has no summary to say it. */
+  /** Markdown notes on what the models were not shown. A pull request without findings has no summary for them. */
   readonly caveats?: readonly string[];
   /** Markdown in place of the list of reviewers, where no comment shows the remarks. */
   readonly summary?: string;
@@ -68,10 +68,11 @@ export function judgeReview(state: ReviewState, findings: OpenFindings): Verdict
   }
   if (hasUnlisted) return conclude('serious', 'The review of this commit found a serious defect', ASK_AGAIN);
   if (state.state === 'pending') return conclude('pending', `Review pending: ${reason}`);
-  if (state.state === 'given-up') return conclude('given-up', `Review given up: ${reason}`, ASK_AGAIN);
+  if (state.state === 'given-up') return conclude('given-up', `Review failed: ${reason}`, ASK_AGAIN);
   if (mayGrow) return PROVISIONAL;
-  // A passed check would let the draft be merged before the mesh has learnt that it is ready.
-  if (state.cause === 'reviews.drafts') return conclude('pending', 'Review pending: it begins when the draft is ready');
+  // A passed check would allow a merge before the mesh learns that the draft is ready.
+  if (state.cause === 'reviews.drafts')
+    return conclude('pending', 'Review pending: starts when the draft is marked as ready');
   if (state.state === 'skipped') return conclude('passed', `Skipped: ${reason}`);
   if (defects.length === 0) return conclude('passed', 'No open findings');
   const hasMedium = defects.some(({ severity }) => severity === 'medium');

@@ -37,8 +37,8 @@ const CATCH_UP_WINDOW_MS = DAY_MS;
 const SLICE = { events: 512, pauseMs: 10 } as const;
 
 /**
- * Reads the threads of a pull request once more when it is closed or merged, because no webhook tells of reactions.
- * One without remarks costs no request.
+ * Reads the threads of a pull request again when it is closed or merged, because reactions have no webhook. A pull
+ * request without remarks costs no request.
  */
 export class ClosedPullReader {
   readonly #parts: ClosedPullParts;
@@ -51,7 +51,7 @@ export class ClosedPullReader {
     parts.journal.onCommit((entries) => this.#onCommit(entries));
   }
 
-  /** Catches up in the background with what an earlier boot left undone. */
+  /** Catches up in the background on work left from before the restart. */
   start(): void {
     this.#catchingUp = this.#catchUp().catch((error: unknown) => {
       if (!this.#turns.isStopped) throw error;

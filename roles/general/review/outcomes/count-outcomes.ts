@@ -13,7 +13,7 @@ export interface OutcomeParts extends EventHistoryParts {
   readonly runtime: Pick<Runtime, 'wall'>;
 }
 
-/** What a node knows of a pull request while it publishes there. */
+/** What the publisher knows about a pull request. */
 export interface PullFacts {
   readonly subject: string;
   readonly repository: string;
@@ -26,8 +26,8 @@ export interface PullFacts {
 const WITHDRAWAL = ['objected', 'withdrawn'] as const;
 
 /**
- * Records the outcomes of remarks that are not counted yet. Failed checks of other tools are nobody's judgement, and
- * are left out.
+ * Records the outcomes of remarks that are not counted yet. Failed checks of other tools are skipped, because they
+ * are not a general's judgement.
  * @param written remarks that this node has just posted
  */
 export async function countOutcomes(facts: PullFacts, written: readonly Remark[], parts: OutcomeParts): Promise<void> {
@@ -47,8 +47,8 @@ export async function countOutcomes(facts: PullFacts, written: readonly Remark[]
 }
 
 /**
- * Records an objection to a remark that is counted as posted. The publisher cannot: only the general that answers knows
- * what a reply says, and nothing is published at a closed pull request.
+ * Records an objection to a posted remark. The publisher cannot do this: only the answering general knows what a reply
+ * means, and nothing is published on a closed pull request.
  */
 export async function countObjection(
   {

@@ -5,7 +5,7 @@ import { loadRemarkOutcomes } from '../../../replica/tables/outcomes.ts';
 import { loadPullRecords } from '../pull-records.ts';
 import { collectRemarks, hasId, isFoundIn, type Remark } from '../remarks.ts';
 
-/** Returns the defects of a pull request and what became of them, by the event whose review found each first. */
+/** Returns the defects of a pull request with their states, grouped by the event whose review first found them. */
 export async function loadRemarkStates(
   subject: string,
   parts: EventHistoryParts,

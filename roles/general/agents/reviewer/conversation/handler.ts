@@ -30,7 +30,7 @@ export function selectConversation(parts: AgentParts): HandlerSelector {
   return (context) => (isQuestion(context) ? converse : undefined);
 }
 
-/** The answer is checkpointed before anything is recorded, and the reply before it is written. */
+/** The answer is checkpointed before anything is recorded, and the reply before it is posted. */
 function createConversationWorkflow(parts: AgentParts): Workflow<State> {
   const toStep = (run: ConversationStep) => (state: State, context: TaskContext) => {
     const step = createStepContext(context, parts);
@@ -54,10 +54,10 @@ async function open(step: StepContext): Promise<StepResult<State>> {
   const { event } = task;
   const skip = (reason: string) => ({ end: createNoteAnalysis(`No answer: ${reason}.`) });
   const [question, ref, forge] = [parseQuestion(event, parts.approvers), toIssueRef(toolContext), toolContext.forge];
-  if (question === undefined) return skip('the comment is from an account of the mesh, or for somebody else');
-  if (!manifest.trust.includes(trust)) return skip(`this general does not work for the trust level ${trust}`);
+  if (question === undefined) return skip('the comment was written by mindmesh or addresses somebody else');
+  if (!manifest.trust.includes(trust)) return skip(`this general does not accept the trust level ${trust}`);
   if (ref === undefined || forge === undefined || parts.effects?.serves('reply') !== true)
-    return skip('this node writes no comments');
+    return skip('this node cannot post comments');
   const opened = await openConversation(question, { forge, ref }, step);
   if ('skip' in opened) return skip(opened.skip);
   const { conversation } = opened;
@@ -76,9 +76,9 @@ async function recordConsequences(state: ConversationState, step: StepContext): 
   const { task, toolContext, parts } = step;
   const { assignment, event, general } = task;
   const reply = verdict?.reply ?? '';
-  const hasSay = conversation.standing === 'approver';
+  const isApprover = conversation.standing === 'approver';
   const wrong = verdict?.isRemarkWrong === true ? conversation.thread?.remark : undefined;
-  const isWithdrawn = wrong !== undefined && hasSay && assignment !== undefined;
+  const isWithdrawn = wrong !== undefined && isApprover && assignment !== undefined;
   if (isWithdrawn) {
     const { eventId, slot } = assignment;
     const by = { subject: event.subject, eventId, slot, general: general.name, actor: event.actor };
@@ -86,7 +86,7 @@ async function recordConsequences(state: ConversationState, step: StepContext): 
   }
   const disputed = verdict?.isObjection === true ? conversation.thread?.remark : wrong;
   if (disputed !== undefined) await countObjection({ subject: event.subject, remark: disputed.id, isWithdrawn }, parts);
-  const lesson = hasSay && verdict?.lesson ? await learn(verdict.lesson, conversation, step) : undefined;
+  const lesson = isApprover && verdict?.lesson ? await learn(verdict.lesson, conversation, step) : undefined;
   const remark = wrong && (isWithdrawn ? 'withdrawn' : 'kept');
   return { to: 'reply', state: { ...state, text: formatReply(reply, { remark, lesson }, toolContext.redact) } };
 }

@@ -7,16 +7,16 @@ import { listOwnParagraphs } from '../../../../text/markdown/own-paragraphs.ts';
 import type { StepContext } from '../../../context/step-context.ts';
 import type { Conversation, Verdict } from './state.ts';
 
-/** unquoted: the words are not whole statements of the teacher, or too long · full: the repository has no room */
+/** `unquoted`: not whole sentences of the commenter, or too long. `full`: the repository has reached its limit. */
 export type LessonOutcome = Lesson | 'unquoted' | 'full' | undefined;
 type ProposedLesson = NonNullable<Verdict['lesson']>;
 
 const ASK_COMMAND = /(?:^| )\/mindmesh ask /g;
 const SENTENCE_BREAK = /(?<!\b(?:e\.g|i\.e|etc|vs)\.)(?<=[.!?]) |(?<=[。！？])/u;
-/** No blanks, so that a pattern says nothing; no braces and no `!`, so that it is cheap and selects what it shows. */
+/** No spaces, so a pattern cannot carry a message. No braces or `!`, so it is cheap and matches what it appears to. */
 const PLAIN_PATTERN = /^[\p{L}\p{N}_./*@+$()[\]-]+$/u;
 
-/** Records what an approver teaches. Repeating it changes nothing, and brings no forgotten lesson back. */
+/** Records an approver's lesson. Idempotent, and never restores a forgotten lesson. */
 export async function learn(
   proposed: ProposedLesson,
   conversation: Conversation,
@@ -40,8 +40,8 @@ export async function learn(
 }
 
 /**
- * The model has read strangers, so it only points at a lesson and writes none of it (T7). The text is whole sentences
- * of the teacher: a part of one could say the opposite.
+ * The model has read untrusted text, so it only selects a lesson and writes none of it (T7). The text consists of the
+ * teacher's whole sentences, because a fragment could reverse the meaning.
  */
 export function extractLesson(
   { quote, paths }: ProposedLesson,
@@ -58,14 +58,14 @@ export function extractLesson(
   const others = [...earlier, { by: pull.author, text: `${pull.title}\n${pull.description}` }]
     .filter(({ by }) => by !== teacher.login)
     .map(({ text }) => normalize(text));
-  // Pasted without the marks of a quote.
+  // Somebody else's text, pasted without quote markup.
   if (sentences.some((each) => others.some((other) => other.includes(each)))) return undefined;
   const text = sentences.join(' ');
   if (text.length > LESSON_LIMITS.textChars) return undefined;
   return { text, paths: selectPaths(paths, paragraphs.join(' '), thread?.path) };
 }
 
-/** Returns the sentences that a quote touches. */
+/** Returns the sentences that overlap a quote. */
 function findSentences(paragraph: string, quote: string): readonly string[] {
   const from = quote === '' ? -1 : paragraph.indexOf(quote);
   if (from < 0) return [];
@@ -77,7 +77,7 @@ function findSentences(paragraph: string, quote: string): readonly string[] {
   });
 }
 
-/** Keeps patterns that the teacher wrote, and the thread's file, its folders and its type. */
+/** Keeps patterns that the teacher wrote, and the thread's file, its parent directories and its extension. */
 function selectPaths(proposed: readonly string[], ownText: string, file: string | undefined): string[] {
   const names = file?.split('/') ?? [];
   const around = names.map((_, i) => names.slice(0, i + 1).join('/'));
@@ -88,7 +88,7 @@ function selectPaths(proposed: readonly string[], ownText: string, file: string 
     if (around.includes(pattern)) return [`/${pattern}`];
     return written.has(pattern) || (type !== undefined && pattern === `*${type}`) ? [pattern] : [];
   });
-  // A lesson that was meant for some files does not become one for all.
+  // A lesson that was meant for some files must not apply to all files.
   const fallback = proposed.some((each) => trimPattern(each) !== '**') && file !== undefined ? [`/${file}`] : [];
   const plain = kept.filter(isPlain);
   const narrowed = fallback.map((each) =>
@@ -97,7 +97,7 @@ function selectPaths(proposed: readonly string[], ownText: string, file: string 
   return [...new Set(plain.length > 0 ? plain : narrowed)].slice(0, LESSON_LIMITS.paths);
 }
 
-/** A folder includes its content anyway. */
+/** A directory pattern already includes its contents. */
 function trimPattern(pattern: string): string {
   return pattern.replace(/^\.?\//, '').replace(/\/\*{0,2}$/, '');
 }

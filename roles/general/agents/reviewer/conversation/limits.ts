@@ -5,14 +5,14 @@ import type { AuditedAction } from '../../../workflow/workflow.ts';
 import type { OpenedConversation } from './open.ts';
 import type { Conversation } from './state.ts';
 
-/** These end a loop with a program that looks like a person, and bound what an outsider can spend. */
+/** These limits stop reply loops with bots that look like users, and cap what an external contributor can spend. */
 const MAX_ANSWERS = { thread: 5, pull: 30, outsider: 3 } as const;
 export type AnswerLimit = keyof typeof MAX_ANSWERS;
 
 const TAKEN = 'question-taken';
 const TakenSchema = z.object({ comment: z.int(), thread: z.int().optional(), standing: z.string() });
 
-/** Recorded before the model is asked, so that a question counts even if it gets no reply, or that is deleted. */
+/** Recorded before the model call, so that a question counts even if its reply is never posted or is deleted. */
 export function toTakenAction({ comment, thread, standing }: Conversation): AuditedAction {
   return { type: TAKEN, name: 'question', payload: { comment: comment.id, thread: thread?.root, standing } };
 }
@@ -38,5 +38,5 @@ export async function findReachedLimit(
 export const LIMIT_NOTICES: Readonly<Record<AnswerLimit, string>> = {
   thread: `I answer at most ${MAX_ANSWERS.thread} comments in one thread, and will not answer here again.`,
   pull: `I answer at most ${MAX_ANSWERS.pull} comments on one pull request, and will not answer on this one again.`,
-  outsider: `I answer at most ${MAX_ANSWERS.outsider} comments of an author without write access. A maintainer can still ask.`,
+  outsider: `I answer at most ${MAX_ANSWERS.outsider} comments from an author without write access. A maintainer can still ask.`,
 };

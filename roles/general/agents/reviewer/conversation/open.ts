@@ -18,7 +18,7 @@ const MAX_COMMENT_CHARS = 2_000;
 const MAX_EARLIER_COMMENTS = 12;
 const MAX_TITLE_CHARS = 200;
 
-/** A question that may get an answer, with the number of answers that the forge shows already. */
+/** A question that may be answered, with the number of answers already on the forge. */
 export interface OpenedConversation {
   readonly conversation: Conversation;
   readonly answers: { readonly inThread: number; readonly inPull: number };
@@ -29,7 +29,7 @@ export function deriveAnswerKey(subject: string, comment: number): EffectKey {
   return sharedKey(subject, `answer-${comment}`);
 }
 
-/** Reads the place of a question from the forge. Returns why there is no answer, if nobody is owed one. */
+/** Loads the context of a question from the forge, or returns why the question is not answered. */
 export async function openConversation(
   { comment, mentions, ...question }: Question,
   { forge, ref }: { readonly forge: Forge; readonly ref: IssueRef },
@@ -39,27 +39,27 @@ export async function openConversation(
   const { redact } = step.toolContext;
   const login = await step.parts.threads?.ownLogin?.(event.repository);
   const isCommand = question.isCommand || (login !== undefined && mentions.includes(toMentionedLogin(login)));
-  if (!isCommand && comment.inReplyTo === undefined) return { skip: 'the comment is for somebody else' };
+  if (!isCommand && comment.inReplyTo === undefined) return { skip: 'the comment addresses somebody else' };
   const isOwn = createOwnPredicate(login);
   const onLines = (await forge.reviewComments(ref, signal)).items;
   const isInThread = event.kind === 'review_commented';
-  // An older node does not record which thread a comment is in.
+  // compat: b05bbc6 does not record which thread a comment is in.
   const rootId = comment.inReplyTo ?? onLines.find(({ id }) => id === `${comment.id}`)?.inReplyTo ?? comment.id;
   const root = isInThread ? onLines.find(({ id }) => id === `${rootId}`) : undefined;
   const remark = root !== undefined && isOwn(root) ? parseRemarkId(root.body) : undefined;
-  if (!isCommand && remark === undefined) return { skip: 'the thread is not one of the mesh' };
+  if (!isCommand && remark === undefined) return { skip: 'mindmesh did not start the thread' };
   if (isInThread && root === undefined && `${rootId}` !== `${comment.id}`) return { skip: 'the thread was deleted' };
   const standing = await resolveStanding(forge, step);
   if (standing === undefined || (standing === 'outsider' && remark === undefined))
-    return { skip: `${event.actor} may not ask` };
+    return { skip: `${event.actor} is not allowed to ask questions` };
 
   const below = (await forge.comments(ref, signal)).items;
   const key = deriveAnswerKey(event.subject, comment.id);
   const own = [...onLines.filter(({ inReplyTo }) => inReplyTo !== undefined), ...below].filter(isOwn);
-  if (own.some(({ body }) => parseEffectKey(body) === key)) return { skip: 'it has been answered' };
+  if (own.some(({ body }) => parseEffectKey(body) === key)) return { skip: 'the comment is already answered' };
   const place = isInThread ? onLines.filter(({ id, inReplyTo }) => (inReplyTo ?? id) === `${rootId}`) : below;
   const before = place.filter((each) => Number(each.id) < comment.id || isOwn(each));
-  // The first comment says what a thread is about, and the last ones where it stands.
+  // The first comment gives the topic of a thread, and the last ones its current state.
   const shown = before.filter((_, i) => i === 0 || i > before.length - MAX_EARLIER_COMMENTS);
   const { title, body, author, head, base } = await forge.pullRequest(ref, signal);
   const clean = (markdown: string, maxChars: number) =>
@@ -95,17 +95,17 @@ export async function openConversation(
   return { conversation, answers: { inThread, inPull: own.length } };
 }
 
-/** Anybody can copy a marker. The forge keeps only the login of an App's installation from us, and that is a bot. */
+/** Anybody can copy a marker. Our login is unknown only for an App installation, which is always a bot. */
 function createOwnPredicate(login: string | undefined): (comment: ForgeComment) => boolean {
   return ({ author, isBot, body }) =>
     parseEffectKey(body) !== undefined && (login === undefined ? isBot : author.toLowerCase() === login.toLowerCase());
 }
 
-/** Asks only now, so that replies in people's own threads cost no request. Undefined for strangers. */
+/** Called late, so that replies in other people's threads cost no request. Undefined if the user may not ask. */
 async function resolveStanding(forge: Forge, { task, parts }: StepContext): Promise<Standing | undefined> {
   const { event, signal } = task;
   const { actor: login, repository, data } = event;
-  // `approvers` learns it in the background, which may not have ended after a start.
+  // `approvers` loads our login in the background, and may not have it yet shortly after startup.
   if (login.toLowerCase() === (await parts.threads?.ownLogin?.(event.repository))?.toLowerCase()) return undefined;
   const permission =
     getPermissionLookup(event.id, parts.tables)?.permission ??
@@ -115,8 +115,8 @@ async function resolveStanding(forge: Forge, { task, parts }: StepContext): Prom
   return (data.pullRequest ?? data.issue)?.author === login ? 'outsider' : undefined;
 }
 
-/** Masked before it is cut: a partial secret is not recognised. */
+/** Masks before truncating, because a partial secret is not recognised. */
 function fit(cleaned: string, maxChars: number, redact: Redact): string {
   const text = redact(cleaned).trim();
-  return text.length <= maxChars ? text : `${truncateGraphemes(text, maxChars)} [cut]`;
+  return text.length <= maxChars ? text : `${truncateGraphemes(text, maxChars)} [truncated]`;
 }

@@ -15,11 +15,11 @@ import { toToolSpecs } from '../../../tools/tools.ts';
 import type { Conversation, ConversationState } from './state.ts';
 
 const TEMPLATES = 'generals/_conversation';
-/** Bytes of the diff and of the briefing. A question is about a part of a change, and tools reach the rest. */
+/** Size of the diff and the briefing. A question concerns part of a change, and tools can read the rest. */
 const MAX_CONTEXT_BYTES = { member: 60_000, outsider: 15_000 } as const;
 const MIN_DIFF_BYTES = 1_200;
 const BRIEFING_SHARE = 0.25;
-/** Share of the free context that is kept for the results of tools. */
+/** Fraction of the free context window that is reserved for tool results. */
 const TOOL_SHARE = 0.4;
 const MIN_TOKENS_FOR_TOOLS = 8_000;
 /** The schema of the answer, and the sentences around the diff. */
@@ -39,7 +39,7 @@ export async function buildPrompt(
     model.promptTokens?.(selectModelClass(step.manifest, step.task.event), step.task.assignment?.model) ??
     Number.POSITIVE_INFINITY;
   const maxTokens = Math.min(context, transcript.promptLimit ?? context);
-  // Servers require the tools that the transcript has called.
+  // Servers require the definitions of tools that the transcript has called.
   const hasTools = maxTokens >= MIN_TOKENS_FOR_TOOLS || transcript.messages.length > 0;
   const names = hasTools ? listReadingTools(conversation, step) : [];
   const tools = toToolSpecs(names);
@@ -92,6 +92,6 @@ async function formatChange(scope: ReviewScope, { thread }: Conversation, bytes:
   const text = pages.map((page) => page.text).join('\n\n');
   const page = { ...last, text: text.trim(), hidden: pages.flatMap(({ hidden }) => hidden) };
   const lists = { 'Not shown in full': listUnreadFiles(scope.files, last.cursor).map(({ path }) => path) };
-  const notes = ['This is the change as it is now, with the line numbers of the new version.'];
+  const notes = ['This is the current diff, with the line numbers of the new version.'];
   return [briefing, formatDiffPage('DIFF', page, { notes, lists, redact })].join('\n\n').trim();
 }

@@ -6,29 +6,29 @@ import type { LessonOutcome } from './lesson.ts';
 
 const MAX_REPLY_CHARS = 6_000;
 
-/** Says nothing of costs or of the errors of services. */
-export const NO_ANSWER = 'I cannot answer this at the moment, and have changed nothing. Please ask again later.';
+/** Public, so it mentions neither costs nor service errors. */
+export const NO_ANSWER = 'I cannot answer right now, and have not changed anything. Please ask again later.';
 
 /** What was recorded, as opposed to what the model says. */
 export interface Consequences {
-  /** kept: the model finds it wrong, but the person may not have it withdrawn. */
+  /** `kept`: the model considers the remark wrong, but the commenter is not allowed to have it withdrawn. */
   readonly remark?: 'withdrawn' | 'kept';
   readonly lesson?: LessonOutcome;
 }
 
 const REMARK_NOTES = {
   withdrawn: '**This remark is withdrawn.**',
-  kept: 'The remark stays open until a maintainer agrees here, or resolves the thread.',
+  kept: 'The remark stays open until a maintainer agrees in a reply or resolves the thread.',
 } as const;
 
 const LESSON_NOTES = {
-  unquoted: `I have kept no lesson from this. A lesson is a statement in your own words, of at most ${LESSON_LIMITS.textChars} characters.`,
-  full: `I have kept no lesson from this: the repository has ${LESSON_LIMITS.perRepository} already. \`mindmesh lessons\` lists them, and \`/mindmesh forget ID\` makes room.`,
+  unquoted: `I did not save this as a lesson for future reviews. State it in your own words, in at most ${LESSON_LIMITS.textChars} characters.`,
+  full: `I did not save this as a lesson for future reviews: the repository has reached the limit of ${LESSON_LIMITS.perRepository}. List them with \`mindmesh lessons\`, and remove one with \`/mindmesh forget ID\`.`,
 } as const;
 
 /** Empty if there is nothing to say. */
 export function formatReply(reply: string, { remark, lesson }: Consequences, redact: Redact): string {
-  // Nobody has checked that the code applies to the lines of the thread.
+  // The suggestion has not been validated against the lines of the thread, so it becomes plain code.
   const answer = renderBlocks(reply, redact).replaceAll(/^(`{3,})suggestion\S*$/gim, '$1');
   return joinBlocks([
     truncateMarkdown(answer, MAX_REPLY_CHARS),
@@ -40,8 +40,8 @@ export function formatReply(reply: string, { remark, lesson }: Consequences, red
 function formatLesson({ id, text, paths }: Lesson, redact: Redact): string {
   const scope = paths.map((path) => renderCode(path, redact)).join(', ') || 'this repository';
   return joinBlocks([
-    `**Kept for later reviews of ${scope}:**`,
+    `**Saved for future reviews of ${scope}:**`,
     `> ${renderInline(text, redact)}`,
-    `Comment \`/mindmesh forget ${id}\` to undo that.`,
+    `Comment \`/mindmesh forget ${id}\` to remove it.`,
   ]);
 }

@@ -3,30 +3,30 @@ import { decodeTranscript, type Transcript } from '../../../loop/transcript.ts';
 
 const count = z.int().nonnegative();
 
-/** approver: may have remarks withdrawn, and teach · writer: may ask · outsider: wrote the pull request, and no more */
+/** `approver` may have remarks withdrawn and teach lessons. `writer` may ask. `outsider` is only the author. */
 const StandingSchema = z.enum(['approver', 'writer', 'outsider']);
 export type Standing = z.infer<typeof StandingSchema>;
 
-const SaidSchema = z.object({ by: z.string(), isOwn: z.boolean(), text: z.string() });
+const CommentSchema = z.object({ by: z.string(), isOwn: z.boolean(), text: z.string() });
 
 const ConversationSchema = z.object({
   standing: StandingSchema,
   isCommand: z.boolean(),
   comment: z.object({ id: count, text: z.string(), url: z.string() }),
-  /** Absent: the question is below the pull request. */
+  /** Absent for a top-level comment on the pull request. */
   thread: z
     .object({
       /** Id of its first comment. */
       root: count,
       path: z.string(),
       line: count.optional(),
-      /** Id and first line of the remark that began it, if the thread is the mesh's own. */
+      /** Id and first line of the remark that started it, if the mesh started the thread. */
       remark: z.object({ id: z.string(), title: z.string() }).optional(),
     })
     .optional(),
   /** Sanitized and masked comments before the question, oldest first. */
-  earlier: z.array(SaidSchema),
-  /** Number of comments that were left out of `earlier`. */
+  earlier: z.array(CommentSchema),
+  /** Number of comments omitted from `earlier`. */
   omitted: count,
   pull: z.object({
     title: z.string(),
@@ -36,18 +36,18 @@ const ConversationSchema = z.object({
     base: z.object({ ref: z.string(), sha: z.string() }),
   }),
 });
-/** A question in its place, as it was when the task began. */
+/** A question with its context, as of the start of the task. */
 export type Conversation = z.infer<typeof ConversationSchema>;
 
 /** What the model answers. */
 export const VerdictSchema = z.object({
   reply: z.string().nullable().describe('The answer, in Markdown. Null if the comment needs none.'),
   isObjection: z.boolean().optional().describe('True if the new comment disputes the remark, rightly or not.'),
-  isRemarkWrong: z.boolean().describe('True only if the remark that began the thread was wrong when it was made.'),
+  isRemarkWrong: z.boolean().describe('True only if the remark that started the thread was wrong when it was made.'),
   lesson: z
     .object({
       quote: z.string().describe('Whole sentences of the new comment, copied exactly.'),
-      paths: z.array(z.string()).describe('Files or folders that it is about. None: the whole repository.'),
+      paths: z.array(z.string()).describe('Files or directories that it applies to. Empty for the whole repository.'),
     })
     .nullable()
     .describe('A lasting rule or fact that the new comment states about this repository. Usually null.'),

@@ -17,7 +17,7 @@ const BUDGET = { turns: 6, tokens: 200_000, seconds: 600 } as const;
 const FORM = { name: 'reply', schema: VerdictSchema };
 const MAX_SUMMARY_CHARS = 6_000;
 
-/** Asks the model once. Somebody waits for the answer, so a model that is away is not waited for. */
+/** Calls the model once. The request is interactive, so it does not wait for an unavailable model. */
 export async function think(state: ConversationState, step: StepContext): Promise<StepResult<ConversationState>> {
   const { task, parts } = step;
   const { model, runtime } = parts;
@@ -45,7 +45,7 @@ export async function think(state: ConversationState, step: StepContext): Promis
   const reply = step.toolContext.redact(turn.answer.reply ?? '').trim();
   const answered = { ...state, transcript: { ...turn.transcript, messages: [] } };
   if (reply === '' && state.conversation.isCommand)
-    return giveUp(answered, { cause: 'answer', reason: 'the model left the answer empty' });
+    return giveUp(answered, { cause: 'answer', reason: 'the model returned an empty answer' });
   const summary = reply.slice(0, MAX_SUMMARY_CHARS) || 'The comment needs no answer.';
   const analysis = {
     ...createNoteAnalysis(summary),
