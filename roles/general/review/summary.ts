@@ -1,3 +1,4 @@
+import { plural } from '../../../lib/plural.ts';
 import { isAtLeast } from '../../../protocols/events/event-constants.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
 import {
@@ -14,6 +15,7 @@ import type { ReviewGap } from './gaps.ts';
 import { chooseOpeningSentence, type OpeningFacts } from './opening-sentence.ts';
 import { bySeverityDesc, type RemarkAtForge, type ReviewPlan } from './plan.ts';
 import type { Review } from './remarks.ts';
+import { formatItemMarker, formatSummaryMarker, type MarkedRemark, toMarkedRemark } from './summary-marker.ts';
 
 export interface SummaryFacts extends Pick<ReviewPlan, 'open' | 'settled'>, Pick<OpeningFacts, 'reviews'> {
   /** Number of withdrawn remarks. */
@@ -53,6 +55,7 @@ const TRUNCATION_LEVELS: readonly SummaryLimits[] = [
   { detailChars: 1_000, remarks: 300 },
   { detailChars: 250, remarks: 300 },
   { detailChars: 0, remarks: 300 },
+  { detailChars: 0, remarks: 150 },
   { detailChars: 0, remarks: 100 },
   { detailChars: 0, remarks: 30 },
   { detailChars: 0, remarks: MAX_UNFOLDED },
@@ -64,19 +67,16 @@ function formatHeadline(facts: Pick<SummaryFacts, 'open' | 'settled' | 'withdraw
   const open = facts.open.filter(({ isWish }) => !isWish);
   const isPartial = hasComplete || gaps.some((gap) => gap.isPartial);
   const gapLabel = gaps.length === 0 ? undefined : isPartial ? 'Partly reviewed' : 'Not reviewed';
-  if (open.length === 0 && facts.open.length > 0) return gapLabel ?? pluralize(facts.open.length, 'suggested test');
+  if (open.length === 0 && facts.open.length > 0) return gapLabel ?? plural(facts.open.length, 'suggested test');
   if (open.length === 0)
     return gapLabel ?? (settled.length === 0 || withdrawn > 0 ? 'No open remarks' : 'All remarks are addressed');
   const serious = open.filter(({ severity }) => isAtLeast(severity, 'high')).length;
-  const all = pluralize(open.length, open.length === serious ? 'serious remark' : 'remark');
+  const all = plural(open.length, open.length === serious ? 'serious remark' : 'remark');
   const remarks = serious === 0 || open.length === serious ? all : `${all}, ${serious} serious`;
   return gapLabel === undefined ? remarks : `${remarks} · ${gapLabel.toLowerCase()}`;
 }
 
-/**
- * Formats the mesh's single comment on a pull request. Remarks on lines are only listed. `restore-remarks.ts` parses it
- * back.
- */
+/** Formats the mesh's single comment on a pull request. Remarks with an inline comment are listed without details. */
 export function formatReviewSummary(facts: SummaryFacts): string {
   let text = '';
   for (const limits of TRUNCATION_LEVELS) {
@@ -103,17 +103,20 @@ function renderWithin(facts: SummaryFacts, limits: SummaryLimits): string {
     `### ${formatHeadline(facts)}`,
     `**Verdict:** ${truncateMarkdown(renderInline(chooseOpeningSentence(facts), redact), MAX_SENTENCE_CHARS)}`,
     ...gapNotes,
-    items.join('\n'),
+    joinItems(items),
     fold(`${folded.length} less severe`, folded),
-    fold(pluralize(wished.length, 'suggested test'), wished),
+    fold(plural(wished.length, 'suggested test'), wished),
     cut > 0 ? `${cut} less severe remarks were omitted to fit the size limit.` : '',
     omitted === 0 ? '' : `Less severe findings omitted: ${omitted}.`,
     omitsSettledCount
       ? ''
-      : `${pluralize(settled.length, 'earlier remark')} ${settled.length === 1 ? 'is' : 'are'} addressed.`,
-    withdrawn === 0 ? '' : `${pluralize(withdrawn, 'remark')} ${withdrawn === 1 ? 'was' : 'were'} withdrawn.`,
+      : `${plural(settled.length, 'earlier remark')} ${settled.length === 1 ? 'is' : 'are'} addressed.`,
+    withdrawn === 0 ? '' : `${plural(withdrawn, 'remark')} ${withdrawn === 1 ? 'was' : 'were'} withdrawn.`,
     ...formatCaveats(facts.reviews ?? [], redact),
     `<sub>Commit ${renderCode(head.slice(0, 7), redact)}. Comment \`/mindmesh review\` for another review.</sub>`,
+    open.length === 0
+      ? ''
+      : formatSummaryMarker([...items, ...folded, ...wished].flatMap(({ marked }) => marked ?? [])),
   ]);
 }
 
@@ -123,16 +126,26 @@ export function formatCaveats(reviews: readonly Review[], redact: Redact): strin
   return [...caveats].map((text) => `<sub>${truncateMarkdown(renderInline(text, redact), MAX_SENTENCE_CHARS)}</sub>`);
 }
 
-function fold(label: string, items: readonly string[]): string {
-  return items.length === 0 ? '' : joinBlocks([`<details><summary>${label}</summary>`, items.join('\n'), '</details>']);
+interface ListItem {
+  readonly text: string;
+  /** Absent for a failed check, which belongs to one commit and is not restored. */
+  readonly marked?: MarkedRemark;
 }
 
-function formatItem(remark: RemarkAtForge, facts: SummaryFacts, { detailChars }: SummaryLimits): string {
-  const { id, severity, title, posted, isBlocking, isOfChecks, isWish } = remark;
+function joinItems(items: readonly ListItem[]): string {
+  return items.map(({ text }) => text).join('\n');
+}
+
+function fold(label: string, items: readonly ListItem[]): string {
+  return items.length === 0 ? '' : joinBlocks([`<details><summary>${label}</summary>`, joinItems(items), '</details>']);
+}
+
+/** compat: 17d5b54b parses the visible form of an item, as `legacy.ts` does. */
+function formatItem(remark: RemarkAtForge, facts: SummaryFacts, { detailChars }: SummaryLimits): ListItem {
+  const { severity, title, posted, isOfChecks, isWish } = remark;
   const { redact, repositoryUrl } = facts;
   const location = formatLocation(remark, repositoryUrl, redact);
-  const flag = isWish ? ` test=${severity}` : isBlocking ? ' blocking' : '';
-  const mark = isOfChecks === true ? '' : ` <sub>${formatFinders(remark, facts)}</sub> <!-- remark=${id}${flag} -->`;
+  const mark = isOfChecks === true ? '' : ` <sub>${formatFinders(remark, facts)}</sub> ${formatItemMarker(remark)}`;
   // An inline comment already has the details.
   const isBrief = posted === 'on its line' || detailChars === 0;
   const withFix = joinBlocks([remark.detail, formatPlainFix(remark, redact)]);
@@ -141,7 +154,13 @@ function formatItem(remark: RemarkAtForge, facts: SummaryFacts, { detailChars }:
   const inlineDetail =
     detail === '' || isBlock ? '' : `: ${truncateMarkdown(renderInline(detail, redact), detailChars)}`;
   const below = isBlock ? `\n${renderIndented(detail, redact)}` : '';
-  return `- ${isWish ? WISH_PREFIX : `**${severity}**`} ${renderInline(title, redact)}${inlineDetail}${location}${mark}${below}`;
+  const start = `- ${isWish ? WISH_PREFIX : `**${severity}**`} ${renderInline(title, redact)}`;
+  const text = `${start}${inlineDetail}${location}${mark}${below}`;
+  if (isOfChecks === true) return { text };
+  const range: MarkedRemark['detail'] = isBlock
+    ? [text.length - below.length, text.length]
+    : [start.length + ': '.length, start.length + inlineDetail.length];
+  return { text, marked: toMarkedRemark(remark, detail === '' ? undefined : range, redact) };
 }
 
 function formatFinders({ by, isByRules }: RemarkAtForge, { titles, redact }: Pick<SummaryFacts, 'titles' | 'redact'>) {
@@ -172,7 +191,7 @@ function formatLocation(
   return ` ([${renderCode(`${path}:${line}`, redact)}](${redact(page)}))`;
 }
 
-/** Formats a remark as a line comment. */
+/** Formats a remark as an inline comment. compat: 17d5b54b parses this layout, which leaves no place for a marker. */
 export function formatLineComment(remark: RemarkAtForge, facts: Pick<SummaryFacts, 'titles' | 'redact'>): string {
   const { severity, title, detail, suggestion } = remark;
   const { redact } = facts;
@@ -192,9 +211,5 @@ export function formatLineComment(remark: RemarkAtForge, facts: Pick<SummaryFact
 /** Formats the body of a review, which accompanies its line comments. */
 export function formatReviewText({ lines, blocking }: Pick<ReviewPlan, 'lines' | 'blocking'>, redact: Redact): string {
   const others = blocking.map(({ severity, title }) => `- **${severity}** ${renderInline(title, redact)}`);
-  return joinBlocks([lines.length === 0 ? '' : `${pluralize(lines.length, 'inline comment')}.`, others.join('\n')]);
-}
-
-function pluralize(n: number, what: string): string {
-  return `${n} ${what}${n === 1 ? '' : 's'}`;
+  return joinBlocks([lines.length === 0 ? '' : `${plural(lines.length, 'inline comment')}.`, others.join('\n')]);
 }
