@@ -5,10 +5,10 @@ import { maskSecrets } from '../../text/secrets/redact.ts';
 import type { StepContext } from '../context/step-context.ts';
 import { unlessRefused } from '../context/unless-refused.ts';
 import { fetchChangedFiles } from '../diff/changed-files.ts';
-import { type Analysis, NO_USAGE } from '../workflow/analysis.ts';
+import type { Analysis } from '../workflow/analysis.ts';
 import type { ChangeUnderReview, LineFinding } from './facts/change.ts';
 import { ALL_FACT_TOPICS, type FactTopic, findFacts, selectFullTextFiles } from './facts/facts.ts';
-import { analyseOffline, type FallbackReason, NO_MODEL } from './offline-rules.ts';
+import { analyseOffline, describeFallback, type FallbackReason, formatFallbackCause } from './offline-rules.ts';
 
 /** Facts that concern each general. An org's own generals look for all of them. */
 const TOPICS_BY_GENERAL: Readonly<Record<string, readonly FactTopic[]>> = {
@@ -30,21 +30,18 @@ const TOPICS_BY_GENERAL: Readonly<Record<string, readonly FactTopic[]>> = {
 export async function answerOffline(step: StepContext, failure?: FallbackReason): Promise<Analysis> {
   const { task, parts } = step;
   const { offline } = parts;
-  const { reason = NO_MODEL, cause } = failure ?? {};
-  const isAnswered = cause === 'answer';
+  const cause = failure?.cause;
   // Noise matters only in public answers: a client with a direct request has asked for everything.
   const isPublic = task.assignment !== undefined && task.event.repository !== '';
-  if (offline === 'all' || !isPublic) return { ...analyseOffline(task, reason, { isAnswered }), ...markNotDone(cause) };
+  if (offline === 'all' || !isPublic) return { ...analyseOffline(task, failure), ...markNotDone(cause) };
   const facts = offline === 'off' ? [] : await loadChangeFacts(step);
   const findings = facts?.map(maskFact) ?? [];
-  const why = isAnswered ? 'The model’s answer could not be used' : 'No model was used';
+  const why = formatFallbackCause(failure);
   const summary = facts === undefined ? 'fixed rules could not read the diff' : describeFacts(findings, step);
   const what = offline === 'off' ? 'fixed rules are disabled on this node (effects.offline)' : summary;
   return {
     answer: { summary: `${why}: ${what}.`, findings, recommendations: [], confidence: 0.5 },
-    engine: 'offline-rules',
-    degraded: reason,
-    usage: NO_USAGE,
+    ...describeFallback(failure),
     ...markNotDone(cause ?? (offline === 'off' ? 'no-model' : facts === undefined ? 'diff' : undefined)),
   };
 }

@@ -13,19 +13,26 @@ export const NO_MODEL = 'no model is configured';
 /**
  * Analyses an event by fixed rules, weighted and worded for the general's specialisation (W9). The result says that no
  * model was used, or that its answer was unusable, and why.
+ * @param failure absent if no model is configured
  */
 export function analyseOffline(
   { general, event }: Pick<TaskContext, 'general' | 'event'>,
-  reason: string,
-  { isAnswered = false }: { readonly isAnswered?: boolean } = {},
+  failure?: FallbackReason,
 ): Analysis {
-  const why = isAnswered ? 'The model’s answer could not be used' : 'No model was used';
   return {
-    answer: answerByRules(profileOf(general.name), event, why),
-    engine: 'offline-rules',
-    degraded: reason,
-    usage: NO_USAGE,
+    answer: answerByRules(profileOf(general.name), event, formatFallbackCause(failure)),
+    ...describeFallback(failure),
   };
+}
+
+/** Returns the fields that mark an analysis as made by rules. */
+export function describeFallback(failure: FallbackReason | undefined): Omit<Analysis, 'answer'> {
+  const why = failure ? { degraded: failure.reason } : ({ degraded: NO_MODEL, degradedCause: 'no-model' } as const);
+  return { engine: 'offline-rules', ...why, usage: NO_USAGE };
+}
+
+export function formatFallbackCause(failure: FallbackReason | undefined): string {
+  return failure?.cause === 'answer' ? 'The model’s answer could not be used' : 'No model was used';
 }
 
 /** Why rules answer in place of a configured model. */
