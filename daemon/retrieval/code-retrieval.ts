@@ -1,4 +1,5 @@
 import type { Node } from 'web-tree-sitter';
+import { BoundedMap } from '../../lib/bounded-map.ts';
 import { errorMessage, hasCode } from '../../protocols/errors.ts';
 import type { FileKind, IndexedFile, IndexUpdate, Retrieval, SearchHit } from '../../roles/ports/code/retrieval.ts';
 import type { CodeChunk } from './code-chunk.ts';
@@ -44,11 +45,12 @@ export class CodeRetrieval implements Retrieval {
   readonly #bounds: RetrievalBounds;
   readonly #parts: RetrievalParts;
   /** By name, the most recently used last. */
-  readonly #repositories = new Map<string, RepositoryIndex>();
+  readonly #repositories: BoundedMap<string, RepositoryIndex>;
 
   constructor(bounds: Partial<RetrievalBounds>, parts: RetrievalParts) {
     this.#bounds = { ...DEFAULT_BOUNDS, ...bounds };
     this.#parts = parts;
+    this.#repositories = new BoundedMap(this.#bounds.repositories);
   }
 
   update(name: string, files: readonly IndexedFile[]): Promise<IndexUpdate> {
@@ -121,9 +123,7 @@ export class CodeRetrieval implements Retrieval {
 
   #touch(name: string): RepositoryIndex | undefined {
     const repository = this.#repositories.get(name);
-    if (repository === undefined) return undefined;
-    this.#repositories.delete(name);
-    this.#repositories.set(name, repository);
+    if (repository !== undefined) this.#repositories.set(name, repository);
     return repository;
   }
 
@@ -132,8 +132,6 @@ export class CodeRetrieval implements Retrieval {
     const vectors = embeddings && new VectorIndex(embeddings);
     const repository = { files: new FileIndex(this.#bounds), vectors, pieces: new Map(), updated: Promise.resolve() };
     this.#repositories.set(name, repository);
-    const [oldest] = this.#repositories.keys();
-    if (this.#repositories.size > this.#bounds.repositories && oldest !== undefined) this.#repositories.delete(oldest);
     return repository;
   }
 }

@@ -1,3 +1,4 @@
+import { sumBy } from '../../lib/sum.ts';
 import type { Snippet } from '../../roles/ports/code/retrieval.ts';
 import type { CodeChunk } from './code-chunk.ts';
 import { extractTerms } from './terms.ts';
@@ -36,7 +37,7 @@ function scoreChunks(lines: readonly string[], chunks: readonly CodeChunk[], que
   for (const word of matches.flat()) counts.set(word, (counts.get(word) ?? 0) + 1);
   const weight = (word: string) => Math.log(1 + chunks.length / (counts.get(word) ?? 1));
   return chunks
-    .map((piece, index) => ({ piece, score: (matches[index] ?? []).reduce((sum, word) => sum + weight(word), 0) }))
+    .map((piece, index) => ({ piece, score: sumBy(matches[index] ?? [], weight) }))
     .sort((a, b) => b.score - a.score);
 }
 

@@ -1,3 +1,4 @@
+import { sumBy } from '../../lib/sum.ts';
 import type { ReviewedChange } from '../../protocols/api/review.ts';
 import { AssociationSchema, type MeshEvent } from '../../protocols/events/event.ts';
 import { buildEventId } from '../../protocols/ids.ts';
@@ -9,7 +10,7 @@ import { rankFiles } from '../../roles/text/diff/rank.ts';
 type ChangeSize = Pick<ReviewedChange, 'files' | 'additions' | 'deletions' | 'mainPath'>;
 
 export function measureChange(files: readonly ChangedFile[]): ChangeSize {
-  const sum = (field: 'additions' | 'deletions') => files.reduce((total, file) => total + file[field], 0);
+  const sum = (field: 'additions' | 'deletions') => sumBy(files, (file) => file[field]);
   const ranked = rankFiles(files);
   const main = ranked.find(({ status }) => status !== 'removed') ?? ranked[0];
   const lines = { additions: sum('additions'), deletions: sum('deletions') };

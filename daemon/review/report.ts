@@ -1,3 +1,5 @@
+import { plural } from '../../lib/plural.ts';
+import { sumBy } from '../../lib/sum.ts';
 import type { GeneralReview, ReviewFinding, ReviewUsage, ReviewView } from '../../protocols/api/review.ts';
 import type { ErrorCode, MeshError } from '../../protocols/errors.ts';
 import { SEVERITIES } from '../../protocols/events/event-constants.ts';
@@ -70,7 +72,7 @@ export function formatVerdict(
     const { length } = defects.filter((each) => each.severity === severity);
     return length === 0 ? [] : [`${length} ${severity}`];
   });
-  const count = `${defects.length} ${defects.length === 1 ? 'defect' : 'defects'}: ${counts.join(', ')}`;
+  const count = `${plural(defects.length, 'defect')}: ${counts.join(', ')}`;
   const isByModel = generals.some(({ engine }) => engine === 'model');
   const state = combineStates(generals);
   if (state === 'not-done') return defects.length === 0 ? 'Not reviewed.' : `Not reviewed; fixed rules found ${count}.`;
@@ -83,7 +85,7 @@ export function formatVerdict(
 
 /** Reports which findings the verification rejected, and which it could not verify. */
 export function listCheckNotes({ judgements, verdicts }: Pick<PullRecords, 'judgements' | 'verdicts'>): string[] {
-  const count = (n: number) => `${n} ${n === 1 ? 'finding' : 'findings'}`;
+  const count = (n: number) => plural(n, 'finding');
   const rejected = verdicts.filter(({ outcome }) => outcome === 'rejected').map(({ title }) => title);
   const unchecked = judgements.flatMap((each) => each.unchecked ?? []);
   return [
@@ -97,8 +99,7 @@ export function listCheckNotes({ judgements, verdicts }: Pick<PullRecords, 'judg
 /** Counts every billed call, including those with an unusable response. */
 export function sumUsage(records: readonly MeshRecord[], providers: readonly ConfiguredProvider[]): ReviewUsage {
   const calls = records.filter((record) => record.type === 'usage');
-  const sum = (field: 'promptTokens' | 'completionTokens' | 'costNanoUsd') =>
-    calls.reduce((total, call) => total + call[field], 0);
+  const sum = (field: 'promptTokens' | 'completionTokens' | 'costNanoUsd') => sumBy(calls, (call) => call[field]);
   const models = [...new Set(calls.map(({ model }) => model))].sort();
   const choices = providers.flatMap((provider) => provider.models);
   return {

@@ -1,6 +1,9 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { plural } from '../../lib/plural.ts';
+import { sumBy } from '../../lib/sum.ts';
+import { abortable } from '../../lib/timeout.ts';
 import type { ReviewProgress, ReviewRequest, ReviewView } from '../../protocols/api/review.ts';
 import { asMeshError } from '../../protocols/errors.ts';
 import { parsePeerId } from '../../protocols/ids.ts';
@@ -48,9 +51,8 @@ export async function reviewChange(request: ReviewRequest, options: ReviewOption
   const keepAlive = setInterval(ignore, 60_000);
   const ended = new AbortController();
   const signal = AbortSignal.any([options.signal, ended.signal]);
-  const aborted = new Promise<never>((_, reject) => signal.addEventListener('abort', () => reject(signal.reason)));
   try {
-    const view = await Promise.race([reviewIn(dir, request, { ...options, signal }), aborted]);
+    const view = await abortable(reviewIn(dir, request, { ...options, signal }), signal);
     process.off('exit', remove);
     return view;
   } finally {
@@ -118,7 +120,7 @@ async function reviewIn(dir: string, request: ReviewRequest, options: ReviewOpti
     threads: destination?.threads,
   };
 
-  const files = `${size.files} ${size.files === 1 ? 'file' : 'files'}, +${size.additions} -${size.deletions}`;
+  const files = `${plural(size.files, 'file')}, +${size.additions} -${size.deletions}`;
   onProgress(`Reviewing ${target.change.name} (${files}): ${manifests.map(({ title }) => title).join(', ')}`);
   const toReview = (outcome: GeneralOutcome) => toGeneralReview(outcome, model?.getFailure(outcome.manifest.name));
   const onDone = (outcome: GeneralOutcome) => onStep(outcome.manifest.name, toReview(outcome).state.replace('-', ' '));
@@ -154,7 +156,7 @@ async function reviewIn(dir: string, request: ReviewRequest, options: ReviewOpti
 function listNotes(outcomes: readonly GeneralOutcome[]): readonly string[] {
   const results = outcomes.map(({ result }) => result);
   const skipped = [...new Set(results.flatMap((result) => result.skipped ?? []))];
-  const omitted = results.reduce((sum, { answer }) => sum + (answer.omitted ?? 0), 0);
+  const omitted = sumBy(results, ({ answer }) => answer.omitted ?? 0);
   return [
     ...new Set(results.flatMap(({ notes = [], leftOut, answer }) => (leftOut ? [...notes, answer.summary] : notes))),
     ...new Set(results.flatMap(({ caveats = [] }) => caveats)),

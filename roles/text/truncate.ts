@@ -38,7 +38,7 @@ export class EventTruncator {
   text(value: string, kind: TextKind, field: string): string {
     const limit = TEXT_LIMITS[kind];
     const fits = value.length <= limit;
-    const kept = fits ? toWellFormed(value) : truncateText(value, limit);
+    const kept = fits ? value.toWellFormed() : truncateText(value, limit);
     if (!fits) this.#truncated.add(field);
     return this.#charge(kept, field);
   }
@@ -90,7 +90,7 @@ export function truncateText(text: string, limit: number): string {
   const end = findWordStart(text, limit - TRUNCATION_MARK.length);
   const next = text.charCodeAt(end);
   const splitsPair = next >= 0xdc00 && next <= 0xdfff && end > 0;
-  return toWellFormed(text.slice(0, splitsPair ? end - 1 : end)) + TRUNCATION_MARK;
+  return text.slice(0, splitsPair ? end - 1 : end).toWellFormed() + TRUNCATION_MARK;
 }
 
 /**
@@ -101,11 +101,6 @@ function findWordStart(text: string, end: number): number {
   const min = Math.max(0, end - MAX_SECRET_CHARS);
   for (let at = end; at > min; at--) if (/\s/.test(text.charAt(at))) return at;
   return end;
-}
-
-/** Replaces unpaired surrogates, which most programs that read the text later could not handle. */
-function toWellFormed(text: string): string {
-  return text.isWellFormed() ? text : text.toWellFormed();
 }
 
 function encodedBytes(text: string): number {

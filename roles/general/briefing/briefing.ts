@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../../lib/bounded-map.ts';
 import { computeDigest } from '../../../protocols/ids.ts';
 import type { ChangedFile, Forge } from '../../ports/forge/forge.ts';
 import { loadEventLessons } from '../../replica/queries/lessons.ts';
@@ -98,7 +99,7 @@ async function fetchOnce(
   forge: Forge,
 ): Promise<Fetched> {
   const { task, toolContext } = step;
-  const cache = CACHES.get(forge) ?? new Map<string, Promise<Fetched>>();
+  const cache = CACHES.get(forge) ?? new BoundedMap<string, Promise<Fetched>>(MAX_CACHED);
   CACHES.set(forge, cache);
   // New exclusions apply at once.
   const paths = await toolContext.reviewedPaths?.();
@@ -111,7 +112,6 @@ async function fetchOnce(
   if (shared !== undefined) return shared;
   const fetching = fetchAll(scope, changed, step, forge);
   cache.set(key, fetching);
-  for (const oldest of cache.keys().take(Math.max(0, cache.size - MAX_CACHED))) cache.delete(oldest);
   return fetching;
 }
 

@@ -1,3 +1,4 @@
+import { sumBy } from '../../../lib/sum.ts';
 import { truncateGraphemes } from '../../../lib/truncate.ts';
 import { formatUnreadNote, mayBeUnintended } from '../../text/markdown/removals.ts';
 import { cleanMarkdown } from '../../text/markdown/untrusted.ts';
@@ -68,9 +69,6 @@ export function describeLostText(source: string, markdown: string, repository: s
 
 function measure(documents: readonly BriefingDocument[], limit: number): number {
   const headings = new Set(documents.map(({ heading }) => heading));
-  const sizes = [
-    ...documents.map(({ text }) => Math.min(text.length, limit) + FRAME_CHARS),
-    ...[...headings].map(({ length }) => length),
-  ];
-  return sizes.reduce((sum, size) => sum + size, 0);
+  const texts = sumBy(documents, ({ text }) => Math.min(text.length, limit) + FRAME_CHARS);
+  return texts + sumBy([...headings], ({ length }) => length);
 }

@@ -1,3 +1,4 @@
+import { sumBy } from '../../../lib/sum.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import type { ChangedFile } from '../../ports/forge/forge.ts';
 import type { ToolContext } from '../context/tool-context.ts';
@@ -22,10 +23,7 @@ export async function widenPatches(
   files: readonly ChangedFile[],
   toolContext: ToolContext,
 ): Promise<readonly ChangedFile[]> {
-  const chars = files.reduce(
-    (sum, file) => sum + (findSkipReason(file) === undefined ? (file.patch?.length ?? 0) : 0),
-    0,
-  );
+  const chars = sumBy(files, (file) => (findSkipReason(file) === undefined ? (file.patch?.length ?? 0) : 0));
   const budget = { chars: Math.max(MIN_GROWTH_CHARS, chars * MAX_GROWTH) };
   const sources = await loadSources(files, toolContext);
   const patches = new Map(sources.map((source) => [source.file, widenPatch(source, budget)]));
@@ -51,7 +49,7 @@ function widenPatch({ hunks, lines, language }: ChangedSource, budget: { chars: 
   const before = budget.chars;
   const take = (from: number, to: number): string[] => {
     const context = lines.slice(from, to).map((line) => ` ${line}`);
-    const chars = context.reduce((sum, line) => sum + line.length + 1, 0);
+    const chars = sumBy(context, (line) => line.length + 1);
     if (chars > budget.chars) return [];
     budget.chars -= chars;
     return context;

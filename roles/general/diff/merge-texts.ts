@@ -20,7 +20,10 @@ const MARKERS = {
   theirs: '>>>>>>> the base branch',
 };
 
-/** Merges two versions of a file by lines, like `diff3 -m`. A file that one side removed and the other changed conflicts. */
+/**
+ * Merges two versions of a file by lines, like `diff3 -m`. A file that one side removed and the other changed conflicts.
+ * Not `node-diff3`, which has no limit on its work: a large file with repeated lines would block the node for seconds.
+ */
 export function mergeTexts({ old, ours, theirs }: MergeSides): MergedText {
   if (ours === theirs || theirs === old) return { text: ours, isConflict: false };
   if (ours === old) return { text: theirs, isConflict: false };

@@ -3,7 +3,7 @@ import { isNewHead } from '../../policy/forges/forges.ts';
 import { parseReviewCommand } from '../../policy/review.ts';
 import type { ChangedFile, Forge } from '../../ports/forge/forge.ts';
 import type { ShareableChange } from '../../ports/forge/shareable-change.ts';
-import { isPathSelected } from '../../text/patterns/selection.ts';
+import { isPathReadable, isPathSelected } from '../../text/patterns/selection.ts';
 import { unlessRefused } from '../context/unless-refused.ts';
 import { loadSettingsWithProblems } from '../settings/repository-settings.ts';
 import { findReviewExclusion } from '../settings/review-scope.ts';
@@ -27,8 +27,7 @@ export async function loadShareableChange(
   if (forge === undefined) return NO_FORGE;
   const pull = data.pullRequest ?? (await unlessRefused(forge.pullRequest({ repository, number }, signal), signal));
   if (pull === undefined) return REFUSED;
-  const branch = data.defaultBranch === undefined ? {} : { branch: data.defaultBranch };
-  const read = await loadSettingsWithProblems({ repository, ...branch, forge, signal });
+  const read = await loadSettingsWithProblems({ repository, branch: data.defaultBranch, forge, signal });
   if (read.lacksExclusions === true) return { cause: 'settings', problem: read.problems.join('; ') };
   const { reviews } = read.settings;
   const isRequested = data.asked !== undefined || parseReviewCommand(event)?.name === 'review';
@@ -48,8 +47,7 @@ export async function loadShareableChange(
 
 /** The patch of a file that was moved out of an excluded directory shows lines of the excluded file. */
 function isReviewed({ path, previousPath = path }: ChangedFile, patterns: readonly string[]): boolean {
-  const exclusions = patterns.filter((pattern) => pattern.startsWith('!'));
-  return isPathSelected(patterns, path) && isPathSelected(exclusions, previousPath);
+  return isPathSelected(patterns, path) && isPathReadable(patterns, previousPath);
 }
 
 /** A comment event has no commit. Since the comment, the head may have moved or the repository become private. */

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { isObject } from '../../../lib/json.ts';
 import {
   AssociationSchema,
   EventDataSchema,
@@ -125,9 +126,8 @@ function withDefaults(data: Readonly<Record<string, unknown>>, repository: strin
     comment: { id: 1, body: '', author: 'hubot', url },
   };
   const parts = Object.entries(data).map(([name, value]): [string, unknown] => {
-    const overrides = typeof value === 'object' && value !== null && !Array.isArray(value) ? value : undefined;
     const base = defaults[name];
-    return [name, base !== undefined && overrides !== undefined ? { ...base, ...overrides } : value];
+    return [name, base !== undefined && isObject(value) ? { ...base, ...value } : value];
   });
   return {
     defaultBranch: 'main',

@@ -2,6 +2,7 @@ import { mayFinishChecks } from '../../policy/forges/forges.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../replica/queries/event-histories.ts';
 import { loadDecidedEvents } from '../../replica/queries/subject-events.ts';
 import type { EventHistory } from '../../replica/tables/event-history.ts';
+import { getSubjectRepository } from '../../replica/tables/pulls.ts';
 import { listRecordPositions } from '../../replica/tables/record-positions.ts';
 import { pickNewestHead } from '../../replica/tables/reviews.ts';
 import { getRow, type Row } from '../../replica/tables/rows.ts';
@@ -17,7 +18,7 @@ export async function loadDetachedChecks(subject: string, parts: EventHistoryPar
   const newest = pickNewestHead(getRow(parts.tables, 'pull_heads', subject));
   const head = newest && (await loadEventHistory(newest.eventId, parts)).event?.data.pullRequest?.head;
   if (head === undefined) return [];
-  const repository = subject.slice(0, subject.lastIndexOf('#'));
+  const repository = getSubjectRepository(subject);
   const lines: Row<'events'>[] = [];
   for (const ref of [`refs/heads/${head.ref}`, head.sha]) {
     lines.push(

@@ -45,6 +45,7 @@ export async function buildReviewResult(
     ...assignRemarkIds(answer, position),
     ...(await findRepeats(answer, position, createFileReader(toolContext))),
   };
+  // compat: b05bbc6 knows only this sentence of an incomplete review.
   const unread = analysis.incomplete && formatIncompleteReason(analysis.incomplete, toolContext.redact);
   const review: ReviewNote = {
     title: manifest.title,
@@ -107,15 +108,9 @@ export function createFileReader({
   signal,
 }: Pick<StepContext['toolContext'], 'forge' | 'repository' | 'signal'>): ReadFile {
   const texts = new Map<string, Promise<string | undefined>>();
-  return ({ path, ref }) => {
-    const key = `${ref} ${path}`;
-    const text = texts.get(key) ?? readText();
-    texts.set(key, text);
-    return text;
-
-    async function readText(): Promise<string | undefined> {
+  return ({ path, ref }) =>
+    texts.getOrInsertComputed(`${ref} ${path}`, async () => {
       const file = await unlessRefused(forge?.file({ repository, path, ref }, signal), signal);
       return file === undefined || file.cut ? undefined : file.text;
-    }
-  };
+    });
 }

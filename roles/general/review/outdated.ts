@@ -1,4 +1,5 @@
 import { sleep } from '../../../lib/sleep.ts';
+import { parseIssueSubject } from '../../../protocols/repositories/subject-name.ts';
 import { DAY_MS } from '../../../protocols/time.ts';
 import { isIssueOnly, isPullRequestResumed, isReconciledState, isThreadChange } from '../../policy/forges/forges.ts';
 import type { Runtime } from '../../ports/runtime.ts';
@@ -41,7 +42,7 @@ export async function* findOutdatedSubjects(parts: OutdatedParts, signal: AbortS
 
 /** Returns the pull request whose summary an event may change. Most events change none: no general worked on them. */
 export function findAffectedPull(line: Row<'events'> | undefined, tables: Tables): string | undefined {
-  if (line === undefined || !/#\d+$/.test(line.subject)) return undefined;
+  if (line === undefined || parseIssueSubject(line.subject) === undefined) return undefined;
   const isProcessed = listRecordPositions(line.eventId, tables, { types: ['done', 'dead'] }).length > 0;
   // Nothing is published while a pull request is closed.
   const mayBeReopened = isPullRequestResumed(line) || isReconciledState(line);

@@ -1,3 +1,4 @@
+import { sumBy } from '../../../lib/sum.ts';
 import type { CheckBody, ReviewBody } from '../../../protocols/effects/effect-bodies.ts';
 import { type EffectKey, sharedKey } from '../../../protocols/effects/effects.ts';
 import { hasCategory, hasCode } from '../../../protocols/errors.ts';
@@ -156,7 +157,7 @@ export function buildSummaryFacts(
     head,
     gaps: findReviewGaps(head, recorded, redact),
     hasComplete: newest.some(isFullyRead),
-    omitted: newest.reduce((sum, { answer }) => sum + (answer.omitted ?? 0), 0),
+    omitted: sumBy(newest, ({ answer }) => answer.omitted ?? 0),
     titles: new Map([...SHIPPED_TITLES, ...reviews.map(({ general, note }) => [general, note.title] as const)]),
     repositoryUrl: url.replace(/\/pulls?\/\d+$/, ''),
     redact,

@@ -3,7 +3,7 @@ import type { Answer, Finding } from '../../../protocols/work/result.ts';
 import { maskSecrets } from '../../text/secrets/redact.ts';
 import { describeSubject } from '../prompts/subject.ts';
 import { type EventSignals, readSignals } from './event-signals.ts';
-import { isWorse, SIGNALS, type Signal, type SignalId, shiftSeverity } from './signal.ts';
+import { bySeverityDesc, lowerFirst, SIGNALS, type Signal, type SignalId, shiftSeverity } from './signal.ts';
 
 /** How many steps a general rates a signal above or below its base severity, and what it advises. */
 type SignalWeight = readonly [shift: number, advice?: string];
@@ -82,10 +82,6 @@ function weighSignal({ weights }: RuleProfile, { id, severity: base, ...rest }: 
   return [{ finding: { severity, ...rest }, advice: severity === 'info' ? [] : [advice] }];
 }
 
-function bySeverityDesc(a: Finding, b: Finding): number {
-  return a.severity === b.severity ? 0 : isWorse(a.severity, b.severity) ? -1 : 1;
-}
-
 function formatOpening(event: MeshEvent, why: string): string {
   const where = event.repository === '' ? '' : ` in ${event.repository}`;
   return `${why}: these observations come from fixed rules. They concern the ${describeSubject(event)}${where} (${event.kind}, by ${event.actor}).`;
@@ -101,10 +97,6 @@ function formatVerdict({ view }: RuleProfile, findings: readonly Finding[]): str
   if (worst === undefined) return `${view}: the rules found nothing.`;
   if (notable.length === 0) return `${view}: nothing stands out.`;
   return `${view}: ${notable.join(', ')}; most important: ${lowerFirst(worst.title)}.`;
-}
-
-function lowerFirst(text: string): string {
-  return text.charAt(0).toLowerCase() + text.slice(1);
 }
 
 /** At most 0.5: rules are sure of what they count, but not of what it means. */

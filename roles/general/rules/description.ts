@@ -1,5 +1,6 @@
+import { plural } from '../../../lib/plural.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { formatCount, formatList, type Signal, signal } from './signal.ts';
+import { formatList, type Signal, signal } from './signal.ts';
 import { shortSha } from './texts.ts';
 
 const MIN_DESCRIPTION_CHARS = 60;
@@ -46,7 +47,7 @@ function checkBody({ title, body }: { title: string; body: string }): Signal[] {
   const open = text.match(/^\s*[-*] \[ \]/gm)?.length ?? 0;
   if (open > 0) {
     signals.push(
-      signal('open-checklist', 'low', 'The checklist has open items', formatCount(open, 'open item'), 'description'),
+      signal('open-checklist', 'low', 'The checklist has open items', plural(open, 'open item'), 'description'),
     );
   }
   return signals;
@@ -75,7 +76,7 @@ function checkRequirements({ title, body }: { title: string; body: string }): Si
         'questions',
         'low',
         'The description has open questions',
-        formatCount(questions, 'question mark'),
+        plural(questions, 'question mark'),
         'description',
       ),
     );
@@ -102,12 +103,6 @@ function checkCommitMessages(commits: readonly { id: string; message: string }[]
   const ids = vague.map(({ id }) => shortSha(id));
   const title = 'Commit messages are vague';
   return [
-    signal(
-      'vague-messages',
-      'low',
-      title,
-      `${formatCount(vague.length, 'commit')}: ${formatList(ids)}`,
-      `commit ${ids[0]}`,
-    ),
+    signal('vague-messages', 'low', title, `${plural(vague.length, 'commit')}: ${formatList(ids)}`, `commit ${ids[0]}`),
   ];
 }

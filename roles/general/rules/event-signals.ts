@@ -1,3 +1,4 @@
+import { plural } from '../../../lib/plural.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { formatRemovals } from '../../text/markdown/removals.ts';
 import { cleanJson } from '../../text/markdown/untrusted.ts';
@@ -6,7 +7,7 @@ import { detectDescriptionSignals } from './description.ts';
 import { detectKeywordSignals } from './keywords.ts';
 import { detectOutcomeSignals } from './outcome.ts';
 import { detectPathSignals, listTouchedPaths, type TouchedPath } from './paths.ts';
-import { formatCount, formatList, isWorse, type Signal, type SignalId, signal } from './signal.ts';
+import { bySeverityDesc, formatList, type Signal, type SignalId, signal } from './signal.ts';
 import { type ChangeSize, detectSizeSignals, measureChange } from './size.ts';
 import { detectStateSignals } from './state.ts';
 import { collectTexts, shortSha } from './texts.ts';
@@ -41,7 +42,7 @@ export function readSignals(event: MeshEvent): EventSignals {
     ...detectDescriptionSignals(event),
     ...detectStateSignals(event),
     ...detectTruncation(event),
-  ].sort((a, b) => (a.severity === b.severity ? 0 : isWorse(a.severity, b.severity) ? -1 : 1));
+  ].sort(bySeverityDesc);
   const ids = new Set(signals.map(({ id }) => id));
   return { event, topic: classifyTopic(event), paths, size, signals, has: (id) => ids.has(id) };
 }
@@ -91,7 +92,7 @@ function detectPushSignals({ data }: MeshEvent): Signal[] {
   }
   const direct = push.commits.filter(({ message }) => !MERGE_MESSAGE.test(message.split('\n', 1)[0] ?? ''));
   if (isMain && !push.deleted && direct.length > 0 && direct.length === push.commits.length) {
-    const detail = `${formatCount(direct.length, 'commit')} with no sign of a pull request.`;
+    const detail = `${plural(direct.length, 'commit')} with no sign of a pull request.`;
     signals.push(signal('direct-push', 'low', 'Direct push to the main branch', detail, ref));
   }
   return signals;

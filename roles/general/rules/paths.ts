@@ -1,5 +1,6 @@
+import { plural } from '../../../lib/plural.ts';
 import type { MeshEvent, Severity } from '../../../protocols/events/event.ts';
-import { formatCount, formatList, type Signal, type SignalId, signal } from './signal.ts';
+import { formatList, type Signal, type SignalId, signal } from './signal.ts';
 
 type PathChange = 'added' | 'modified' | 'removed';
 
@@ -105,7 +106,7 @@ export function detectPathSignals(paths: readonly TouchedPath[]): Signal[] {
 
 function applyPathRule([id, severity, title, found]: PathRule): Signal[] {
   const paths = found.map(({ path }) => path);
-  const detail = `${formatCount(paths.length, 'file')}: ${formatList(paths)}`;
+  const detail = `${plural(paths.length, 'file')}: ${formatList(paths)}`;
   return paths.length === 0 ? [] : [signal(id, severity, title, detail, paths[0])];
 }
 

@@ -104,12 +104,16 @@ export function isWorse(a: Severity, b: Severity): boolean {
   return SEVERITIES.indexOf(a) > SEVERITIES.indexOf(b);
 }
 
+export function bySeverityDesc(a: Finding, b: Finding): number {
+  return SEVERITIES.indexOf(b.severity) - SEVERITIES.indexOf(a.severity);
+}
+
+export function lowerFirst(text: string): string {
+  return text.charAt(0).toLowerCase() + text.slice(1);
+}
+
 /** `a, b, c and 4 more`. */
 export function formatList(names: readonly string[], limit = 5): string {
   const shown = names.slice(0, limit).join(', ');
   return names.length <= limit ? shown : `${shown} and ${names.length - limit} more`;
-}
-
-export function formatCount(count: number, singular: string, plural = `${singular}s`): string {
-  return `${count} ${count === 1 ? singular : plural}`;
 }

@@ -1,6 +1,7 @@
+import { plural } from '../../../lib/plural.ts';
 import type { MeshEvent, Severity } from '../../../protocols/events/event.ts';
 import { countTopFolders, type TouchedPath } from './paths.ts';
-import { formatCount, formatList, isWorse, type Signal, signal } from './signal.ts';
+import { formatList, isWorse, type Signal, signal } from './signal.ts';
 
 /** Measurements of a change, as far as the event has them. */
 export interface ChangeSize {
@@ -63,7 +64,7 @@ export function detectSizeSignals(size: ChangeSize, paths: readonly TouchedPath[
     );
   }
   if (commits !== undefined && commits > MANY_COMMITS) {
-    signals.push(signal('many-commits', 'low', 'Many commits at once', formatCount(commits, 'commit')));
+    signals.push(signal('many-commits', 'low', 'Many commits at once', plural(commits, 'commit')));
   }
   const folders = [...countTopFolders(paths).keys()];
   if (folders.length >= MANY_FOLDERS) {
@@ -86,10 +87,10 @@ function detectTotalSize(size: ChangeSize): Signal[] {
   const [name, byLines] = lines === undefined ? [undefined, 'info' as const] : classifySize(lines);
   const byFiles = FILE_COUNT_SEVERITIES.find(([above]) => (files ?? 0) > above)?.[1] ?? 'info';
   const measures = [
-    ...(lines === undefined ? [] : [`${formatCount(lines, 'changed line')} (+${additions} −${deletions})`]),
-    ...(files === undefined ? [] : [formatCount(files, 'file')]),
-    ...(size.commits === undefined ? [] : [formatCount(size.commits, 'commit')]),
+    ...(lines === undefined ? [] : [`${plural(lines, 'changed line')} (+${additions} −${deletions})`]),
+    ...(files === undefined ? [] : [plural(files, 'file')]),
+    ...(size.commits === undefined ? [] : [plural(size.commits, 'commit')]),
   ];
-  const title = name === undefined ? `The change touches ${formatCount(files ?? 0, 'file')}` : `The change is ${name}`;
+  const title = name === undefined ? `The change touches ${plural(files ?? 0, 'file')}` : `The change is ${name}`;
   return [signal('size', isWorse(byFiles, byLines) ? byFiles : byLines, title, measures.join(', '))];
 }

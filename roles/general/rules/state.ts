@@ -1,5 +1,6 @@
+import { plural } from '../../../lib/plural.ts';
 import type { Association, MeshEvent, Severity } from '../../../protocols/events/event.ts';
-import { formatCount, formatList, type Signal, signal } from './signal.ts';
+import { formatList, type Signal, signal } from './signal.ts';
 
 const NEWCOMERS: ReadonlySet<Association> = new Set<Association>(['FIRST_TIMER', 'FIRST_TIME_CONTRIBUTOR', 'NONE']);
 
@@ -35,7 +36,7 @@ function detectActorSignals({ actor, actortype, authorassociation, hops, data, r
   }
   if (actortype === 'bot') signals.push(signal('bot', 'info', 'Triggered by a bot', `The actor is ${actor}.`, 'actor'));
   if (hops > 0) {
-    const detail = `${formatCount(hops, 'automated step')} after the last action of a person.`;
+    const detail = `${plural(hops, 'automated step')} after the last action of a person.`;
     signals.push(signal('automated', hops > 1 ? 'medium' : 'low', 'Triggered by automation', detail, 'hops'));
   }
   return signals;

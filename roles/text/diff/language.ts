@@ -1,3 +1,5 @@
+import { sumBy } from '../../../lib/sum.ts';
+
 /** File extension → language name. */
 const LANGUAGES: Readonly<Record<string, string>> = {
   ts: 'TypeScript',
@@ -48,7 +50,7 @@ export function detectLanguages(paths: readonly string[]): readonly string[] {
     const language = detectLanguage(path);
     if (language !== undefined) counts.set(language, (counts.get(language) ?? 0) + 1);
   }
-  const total = [...counts.values()].reduce((sum, count) => sum + count, 0);
+  const total = sumBy([...counts], ([, count]) => count);
   return [...counts]
     .filter(([, count]) => count * 20 >= total)
     .sort(([a, n], [b, m]) => m - n || (a < b ? -1 : 1))

@@ -1,3 +1,4 @@
+import { truncate } from '../../../lib/truncate.ts';
 import type { ReviewFinding } from '../../../protocols/api/review.ts';
 
 const NEIGHBOUR_LINES = 1;
@@ -10,6 +11,5 @@ export function quoteLines(text: string, from: number, to: number): ReviewFindin
   if (from > all.length) return undefined;
   const firstLine = Math.max(1, from - NEIGHBOUR_LINES);
   const lines = all.slice(firstLine - 1, to + NEIGHBOUR_LINES).slice(0, MAX_CODE_LINES);
-  const clip = (line: string) => (line.length > MAX_LINE_CHARS ? `${line.slice(0, MAX_LINE_CHARS)}…` : line);
-  return { firstLine, lines: lines.map(clip) };
+  return { firstLine, lines: lines.map((line) => truncate(line, MAX_LINE_CHARS)) };
 }

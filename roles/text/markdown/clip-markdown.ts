@@ -1,3 +1,4 @@
+import { sumBy } from '../../../lib/sum.ts';
 import { truncateGraphemes } from '../../../lib/truncate.ts';
 import { type CodeBlock, findCodeBlocks, findCodeSpans, isSuggestion, splitLines } from './code.ts';
 
@@ -30,7 +31,7 @@ export function clipMarkdown(markdown: string, maxChars: number): string {
 }
 
 function joinedLength(lines: readonly string[]): number {
-  return lines.reduce((sum, line) => sum + line.length + 1, 0);
+  return sumBy(lines, (line) => line.length + 1);
 }
 
 function truncateBlock(block: CodeBlock, lines: readonly string[], budget: number): string[] {

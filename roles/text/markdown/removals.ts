@@ -1,3 +1,5 @@
+import { plural } from '../../../lib/plural.ts';
+
 /** What is removed from a text because people do not see it, and its name in messages. */
 const HIDDEN_KINDS = {
   comment: ['HTML comment', 'HTML comments'],
@@ -38,7 +40,8 @@ export function formatRemovals(removed: RemovalCounts): string {
   return kinds
     .flatMap((kind) => {
       const count = removed[kind] ?? 0;
-      return count === 0 ? [] : [`${count} ${HIDDEN_KINDS[kind][count === 1 ? 0 : 1]}`];
+      const [one, many] = HIDDEN_KINDS[kind];
+      return count === 0 ? [] : [plural(count, one, many)];
     })
     .join(', ');
 }

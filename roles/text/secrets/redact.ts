@@ -1,3 +1,4 @@
+import { parseJson } from '../../../lib/json.ts';
 import { NAMED_KINDS, replaceNamed } from './named-tokens.ts';
 import { OWN_SECRET_MASK, OwnSecrets } from './own-secrets.ts';
 import { PRIVATE_KEY_KIND, replacePrivateKeys } from './private-keys.ts';
@@ -137,22 +138,14 @@ export function isSecretName(name: string): boolean {
 
 /** Masks a text that usually is JSON, and keeps it valid. */
 export function redactJsonText(text: string, redact: Redact): string {
-  const value = tryParseJson(text);
+  const value = parseJson(text);
   return value === undefined ? redact(text) : JSON.stringify(redactJson(value, redact));
 }
 
 /** Whether a text, JSON or not, contains a secret. */
 export function containsSecret(text: string, redact: Redact): boolean {
-  const value = tryParseJson(text);
+  const value = parseJson(text);
   return value === undefined ? redact(text) !== text : redactJsonText(text, redact) !== JSON.stringify(value);
-}
-
-function tryParseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }
 
 /**

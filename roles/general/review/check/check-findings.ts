@@ -6,7 +6,7 @@ import type { ChangedFile, CommitRange, Forge, IssueRef } from '../../../ports/f
 import type { Model, OutputFormat, Spender } from '../../../ports/models/model.ts';
 import type { Runtime } from '../../../ports/runtime.ts';
 import type { Templates } from '../../../ports/templates.ts';
-import { isPathSelected } from '../../../text/patterns/selection.ts';
+import { isPathReadable } from '../../../text/patterns/selection.ts';
 import type { Redact } from '../../../text/secrets/redact.ts';
 import { runWithTimeout } from '../../workflow/analysis.ts';
 import { createFileReader } from '../note.ts';
@@ -89,8 +89,7 @@ async function judgeFindings(input: CheckInput, parts: CheckParts, signal: Abort
   const { forge, model, redact } = parts;
   const skip = (count: number, problem: string) => (count === 0 ? {} : { unchecked: { count, problem } });
   if (paths === undefined) return { verdicts: [], ...skip(remarks.length, 'reviews.paths could not be read') };
-  const exclusions = paths.filter((pattern) => pattern.startsWith('!'));
-  const isReadable = ({ path }: Remark) => path === undefined || isPathSelected(exclusions, path);
+  const isReadable = ({ path }: Remark) => path === undefined || isPathReadable(paths, path);
   const { items: files } = await forge.changedFiles({ repository, number, commits }, signal);
   const source = { head: commits.head, files, read: createFileReader({ forge, repository, signal }), redact };
   const system = parts.templates.render(TEMPLATE, { repository });

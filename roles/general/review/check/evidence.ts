@@ -1,3 +1,4 @@
+import { truncateWithCount } from '../../../../lib/truncate.ts';
 import type { ChangedFile } from '../../../ports/forge/forge.ts';
 import { cleanJson, cleanPlain } from '../../../text/markdown/untrusted.ts';
 import { type Redact, redactTexts } from '../../../text/secrets/redact.ts';
@@ -46,7 +47,15 @@ export async function formatEvidence(
 }
 
 function describeRemark({ id, isWish, severity, title, detail, path, line }: Remark, maxChars: number, redact: Redact) {
-  return { id, kind: isWish ? 'test' : 'defect', severity, title, detail: cut(redact(detail), maxChars), path, line };
+  return {
+    id,
+    kind: isWish ? 'test' : 'defect',
+    severity,
+    title,
+    detail: truncateWithCount(redact(detail), maxChars),
+    path,
+    line,
+  };
 }
 
 /** @param remarks about one file at one commit */
@@ -82,11 +91,7 @@ async function formatFile(remarks: readonly Remark[], contextLines: number, sour
 function joinShown(rows: readonly (string | undefined)[]): string {
   return rows
     .flatMap((row, i) =>
-      row !== undefined ? [cut(row.trimEnd(), MAX_LINE_CHARS)] : i === 0 || rows[i - 1] ? ['...'] : [],
+      row !== undefined ? [truncateWithCount(row.trimEnd(), MAX_LINE_CHARS)] : i === 0 || rows[i - 1] ? ['...'] : [],
     )
     .join('\n');
-}
-
-function cut(text: string, maxChars: number): string {
-  return text.length <= maxChars ? text : `${text.slice(0, maxChars).toWellFormed()}… (truncated)`;
 }

@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../../../lib/bounded-map.ts';
 import { asMeshError } from '../../../../protocols/errors.ts';
 import type { PeerId } from '../../../../protocols/ids.ts';
 import type { NodeCard } from '../../../../protocols/presence.ts';
@@ -45,11 +46,11 @@ export class MergeChecks {
   readonly #parts: MergeChecksParts;
   readonly #turns: StandbyRunner;
   /** By the subject of the pull request. */
-  readonly #queued = new Map<string, QueuedCommit>();
+  readonly #queued = new BoundedMap<string, QueuedCommit>(MAX_REMEMBERED_PULLS);
   readonly #problems = new Map<string, { readonly text: string; readonly fix: string; readonly until: number }>();
   readonly #timers = new Set<() => void>();
   /** Subject → repository name, for pull requests that are known only from a review command. */
-  readonly #undescribed = new Map<string, string>();
+  readonly #undescribed = new BoundedMap<string, string>(MAX_REMEMBERED_PULLS);
   #sweeping: Promise<void> = Promise.resolve();
 
   constructor({ self }: { readonly self: NodeCard }, parts: MergeChecksParts) {
@@ -126,12 +127,12 @@ export class MergeChecks {
     const { event } = record;
     const queued = findQueuedCommit(event);
     this.#rememberQueued(queued);
-    if (parseReviewCommand(event)?.name === 'review') setBounded(this.#undescribed, event.subject, event.repository);
+    if (parseReviewCommand(event)?.name === 'review') this.#undescribed.set(event.subject, event.repository);
     return queued?.subject ?? event.subject;
   }
 
   #rememberQueued(queued: QueuedCommit | undefined): void {
-    if (queued !== undefined) setBounded(this.#queued, queued.subject, queued);
+    if (queued !== undefined) this.#queued.set(queued.subject, queued);
   }
 
   #update(subject: string, cause: 'record' | 'sweep'): void {
@@ -204,11 +205,4 @@ function isRelevant(record: MeshRecord): boolean {
 /** Neither Gitea nor polling reports resolved threads: refresh on every sweep for an hour, then hourly for a day. */
 function isRefreshDue(ageMs: number): boolean {
   return ageMs < HOUR_MS || (ageMs < DAY_MS && ageMs % HOUR_MS < SWEEP_INTERVAL_MS);
-}
-
-function setBounded<V>(map: Map<string, V>, key: string, value: V): void {
-  map.delete(key);
-  map.set(key, value);
-  const [oldest] = map.keys();
-  if (oldest !== undefined && map.size > MAX_REMEMBERED_PULLS) map.delete(oldest);
 }

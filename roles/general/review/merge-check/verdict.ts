@@ -1,3 +1,4 @@
+import { plural } from '../../../../lib/plural.ts';
 import type { CheckBody } from '../../../../protocols/effects/effect-bodies.ts';
 import { isAtLeast } from '../../../../protocols/events/event-constants.ts';
 import { findGeneralKind } from '../../../../protocols/generals.ts';
@@ -64,7 +65,7 @@ export function judgeReview(state: ReviewState, findings: OpenFindings): Verdict
   if (serious > 0 && areUnchecked) return PROVISIONAL;
   if (serious > 0) {
     const advice = 'Push a fix. If a finding is wrong, reply to it or resolve its thread.';
-    return conclude('serious', `${count(serious, 'serious finding')} open`, advice);
+    return conclude('serious', `${plural(serious, 'serious finding')} open`, advice);
   }
   if (hasUnlisted) return conclude('serious', 'The review of this commit found a serious defect', ASK_AGAIN);
   if (state.state === 'pending') return conclude('pending', `Review pending: ${reason}`);
@@ -76,7 +77,7 @@ export function judgeReview(state: ReviewState, findings: OpenFindings): Verdict
   if (state.state === 'skipped') return conclude('passed', `Skipped: ${reason}`);
   if (defects.length === 0) return conclude('passed', 'No open findings');
   const hasMedium = defects.some(({ severity }) => severity === 'medium');
-  return conclude(hasMedium ? 'medium' : 'passed', `${count(defects.length, 'finding')} open, none serious`);
+  return conclude(hasMedium ? 'medium' : 'passed', `${plural(defects.length, 'finding')} open, none serious`);
 }
 
 /** A check belongs to a commit, so pull requests that share one get the worst of their results. */
@@ -94,8 +95,4 @@ function listReviewers({ generals }: ReviewState): string {
   const toLine = (each: ReviewState['generals'][number]) =>
     `- ${findGeneralKind(each.general)?.title ?? each.general}: ${formatReviewReason(each)}`;
   return generals.map(toLine).join('\n');
-}
-
-function count(number: number, noun: string): string {
-  return `${number} ${noun}${number === 1 ? '' : 's'}`;
 }

@@ -10,6 +10,7 @@ import type { EventHistoryParts } from '../../../replica/queries/event-histories
 import { iterateNewestEvents } from '../../../replica/queries/subject-events.ts';
 import { appendOutcomes } from '../../../replica/tables/append-outcomes.ts';
 import { loadRemarkOutcomes } from '../../../replica/tables/outcomes.ts';
+import { getSubjectNumber } from '../../../replica/tables/pulls.ts';
 import { unlessRefused } from '../../context/unless-refused.ts';
 import { rankReviewWriters } from '../writers.ts';
 import { addOutcomes, listFeedback } from './count-outcomes.ts';
@@ -98,7 +99,7 @@ export class ClosedPullReader {
     const counted = await loadRemarkOutcomes(subject, tables);
     const unread = counted.filter(({ outcomes, closedAt = 0 }) => outcomes.includes('posted') && closedAt < at);
     if (unread.length === 0) return;
-    const number = Number(subject.slice(subject.lastIndexOf('#') + 1));
+    const number = getSubjectNumber(subject);
     const threads = await unlessRefused(this.#parts.threads?.ours({ repository, number }, signal), signal);
     if (threads === undefined) return;
     const read = unread.map((known) => {

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { parseJson } from '../../../../lib/json.ts';
 import type { ChangedFile } from '../../../ports/forge/forge.ts';
 import { parseDiffLines } from '../../diff/lines.ts';
 import type { ChangeUnderReview, FactRule, LineFinding, NewLine } from './change.ts';
@@ -23,7 +24,7 @@ const PackageSchema = z.object({
 
 /** JSON manifests: returns the keys in new lines that are dependencies. */
 function findAddedInJson(text: string, added: readonly NewLine[]) {
-  const parsed = PackageSchema.safeParse(tryParseJson(text));
+  const parsed = PackageSchema.safeParse(parseJson(text));
   if (!parsed.success) return [];
   const names = new Set(Object.values(parsed.data).flatMap((group) => Object.keys(group)));
   return added.flatMap(({ text: source, line }) => {
@@ -152,12 +153,4 @@ function findLockOnlyChanges(
 function splitPath(path: string): { readonly folder: string; readonly name: string } {
   const at = path.lastIndexOf('/') + 1;
   return { folder: path.slice(0, at), name: path.slice(at) };
-}
-
-function tryParseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }

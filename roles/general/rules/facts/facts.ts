@@ -1,5 +1,5 @@
 import type { ChangedFile } from '../../../ports/forge/forge.ts';
-import { isWorse } from '../signal.ts';
+import { bySeverityDesc } from '../signal.ts';
 import { type ChangeUnderReview, type FactRule, type LineFinding, NewLines } from './change.ts';
 import { findCodeFacts } from './code.ts';
 import { findDependencyFacts, findLockFiles } from './dependencies.ts';
@@ -33,9 +33,7 @@ export function findFacts(
 ): readonly LineFinding[] {
   const lines = new NewLines(change.files);
   const facts = topics.flatMap((each) => RULES[each](change, lines));
-  return facts
-    .sort((a, b) => (a.severity === b.severity ? 0 : isWorse(a.severity, b.severity) ? -1 : 1))
-    .slice(0, MAX_FACTS);
+  return facts.sort(bySeverityDesc).slice(0, MAX_FACTS);
 }
 
 const MAX_FULL_TEXTS = 20;

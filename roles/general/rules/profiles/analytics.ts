@@ -1,8 +1,8 @@
+import { plural } from '../../../../lib/plural.ts';
 import type { Finding } from '../../../../protocols/work/result.ts';
 import type { Judgement, RuleProfile } from '../answer.ts';
 import type { EventSignals } from '../event-signals.ts';
 import { countTopFolders, type TouchedPath } from '../paths.ts';
-import { formatCount } from '../signal.ts';
 import { classifySize, countChangedLines } from '../size.ts';
 
 export const ANALYTICS: RuleProfile = {
@@ -47,7 +47,7 @@ function judge(signals: EventSignals): Judgement {
   const measures: Finding[] = [
     ...(lines === undefined
       ? []
-      : [measure('Size class', `${classifySize(lines)[0]}, ${formatCount(lines, 'line')}`, 'additions, deletions')]),
+      : [measure('Size class', `${classifySize(lines)[0]}, ${plural(lines, 'line')}`, 'additions, deletions')]),
     ...(size.additions && size.deletions !== undefined
       ? [measure('Deleted lines per added line', (size.deletions / size.additions).toFixed(2), 'additions, deletions')]
       : []),
@@ -60,7 +60,7 @@ function judge(signals: EventSignals): Judgement {
         ]
       : []),
   ];
-  return { findings: measures, headline: `The event yields ${formatCount(measures.length, 'figure')}.` };
+  return { findings: measures, headline: `The event yields ${plural(measures.length, 'figure')}.` };
 }
 
 function measurePush(

@@ -1,6 +1,7 @@
+import { plural } from '../../../../lib/plural.ts';
 import type { Judgement, RuleProfile } from '../answer.ts';
 import type { EventSignals } from '../event-signals.ts';
-import { formatCount, formatList, type SignalId } from '../signal.ts';
+import { formatList, type SignalId } from '../signal.ts';
 import { countChangedLines } from '../size.ts';
 
 export const METRICS: RuleProfile = {
@@ -50,13 +51,13 @@ function judge({ has, size, topic }: EventSignals): Judgement {
   const present = RISKS.filter(has);
   const points = present.length + (lines >= 1_000 ? 2 : lines >= 500 ? 1 : 0);
   const because = present.length === 0 ? 'no sign of risk in paths or texts' : formatList(present);
-  const files = size.files === undefined ? '' : `, ${formatCount(size.files, 'file')}`;
+  const files = size.files === undefined ? '' : `, ${plural(size.files, 'file')}`;
   return {
     findings: [
       {
         severity: points >= 5 ? 'medium' : points >= 3 ? 'low' : 'info',
         title: `Risk ${Math.min(points, 10)} of 10`,
-        detail: `${because}; ${formatCount(lines, 'changed line')} known${files}.`,
+        detail: `${because}; ${plural(lines, 'changed line')} known${files}.`,
       },
     ],
     headline: `The estimated risk is ${Math.min(points, 10)} of 10.`,

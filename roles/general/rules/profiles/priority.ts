@@ -3,6 +3,7 @@ import { PRIORITIES, type Priority } from '../../../../protocols/work/dispatch.t
 import type { Judgement, RuleProfile } from '../answer.ts';
 import type { EventSignals } from '../event-signals.ts';
 import type { Signal, SignalId } from '../signal.ts';
+import { lowerFirst } from '../signal.ts';
 
 export const PRIORITY: RuleProfile = {
   view: 'Urgency',
@@ -74,8 +75,4 @@ function judge({ signals, topic, has }: EventSignals): Judgement {
 function derivePriority(worst: Signal | undefined, isAwaited: boolean): Priority {
   const level = LEVELS[worst?.severity ?? 'info'];
   return isAwaited && (level === 'background' || level === 'low') ? (level === 'low' ? 'normal' : 'low') : level;
-}
-
-function lowerFirst(text: string): string {
-  return text.charAt(0).toLowerCase() + text.slice(1);
 }

@@ -1,7 +1,7 @@
+import { plural } from '../../../../lib/plural.ts';
 import type { Judgement, RuleProfile } from '../answer.ts';
 import type { EventSignals } from '../event-signals.ts';
 import type { PathKind } from '../paths.ts';
-import { formatCount } from '../signal.ts';
 
 export const QUALITY_ASSURANCE: RuleProfile = {
   view: 'Quality assurance',
@@ -48,9 +48,8 @@ function judge({ paths, topic }: EventSignals): Judgement {
   }
   const count = (kind: PathKind) => paths.filter(({ kinds, change }) => kinds.has(kind) && change !== 'removed').length;
   const [code, tests] = [count('code'), count('test')];
-  if (code === 0)
-    return { headline: `There is no source file among the ${formatCount(paths.length, 'touched file')}.` };
+  if (code === 0) return { headline: `There is no source file among the ${plural(paths.length, 'touched file')}.` };
   return {
-    headline: `For ${formatCount(code, 'source file')}, there ${tests === 1 ? 'is' : 'are'} ${tests === 0 ? 'no test files' : formatCount(tests, 'test file')}.`,
+    headline: `For ${plural(code, 'source file')}, there ${tests === 1 ? 'is' : 'are'} ${tests === 0 ? 'no test files' : plural(tests, 'test file')}.`,
   };
 }
