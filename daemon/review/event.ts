@@ -14,7 +14,7 @@ export function measureChange(files: readonly ChangedFile[]): ChangeSize {
   const ranked = rankFiles(files);
   const main = ranked.find(({ status }) => status !== 'removed') ?? ranked[0];
   const lines = { additions: sum('additions'), deletions: sum('deletions') };
-  return { files: files.length, ...lines, ...(main && { mainPath: main.path }) };
+  return { files: files.length, ...lines, mainPath: main?.path };
 }
 
 /** Returns the event that a mesh would get if this pull request were opened now. Settings are read from its base. */

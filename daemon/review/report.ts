@@ -52,7 +52,7 @@ export function toGeneralReview(
   const fix =
     (cause && FIX_BY_CODE[cause.code]) ?? error?.fix ?? FIX_BY_CAUSE[incomplete.cause] ?? 'Run the command again.';
   const { state, unread } = incomplete;
-  return { ...general, state, summary: answer.summary, problem, fix, ...(unread && { unread }) };
+  return { ...general, state, summary: answer.summary, problem, fix, unread };
 }
 
 /** The state is `not-done` only if none of the relevant generals reviewed anything. */

@@ -73,7 +73,7 @@ async function readUncommitted(checkout: Checkout, { dataDir, keyFile }: Config[
       `Skipped untracked files that usually contain secrets: ${formatNames(secretFiles)}. To review one, stage it with \`git add\`.`,
   ];
   return {
-    change: { kind: 'uncommitted', name: 'uncommitted changes', ...(last !== undefined && { base: last }) },
+    change: { kind: 'uncommitted', name: 'uncommitted changes', base: last },
     title: 'Uncommitted changes',
     body: '',
     base: { ref: await findBranchName(checkout, 'HEAD'), sha: base },

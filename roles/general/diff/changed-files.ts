@@ -13,7 +13,7 @@ async function listFiles(toolContext: ToolContext, forge: Forge): Promise<Listin
   const issueRef = toIssueRef(toolContext);
   const { repository, sha, commits, signal } = toolContext;
   if (issueRef !== undefined && toolContext.isPullRequest)
-    return forge.changedFiles({ ...issueRef, ...(commits && { commits }) }, signal);
+    return forge.changedFiles({ ...issueRef, commits }, signal);
   if (sha === undefined) return { items: [], cut: false };
   const { files } = await forge.compare({ repository, base: toolContext.base ?? `${sha}~1`, head: sha }, signal);
   return files;

@@ -60,8 +60,8 @@ export function toEarlierRemarks(
       isByRules,
       // Anybody may settle a remark whose author is no longer known.
       isOwn: (by.includes(general) || by.length === 0) && isOfChecks !== true,
-      ...(path !== undefined && { path }),
-      ...(line !== undefined && { line }),
+      path,
+      line,
       ...(isBlocking && { isGrave: isBlocking }),
       ...(remark.isWish && { isWish: true }),
       ...(thread?.isAnswered === true && { isAnswered: true }),
@@ -95,8 +95,8 @@ export function toFinding(remark: Pick<EarlierRemark, FindingField>): Finding {
     severity,
     title,
     detail,
-    ...(pathNow !== undefined && { where: pathNow }),
-    ...(line !== undefined && { line }),
+    where: pathNow,
+    line,
     ...(isWish && { kind: 'test' }),
   };
 }

@@ -105,8 +105,8 @@ export function extractReviews(history: EventHistory): RecordedReview[] {
     if (done?.result.review === undefined) return [];
     const { general, engine, model, answer, review: note, degraded, passed, caveats } = done.result;
     const incomplete = done.result.incomplete ?? (note.unread === undefined ? undefined : PARTLY_READ);
-    const review = { eventId, slot, general, engine, model, answer, note, incomplete, degraded, passed };
-    return [{ at: done.at, review: { ...review, ...(caveats && { caveats }) } }];
+    const review = { eventId, slot, general, engine, model, answer, note, incomplete, degraded, passed, caveats };
+    return [{ at: done.at, review }];
   });
   return [...done, ...filterReviewTasks(history).flatMap((task) => toDeadReview(task, history))];
 }

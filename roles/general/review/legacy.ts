@@ -80,7 +80,7 @@ function parseItem(row: string, severity: Severity, section: Section): SummaryIt
   return {
     id: mark?.id ?? computeDigest([location.path ?? '', location.line ?? '', text], 6),
     head: location.head ?? head,
-    ...(location.path !== undefined && { path: location.path }),
+    path: location.path,
     ...(location.line !== undefined && Number(location.line) > 0 && { line: Number(location.line) }),
     ...(mark?.wish === undefined ? { severity } : { severity: parseSeverity(mark.wish), isWish: true }),
     title,

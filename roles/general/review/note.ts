@@ -50,12 +50,12 @@ export async function buildReviewResult(
   const review: ReviewNote = {
     title: manifest.title,
     head,
-    ...(base && { base }),
-    ...(paths !== undefined && { paths }),
+    base,
+    paths,
     least: minSeverityOf(step),
     onLines: allowedOutput(trust, 'review') === 'review' || isOwnWork(task.event, parts.tables),
     ...(Object.keys(repeats).length > 0 && { repeats }),
-    ...(unread !== undefined && { unread }),
+    unread,
   };
   return { answer, review };
 }

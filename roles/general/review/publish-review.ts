@@ -81,7 +81,7 @@ export async function publishReview(
   const isLocked = pull.locked ?? event.data.readers === 'nobody';
   if (pull.state !== 'open' || isLocked || !reviews.some(({ note }) => note.head === head)) return undefined;
   const branch = event.data.defaultBranch;
-  const settingsSource = { repository: at.repository, ...(branch !== undefined && { branch }), forge, signal };
+  const settingsSource = { repository: at.repository, branch, forge, signal };
   const {
     settings: { reviews: settings },
     lacksExclusions,

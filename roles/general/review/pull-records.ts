@@ -62,7 +62,7 @@ export async function loadPullRecords(
   const relevant = dropRedundantPasses(entries);
   const at = Math.max(0, ...relevant.map((each) => each.at));
   const judged = await loadVerdicts(subject, parts);
-  return { reviews: relevant.map(({ review }) => review), ...(event && { event }), at, open, written, ...judged };
+  return { reviews: relevant.map(({ review }) => review), event, at, open, written, ...judged };
 }
 
 export async function loadVerdicts(subject: string, { tables }: EventHistoryParts) {

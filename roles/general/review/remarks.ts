@@ -203,7 +203,7 @@ function toRemarkFields(finding: Finding, { engine, answer, note }: Review): Omi
   const isConfident = engine === 'model' && answer.confidence >= 0.5;
   return {
     head: note.head,
-    ...(where !== undefined && where !== '' && { path: where, ...(line !== undefined && { line }) }),
+    ...(where !== undefined && where !== '' && { path: where, line }),
     ...(fix && { fix }),
     severity,
     title,

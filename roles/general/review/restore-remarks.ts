@@ -64,7 +64,7 @@ function restoreFromThread(
     id,
     head,
     path,
-    ...(line !== undefined && { line }),
+    line,
     severity,
     title: title.slice(0, 500),
     detail,

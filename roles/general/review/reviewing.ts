@@ -80,7 +80,7 @@ export async function startReview(step: StepContext): Promise<ReviewStart | unde
   if (skipped !== undefined) return skipped;
   const last = findLastCompleteReview(own, target, event);
   const since = last && { base: last.note.base?.sha ?? current.base.sha, head: last.note.head };
-  const session = { ...target, ...(since && { since }), ...(pull === undefined && { isUnconfirmed: true as const }) };
+  const session = { ...target, since, ...(pull === undefined && { isUnconfirmed: true as const }) };
   return withEarlierRemarks(session, recorded, issueRef, pinToHead(step, target));
 }
 

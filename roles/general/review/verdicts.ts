@@ -68,7 +68,7 @@ function fitJudgement(judgement: Judgement, redact: Redact): Judgement {
       reason: shorten(each.reason),
     }));
     const unchecked = judgement.unchecked && { ...judgement.unchecked, problem: shorten(judgement.unchecked.problem) };
-    const fitted = { ...judgement, verdicts, ...(unchecked && { unchecked }) };
+    const fitted = { ...judgement, verdicts, unchecked };
     if (chars === 0 || Buffer.byteLength(JSON.stringify(fitted)) <= ACTION_PAYLOAD_BYTES) return fitted;
   }
 }

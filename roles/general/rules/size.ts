@@ -16,10 +16,10 @@ export function measureChange({ data }: MeshEvent, paths: readonly TouchedPath[]
   const files = pullRequest?.changedFiles ?? (push && paths.length);
   const commits = pullRequest?.commits ?? push?.commitCount;
   return {
-    ...(pullRequest?.additions !== undefined && { additions: pullRequest.additions }),
-    ...(pullRequest?.deletions !== undefined && { deletions: pullRequest.deletions }),
-    ...(files !== undefined && { files }),
-    ...(commits !== undefined && { commits }),
+    additions: pullRequest?.additions,
+    deletions: pullRequest?.deletions,
+    files,
+    commits,
   };
 }
 

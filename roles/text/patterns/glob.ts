@@ -51,7 +51,7 @@ function tokenize(pattern: string): Token[] {
     if (part === '?') return { kind: 'one' };
     if (part.startsWith('*')) return { kind: part === '*' ? 'some' : 'any' };
     const found = part === '[' ? parseClass(parts, at) : undefined;
-    return { kind: 'text', text: unescapePart(part), ...(found && { class: found }) };
+    return { kind: 'text', text: unescapePart(part), class: found };
   });
 }
 

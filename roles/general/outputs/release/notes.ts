@@ -112,5 +112,5 @@ function parseSubject(subject: string): { section?: SectionName; rest: string } 
   if (rest === undefined || (section === undefined && !/^(chore|ci|build|refactor|style|test|revert)$/i.test(type))) {
     return { rest: subject };
   }
-  return { rest, ...(section !== undefined && { section }) };
+  return { rest, section };
 }

@@ -102,7 +102,7 @@ async function judgeFindings(input: CheckInput, parts: CheckParts, signal: Abort
     { role: 'system', text: system },
     { role: 'user', text: shown.text },
   ] as const;
-  const reply = await model.turn({ messages, form: FORM, modelClass: 'large', ...(spender && { spender }), signal });
+  const reply = await model.turn({ messages, form: FORM, modelClass: 'large', spender, signal });
   const answers = selectAnswers(reply.value?.verdicts ?? [], shown.findings, files);
   const problems = [
     ...(shown.findings.length < remarks.length ? [NOT_SHOWN] : []),
