@@ -1,3 +1,4 @@
+import { plural } from '../../../lib/plural.ts';
 import { asMeshError } from '../../../protocols/errors.ts';
 import type { EventId, PeerId } from '../../../protocols/ids.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
@@ -78,12 +79,14 @@ export class ReviewPublisher {
   }
 
   /** Why reviews cannot be posted; undefined if they can. */
-  get problem(): Pick<PublishProblem, 'text' | 'fix'> | undefined {
+  get problem(): (Pick<PublishProblem, 'text' | 'fix'> & { readonly subject: string }) | undefined {
     const now = this.#parts.runtime.wall();
     for (const [subject, { until = now }] of this.#problems) if (until < now) this.#problems.delete(subject);
-    const [[subject, first] = []] = this.#problems;
-    const others = this.#problems.size > 1 ? ` and ${this.#problems.size - 1} more` : '';
-    return first && { text: `cannot post the review of ${subject}${others}: ${first.text}`, fix: first.fix };
+    const [first, ...others] = this.#problems;
+    if (first === undefined) return undefined;
+    const [subject, { text, fix }] = first;
+    const more = others.length === 0 ? '' : ` and ${plural(others.length, 'other pull request')}`;
+    return { subject, text: `cannot post the review of ${subject}${more}: ${text}`, fix };
   }
 
   /** Catches up in the background on work left from before the restart. */
