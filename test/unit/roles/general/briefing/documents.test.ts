@@ -17,7 +17,7 @@ const DOCUMENTS = [
 test('briefing / documents / long ones are cut before short ones, and say so', () => {
   const text = formatDocuments(DOCUMENTS, 2_000);
   assert.ok(text.length <= 2_000, `${text.length}`);
-  assert.match(text, /\nshort\n.*\nlong \d+\n\[The rest is cut\.\]\nRULES \w+>>>.*\nother 49\nRULES \w+>>>$/s);
+  assert.match(text, /\nshort\n.*\nlong \d+\n\[The rest is truncated\.\]\nRULES \w+>>>.*\nother 49\nRULES \w+>>>$/s);
   assert.equal(text.split('Second:').length, 2);
   assert.deepEqual([fitWhole(DOCUMENTS, 2_000), fitWhole(DOCUMENTS, 20_000)], [false, true]);
 });
@@ -25,9 +25,9 @@ test('briefing / documents / long ones are cut before short ones, and say so', (
 test('briefing / documents / without room the last ones are left out, and named', () => {
   assert.match(
     formatDocuments(DOCUMENTS, 200),
-    /^First:\n<<<ISSUES \w+\nshort\nISSUES \w+>>>\n\nThere was no room for all rules\.$/,
+    /^First:\n<<<ISSUES \w+\nshort\nISSUES \w+>>>\n\nOmitted to fit the prompt: some rules\.$/,
   );
-  assert.equal(formatDocuments(DOCUMENTS, -5), 'There was no room for all issues, rules.');
+  assert.equal(formatDocuments(DOCUMENTS, -5), 'Omitted to fit the prompt: some issues, rules.');
   assert.equal(formatDocuments([], -5), '');
 });
 

@@ -15,5 +15,5 @@ test('general / briefing / lessons are shown for their paths only', () => {
 test('general / briefing / of too many lessons the general ones give way, and the model is told', () => {
   const lessons = [...Array.from({ length: 22 }, (_, i) => lesson(`Rule ${i}.`)), lesson('Old.', '/src')];
   const lines = selectLessons(lessons, ['src/a.ts'], maskSecrets)[0]?.text.split('\n');
-  assert.deepEqual(lines?.slice(18), ['- all files: Rule 18.', '- /src: Old.', '[3 more are left out.]']);
+  assert.deepEqual(lines?.slice(18), ['- all files: Rule 18.', '- /src: Old.', '[3 more omitted.]']);
 });

@@ -9,7 +9,7 @@ import type { Answer } from '../../../../../protocols/work/result.ts';
 import { buildEvalEvent, EvalEventSchema, EvalSetSchema } from '../../../../../roles/general/eval/cases.ts';
 import { evaluate } from '../../../../../roles/general/eval/evaluate.ts';
 import { judgeAnswer } from '../../../../../roles/general/eval/judge.ts';
-import { analyseOffline, NO_MODEL } from '../../../../../roles/general/rules/offline-rules.ts';
+import { analyseOffline } from '../../../../../roles/general/rules/offline-rules.ts';
 
 const FOLDER = join(import.meta.dirname, '../../../../../templates/generals');
 const { manifests } = loadTemplates();
@@ -29,7 +29,7 @@ for (const { name, specialisations } of GENERALS) {
     const general = { name, specialisations: [...specialisations], concurrency: 1, capacity: 1 };
     const outcome = await evaluate(
       { manifest: manifestNamed(name), set },
-      { events: EVENTS, answer: async (event) => analyseOffline({ general, event }, NO_MODEL) },
+      { events: EVENTS, answer: async (event) => analyseOffline({ general, event }) },
     );
     assert.ok(set.cases.length >= 10);
     assert.equal(new Set(set.cases.map(({ id }) => id)).size, set.cases.length, 'each case once');

@@ -80,7 +80,7 @@ test('review / check / one problem in other words is one remark, and two on one 
     title === twin.title ? { verdict: 'duplicate', duplicateOf: first?.id } : undefined,
   );
   const { read } = await publish(model, { findings: [FAULT, twin, { ...OTHER, line: undefined }] });
-  assert.match(read(), /^1 remark on lines.*^### 2 remarks, 1 serious/ms);
+  assert.match(read(), /^1 inline comment.*^### 2 remarks, 1 serious/ms);
 });
 
 const NOT_ASKED: Readonly<Record<string, Said>> = {
@@ -163,7 +163,7 @@ test('review / check / the model sees code and diff, fenced, masked and within t
 test('review / check / a finding that the answer omits counts as unchecked', async () => {
   const model = new CheckingModel(({ title }) => (title === OTHER.title ? { id: 'ffffff' } : undefined));
   const { unchecked } = await check([FAULT, OTHER], model, []);
-  assert.deepEqual(unchecked, { count: 1, problem: 'the model gave no usable verdict' });
+  assert.deepEqual(unchecked, { count: 1, problem: 'the model returned no usable verdict' });
 });
 
 test('review / check / a finding is not rejected by a model that saw none of its code', async () => {

@@ -5,7 +5,7 @@ import { collectRemarks, type Review } from '../../../../../roles/general/review
 import { FAULT, reviewOf } from '../../../../fakes/reviews.ts';
 
 const OWN = 'The total, e.g. of `a. B`, is wrong.';
-const BLOCKED = 'This needs changes before it is merged.';
+const BLOCKED = 'Changes are needed before merging.';
 const NIT = { ...FAULT, severity: 'low', title: 'Odd name', detail: 'Rename.', line: 9 } as const;
 const GAP = { title: 'Security', text: '', isPartial: false, isPending: true, needsNotice: false };
 
@@ -23,7 +23,7 @@ const CASES: Readonly<Record<string, readonly [OpeningFacts, string]>> = {
   'not if it praises what it blocks': [factsOf(saying('Looks good to me.', FOUND)), BLOCKED],
   'not if it denies a lesser defect': [
     factsOf(saying('No issues found.', reviewOf('code-review', [NIT]))),
-    'No serious remark is open.',
+    'No serious remarks are open.',
   ],
   'not if it missed what blocks': [factsOf(reviewOf('code-review', [NIT]), reviewOf('security', [FAULT])), BLOCKED],
   'not if one of its findings is gone': [{ ...factsOf(FOUND), open: factsOf(FOUND).open.slice(0, 1) }, BLOCKED],

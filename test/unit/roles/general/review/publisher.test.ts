@@ -30,7 +30,7 @@ test('review / waits for the last reviewer, then writes one review and one summa
   await says(node, 1, 'code-review', { findings: [{ ...FAULT, title: 'Timing' }, SMALL] }, true);
   await clock.advance(GATHERED);
   const [review = '', ...reviews] = world.texts('review');
-  assert.match(review, /^1 remark on lines\.\n\n\*\*Compares with ==\*\*/);
+  assert.match(review, /^1 inline comment\.\n\n\*\*Compares with ==\*\*/);
   const [summary = '', ...summaries] = world.texts('comment');
   assert.match(summary, /^### 2 remarks, 1 serious/);
   assert.deepEqual([reviews, summaries], [[], []]);
@@ -61,7 +61,7 @@ test('review / a later commit settles a remark: its thread is resolved, and the 
     [{ thread: 'PRRT_1' }],
   );
   assert.deepEqual([world.texts('review').length, world.texts('comment').length], [1, 1]);
-  assert.match(world.texts('comment')[0] ?? '', /^### All remarks are settled/);
+  assert.match(world.texts('comment')[0] ?? '', /^### All remarks are addressed/);
 });
 
 test('review / a review that requested changes is dismissed once they are made', async () => {
@@ -93,7 +93,7 @@ test('review / a failed check stays in the summary until it passes, and a passed
   assert.deepEqual(world.forge.asked, []);
   for (const [number, findings, headline] of [
     [2, [UNIT], '### 1 remark'],
-    [3, [], '### All remarks are settled'],
+    [3, [], '### All remarks are addressed'],
   ] as const) {
     await asks(node, number, ['deployment']);
     await says(node, number, 'deployment', { findings, ...fields }, true);
@@ -167,7 +167,7 @@ test('review / while GitHub is unavailable it waits and reports that, then write
   const { clock, world, node } = await begun({ door }, ['security']);
   await says(node, 1, 'security', {}, true);
   await clock.advance(60_000);
-  assert.match(node.publisher.problem?.text ?? '', /^1 pull request .*GitHub is unavailable/);
+  assert.match(node.publisher.problem?.text ?? '', /^cannot post the review of acme\/app#7: GitHub is unavailable/);
   isAway = false;
   await clock.advance(600_000);
   assert.equal(node.publisher.problem, undefined);

@@ -6,8 +6,8 @@ import { ManifestSchema } from '../../../../../protocols/manifest.ts';
 import { createStepContext, pinToHead } from '../../../../../roles/general/context/step-context.ts';
 import { loadReviewScope } from '../../../../../roles/general/diff/scope.ts';
 import { buildReviewResult } from '../../../../../roles/general/review/note.ts';
-import { startReview } from '../../../../../roles/general/review/reviewing.ts';
-import type { Analysis } from '../../../../../roles/general/workflow/analysis.ts';
+import { ReviewSessionSchema, startReview } from '../../../../../roles/general/review/reviewing.ts';
+import { type Analysis, NO_USAGE } from '../../../../../roles/general/workflow/analysis.ts';
 import type { ChangedFile, CommitRange, Comparison, Forge } from '../../../../../roles/ports/forge/forge.ts';
 import { defaultParts } from '../../../../fakes/agent-parts.ts';
 import { meshEvent, pullRequestEvent } from '../../../../fakes/events.ts';
@@ -147,9 +147,9 @@ test('review / reviewing / without access to the repository, the review uses the
 
 test('review / reviewing / without new changes there is no request to a model', async () => {
   const files = { items: [{ ...NEW_FILE, path: 'other.ts' }], cut: false };
-  assert.match((await begin({ head: FIRST })).skip ?? '', /already reviewed this commit/);
+  assert.match((await begin({ head: FIRST })).skip ?? '', /commit is already reviewed/);
   const merged = await begin({ compare: () => compared({ files }), files: () => [OLD_FILE] });
-  assert.match(merged.skip ?? '', /No new commit touches/);
+  assert.match(merged.skip ?? '', /do not change the diff/);
   assert.equal(merged.reviewing?.head, SECOND, 'it counts as looked at');
 });
 
@@ -175,4 +175,27 @@ test('review / reviewing / a model settles only remarks that it was shown, rules
   assert.equal(await says('offline-rules', [], true), undefined, 'after an empty commit no rule has run');
   const blind = { ...ran, incomplete: { state: 'not-done', cause: 'diff' } } as const;
   assert.equal(await says('offline-rules', [], true, blind), undefined);
+});
+
+test('review / reviewing / a finding of rules with the title of 17d5b54b is neither settled nor posted again', async () => {
+  const at = { severity: 'high', where: 'src/login.ts', line: 2 } as const;
+  const released = {
+    ...at,
+    title: 'Words of others become part of a script',
+    detail:
+      'Anybody who can write `github.head_ref` can inject commands. Pass it to the script as a variable in `env` and read that.',
+  };
+  const byRules = { engine: 'offline-rules', degraded: 'no model is configured' } as const;
+  const { step, reviewing } = await begin({ first: { ...byRules, findings: [released] } });
+  assert.ok(reviewing !== undefined);
+  const findings = [{ ...at, title: 'Script injection through the branch name', detail: 'Reworded too.' }];
+  const answer = { summary: '', findings, recommendations: [], confidence: 0.5 };
+  const checkpoint = {
+    ...reviewing,
+    earlier: reviewing.earlier.map((each) => (each.isOwn ? { ...each, title: released.title } : each)),
+  };
+  for (const session of [reviewing, ReviewSessionSchema.parse(checkpoint)]) {
+    const result = await buildReviewResult({ ...byRules, answer, usage: NO_USAGE }, session, step);
+    assert.deepEqual([result.answer.settled, result.review?.repeats], [undefined, { 0: reviewing.earlier[0]?.id }]);
+  }
 });

@@ -38,13 +38,13 @@ test('review / summary / starts with the number of remarks, and a verdict, then 
     gaps: [{ title: 'Code review', text: 'Not reviewed yet.', isPartial: false, isPending: true, needsNotice: false }],
   });
   assert.equal(
-    text,
+    text.replace(/\n\n<!-- remarks=.*$/, ''),
     [
       '### 2 remarks, 1 serious · partly reviewed',
-      '**Verdict:** Something serious needs a look before this is merged.',
+      '**Verdict:** Check the serious remarks before merging.',
       '> Code review: Not reviewed yet.',
       `- **high** Compares with == ([\`src/login.ts:2\`](https://github.com/acme/app/blob/${HEADS[0]}/src/login.ts#L2)) <sub>Security, Code review</sub> <!-- remark=aaaaaa -->\n- **medium** Two changes in one: Split it. <sub>Code review</sub> <!-- remark=aaaaaa -->`,
-      '1 earlier remark is settled.',
+      '1 earlier remark is addressed.',
       '<sub>Commit `2222222`. Comment `/mindmesh review` for another review.</sub>',
     ].join('\n\n'),
   );
@@ -53,7 +53,7 @@ test('review / summary / starts with the number of remarks, and a verdict, then 
 test('review / summary / says that all is settled, and marks answers by rules', () => {
   assert.match(
     formatReviewSummary({ ...FACTS, settled: [knownRemark({ isSettled: true })] }),
-    /^### All remarks are settled\n\n.*\n\n<sub>/,
+    /^### All remarks are addressed\n\n.*\n\n<sub>/,
   );
   const byRules = formatReviewSummary({ ...FACTS, open: [knownRemark({ isByRules: true })] });
   assert.match(byRules, /<sub>Security \(fixed rules, without a model\)<\/sub>/);
@@ -69,7 +69,7 @@ test('review / summary / a failed check has no line in the change', () => {
 test('review / summary / of many remarks the less serious are folded', () => {
   const open = Array.from({ length: 14 }, (_, i) => knownRemark({ id: `0000${10 + i}`, title: `Number ${i}` }));
   const text = formatReviewSummary({ ...FACTS, open });
-  assert.match(text, /Number 9.*\n\n<details><summary>4 less serious<\/summary>\n\n.*Number 10/);
+  assert.match(text, /Number 9.*\n\n<details><summary>4 less severe<\/summary>\n\n.*Number 10/);
 });
 
 test('review / summary / one that is too long loses details before remarks, and says how many remarks it lost', () => {
@@ -80,8 +80,8 @@ test('review / summary / one that is too long loses details before remarks, and 
   const wordy = formatReviewSummary({ ...FACTS, open: remarks(50) });
   assert.equal(wordy.match(/Number \d+: 価格/g)?.length, 50);
   const many = formatReviewSummary({ ...FACTS, open: remarks(600) });
-  assert.equal(many.match(/Number \d+/g)?.length, 300);
-  assert.match(many, /^And 300 less serious/m);
+  assert.equal(many.match(/^- \S+ Number \d+/gm)?.length, 150);
+  assert.match(many, /^450 less severe remarks were omitted/m);
   for (const text of [wordy, many]) assert.ok(Buffer.byteLength(text) < 60_000);
 });
 

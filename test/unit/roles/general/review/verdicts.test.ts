@@ -52,10 +52,10 @@ async function withdrawFirst(findings: readonly Finding[]) {
 
 test('review / verdicts / a withdrawn remark leaves its thread, the summary, the check and the request for changes', async () => {
   const { world, checks } = await withdrawFirst([FAULT]);
-  assert.deepEqual(checks, ['success Nothing found']);
+  assert.deepEqual(checks, ['success No findings']);
   assert.deepEqual([world.resolved.items.length, world.dismissed.items.length], [1, 1]);
   assert.match(Object(world.dismissed.items[0]?.body).message, /withdrawn/);
-  assert.match(world.texts('comment').join(), /^### Nothing is open/);
+  assert.match(world.texts('comment').join(), /^### No open remarks/);
   assert.doesNotMatch(world.texts('comment').join(), /Compares/);
 });
 

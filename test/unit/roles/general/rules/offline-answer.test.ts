@@ -32,11 +32,11 @@ test('general / offline / findings: facts with their lines, without advice', asy
   const { summary, findings, recommendations } = await answered('findings', pullRequestEvent());
   assert.equal(
     summary,
-    'No model was used: fixed rules found this in the changed lines, and the rest was not reviewed.',
+    'No model was used: fixed rules found 1 problem in the changed lines, and nothing else was reviewed.',
   );
   assert.deepEqual(
     findings.map(({ title, where, line }) => [title, where, line]),
-    [['Certificates are not checked here', 'src/a.ts', 4]],
+    [['TLS certificate verification is disabled', 'src/a.ts', 4]],
   );
   assert.deepEqual(recommendations, []);
 });
@@ -57,4 +57,9 @@ test('general / offline / all: everything that rules notice about the event', as
   const { summary, recommendations } = await answered('all', pullRequestEvent());
   assert.match(summary, /these observations come from fixed rules/);
   assert.notEqual(recommendations.length, 0);
+});
+
+test('general / offline / the answer on an issue does not speak of changed lines', async () => {
+  const { summary } = await answered('findings', issueEvent());
+  assert.equal(summary, 'No model was used: fixed rules check only pushes and open pull requests.');
 });

@@ -7,7 +7,7 @@ import { GENERALS } from '../../../../../protocols/generals.ts';
 import { buildEventId } from '../../../../../protocols/ids.ts';
 import { AnswerSchema } from '../../../../../protocols/work/result.ts';
 import { NORMALIZERS } from '../../../../../roles/aggregator/normalize.ts';
-import { analyseOffline, NO_MODEL } from '../../../../../roles/general/rules/offline-rules.ts';
+import { analyseOffline } from '../../../../../roles/general/rules/offline-rules.ts';
 import {
   issueEvent,
   meshEvent,
@@ -40,7 +40,7 @@ function sampleEvent(): MeshEvent {
 for (const general of GENERALS) {
   const offered = { ...general, specialisations: [...general.specialisations], concurrency: 1, capacity: 1 };
   test(`general / offline-rules / the answers of ${general.name} match the golden files`, () => {
-    const answerTo = (event: MeshEvent) => analyseOffline({ general: offered, event }, NO_MODEL).answer;
+    const answerTo = (event: MeshEvent) => analyseOffline({ general: offered, event }).answer;
     assertGolden(`offline-rules/${general.name}`, {
       pullRequest: answerTo(riskyPullRequestEvent()),
       push: answerTo(riskyPushEvent()),
@@ -49,16 +49,17 @@ for (const general of GENERALS) {
 
   for (const [name, event] of Object.entries(EVENTS)) {
     test(`general / offline-rules / ${general.name} never pretends to be a model, on ${name}`, () => {
-      const { answer, ...analysis } = analyseOffline({ general: offered, event }, NO_MODEL);
+      const { answer, ...analysis } = analyseOffline({ general: offered, event });
       assert.deepEqual(analysis, {
         engine: 'offline-rules',
         degraded: 'no model is configured',
+        degradedCause: 'no-model',
         usage: { promptTokens: 0, completionTokens: 0, costUsd: 0 },
       });
       assert.deepEqual(AnswerSchema.parse(answer), answer);
       assert.match(answer.summary, /^No model was used/);
       assert.ok(answer.confidence <= 0.5, 'rules are never sure');
-      assert.ok(answer.recommendations.some((text) => text.startsWith('Rules cannot see')));
+      assert.ok(answer.recommendations.some((text) => text.startsWith('Fixed rules cannot assess')));
     });
   }
 }
@@ -67,7 +68,7 @@ for (const [name, event] of Object.entries(EVENTS)) {
   test(`general / offline-rules / no two generals give the same answer to ${name}`, () => {
     const answers = GENERALS.map(({ name: general, specialisations }) => {
       const offered = { name: general, specialisations: [...specialisations], concurrency: 1, capacity: 1 };
-      return JSON.stringify(analyseOffline({ general: offered, event }, NO_MODEL).answer);
+      return JSON.stringify(analyseOffline({ general: offered, event }).answer);
     });
     assert.equal(new Set(answers).size, GENERALS.length);
   });
@@ -80,7 +81,7 @@ test('general / offline-rules / a secret in a text is reported and never repeate
       title: 'Use ghp_0123456789abcdefghijklmnopqrstuvwxyz for the deploy',
       body: 'postgres://app:s3cr3tpw@db/app and password: hunter2hunter2',
     });
-    const said = JSON.stringify(analyseOffline({ general: offered, event }, NO_MODEL).answer);
+    const said = JSON.stringify(analyseOffline({ general: offered, event }).answer);
     for (const secret of ['ghp_', 's3cr3tpw', 'hunter2'])
       assert.ok(!said.includes(secret), `${name} repeats ${secret}`);
   }
@@ -88,6 +89,6 @@ test('general / offline-rules / a secret in a text is reported and never repeate
 
 test('general / offline-rules / an operator’s own general checks everything', () => {
   const general = { name: 'billing-general', specialisations: ['billing'], concurrency: 1, capacity: 1 };
-  const { answer } = analyseOffline({ general, event: riskyPushEvent() }, NO_MODEL);
+  const { answer } = analyseOffline({ general, event: riskyPushEvent() });
   assert.ok(answer.findings.length >= 8);
 });

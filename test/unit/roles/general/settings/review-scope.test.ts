@@ -14,16 +14,16 @@ const CASES: readonly {
   readonly because?: string;
 }[] = [
   { reviews: {} },
-  { reviews: { enabled: false }, because: 'reviews are switched off' },
+  { reviews: { enabled: false }, because: 'reviews are disabled' },
   { reviews: { drafts: false }, because: 'it is a draft' },
   { reviews: { drafts: false }, pull: { draft: false } },
-  { reviews: { branches: ['main'] }, because: 'it goes to release/1.2' },
+  { reviews: { branches: ['main'] }, because: 'it targets release/1.2' },
   { reviews: { branches: ['main', 'release/*'] } },
-  { reviews: { branches: ['!release/**'] }, because: 'it goes to release/1.2' },
-  { reviews: { authors: ['!dependabot'] }, because: 'it is by dependabot[bot]' },
-  { reviews: { authors: ['!*[bot]'] }, because: 'it is by dependabot[bot]' },
+  { reviews: { branches: ['!release/**'] }, because: 'it targets release/1.2' },
+  { reviews: { authors: ['!dependabot'] }, because: 'its author is dependabot[bot]' },
+  { reviews: { authors: ['!*[bot]'] }, because: 'its author is dependabot[bot]' },
   { reviews: { authors: ['Dependabot[bot]'] } },
-  { reviews: { authors: ['octocat'] }, because: 'it is by dependabot[bot]' },
+  { reviews: { authors: ['octocat'] }, because: 'its author is dependabot[bot]' },
   { reviews: { labels: ['type*'] } },
   { reviews: { labels: ['!type/bug'] }, because: 'its labels are Type/Bug' },
   { reviews: { labels: ['ready'] }, because: 'its labels are Type/Bug' },
@@ -31,7 +31,7 @@ const CASES: readonly {
   { reviews: { labels: ['!wip'] }, pull: { labels: [] } },
   { reviews: { pauseAfterCommits: 5 } },
   { reviews: { pauseAfterCommits: 5 }, pull: { commits: 5 } },
-  { reviews: { pauseAfterCommits: 5 }, pull: { commits: 6 }, because: 'it has 6 commits by now' },
+  { reviews: { pauseAfterCommits: 5 }, pull: { commits: 6 }, because: 'it has 6 commits' },
 ];
 for (const { reviews, pull = {}, because } of CASES) {
   const of = `${JSON.stringify(reviews)} of ${JSON.stringify(pull)}`;

@@ -56,7 +56,7 @@ const passed = 'no file is in its field';
 const noteOn = (head: string) => ({ title: 'Security', head, least: 'low', onLines: true }) as const;
 
 const CASES: readonly { id: string; records: (self: typeof OWNER) => readonly MeshRecord[]; says: RegExp }[] = [
-  { id: 'nobody has heard of it', records: () => [], says: /^No general reviews `bbbbbbb`: no event that asks for it/ },
+  { id: 'nobody has heard of it', records: () => [], says: /^No review of `bbbbbbb`: mindmesh has received no event/ },
   {
     id: 'no route',
     records: () => [opened, distributionRecord(1, [], { slots: [] })],
@@ -68,12 +68,12 @@ const CASES: readonly { id: string; records: (self: typeof OWNER) => readonly Me
       const waiting = [{ general: SECURITY, reason: 'node-7 in prod is away' }];
       return [opened, distributionRecord(1, [], { review, slots: [], waiting })];
     },
-    says: /^\*\*Reviews of `bbbbbbb`\*\*\n\n- Security: no node offers it at the moment/,
+    says: /^\*\*Reviews of `bbbbbbb`\*\*\n\n- Security: pending: no node runs this general/,
   },
   {
     id: 'it is done',
     records: (self) => [opened, asked(self), startedRecord(1), doneRecord(1)],
-    says: /- Security: it has reviewed this commit\.$/,
+    says: /- Security: reviewed this commit\.$/,
   },
   {
     id: 'it looked at an earlier commit',
@@ -83,44 +83,44 @@ const CASES: readonly { id: string; records: (self: typeof OWNER) => readonly Me
       startedRecord(1),
       doneRecord(1, { result: { ...result, review: noteOn(EARLIER) } }),
     ],
-    says: /reviewed `ccccccc`.*not asked/,
+    says: /reviewed `ccccccc`.*no review of this commit was requested/,
   },
   {
     id: 'it passed',
     records: (self) => [opened, asked(self), doneRecord(1, { result: { ...result, passed, review: noteOn(HEAD) } })],
-    says: /- Security: it passed without a model: no file is in its field\. `\/mindmesh review full` has it read/,
+    says: /- Security: skipped: no file is in its field\. Use `\/mindmesh review full` to force/,
   },
   {
     id: 'it passed, and has nothing to publish',
     records: (self) => [opened, asked(self), doneRecord(1, { result: { ...result, passed } })],
-    says: new RegExp(`- Security: .*passed.*${passed}`),
+    says: new RegExp(`- Security: .*skipped.*${passed}`),
   },
   {
     id: 'it passed on an earlier commit',
     records: (self) => [opened, asked(self), doneRecord(1, { result: { ...result, passed, review: noteOn(EARLIER) } })],
-    says: /passed .*`ccccccc`.*not asked/,
+    says: /skipped .*`ccccccc`.*no review of this commit was requested/,
   },
   {
     id: 'a setting leaves it out',
     records: (self) => [opened, asked(self), doneRecord(1, { result: { ...result, leftOut: 'reviews.drafts' } })],
     says: /`reviews\.drafts` in `\.mindmesh\.yaml` excludes this pull request/,
   },
-  { id: 'it works', records: (self) => [opened, asked(self), startedRecord(1)], says: /it is reviewing now/ },
-  { id: 'it waits', records: (self) => [opened, asked(self)], says: /waits .*turn/ },
+  { id: 'it works', records: (self) => [opened, asked(self), startedRecord(1)], says: /review in progress/ },
+  { id: 'it waits', records: (self) => [opened, asked(self)], says: /Security: queued/ },
   {
     id: 'a person paused it',
     records: (self) => [opened, asked(self), sessionOrderRecord(1, { order: 'pause', by: 'dana' })],
-    says: /dana has paused it/,
+    says: /paused by dana/,
   },
   {
     id: 'a service is away',
     records: (self) => [opened, asked(self), startedRecord(1), failedRecord(1, { away: 'openai' })],
-    says: /waits .*openai/,
+    says: /waiting for openai/,
   },
   {
     id: 'it was given up',
     records: (self) => [opened, asked(self), startedRecord(1), failedRecord(1), deadRecord(1)],
-    says: /failed too often/,
+    says: /failed too many times/,
   },
 ];
 for (const { id, records, says } of CASES) {

@@ -16,7 +16,7 @@ const DEPLOYMENT: Deployment = {
 
 test('general / deployment notice / what is said of each state', () => {
   const cases: { id: string; deployment: Partial<Deployment>; says: string | undefined }[] = [
-    { id: 'done', deployment: {}, says: '**Deployed `abcdef0` to `production`.** It is at <https://app.example/>' },
+    { id: 'done', deployment: {}, says: '**Deployed `abcdef0` to `production`.** URL: <https://app.example/>' },
     { id: 'done, without an address', deployment: { url: '' }, says: '**Deployed `abcdef0` to `production`.**' },
     { id: 'without a sha', deployment: { sha: '', url: '' }, says: '**Deployed `main` to `production`.**' },
     {
@@ -44,7 +44,7 @@ test('general / deployment notice / what is said of each state', () => {
     {
       id: 'an address that leads astray',
       deployment: { url: 'https://a.example/> <b>' },
-      says: '**Deployed `abcdef0` to `production`.** It is at <https://a.example/%3E%20%3Cb%3E>',
+      says: '**Deployed `abcdef0` to `production`.** URL: <https://a.example/%3E%20%3Cb%3E>',
     },
   ];
   for (const { id, deployment, says } of cases) {

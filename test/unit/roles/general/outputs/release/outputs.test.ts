@@ -149,10 +149,7 @@ test('general / release note / where a deployment is, on the changes that it bro
     items.map(({ target }) => target.number),
     [7],
   );
-  assert.match(
-    noted(items)[0] ?? '',
-    /\*\*Deployed `ddddddd` to `production`\.\*\* It is at <https:\/\/app\.example\/>/,
-  );
+  assert.match(noted(items)[0] ?? '', /\*\*Deployed `ddddddd` to `production`\.\*\* URL: <https:\/\/app\.example\/>/);
 });
 
 test('general / release note / of a deployment under way nothing is said', async () => {

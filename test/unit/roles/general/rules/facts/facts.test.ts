@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ChangeUnderReview } from '../../../../../../roles/general/rules/facts/change.ts';
 import { findFacts, selectFullTextFiles } from '../../../../../../roles/general/rules/facts/facts.ts';
+import { withCurrentTitle } from '../../../../../../roles/general/rules/legacy.ts';
 import type { ChangedFile } from '../../../../../../roles/ports/forge/forge.ts';
 
 type Status = ChangedFile['status'];
@@ -63,7 +64,7 @@ const CASES: readonly Case[] = [
   {
     id: 'a token in a new line',
     files: [file('src/a.ts', [' const a = 1;', `+const key = "${TOKEN}";`])],
-    facts: ['2 This line has the form of a GitHub token'],
+    facts: ['2 Hardcoded secret that looks like a GitHub token'],
   },
   { id: 'a token that was only moved', files: [file('src/a.ts', [`-  "${TOKEN}"`, `+"${TOKEN}"`])], facts: [] },
   { id: 'a token that goes away', files: [file('src/a.ts', [`-const key = "${TOKEN}";`])], facts: [] },
@@ -72,7 +73,7 @@ const CASES: readonly Case[] = [
   {
     id: 'a private key',
     files: [added('deploy/id', `${KEY}\n${'MIIEpAIBAAKCAQEA'.repeat(4)}`)],
-    facts: ['1 This line has the form of a private key'],
+    facts: ['1 Hardcoded secret that looks like a private key'],
   },
   { id: 'the name of the form of a key', files: [added('src/a.ts', `const begin = '${KEY}';`)], facts: [] },
   {
@@ -80,7 +81,7 @@ const CASES: readonly Case[] = [
     files: [
       workflow('pull_request_target', ['- uses: actions/checkout@v4', `  with: {ref: "${HEAD}"}`, '- run: npm ci']),
     ],
-    facts: ['6 Code that anybody can propose is checked out where the secrets of the repository are'],
+    facts: ['6 Checkout of untrusted code in a `pull_request_target` workflow'],
   },
   {
     id: 'the code of strangers without secrets',
@@ -101,7 +102,7 @@ const CASES: readonly Case[] = [
   {
     id: 'a title in a script',
     files: [workflow('[pull_request]', ['- run: |', '    set -e', `    echo "${TITLE}"`])],
-    facts: ['7 Words of others become part of a script'],
+    facts: ['7 Script injection through the pull request title'],
   },
   {
     id: 'a title in a variable',
@@ -111,12 +112,12 @@ const CASES: readonly Case[] = [
   {
     id: 'write access',
     files: [workflow('push', ['- run: make'], ['permissions:', '  contents: write', '  issues: write'])],
-    facts: ['3 A workflow gets a token that may write contents'],
+    facts: ['3 Workflow token has write access to contents'],
   },
   {
     id: 'write access to everything',
     files: [workflow('push', ['- run: make'], ['permissions: write-all'])],
-    facts: ['2 A workflow gets a token that may write everything'],
+    facts: ['2 Workflow token has write access to everything'],
   },
   {
     id: 'actions by tag, by commit and of GitHub',
@@ -145,7 +146,10 @@ const CASES: readonly Case[] = [
     files: [
       added('Dockerfile', 'FROM node AS build\nFROM build AS test\nFROM debian:13\nFROM acme/app:latest\nFROM scratch'),
     ],
-    facts: ['1 The image `node` has no version', '4 The image `acme/app:latest` has no version'],
+    facts: [
+      '1 Base image `node` is not pinned to a version',
+      '4 Base image `acme/app:latest` is not pinned to a version',
+    ],
   },
   {
     id: 'a dependency that the lock file does not have',
@@ -200,7 +204,7 @@ const CASES: readonly Case[] = [
     id: 'a migration without a test',
     files: [added('db/migrations/0007_sessions.sql', '-- New.\nCREATE TABLE sessions (id INT);')],
     others: { 'test/db.test.ts': '' },
-    facts: ['2 A migration comes without a test'],
+    facts: ['2 Migration without a test'],
   },
   {
     id: 'a migration with a test',
@@ -210,7 +214,7 @@ const CASES: readonly Case[] = [
   {
     id: 'what a migration drops',
     files: [added('db/migrations/0008.sql', 'DROP TABLE "old";\nALTER TABLE users\n  DROP COLUMN IF EXISTS nick;')],
-    facts: ['1 The table `old` is dropped', '3 The column `nick` is dropped'],
+    facts: ['1 Destructive migration drops the table `old`', '3 Destructive migration drops the column `nick`'],
   },
   {
     id: 'a table that is made anew',
@@ -230,7 +234,7 @@ const CASES: readonly Case[] = [
   {
     id: 'a column that goes from two kinds of database',
     files: ['mysql', 'sqlite'].map((kind) => added(`${kind}/migrations/0012.sql`, 'ALTER TABLE b DROP COLUMN old;')),
-    facts: ['1 The column `old` is dropped'],
+    facts: ['1 Destructive migration drops the column `old`'],
   },
   {
     id: 'the way back of a migration',
@@ -240,18 +244,18 @@ const CASES: readonly Case[] = [
   {
     id: 'a merge conflict',
     files: [file('src/a.ts', ['+<<<<<<< HEAD', ' a', '+=======', '+b', '+>>>>>>> main'])],
-    facts: ['1 A merge conflict is not resolved'],
+    facts: ['1 Unresolved merge conflict'],
   },
   { id: 'a line under a title', files: [file('README.rst', [' Title', '+======='])], facts: [] },
   {
     id: 'a test that runs alone',
     files: [file('web/a.test.ts', [' describe("a", () => {', '+  it.only("b", () => {'])],
-    facts: ['2 Only this test runs'],
+    facts: ['2 Focused test skips all other tests'],
   },
   {
     id: 'stops for a debugger',
     files: [added('src/a.ts', 'run();\n  debugger;'), added('app/a.py', 'import pdb; pdb.set_trace()')],
-    facts: ['2 The program stops here for a debugger', '1 The program stops here for a debugger'],
+    facts: ['2 Leftover debugger breakpoint', '1 Leftover debugger breakpoint'],
   },
   {
     id: 'certificates that nobody checks',
@@ -259,12 +263,12 @@ const CASES: readonly Case[] = [
       added('src/a.ts', 'const agent = new Agent({ rejectUnauthorized: false });'),
       added('a.go', '// InsecureSkipVerify: true'),
     ],
-    facts: ['1 Certificates are not checked here'],
+    facts: ['1 TLS certificate verification is disabled'],
   },
   {
     id: 'a line that is shown in another order',
     files: [added('src/a.ts', 'const isAdmin = false; /*\u202e } if (isAdmin) { */')],
-    facts: ['1 This line runs in another order than it is shown'],
+    facts: ['1 Bidirectional control characters (Trojan Source)'],
   },
   { id: 'code, and nothing to say of it', files: [added('src/a.ts', 'export const a = 1;')], facts: [] },
 ];
@@ -283,4 +287,31 @@ for (const { id, facts, ...change } of CASES) {
 test('general / facts / of a secret its line tells nothing', () => {
   const [fact] = findFacts(changeOf({ files: [added('src/a.ts', `const key = "${TOKEN}";`)] }));
   assert.doesNotMatch(JSON.stringify(fact), /a1B2c3/);
+});
+
+/** Titles as 17d5b54b recorded and posted them for these cases. */
+const RELEASED_TITLES = [
+  'A merge conflict is not resolved',
+  'A migration comes without a test',
+  'A workflow gets a token that may write contents',
+  'A workflow gets a token that may write everything',
+  'Certificates are not checked here',
+  'Code that anybody can propose is checked out where the secrets of the repository are',
+  'Only this test runs',
+  'The column `nick` is dropped',
+  'The column `old` is dropped',
+  'The image `acme/app:latest` has no version',
+  'The image `node` has no version',
+  'The program stops here for a debugger',
+  'The table `old` is dropped',
+  'This line has the form of a GitHub token',
+  'This line has the form of a private key',
+  'This line runs in another order than it is shown',
+  'Words of others become part of a script',
+];
+
+test('general / facts / each released title is mapped to one that a rule reports today', () => {
+  const current = new Set(CASES.flatMap((change) => findFacts(changeOf(change)).map(({ title }) => title)));
+  const unmapped = RELEASED_TITLES.filter((title) => !current.has(withCurrentTitle({ title, detail: '' }).title));
+  assert.deepEqual(unmapped, []);
 });
