@@ -1,7 +1,8 @@
 import type { EffectView } from '../../../../protocols/api/operator.ts';
+import { describeEffect } from '../../../../protocols/display/effect-text.ts';
+import { sanitizeText } from './format.ts';
 import { Link } from './link.tsx';
 import { State } from './state.tsx';
-import { Text } from './text.tsx';
 import { Ago } from './time.tsx';
 
 /** Lists what was written outside the mesh. */
@@ -10,7 +11,9 @@ export function Effects({ effects }: { readonly effects: readonly EffectView[] }
     <ul class="plain">
       {effects.map(({ key, kind, target, ref, doneAt }) => (
         <li key={key}>
-          <Link to={ref?.url}>{kind}</Link> on <Text>{formatTarget(target)}</Text>{' '}
+          <bdi>
+            <Link to={ref?.url}>{sanitizeText(describeEffect({ kind, target, ref }))}</Link>
+          </bdi>{' '}
           {doneAt === undefined ? (
             <State is="waiting" />
           ) : (
@@ -22,12 +25,4 @@ export function Effects({ effects }: { readonly effects: readonly EffectView[] }
       ))}
     </ul>
   );
-}
-
-function formatTarget(target: EffectView['target']): string {
-  const { repository, number } = target;
-  if (repository !== undefined && number !== undefined) return `${repository}#${number}`;
-  return Object.values(target)
-    .join(' ')
-    .replace(/\b[0-9a-f]{40}\b/, (commit) => commit.slice(0, 7));
 }

@@ -51,7 +51,7 @@ function lineOf(view: ExplainView): string | undefined {
   });
   return text
     .split('\n')
-    .find((line) => line.includes('comment on'))
+    .find((line) => /comment(ed)? on/.test(line))
     ?.trim();
 }
 
@@ -66,7 +66,7 @@ test('operator / explain / effects / what two nodes did of one effect is told on
   );
   assert.equal(
     lineOf(view),
-    'comment on acme/app#7: https://github.com/acme/app/pull/7#issuecomment-8 by reviewers, 1 duplicate removed',
+    'commented on acme/app#7: https://github.com/acme/app/pull/7#issuecomment-8 (by reviewers, 1 duplicate removed)',
   );
 });
 

@@ -133,7 +133,7 @@ test('operator / explain / says that a command was ignored, and calls no operato
       buildExplainView({ ...story, event: said }, { names, offers: [] }) ?? assert.fail('no view'),
     );
   };
-  assert.match(because('/mindmesh review'), /^its command is ignored/);
+  assert.match(because('/mindmesh review'), /^the command was ignored/);
   assert.equal(because('Thanks!'), 'the matching rule lists no generals');
   assert.equal(formatTrust({ type: 'dev.mindmesh.approval', trust: 'stranger' }), 'operator');
 });

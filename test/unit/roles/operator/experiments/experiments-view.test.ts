@@ -96,7 +96,7 @@ test('experiments / view / changed variants are counted apart, and an ended expe
     );
   assert.deepEqual(await countSubjects(AT), [2, 3]);
   assert.deepEqual(await countSubjects(AT + 31 * DAY_MS), [2]);
-  assert.match(render(await viewOf([])), /^No experiment since 2023-10-16/);
+  assert.match(render(await viewOf([])), /^No experiments since 2023-10-16/);
 });
 
 test('experiments / view / names what keeps subjects away now', async () => {
