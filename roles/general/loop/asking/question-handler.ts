@@ -1,12 +1,11 @@
 import { formatCause } from '../../../../protocols/work/incomplete.ts';
 import { getQuestionText } from '../../../../protocols/work/question.ts';
 import type { Incomplete } from '../../../../protocols/work/result.ts';
-import { NO_MODEL } from '../../rules/offline-rules.ts';
 import type { Analysis } from '../../workflow/analysis.ts';
 import type { AgentHandler } from '../../workflow/runner.ts';
 import { isWait } from '../../workflow/waits.ts';
 
-/** Wraps a tool loop so that a question which no model answered is not done: fixed rules cannot answer one. */
+/** Wraps a tool loop to mark a question as not done if no model answered it. Fixed rules cannot answer questions. */
 export function withoutRuleAnswers(loop: AgentHandler): AgentHandler {
   return async (runner, context, session) => {
     const analysis = await loop(runner, context, session);
@@ -15,11 +14,12 @@ export function withoutRuleAnswers(loop: AgentHandler): AgentHandler {
   };
 }
 
-function toUnanswered({ degraded, ...analysis }: Analysis): Analysis {
+function toUnanswered({ degraded, degradedCause, ...analysis }: Analysis): Analysis {
   const given = analysis.incomplete?.cause;
-  const cause = degraded === NO_MODEL ? 'no-model' : given === 'size' ? 'limits' : (given ?? 'declined');
-  const problem = degraded !== undefined && degraded !== NO_MODEL && { problem: degraded };
-  const incomplete: Incomplete = { state: 'not-done', cause, ...problem };
+  const incomplete: Incomplete =
+    degradedCause === undefined
+      ? { state: 'not-done', cause: given === 'size' ? 'limits' : (given ?? 'declined'), problem: degraded }
+      : { state: 'not-done', cause: degradedCause };
   const summary = `Not answered, because ${formatCause(incomplete)}.`;
   return { ...analysis, answer: { summary, findings: [], recommendations: [], confidence: 0 }, incomplete };
 }

@@ -7,7 +7,7 @@ import { buildEventId } from '../../../../protocols/ids.ts';
 import { AnswerSchema } from '../../../../protocols/work/result.ts';
 import { NORMALIZERS } from '../../../../roles/aggregator/normalize.ts';
 import { renderPrompts } from '../../../../roles/general/prompts/prompt.ts';
-import { analyseOffline, NO_MODEL } from '../../../../roles/general/rules/offline-rules.ts';
+import { analyseOffline } from '../../../../roles/general/rules/offline-rules.ts';
 import { fitAnswer } from '../../../../roles/policy/fit-answer.ts';
 import { maskSecrets } from '../../../../roles/text/secrets/redact.ts';
 import { cardOf } from '../../../fakes/cards.ts';
@@ -38,7 +38,7 @@ test('general / every payload / the rules of every general have an answer to eve
   const all = events();
   assert.ok(all.length > 250);
   for (const event of all) {
-    const answers = OFFERED.map((general) => analyseOffline({ general, event }, NO_MODEL).answer);
+    const answers = OFFERED.map((general) => analyseOffline({ general, event }).answer);
     for (const answer of answers) {
       assert.deepEqual(AnswerSchema.parse(answer), answer);
       assert.deepEqual(fitAnswer(answer), answer, 'it fits as it is');

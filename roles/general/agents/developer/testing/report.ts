@@ -71,8 +71,6 @@ export interface SuiteOutcome {
 
 const ZERO_COUNTS: TestCounts = { passed: 0, failed: 0, skipped: 0 };
 const MAX_DETAIL_CHARS = 160;
-/** Inserted by the sandbox where it truncates (daemon/sandbox/tail.ts). */
-const TRUNCATION_MARKER = /^\[\d+ bytes before this are left out\]\n/;
 const NO_TESTS =
   /^(?:No tests? files? found|No tests found|Error: No test files found|.*\bno tests ran\b|NO TESTS RAN|No tests executed!)/im;
 
@@ -86,7 +84,7 @@ export function evaluateTestRun(result: SandboxResult, redact: Redact): SuiteOut
   const report = {
     ...classifyRun(result, output, counts),
     ...(counts !== undefined && passed + failed + skipped > 0 && { counts: { passed, failed, skipped } }),
-    ...(TRUNCATION_MARKER.test(result.output) && !result.reports && { isPartial: true }),
+    ...(result.isTruncated === true && !result.reports && { isPartial: true }),
     exitCode: result.exitCode,
     ...(result.installProblem !== undefined && { installProblem: redact(result.installProblem) }),
   };

@@ -270,3 +270,9 @@ suite('developer / test results in a pull request', () => {
     assert.match(formatTestResults([], [], maskSecrets), /^\*\*No tests were run\*\*: .*`\.mindmesh\.yaml`/);
   });
 });
+
+test('developer / test report / counts are a lower bound if the sandbox truncated the output', () => {
+  const result = { exitCode: 0, timedOut: false, output: '3 passed in 0.10s\n' };
+  assert.equal(evaluateTestRun(result, maskSecrets).report.isPartial, undefined);
+  assert.equal(evaluateTestRun({ ...result, isTruncated: true }, maskSecrets).report.isPartial, true);
+});
