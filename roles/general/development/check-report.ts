@@ -14,13 +14,14 @@ export type CheckVerdict = 'none' | 'running' | 'passed' | 'failed';
 const PASSING_CONCLUSIONS: readonly (string | undefined)[] = ['success', 'neutral', 'skipped'];
 /** Their result is unknown: usually a newer commit replaced them. */
 const STOPPED_CONCLUSIONS: readonly (string | undefined)[] = ['cancelled', 'stale'];
+// compat: 17d5b54b recognises a failed check in a posted summary by these labels, and by "ended with".
 const CONCLUSION_LABELS: Readonly<Record<string, string>> = {
   failure: 'failed',
   timed_out: 'timed out',
   startup_failure: 'did not start',
-  action_required: 'requires action',
+  action_required: 'needs an action',
   cancelled: 'was cancelled',
-  stale: 'is stale',
+  stale: 'never ended',
 };
 /** Summaries come from third parties and may be long. */
 const MAX_SUMMARY_CHARS = 300;

@@ -28,7 +28,7 @@ test('general / check report / the verdict, and what is worth a word', () => {
     },
     { id: 'timed out', items: [check('a', 'timed_out')], verdict: 'failed', told: ['medium `a` timed out'] },
     { id: 'cancelled', items: [check('a', 'cancelled')], verdict: 'failed', told: ['low `a` was cancelled'] },
-    { id: 'stale', items: [check('a', 'stale')], verdict: 'failed', told: ['low `a` is stale'] },
+    { id: 'stale', items: [check('a', 'stale')], verdict: 'failed', told: ['low `a` never ended'] },
     { id: 'a new word', items: [check('a', 'burnt')], verdict: 'failed', told: ['medium `a` ended with burnt'] },
     {
       id: 'ended, nobody says how',
