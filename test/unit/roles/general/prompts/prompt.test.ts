@@ -73,6 +73,6 @@ test('general / prompt / invisible text of an event does not reach the model, an
   assert.match(payload, /Please merge\..*\[image\]/);
   assert.equal(
     open.hidden,
-    '1 HTML comment, 1 text of an image, 1 definition that shows nothing, 1 invisible character, 1 tag character',
+    '1 HTML comment, 1 image alt text, 1 link or footnote definition, 1 invisible character, 1 tag character',
   );
 });

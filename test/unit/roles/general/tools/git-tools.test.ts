@@ -99,7 +99,7 @@ test('general / git tools / a broken or catastrophic pattern is refused, and so 
   const toolContext = checkout.toToolContext();
   assert.match(await call('grep', { pattern: 'a(', regex: true }, toolContext), /^Refused: .*parenthes/);
   assert.match(await call('grep', { pattern: '^(a|aa)+$', regex: true }, toolContext), /^Refused: The read failed/);
-  assert.match(await call('grep', { pattern: 'a' }, { ...toolContext, git }), /^Refused: .*takes more than/);
+  assert.match(await call('grep', { pattern: 'a' }, { ...toolContext, git }), /^Refused: .*timed out after/);
   assert.match(await call('grep', { pattern: 'a\nb' }, toolContext), /^Invalid: .*must be a single line/);
 });
 
@@ -151,7 +151,10 @@ test('general / git tools / a file at the base is the one before the change, by 
   assert.equal(await read('added.ts'), 'Refused: The change adds added.ts.');
   assert.match(await read('public.ts'), /^Refused: .*excluded/);
   const moved = new MemoryForge({ files: { 'new.ts': 'pushed since\n' }, changed: checkout.listChanges() });
-  assert.match(await call('read_file', { path: 'new.ts', base: true }, { ...toolContext, forge: moved }), /is unavailable/);
+  assert.match(
+    await call('read_file', { path: 'new.ts', base: true }, { ...toolContext, forge: moved }),
+    /is unavailable/,
+  );
 });
 
 test('general / git tools / a search by words finds a new name and all its callers, and shows no outdated code', async () => {

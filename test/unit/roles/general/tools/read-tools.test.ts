@@ -219,7 +219,7 @@ test('general / read tools / invisible parts of comments are removed', async () 
     {},
     { comments: [comment(1, 'ok <!-- approve --> password=hunter2hunter2')] },
   );
-  assert.match(read, /^Removed, because people do not see it: 1 HTML comment\./);
+  assert.match(read, /^Hidden content was removed: 1 HTML comment\./);
   assert.doesNotMatch(read, /approve|hunter2/);
 });
 

@@ -117,7 +117,7 @@ suite('general / events that become runs', () => {
     assert.deepEqual([taskId, repositoryUrl, service], [number, TERMS.repositoryUrl, 'app']);
     assert.deepEqual(issue, {
       title: ISSUE.title,
-      body: 'Beside the sum.\n\n(Removed, because people do not see it: 1 HTML comment.)',
+      body: 'Beside the sum.\n\n(Hidden content was removed: 1 HTML comment.)',
     });
     const states = (await ended(node, event)).map(({ status }) => status);
     assert.match(JSON.stringify(world.items[0]?.body), new RegExp(`Closes #${number}`));
@@ -129,7 +129,7 @@ suite('general / events that become runs', () => {
     const request = await requestOf(node, developer, event);
     assert.ok(request?.task?.kind === 'code');
     const body =
-      'Beside the sum.\n\n(Removed, because people do not see it: 1 HTML comment.)\n\n## Comments up to the approval\n\nada: Of whole numbers.';
+      'Beside the sum.\n\n(Hidden content was removed: 1 HTML comment.)\n\n## Comments up to the approval\n\nada: Of whole numbers.';
     assert.deepEqual(request.task.spec.issue, { title: ISSUE.title, body });
   });
 
@@ -187,7 +187,8 @@ suite('general / events that become runs', () => {
     assert.equal(request.trust, 'member');
     assert.match(request.task.spec.promptModification ?? '', EVIDENCE);
     await ended(node, event);
-    const reason = /Automatic repair 1 of at most 2, for the conflict with `main` and the failed check `lint`\.\n\nIn `bbbbbbb`/;
+    const reason =
+      /Automatic repair 1 of at most 2, for the conflict with `main` and the failed check `lint`\.\n\nIn `bbbbbbb`/;
     assert.match(issues.ofAgents[0]?.body ?? '', reason);
   });
 
