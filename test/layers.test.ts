@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { test } from 'node:test';
 import { describeBreach, findBreaches } from '../scripts/layers/find-breaches.ts';
+import { findIdioms } from '../scripts/layers/idioms.ts';
 import { readSource, type SourceFile } from '../scripts/layers/read-source.ts';
 import { LAYER_RULES } from '../scripts/layers/rules.ts';
 
@@ -10,14 +11,19 @@ const root = resolve(import.meta.dirname, '..');
 const SOURCE_FOLDERS = ['lib', 'protocols', 'roles', 'daemon', 'bench', 'scripts'];
 const SOURCE = /\.(ts|mts|cts|tsx|js|mjs|cjs)$/;
 
-function readSources(): SourceFile[] {
+function listSources(): string[] {
   return SOURCE_FOLDERS.filter((folder) => existsSync(join(root, folder)))
     .flatMap((folder) =>
       readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' }).map((path) => `${folder}/${path}`),
     )
     .map((path) => path.replaceAll('\\', '/'))
-    .filter((path) => SOURCE.test(path) && !path.includes('/node_modules/'))
-    .map((path) => readSource(path, readFileSync(join(root, path), 'utf8')));
+    .filter((path) => SOURCE.test(path) && !path.includes('/node_modules/'));
+}
+
+const read = (path: string) => readFileSync(join(root, path), 'utf8');
+
+function readSources(): SourceFile[] {
+  return listSources().map((path) => readSource(path, read(path)));
 }
 
 test('layers / imports / every file keeps to the table of who may import whom', () => {
@@ -34,6 +40,22 @@ test('layers / imports / the files of every folder were read', () => {
       path,
     );
   }
+});
+
+test('layers / idioms / no file has a construct or a word that has a replacement', () => {
+  const files = listSources().filter((path) => path !== 'scripts/layers/idioms.ts');
+  assert.deepEqual(
+    files.flatMap((path) => findIdioms(path, read(path))),
+    [],
+  );
+});
+
+test('layers / folders / none has more than 45 files: split it by topic', () => {
+  const crowded = [...Map.groupBy(listSources(), dirname)].filter(([, files]) => files.length > 45);
+  assert.deepEqual(
+    crowded.map(([folder]) => folder),
+    [],
+  );
 });
 
 test('layers / packages / every home is that of an installed package', () => {
