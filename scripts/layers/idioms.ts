@@ -28,6 +28,8 @@ export const IDIOMS: readonly Idiom[] = [
   {
     pattern: /\.(?:split|lastIndexOf)\('#'\)/g,
     fix: 'use parseIssueSubject of protocols/repositories/subject-name.ts',
+    // Its stored keys must stay the same for subjects that are not issues.
+    except: ['roles/replica/tables/usage.ts'],
   },
   { pattern: /\.slice\(0, [^\n`]*\}…`/g, fix: 'use truncate of lib/truncate.ts', except: ['lib/truncate.ts'] },
   { pattern: /=== 1 \? '' : 's'|!== 1 \? 's' : ''|> 1 \? 's' : ''/g, fix: 'use plural of lib/plural.ts' },
@@ -47,6 +49,8 @@ export const IDIOMS: readonly Idiom[] = [
   {
     pattern: /\b(?:fix|problem|degraded|summary)\??\.(?:includes|startsWith|endsWith|match)\(['"`/][^\n]*?\w \w/g,
     fix: 'compare a code or a field, not a sentence; what releases wrote is parsed in a legacy.ts',
+    // They read messages of age and git, which have no codes.
+    except: ['daemon/backup/age.ts', 'daemon/workspace/reader/grep.ts'],
     isLegacy: true,
   },
   {
@@ -59,7 +63,7 @@ export const IDIOMS: readonly Idiom[] = [
   },
   {
     pattern:
-      /(?<![\w-])(?:mend(?:s|ed)?|owed|anew|house rules|(?:is|are|was|were) told|under way|goes on|switch(?:es|ed)? (?:on|off))(?![\w-])/gi,
+      /(?<![\w-])(?:mend(?:s|ed)?|owed(?!')|anew|house rules|(?:is|are|was|were) told|under way|goes on|switch(?:es|ed)? (?:on|off))(?![\w-])/gi,
     fix: 'use the term of the glossary in CONTRIBUTING.md',
     isLegacy: true,
   },

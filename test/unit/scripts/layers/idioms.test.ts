@@ -19,7 +19,7 @@ const CASES = [
   { refused: "problem.includes('is revoked')", allowed: "problem.endsWith('.')" },
   { refused: '// compat: old nodes', allowed: '// compat: 1b75ea3 sends no such field.' },
   { refused: '// An older build sends none.', allowed: '// compat: b05bbc6, an older build, sends none.' },
-  { refused: "'a review is owed'", allowed: '`owed-${id}`' },
+  { refused: "'a review is owed to them'", allowed: '`owed-${id}`' },
 ];
 
 for (const { refused, allowed } of CASES) {
