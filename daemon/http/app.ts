@@ -34,6 +34,8 @@ declare module 'fastify' {
   }
   interface FastifyInstance {
     upgrades: Upgrades;
+    /** For streams, which bypass the hook that masks secrets in responses. */
+    redact: Redact;
   }
   interface FastifyRequest {
     /** Absent on open routes. */
@@ -94,6 +96,7 @@ export function createApp(options: AppOptions, parts: AppParts): App {
     await authorize(request, parts.authenticate);
   });
   const { redact } = parts;
+  app.decorate('redact', redact);
   app.addHook('preSerialization', async ({ routeOptions }, _reply, payload) =>
     routeOptions.config.reveals === true ? payload : redactTexts(payload, redact),
   );

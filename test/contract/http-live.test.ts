@@ -6,6 +6,7 @@ import { type LiveApi, liveRoutes } from '../../daemon/http/routes/live.ts';
 import { operatorRoutes } from '../../daemon/http/routes/operator.ts';
 import type { LiveMessage } from '../../protocols/api/live.ts';
 import type { EventLine } from '../../protocols/api/operator.ts';
+import { createRedactor } from '../../roles/text/secrets/redact.ts';
 import { operatorApi } from '../fakes/http-apis.ts';
 import { BEARER, serveRoutes } from '../support/http-servers.ts';
 import { drawn } from '../support/made-up-secrets.ts';
@@ -109,4 +110,25 @@ test('http / live / a reader that missed too much at once is let go like one tha
   assert.match(await (await fetch(`${url}/v1/live?after=boot.0`, { headers: BEARER })).text(), /: client too slow/);
   assert.ok(ends >= 2);
   assert.equal((await fetch(`${url}/health`)).status, 200, 'the node goes on');
+});
+
+test('http / live / both kinds of stream mask a secret that only this node knows', async (t) => {
+  const secret = 'correct-horse-battery-staple';
+  const follow: LiveApi['follow'] = (_after, listener) => {
+    listener({ id: 'boot.1', type: 'event', event: { ...line('github:a'), subject: `acme/${secret}` } });
+    return () => undefined;
+  };
+  const { url } = await serveRoutes(t, { routes: [liveRoutes({ follow })], redact: createRedactor([secret]) });
+  const socket = new WebSocket(`${url.replace('http', 'ws')}/v1/live`, { headers: BEARER });
+  let streamed = '';
+  const [pushed] = await once(socket, 'message');
+  socket.close();
+  for await (const chunk of (await fetch(`${url}/v1/live`, { headers: BEARER })).body ?? []) {
+    streamed += Buffer.from(chunk).toString();
+    if (streamed.includes('acme/')) break;
+  }
+  for (const text of [String(pushed), streamed]) {
+    assert.match(text, /"subject":"acme\//);
+    assert.ok(!text.includes(secret));
+  }
 });

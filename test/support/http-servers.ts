@@ -7,7 +7,7 @@ import type { Address } from '../../daemon/http/listen.ts';
 import { opsRoutes, type ReadinessCheck } from '../../daemon/http/routes/ops.ts';
 import { HttpServer } from '../../daemon/http/server.ts';
 import { Metrics } from '../../daemon/metrics.ts';
-import { maskSecrets } from '../../roles/text/secrets/redact.ts';
+import { maskSecrets, type Redact } from '../../roles/text/secrets/redact.ts';
 import { loggedRuntime } from './http.ts';
 
 export const TOKEN = 'a-token-for-tests';
@@ -20,6 +20,7 @@ export interface ServeOptions {
   readonly cookie?: string;
   readonly checks?: () => readonly ReadinessCheck[];
   readonly address?: Address;
+  readonly redact?: Redact;
 }
 
 /** Starts a role's server as the daemon does, on a free port or on a socket. */
@@ -44,7 +45,7 @@ export async function serveRoutes(t: TestContext, options: ServeOptions = {}) {
             }),
       log: runtime.log,
       meter,
-      redact: maskSecrets,
+      redact: options.redact ?? maskSecrets,
     },
   );
   await server.start();

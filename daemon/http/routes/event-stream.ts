@@ -1,5 +1,5 @@
 import type { ServerResponse } from 'node:http';
-import { maskSecrets, redactTexts } from '../../../roles/text/secrets/redact.ts';
+import { type Redact, redactTexts } from '../../../roles/text/secrets/redact.ts';
 
 /**
  * Interval of the heartbeat comments, which keep proxies from closing an idle stream and show that the daemon is alive.
@@ -25,11 +25,11 @@ export type SendLine = (id: string, line: object) => void;
 
 /** Open streams of server-sent events. */
 export class EventStreams {
-  readonly #heartbeatMs: number;
+  readonly #redact: Redact;
   readonly #open = new Set<ServerResponse>();
 
-  constructor(options: { readonly heartbeatMs?: number } = {}) {
-    this.#heartbeatMs = options.heartbeatMs ?? HEARTBEAT_MS;
+  constructor(redact: Redact) {
+    this.#redact = redact;
   }
 
   /**
@@ -42,7 +42,7 @@ export class EventStreams {
     response.writeHead(200, HEADERS);
     response.write(': connected\n\n');
     this.#open.add(response);
-    const heartbeat = setInterval(() => response.write(': alive\n\n'), this.#heartbeatMs);
+    const heartbeat = setInterval(() => response.write(': alive\n\n'), HEARTBEAT_MS);
     // Missed messages are replayed synchronously inside `follow`, and may already exceed the backlog limit.
     let isClosed = false;
     let unsubscribe = () => {};
@@ -54,8 +54,7 @@ export class EventStreams {
     };
     unsubscribe = follow((id, line) => {
       if (isClosed) return;
-      // Streams bypass the hook that masks secrets in responses.
-      response.write(`id: ${id}\ndata: ${JSON.stringify(redactTexts(line, maskSecrets))}\n\n`);
+      response.write(`id: ${id}\ndata: ${JSON.stringify(redactTexts(line, this.#redact))}\n\n`);
       if (response.writableLength <= MAX_BACKLOG_BYTES) return;
       cleanUp();
       response.end(`: ${TOO_SLOW_REASON}\n\n`);

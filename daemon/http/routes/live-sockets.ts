@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import type { WebSocket, WebSocketServer } from 'ws';
-import { maskSecrets, redactTexts } from '../../../roles/text/secrets/redact.ts';
+import { type Redact, redactTexts } from '../../../roles/text/secrets/redact.ts';
 import type { UpgradedConnection } from '../upgrades.ts';
 import { MAX_BACKLOG_BYTES, TOO_SLOW_REASON } from './event-stream.ts';
 
@@ -16,8 +16,13 @@ const TRY_AGAIN_LATER = 1013;
 
 /** WebSockets that only send. */
 export class LiveSockets {
+  readonly #redact: Redact;
   #server: WebSocketServer | undefined;
   #hasEnded = false;
+
+  constructor(redact: Redact) {
+    this.#redact = redact;
+  }
 
   /** @param follow subscribes and returns the function that unsubscribes */
   async open(
@@ -36,7 +41,7 @@ export class LiveSockets {
     };
     this.#server ??= new ws.WebSocketServer(options);
     if (this.#hasEnded) socket.destroy();
-    else this.#server.handleUpgrade(request, socket, head, (opened) => serve(opened, follow));
+    else this.#server.handleUpgrade(request, socket, head, (opened) => serve(opened, follow, this.#redact));
   }
 
   end(): void {
@@ -45,7 +50,7 @@ export class LiveSockets {
   }
 }
 
-function serve(socket: WebSocket, follow: (send: (message: object) => void) => () => void): void {
+function serve(socket: WebSocket, follow: (send: (message: object) => void) => () => void, redact: Redact): void {
   let isAlive = true;
   const pings = setInterval(() => {
     if (!isAlive) socket.terminate();
@@ -61,7 +66,7 @@ function serve(socket: WebSocket, follow: (send: (message: object) => void) => (
   let unsubscribe = () => {};
   unsubscribe = follow((message) => {
     if (isClosed) return;
-    socket.send(JSON.stringify(redactTexts(message, maskSecrets)));
+    socket.send(JSON.stringify(redactTexts(message, redact)));
     if (socket.bufferedAmount <= MAX_BACKLOG_BYTES) return;
     isClosed = true;
     unsubscribe();

@@ -12,8 +12,8 @@ export interface LiveApi extends StreamFilters {
 /** The live stream. Browsers read it as a WebSocket, because they allow only six other requests to one origin. */
 export function liveRoutes(api: LiveApi): Routes {
   return (app) => {
-    const streams = new EventStreams();
-    const sockets = new LiveSockets();
+    const streams = new EventStreams(app.redact);
+    const sockets = new LiveSockets(app.redact);
     app.addHook('preClose', async () => {
       streams.end();
       sockets.end();

@@ -53,7 +53,7 @@ export function streamRoutes(app: App, api: OperatorStreams, redact: Redact | 'u
 }
 
 function tailRoutes(app: App, api: OperatorStreams): void {
-  const streams = new EventStreams();
+  const streams = new EventStreams(app.redact);
   app.addHook('preClose', async () => streams.end());
   const events = { summary: 'Stream new and changed events (server-sent events)', querystring: EventsQuerySchema };
   app.get(STREAM_PATHS.eventsTail, { schema: events, config: VIEWER }, async (request, reply) => {
