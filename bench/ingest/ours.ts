@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { DevMesh } from '../../daemon/dev/mesh.ts';
 import { DEV_NODES, nodeFilePaths } from '../../daemon/dev/plan.ts';
-import { STORE_FOLDER } from '../../daemon/node/core.ts';
+import { STORE_DIR } from '../../daemon/node/core.ts';
 import { openStore } from '../../daemon/store/level.ts';
 import { catchUpProjections } from '../../roles/replica/log/rebuild.ts';
 import { PROJECTIONS } from '../../roles/replica/tables/projections.ts';
@@ -96,7 +96,7 @@ async function catchUp(mesh: DevMesh, count: number): Promise<Record<string, num
 async function countMissing(mesh: DevMesh, name: string, acknowledged: readonly string[]): Promise<number> {
   const log = { debug() {}, info() {}, warn() {}, error() {}, child: () => log };
   const store = await openStore(
-    { dir: join(nodeFilePaths(mesh.node(name).dir).data, STORE_FOLDER) },
+    { dir: join(nodeFilePaths(mesh.node(name).dir).data, STORE_DIR) },
     { runtime: { log } },
   );
   try {

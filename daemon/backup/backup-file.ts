@@ -7,7 +7,7 @@ import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
 import { errorMessage, MeshError } from '../../protocols/errors.ts';
 import type { EncryptStream } from './age.ts';
-import { syncFolder } from './sync-folder.ts';
+import { syncDirectory } from './sync-folder.ts';
 
 export interface BackupFileInfo {
   readonly bytes: number;
@@ -38,7 +38,7 @@ export async function writeBackup(
     await rm(part, { force: true });
     const written = await compress(chunks, createWriteStream(part, { flags: 'wx', mode: 0o600, flush: true }), options);
     await rename(part, file);
-    await syncFolder(dirname(file));
+    await syncDirectory(dirname(file));
     return written;
   } catch (error) {
     await rm(part, { force: true });

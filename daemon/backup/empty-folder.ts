@@ -1,10 +1,10 @@
 import { mkdir, readdir, rename, rm, rmdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { errorMessage, MeshError } from '../../protocols/errors.ts';
-import { syncFolder } from './sync-folder.ts';
+import { syncDirectory } from './sync-folder.ts';
 
 /** A data directory that is being filled. A part becomes valid once it is committed. */
-export interface EmptyFolder {
+export interface EmptyDirectory {
   /** Returns the temporary path of the part that will be called `name`. */
   part(name: string): string;
   /** Renames a finished part to its final name, durably. */
@@ -21,7 +21,7 @@ const MAX_LISTED_NAMES = 3;
  * Prepares an empty data directory, and creates a missing one.
  * @throws MeshError `data-dir-not-empty`, `data-dir-unusable`
  */
-export async function prepareEmptyFolder(dir: string): Promise<EmptyFolder> {
+export async function prepareEmptyDirectory(dir: string): Promise<EmptyDirectory> {
   const found = await listEntries(dir);
   const foreign = found?.filter((name) => name !== LOST_AND_FOUND) ?? [];
   if (foreign.length > 0) throw new MeshError('data-dir-not-empty', { dir, found: summarizeNames(foreign) });
@@ -35,7 +35,7 @@ export async function prepareEmptyFolder(dir: string): Promise<EmptyFolder> {
     },
     commit: async (name) => {
       await wrapDirError(dir, rename(part(name), join(dir, name)));
-      await wrapDirError(dir, syncFolder(dir));
+      await wrapDirError(dir, syncDirectory(dir));
     },
     rollback: async () => {
       for (const each of parts) await rm(each, { recursive: true, force: true });

@@ -2,7 +2,7 @@ import type { Command, HelpTopic } from './command.ts';
 import { ASK_COMMANDS } from './commands/ask/commands.ts';
 import { AGENTS_COMMANDS } from './commands/generals/commands.ts';
 import { INIT_COMMANDS } from './commands/init/commands.ts';
-import { UPKEEP_COMMANDS } from './commands/maintenance/commands.ts';
+import { MAINTENANCE_COMMANDS } from './commands/maintenance/commands.ts';
 import { NODE_COMMANDS } from './commands/node/commands.ts';
 import { ORG_COMMANDS } from './commands/org/commands.ts';
 import { PEOPLE_COMMANDS } from './commands/people/commands.ts';
@@ -20,7 +20,7 @@ export const TOPICS: readonly HelpTopic[] = [
   { title: 'Coding agents', table: RUNS_COMMANDS },
   { title: 'Supervision and access', table: PEOPLE_COMMANDS },
   { title: 'Organisation', table: ORG_COMMANDS },
-  { title: 'Setup and maintenance', table: [...INIT_COMMANDS, ...UPKEEP_COMMANDS] },
+  { title: 'Setup and maintenance', table: [...INIT_COMMANDS, ...MAINTENANCE_COMMANDS] },
 ];
 
 /** Every command. Its code is loaded when it is called, so that `status` never loads libp2p. */

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 export const PAGE_NAME = 'dashboard';
 
 /** Returns the directory with the built page. Nodes that run from the sources share the one in dist/. */
-export function findPageFolder(): string {
+export function findPageDirectory(): string {
   const bundled = join(import.meta.dirname, '../..', PAGE_NAME);
   return existsSync(bundled) ? bundled : join(import.meta.dirname, '../../dist', PAGE_NAME);
 }

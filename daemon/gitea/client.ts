@@ -23,7 +23,7 @@ export interface GiteaOptions {
   readonly retryBaseMs?: number;
 }
 
-export interface GiteaReply {
+export interface GiteaResponse {
   readonly status: number;
   readonly headers: Headers;
   /** Decoded JSON, or text. */
@@ -62,7 +62,7 @@ export class GiteaClient implements RestApi {
   }
 
   /** Reads and edits are retried after 5xx and broken connections. Other writes are not: they might be applied twice. */
-  async request(route: string, parameters: RestParameters = {}, signal?: AbortSignal): Promise<GiteaReply> {
+  async request(route: string, parameters: RestParameters = {}, signal?: AbortSignal): Promise<GiteaResponse> {
     for (const factor of /^(GET|PATCH) /.test(route) ? BACKOFF_FACTORS : []) {
       try {
         return await this.#attempt(route, parameters, signal);
@@ -122,7 +122,7 @@ export class GiteaClient implements RestApi {
     return fetch(target, init);
   }
 
-  async #attempt(route: string, parameters: RestParameters, signal?: AbortSignal): Promise<GiteaReply> {
+  async #attempt(route: string, parameters: RestParameters, signal?: AbortSignal): Promise<GiteaResponse> {
     const { token, timeoutMs = 60_000 } = this.#options;
     const request = formatRequest(route, parameters);
     const key = token?.state ?? {};

@@ -2,7 +2,7 @@ import * as z from 'zod';
 import type { BaseLag, IssueRef } from '../../roles/ports/forge/forge.ts';
 import { splitRepository, toPullParameters } from '../forge/rest.ts';
 import type { GitHub } from './client.ts';
-import { decodeReply } from './reply.ts';
+import { decodeResponse } from './reply.ts';
 
 const PULL = 'GET /repos/{owner}/{repo}/pulls/{pull_number}';
 const COMPARE = 'GET /repos/{owner}/{repo}/compare/{basehead}';
@@ -26,13 +26,13 @@ export async function readBaseLag(
   ref: IssueRef,
   signal: AbortSignal,
 ): Promise<BaseLag | 'unknown' | undefined> {
-  const pull = decodeReply(PullSchema, await github.request(PULL, toPullParameters(ref), signal), PULL);
+  const pull = decodeResponse(PullSchema, await github.request(PULL, toPullParameters(ref), signal), PULL);
   if (pull.mergeable === null) return 'unknown';
   const isConflict = pull.mergeable === false;
   if (!isConflict && pull.mergeable_state !== 'behind') return undefined;
   // `base.sha` of a pull request does not follow its branch.
   const query = { ...splitRepository(ref.repository), basehead: `${pull.base.ref}...${pull.head.sha}`, per_page: 1 };
-  const compared = decodeReply(ComparisonSchema, await github.request(COMPARE, query, signal), COMPARE);
+  const compared = decodeResponse(ComparisonSchema, await github.request(COMPARE, query, signal), COMPARE);
   const [tip, mergeBase] = [compared.base_commit.sha, compared.merge_base_commit.sha];
   return tip === mergeBase ? undefined : { isConflict, tip, mergeBase };
 }

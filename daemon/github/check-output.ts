@@ -3,7 +3,7 @@ import { MeshError } from '../../protocols/errors.ts';
 import type { CheckOutput } from '../../roles/ports/forge/forge.ts';
 import { IdSchema, splitRepository } from '../forge/rest.ts';
 import type { GitHub, GitHubParameters } from './client.ts';
-import { decodeReply } from './reply.ts';
+import { decodeResponse } from './reply.ts';
 
 const RUNS = 'GET /repos/{owner}/{repo}/commits/{ref}/check-runs';
 const ANNOTATIONS = 'GET /repos/{owner}/{repo}/check-runs/{check_run_id}/annotations';
@@ -40,12 +40,12 @@ export async function readCheckOutput(
   const place = splitRepository(repository);
   const listed = await github.request(RUNS, { ...place, ref: sha, check_name: name }, signal);
   // Jobs of several workflows may share a name.
-  const run = decodeReply(RunsSchema, listed, RUNS).check_runs.find(
+  const run = decodeResponse(RunsSchema, listed, RUNS).check_runs.find(
     ({ conclusion }) => conclusion === 'failure' || conclusion === 'timed_out',
   );
   if (run === undefined) return { text: '', annotations: [] };
   const reply = await github.request(ANNOTATIONS, { ...place, check_run_id: run.id, per_page: 100 }, signal);
-  const annotations = decodeReply(AnnotationsSchema, reply, ANNOTATIONS)
+  const annotations = decodeResponse(AnnotationsSchema, reply, ANNOTATIONS)
     .toSorted((a, b) => Number(b.annotation_level === 'failure') - Number(a.annotation_level === 'failure'))
     .map(({ path, start_line: line, message }) => ({ path, line, message: message ?? '' }));
   // An Actions job has the same id as its check run.

@@ -9,7 +9,7 @@ import { ConditionalFetch } from './conditional-fetch.ts';
 import { toGitHubError } from './github-error.ts';
 import type { GitHubOptions } from './github-options.ts';
 import { createOctokit, type OctokitParts } from './octokit.ts';
-import { decodeReply } from './reply.ts';
+import { decodeResponse } from './reply.ts';
 import { workflowsPermissionError } from './workflows.ts';
 
 export interface GitHubParts extends Omit<OctokitParts, 'clock' | 'etags'> {
@@ -20,7 +20,7 @@ export interface GitHubParts extends Omit<OctokitParts, 'clock' | 'etags'> {
 /** Values for the placeholders in the route. The others become the query of a GET or the body. */
 export type GitHubParameters = Readonly<Record<string, unknown>>;
 
-export interface GitHubReply {
+export interface GitHubResponse {
   readonly status: number;
   /** Header names are in lower case. */
   readonly headers: Readonly<Record<string, string | number | undefined>>;
@@ -38,7 +38,7 @@ export interface GitHub {
    * @throws MeshError `github-unauthorized` (401), `-forbidden` (403), `-not-found` (404), `-rate-limited` with
    * `retryAt`, `-refused` (other 4xx, with `status` in the facts), `-unavailable` (5xx, no response)
    */
-  request(route: string, parameters?: GitHubParameters, signal?: AbortSignal): Promise<GitHubReply>;
+  request(route: string, parameters?: GitHubParameters, signal?: AbortSignal): Promise<GitHubResponse>;
 }
 
 const GRAPHQL = 'POST /graphql';
@@ -84,7 +84,7 @@ export class GitHubClient implements GitHub {
     this.#parts = { clock: SYSTEM_CLOCK, etags: new ConditionalFetch(), ...parts };
   }
 
-  async request(route: string, parameters: GitHubParameters = {}, signal?: AbortSignal): Promise<GitHubReply> {
+  async request(route: string, parameters: GitHubParameters = {}, signal?: AbortSignal): Promise<GitHubResponse> {
     const request = signal ? { signal } : {};
     const requestParameters = route === GRAPHQL ? this.#toGraphqlParameters(parameters) : parameters;
     const key = this.#keyState();
@@ -109,9 +109,9 @@ export class GitHubClient implements GitHub {
     const { owner, repo } = splitRepository(repository);
     const authOptions = { type: 'installation', repositoryNames: [repo], permissions: PERMISSIONS[access] };
     const createToken = async (octokit: Octokit) => {
-      const cached = decodeReply(TokenSchema, { data: await octokit.auth(authOptions) }, ACCESS_TOKENS);
+      const cached = decodeResponse(TokenSchema, { data: await octokit.auth(authOptions) }, ACCESS_TOKENS);
       if (Date.parse(cached.expiresAt) - Date.now() >= MIN_TOKEN_LIFETIME_MS) return cached.token;
-      return decodeReply(TokenSchema, { data: await octokit.auth({ ...authOptions, refresh: true }) }, ACCESS_TOKENS)
+      return decodeResponse(TokenSchema, { data: await octokit.auth({ ...authOptions, refresh: true }) }, ACCESS_TOKENS)
         .token;
     };
     try {
@@ -202,7 +202,7 @@ export class GitHubClient implements GitHub {
       typeof repo === 'string'
         ? (['GET /repos/{owner}/{repo}/installation', { owner, repo }] as const)
         : (['GET /orgs/{org}/installation', { org: owner }] as const);
-    return decodeReply(InstallationSchema, await this.#getOctokit().request<string>(route, parameters), route).id;
+    return decodeResponse(InstallationSchema, await this.#getOctokit().request<string>(route, parameters), route).id;
   }
 
   /** A changed token or key gets a new client. @param installationId default: the token, or the App itself */
@@ -229,7 +229,7 @@ function findOwner({ owner, repo, org }: GitHubParameters): string {
 }
 
 /** Reads `2027-01-31 12:00:00 UTC` or `2027-01-31 13:00:00 +0100`, which GitHub sends for tokens that expire. */
-function parseTokenExpiry(headers: GitHubReply['headers']): number | undefined {
+function parseTokenExpiry(headers: GitHubResponse['headers']): number | undefined {
   const at = Date.parse(String(headers['github-authentication-token-expiration']));
   return Number.isNaN(at) ? undefined : at;
 }

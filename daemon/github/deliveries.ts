@@ -2,9 +2,9 @@ import * as z from 'zod';
 import type { Deliveries, DeliveryPage, HookDelivery } from '../../roles/ports/forge/deliveries.ts';
 import type { SweepTarget } from '../config/sections/sweep.ts';
 import { IdSchema } from '../forge/rest.ts';
-import type { GitHub, GitHubParameters, GitHubReply } from './client.ts';
+import type { GitHub, GitHubParameters, GitHubResponse } from './client.ts';
 import { PER_PAGE } from './pages.ts';
-import { decodeReply } from './reply.ts';
+import { decodeResponse } from './reply.ts';
 
 /** https://docs.github.com/rest/repos/webhooks#list-deliveries-for-a-repository-webhook; current ids are beyond 2⁵³. */
 const DeliverySchema = z.object({
@@ -56,8 +56,8 @@ function buildRoutes(hook: string, path: string, parameters: GitHubParameters): 
   return { hook, list: `GET ${path}`, redeliver: `POST ${path}/{delivery_id}/attempts`, parameters };
 }
 
-function parsePage(reply: GitHubReply, request: string): DeliveryPage {
-  const deliveries = decodeReply(PageSchema, reply, request).map(toDelivery);
+function parsePage(reply: GitHubResponse, request: string): DeliveryPage {
+  const deliveries = decodeResponse(PageSchema, reply, request).map(toDelivery);
   return { deliveries, cursor: parseNextCursor(String(reply.headers.link ?? '')) };
 }
 

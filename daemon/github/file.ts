@@ -4,7 +4,7 @@ import type { ForgeFile } from '../../roles/ports/forge/forge.ts';
 import { decodeFile, toLinkFile, UNREADABLE_FILE } from '../forge/file-content.ts';
 import { ifFound, splitRepository } from '../forge/rest.ts';
 import type { GitHub, GitHubParameters } from './client.ts';
-import { decodeReply } from './reply.ts';
+import { decodeResponse } from './reply.ts';
 
 const LINK_MODE = '120000';
 
@@ -36,7 +36,7 @@ export async function readFile(
   const get = async <T>(resource: string, query: GitHubParameters, schema: z.ZodType<T>) => {
     const route = `GET /repos/{owner}/{repo}/${resource}`;
     const reply = await github.request(route, { ...splitRepository(repository), ...query }, signal);
-    return decodeReply(schema, reply, route);
+    return decodeResponse(schema, reply, route);
   };
   const found = await ifFound(get('contents/{path}', { path, ref }, ContentSchema));
   if (found?.type === 'symlink') return toLinkFile(found.target ?? '');

@@ -36,7 +36,7 @@ import {
   toReview,
 } from './forge-shapes.ts';
 import { fetchAllPages } from './pages.ts';
-import { decodeReply } from './reply.ts';
+import { decodeResponse } from './reply.ts';
 
 /**
  * GitHub lists at most this many commits of a pull request.
@@ -214,7 +214,7 @@ export class GitHubForge implements Forge {
     schema: z.ZodType<T>,
     signal: AbortSignal,
   ): Promise<T> {
-    return decodeReply(schema, await this.#github.request(route, parameters, signal), route);
+    return decodeResponse(schema, await this.#github.request(route, parameters, signal), route);
   }
 
   #fetchAll<T>(

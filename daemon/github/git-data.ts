@@ -4,7 +4,7 @@ import type { GitObjects, ListedCommit, NewCommit, TreeEntry } from '../forge/br
 import { ifFound } from '../forge/rest.ts';
 import type { GitHub, GitHubParameters } from './client.ts';
 import { fetchAllPages } from './pages.ts';
-import { decodeReply } from './reply.ts';
+import { decodeResponse } from './reply.ts';
 import { WORKFLOWS_DIR, workflowsPermissionError } from './workflows.ts';
 
 interface RepoRef {
@@ -119,7 +119,7 @@ export class GitData implements GitObjects {
   }
 
   async #request<T>(route: string, parameters: GitHubParameters, schema: z.ZodType<T>): Promise<T> {
-    return decodeReply(
+    return decodeResponse(
       schema,
       await this.#github.request(route, { ...this.#repoRef, ...parameters }, this.#signal),
       route,

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { MeshError } from '../../protocols/errors.ts';
-import type { GitHub, GitHubReply } from './client.ts';
-import { decodeReply } from './reply.ts';
+import type { GitHub, GitHubResponse } from './client.ts';
+import { decodeResponse } from './reply.ts';
 
 /** GraphQL mutations without a REST equivalent, with the types of their input. */
 const MUTATION_INPUT_TYPES = {
@@ -48,10 +48,10 @@ export async function requestGraphql(
   repoRef: { readonly owner: string; readonly repo: string },
   { name, query, variables }: GraphqlRequest,
   signal: AbortSignal,
-): Promise<GitHubReply> {
+): Promise<GitHubResponse> {
   const request = `POST /graphql ${name}`;
   const reply = await github.request('POST /graphql', { ...repoRef, query, variables }, signal);
-  const [error] = decodeReply(ErrorsSchema, reply, request).errors;
+  const [error] = decodeResponse(ErrorsSchema, reply, request).errors;
   if (error === undefined) return reply;
   const { type, message: problem } = error;
   if (type === 'NOT_FOUND') throw new MeshError('github-not-found', { request, problem });

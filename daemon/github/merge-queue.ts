@@ -3,7 +3,7 @@ import { hasCode } from '../../protocols/errors.ts';
 import type { CreationOutcome } from '../../roles/ports/effects.ts';
 import type { GitHub } from './client.ts';
 import { mutate, requestGraphql } from './graphql.ts';
-import { decodeReply } from './reply.ts';
+import { decodeResponse } from './reply.ts';
 
 const QUERY = 'query($id: ID!) { node(id: $id) { ... on PullRequest { isInMergeQueue } } }';
 const QueuedSchema = z.object({ data: z.object({ node: z.object({ isInMergeQueue: z.boolean() }) }) });
@@ -36,7 +36,7 @@ export async function enqueue(
     if (!hasCode(error, 'github-refused')) throw error;
     const request = { name: 'isInMergeQueue', query: QUERY, variables: { id } };
     const reply = await requestGraphql(github, { owner, repo }, request, signal);
-    const { isInMergeQueue } = decodeReply(QueuedSchema, reply, request.name).data.node;
+    const { isInMergeQueue } = decodeResponse(QueuedSchema, reply, request.name).data.node;
     return isInMergeQueue
       ? { outcome: 'exists', ref: QUEUED }
       : { outcome: 'conflict', problem: String(error.facts.problem) };

@@ -4,7 +4,7 @@ import type { OwnAccount } from '../forge/own-account.ts';
 import type { RestApi } from '../forge/rest.ts';
 import type { GitHub } from './client.ts';
 import { fetchAllPages } from './pages.ts';
-import { decodeReply } from './reply.ts';
+import { decodeResponse } from './reply.ts';
 
 const UserSchema = z.object({ login: z.string() });
 const AppSchema = z.object({ slug: z.string() });
@@ -38,7 +38,7 @@ export function createOwnLogin(
 
 async function fetchTokenLogin(github: GitHub): Promise<string | undefined> {
   try {
-    return decodeReply(UserSchema, await github.request('GET /user'), 'GET /user').login;
+    return decodeResponse(UserSchema, await github.request('GET /user'), 'GET /user').login;
   } catch (error) {
     if (hasCode(error, 'github-forbidden')) return undefined;
     throw error;
@@ -47,7 +47,7 @@ async function fetchTokenLogin(github: GitHub): Promise<string | undefined> {
 
 /** GitHub shows what an App writes under `<slug>[bot]`. https://docs.github.com/apps/creating-github-apps */
 async function fetchAppLogin(github: GitHub): Promise<string> {
-  return `${decodeReply(AppSchema, await github.request('GET /app'), 'GET /app').slug}[bot]`;
+  return `${decodeResponse(AppSchema, await github.request('GET /app'), 'GET /app').slug}[bot]`;
 }
 
 /** Returns the parts of the effects that all forges share. */
@@ -55,7 +55,7 @@ export function toOwnAccount({ github, self }: OwnParts): OwnAccount {
   const api: RestApi = {
     request: (route, parameters, signal) => github.request(route, parameters, signal),
     fetchOne: async (route, parameters, schema, signal) =>
-      decodeReply(schema, await github.request(route, parameters, signal), route),
+      decodeResponse(schema, await github.request(route, parameters, signal), route),
     fetchAll: (options, signal) => fetchAllPages(github, options, signal),
   };
   return { api, self };

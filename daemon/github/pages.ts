@@ -2,7 +2,7 @@ import * as z from 'zod';
 import type { Listing } from '../../roles/ports/forge/forge.ts';
 import type { PaginationOptions } from '../forge/rest.ts';
 import type { GitHub } from './client.ts';
-import { decodeReply } from './reply.ts';
+import { decodeResponse } from './reply.ts';
 
 /** The maximum page size. https://docs.github.com/rest/using-the-rest-api/using-pagination-in-the-rest-api */
 export const PER_PAGE = 100;
@@ -20,8 +20,8 @@ export async function fetchAllPages<T>(
   const items: T[] = [];
   for (let page = 1; ; page++) {
     const reply = await github.request(route, { ...parameters, per_page: PER_PAGE, page }, signal);
-    const data = listField === undefined ? reply.data : decodeReply(z.looseObject({}), reply, route)[listField];
-    const pageItems = decodeReply(list, { data }, route);
+    const data = listField === undefined ? reply.data : decodeResponse(z.looseObject({}), reply, route)[listField];
+    const pageItems = decodeResponse(list, { data }, route);
     for (const each of pageItems) items.push(each);
     const hasNext = /rel="next"/.test(String(reply.headers.link ?? ''));
     if (pageItems.length < PER_PAGE && !hasNext) return { items, cut: false };

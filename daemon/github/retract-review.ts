@@ -6,7 +6,7 @@ import type { GitHub } from './client.ts';
 import { mutate } from './graphql.ts';
 import { ReviewSchema } from './own-reviews.ts';
 import { fetchAllPages } from './pages.ts';
-import { decodeReply } from './reply.ts';
+import { decodeResponse } from './reply.ts';
 
 type ReviewParameters = ReturnType<typeof toPullParameters> & { readonly review_id: string };
 
@@ -25,7 +25,7 @@ export async function retractReview(github: GitHub, review: ReviewParameters, si
 
 async function retract(github: GitHub, review: ReviewParameters, signal: AbortSignal): Promise<void> {
   const { owner, repo } = review;
-  const { node_id, state } = decodeReply(
+  const { node_id, state } = decodeResponse(
     ReviewSchema,
     await github.request(`GET ${REVIEW_PATH}`, review, signal),
     REVIEW_PATH,

@@ -9,7 +9,7 @@ import { requestGraphql } from './graphql.ts';
 import type { OwnParts } from './own-login.ts';
 import { toOwnAccount } from './own-login.ts';
 import { getReviewEffectKey, listOwnReviews } from './own-reviews.ts';
-import { decodeReply } from './reply.ts';
+import { decodeResponse } from './reply.ts';
 
 const CommentSchema = z.object({
   body: z.string(),
@@ -87,7 +87,7 @@ export class GitHubReviewThreads implements ReviewThreads {
     for (let after: string | null | undefined = null; after !== undefined && threads.length < MAX_THREADS; ) {
       const variables = { owner: repoRef.owner, name: repoRef.repo, number, after };
       const reply = await requestGraphql(github, repoRef, { name: 'reviewThreads', query: QUERY, variables }, signal);
-      const { pullRequest } = decodeReply(ThreadsSchema, reply, 'POST /graphql reviewThreads').data.repository;
+      const { pullRequest } = decodeResponse(ThreadsSchema, reply, 'POST /graphql reviewThreads').data.repository;
       const { nodes, pageInfo } = pullRequest.reviewThreads;
       threads.push(...nodes);
       after = pageInfo.hasNextPage ? (pageInfo.endCursor ?? undefined) : undefined;

@@ -67,7 +67,7 @@ export function buildEditorContainer(job: JobName, { image, memoryLimit }: Edito
 const EDITOR_HOME = '/home/editor';
 
 /** Directories that the editor writes to, besides the workspace. The agent's are separate because they hold keys. */
-export const EDITOR_FOLDERS = [
+export const EDITOR_DIRS = [
   { name: 'editor-home', mountPath: EDITOR_HOME },
   { name: 'editor-tmp', mountPath: '/tmp' },
 ] as const;

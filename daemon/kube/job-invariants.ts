@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { MeshError } from '../../protocols/errors.ts';
 import { describeZodError } from '../../protocols/zod-error.ts';
 import type { JobSpec } from '../../roles/ports/runs/jobs.ts';
-import { EDITOR, EDITOR_FOLDERS, EDITOR_PORT } from './editor-manifest.ts';
+import { EDITOR, EDITOR_DIRS, EDITOR_PORT } from './editor-manifest.ts';
 import { type JobSettings, resolvePriorityClass } from './job-manifest.ts';
 
 const ResourcesSchema = z.object({
@@ -48,7 +48,7 @@ const EditorContainerSchema = z.strictObject({
   resources: ResourcesSchema,
   securityContext: SecurityContextSchema,
   volumeMounts: z.array(
-    z.strictObject({ name: z.enum(['workspace', ...EDITOR_FOLDERS.map(({ name }) => name)]), mountPath: z.string() }),
+    z.strictObject({ name: z.enum(['workspace', ...EDITOR_DIRS.map(({ name }) => name)]), mountPath: z.string() }),
   ),
 });
 

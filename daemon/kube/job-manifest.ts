@@ -3,7 +3,7 @@ import { DAY_MS } from '../../protocols/time.ts';
 import { RunIdSchema } from '../../protocols/work/run.ts';
 import { JOB_PATHS, type JobSpec, type ObservedJob } from '../../roles/ports/runs/jobs.ts';
 import { buildCaVariables, CA_BUNDLE_FILE } from '../network/child-variables.ts';
-import { buildEditorContainer, EDITOR_FOLDERS, type EditorSettings } from './editor-manifest.ts';
+import { buildEditorContainer, EDITOR_DIRS, type EditorSettings } from './editor-manifest.ts';
 
 /** The settings from which the objects of a job are built. */
 export interface JobSettings {
@@ -137,8 +137,8 @@ export function buildRestrictedPodSpec(jobSpec: Pick<JobSpec, 'trust'>, settings
 function buildEditorSidecar({ name }: JobSpec, editor: EditorSettings, { workspaceSize }: JobSettings) {
   const workspace = { name: WORKSPACE, mountPath: JOB_PATHS.WORKSPACE_DIR };
   return {
-    container: buildEditorContainer(name, editor, [workspace, ...EDITOR_FOLDERS]),
-    volumes: EDITOR_FOLDERS.map((folder) => ({ name: folder.name, emptyDir: { sizeLimit: workspaceSize } })),
+    container: buildEditorContainer(name, editor, [workspace, ...EDITOR_DIRS]),
+    volumes: EDITOR_DIRS.map((folder) => ({ name: folder.name, emptyDir: { sizeLimit: workspaceSize } })),
   };
 }
 

@@ -33,7 +33,7 @@ export const RunObjectSchema = z.object({
 export type RunObject = z.infer<typeof RunObjectSchema>;
 
 /** Returns undefined if this version cannot parse the object's spec. */
-export function toRunNote({ kind, metadata, spec, status }: RunObject): ObservedRunResource | undefined {
+export function toObservedResource({ kind, metadata, spec, status }: RunObject): ObservedRunResource | undefined {
   const task = RunTaskSchema.safeParse({ kind: toRunKind(kind), spec });
   if (!task.success) return undefined;
   return {

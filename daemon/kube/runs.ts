@@ -13,8 +13,8 @@ import {
   FINALIZER,
   type RunObject,
   RunObjectSchema,
+  toObservedResource,
   toRunKind,
-  toRunNote,
 } from './run-object.ts';
 
 export interface KubeRunsOptions {
@@ -92,7 +92,7 @@ export class KubeRuns implements RunResources {
   }
 
   #getRunNote(object: RunObject): ObservedRunResource | undefined {
-    const { note } = this.#notes.get(object) ?? { note: toRunNote(object) };
+    const { note } = this.#notes.get(object) ?? { note: toObservedResource(object) };
     this.#notes.set(object, { note });
     return note;
   }

@@ -8,7 +8,7 @@ import {
   SANDBOX_HOME,
   type SandboxPaths,
 } from '../sandbox/bubblewrap-args.ts';
-import type { JobFolders } from './job-folder.ts';
+import type { JobDirectories } from './job-folder.ts';
 import type { MountedProgram } from './programs.ts';
 
 /** Directory in the sandbox with links to the agent's programs. */
@@ -20,7 +20,7 @@ export interface JobInput {
   readonly order: Pick<JobSpec, 'env' | 'secrets' | 'authorities'>;
   /** Values of `envFromSecrets`. */
   readonly fromSecrets: Readonly<Record<string, string>>;
-  readonly folders: JobFolders;
+  readonly folders: JobDirectories;
 }
 
 export interface JobArgs extends JobInput {

@@ -6,7 +6,7 @@ import type { JobName, JobSpec } from '../../roles/ports/runs/jobs.ts';
 import { CA_BUNDLE_FILE } from '../network/child-variables.ts';
 
 /** Directories of one job on this machine. */
-export interface JobFolders {
+export interface JobDirectories {
   readonly config: string;
   readonly gitSecrets: string;
   readonly workspace: string;
@@ -68,11 +68,11 @@ export class JobRoot {
   async createFolders(
     { name, files, authorities, workspace }: Pick<JobSpec, 'name' | 'files' | 'authorities' | 'workspace'>,
     secrets: Readonly<Record<string, Readonly<Record<string, string>>>>,
-  ): Promise<JobFolders> {
+  ): Promise<JobDirectories> {
     const dir = join(this.#dir, name);
     const workspaceDir =
       workspace === undefined ? join(dir, 'workspace') : join(this.#dir, WORKSPACES_DIR, checkPlainName(workspace));
-    const folders: JobFolders = {
+    const folders: JobDirectories = {
       workspace: workspaceDir,
       config: join(dir, 'config'),
       gitSecrets: join(dir, 'git-secrets'),
@@ -113,7 +113,7 @@ export class JobRoot {
  * Returns the result file that the agent wrote for the daemon. Anything but a regular file is ignored, because the
  * agent can create anything there.
  */
-export async function readResultFile({ state }: JobFolders): Promise<string | undefined> {
+export async function readResultFile({ state }: JobDirectories): Promise<string | undefined> {
   const file = join(state, 'left');
   const isRegularFile = await lstat(file).then(
     (stats) => stats.isFile(),

@@ -6,13 +6,13 @@ import { Tail } from '../sandbox/tail.ts';
 import { BareProcess } from './bare-process.ts';
 import { buildBareEnv, buildJobArgs, buildJobCommand } from './job-args.ts';
 import { describeJobEnd, type JobLimits, type KillReason } from './job-end.ts';
-import { type JobFolders, readResultFile } from './job-folder.ts';
+import { type JobDirectories, readResultFile } from './job-folder.ts';
 import type { JobOutput } from './job-output.ts';
 import type { MountedProgram } from './programs.ts';
 
 export interface ProcessJobOptions {
   readonly order: JobSpec;
-  readonly folders: JobFolders;
+  readonly folders: JobDirectories;
   readonly fromSecrets: Readonly<Record<string, string>>;
   /** Absent: the job runs without a sandbox. */
   readonly places: SandboxPaths | undefined;
@@ -77,7 +77,7 @@ export class ProcessJob {
     this.end();
   }
 
-  async #awaitOutcome(folders: JobFolders): Promise<Partial<ObservedJob>> {
+  async #awaitOutcome(folders: JobDirectories): Promise<Partial<ObservedJob>> {
     try {
       const end = await this.#process.ended;
       const left = await readResultFile(folders);

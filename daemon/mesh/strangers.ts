@@ -13,7 +13,7 @@ const REREAD_INTERVAL_MS = 60_000;
  * Collects the cards of unknown peers: nodes that are not in this node's peer list, but whose gossip members forward.
  * They are only displayed, as a hint that the list may be incomplete.
  */
-export class Strangers {
+export class UnknownPeers {
   readonly #runtime: Pick<Runtime, 'monotonic'>;
   readonly #entries = new Map<PeerId, { readonly at: number; readonly card: NodeCard | undefined }>();
 

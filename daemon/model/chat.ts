@@ -4,7 +4,7 @@ import type { Message, OutputFormat, ToolSpec } from '../../roles/ports/models/m
 import type { Completion, ModelCall, TokenCounts } from '../../roles/ports/models/model-provider.ts';
 import { readChatMessage, toMessageParam } from './chat-message.ts';
 import { ChatAssembler } from './chat-stream.ts';
-import { withFormInPrompt } from './form-in-prompt.ts';
+import { withSchemaInPrompt } from './form-in-prompt.ts';
 import { readOutput, toTokenCount } from './model-output.ts';
 import type { Protocol, RequestTerms } from './protocol.ts';
 import { toStrictSchema } from './strict-schema.ts';
@@ -24,7 +24,7 @@ function buildBody(original: ModelCall, terms: RequestTerms): Record<string, unk
   const { without } = terms;
   // The schema stays in the prompt when the response format is added later, so the cached prefix stays valid.
   const hasCompatTools = !terms.isOwnServer && (original.tools ?? []).length > 0;
-  const call = without.has('form') || hasCompatTools ? withFormInPrompt(original) : original;
+  const call = without.has('form') || hasCompatTools ? withSchemaInPrompt(original) : original;
   const hasForm = !without.has('form') && !(hasCompatTools && canCallTools(original));
   const { model, maxTokens, temperature, messages, tools = [], toolChoice, form } = call;
   const effort = without.has('effort') ? (without.has('no effort') ? undefined : 'none') : call.effort;

@@ -3,7 +3,7 @@ import { asObject, parseJson } from '../../lib/json.ts';
 import type { Message, OutputFormat, ToolSpec } from '../../roles/ports/models/model.ts';
 import type { Completion, ModelCall, TokenCounts } from '../../roles/ports/models/model-provider.ts';
 import { isChatReasoning } from './chat-message.ts';
-import { withFormInPrompt } from './form-in-prompt.ts';
+import { withSchemaInPrompt } from './form-in-prompt.ts';
 import { MessagesAssembler } from './messages-stream.ts';
 import { normalizeToolCalls, readOutput, toTokenCount } from './model-output.ts';
 import type { Protocol, RequestTerms } from './protocol.ts';
@@ -29,7 +29,7 @@ interface Turn {
 const CACHE_MARK = { cache_control: { type: 'ephemeral' } } as const;
 
 function buildBody(original: ModelCall, { without }: RequestTerms): Record<string, unknown> {
-  const call = without.has('form') ? withFormInPrompt(original) : original;
+  const call = without.has('form') ? withSchemaInPrompt(original) : original;
   const { model, maxTokens, temperature, effort, messages, tools = [], toolChoice = 'auto', form } = call;
   const mark = without.has('cache') ? {} : CACHE_MARK;
   const system = messages.flatMap(({ role, text }) =>

@@ -3,7 +3,7 @@ import { isObject, parseJson } from '../../lib/json.ts';
 import { truncate } from '../../lib/truncate.ts';
 import type { OutputFormat, ToolCall } from '../../roles/ports/models/model.ts';
 import type { ParsedReply } from '../../roles/ports/models/model-provider.ts';
-import { readForm } from './read-form.ts';
+import { parseStructuredOutput } from './read-form.ts';
 
 /** The output of a model, independent of the protocol. */
 export interface ModelOutput {
@@ -38,7 +38,7 @@ function readText<T>(text: string, form: OutputFormat<T> | undefined): ParsedRep
   if (form === undefined) {
     return text.trim() === '' ? { ok: false, problem: 'the answer is empty' } : { ok: true, text, calls: [] };
   }
-  const { value, problem } = readForm(text, form.schema);
+  const { value, problem } = parseStructuredOutput(text, form.schema);
   return problem === undefined
     ? { ok: true, text, calls: [], value }
     : { ok: false, text, problem: truncateProblem(problem) };

@@ -2,12 +2,12 @@ import type * as z from 'zod';
 import { asList, asObject, parseJson } from '../../lib/json.ts';
 import { describeZodError } from '../../protocols/zod-error.ts';
 
-export type FormReading<T> =
+export type ParsedOutput<T> =
   | { readonly value: T; readonly problem?: undefined }
   | { readonly value?: undefined; readonly problem: string };
 
 /** Reads the JSON in an answer, even if the model put it into a code fence or wrote text before it. */
-export function readForm<T>(text: string, schema: z.ZodType<T>): FormReading<T> {
+export function parseStructuredOutput<T>(text: string, schema: z.ZodType<T>): ParsedOutput<T> {
   const json =
     parseJson(text) ??
     parseJson(extractJsonObject(text)) ??

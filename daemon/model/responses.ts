@@ -4,7 +4,7 @@ import { asList, asObject, type JsonObject } from '../../lib/json.ts';
 import type { Message, OutputFormat, ToolSpec } from '../../roles/ports/models/model.ts';
 import type { Completion, ModelCall, TokenCounts } from '../../roles/ports/models/model-provider.ts';
 import { isChatReasoning } from './chat-message.ts';
-import { withFormInPrompt } from './form-in-prompt.ts';
+import { withSchemaInPrompt } from './form-in-prompt.ts';
 import { ensureObjectArguments, normalizeToolCalls, readOutput, toTokenCount } from './model-output.ts';
 import type { Assembler, Protocol, RequestTerms } from './protocol.ts';
 import { toStrictSchema } from './strict-schema.ts';
@@ -42,7 +42,7 @@ export const RESPONSES: Protocol = {
 };
 
 function buildBody(original: ModelCall, { without }: RequestTerms): Record<string, unknown> {
-  const call = without.has('form') ? withFormInPrompt(original) : original;
+  const call = without.has('form') ? withSchemaInPrompt(original) : original;
   const { model, maxTokens, temperature, effort, messages, tools = [], toolChoice, form } = call;
   return {
     model,

@@ -6,7 +6,7 @@ let isTrusted = false;
  * Makes every later TLS connection of this process trust the system's store and the given files, too. Takes 100 ms and
  * 12 MB, so it waits for the first such connection.
  */
-export function trustAuthorities(): void {
+export function trustCaCertificates(): void {
   if (isTrusted) return;
   isTrusted = true;
   // Before 24.5, Node does not have this function, and trusts only its own CAs and NODE_EXTRA_CA_CERTS.

@@ -1,6 +1,6 @@
 import { subscribe } from 'node:diagnostics_channel';
 import http from 'node:http';
-import { trustAuthorities } from './authorities.ts';
+import { trustCaCertificates } from './authorities.ts';
 import { explainFailure } from './connection-fix.ts';
 import { LOCAL_NETWORK, ProxyRouter } from './proxy-router.ts';
 import { getProcessNetwork, type NetworkSettings } from './settings.ts';
@@ -45,7 +45,7 @@ export function applyNetwork(): NetworkSettings {
   if (isApplied) return settings;
   isApplied = true;
   subscribe('undici:client:beforeConnect', (message) => {
-    if ((message as ConnectMessage).connectParams.protocol === 'https:') trustAuthorities();
+    if ((message as ConnectMessage).connectParams.protocol === 'https:') trustCaCertificates();
   });
   subscribe('undici:client:connectError', (message) => {
     const { connectParams, error } = message as ConnectMessage;
@@ -68,7 +68,7 @@ export interface OriginConnection {
 export async function createOriginConnection(destination: URL): Promise<OriginConnection> {
   const isSecure = destination.protocol === 'https:';
   const proxy = await resolveProxy(destination);
-  if (isSecure || proxy?.protocol === 'https:') trustAuthorities();
+  if (isSecure || proxy?.protocol === 'https:') trustCaCertificates();
   const { Agent } = isSecure ? process.getBuiltinModule('node:https') : http;
   const proxyEnv = { http_proxy: proxy?.href, https_proxy: proxy?.href };
   return {

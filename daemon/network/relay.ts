@@ -3,7 +3,7 @@ import http, { type IncomingMessage } from 'node:http';
 import { type Duplex, pipeline } from 'node:stream';
 import { errorMessage, hasCode } from '../../protocols/errors.ts';
 import type { Logger } from '../../roles/ports/runtime.ts';
-import { trustAuthorities } from './authorities.ts';
+import { trustCaCertificates } from './authorities.ts';
 import { suggestProxyFix } from './connection-fix.ts';
 import { decodeCredentials } from './settings.ts';
 
@@ -82,7 +82,7 @@ function parseBasicPassword(header = ''): string {
 
 async function openTunnel({ hostname, port }: URL, proxy: URL, signal: AbortSignal): Promise<Duplex> {
   const isSecure = proxy.protocol === 'https:';
-  if (isSecure) trustAuthorities();
+  if (isSecure) trustCaCertificates();
   const { request } = isSecure ? process.getBuiltinModule('node:https') : http;
   const path = `${hostname}:${port || 443}`;
   const credentials = decodeCredentials(proxy);

@@ -55,7 +55,7 @@ import { composeOverlay } from './orgs/overlay.ts';
 import { collectSecrets } from './secrets.ts';
 
 /** Name of the store's directory inside the data directory. */
-export const STORE_FOLDER = 'store';
+export const STORE_DIR = 'store';
 
 /** The components of every node, regardless of its roles. */
 export interface Core extends OrgMembership {
@@ -268,7 +268,7 @@ const BALLAST_FILE = 'ballast';
  * again otherwise (L8).
  */
 async function prepareDiskSpace({ node }: Config, { log }: Runtime): Promise<{ ballast: Ballast; dir: string }> {
-  const dir = join(node.dataDir, STORE_FOLDER);
+  const dir = join(node.dataDir, STORE_DIR);
   const ballast = new Ballast({ file: join(node.dataDir, BALLAST_FILE), bytes: node.ballast });
   const space = await createDiskGauge(node.dataDir)
     .read()

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { MeshError } from '../../protocols/errors.ts';
 import type { Config } from '../config/config.ts';
-import { findPageFolder } from '../dashboard/folder.ts';
+import { findPageDirectory } from '../dashboard/folder.ts';
 import type { Routes } from '../http/app.ts';
 import { createTokenResolver } from '../http/auth/auth.ts';
 import { type Certificate, readCertificate } from '../http/certificate.ts';
@@ -19,7 +19,7 @@ export class Dashboard {
   readonly #core: Core;
   /** Sign-in routes, for every server that browsers or `mindmesh ui` call. */
   readonly signIn: Routes;
-  readonly page = pageRoutes(findPageFolder());
+  readonly page = pageRoutes(findPageDirectory());
   #port: DashboardPort | undefined;
   #upstream: HttpServer | undefined;
 

@@ -11,7 +11,7 @@ import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 import { createLog } from '../log.ts';
 import { createVerifier } from '../mesh/ed25519.ts';
 import { loadIdentity } from '../mesh/identity.ts';
-import { STORE_FOLDER } from '../node/core.ts';
+import { STORE_DIR } from '../node/core.ts';
 import { createRuntime } from '../runtime.ts';
 import type { CheckReport } from '../store/check.ts';
 import { openStore, type Store } from '../store/level.ts';
@@ -65,7 +65,7 @@ export async function rebuildDataDir({ dataDir, keyFile, onProgress }: RebuildOp
 
 /** Opens the store of a stopped node for `work`. @throws MeshError as `checkDataDir` */
 export async function withStore<T>(dataDir: string, work: (store: Store) => Promise<T>): Promise<T> {
-  const dir = join(dataDir, STORE_FOLDER);
+  const dir = join(dataDir, STORE_DIR);
   // `openStore` would create a missing store.
   await assertExists(
     dir,

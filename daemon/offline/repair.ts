@@ -1,8 +1,8 @@
 import { chown, readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { errorMessage, hasCode, MeshError } from '../../protocols/errors.ts';
-import { syncFolder } from '../backup/sync-folder.ts';
-import { STORE_FOLDER } from '../node/core.ts';
+import { syncDirectory } from '../backup/sync-folder.ts';
+import { STORE_DIR } from '../node/core.ts';
 import type { CheckReport } from '../store/check.ts';
 import { assertClosed } from '../store/damage/before-open.ts';
 import { salvageStore } from '../store/damage/salvage.ts';
@@ -28,7 +28,7 @@ export async function repairDataDir(dataDir: string, signal: AbortSignal): Promi
     if (!hasCode(error, 'store-damaged')) throw error;
   });
   if (before?.problems.length === 0) return before;
-  const from = join(dataDir, STORE_FOLDER);
+  const from = join(dataDir, STORE_DIR);
   const [scratch, to] = [`${from}.scratch`, `${from}.part`];
   const movedTo = `${from}.damaged-${new Date().toISOString().replaceAll(/[-:]|\.\d+/g, '')}`;
   const removeTempDirs = () => Promise.all([scratch, to].map((dir) => rm(dir, { recursive: true, force: true })));
@@ -40,7 +40,7 @@ export async function repairDataDir(dataDir: string, signal: AbortSignal): Promi
     await assertClosed(from);
     await rename(from, movedTo);
     await rename(to, from);
-    await syncFolder(dataDir);
+    await syncDirectory(dataDir);
   } catch (error) {
     if (signal.aborted) throw new MeshError('interrupted', { what: 'the repair' }, { cause: error });
     throw toRepairError(error, from);

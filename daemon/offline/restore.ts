@@ -14,12 +14,12 @@ import { type BackupPiece, type RestoreStats, restoreAll } from '../../roles/rep
 import { decodeLogFrame } from '../../roles/replica/sync/frames.ts';
 import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 import type { DecryptionKeys } from '../backup/age.ts';
-import { prepareEmptyFolder } from '../backup/empty-folder.ts';
+import { prepareEmptyDirectory } from '../backup/empty-folder.ts';
 import { readBackupFile } from '../backup/read-backup-file.ts';
 import type { NodePaths } from '../config/node-paths.ts';
 import { createLog } from '../log.ts';
 import { createVerifier } from '../mesh/ed25519.ts';
-import { STORE_FOLDER } from '../node/core.ts';
+import { STORE_DIR } from '../node/core.ts';
 import { createRuntime } from '../runtime.ts';
 import { openStore } from '../store/level.ts';
 import { FileRestorer, type RestoredFile } from './restore-files.ts';
@@ -51,14 +51,14 @@ export interface RestoreReport extends Omit<BackupHeader, 'type' | 'format' | 'f
  */
 export async function restoreBackup(options: RestoreOptions): Promise<RestoreReport> {
   const { dataDir, paths } = options;
-  const folder = await prepareEmptyFolder(dataDir);
+  const folder = await prepareEmptyDirectory(dataDir);
   const restorer = paths && new FileRestorer(paths);
   try {
-    const { header, key, files } = await extractBackup(folder.part(STORE_FOLDER), options);
+    const { header, key, files } = await extractBackup(folder.part(STORE_DIR), options);
     if (key) await restorer?.restoreKey(key);
     const restored: RestoredFile[] = [];
     if (restorer) for (const file of files) restored.push(await restorer.restoreFile(file));
-    await folder.commit(STORE_FOLDER);
+    await folder.commit(STORE_DIR);
     const { type: _type, format: _format, files: listed, ...metadata } = header;
     return {
       ...metadata,

@@ -6,7 +6,7 @@ import type { AbsenceFilters } from './absence.ts';
 import { toReadError, toWriteError } from './failures.ts';
 import { isFileBacked } from './files/live-files.ts';
 import { encodeFloorRow, readFloor } from './floor-row.ts';
-import { measureFolder } from './folder-size.ts';
+import { measureDirectory } from './folder-size.ts';
 import { readLastRows } from './last-rows.ts';
 import {
   encodeSegment,
@@ -160,7 +160,7 @@ export class LevelDisk implements Disk {
   }
 
   async usedBytes(): Promise<number> {
-    return (await measureFolder(this.#dir)).bytes;
+    return (await measureDirectory(this.#dir)).bytes;
   }
 
   async #write(batch: ReturnType<Database['batch']>): Promise<void> {

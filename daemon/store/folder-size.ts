@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { sumBy } from '../../lib/sum.ts';
 
 /** Returns the files directly in a directory, and their total size. */
-export async function measureFolder(
+export async function measureDirectory(
   dir: string,
 ): Promise<{ readonly names: readonly string[]; readonly bytes: number }> {
   const names = await readdir(dir);

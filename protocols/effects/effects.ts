@@ -21,7 +21,7 @@ export function effectKey(eventId: EventId, slot: SlotId, name?: string): Effect
 }
 
 /** Returns the key of an effect that several events share. A target has one effect of each name. */
-export function standingKey({ repository = '', number = '' }: EffectTarget, name: string): EffectKey {
+export function targetKey({ repository = '', number = '' }: EffectTarget, name: string): EffectKey {
   return EffectKeySchema.parse(`mm-${computeDigest([String(repository), String(number), name], 20)}`);
 }
 

@@ -24,7 +24,7 @@ export const FindingSchema = z.object({
 export type Finding = z.infer<typeof FindingSchema>;
 
 /** A suggested test never blocks a merge, whatever its severity. */
-export function isWish({ kind }: Pick<Finding, 'kind'>): boolean {
+export function isTestSuggestion({ kind }: Pick<Finding, 'kind'>): boolean {
   return kind === 'test';
 }
 

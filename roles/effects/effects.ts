@@ -1,5 +1,5 @@
 import { sleep } from '../../lib/sleep.ts';
-import { type EffectRef, effectKey, standingKey } from '../../protocols/effects/effects.ts';
+import { type EffectRef, effectKey, targetKey } from '../../protocols/effects/effects.ts';
 import type { Marker } from '../../protocols/effects/marker.ts';
 import { asMeshError, hasCode, MeshError } from '../../protocols/errors.ts';
 import type { PeerId } from '../../protocols/ids.ts';
@@ -170,7 +170,7 @@ export class Effects implements EffectService {
 }
 
 function deriveEffectKey({ eventId, slot, name, target, isStanding, key }: Effect) {
-  return key ?? (isStanding === true ? standingKey(target, name) : effectKey(eventId, slot, name));
+  return key ?? (isStanding === true ? targetKey(target, name) : effectKey(eventId, slot, name));
 }
 
 /** True if the service or this node rejected the effect. After an unexpected error, the outcome is unknown. */

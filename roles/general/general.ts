@@ -8,7 +8,7 @@ import type { Dispatcher, DispatchHandler } from '../ports/mesh/dispatcher.ts';
 import type { CommittedRecord } from '../ports/store/journal.ts';
 import { createAgentHandler, type HandlerParts } from './handlers.ts';
 import { type AdmissionState, DRAINING_RETRY_MS } from './tasks/admission.ts';
-import { CircuitBreaker, MODEL_TRIAL_MS } from './tasks/breaker.ts';
+import { CircuitBreaker, MODEL_PROBE_MS } from './tasks/breaker.ts';
 import { DirectJob } from './tasks/direct-job.ts';
 import { Executions } from './tasks/executions.ts';
 import { Inbox, type InboxTask, type TaskId, taskKey } from './tasks/inbox.ts';
@@ -197,7 +197,7 @@ export class General implements Pick<DispatchHandler, 'offer'> {
     for (const job of waiting) void this.#release(job);
     this.#halfOpenTimers.get(general)?.();
     const openMs = this.#breaker.msUntilTrial(general) ?? 0;
-    const timers = [openMs, openMs + MODEL_TRIAL_MS].map((ms) => this.#parts.runtime.after(ms, () => this.#onChange()));
+    const timers = [openMs, openMs + MODEL_PROBE_MS].map((ms) => this.#parts.runtime.after(ms, () => this.#onChange()));
     this.#halfOpenTimers.set(general, () => {
       for (const cancel of timers) cancel();
     });

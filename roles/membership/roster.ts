@@ -5,7 +5,7 @@ import { DAY_MS } from '../../protocols/time.ts';
 import type { Mesh } from '../ports/mesh/links.ts';
 import type { Member, Roster } from '../ports/mesh/roster.ts';
 import type { Runtime } from '../ports/runtime.ts';
-import { Twins } from './twins.ts';
+import { DuplicateDetector } from './twins.ts';
 
 export interface RosterOptions {
   readonly self: PeerId;
@@ -47,7 +47,7 @@ interface MemberEntry {
 export class MeshRoster implements Roster {
   readonly #options: Required<RosterOptions>;
   readonly #parts: RosterParts;
-  readonly twins: Twins;
+  readonly twins: DuplicateDetector;
   readonly #entries = new Map<PeerId, MemberEntry>();
   readonly #listeners: (() => void)[] = [];
   #live = new Set<PeerId>();
@@ -59,7 +59,7 @@ export class MeshRoster implements Roster {
   constructor(options: RosterOptions, parts: RosterParts) {
     this.#options = { forgetAfterMs: FORGET_AFTER_MS, ...options };
     this.#parts = parts;
-    this.twins = new Twins(() => parts.runtime.monotonic());
+    this.twins = new DuplicateDetector(() => parts.runtime.monotonic());
     parts.mesh.onGossip(TOPICS.presence, (from, presence) => {
       if (from !== presence.card.peer || from === options.self || parts.isRevoked?.(from)) return;
       this.twins.observe(presence);

@@ -20,7 +20,7 @@ const MIN_RETURNS = 2;
  * Detects two processes that run with the same key. After a restart the old process is never heard again, whereas
  * duplicates keep alternating.
  */
-export class Twins {
+export class DuplicateDetector {
   readonly #now: () => number;
   /** The processes of each key, the one last heard of at the end. */
   readonly #boots = new Map<PeerId, Map<string, Boot>>();

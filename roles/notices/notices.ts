@@ -13,7 +13,7 @@ import type { Tables } from '../ports/store/tables.ts';
 import { loadEventHistory } from '../replica/queries/event-histories.ts';
 import { getEventRow } from '../replica/queries/subject-events.ts';
 import { listDueMessages } from './due/due-messages.ts';
-import { findNewsEventId, loadRecentEventIds } from './due/recent-news.ts';
+import { findAffectedEventId, loadRecentEventIds } from './due/recent-news.ts';
 import { deriveMessageKey, getMessageRow, MAX_NOTICE_AGE_MS, type Message, NOTICE_SLOT } from './message.ts';
 
 export interface NoticesOptions {
@@ -100,7 +100,7 @@ export class Notices {
     const { channel } = this.#options;
     if (!decoded.ok || decoded.record.at < this.#since) return;
     if (channel.id === undefined && !(own && decoded.record.type === 'event')) return;
-    const eventId = findNewsEventId(decoded.record, channel, this.#parts.tables);
+    const eventId = findAffectedEventId(decoded.record, channel, this.#parts.tables);
     if (eventId === undefined || this.#queue.has(eventId)) return;
     if (channel.id === undefined) this.#received.add(eventId);
     this.#queue.set(eventId, false);

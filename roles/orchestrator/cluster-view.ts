@@ -13,7 +13,7 @@ import { type Tables, tableKey } from '../ports/store/tables.ts';
 import { getRow, rangeRows } from '../replica/tables/rows.ts';
 import { LoadEstimate } from './load-estimate.ts';
 import { listOwners, NO_OWNERS, type Owners } from './ownership.ts';
-import { findUnavailableReason, hasRoom, type Offering, requireModel } from './routing/offering.ts';
+import { findUnavailableReason, hasCapacity, type Offering, requireModel } from './routing/offering.ts';
 
 export interface ClusterViewParts {
   readonly tables: Tables;
@@ -155,7 +155,7 @@ export class ClusterView {
   /** True if some node can take work of this general now, in the given cluster or in any. */
   hasRoom(general: string, cluster?: string): boolean {
     return this.offerings(general).some(
-      (each) => this.canTake(each) && hasRoom(each) && (cluster === undefined || each.cluster === cluster),
+      (each) => this.canTake(each) && hasCapacity(each) && (cluster === undefined || each.cluster === cluster),
     );
   }
 

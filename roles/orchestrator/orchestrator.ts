@@ -30,7 +30,7 @@ import { areSameOwners, findOwner } from './ownership.ts';
 import { PeopleCommands, type PeopleOptions } from './people.ts';
 import { Planner, type SharingPredicate } from './planner.ts';
 import { PullWatch } from './repairs/pull-watch.ts';
-import { OwedReviews } from './reviews/pending-reviews.ts';
+import { PendingReviews } from './reviews/pending-reviews.ts';
 import { Reviews } from './reviews/reviews.ts';
 import { RouteLearner } from './routing/learning/route-learner.ts';
 import { mergeRoutes, type Route } from './routing/routes.ts';
@@ -103,7 +103,7 @@ export class Orchestrator {
   readonly #flow: EventFlow;
   readonly #waits: DecisionWaits;
   readonly #reopener: EventReopener;
-  readonly #pendingReviews: OwedReviews;
+  readonly #pendingReviews: PendingReviews;
   readonly #pullWatch: PullWatch;
   readonly #partStarter: PartStarter;
   readonly #childKeeper: ChildKeeper;
@@ -176,7 +176,7 @@ export class Orchestrator {
     this.#waits = new DecisionWaits(runtime);
     const isOwner = (subject: string) => this.ownerOf(subject) === self.peer;
     this.#reopener = new EventReopener({ graceMs }, { journal, tables, runtime, isOwner });
-    this.#pendingReviews = new OwedReviews({ journal, tables, runtime, isOwner });
+    this.#pendingReviews = new PendingReviews({ journal, tables, runtime, isOwner });
     this.#partStarter = new PartStarter({ journal, tables, runtime });
     this.#childKeeper = new ChildKeeper({ journal, tables, runtime, isOwner });
     this.#pullWatch = new PullWatch({ rules }, { journal, tables, runtime, isOwner });

@@ -18,7 +18,7 @@ export interface DecidedComment {
 }
 
 /** Explains the first command of a comment that has no effect; undefined if all have one. */
-export async function explainUnmetCommands(
+export async function explainIneffectiveCommands(
   commands: readonly CommentCommand[],
   comment: DecidedComment,
   parts: EventHistoryParts,

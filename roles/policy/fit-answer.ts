@@ -1,7 +1,7 @@
 import { omitUndefined } from '../../lib/omit-undefined.ts';
 import { truncate } from '../../lib/truncate.ts';
 import { SEVERITIES } from '../../protocols/events/event-constants.ts';
-import { type Answer, type Finding, isWish } from '../../protocols/work/result.ts';
+import { type Answer, type Finding, isTestSuggestion } from '../../protocols/work/result.ts';
 import { clipMarkdown } from '../text/markdown/clip-markdown.ts';
 
 /** Limits of an answer, in items and UTF-16 code units. */
@@ -84,7 +84,7 @@ function fitFindings(findings: readonly Finding[], maxBytes: number): Finding[] 
 
 /** Higher is more important: every defect ranks above every suggested test. */
 export function rankFinding(finding: Pick<Finding, 'severity' | 'kind'>): number {
-  return SEVERITIES.indexOf(finding.severity) - (isWish(finding) ? SEVERITIES.length : 0);
+  return SEVERITIES.indexOf(finding.severity) - (isTestSuggestion(finding) ? SEVERITIES.length : 0);
 }
 
 /** A replacement is kept whole or not at all. */

@@ -29,6 +29,6 @@ export function isRepairEvent({ id, type }: Pick<MeshEvent, 'id' | 'type'>): boo
 }
 
 /** A check that was cancelled, did not start, or waits for a person says nothing about the code. */
-export function isMendable({ conclusion }: { readonly conclusion?: string }): boolean {
+export function isFixableFailure({ conclusion }: { readonly conclusion?: string }): boolean {
   return conclusion === 'failure' || conclusion === 'timed_out';
 }

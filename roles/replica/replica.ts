@@ -25,9 +25,9 @@ import { OldEvents } from './log/old-events.ts';
 import { OwnLog, type OwnLogParts, toPosition } from './log/own-log.ts';
 import { Quarantine } from './log/quarantine.ts';
 import { catchUpProjections } from './log/rebuild.ts';
-import { RenouncedLogs } from './log/renounced-logs.ts';
+import { AbandonedLogs } from './log/renounced-logs.ts';
 import { collectReplicaStats, type ReplicaStats } from './log/stats.ts';
-import { TablesReview } from './log/tables-review.ts';
+import { Reauthoriser } from './log/tables-review.ts';
 import { BufferedRows } from './tables/buffered-rows.ts';
 import { getKeptCopies } from './tables/kept.ts';
 import type { Projection } from './tables/projection.ts';
@@ -81,12 +81,12 @@ export class Replica implements Journal {
   readonly #commitListeners: ((entries: readonly CommittedRecord[]) => void)[] = [];
   readonly #growthListeners: ((heads: readonly SignedHead[]) => void)[] = [];
   readonly #fatalListeners: ((error: unknown) => void)[] = [];
-  readonly #renounced: RenouncedLogs;
+  readonly #renounced: AbandonedLogs;
   readonly #quarantine: Quarantine;
   readonly floors: Floors;
   /** Tracks the permissions of the logs' writers. */
   readonly writers: Writers;
-  readonly #review: TablesReview;
+  readonly #review: Reauthoriser;
   #state: 'built' | 'running' | 'stopped' = 'built';
 
   constructor(options: ReplicaOptions, parts: ReplicaParts) {
@@ -114,7 +114,7 @@ export class Replica implements Journal {
       project: (batch) => this.#projectLate(batch),
       onFailure: (error) => this.#fail(error),
     });
-    this.#renounced = new RenouncedLogs({ journal: this, tables: this.#rows, runtime });
+    this.#renounced = new AbandonedLogs({ journal: this, tables: this.#rows, runtime });
     const note = (ops: readonly TableOp[]) => this.note(ops);
     const renounce = (log: LogId) => void this.renounce(log);
     this.#quarantine = new Quarantine({ heads: this.#heads, runtime, meter: parts.meter, note, renounce });
@@ -139,7 +139,7 @@ export class Replica implements Journal {
         runtime.log.error(fault, 'projection failed on a record');
       },
     });
-    this.#review = new TablesReview({
+    this.#review = new Reauthoriser({
       disk,
       tables,
       runtime,

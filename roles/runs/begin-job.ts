@@ -15,7 +15,7 @@ import { retryTransient } from './retry-transient.ts';
 /** A job spec without the fields that name it. */
 export type PreparedJob = Omit<JobSpec, 'name' | 'run' | 'attempt'>;
 
-export interface BeginJobParts {
+export interface StartJobParts {
   readonly journal: Pick<Journal, 'append' | 'read'>;
   readonly tables: Pick<Tables, 'get'>;
   readonly jobs: Pick<Jobs, 'create'>;
@@ -35,7 +35,7 @@ export interface BeginJobParts {
  * next attempt gets a new token.
  * @throws MeshError a non-retryable one
  */
-export async function beginJob(row: OpenRunRow, parts: BeginJobParts, signal: AbortSignal): Promise<void> {
+export async function startJob(row: OpenRunRow, parts: StartJobParts, signal: AbortSignal): Promise<void> {
   const { journal, tables, jobs, runtime } = parts;
   const { eventId, slot, attempt } = row;
   const requested = await loadRunRequest(row, parts);
@@ -59,7 +59,7 @@ export function jobNameOf({ eventId, slot, attempt }: Pick<OpenRunRow, 'eventId'
 /** @throws MeshError `not-found` */
 export async function loadRunRequest(
   row: OpenRunRow,
-  { journal }: Pick<BeginJobParts, 'journal'>,
+  { journal }: Pick<StartJobParts, 'journal'>,
 ): Promise<RunRequestedRecord> {
   const decoded = await journal.read(row.requested);
   if (decoded?.ok && decoded.record.type === 'run-requested') return decoded.record;

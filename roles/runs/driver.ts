@@ -8,7 +8,7 @@ import type { Tables } from '../ports/store/tables.ts';
 import { loadOpenRunRows, type OpenRunRow } from '../replica/queries/open-runs.ts';
 import { getSessionOrders, isResumedSince } from '../replica/queries/session-orders.ts';
 import { affectsRuns } from './affects-runs.ts';
-import { type BeginJobParts, beginJob, jobNameOf, loadRunRequest } from './begin-job.ts';
+import { jobNameOf, loadRunRequest, type StartJobParts, startJob } from './begin-job.ts';
 import { type EndRunParts, endRun } from './end-run.ts';
 import { isSurplus, type RunAction, reconcile } from './reconcile.ts';
 import { ReconcileLoop } from './reconcile-loop.ts';
@@ -20,7 +20,7 @@ export interface RunDriverOptions {
   readonly keepMs: number;
 }
 
-export interface RunDriverParts extends BeginJobParts, EndRunParts {
+export interface RunDriverParts extends StartJobParts, EndRunParts {
   readonly leadership: RunLeadership;
   readonly journal: Journal;
   readonly tables: Tables;
@@ -171,7 +171,7 @@ export class RunDriver {
   /** Ends the run after a final error. The general that requested it decides whether to retry. */
   async #begin(row: OpenRunRow, signal: AbortSignal): Promise<void> {
     try {
-      await beginJob(row, this.#parts, signal);
+      await startJob(row, this.#parts, signal);
     } catch (error) {
       signal.throwIfAborted();
       const { message, fix } = asMeshError(error);

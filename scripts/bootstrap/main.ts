@@ -3,7 +3,7 @@ import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { loadPolicy } from '../../daemon/orgs/load-policy.ts';
-import { tellErrors } from '../cluster/tell-errors.ts';
+import { reportErrors } from '../cluster/tell-errors.ts';
 import { withUsage } from '../with-usage.ts';
 import { prepareFolder } from './folder.ts';
 import { describePlan, install } from './install.ts';
@@ -21,7 +21,7 @@ import { printSummary } from './summary.ts';
 import { prepareTailnet } from './tailnet.ts';
 import { validateNode } from './validate.ts';
 
-process.exitCode = await tellErrors(() => withUsage(USAGE, main), 'bootstrap-org');
+process.exitCode = await reportErrors(() => withUsage(USAGE, main), 'bootstrap-org');
 
 async function main(): Promise<number> {
   try {

@@ -30,7 +30,7 @@ export function keepSourcePaths(root: string, entry: string, threads: readonly s
 }
 
 /** The bundler leaves unresolved imports to Node, which would find no packages next to the bundle. */
-export const refuseExternals: Plugin = {
+export const rejectExternals: Plugin = {
   name: 'refuse-externals',
   buildEnd(error) {
     if (error) return;

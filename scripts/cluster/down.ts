@@ -2,14 +2,14 @@ import { existsSync, rmdirSync, rmSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { runProgram } from '../run-program.ts';
 import type { Cluster } from './cluster.ts';
-import { controlGroupsOf, endProcesses, podPidsOf, processesOf } from './processes.ts';
+import { controlGroupsOf, killProcesses, podPidsOf, processesOf } from './processes.ts';
 
 /**
  * Stops a cluster and removes everything that it wrote, even if only half of it exists. Its mounts end with its last
  * process.
  */
 export async function takeDown(cluster: Cluster): Promise<void> {
-  await endProcesses(() => [...processesOf(cluster).map(({ pid }) => pid), ...podPidsOf(cluster)]);
+  await killProcesses(() => [...processesOf(cluster).map(({ pid }) => pid), ...podPidsOf(cluster)]);
   // Inner groups first.
   for (const group of controlGroupsOf(cluster).sort().reverse()) await removeGroup(group);
   if (existsSync(cluster.network)) runProgram('ip', ['netns', 'delete', cluster.name]);

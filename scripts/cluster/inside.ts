@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { runProgram } from '../run-program.ts';
 import { type Cluster, NODE_ADDRESS } from './cluster.ts';
-import { RARE_COLLECTIONS } from './processes.ts';
+import { GO_GC_ENV } from './processes.ts';
 import type { Toolbox } from './toolbox.ts';
 
 /**
@@ -10,7 +10,7 @@ import type { Toolbox } from './toolbox.ts';
  */
 export function environmentOf(cluster: Cluster, toolbox: Toolbox): Record<string, string> {
   return {
-    ...RARE_COLLECTIONS,
+    ...GO_GC_ENV,
     KUBECONFIG: cluster.kubeconfig,
     PATH: `${toolbox.programs}:${process.env.PATH}`,
     CLUSTER_LOAD_IMAGE: loadCommandOf(cluster, toolbox),

@@ -9,7 +9,7 @@ import { commandInside, environmentOf, loadCommandOf } from './inside.ts';
 import { untilInterrupted } from './interrupted.ts';
 import { loadImage } from './load-image.ts';
 import { isUp, statusOf } from './status.ts';
-import { tellErrors } from './tell-errors.ts';
+import { reportErrors } from './tell-errors.ts';
 import { openToolbox } from './toolbox.ts';
 import { bringUp } from './up.ts';
 
@@ -72,7 +72,7 @@ async function main(): Promise<number> {
     console.error(USAGE);
     return 2;
   }
-  return await tellErrors(() => {
+  return await reportErrors(() => {
     checkMachine();
     return command(args);
   });

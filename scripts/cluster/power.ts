@@ -2,7 +2,7 @@ import { existsSync, rmSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Cluster } from './cluster.ts';
 import type { Component } from './components.ts';
-import { endProcesses, podPidsOf, processesOf } from './processes.ts';
+import { killProcesses, podPidsOf, processesOf } from './processes.ts';
 import { startComponent } from './start-component.ts';
 import type { Toolbox } from './toolbox.ts';
 
@@ -11,12 +11,12 @@ const ON_THE_NODE = ['kubelet', 'containerd', 'containerd-shim-runc-v2'];
 
 /** Kills one program of the cluster; `startComponent` starts it again. */
 export async function killComponent(cluster: Cluster, name: Component): Promise<void> {
-  await endProcesses(() => pidsOf(cluster, [name]));
+  await killProcesses(() => pidsOf(cluster, [name]));
 }
 
 /** Kills the node and all its pods at once, without a shutdown. The disk keeps its contents. */
 export async function cutPower(cluster: Cluster): Promise<void> {
-  await endProcesses(() => [...pidsOf(cluster, ON_THE_NODE), ...podPidsOf(cluster)]);
+  await killProcesses(() => [...pidsOf(cluster, ON_THE_NODE), ...podPidsOf(cluster)]);
   rmSync(cluster.runtime);
 }
 

@@ -50,7 +50,7 @@ export function controlGroupsOf({ name }: Cluster): string[] {
 }
 
 /** Kills the processes that `find` returns until there are none, because they may start others meanwhile. */
-export async function endProcesses(find: () => readonly number[]): Promise<void> {
+export async function killProcesses(find: () => readonly number[]): Promise<void> {
   const end = Date.now() + KILL_TIMEOUT_MS;
   for (let pids = find(); pids.length > 0; pids = find()) {
     if (Date.now() > end) throw new Error(`these processes did not exit after SIGKILL: ${pids.join(' ')}`);
@@ -68,7 +68,7 @@ function kill(pid: number): void {
 }
 
 /** Makes Go programs collect garbage less often: memory is plentiful, and processor time is not. */
-export const RARE_COLLECTIONS = { GOGC: '400' } as const;
+export const GO_GC_ENV = { GOGC: '400' } as const;
 
 interface StartOptions {
   /** Additional variables. */
@@ -92,7 +92,7 @@ export function startProcess(
   const files = seesFilesOf === undefined ? [] : [`--mount=/proc/${seesFilesOf}/ns/mnt`];
   const child = spawn('nsenter', [`--net=${network}`, ...files, '--', ...command], {
     detached: true,
-    env: { ...RARE_COLLECTIONS, ...process.env, ...env },
+    env: { ...GO_GC_ENV, ...process.env, ...env },
     stdio: ['ignore', log, log],
   });
   closeSync(log);
@@ -101,7 +101,7 @@ export function startProcess(
 }
 
 /** Returns the last lines of a program's log, for an error message. */
-export function lastWords({ dir }: Pick<Cluster, 'dir'>, name: string): string {
+export function readLogTail({ dir }: Pick<Cluster, 'dir'>, name: string): string {
   const file = join(dir, 'log', `${name}.log`);
   return `${readFileSync(file, 'utf8').trimEnd().split('\n').slice(-5).join('\n')}\n(full log: ${file})`;
 }

@@ -16,7 +16,7 @@ import { takeDown } from './down.ts';
 import { commandInside, environmentOf } from './inside.ts';
 import { untilInterrupted } from './interrupted.ts';
 import { prepareTests } from './prepare-tests.ts';
-import { tellErrors } from './tell-errors.ts';
+import { reportErrors } from './tell-errors.ts';
 import { openToolbox } from './toolbox.ts';
 import { bringUp } from './up.ts';
 
@@ -41,7 +41,7 @@ process.exitCode = await withUsage(USAGE, () => {
   });
   const foreign = Boolean(process.env.KUBECONFIG);
   const paths = positionals.length > 0 ? positionals : foreign ? testsForAnyCluster() : ['test/cluster'];
-  return tellErrors(async () => {
+  return reportErrors(async () => {
     if (foreign) {
       await prepareTests(paths);
       return run([...RUNNER, ...paths], {});
@@ -67,7 +67,7 @@ async function runOnOwnClusters(paths: readonly string[], keep: boolean): Promis
     for (let batch = pending.shift(); batch !== undefined && !signal.aborted; batch = pending.shift()) {
       const began = Date.now();
       const name = batch.files.length > 1 ? `${batch.files.length} files on one cluster` : batch.files.join();
-      if ((await tellErrors(() => runBatch(batch, keep, signal))) !== 0) failed.push(name);
+      if ((await reportErrors(() => runBatch(batch, keep, signal))) !== 0) failed.push(name);
       console.error(`test:cluster: ${Math.round((Date.now() - began) / 1_000)} s for ${name}`);
     }
   };

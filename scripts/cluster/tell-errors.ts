@@ -1,7 +1,7 @@
 import { MeshError } from '../../protocols/errors.ts';
 
 /** Runs a command and returns its exit code. Prints an error with its causes, without the stack. */
-export async function tellErrors(command: () => Promise<number>, who = 'cluster'): Promise<number> {
+export async function reportErrors(command: () => Promise<number>, who = 'cluster'): Promise<number> {
   try {
     return await command();
   } catch (error) {

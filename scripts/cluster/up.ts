@@ -11,7 +11,7 @@ import { takeDown } from './down.ts';
 import { kubectl, loadCommandOf } from './inside.ts';
 import { loadImage } from './load-image.ts';
 import { nodeSettings } from './node-settings.ts';
-import { lastWords } from './processes.ts';
+import { readLogTail } from './processes.ts';
 import { startComponent } from './start-component.ts';
 import { isUp, markReady } from './status.ts';
 import type { Toolbox } from './toolbox.ts';
@@ -96,7 +96,7 @@ class Startup {
   #throwIfAnyExited(): void {
     for (const [name, { exitCode, signalCode }] of this.#started) {
       if (exitCode === null && signalCode === null) continue;
-      throw new Error(`${name} exited with ${exitCode ?? signalCode}:\n${lastWords(this.#cluster, name)}`);
+      throw new Error(`${name} exited with ${exitCode ?? signalCode}:\n${readLogTail(this.#cluster, name)}`);
     }
   }
 }

@@ -8,7 +8,7 @@ import { withUsage } from '../with-usage.ts';
 import { writeDebianPackage } from './debian.ts';
 import { installManifest, writeChart } from './kubernetes.ts';
 import { writeOneFile } from './one-file.ts';
-import { HERE, type Platform, platformOf } from './platforms.ts';
+import { CURRENT_PLATFORM, type Platform, platformOf } from './platforms.ts';
 
 const USAGE = `npm run package -- [--for PLATFORM]... [--image IMAGE] [--out FOLDER]
 
@@ -29,7 +29,7 @@ const ROOT = join(import.meta.dirname, '../..');
 async function main(): Promise<number> {
   const { values } = parseArgs({
     options: {
-      for: { type: 'string', multiple: true, default: [HERE] },
+      for: { type: 'string', multiple: true, default: [CURRENT_PLATFORM] },
       image: { type: 'string' },
       out: { type: 'string', default: 'release' },
     },

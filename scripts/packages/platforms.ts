@@ -45,7 +45,7 @@ export function platformOf(name: string): Platform {
 }
 
 /** The platform of this machine. */
-export const HERE = `${process.platform}-${process.arch}`;
+export const CURRENT_PLATFORM = `${process.platform}-${process.arch}`;
 
 /** @throws Error that names the Debian package to install */
 export function stripOf({ strip, name }: Platform): string | undefined {

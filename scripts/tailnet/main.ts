@@ -1,7 +1,7 @@
 // npm run tailnet -- up [TAGS...] | down | status | exec NUMBER COMMAND...
 import { spawnSync } from 'node:child_process';
 import { checkMachine } from '../cluster/check-machine.ts';
-import { tellErrors } from '../cluster/tell-errors.ts';
+import { reportErrors } from '../cluster/tell-errors.ts';
 import { withUsage } from '../with-usage.ts';
 import { Tailnet } from './tailnet.ts';
 
@@ -71,7 +71,7 @@ async function main(): Promise<number> {
     console.error(USAGE);
     return 2;
   }
-  return await tellErrors(async () => {
+  return await reportErrors(async () => {
     checkMachine();
     return await command(await Tailnet.open(), args);
   }, 'tailnet');

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync
 import { join, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { CACHE, cached } from '../cached.ts';
-import { endProcesses, lastWords, processesOf, startProcess } from '../cluster/processes.ts';
+import { killProcesses, processesOf, readLogTail, startProcess } from '../cluster/processes.ts';
 import { buildPrograms, type GoModule, readModule } from '../go-programs.ts';
 import { runProgram } from '../run-program.ts';
 import { HUB_ADDRESS, headscaleFiles, SERVER_URL } from './headscale-files.ts';
@@ -83,7 +83,7 @@ export class Tailnet {
 
   async stopServer(): Promise<void> {
     const isServer = ({ program }: { program: string }) => program === 'headscale';
-    await endProcesses(() =>
+    await killProcesses(() =>
       processesOf(this.hub)
         .filter(isServer)
         .map(({ pid }) => pid),
@@ -197,7 +197,7 @@ export class Tailnet {
   /** Kills all processes and removes all files, even after an incomplete start. */
   async takeDown(): Promise<void> {
     const places = [...this.machines(), this.hub];
-    await endProcesses(() => places.flatMap((place) => processesOf(place).map(({ pid }) => pid)));
+    await killProcesses(() => places.flatMap((place) => processesOf(place).map(({ pid }) => pid)));
     for (const { name, network } of places) if (existsSync(network)) runProgram('ip', ['netns', 'delete', name]);
     rmSync(this.hub.dir, { recursive: true, force: true });
   }
@@ -223,7 +223,7 @@ export class Tailnet {
       }
       await delay(100);
     }
-    throw new Error(`${what} was not ready within ${STARTUP_TIMEOUT_MS / 1_000} s:\n${lastWords(place, log)}`, {
+    throw new Error(`${what} was not ready within ${STARTUP_TIMEOUT_MS / 1_000} s:\n${readLogTail(place, log)}`, {
       cause,
     });
   }

@@ -8,7 +8,7 @@ import { after, before, describe, it } from 'node:test';
 import { Level } from 'level';
 import type { Launcher } from '../../daemon/dev/child.ts';
 import { nodeFilePaths } from '../../daemon/dev/plan.ts';
-import { STORE_FOLDER } from '../../daemon/node/core.ts';
+import { STORE_DIR } from '../../daemon/node/core.ts';
 import { SCHEMA } from '../../daemon/store/migrations.ts';
 import { type Database, openSublevels } from '../../daemon/store/tables.ts';
 import { exampleWebhooks, postWebhook } from '../support/github.ts';
@@ -63,7 +63,7 @@ describe('mindmesh check, on the store of a daemon that ran', () => {
   async function copied(name: string): Promise<{ readonly copy: string; readonly store: string }> {
     const copy = join(dir, name);
     await cp(data, copy, { recursive: true });
-    return { copy, store: join(copy, STORE_FOLDER) };
+    return { copy, store: join(copy, STORE_DIR) };
   }
 
   it('e2e / check / reports that the store is locked while the daemon runs', () => {

@@ -8,7 +8,7 @@ import { after, before, describe, it } from 'node:test';
 import type { Launcher } from '../../daemon/dev/child.ts';
 import type { DevMesh } from '../../daemon/dev/mesh.ts';
 import { nodeFilePaths } from '../../daemon/dev/plan.ts';
-import { STORE_FOLDER } from '../../daemon/node/core.ts';
+import { STORE_DIR } from '../../daemon/node/core.ts';
 import { buildEventId } from '../../protocols/ids.ts';
 import { exampleWebhooks, postWebhook } from '../support/github.ts';
 import { waitFor } from '../support/wait-for.ts';
@@ -69,13 +69,13 @@ describe('a flipped bit in the store of the aggregator', () => {
     }
     await kill();
     const { data } = nodeFilePaths(mesh.node('aggregator').dir);
-    flipBit(join(data, STORE_FOLDER), '.log');
+    flipBit(join(data, STORE_DIR), '.log');
     const given = [...launcher.args, 'check', '--data-dir', data];
     const check = spawnSync(launcher.command, given, { encoding: 'utf8', cwd: dir });
     assert.equal(check.status, 1, check.stdout);
     assert.match(check.stdout + check.stderr, /move the (directory|store) away|peers/i);
     for (const delivery of acknowledged) assert.ok(await knows('orchestrator', delivery), delivery);
-    await rm(join(data, STORE_FOLDER), { recursive: true });
+    await rm(join(data, STORE_DIR), { recursive: true });
     mesh.start('aggregator');
     await mesh.waitUntilReady();
     for (const delivery of acknowledged) {
@@ -92,7 +92,7 @@ describe('a flipped bit in the store of the aggregator', () => {
       acknowledged.push(delivery);
     }
     await kill();
-    flipBit(join(nodeFilePaths(mesh.node('aggregator').dir).data, STORE_FOLDER), '.log');
+    flipBit(join(nodeFilePaths(mesh.node('aggregator').dir).data, STORE_DIR), '.log');
     const child = mesh.start('aggregator');
     // The node either runs and says what is wrong, or exits with the fix.
     const outcome = await Promise.race([

@@ -6,7 +6,7 @@ import { LLMock } from '@copilotkit/aimock';
 import { Level } from 'level';
 import type { DevMesh } from '../../daemon/dev/mesh.ts';
 import { nodeFilePaths } from '../../daemon/dev/plan.ts';
-import { STORE_FOLDER } from '../../daemon/node/core.ts';
+import { STORE_DIR } from '../../daemon/node/core.ts';
 import { type Database, SUBLEVELS } from '../../daemon/store/tables.ts';
 import { LIMITS } from '../../protocols/names.ts';
 import { decodeRecord } from '../../protocols/records/record.ts';
@@ -154,11 +154,11 @@ describe('people who paste secrets, and a model that repeats them', () => {
     }
     await mesh.stop();
     const files = nodeFilePaths(mesh.node(NODE).dir);
-    const { events, others } = await recordsIn(join(files.data, STORE_FOLDER));
+    const { events, others } = await recordsIn(join(files.data, STORE_DIR));
     assert.ok(toldIn(events).length >= MADE_UP_SECRETS.size, 'events stay as they were sent');
     told.log = toldIn(await readFile(files.log, 'utf8'));
     told.records = toldIn(others);
-    told.tables = toldIn(await tablesIn(join(files.data, STORE_FOLDER)));
+    told.tables = toldIn(await tablesIn(join(files.data, STORE_DIR)));
     assert.deepEqual(
       Object.entries(told).filter(([, names]) => names.length > 0),
       [],

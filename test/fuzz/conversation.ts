@@ -1,5 +1,5 @@
 import { startHandshake } from '../../daemon/mesh/border/handshake.ts';
-import { STRANGER_LIMITS } from '../../daemon/mesh/border/limits.ts';
+import { UNAUTHENTICATED_LIMITS } from '../../daemon/mesh/border/limits.ts';
 import { OrgConnection } from '../../daemon/mesh/border/org-connection.ts';
 import { OrgLimiter } from '../../daemon/mesh/border/org-limiter.ts';
 import { joinFrames } from '../../daemon/mesh/frame-splitter.ts';
@@ -32,7 +32,7 @@ export async function converse(
     return { type: 'accepted' as const };
   };
   startHandshake(
-    { first: STRANGER_LIMITS },
+    { first: UNAUTHENTICATED_LIMITS },
     {
       connection: stream.connection,
       stream: stream.asStream,

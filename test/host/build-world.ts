@@ -7,7 +7,7 @@ import { GrammarSyntax } from '../../daemon/retrieval/syntax.ts';
 import { GitWorkspaces } from '../../daemon/workspace/git-workspaces.ts';
 import { Sandbox } from '../../daemon/workspace/sandbox.ts';
 import { loadRepositoryFacts } from '../../roles/general/agents/developer/context.ts';
-import { judgeTrial } from '../../roles/general/agents/developer/test-run.ts';
+import { evaluateTestAttempt } from '../../roles/general/agents/developer/test-run.ts';
 import { detectTestSuites } from '../../roles/general/agents/developer/testing/suites.ts';
 import { formatTestResults } from '../../roles/general/agents/developer/testing/summary.ts';
 import { tryChanges } from '../../roles/general/agents/developer/workbench.ts';
@@ -56,7 +56,7 @@ export async function reportTests(workspace: Workspace, changed: Files): Promise
   const suites = detectTestSuites(await loadRepositoryFacts(await workspace.baseFiles()));
   const plan = { suites, limits: { keepBytes: 65_536 }, signal: never };
   const parts = { workspace, syntax: new GrammarSyntax({ grammars: new Grammars() }), redact: maskSecrets };
-  const { tests, lacking, worse, problems } = await judgeTrial(
+  const { tests, lacking, worse, problems } = await evaluateTestAttempt(
     await tryChanges([change], plan, parts),
     [],
     plan,

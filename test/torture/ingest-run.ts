@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { DevMesh } from '../../daemon/dev/mesh.ts';
 import { nodeFilePaths } from '../../daemon/dev/plan.ts';
-import { STORE_FOLDER } from '../../daemon/node/core.ts';
+import { STORE_DIR } from '../../daemon/node/core.ts';
 import { buildEventId } from '../../protocols/ids.ts';
 import { runTool } from '../host/need.ts';
 import { takeBackUnsynced } from '../host/take-back.ts';
@@ -58,7 +58,7 @@ export async function runIngest({ dir, launcher, seed, kills, tell }: MeshRunOpt
     await Promise.all(senders);
     await mesh.stop(5_000);
   }
-  const missing = await missingIn(join(nodeFilePaths(mesh.node(INGEST).dir).data, STORE_FOLDER), acknowledged);
+  const missing = await missingIn(join(nodeFilePaths(mesh.node(INGEST).dir).data, STORE_DIR), acknowledged);
   const report = { events: acknowledged.length, kills, lost: missing.length, doubled: 0, caughtUpMs: 0 };
   return { ...report, details: { seed, taken }, suspects: missing.slice(0, 3).map((id) => `missing: ${id}`) };
 }
@@ -104,7 +104,7 @@ class Power {
       throw new Error(`the node ended by itself: see ${nodeFilePaths(this.#mesh.node(INGEST).dir).log}`);
     child.signal('SIGKILL');
     await child.exited;
-    const store = join(nodeFilePaths(this.#mesh.node(INGEST).dir).data, STORE_FOLDER);
+    const store = join(nodeFilePaths(this.#mesh.node(INGEST).dir).data, STORE_DIR);
     const taken = takeBackUnsynced(store, this.#journal);
     writeFileSync(this.#journal, this.#asSynced(store));
     this.start();

@@ -7,7 +7,7 @@ import type { GitHub } from '../client.ts';
 import { TreeSchema } from '../forge-shapes.ts';
 import { hasResponse } from '../github-error.ts';
 import { fetchAllPages, PER_PAGE } from '../pages.ts';
-import { decodeReply } from '../reply.ts';
+import { decodeResponse } from '../reply.ts';
 import { type FileEntry, FileSchema, toChangedFile } from './file-shape.ts';
 
 // Diffs as GitHub's API returns them, including their gaps.
@@ -50,7 +50,7 @@ export async function readComparison(
     per_page: Math.min(PER_PAGE, maxCommits),
   };
   const read = async (page: number) =>
-    decodeReply(ComparisonSchema, await github.request(COMPARE, { ...query, page }, signal), COMPARE);
+    decodeResponse(ComparisonSchema, await github.request(COMPARE, { ...query, page }, signal), COMPARE);
   // Only the first page lists the files.
   const { commits, total_commits: total, files, status, merge_base_commit: mergeBase } = await read(1);
   for (let page = 2; commits.length < Math.min(total, maxCommits); page++) {
@@ -67,7 +67,7 @@ export async function readComparison(
 }
 
 export async function readPull(github: GitHub, ref: IssueRef, signal: AbortSignal) {
-  return decodeReply(PullSchema, await github.request(PULL, toPullParameters(ref), signal), PULL);
+  return decodeResponse(PullSchema, await github.request(PULL, toPullParameters(ref), signal), PULL);
 }
 
 /** Returns the files that a pull request shows now. */
@@ -122,7 +122,7 @@ export async function clearUnchanged(
   const readBlobIds = async (sha: string) => {
     const query = { ...splitRepository(repository), tree_sha: sha, recursive: '1' };
     const reply = await ifDiffAvailable(github.request(TREE, query, signal));
-    return new Map(reply && decodeReply(TreeSchema, reply, TREE).tree.map((each) => [each.path, each.sha]));
+    return new Map(reply && decodeResponse(TreeSchema, reply, TREE).tree.map((each) => [each.path, each.sha]));
   };
   const [before, after] = [await readBlobIds(base), await readBlobIds(head)];
   const items = files.items.map((file) => {

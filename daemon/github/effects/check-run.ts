@@ -7,7 +7,7 @@ import { byId, decodeInput, IdSchema, ifFound, splitRepository, toEffectRef } fr
 import { truncateCheckSummary } from '../../forge/truncate.ts';
 import type { GitHub, GitHubParameters } from '../client.ts';
 import { fetchAllPages } from '../pages.ts';
-import { decodeReply } from '../reply.ts';
+import { decodeResponse } from '../reply.ts';
 
 const CheckRunSchema = z.object({
   id: IdSchema,
@@ -50,7 +50,7 @@ export class CheckRunEffect implements ConvergingAdapter {
     const { repository, sha } = decodeTarget(target);
     const run = { head_sha: sha, external_id: marker.key, ...buildFields(marker, body) };
     const reply = await this.#github.request(CREATE, { ...splitRepository(repository), ...run }, signal);
-    const created = decodeReply(CheckRunSchema, reply, CREATE);
+    const created = decodeResponse(CheckRunSchema, reply, CREATE);
     if (isCompleted(created)) await this.#completeOlder(target, created, await this.#listRuns(target, signal), signal);
     return toEffectRef(created);
   }

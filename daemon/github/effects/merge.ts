@@ -8,7 +8,7 @@ import { findClosedOutcome } from '../../forge/effects/pull-request.ts';
 import { decodeInput, toPullParameters } from '../../forge/rest.ts';
 import type { GitHub, GitHubParameters } from '../client.ts';
 import { enqueue, isQueueRequired } from '../merge-queue.ts';
-import { decodeReply } from '../reply.ts';
+import { decodeResponse } from '../reply.ts';
 
 const PullSchema = z.object({
   node_id: z.string().default(''),
@@ -92,7 +92,7 @@ export class MergeEffect implements ExactAdapter {
   ): Promise<CreationOutcome> {
     try {
       const reply = await this.#github.request(MERGE, { ...parameters, ...attempt }, signal);
-      return { outcome: 'created', ref: { id: decodeReply(MergedSchema, reply, MERGE).sha } };
+      return { outcome: 'created', ref: { id: decodeResponse(MergedSchema, reply, MERGE).sha } };
     } catch (error) {
       const isMethodForbidden =
         hasCode(error, 'github-refused') && error.facts.status === 405 && METHOD_FORBIDDEN.test(error.message);
@@ -102,11 +102,11 @@ export class MergeEffect implements ExactAdapter {
   }
 
   async #readSettings({ owner, repo }: ReturnType<typeof toPullParameters>, signal: AbortSignal): Promise<Settings> {
-    return decodeReply(SettingsSchema, await this.#github.request(REPOSITORY, { owner, repo }, signal), REPOSITORY);
+    return decodeResponse(SettingsSchema, await this.#github.request(REPOSITORY, { owner, repo }, signal), REPOSITORY);
   }
 
   async #readPull(pullRef: ReturnType<typeof toPullParameters>, signal: AbortSignal): Promise<Pull> {
-    return decodeReply(PullSchema, await this.#github.request(GET, pullRef, signal), GET);
+    return decodeResponse(PullSchema, await this.#github.request(GET, pullRef, signal), GET);
   }
 }
 

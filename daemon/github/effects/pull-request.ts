@@ -11,7 +11,7 @@ import { truncateBody } from '../../forge/truncate.ts';
 import type { OwnParts } from '../own-login.ts';
 import { toOwnAccount } from '../own-login.ts';
 import { fetchAllPages } from '../pages.ts';
-import { decodeReply } from '../reply.ts';
+import { decodeResponse } from '../reply.ts';
 
 const PullSchema = z.object({
   number: z.int(),
@@ -72,7 +72,7 @@ export class PullRequestEffect implements ExactAdapter {
     const open = async (isDraft: boolean, description: string): Promise<CreationOutcome> => {
       const parameters = { ...fields, body: withMarker(truncateBody(description), marker), draft: isDraft };
       const reply = await this.#parts.github.request(`POST ${PULLS_PATH}`, parameters, signal);
-      return { outcome: 'created', ref: toRef(decodeReply(PullSchema, reply, `POST ${PULLS_PATH}`)) };
+      return { outcome: 'created', ref: toRef(decodeResponse(PullSchema, reply, `POST ${PULLS_PATH}`)) };
     };
     try {
       return await open(draft, text).catch((error: unknown) => {

@@ -5,7 +5,7 @@ import type { Marker } from '../../../protocols/effects/marker.ts';
 import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects.ts';
 import { decodeInput, IdSchema, splitRepository } from '../../forge/rest.ts';
 import type { GitHub } from '../client.ts';
-import { decodeReply } from '../reply.ts';
+import { decodeResponse } from '../reply.ts';
 
 const REACTIONS = {
   thread: 'POST /repos/{owner}/{repo}/issues/comments/{comment_id}/reactions',
@@ -35,7 +35,7 @@ export class ReactionEffect implements ExactAdapter {
       { ...splitRepository(repository), comment_id: comment, content },
       signal,
     );
-    const ref = { id: String(decodeReply(ReactionSchema, reply, route).id) };
+    const ref = { id: String(decodeResponse(ReactionSchema, reply, route).id) };
     return { outcome: reply.status === 201 ? 'created' : 'exists', ref };
   }
 }

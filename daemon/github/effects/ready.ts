@@ -6,7 +6,7 @@ import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects
 import { decodeInput, toEffectRef, toPullParameters } from '../../forge/rest.ts';
 import type { GitHub } from '../client.ts';
 import { mutate } from '../graphql.ts';
-import { decodeReply } from '../reply.ts';
+import { decodeResponse } from '../reply.ts';
 
 const PullSchema = z.object({
   node_id: z.string(),
@@ -33,7 +33,7 @@ export class ReadyEffect implements ExactAdapter {
       decodeInput('ready-for-review', ThreadTargetSchema, target),
     );
     const reply = await this.#github.request(GET, { ...repoRef, pull_number: number }, signal);
-    const { node_id, state, draft, html_url } = decodeReply(PullSchema, reply, GET);
+    const { node_id, state, draft, html_url } = decodeResponse(PullSchema, reply, GET);
     const ref = toEffectRef({ id: number, html_url });
     if (!draft) return { outcome: 'exists', ref };
     if (state !== 'open') return { outcome: 'conflict', problem: `#${number} is closed` };

@@ -5,7 +5,7 @@ import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects
 import { decodeInput, ifFound, toPullParameters } from '../../forge/rest.ts';
 import type { OwnParts } from '../own-login.ts';
 import { ReviewSchema } from '../own-reviews.ts';
-import { decodeReply } from '../reply.ts';
+import { decodeResponse } from '../reply.ts';
 
 const REVIEW_PATH = '/repos/{owner}/{repo}/pulls/{pull_number}/reviews/{review_id}';
 
@@ -28,7 +28,7 @@ export class ReviewDismissalEffect implements ExactAdapter {
     const parameters = { ...toPullParameters(decodeInput('dismissal', ThreadTargetSchema, target)), review_id: review };
     const existing = await ifFound(github.request(`GET ${REVIEW_PATH}`, parameters, signal));
     const isBlocking =
-      existing !== undefined && decodeReply(ReviewSchema, existing, REVIEW_PATH).state === 'CHANGES_REQUESTED';
+      existing !== undefined && decodeResponse(ReviewSchema, existing, REVIEW_PATH).state === 'CHANGES_REQUESTED';
     if (!isBlocking) return { outcome: 'exists', ref: { id: review } };
     await github.request(`PUT ${REVIEW_PATH}/dismissals`, { ...parameters, message, event: 'DISMISS' }, signal);
     return { outcome: 'created', ref: { id: review } };

@@ -10,7 +10,7 @@ import { decodeInput, ifFound, toEffectRef, toPullParameters } from '../../forge
 import { truncateBody } from '../../forge/truncate.ts';
 import type { OwnParts } from '../own-login.ts';
 import { type GitHubReview, getReviewEffectKey, isPending, listOwnReviews, ReviewSchema } from '../own-reviews.ts';
-import { decodeReply } from '../reply.ts';
+import { decodeResponse } from '../reply.ts';
 import { retractReview } from '../retract-review.ts';
 
 export interface ReviewEffectOptions {
@@ -72,7 +72,7 @@ export class ReviewEffect implements ConvergingAdapter {
     const pull = { ...decodeTarget(target), review_id: id };
     const text = withMarker(truncateBody(decodeInput('review', ReviewBodySchema, body).text), marker);
     const current = await ifFound(this.#parts.github.request(GET, pull, signal));
-    if (current === undefined || decodeReply(ReviewSchema, current, GET).body === text) return;
+    if (current === undefined || decodeResponse(ReviewSchema, current, GET).body === text) return;
     await this.#parts.github.request(UPDATE, { ...pull, body: text }, signal);
   }
 
@@ -162,7 +162,7 @@ export class ReviewEffect implements ConvergingAdapter {
     const event = EVENTS[this.#options.verdicts ? verdict : 'comment'];
     const parameters = { ...pull, review_id: String(pending.id), event };
     try {
-      return decodeReply(ReviewSchema, await this.#parts.github.request(SUBMIT, parameters, signal), SUBMIT);
+      return decodeResponse(ReviewSchema, await this.#parts.github.request(SUBMIT, parameters, signal), SUBMIT);
     } catch (error) {
       if (hasCode(error, 'github-not-found')) return undefined;
       if (!isInvalid(error)) throw error;

@@ -6,7 +6,7 @@ import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects
 import { decodeInput, IdSchema, toIssueParameters } from '../../forge/rest.ts';
 import type { GitHub } from '../client.ts';
 import { fetchAllPages } from '../pages.ts';
-import { decodeReply } from '../reply.ts';
+import { decodeResponse } from '../reply.ts';
 
 const GET = 'GET /repos/{owner}/{repo}/issues/{issue_number}';
 const SUB_ISSUES_PATH = '/repos/{owner}/{repo}/issues/{issue_number}/sub_issues';
@@ -28,7 +28,7 @@ export class SubIssueEffect implements ExactAdapter {
     const parent = toIssueParameters(decodeInput('sub-issue', ThreadTargetSchema, target));
     const { number } = decodeInput('sub-issue', SubIssueBodySchema, body);
     const child = await this.#github.request(GET, { ...parent, issue_number: number }, signal);
-    const { id } = decodeReply(IssueSchema, child, GET);
+    const { id } = decodeResponse(IssueSchema, child, GET);
     const pages = { route: `GET ${SUB_ISSUES_PATH}`, parameters: parent, schema: IssueSchema };
     const isLinked = (await fetchAllPages(this.#github, pages, signal)).items.some((each) => each.id === id);
     if (!isLinked) await this.#github.request(`POST ${SUB_ISSUES_PATH}`, { ...parent, sub_issue_id: id }, signal);

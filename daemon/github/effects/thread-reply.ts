@@ -9,7 +9,7 @@ import { byId, decodeInput, ifFound, splitRepository, toEffectRef, toPullParamet
 import { truncateBody } from '../../forge/truncate.ts';
 import type { OwnParts } from '../own-login.ts';
 import { fetchAllPages } from '../pages.ts';
-import { decodeReply } from '../reply.ts';
+import { decodeResponse } from '../reply.ts';
 
 const LIST = 'GET /repos/{owner}/{repo}/pulls/{pull_number}/comments';
 const CREATE = 'POST /repos/{owner}/{repo}/pulls/{pull_number}/comments/{comment_id}/replies';
@@ -43,7 +43,7 @@ export class ThreadReplyEffect implements ConvergingAdapter {
     const text = withMarker(truncateBody(decodeInput('reply', z.string(), body)), marker);
     const parameters = { ...toPullParameters(pull), comment_id: comment, body: text };
     return toEffectRef(
-      decodeReply(CommentSchema, await this.#parts.github.request(CREATE, parameters, signal), CREATE),
+      decodeResponse(CommentSchema, await this.#parts.github.request(CREATE, parameters, signal), CREATE),
     );
   }
 

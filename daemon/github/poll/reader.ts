@@ -5,7 +5,7 @@ import { parseForgeTime } from '../../forge/polled-thread.ts';
 import { type PaginationOptions, splitRepository } from '../../forge/rest.ts';
 import type { GitHub, GitHubParameters } from '../client.ts';
 import { fetchAllPages } from '../pages.ts';
-import { decodeReply } from '../reply.ts';
+import { decodeResponse } from '../reply.ts';
 
 const ROUTE = 'GET /repos/{owner}/{repo}';
 
@@ -25,7 +25,7 @@ export class RepositoryReader {
 
   async get<T>(path: string, schema: z.ZodType<T>, query: GitHubParameters = {}): Promise<T> {
     const route = ROUTE + path;
-    return decodeReply(schema, await this.#github.request(route, { ...this.#where, ...query }, this.#signal), route);
+    return decodeResponse(schema, await this.#github.request(route, { ...this.#where, ...query }, this.#signal), route);
   }
 
   getRepository(): Promise<JsonObject> {

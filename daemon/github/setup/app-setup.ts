@@ -3,7 +3,7 @@ import { errorMessage, hasCode, MeshError } from '../../../protocols/errors.ts';
 import type { WebhookTarget } from '../../../roles/ports/forge/forge-setup.ts';
 import { ifFound, splitRepository } from '../../forge/rest.ts';
 import type { GitHub, GitHubParameters } from '../client.ts';
-import { decodeReply } from '../reply.ts';
+import { decodeResponse } from '../reply.ts';
 
 // https://docs.github.com/rest/apps/apps
 
@@ -59,7 +59,7 @@ export class AppSetup {
   async redeem(code: string): Promise<NewApp> {
     const route = 'POST /app-manifests/{code}/conversions';
     try {
-      return decodeReply(NewAppSchema, await this.#github.request(route, { code }), route);
+      return decodeResponse(NewAppSchema, await this.#github.request(route, { code }), route);
     } catch (error) {
       // An unused code is as sensitive as the key.
       const problem = errorMessage(error).replaceAll(code, 'CODE');
@@ -98,6 +98,6 @@ export class AppSetup {
   }
 
   async #read<T>(schema: z.ZodType<T>, route: string, parameters: GitHubParameters = {}): Promise<T> {
-    return decodeReply(schema, await this.#github.request(route, parameters, this.#signal), route);
+    return decodeResponse(schema, await this.#github.request(route, parameters, this.#signal), route);
   }
 }

@@ -18,7 +18,7 @@ import { createNetworks, DEFAULT_NETWORKS } from '../networks.ts';
 import { BorderDialer } from './dialer.ts';
 import { startHandshake } from './handshake.ts';
 import { BorderHost, type BorderHostParts, extractHost } from './host.ts';
-import { LIMITS, MEMBER_LIMITS, STRANGER_LIMITS } from './limits.ts';
+import { LIMITS, MEMBER_LIMITS, UNAUTHENTICATED_LIMITS } from './limits.ts';
 import { Obstacles } from './obstacles.ts';
 import { OrgConnection } from './org-connection.ts';
 import { type BorderRequestHandler, OrgLimiter } from './org-limiter.ts';
@@ -301,7 +301,7 @@ export class OrgBorder implements BorderNode {
   #onInbound(connection: Connection, stream: Stream, admitted: () => void): void {
     const { credentials, runtime } = this.#parts;
     const handshake = startHandshake(
-      { first: STRANGER_LIMITS },
+      { first: UNAUTHENTICATED_LIMITS },
       {
         ...this.#buildHandshakeParts(connection, stream),
         verify: (hello, peer) => this.#verifyHello(hello, peer),

@@ -9,7 +9,7 @@ import type { Runtime } from '../../../roles/ports/runtime.ts';
 import { type HostPort, parseHostPort, toListenError, toMultiaddr, withoutPeer } from '../addresses.ts';
 import type { Networks } from '../networks.ts';
 import { type BorderSettings, buildBorderHostOptions } from './settings.ts';
-import { BorderStrangers } from './strangers.ts';
+import { PendingHandshakes } from './strangers.ts';
 
 const STOP_DEADLINE_MS = 3_000;
 
@@ -39,7 +39,7 @@ export class BorderHost {
     const libp2p = await createLibp2p(
       buildBorderHostOptions(settings, { privateKey, gater: createGater(parts), log: runtime.log }),
     );
-    const strangers = new BorderStrangers({
+    const strangers = new PendingHandshakes({
       runtime,
       tooSlow: ({ remoteAddr }) => refused(extractHost(remoteAddr), 'too-slow'),
     });

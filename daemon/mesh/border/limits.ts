@@ -30,7 +30,7 @@ export const LIMITS = {
 } as const;
 
 /** Buffers no more than a single hello. */
-export const STRANGER_LIMITS: FrameLimits = {
+export const UNAUTHENTICATED_LIMITS: FrameLimits = {
   frameBytes: BORDER_LIMITS.helloBytes,
   bufferedBytes: BORDER_LIMITS.helloBytes + 4,
 };

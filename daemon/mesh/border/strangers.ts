@@ -3,21 +3,21 @@ import { BoundedMap } from '../../../lib/bounded-map.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import { LIMITS } from './limits.ts';
 
-export interface BorderStrangersParts {
+export interface PendingHandshakesParts {
   readonly runtime: Pick<Runtime, 'after'>;
   /** Called before a connection is closed because its caller took too long. */
   readonly tooSlow: (connection: Connection) => void;
 }
 
 /** Connections whose caller has not been admitted yet, limited in time and number. */
-export class BorderStrangers {
-  readonly #parts: BorderStrangersParts;
+export class PendingHandshakes {
+  readonly #parts: PendingHandshakesParts;
   readonly #cancelTimers = new BoundedMap<Connection, () => void>(LIMITS.strangers, (cancelTimer, oldest) => {
     cancelTimer();
     oldest.abort(new Error('too many callers'));
   });
 
-  constructor(parts: BorderStrangersParts) {
+  constructor(parts: PendingHandshakesParts) {
     this.#parts = parts;
   }
 

@@ -13,7 +13,7 @@ import type { Admission } from '../admission.ts';
 import { DirectReach } from '../direct-reach.ts';
 import { GRAYLIST_SCORE, setHeartbeat } from '../libp2p-settings.ts';
 import type { PeerOrgs } from '../peer-orgs.ts';
-import { Strangers } from '../strangers.ts';
+import { UnknownPeers } from '../strangers.ts';
 import { packGossip, unpackGossip } from './encoding.ts';
 import { PresenceLinks } from './presence-links.ts';
 import { createPresenceValidator } from './presence-validator.ts';
@@ -42,7 +42,7 @@ export class Gossip {
   readonly #self: PeerId;
   readonly #parts: GossipParts;
   readonly #listeners: Listeners = { [TOPICS.heads]: [], [TOPICS.presence]: [] };
-  readonly #strangers: Strangers;
+  readonly #strangers: UnknownPeers;
   readonly #reach: DirectReach;
   readonly #links: PresenceLinks;
   readonly #floods: () => boolean;
@@ -55,7 +55,7 @@ export class Gossip {
     this.#reach = new DirectReach(options.self, () => parts.runtime.monotonic());
     this.#self = options.self;
     this.#parts = parts;
-    this.#strangers = new Strangers(parts.runtime);
+    this.#strangers = new UnknownPeers(parts.runtime);
     this.#links = new PresenceLinks(parts);
     parts.streams.serve(PROTOCOLS.presence, ({ peer }) => {
       const validate = createPresenceValidator(peer);

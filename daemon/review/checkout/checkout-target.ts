@@ -2,7 +2,7 @@ import { existsSync, realpathSync } from 'node:fs';
 import { basename } from 'node:path';
 import type { ReviewRequest } from '../../../protocols/api/review.ts';
 import { MeshError } from '../../../protocols/errors.ts';
-import { cutText } from '../../../roles/general/briefing/document.ts';
+import { truncateAtLine } from '../../../roles/general/briefing/document.ts';
 import type { ForgePullRequest } from '../../../roles/ports/forge/forge.ts';
 import type { Config } from '../../config/config.ts';
 import type { GitDirectories } from '../../workspace/reader/git-directories.ts';
@@ -117,7 +117,7 @@ async function readCommits(checkout: Checkout, baseName: string, headName: strin
   return {
     change: { kind: 'commits', name: `${baseName}...${headName}`, base, head },
     title,
-    body: cutText(rest.join('\n').trim(), MAX_BODY_CHARS),
+    body: truncateAtLine(rest.join('\n').trim(), MAX_BODY_CHARS),
     base: { ref: baseRef, sha: base },
     head: { ref: headRef, sha: head },
     baseTip,

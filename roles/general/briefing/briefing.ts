@@ -10,8 +10,14 @@ import type { StepContext } from '../context/step-context.ts';
 import { findSkipReason } from '../diff/changed-files.ts';
 import type { PagedFile } from '../diff/pages.ts';
 import type { ReviewScope } from '../diff/scope.ts';
-import { type BriefingDocument, cutText, describeLostText, fitWhole, formatDocuments } from './document.ts';
-import { loadHouseRules } from './guidelines.ts';
+import {
+  type BriefingDocument,
+  describeHiddenContent,
+  fitInFull,
+  formatDocuments,
+  truncateAtLine,
+} from './document.ts';
+import { loadGuidelines } from './guidelines.ts';
 import { selectInstructions } from './instructions.ts';
 import { renderLanguageHints } from './language-hints.ts';
 import { selectLessons } from './lessons.ts';
@@ -85,7 +91,7 @@ export function formatBriefing({ documents, hints, language }: Briefing, maxChar
 
 /** Describes what `formatBriefing` omits at the same limit. */
 export function listCaveats({ documents, caveats }: Briefing, maxChars: number): readonly string[] {
-  if (fitWhole(documents, Math.min(maxChars, MAX_BRIEFING_CHARS))) return caveats;
+  if (fitInFull(documents, Math.min(maxChars, MAX_BRIEFING_CHARS))) return caveats;
   return [
     ...caveats,
     'Instructions, repository guidelines, linked issues or callers were truncated to fit into the prompt.',
@@ -124,14 +130,14 @@ async function fetchAll(
   const { title = '', body = '' } = task.event.data.pullRequest ?? task.event.data.issue ?? {};
   const [issues, rules, callers, widened] = await Promise.all([
     loadLinkedIssues(`${title}\n\n${body}`, toolContext, forge),
-    loadHouseRules(changed, toolContext, forge),
+    loadGuidelines(changed, toolContext, forge),
     toolContext.git && findCallers(files, toolContext),
     widenPatches(files, toolContext),
   ]);
   return {
     documents: [...issues.documents, ...rules.documents, ...(callers ? describeCallers(callers) : [])],
     caveats: [
-      ...describeLostText('the description', body, toolContext.repository),
+      ...describeHiddenContent('the description', body, toolContext.repository),
       ...issues.caveats,
       ...rules.caveats,
     ],
@@ -147,7 +153,7 @@ function describeCallers({ isKnown, names, omitted }: Callers): readonly Briefin
   const text = isKnown
     ? [...(omitted > 0 ? [`Changed names that are not listed: ${omitted}`] : []), ...names.map(formatName)].join('\n')
     : 'The repository could not be searched, so callers are unknown.';
-  return text === '' ? [] : [{ heading: HEADING, label: 'CALLERS', text: cutText(text, MAX_CALLERS_CHARS) }];
+  return text === '' ? [] : [{ heading: HEADING, label: 'CALLERS', text: truncateAtLine(text, MAX_CALLERS_CHARS) }];
 }
 
 function formatName({ name, path, change, total, uses }: UsedName): string {

@@ -39,7 +39,7 @@ export function formatDocuments(documents: readonly BriefingDocument[], maxChars
   while (kept.length > 0 && measure(kept, limit) > maxChars)
     limit = Math.max(MIN_DOCUMENT_CHARS, Math.floor(limit * 0.9));
   const blocks = kept.map(({ heading, label, text }, i) => {
-    const fenced = fenceUntrusted(label, cutText(text, limit));
+    const fenced = fenceUntrusted(label, truncateAtLine(text, limit));
     return heading === kept[i - 1]?.heading ? fenced : `${heading}\n${fenced}`;
   });
   const omitted = [...new Set(documents.slice(kept.length).map(({ label }) => label.toLowerCase()))];
@@ -49,12 +49,12 @@ export function formatDocuments(documents: readonly BriefingDocument[], maxChars
 }
 
 /** Whether `formatDocuments` shows all documents in full. */
-export function fitWhole(documents: readonly BriefingDocument[], maxChars: number): boolean {
+export function fitInFull(documents: readonly BriefingDocument[], maxChars: number): boolean {
   return documents.length === 0 || measure(documents, Number.POSITIVE_INFINITY) <= maxChars;
 }
 
 /** Truncates at a line end if possible, and appends a note. */
-export function cutText(text: string, maxChars: number): string {
+export function truncateAtLine(text: string, maxChars: number): string {
   if (text.length <= maxChars) return text;
   const lineEnd = text.lastIndexOf('\n', maxChars);
   const start = lineEnd > maxChars / 2 ? text.slice(0, lineEnd) : truncateGraphemes(text, maxChars);
@@ -62,7 +62,7 @@ export function cutText(text: string, maxChars: number): string {
 }
 
 /** Describes hidden content that is removed from Markdown, except the usual leftovers of templates and screenshots. */
-export function describeLostText(source: string, markdown: string, repository: string): readonly string[] {
+export function describeHiddenContent(source: string, markdown: string, repository: string): readonly string[] {
   const { removed } = cleanMarkdown(markdown, repository);
   return mayBeUnintended(removed) ? [formatUnreadNote(source, removed)] : [];
 }

@@ -4,7 +4,7 @@ import { cleanMarkdown, cleanPlain, presentMarkdown } from '../../text/markdown/
 import { isTrustedAuthor } from '../context/author-trust.ts';
 import type { ToolContext } from '../context/tool-context.ts';
 import { unlessRefused } from '../context/unless-refused.ts';
-import { cutText, describeLostText, type LoadedDocuments } from './document.ts';
+import { describeHiddenContent, type LoadedDocuments, truncateAtLine } from './document.ts';
 
 const MAX_ISSUES = 3;
 const MAX_ISSUE_CHARS = 4_000;
@@ -52,8 +52,8 @@ export async function loadLinkedIssues(
           ? [`Only the first ${MAX_ISSUE_CHARS} characters of issue ${number} were read.`]
           : [];
       return {
-        document: { heading, label: 'ISSUES', text: cutText(text, MAX_ISSUE_CHARS), isByStranger },
-        caveats: [...describeLostText(`issue ${number}`, body, repository), ...cut],
+        document: { heading, label: 'ISSUES', text: truncateAtLine(text, MAX_ISSUE_CHARS), isByStranger },
+        caveats: [...describeHiddenContent(`issue ${number}`, body, repository), ...cut],
       };
     }),
   );

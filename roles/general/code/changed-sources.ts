@@ -4,7 +4,7 @@ import { classifyGenerated, rankFiles } from '../../text/diff/rank.ts';
 import { createReadableFilter } from '../context/reviewed-paths.ts';
 import type { ToolContext } from '../context/tool-context.ts';
 import { detectLanguage, type Language } from './definitions.ts';
-import { type Hunk, leadsTo, parseHunks, splitLines } from './hunks.ts';
+import { type Hunk, matchesNewSide, parseHunks, splitLines } from './hunks.ts';
 
 /** A changed file of source code that existed before the change. */
 export interface ChangedSource {
@@ -38,6 +38,6 @@ export async function loadChangedSources(
   return sources.map((source) => {
     const text = texts.get(source.file.path);
     const lines = text === undefined ? undefined : splitLines(text);
-    return lines && leadsTo(source.hunks, lines) ? { ...source, lines } : source;
+    return lines && matchesNewSide(source.hunks, lines) ? { ...source, lines } : source;
   });
 }

@@ -44,7 +44,7 @@ export function splitLines(text: string): string[] {
 }
 
 /** Whether the hunks are in order and their new side matches these lines. */
-export function leadsTo(hunks: readonly Hunk[], lines: readonly string[]): boolean {
+export function matchesNewSide(hunks: readonly Hunk[], lines: readonly string[]): boolean {
   let end = 0;
   return hunks.every((hunk) => {
     const side = listSide(hunk, '+');
@@ -58,7 +58,7 @@ export function leadsTo(hunks: readonly Hunk[], lines: readonly string[]): boole
 /** Returns the lines before a patch, given those after it; undefined if the patch does not match them. */
 export function revertPatch(patch: string, lines: readonly string[]): string[] | undefined {
   const hunks = parseHunks(patch);
-  if (hunks === undefined || !leadsTo(hunks, lines)) return undefined;
+  if (hunks === undefined || !matchesNewSide(hunks, lines)) return undefined;
   const parts: (readonly string[])[] = [];
   let end = 0;
   for (const hunk of hunks) {

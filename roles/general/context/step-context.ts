@@ -77,7 +77,7 @@ export function listCallableTools(
  * Whether the issue or pull request has an untrusted author. The event alone does not show it: a member may comment on
  * an external contributor's pull request.
  */
-export async function isByStranger({ task, toolContext, allowed, parts }: StepContext): Promise<boolean> {
+export async function hasUntrustedAuthor({ task, toolContext, allowed, parts }: StepContext): Promise<boolean> {
   const issueRef = toIssueRef(toolContext);
   const { forge, isPullRequest, signal } = toolContext;
   if (issueRef === undefined || !allowed.some((tool) => TOOL_ACCESS[tool] === 'write')) return false;

@@ -6,7 +6,7 @@ import { cleanJson } from '../../text/markdown/untrusted.ts';
 import type { AgentParts } from '../context/agent-parts.ts';
 import {
   createStepContext,
-  isByStranger,
+  hasUntrustedAuthor,
   listCallableTools,
   pinToHead,
   type StepContext,
@@ -169,7 +169,7 @@ async function openTranscript(before: Transcript, step: StepContext): Promise<Tr
   const { assignment, event } = task;
   const began = parts.runtime.wall();
   const directory = await describeDirectory(step);
-  const transcript = { ...before, readsOnly: await isByStranger(step), directory };
+  const transcript = { ...before, readsOnly: await hasUntrustedAuthor(step), directory };
   // For a pull request, the review state already contains more than the memory.
   if (assignment === undefined || transcript.reviewing !== undefined) return { ...transcript, began };
   const { eventId, slot } = assignment;

@@ -1,6 +1,6 @@
 import type { CheckBody } from '../../../protocols/effects/effect-bodies.ts';
 import { formatCause } from '../../../protocols/work/incomplete.ts';
-import { isWish } from '../../../protocols/work/result.ts';
+import { isTestSuggestion } from '../../../protocols/work/result.ts';
 import { rankFinding } from '../../policy/fit-answer.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
 import type { StepContext } from '../context/step-context.ts';
@@ -61,7 +61,7 @@ function formatCheckTitle({ answer, incomplete, degraded, passed }: Analysis, is
   const worst = answer.findings[0];
   if (worst === undefined && passed !== undefined) return `Skipped: ${passed}`;
   if (worst === undefined) return degraded === undefined ? 'No findings' : 'No findings from fixed rules';
-  if (isWish(worst)) return 'No defects, only suggested tests';
+  if (isTestSuggestion(worst)) return 'No defects, only suggested tests';
   return worst.severity === 'info' ? 'Informational findings only' : `${worst.severity}: ${worst.title}`.slice(0, 200);
 }
 

@@ -1,6 +1,6 @@
 import type { Severity } from '../../../protocols/events/event.ts';
 import { SEVERITIES } from '../../../protocols/events/event-constants.ts';
-import { isWish } from '../../../protocols/work/result.ts';
+import { isTestSuggestion } from '../../../protocols/work/result.ts';
 import type { Effect } from '../../ports/effects.ts';
 import type { StepContext } from '../context/step-context.ts';
 import type { Signature } from '../markdown/result-comment.ts';
@@ -28,7 +28,7 @@ export function hasFindingAtLeast({ answer }: Pick<Analysis, 'answer'>, minSever
 }
 
 export function hasDefectAtLeast({ answer }: Pick<Analysis, 'answer'>, minSeverity: Severity): boolean {
-  const findings = answer.findings.filter((finding) => !isWish(finding));
+  const findings = answer.findings.filter((finding) => !isTestSuggestion(finding));
   return hasFindingAtLeast({ answer: { ...answer, findings } }, minSeverity);
 }
 

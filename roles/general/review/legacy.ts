@@ -6,13 +6,15 @@ import type { Redact } from '../../text/secrets/redact.ts';
 import { renderInline } from '../markdown/outgoing.ts';
 import { withCurrentTitle } from '../rules/legacy.ts';
 import type { Remark } from './remarks.ts';
-import { RULES_SUFFIX, WISH_PREFIX } from './summary.ts';
+import { RULES_SUFFIX, SUGGESTED_TEST_PREFIX } from './summary.ts';
 
 import { splitItems } from './summary-marker.ts';
 
 /** compat: b05bbc6 listed remarks by general, and named the other finders with `ALSO_SUFFIX`. */
 const SECTION = /^\*\*(?!Verdict:)(?<who>.+)\*\*(?<how> \(fixed rules.*)?$/;
-const ITEM = new RegExp(`^- (?:\\*\\*(?<severity>${SEVERITIES.join('|')})\\*\\*|${WISH_PREFIX}) (?<rest>.*)$`);
+const ITEM = new RegExp(
+  `^- (?:\\*\\*(?<severity>${SEVERITIES.join('|')})\\*\\*|${SUGGESTED_TEST_PREFIX}) (?<rest>.*)$`,
+);
 const REMARK_MARKER = / <!-- remark=(?<id>[0-9a-f]{6})(?:(?<blocking> blocking)| test=(?<wish>\w+))? -->$/;
 const FINDERS_SUFFIX = / <sub>(?<who>[^<]*)<\/sub>$/;
 const ALSO_SUFFIX = / · also (?<who>[^·]*)$/;

@@ -1,6 +1,6 @@
 import { isAtLeast } from '../../../protocols/events/event-constants.ts';
 import { hasTrait } from '../../../protocols/generals.ts';
-import { isWish } from '../../../protocols/work/result.ts';
+import { isTestSuggestion } from '../../../protocols/work/result.ts';
 import type { ReviewGap } from './gaps.ts';
 import { hasId, isFoundIn, listRemarkIds, type Remark, type Review } from './remarks.ts';
 
@@ -38,7 +38,7 @@ function findReviewerSentence(
   const { findings, summary } = review.answer;
   const isShown = (id: string, i: number) =>
     open.some((each) => hasId(each, id)) || !isAtLeast(findings[i]?.severity ?? 'info', review.note.least);
-  const found = findings.filter((each) => !isWish(each));
+  const found = findings.filter((each) => !isTestSuggestion(each));
   const knowsSerious =
     serious.every((remark) => isFoundIn(review, remark)) &&
     (serious.length === 0 || found.some(({ severity }) => isAtLeast(severity, 'high')));

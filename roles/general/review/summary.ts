@@ -37,7 +37,7 @@ export interface SummaryFacts extends Pick<ReviewPlan, 'open' | 'settled'>, Pick
 /** Marks findings of rules, which must not pass for a model's. compat: 17d5b54b parses this text. */
 export const RULES_SUFFIX = ' (fixed rules, without a model)';
 /** Replaces the severity for a suggested test. compat: 17d5b54b parses this text. */
-export const WISH_PREFIX = 'Test:';
+export const SUGGESTED_TEST_PREFIX = 'Test:';
 const MAX_SENTENCE_CHARS = 400;
 /** Defects that are shown expanded. The rest are collapsed. */
 const MAX_UNFOLDED = 10;
@@ -154,7 +154,7 @@ function formatItem(remark: RemarkAtForge, facts: SummaryFacts, { detailChars }:
   const inlineDetail =
     detail === '' || isBlock ? '' : `: ${truncateMarkdown(renderInline(detail, redact), detailChars)}`;
   const below = isBlock ? `\n${renderIndented(detail, redact)}` : '';
-  const start = `- ${isWish ? WISH_PREFIX : `**${severity}**`} ${renderInline(title, redact)}`;
+  const start = `- ${isWish ? SUGGESTED_TEST_PREFIX : `**${severity}**`} ${renderInline(title, redact)}`;
   const text = `${start}${inlineDetail}${location}${mark}${below}`;
   if (isOfChecks === true) return { text };
   const range: MarkedRemark['detail'] = isBlock

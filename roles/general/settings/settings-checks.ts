@@ -1,4 +1,4 @@
-import { standingKey } from '../../../protocols/effects/effects.ts';
+import { targetKey } from '../../../protocols/effects/effects.ts';
 import { MAX_HOPS } from '../../../protocols/effects/marker.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { buildSlotId, type PeerId } from '../../../protocols/ids.ts';
@@ -102,7 +102,7 @@ export class SettingsChecks {
     const { id: eventId, repository, hops } = event;
     const target = { repository, sha };
     const name = `${SETTINGS_CHECK} ${sha}`;
-    const row = getRow(tables, 'effects', tableKey(eventId, SLOT, standingKey(target, name)));
+    const row = getRow(tables, 'effects', tableKey(eventId, SLOT, targetKey(target, name)));
     if (row?.done !== undefined) return;
     const file = await fetchSettingsFile({ repository, forge, signal }, sha);
     if (file === undefined) return;

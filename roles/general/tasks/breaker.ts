@@ -14,7 +14,7 @@ const MIN_PAUSE_MS = 1_000;
  * A model that is down fails a task within this time. A working one may need an hour, which other tasks must not wait
  * for.
  */
-export const MODEL_TRIAL_MS = 10_000;
+export const MODEL_PROBE_MS = 10_000;
 
 interface OpenCircuit extends CircuitStatus {
   /** Monotonic milliseconds. */
@@ -68,7 +68,7 @@ export class CircuitBreaker {
     if (open === undefined) return undefined;
     const remainingMs = open.until - this.#runtime.monotonic();
     // The entry stays, so that the backoff keeps growing if the model fails again.
-    return open.service === 'model' && remainingMs <= -MODEL_TRIAL_MS ? undefined : Math.max(0, remainingMs);
+    return open.service === 'model' && remainingMs <= -MODEL_PROBE_MS ? undefined : Math.max(0, remainingMs);
   }
 
   /** The circuit's state as advertised to other nodes. */

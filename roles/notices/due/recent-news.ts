@@ -15,7 +15,7 @@ const LOOKBACK_MS = DAY_MS;
 const MAX_SCANNED_EVENTS = 20_000;
 
 /** Returns the event for which a record may make a message due. Must be cheap: it runs for every record. */
-export function findNewsEventId(
+export function findAffectedEventId(
   record: MeshRecord,
   channel: NoticeChannel,
   tables: Pick<Tables, 'get'>,

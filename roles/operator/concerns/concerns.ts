@@ -23,11 +23,11 @@ import {
 import {
   checkAbsentPeers,
   checkClockDrift,
+  checkDuplicateNodes,
   checkIsolation,
   checkOverlay,
   checkSettingsDrift,
   checkShutdown,
-  checkTwins,
   checkUndeliveredWork,
   checkUnlistedNodes,
 } from './mesh.ts';
@@ -38,7 +38,6 @@ import { checkRevocations } from './revocations.ts';
 import { checkDisabledEffects, checkModel, checkNotices, checkPolicy, checkPublishing } from './services.ts';
 import { checkBallast, checkDiskSpace, checkLogs, checkReadiness, checkStoreDamage } from './store.ts';
 import {
-  checkBareAgents,
   checkContestedBranches,
   checkDeadLetters,
   checkFailingGenerals,
@@ -46,6 +45,7 @@ import {
   checkOldestOpenEvent,
   checkUnavailableServices,
   checkUnofferedGenerals,
+  checkUnsandboxedAgents,
 } from './work.ts';
 
 /** Returns the problems that this node detects, errors first, each with its fix. A healthy node has none. */
@@ -72,7 +72,7 @@ const NODE_CHECKS: readonly ConcernCheck[] = [
   checkUnlistedNodes,
   checkUselessForward,
   checkUnofferedGenerals,
-  checkTwins,
+  checkDuplicateNodes,
   checkRefusedKeys,
   checkExpiringKeys,
   checkUnreadableChecks,
@@ -101,7 +101,7 @@ const NODE_CHECKS: readonly ConcernCheck[] = [
   checkLogs,
   checkRetentionHolds,
   checkReadiness,
-  checkBareAgents,
+  checkUnsandboxedAgents,
 ];
 
 /** Every node detects these from the roster. They come first, because an absent node explains many others. */

@@ -122,7 +122,7 @@ export function checkClockDrift({ members, self }: ConcernFacts): Concern[] {
   });
 }
 
-export function checkTwins({ twins = [] }: ConcernFacts): Concern[] {
+export function checkDuplicateNodes({ twins = [] }: ConcernFacts): Concern[] {
   return twins.map(({ peer, processes }) =>
     error(
       'mesh',

@@ -67,7 +67,7 @@ export function checkContestedBranches({ contested = [] }: ConcernFacts): Concer
   );
 }
 
-export function checkBareAgents({ bareAgents: isBare = false }: ConcernFacts): Concern[] {
+export function checkUnsandboxedAgents({ bareAgents: isBare = false }: ConcernFacts): Concern[] {
   if (!isBare) return [];
   const problem =
     'bubblewrap is not installed, so coding agents are not sandboxed: they run only tasks submitted to this node with `mindmesh task`, with all permissions of this user';

@@ -1,7 +1,7 @@
 import type { SubjectFinding } from '../../../protocols/api/results.ts';
 import { hasTrait } from '../../../protocols/generals.ts';
 import type { EventId } from '../../../protocols/ids.ts';
-import { isWish } from '../../../protocols/work/result.ts';
+import { isTestSuggestion } from '../../../protocols/work/result.ts';
 import type { EventHistory } from '../../replica/tables/event-history.ts';
 
 /** Returns the remarks of a pull request as its reviewers merge them, keyed by the event whose review first found each. */
@@ -23,7 +23,7 @@ function listReported({ event, tasks, distribution }: EventHistory): SubjectFind
   return tasks.flatMap(({ general, done }) => {
     if (done === undefined || done.result.review !== undefined || hasTrait(general, 'refines-issues')) return [];
     return done.result.answer.findings
-      .filter((finding) => !isWish(finding))
+      .filter((finding) => !isTestSuggestion(finding))
       .map(({ severity, title, detail, where: path, line }): SubjectFinding => {
         return { severity, title, detail, path, line, head, generals: [general], state: 'reported' };
       });

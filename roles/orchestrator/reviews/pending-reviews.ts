@@ -6,12 +6,12 @@ import type { CommittedRecord, Journal } from '../../ports/store/journal.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../replica/queries/event-histories.ts';
 import { appendRetry } from '../../replica/queries/retry-review.ts';
 import { getEventRow } from '../../replica/queries/subject-events.ts';
-import { toOwedReview } from '../../replica/tables/pending-reviews.ts';
+import { toPendingReview } from '../../replica/tables/pending-reviews.ts';
 import { getRow, type Row, rangeRows } from '../../replica/tables/rows.ts';
 import { DelayQueue } from '../delay-queue.ts';
 import { findReturnedHead } from './returned-head.ts';
 
-export interface OwedReviewsParts extends EventHistoryParts {
+export interface PendingReviewsParts extends EventHistoryParts {
   readonly journal: EventHistoryParts['journal'] & Pick<Journal, 'append'>;
   readonly runtime: Runtime;
   /** Whether this node owns the subject. */
@@ -30,15 +30,15 @@ const STANDBY_POLL_MS = 60_000;
  * again. Also requests a review for a head that has returned. The request is an event whose id is derived from the
  * task, so several owners make one request.
  */
-export class OwedReviews {
-  readonly #parts: OwedReviewsParts;
+export class PendingReviews {
+  readonly #parts: PendingReviewsParts;
   /** By the id of their retry, with its time on the monotonic clock. */
   readonly #pending = new Map<string, { readonly review: PendingReview; readonly dueAt: number }>();
   readonly #due: DelayQueue;
   readonly #inFlight = new Set<Promise<void>>();
   #isRunning = false;
 
-  constructor(parts: OwedReviewsParts) {
+  constructor(parts: PendingReviewsParts) {
     this.#parts = parts;
     this.#due = new DelayQueue(parts.runtime, (id) => this.#track(this.#requestOrStandBy(id)));
   }
@@ -68,7 +68,7 @@ export class OwedReviews {
     if (record.type !== 'done') return;
     if (record.result.review !== undefined)
       this.#checkReturnedHead(getEventRow(record.eventId, this.#parts.tables)?.subject);
-    const review = toOwedReview({ position, record });
+    const review = toPendingReview({ position, record });
     if (review !== undefined) this.#schedule(review, false);
     const { general, cluster, engine, incomplete } = record.result;
     if (engine !== 'model' || incomplete !== undefined) return;

@@ -7,7 +7,7 @@ import { type Strategy, StrategySchema } from '../../../protocols/work/dispatch.
 import { parsePriority } from '../../policy/priority.ts';
 import { NOBODY_OFFERS } from '../../policy/review.ts';
 import type { MeshView } from './mesh-view.ts';
-import { findUnavailableReason, hasRoom, type Offering, requireModel } from './offering.ts';
+import { findUnavailableReason, hasCapacity, type Offering, requireModel } from './offering.ts';
 import { omitAsked, SELF, selectOrgs } from './partners.ts';
 import type { SelectionContext } from './rank.ts';
 import type { Demand, RoutingResult } from './routes.ts';
@@ -207,7 +207,9 @@ export function endWaiting(previous: DistributionRecord, at: number, ended = pre
 function chooseLender(demand: Demand, meshView: MeshView, context: SelectionContext): string {
   const { general, orgs = [SELF] } = demand;
   const listWithCapacity = (name: string): readonly Offering[] =>
-    meshView.offerings(name).filter((each) => findUnavailableReason(each, meshView.org) === undefined && hasRoom(each));
+    meshView
+      .offerings(name)
+      .filter((each) => findUnavailableReason(each, meshView.org) === undefined && hasCapacity(each));
   const isOwnAllowed = orgs.includes(SELF);
   if (isOwnAllowed && (orgs.length === 1 || listWithCapacity(general).length > 0)) return general;
   const others = orgs.filter((org) => org !== SELF).map((org) => ({ org, name: borrowedName(general, org) }));

@@ -76,6 +76,6 @@ export function isKnownFull({ assigned, capacity }: Offering): boolean {
   return assigned >= capacity;
 }
 
-export function hasRoom({ load, capacity, isCircuitOpen }: Offering): boolean {
+export function hasCapacity({ load, capacity, isCircuitOpen }: Offering): boolean {
   return isCircuitOpen !== true && load < capacity;
 }

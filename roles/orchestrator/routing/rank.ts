@@ -1,7 +1,7 @@
 import { compareText } from '../../../protocols/ids.ts';
 import type { Candidate } from '../../../protocols/records/record.ts';
 import { rendezvousWeight } from '../../policy/rendezvous.ts';
-import { findUnavailableReason, hasRoom, type Offering } from './offering.ts';
+import { findUnavailableReason, hasCapacity, type Offering } from './offering.ts';
 
 /** What a strategy knows besides the nodes. */
 export interface SelectionContext {
@@ -46,7 +46,7 @@ export function rankOfferings(
   context: SelectionContext,
 ): readonly Candidate[] {
   const available = offerings.filter((each) => findUnavailableReason(each, context.org) === undefined);
-  const withCapacity = available.filter(hasRoom);
+  const withCapacity = available.filter(hasCapacity);
   const pool = [...(withCapacity.length > 0 ? withCapacity : available)].sort((a, b) => compareText(a.peer, b.peer));
   const ranked = pool.map((each) => scoreCandidate(each, pool, score, context)).sort(byScore(context.subject));
   const others = offerings.filter((each) => !pool.includes(each));
@@ -67,7 +67,7 @@ function scoreCandidate(
   const notes = [
     result.reason,
     ...(isFar ? [`in region ${offering.region}: ranked after the nodes in ${context.region}`] : []),
-    ...(hasRoom(offering) ? [] : [`${formatFull(offering)}, queued until it accepts tasks`]),
+    ...(hasCapacity(offering) ? [] : [`${formatFull(offering)}, queued until it accepts tasks`]),
     ...(offering.status === 'busy' ? ['marked busy by an operator: ranked last'] : []),
   ];
   const value = result.score - (offering.status === 'busy' ? SET_BUSY_PENALTY : 0) - (isFar ? FAR_PENALTY : 0);

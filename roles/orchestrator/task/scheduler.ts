@@ -2,7 +2,7 @@ import type { EventId, PeerId, SlotId } from '../../../protocols/ids.ts';
 import type { Note } from '../../../protocols/work/dispatch.ts';
 import type { Task } from '../../replica/tables/event-history.ts';
 import type { ClusterView } from '../cluster-view.ts';
-import { hasRoom, isKnownFull, type Offering } from '../routing/offering.ts';
+import { hasCapacity, isKnownFull, type Offering } from '../routing/offering.ts';
 import { type TaskEntry, type TaskTerms, taskKey } from './entry.ts';
 import { FullMarks } from './full-marks.ts';
 import { type Assignment, OfferSender, type OfferSenderParts } from './offer-sender.ts';
@@ -228,7 +228,7 @@ export class TaskScheduler {
     const takers = offerings.filter((each) => clusterView.canTake(each, entry.assignment.model));
     const isInTurn = gate !== 'wait' && !this.#isBehind(entry, takers);
     const askable = (isInTurn ? takers : []).filter(
-      (each) => (includeFull ? !isKnownFull(each) : hasRoom(each)) && (only === undefined || each.peer === only),
+      (each) => (includeFull ? !isKnownFull(each) : hasCapacity(each)) && (only === undefined || each.peer === only),
     );
     return { askable: askable.map(({ peer }) => peer), known: offerings.map(({ peer }) => peer) };
   }

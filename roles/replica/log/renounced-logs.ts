@@ -6,19 +6,19 @@ import type { Tables } from '../../ports/store/tables.ts';
 import { positionKey } from '../tables/projection.ts';
 import { reissue } from './reissue.ts';
 
-export interface RenouncedLogsParts {
+export interface AbandonedLogsParts {
   readonly journal: Journal;
   readonly tables: Tables;
   readonly runtime: Pick<Runtime, 'log'>;
 }
 
 /** This node's abandoned logs (L2), and the new positions of their records about open events. */
-export class RenouncedLogs {
-  readonly #parts: RenouncedLogsParts;
+export class AbandonedLogs {
+  readonly #parts: AbandonedLogsParts;
   readonly #logs = new Set<string>();
   readonly #moved = new Map<string, Position>();
 
-  constructor(parts: RenouncedLogsParts) {
+  constructor(parts: AbandonedLogsParts) {
     this.#parts = parts;
   }
 
@@ -34,7 +34,10 @@ export class RenouncedLogs {
       if (records > 0) runtime.log.warn({ log: key, records }, 'log abandoned: reissued its open events in a new log');
     } catch (error) {
       // A failed write ends the process. The next start, or the next peer that refuses the log, tries again.
-      runtime.log.error({ log: key, problem: errorMessage(error) }, 'cannot reissue the open events of an abandoned log');
+      runtime.log.error(
+        { log: key, problem: errorMessage(error) },
+        'cannot reissue the open events of an abandoned log',
+      );
     }
   }
 

@@ -8,7 +8,7 @@ import { AUTHORISATION_ROW_KEY, type CredentialRequirement, type Writers } from 
 import { BATCH_LIMITS } from './check-batch.ts';
 import { type RebuildParts, rebuildProjections } from './rebuild.ts';
 
-export interface TablesReviewParts extends RebuildParts {
+export interface ReauthoriserParts extends RebuildParts {
   readonly rows: BufferedRows;
   readonly writers: Writers;
   readonly runtime: Pick<Runtime, 'log' | 'after'>;
@@ -29,12 +29,12 @@ interface AuthorisationState extends CredentialRequirement {
  * Corrects the tables when a node learns late which records are authorised (T2), for instance after a partition. Other
  * nodes' logs may have delivered unauthorised records in the meantime.
  */
-export class TablesReview {
-  readonly #parts: TablesReviewParts;
+export class Reauthoriser {
+  readonly #parts: ReauthoriserParts;
   #judgedBy = '';
   #isWaiting = false;
 
-  constructor(parts: TablesReviewParts) {
+  constructor(parts: ReauthoriserParts) {
     this.#parts = parts;
   }
 

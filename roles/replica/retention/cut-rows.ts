@@ -4,7 +4,7 @@ import type { DecodedRecord, EventRecord, KeptRecord, MeshRecord } from '../../.
 import { type TableOp, tableKey } from '../../ports/store/tables.ts';
 import { getRecordEventId } from '../tables/event-history.ts';
 import { COUNTERS } from '../tables/events.ts';
-import { toOwedReview } from '../tables/pending-reviews.ts';
+import { toPendingReview } from '../tables/pending-reviews.ts';
 import { positionKey, put, type RowReader, remove } from '../tables/projection.ts';
 import type { Row } from '../tables/rows.ts';
 import { cutUsage } from '../tables/usage.ts';
@@ -38,7 +38,7 @@ export class CutRows {
     if (eventId !== undefined) this.#events.add(eventId);
     this.#count(COUNTERS.records(record.type));
     if (record.type === 'usage') this.#usage.push(record);
-    if (record.type === 'done' && toOwedReview({ position, record }) !== undefined) {
+    if (record.type === 'done' && toPendingReview({ position, record }) !== undefined) {
       this.#removed.push(remove('owed_reviews', tableKey(record.eventId, record.slot)));
     }
     if (record.type === 'event' && this.#getCopies(position, rows).length === 0) this.#addEvent(position, record, rows);

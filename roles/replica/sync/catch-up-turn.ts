@@ -7,7 +7,7 @@ const STALL_TIMEOUT_MS = 2_000;
  * Lets one link catch up at a time. Otherwise a node that returns would fetch everything from every peer at once; this
  * way later links only fetch what the first did not have.
  */
-export class CatchUpTurn<T extends object> {
+export class CatchUpQueue<T extends object> {
   readonly #runtime: Pick<Runtime, 'after'>;
   readonly #waiting = new Map<T, () => void>();
   #holder: T | undefined;

@@ -9,7 +9,7 @@ import type { Copies } from '../../ports/store/copies.ts';
 import { computePartition, digestPartitions } from '../log/heads.ts';
 import type { Replica } from '../replica.ts';
 import { getRow } from '../tables/rows.ts';
-import { CatchUpTurn } from './catch-up-turn.ts';
+import { CatchUpQueue } from './catch-up-turn.ts';
 import { MAX_LINKS } from './choose-links.ts';
 import { ExchangeTimer } from './exchange-timer.ts';
 import { FloorWait } from './floor-wait.ts';
@@ -65,7 +65,7 @@ export class LogSync {
   readonly #links: LinkManager;
   readonly #gossip: HeadsGossip;
   readonly #progress: PeerProgress;
-  readonly #turn: CatchUpTurn<LogReceiver>;
+  readonly #turn: CatchUpQueue<LogReceiver>;
   readonly #floorWait: FloorWait;
   readonly #copies: StoredCopies;
   readonly #exchangeTimer: ExchangeTimer;
@@ -96,7 +96,7 @@ export class LogSync {
       lengthOf: (log) => (replica.pastLengthOf(log) > 0 ? 0 : replica.lengthOf(log)),
     });
     this.#copies = new StoredCopies(self, { replica, runtime, isOfOrg });
-    this.#turn = new CatchUpTurn(runtime);
+    this.#turn = new CatchUpQueue(runtime);
     this.#exchangeTimer = new ExchangeTimer(runtime, () => {
       const peer = pickRandom(mesh.connected(), runtime.random());
       if (peer !== undefined) this.#ask(peer);

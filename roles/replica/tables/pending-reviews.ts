@@ -4,7 +4,7 @@ import { byType, type EntryOf, type Projection, put } from './projection.ts';
 import type { Row } from './rows.ts';
 
 /** Incomplete reviews that are to be retried (W10). A row is deleted with its record. */
-export const OWED_REVIEWS: Projection = {
+export const PENDING_REVIEWS: Projection = {
   name: 'owed-reviews',
   version: 1,
   tables: ['owed_reviews'],
@@ -12,7 +12,7 @@ export const OWED_REVIEWS: Projection = {
   ignoresCopies: true,
   project: byType({
     done: (entry, rows) => {
-      const pending = toOwedReview(entry);
+      const pending = toPendingReview(entry);
       if (pending === undefined) return [];
       const key = tableKey(pending.eventId, pending.slot);
       const known = rows.get('owed_reviews', key);
@@ -21,7 +21,7 @@ export const OWED_REVIEWS: Projection = {
   }),
 };
 
-export function toOwedReview({
+export function toPendingReview({
   position,
   record,
 }: Pick<EntryOf<'done'>, 'position' | 'record'>): Row<'owed_reviews'> | undefined {

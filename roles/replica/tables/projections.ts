@@ -8,7 +8,7 @@ import { KEPT } from './kept.ts';
 import { LESSONS } from './lessons.ts';
 import { CARDS, GENERALS } from './nodes.ts';
 import { OUTCOMES } from './outcomes.ts';
-import { OWED_REVIEWS } from './pending-reviews.ts';
+import { PENDING_REVIEWS } from './pending-reviews.ts';
 import { APPROVALS, SESSION_ORDERS } from './people.ts';
 import type { Projection } from './projection.ts';
 import { PULLS } from './pulls.ts';
@@ -42,7 +42,7 @@ export const PROJECTIONS: readonly Projection[] = [
   REVIEWS,
   PULLS,
   REVIEW_ENDS,
-  OWED_REVIEWS,
+  PENDING_REVIEWS,
   SESSION_ORDERS,
   USAGE,
   OUTCOMES,

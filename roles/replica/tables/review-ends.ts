@@ -1,7 +1,7 @@
 import { omitUndefined } from '../../../lib/omit-undefined.ts';
 import { isAtLeast } from '../../../protocols/events/event-constants.ts';
 import { compareText, type EventId, type SlotId } from '../../../protocols/ids.ts';
-import { isWish, type Result } from '../../../protocols/work/result.ts';
+import { isTestSuggestion, type Result } from '../../../protocols/work/result.ts';
 import { NOBODY_OFFERS } from '../../policy/review.ts';
 import type { TableOp } from '../../ports/store/tables.ts';
 import { byType, type EntryOf, type Projection, put, type RowReader } from './projection.ts';
@@ -48,7 +48,9 @@ export function isAboutReview({ decision, ends }: Row<'review_ends'>): boolean {
 function describeResult({ review, leftOut, incomplete, answer, cluster }: Result): Omit<ReviewEnd, 'at'> | undefined {
   if (review?.ofChecks === true) return undefined;
   if (leftOut !== undefined) return { outcome: 'skipped', cause: leftOut, cluster };
-  const isSerious = answer.findings.some((finding) => !isWish(finding) && isAtLeast(finding.severity, 'high'));
+  const isSerious = answer.findings.some(
+    (finding) => !isTestSuggestion(finding) && isAtLeast(finding.severity, 'high'),
+  );
   // compat: b05bbc6 records no details of an incomplete review.
   const cause = incomplete?.cause ?? (review?.unread === undefined ? undefined : 'size');
   if (review === undefined && cause === undefined && !isSerious) return undefined;

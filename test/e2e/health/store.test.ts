@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { open, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { nodeFilePaths } from '../../../daemon/dev/plan.ts';
-import { STORE_FOLDER } from '../../../daemon/node/core.ts';
+import { STORE_DIR } from '../../../daemon/node/core.ts';
 import { isJournal } from '../../../daemon/store/files/names.ts';
 import type { Org } from './org.ts';
 import { testFaults } from './table.ts';
@@ -16,7 +16,7 @@ testFaults('faults of the store', [
     problem: /the store is damaged.*\.log/,
     fix: /Stop the node, run `mindmesh check --repair` there, and start it/,
     cause: async ({ mesh }) => {
-      const store = join(nodeFilePaths(mesh.node('general').dir).data, STORE_FOLDER);
+      const store = join(nodeFilePaths(mesh.node('general').dir).data, STORE_DIR);
       await using journal = await open(join(store, (await readdir(store)).find(isJournal) ?? assert.fail()), 'r+');
       await journal.write('sixteen bad bytes', Math.floor((await journal.stat()).size / 2));
     },

@@ -1,7 +1,7 @@
 import type { Connection, Stream } from '@libp2p/interface';
 import type { OrgBorderParts } from '../../../daemon/mesh/border/border.ts';
 import type { BorderHostParts } from '../../../daemon/mesh/border/host.ts';
-import { BorderStrangers } from '../../../daemon/mesh/border/strangers.ts';
+import { PendingHandshakes } from '../../../daemon/mesh/border/strangers.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import type { Chance } from '../whole/chance.ts';
@@ -22,7 +22,7 @@ type Called = Awaited<ReturnType<Host['call']>>;
 /** One process at the border. */
 export interface Station extends Caller {
   readonly hooks: Hooks | undefined;
-  readonly strangers: BorderStrangers;
+  readonly strangers: PendingHandshakes;
   isUp: boolean;
 }
 
@@ -54,7 +54,7 @@ export class BorderNet {
   join(caller: Caller, hooks?: Hooks): Station {
     const { runtime } = caller;
     const tooSlow = () => hooks?.refused(caller.name, 'too-slow');
-    const station = { ...caller, hooks, isUp: true, strangers: new BorderStrangers({ runtime, tooSlow }) };
+    const station = { ...caller, hooks, isUp: true, strangers: new PendingHandshakes({ runtime, tooSlow }) };
     this.#stations.set(caller.name, station);
     return station;
   }

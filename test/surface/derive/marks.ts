@@ -1,4 +1,4 @@
-import { effectKey, standingKey } from '../../../protocols/effects/effects.ts';
+import { effectKey, targetKey } from '../../../protocols/effects/effects.ts';
 import { parseEffectKey, parseHops, withMarker } from '../../../protocols/effects/marker.ts';
 import { buildEventId, buildSlotId } from '../../../protocols/ids.ts';
 import { RESERVED_LABELS } from '../../../protocols/manifest.ts';
@@ -27,7 +27,7 @@ export function marksArea(): Area {
         effect: effectKey(EVENT, SLOT),
         result: effectKey(EVENT, SLOT, RESULT_EFFECT),
         pullRequest: effectKey(EVENT, SLOT, PULL_REQUEST_EFFECT),
-        standing: standingKey({ repository: 'acme/api', number: 7 }, 'checks'),
+        standing: targetKey({ repository: 'acme/api', number: 7 }, 'checks'),
         run: deriveRunId(EVENT, SLOT),
         text: issueTextHash({ title: 'Retry limits', body: 'Three are enough.\r\nMore are not.' }),
       },

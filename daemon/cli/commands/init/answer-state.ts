@@ -8,7 +8,7 @@ import type { StepState } from './checklist.ts';
  * if the answer belongs to another event.
  * @param hasOpenFindings whether the subject has open findings from any event
  */
-export function judgeAnswer(
+export function checkAnswered(
   view: ExplainView,
   { comments, reviews }: Pick<Settings['effects'], 'comments' | 'reviews'>,
   hasOpenFindings: boolean,

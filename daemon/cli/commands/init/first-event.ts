@@ -8,7 +8,7 @@ import { CONFIG_FILE } from '../../../config/load.ts';
 import { buildConfigRows } from '../../../config/view.ts';
 import { describeArrival } from '../../../offline/setup.ts';
 import { OperatorClient } from '../../client/client.ts';
-import { judgeAnswer } from './answer-state.ts';
+import { checkAnswered } from './answer-state.ts';
 import type { StepState } from './checklist.ts';
 import type { InitContext } from './context.ts';
 import { FORGE_NAMES, type ForgePlan, toMeshNames } from './forge-plan.ts';
@@ -114,7 +114,7 @@ export async function awaitFirstAnswer(
     const withFindings = subjects.filter(({ findings }) => findings.some(({ state }) => state === 'open'));
     const states = views.flatMap(
       (view) =>
-        judgeAnswer(
+        checkAnswered(
           view,
           effects,
           withFindings.some(({ subject }) => subject === view.subject),

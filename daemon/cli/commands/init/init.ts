@@ -20,7 +20,7 @@ import { setUpModel } from './model.ts';
 import { NodeFiles } from './node-files.ts';
 import { Questions } from './questions.ts';
 import { askToken, connectToken } from './token.ts';
-import { listRoutesOff } from './unused-routes.ts';
+import { listDisabledRoutes } from './unused-routes.ts';
 
 /** Each step saves its result, so that the next run continues where this one stopped. */
 export const run: CommandHandler = async (args, terminal) => {
@@ -81,7 +81,7 @@ async function setUp(context: InitContext): Promise<void> {
 }
 
 function listNextSteps({ files, terminal }: InitContext, settings: Settings): string[] {
-  const off = listRoutesOff(settings);
+  const off = listDisabledRoutes(settings);
   return [
     `Run \`${files.service ? 'mindmesh ui' : formatCommand('ui', files.file, terminal.cwd)}\` to open the dashboard.`,
     'Comment `/mindmesh review` on any open pull request to start a review.',

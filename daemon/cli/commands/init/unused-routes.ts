@@ -29,7 +29,7 @@ export function planRoutes(effects: Switches): Changes {
 
 /** Updates the routes that `init` wrote after a change of effects. A configuration without any is left unchanged. */
 export function replanRoutes({ routes }: Pick<Settings, 'routes'>, before: Switches, after: Switches): Changes {
-  const off = listRoutesOff({ routes });
+  const off = listDisabledRoutes({ routes });
   if (off.length === 0) return {};
   const [old, now] = [listUnused(before), listUnused(after)];
   return toChanges(
@@ -39,7 +39,7 @@ export function replanRoutes({ routes }: Pick<Settings, 'routes'>, before: Switc
 }
 
 /** Returns the names of the routes that are still as `init` wrote them. */
-export function listRoutesOff({ routes }: Pick<Settings, 'routes'>): string[] {
+export function listDisabledRoutes({ routes }: Pick<Settings, 'routes'>): string[] {
   const isOff = (name: string) =>
     routes.some(
       (route) =>

@@ -10,7 +10,7 @@ const DATA_DIR = {
 } as const;
 
 /** Configuration, keys and stored data. */
-export const UPKEEP_COMMANDS: CommandTable = [
+export const MAINTENANCE_COMMANDS: CommandTable = [
   ...CONFIG_COMMANDS,
   {
     name: 'keygen',

@@ -5,7 +5,7 @@ import { sanitize } from '../../output/sanitize.ts';
 const HOST_LABELS = { kubernetes: 'a Kubernetes Job', node: 'a process of the node' } as const;
 
 /** Renders each part below its name: files verbatim, objects in a form that `kubectl` accepts. */
-export const runRenderedRendering: Rendering<RunPreview> = {
+export const runPreviewRendering: Rendering<RunPreview> = {
   names: ({ files }) => Object.keys(files),
   table: ({ branch, host, files, env, gitSecrets, manifests }, { paint }) => {
     const variables = Object.entries(env).map(([name, value]) => `${name}=${value}`);

@@ -3,15 +3,15 @@ import { isOn } from '../../args.ts';
 import type { CommandHandler } from '../../command.ts';
 import { resolveActor } from '../requests.ts';
 import { createViewHandler } from '../view-handler.ts';
-import { runRenderedRendering } from './rendered-view.ts';
-import { runWantedRendering } from './runs-view.ts';
+import { runPreviewRendering } from './rendered-view.ts';
+import { runRequestedRendering } from './runs-view.ts';
 
 /** Requests a run and prints how to follow it. With `--dry-run`, only shows the run's inputs. */
 export function createRunHandler(task: RunTask): CommandHandler {
   return (args, terminal) => {
     const handler = isOn(args, 'dry-run')
-      ? createViewHandler((client) => client.renderRun(task), runRenderedRendering)
-      : createViewHandler((client) => client.wantRun({ task, ...resolveActor(args, terminal) }), runWantedRendering);
+      ? createViewHandler((client) => client.renderRun(task), runPreviewRendering)
+      : createViewHandler((client) => client.wantRun({ task, ...resolveActor(args, terminal) }), runRequestedRendering);
     return handler(args, terminal);
   };
 }

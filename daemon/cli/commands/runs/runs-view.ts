@@ -42,7 +42,7 @@ export const runsRendering: Rendering<readonly RunLine[]> = {
   table: (lines, display) => renderTable(lines, COLUMNS, display),
 };
 
-export const runWantedRendering: Rendering<RunRequestResult> = {
+export const runRequestedRendering: Rendering<RunRequestResult> = {
   names: ({ eventId }) => [eventId],
   table: ({ eventId, branch }) =>
     `${sanitize(eventId)} will write to ${sanitize(branch)}\n  next: \`mindmesh explain ${sanitize(eventId)}\`, \`mindmesh runs -w\`\n`,

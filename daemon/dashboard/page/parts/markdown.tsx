@@ -4,7 +4,7 @@ import { useMemo } from 'preact/hooks';
 import { sanitizeText } from './format.ts';
 import { Link } from './link.tsx';
 import './markdown.css';
-import { decodeEntities, parseMarkdown, parseWebAddress } from './parse-markdown.ts';
+import { decodeEntities, parseHttpUrl, parseMarkdown } from './parse-markdown.ts';
 import { Table } from './table.tsx';
 import { Prose } from './text.tsx';
 
@@ -93,7 +93,7 @@ function renderToken(token: MarkedToken, render: RenderTokens): ComponentChildre
 
 /** Only the URL can be clicked, so a label cannot disguise the target. */
 function renderLink({ href, raw, text, tokens }: Tokens.Link | Tokens.Image, render: RenderTokens): ComponentChildren {
-  const address = parseWebAddress(decodeEntities(href));
+  const address = parseHttpUrl(decodeEntities(href));
   if (address === undefined) return raw;
   const link = (
     <bdi>

@@ -36,7 +36,7 @@ export function decodeEntities(text: string): string {
  * Returns an http(s) URL in ASCII, which exposes look-alike hosts. Undefined for any other, and for one with a user
  * name, which can pose as the host.
  */
-export function parseWebAddress(href: string): string | undefined {
+export function parseHttpUrl(href: string): string | undefined {
   if (!/^https?:\/\//i.test(href) || !URL.canParse(href)) return undefined;
   const url = new URL(href);
   return url.username === '' && url.password === '' ? url.href : undefined;

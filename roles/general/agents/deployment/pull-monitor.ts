@@ -1,6 +1,6 @@
 import { MAX_HOPS } from '../../../../protocols/effects/marker.ts';
 import { canCommentApprove, scopeApprovers } from '../../../policy/approvers.ts';
-import { CHECKS_ENDED, type ChecksEnd, isMendable } from '../../../policy/repair.ts';
+import { CHECKS_ENDED, type ChecksEnd, isFixableFailure } from '../../../policy/repair.ts';
 import type { ForgeCheck, ForgePullRequest, ForgeReview, Listing } from '../../../ports/forge/forge.ts';
 import { type DevelopedPull, lookupDevelopedPull } from '../../../replica/tables/developed-pulls.ts';
 import { resolveKnownName } from '../../../replica/tables/repository-names.ts';
@@ -49,7 +49,8 @@ async function inspectPull(step: StepContext<DeploymentParts>): Promise<StepResu
   const hasPassed = developed !== undefined && pull.draft && verdict === 'passed' && !checks.cut;
   // A human approval of this commit overrides blocking findings.
   const heldBy = hasPassed && merge.length === 0 ? await findDraftHold(pull, step) : undefined;
-  if (developed !== undefined) await recordChecksEnd(pull, { hasFailed: others.items.some(isMendable), heldBy }, step);
+  if (developed !== undefined)
+    await recordChecksEnd(pull, { hasFailed: others.items.some(isFixableFailure), heldBy }, step);
   const outputs = [...(hasPassed && heldBy === undefined ? [toReadyOutput(pull)] : []), ...merge];
   const analysis = await analyzeChecks(pull, others, step);
   const reviewOutputs = planApproval(

@@ -6,7 +6,7 @@ import { fenceUntrusted } from '../../prompts/fence.ts';
 import { resolveManifest } from '../../prompts/manifests.ts';
 import type { TaskContext } from '../../workflow/workflow.ts';
 import type { RepositoryContext } from './context.ts';
-import { withHouseBrief } from './conventions/brief.ts';
+import { withGuidelines } from './conventions/brief.ts';
 import type { DevelopmentParts } from './parts.ts';
 import { formatPullFeedback, formatRemark } from './pull/prompt.ts';
 import { type TurnQuestion, type TurnResult, takeTurn } from './tools/take-turn.ts';
@@ -27,7 +27,7 @@ export async function askModel<T>(
 ): Promise<TurnResult<T>> {
   const step = createStepContext(context, parts);
   const messages = await buildMessages(question, context, parts);
-  return takeTurn(await withHouseBrief(messages, question, step), question, step, parts.model);
+  return takeTurn(await withGuidelines(messages, question, step), question, step, parts.model);
 }
 
 /** Builds the prompts. Sections: System, Context, Issue, Repository, Plan, Task, Output. Untrusted text is fenced. */

@@ -19,7 +19,7 @@ import { findNeededMerge } from './pull/base-lag.ts';
 import { loadConversation } from './pull/conversation.ts';
 import { describeFailedChecks, listFailedChecks } from './pull/failed-checks.ts';
 import { toAskedPlaces } from './pull/places.ts';
-import { takeRepair } from './pull/repair.ts';
+import { planRepair } from './pull/repair.ts';
 import { countRounds, MAX_ROUNDS, toRoundAction } from './pull/rounds.ts';
 import { createDeveloperState, type DeveloperState, type ReviewFeedback } from './state.ts';
 
@@ -74,7 +74,7 @@ async function beginRepair(work: AssignedTask, parts: ReviewParts): Promise<Step
   if (pull.head.sha !== event.data.pullRequest?.head.sha) return skip('the pull request has a newer commit');
   const issue = await loadApprovedIssue(developed, work, parts);
   if (issue === undefined) return skip(`${developed.subject} was edited or closed, or is no longer approved`);
-  const repair = await takeRepair({ pull, developed }, work, parts);
+  const repair = await planRepair({ pull, developed }, work, parts);
   if (typeof repair === 'string') return skip(repair);
   if (isWait(repair)) return repair;
   const { generationId } = developed;

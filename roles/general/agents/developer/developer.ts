@@ -29,7 +29,7 @@ import { findProtectionReason } from './protected-paths.ts';
 import { type AssignedTask, publishPullRequest } from './publish.ts';
 import { type DeveloperState, DeveloperStateSchema, remainingPaths } from './state.ts';
 import { completeTask, selectPlanningTask, selectWritingTask } from './tasks.ts';
-import { formatFeedback, judgeTrial, type TrialVerdict } from './test-run.ts';
+import { evaluateTestAttempt, formatFeedback, type TestVerdict } from './test-run.ts';
 import { callWorkTools } from './tools/call-tools.ts';
 import { dropRepeatedEdits, toChanges } from './tools/conversation.ts';
 import { listOfferedTools, measureContext, type Stage } from './tools/take-turn.ts';
@@ -206,7 +206,7 @@ async function testChanges(
   const first = unseen.length > 0 ? refuseUnseen(unseen) : await tryChanges(state.changes, plan, bench);
   if (isPartial && first.outcome !== 'refused')
     return { to: 'write', state: { ...state, feedback: '' }, isCheap: true };
-  const trial = await judgeTrial(first, state.baseline ?? [], plan, { workspace, redact: parts.redact });
+  const trial = await evaluateTestAttempt(first, state.baseline ?? [], plan, { workspace, redact: parts.redact });
   if (context.signal.aborted) throw new MeshError('overloaded', { reason: 'the node is shutting down' });
   const trials = state.trials + 1;
   const { outcome, baseline, tests, lacking } = trial;
@@ -237,7 +237,7 @@ async function retryOrGiveUp(
 }
 
 function describeObstacle(
-  { problems }: Pick<TrialVerdict, 'problems'>,
+  { problems }: Pick<TestVerdict, 'problems'>,
   { redact }: DeveloperParts,
 ): Omit<Obstacle, 'why'> {
   const protectedFile = problems.find(({ path }) => findProtectionReason(path) !== undefined);

@@ -10,7 +10,7 @@ import type { TaskContext } from '../../workflow/workflow.ts';
 import { createDeveloperWorkflow } from './developer.ts';
 import type { DevelopmentParts } from './parts.ts';
 import { canDevelop, listMissingPrerequisites } from './prerequisites.ts';
-import { withCatchUp } from './pull/catch-up.ts';
+import { withBaseMerge } from './pull/catch-up.ts';
 
 /** Event kinds that can complete the pair of label and approval (roles/orchestrator/routing/default-routes.ts). */
 const TRIGGER_KINDS: readonly string[] = ['issue_labeled', 'issue_commented', 'issue_updated'];
@@ -23,7 +23,7 @@ const TRIGGER_KINDS: readonly string[] = ['issue_labeled', 'issue_commented', 'i
 export function selectDeveloper(parts: DevelopmentParts): HandlerSelector {
   const answer = toAgentHandler(createToolLoop(parts));
   const develop = canDevelop(parts)
-    ? toAgentHandler(withCatchUp(createDeveloperWorkflow(parts), parts))
+    ? toAgentHandler(withBaseMerge(createDeveloperWorkflow(parts), parts))
     : createUnequippedHandler(parts);
   return (context) => {
     if (!hasTrait(context.general.name, 'develops')) return undefined;

@@ -14,7 +14,7 @@ import { renderBlocks, renderCode } from '../../markdown/outgoing.ts';
 import { joinBlocks } from '../../markdown/result-comment.ts';
 import type { TaskContext } from '../../workflow/workflow.ts';
 import { listReviewers } from './conventions/approver.ts';
-import { applyCommitForm, loadCommitForm } from './conventions/commit-form.ts';
+import { applyCommitConventions, loadCommitConventions } from './conventions/commit-form.ts';
 import type { Change } from './form.ts';
 import { buildBranchName, describeChanges, formatCommitMessage, sanitizeDescription } from './names.ts';
 import type { DevelopmentParts } from './parts.ts';
@@ -80,9 +80,9 @@ export async function buildCommit(
   { event, general, signal }: AssignedTask,
   { self, forge, redact }: Pick<AgentParts, 'self' | 'forge' | 'redact'>,
 ): Promise<CommitBody> {
-  const form = await loadCommitForm({ ...locateEvent(event), forge, signal });
+  const form = await loadCommitConventions({ ...locateEvent(event), forge, signal });
   const { commitMessage } = describeChanges(changes);
-  const message = applyCommitForm(commitMessage, plan?.kind === 'feature' ? 'feat' : 'fix', form);
+  const message = applyCommitConventions(commitMessage, plan?.kind === 'feature' ? 'feat' : 'fix', form);
   return {
     parent: baseSha,
     message: redact(formatCommitMessage(message, issue.number)),

@@ -5,13 +5,13 @@ import {
   compareWithBaseline,
   runBaseline,
   type SuiteRun,
+  type TestAttempt,
   type TestPlan,
-  type Trial,
   type WorkbenchParts,
 } from './workbench.ts';
 
 /** A test run compared with the same tests on the base. */
-export interface TrialVerdict {
+export interface TestVerdict {
   /**
    * - as-before: no suite got worse, and at least one fails
    * - untested: nothing shows that the tests pass
@@ -29,12 +29,12 @@ const MAX_FEEDBACK_CHARS = 16_000;
 const MIN_OUTPUT_CHARS = 500;
 
 /** Compares a test run with the base. Also runs the suites on the base, unless their results are known. */
-export async function judgeTrial(
-  trial: Trial,
+export async function evaluateTestAttempt(
+  trial: TestAttempt,
   known: readonly Baseline[],
   plan: Omit<TestPlan, 'suites'>,
   parts: Pick<WorkbenchParts, 'workspace' | 'redact'>,
-): Promise<TrialVerdict> {
+): Promise<TestVerdict> {
   const empty = { problems: [], worse: [], tests: [], baseline: known, lacking: [] };
   if (trial.outcome === 'refused') return { ...empty, outcome: 'refused', problems: trial.problems };
   const { runs } = trial;
@@ -47,7 +47,7 @@ export async function judgeTrial(
   return { ...empty, outcome: classifyTrial(runs, worse.length > 0), worse, tests, baseline, lacking };
 }
 
-function classifyTrial(runs: readonly SuiteRun[], isWorse: boolean): TrialVerdict['outcome'] {
+function classifyTrial(runs: readonly SuiteRun[], isWorse: boolean): TestVerdict['outcome'] {
   if (isWorse) return 'failed';
   const ends = runs.map(({ report }) => report.end);
   if (ends.length > 0 && ends.every((end) => end === 'passed')) return 'passed';
@@ -55,7 +55,7 @@ function classifyTrial(runs: readonly SuiteRun[], isWorse: boolean): TrialVerdic
 }
 
 /** Describes for the model what went wrong: for each command that got worse, the end of its output. */
-export function formatFeedback({ problems, worse }: Pick<TrialVerdict, 'problems' | 'worse'>): string {
+export function formatFeedback({ problems, worse }: Pick<TestVerdict, 'problems' | 'worse'>): string {
   if (problems.length > 0) {
     return problems
       .map(({ path, what }) => `${path}: ${what}`)

@@ -39,7 +39,7 @@ export interface SuiteRun extends SuiteOutcome {
 }
 
 /** Result of testing the changes so far. */
-export type Trial =
+export type TestAttempt =
   /** The changes are invalid, and nothing was run. */
   | { readonly outcome: 'refused'; readonly problems: readonly ChangeProblem[] }
   /** `runs` is empty if no test command was detected. */
@@ -50,7 +50,11 @@ export type Trial =
  * interrupted at any point and repeated.
  * @throws MeshError `sandbox-missing`, `workspace-full`
  */
-export async function tryChanges(changes: readonly Change[], plan: TestPlan, parts: WorkbenchParts): Promise<Trial> {
+export async function tryChanges(
+  changes: readonly Change[],
+  plan: TestPlan,
+  parts: WorkbenchParts,
+): Promise<TestAttempt> {
   const { files, problems, base } = await applyToWorkspaceBase(changes, parts);
   if (problems.length > 0) return { outcome: 'refused', problems };
   await writeFiles(files, parts.workspace);
@@ -58,13 +62,13 @@ export async function tryChanges(changes: readonly Change[], plan: TestPlan, par
   for (const [index, suite] of selectAffectedSuites(plan.suites, files.keys()).entries()) {
     const edited = await findEditedDefinition(suite, files, async (path) => base.get(path)?.read());
     if (index < MAX_SUITES) runs.push(markRedefined(await runSuite(suite, plan, parts), edited));
-    else runs.push(leaveOut(suite));
+    else runs.push(toSkippedRun(suite));
   }
   return { outcome: 'ran', runs };
 }
 
 /** Lists a suite as not run. */
-export function leaveOut(suite: TestSuite): SuiteRun {
+export function toSkippedRun(suite: TestSuite): SuiteRun {
   return { suite, report: NOT_RUN, output: '', why: '', lacking: [] };
 }
 

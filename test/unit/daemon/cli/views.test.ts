@@ -23,8 +23,8 @@ import {
   tokensRendering,
 } from '../../../../daemon/cli/commands/people/tokens-view.ts';
 import { locksRendering } from '../../../../daemon/cli/commands/runs/locks-view.ts';
-import { runRenderedRendering } from '../../../../daemon/cli/commands/runs/rendered-view.ts';
-import { runsRendering, runWantedRendering } from '../../../../daemon/cli/commands/runs/runs-view.ts';
+import { runPreviewRendering } from '../../../../daemon/cli/commands/runs/rendered-view.ts';
+import { runRequestedRendering, runsRendering } from '../../../../daemon/cli/commands/runs/runs-view.ts';
 import {
   changeRendering,
   deadLetterRendering,
@@ -144,8 +144,8 @@ const SHOWN: Readonly<Record<string, (format: Format) => Promise<string>>> = {
   'explain-work': shown(explainRendering, EXPLAIN_WORK),
   tasks: shown(tasksRendering, TASKS),
   runs: shown(runsRendering, RUNS),
-  'run-wanted': shown(runWantedRendering, RUN_WANTED),
-  'run-rendered': shown(runRenderedRendering, RUN_RENDERED),
+  'run-wanted': shown(runRequestedRendering, RUN_WANTED),
+  'run-rendered': shown(runPreviewRendering, RUN_RENDERED),
   locks: shown(locksRendering, LOCKS),
   'locks-none': shown(locksRendering, []),
   audit: shown(auditRendering, AUDIT),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseMarkdown, parseWebAddress } from '../../../../daemon/dashboard/page/parts/parse-markdown.ts';
+import { parseHttpUrl, parseMarkdown } from '../../../../daemon/dashboard/page/parts/parse-markdown.ts';
 
 test('dashboard / markdown / a text that is too long, deep or wide is not parsed', () => {
   const table = (columns: number) => `${'|a'.repeat(columns)}\n${'|:-:'.repeat(columns)}`;
@@ -11,7 +11,7 @@ test('dashboard / markdown / a text that is too long, deep or wide is not parsed
 });
 
 test('dashboard / markdown / only a web address whose host is evident becomes a link', () => {
-  assert.equal(parseWebAddress('HTTPS://\u0430cme.example/\u202e'), 'https://xn--cme-5cd.example/%E2%80%AE');
+  assert.equal(parseHttpUrl('HTTPS://\u0430cme.example/\u202e'), 'https://xn--cme-5cd.example/%E2%80%AE');
   for (const href of [
     'javascript:alert(1)',
     '//a.example',
@@ -19,6 +19,6 @@ test('dashboard / markdown / only a web address whose host is evident becomes a 
     'https://acme.example@a.example',
     'http://',
   ]) {
-    assert.equal(parseWebAddress(href), undefined, href);
+    assert.equal(parseHttpUrl(href), undefined, href);
   }
 });

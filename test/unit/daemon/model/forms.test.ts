@@ -1,13 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as z from 'zod';
-import { readForm } from '../../../../daemon/model/read-form.ts';
+import { parseStructuredOutput } from '../../../../daemon/model/read-form.ts';
 import { toAnthropicSchema, toStrictSchema } from '../../../../daemon/model/strict-schema.ts';
 import { FindingSchema } from '../../../../protocols/work/result.ts';
 
 const SCHEMA = z.object({ findings: z.array(FindingSchema) });
 const FINDING = { severity: 'high', title: 'Off by one', detail: 'It skips a row.' };
-const read = (slip: object) => readForm(JSON.stringify({ findings: [FINDING, { ...FINDING, ...slip }] }), SCHEMA);
+const read = (slip: object) =>
+  parseStructuredOutput(JSON.stringify({ findings: [FINDING, { ...FINDING, ...slip }] }), SCHEMA);
 
 const SLIPS = [
   [{ line: 0 }, {}],
@@ -29,7 +30,9 @@ for (const wrong of [{ line: 'near the end' }, { severity: 'Fatal' }, { title: 0
 }
 
 test('model / forms / a fenced answer is found after prose with braces', () => {
-  assert.deepEqual(readForm('An item is { net }.\n```json\n{"findings":[]}\n```', SCHEMA).value, { findings: [] });
+  assert.deepEqual(parseStructuredOutput('An item is { net }.\n```json\n{"findings":[]}\n```', SCHEMA).value, {
+    findings: [],
+  });
 });
 
 test('model / forms / bounds that a server does not accept are stated in the description', () => {

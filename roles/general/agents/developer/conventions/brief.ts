@@ -3,8 +3,8 @@ import type { MeshEvent } from '../../../../../protocols/events/event.ts';
 import type { Forge } from '../../../../ports/forge/forge.ts';
 import type { Message } from '../../../../ports/models/model.ts';
 import { cleanPlain } from '../../../../text/markdown/untrusted.ts';
-import { type BriefingDocument, cutText, formatDocuments } from '../../../briefing/document.ts';
-import { loadHouseRules } from '../../../briefing/guidelines.ts';
+import { type BriefingDocument, formatDocuments, truncateAtLine } from '../../../briefing/document.ts';
+import { loadGuidelines } from '../../../briefing/guidelines.ts';
 import { createReadableFilter } from '../../../context/reviewed-paths.ts';
 import type { StepContext } from '../../../context/step-context.ts';
 import type { ToolContext } from '../../../context/tool-context.ts';
@@ -12,7 +12,7 @@ import { unlessRefused } from '../../../context/unless-refused.ts';
 import { followLinks } from '../../../settings/follow-links.ts';
 import type { RepositoryContext } from '../context.ts';
 import type { DeveloperState } from '../state.ts';
-import { loadCommitForm } from './commit-form.ts';
+import { loadCommitConventions } from './commit-form.ts';
 
 export interface BriefQuery {
   /** Files that the change is known to touch. */
@@ -40,7 +40,7 @@ const TEMPLATE_HEADING =
 const BRIEFS = new WeakMap<MeshEvent, Map<string, string>>();
 
 /** Prepends the repository guidelines to the first user message, regardless of its template. */
-export async function withHouseBrief(
+export async function withGuidelines(
   messages: readonly Message[],
   { state, context }: { readonly state: DeveloperState; readonly context: Pick<RepositoryContext, 'code'> },
   step: StepContext,
@@ -49,7 +49,7 @@ export async function withHouseBrief(
   const edited = [plan, ...changes].flatMap((each) => [...(each?.files ?? []), ...(each?.tests ?? [])]);
   const known = [...edited.map(({ path }) => path), ...(review?.paths ?? [])];
   const paths = [...new Set(known.length > 0 ? known : context.code.map(({ path }) => path))];
-  const brief = await loadHouseBrief({ paths, opensPull: review === undefined && plan !== undefined }, step);
+  const brief = await loadGuidelinesPrompt({ paths, opensPull: review === undefined && plan !== undefined }, step);
   const first = brief === '' ? -1 : messages.findIndex(({ role }) => role === 'user');
   return messages.map((message, at) => (at === first ? { ...message, text: `${brief}\n\n${message.text}` } : message));
 }
@@ -59,7 +59,7 @@ export async function withHouseBrief(
  * cannot set its own rules.
  * @throws MeshError while the forge is unavailable
  */
-export async function loadHouseBrief(query: BriefQuery, { task, toolContext }: StepContext): Promise<string> {
+export async function loadGuidelinesPrompt(query: BriefQuery, { task, toolContext }: StepContext): Promise<string> {
   const { forge } = toolContext;
   if (forge === undefined) return '';
   const known = BRIEFS.getOrInsert(task.event, new Map());
@@ -74,12 +74,12 @@ async function loadDocuments(
   toolContext: ToolContext,
   forge: Forge,
 ): Promise<readonly BriefingDocument[]> {
-  const subjects = (await loadCommitForm(toolContext)).subjects.slice(0, SHOWN_SUBJECTS);
+  const subjects = (await loadCommitConventions(toolContext)).subjects.slice(0, SHOWN_SUBJECTS);
   const text = toolContext.redact(cleanPlain(subjects.join('\n')).value);
   const commits = subjects.length === 0 ? [] : [{ heading: COMMITS_HEADING, label: 'COMMITS', text }];
   try {
     // The empty path selects the root guidelines, which apply even when no file is known yet.
-    const { documents: rules } = await loadHouseRules(['', ...paths], toolContext, forge);
+    const { documents: rules } = await loadGuidelines(['', ...paths], toolContext, forge);
     const template = opensPull ? await loadPullTemplate(toolContext, forge) : [];
     return [...template, ...commits, ...rules.map((each) => ({ ...each, heading: RULES_HEADING }))];
   } catch (error) {
@@ -102,6 +102,6 @@ async function loadPullTemplate(toolContext: ToolContext, forge: Forge): Promise
   // Templates put their instructions in HTML comments.
   const text = cleanPlain('file' in found ? found.file.text : '').value.trim();
   if (text === '') return [];
-  const shown = cutText(redact(`=== ${path}\n${text}`), MAX_TEMPLATE_CHARS);
+  const shown = truncateAtLine(redact(`=== ${path}\n${text}`), MAX_TEMPLATE_CHARS);
   return [{ heading: TEMPLATE_HEADING, label: 'TEMPLATE', text: shown }];
 }

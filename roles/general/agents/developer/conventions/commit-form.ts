@@ -3,13 +3,13 @@ import { unlessRefused } from '../../../context/unless-refused.ts';
 import { loadRepositorySettings } from '../../../settings/repository-settings.ts';
 
 /** The commit conventions of a repository. */
-export interface CommitForm {
+export interface CommitConventions {
   /** Subjects that people wrote on the default branch, newest first. */
   readonly subjects: readonly string[];
   readonly signOff: boolean;
 }
 
-export interface CommitFormSource {
+export interface CommitConventionsSource {
   readonly repository: string;
   /** The default branch, if the event names it. */
   readonly branch?: string;
@@ -28,7 +28,7 @@ const TYPED = /^[a-z]+(?:\([^()]+\))?!?: \S/;
 const MADE_BY_GIT = /^(?:Merge|Revert) /;
 
 /** @throws MeshError while the forge is unavailable */
-export async function loadCommitForm(source: CommitFormSource): Promise<CommitForm> {
+export async function loadCommitConventions(source: CommitConventionsSource): Promise<CommitConventions> {
   const { repository, branch, forge, signal } = source;
   const query = { repository, ...(branch && { branch }), limit: HISTORY_LIMIT };
   const commits = (await unlessRefused(forge?.history?.(query, signal), signal)) ?? [];
@@ -41,7 +41,11 @@ export async function loadCommitForm(source: CommitFormSource): Promise<CommitFo
 }
 
 /** Adds a Conventional Commits type if two thirds of the subjects have one, because CI may then require it. */
-export function applyCommitForm(message: string, type: 'feat' | 'fix' | 'docs', { subjects }: CommitForm): string {
+export function applyCommitConventions(
+  message: string,
+  type: 'feat' | 'fix' | 'docs',
+  { subjects }: CommitConventions,
+): string {
   const text = message.trim();
   const typed = subjects.filter((subject) => CONVENTIONAL.test(subject)).length;
   const isWanted = subjects.length >= MIN_SUBJECTS && typed * 3 >= subjects.length * 2;

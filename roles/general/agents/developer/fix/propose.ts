@@ -8,7 +8,7 @@ import { BYTES_PER_TOKEN, countBytes } from '../../../loop/budget.ts';
 import { selectModelClass } from '../../../loop/model-class.ts';
 import { EMPTY_TRANSCRIPT, type Transcript } from '../../../loop/transcript.ts';
 import { NO_MODEL } from '../../../rules/offline-rules.ts';
-import { loadHouseBrief } from '../conventions/brief.ts';
+import { loadGuidelinesPrompt } from '../conventions/brief.ts';
 import type { ReviewFeedback } from '../pull/feedback.ts';
 import { formatPullFeedback } from '../pull/prompt.ts';
 import { MAX_SUGGESTIONS, ProposalSchema, type SuggestionState } from './proposal.ts';
@@ -61,7 +61,7 @@ async function buildPrompt(
     promptLimit,
   );
   const bytes = Math.min(MAX_PROMPT_BYTES, (maxTokens - FRAME_TOKENS) * BYTES_PER_TOKEN);
-  const brief = await loadHouseBrief({ paths: scope.files.map(({ path }) => path), opensPull: false }, step);
+  const brief = await loadGuidelinesPrompt({ paths: scope.files.map(({ path }) => path), opensPull: false }, step);
   // There is at most one thread, so thread labels are not needed.
   const remarks = review.remarks.map(({ thread: _, ...remark }) => remark);
   const variables = {

@@ -6,7 +6,7 @@ import { loadPullRecords } from '../../../review/pull-records.ts';
 import { collectRemarks, hasId, isOpenRemark } from '../../../review/remarks.ts';
 import type { AssignedTask, ReviewParts } from '../publish.ts';
 import { loadConversation } from '../pull/conversation.ts';
-import { describeFailedChecks, listFailedChecks, MEND_CHECKS } from '../pull/failed-checks.ts';
+import { describeFailedChecks, FIX_CHECKS_PROMPT, listFailedChecks } from '../pull/failed-checks.ts';
 import type { Remark, ReviewFeedback } from '../pull/feedback.ts';
 
 export type FixRequest = Pick<ReviewFeedback, 'remarks' | 'talk' | 'omissions' | 'isInThreads' | 'checks'>;
@@ -41,7 +41,9 @@ export async function loadFixRequest(
     return { ...request, remarks, talk: talk.filter((each) => !said.includes(each)) };
   }
   const findings = await loadOpenFindings(pull, work, parts);
-  const goals = [findings.length > 0 && 'Fix the findings that follow.', checks !== '' && MEND_CHECKS].filter(Boolean);
+  const goals = [findings.length > 0 && 'Fix the findings that follow.', checks !== '' && FIX_CHECKS_PROMPT].filter(
+    Boolean,
+  );
   if (goals.length === 0)
     return 'There are no open findings or failed checks. Describe the change: `/mindmesh fix WHAT`.';
   const left = findings.length - MAX_FINDINGS;

@@ -28,7 +28,7 @@ const MAX_UNRESOLVED = 2;
  * those of the pull request, with markers where they conflict. So nothing that comes from the base counts as a change,
  * and every merged file passes the same guards and tests as a model's.
  */
-export function withCatchUp(workflow: Workflow<State>, parts: DeveloperParts): Workflow<State> {
+export function withBaseMerge(workflow: Workflow<State>, parts: DeveloperParts): Workflow<State> {
   const guarded = Object.entries(workflow.steps).map(([name, step]): [string, typeof step] => [
     name,
     async (state, context) => {

@@ -1,4 +1,4 @@
-import { isMendable } from '../../../../policy/repair.ts';
+import { isFixableFailure } from '../../../../policy/repair.ts';
 import type { Forge, ForgeCheck, ForgePullRequest } from '../../../../ports/forge/forge.ts';
 import { cleanPlain } from '../../../../text/markdown/untrusted.ts';
 import { isPathSelected } from '../../../../text/patterns/selection.ts';
@@ -12,7 +12,7 @@ import type { TaskContext } from '../../../workflow/workflow.ts';
 
 type CheckParts = Pick<AgentParts, 'redact'> & { readonly forge: Forge };
 
-export const MEND_CHECKS =
+export const FIX_CHECKS_PROMPT =
   'Checks failed on the latest commit. Fix what this pull request broke, without weakening a test or a check. If the cause lies elsewhere, such as in a flaky test or an outage, change nothing and say so.';
 
 /** The jobs of a matrix usually fail for one reason. */
@@ -28,7 +28,7 @@ export async function listFailedChecks(
   signal: AbortSignal,
 ): Promise<readonly ForgeCheck[]> {
   const checks = await unlessRefused(forge.checks({ repository, sha: head.sha }, signal), signal);
-  return checks?.items.filter((check) => !isMeshCheck(check) && isMendable(check)) ?? [];
+  return checks?.items.filter((check) => !isMeshCheck(check) && isFixableFailure(check)) ?? [];
 }
 
 /** Describes failed checks for a model: summary, annotations and the end of the log, without excluded files. */

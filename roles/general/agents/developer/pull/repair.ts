@@ -13,7 +13,7 @@ import type { Wait } from '../../../workflow/waits.ts';
 import { postReply, RULES_ATTRIBUTION } from '../answer.ts';
 import type { AssignedTask, ReviewParts } from '../publish.ts';
 import { findNeededMerge } from './base-lag.ts';
-import { describeFailedChecks, listFailedChecks, MEND_CHECKS } from './failed-checks.ts';
+import { describeFailedChecks, FIX_CHECKS_PROMPT, listFailedChecks } from './failed-checks.ts';
 import type { Remark, ReviewFeedback } from './feedback.ts';
 import { countRounds } from './rounds.ts';
 
@@ -53,7 +53,7 @@ export type RepairFeedback = Pick<ReviewFeedback, 'remarks' | 'checks' | 'merge'
  * commit, and posts a comment when it reaches the limit of repairs since the last human action (T6).
  * @returns what to fix, or why the repair is skipped
  */
-export async function takeRepair(
+export async function planRepair(
   { pull, developed }: { readonly pull: ForgePullRequest; readonly developed: DevelopedPull },
   work: AssignedTask,
   parts: ReviewParts,
@@ -123,7 +123,7 @@ function toRemarks({ failed, findings, merge }: Faults): Remark[] {
   });
   return [
     ...(merge === undefined ? [] : [{ by: BY, text: MERGE_BASE }]),
-    ...(failed.length === 0 ? [] : [{ by: BY, text: MEND_CHECKS }]),
+    ...(failed.length === 0 ? [] : [{ by: BY, text: FIX_CHECKS_PROMPT }]),
     ...findings.slice(0, MAX_FINDINGS).map(fromFinding),
   ];
 }

@@ -5,7 +5,7 @@ import { PULL_REQUEST_EFFECT } from '../../../../replica/tables/developed-pulls.
 import { locateEvent } from '../../../context/tool-context.ts';
 import { findGrant } from '../../../development/grant.ts';
 import { listReviewers } from '../conventions/approver.ts';
-import { applyCommitForm, loadCommitForm } from '../conventions/commit-form.ts';
+import { applyCommitConventions, loadCommitConventions } from '../conventions/commit-form.ts';
 import { stripDirectives } from '../names.ts';
 import type { DevelopmentParts } from '../parts.ts';
 import type { PushedRun, RunTaskContext } from './outcome.ts';
@@ -32,11 +32,11 @@ export async function openPullRequest(
     formatReferences(task, event),
     `Written by a coding agent for \`${event.id}\`.`,
   ];
-  const form = await loadCommitForm({ ...locateEvent(event), forge: parts.forge, signal });
+  const form = await loadCommitConventions({ ...locateEvent(event), forge: parts.forge, signal });
   const subject = stripDirectives(title).replaceAll(/\s+/g, ' ').trim() || `Work on ${branch}`;
   const grant = await findGrant(event, parts);
   const pull: PullRequestBody = {
-    title: applyCommitForm(subject, chooseCommitType(task, event), form),
+    title: applyCommitConventions(subject, chooseCommitType(task, event), form),
     ...(grant && { reviewers: listReviewers(event.subject, grant.textHash, parts.tables) }),
     text: text.filter((part) => part !== '').join('\n\n'),
     draft: true,

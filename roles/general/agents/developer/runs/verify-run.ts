@@ -10,11 +10,11 @@ import { detectTestSuites, findEditedDefinition, MAX_SUITES, selectAffectedSuite
 import { formatTestResults } from '../testing/summary.ts';
 import {
   compareWithBaseline,
-  leaveOut,
   markRedefined,
   runBaseline,
   runSuitesOnBase,
   type SuiteRun,
+  toSkippedRun,
 } from '../workbench.ts';
 import type { PushedRun, RunTaskContext } from './outcome.ts';
 
@@ -81,7 +81,7 @@ async function testAndCompare(
     const read = async (path: string) => old.find((file) => file.path === path)?.read();
     runs.push(markRedefined(run, await findEditedDefinition(run.suite, manifests, read)));
   }
-  runs.push(...affected.slice(MAX_SUITES).map(leaveOut));
+  runs.push(...affected.slice(MAX_SUITES).map(toSkippedRun));
   const { worse, tests: testSummary } = compareWithBaseline(runs, baseline);
   return formatTestResults(testSummary, [...new Set(runs.flatMap(({ lacking }) => lacking))], redact, worse.length > 0);
 }

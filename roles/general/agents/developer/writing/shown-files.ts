@@ -3,7 +3,7 @@ import { classifyPath } from '../../../rules/paths.ts';
 import type { Change } from '../form.ts';
 import type { DeveloperState } from '../state.ts';
 import type { Conversation } from '../tools/conversation.ts';
-import { applyToWorkspaceBase, type Trial, type WorkbenchParts } from '../workbench.ts';
+import { applyToWorkspaceBase, type TestAttempt, type WorkbenchParts } from '../workbench.ts';
 
 /** The files that a prompt holds in full. */
 export interface ShownFiles {
@@ -60,7 +60,7 @@ export function findBlindReplacements(
   return [...new Set(replaced)].filter((path) => exists(path) && !seen.includes(path));
 }
 
-export function refuseUnseen(paths: readonly string[]): Trial {
+export function refuseUnseen(paths: readonly string[]): TestAttempt {
   const what =
     'this file exists, and you replaced it without reading it. No part of that answer was applied: send the whole answer again, and preserve the existing content of the file';
   return { outcome: 'refused', problems: paths.map((path) => ({ path, what })) };

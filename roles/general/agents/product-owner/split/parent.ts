@@ -14,7 +14,7 @@ import { loadStoredConversation, recordConversation } from '../conversation-stor
 import type { IssueScope } from '../machine.ts';
 import type { ProductOwnerParts } from '../parts.ts';
 import { classifyPart, findDuePart, formatProgress, type Progress, summarizeProgress } from './progress.ts';
-import { postStandingComment } from './standing-comment.ts';
+import { upsertComment } from './standing-comment.ts';
 
 /** Returns the plan that is being carried out for exactly this text of the issue. */
 export function findActivePlan(
@@ -51,7 +51,7 @@ export async function advancePlan(
   const updated = { ...plan, issues, due: findDuePart(progress), isDone };
   await recordConversation({ status, asked: known?.asked ?? [], code: known?.code, plan: updated }, scope, parts);
   const comment = { name: `parts ${plan.proposedAt}`, text: formatProgress(progress) };
-  const refused = await postStandingComment(comment, scope, parts);
+  const refused = await upsertComment(comment, scope, parts);
   return isWait(refused) ? refused : { end: createNoteAnalysis(summarizeProgress(progress)), actions: refused };
 }
 

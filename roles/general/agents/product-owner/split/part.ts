@@ -9,7 +9,7 @@ import { computeApprovalCode } from '../approval-code.ts';
 import { loadStoredConversation, recordConversation } from '../conversation-store.ts';
 import type { IssueScope } from '../machine.ts';
 import type { ProductOwnerParts } from '../parts.ts';
-import { postStandingComment } from './standing-comment.ts';
+import { upsertComment } from './standing-comment.ts';
 
 const BUILD_AGAIN =
   'Describe what should change in a comment, then comment `/mindmesh ok` to implement this part again.';
@@ -41,7 +41,7 @@ export async function followPart(
       : isOpen && closedPull !== undefined
         ? { name: `closed ${closedPull}`, text: `#${closedPull} was closed without being merged. ${BUILD_AGAIN}` }
         : undefined;
-  const refused = comment === undefined ? [] : await postStandingComment(comment, scope, parts);
+  const refused = comment === undefined ? [] : await upsertComment(comment, scope, parts);
   return isWait(refused)
     ? refused
     : { end: createNoteAnalysis(`Sub-issue of ${parent}, with status ${status}.`), actions: refused };

@@ -7,7 +7,7 @@ import type { IssueScope } from '../machine.ts';
 import type { ProductOwnerParts } from '../parts.ts';
 
 /** Writes the one comment of this name on the issue, or updates it. Returns like `performPlan`. */
-export function postStandingComment(
+export function upsertComment(
   { name, text }: { readonly name: string; readonly text: string },
   { context, reading: { number } }: IssueScope,
   parts: ProductOwnerParts,

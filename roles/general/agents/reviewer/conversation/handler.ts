@@ -13,7 +13,7 @@ import { toAgentHandler } from '../../../workflow/runner.ts';
 import { isWait } from '../../../workflow/waits.ts';
 import type { StepResult, TaskContext, Workflow } from '../../../workflow/workflow.ts';
 import { learn } from './lesson.ts';
-import { findReachedLimit, LIMIT_NOTICES, toTakenAction } from './limits.ts';
+import { findReachedLimit, LIMIT_NOTICES, toQuestionTakenAction } from './limits.ts';
 import { deriveAnswerKey, openConversation } from './open.ts';
 import { formatReply } from './reply-text.ts';
 import { type Conversation, type ConversationState, decodeState } from './state.ts';
@@ -68,7 +68,7 @@ async function open(step: StepContext): Promise<StepResult<State>> {
     return post({ key, text, analysis: createNoteAnalysis(text) }, conversation, step);
   }
   const transcript = { ...EMPTY_TRANSCRIPT, began: parts.runtime.wall(), leftAt: parts.runtime.wall() };
-  return { to: 'think', state: { conversation, transcript }, actions: [toTakenAction(conversation)] };
+  return { to: 'think', state: { conversation, transcript }, actions: [toQuestionTakenAction(conversation)] };
 }
 
 async function recordConsequences(state: ConversationState, step: StepContext): Promise<StepResult<State>> {

@@ -13,7 +13,7 @@ const TAKEN = 'question-taken';
 const TakenSchema = z.object({ comment: z.int(), thread: z.int().optional(), standing: z.string() });
 
 /** Recorded before the model call, so that a question counts even if its reply is never posted or is deleted. */
-export function toTakenAction({ comment, thread, standing }: Conversation): AuditedAction {
+export function toQuestionTakenAction({ comment, thread, standing }: Conversation): AuditedAction {
   return { type: TAKEN, name: 'question', payload: { comment: comment.id, thread: thread?.root, standing } };
 }
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { LIMITS } from '../../../../../daemon/mesh/border/limits.ts';
-import { BorderStrangers } from '../../../../../daemon/mesh/border/strangers.ts';
+import { PendingHandshakes } from '../../../../../daemon/mesh/border/strangers.ts';
 import { parsePeerId } from '../../../../../protocols/ids.ts';
 import { FakeStream } from '../../../../fakes/fake-stream.ts';
 import { manualRuntime } from '../../../../fakes/manual-runtime.ts';
@@ -9,7 +9,7 @@ import { manualRuntime } from '../../../../fakes/manual-runtime.ts';
 const PEER = parsePeerId('12D3KooWEyoppNCUx8Yx66oV9fJnriXwCcXwDDUA2kj6vnc6iDEp');
 
 test('border / strangers / one more than allowed closes the oldest', () => {
-  const strangers = new BorderStrangers({ runtime: manualRuntime(), tooSlow: () => undefined });
+  const strangers = new PendingHandshakes({ runtime: manualRuntime(), tooSlow: () => undefined });
   const streams = Array.from({ length: LIMITS.strangers + 2 }, () => new FakeStream(PEER));
   for (const { connection } of streams) strangers.opened(connection);
   assert.deepEqual(
@@ -21,7 +21,7 @@ test('border / strangers / one more than allowed closes the oldest', () => {
 test('border / strangers / who is admitted in time stays', async () => {
   const runtime = manualRuntime();
   const slow: unknown[] = [];
-  const strangers = new BorderStrangers({ runtime, tooSlow: (connection) => slow.push(connection) });
+  const strangers = new PendingHandshakes({ runtime, tooSlow: (connection) => slow.push(connection) });
   const [admitted, silent] = [new FakeStream(PEER), new FakeStream(PEER)];
   for (const { connection } of [admitted, silent]) strangers.opened(connection);
   await runtime.advance(LIMITS.helloMs - 1);

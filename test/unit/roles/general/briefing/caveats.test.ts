@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { describeLostText } from '../../../../../roles/general/briefing/document.ts';
+import { describeHiddenContent } from '../../../../../roles/general/briefing/document.ts';
 import { formatReviewSummary } from '../../../../../roles/general/review/summary.ts';
 import { maskSecrets } from '../../../../../roles/text/secrets/redact.ts';
 import { HEADS, reviewOf } from '../../../../fakes/reviews.ts';
 
 test('briefing / caveats / the summary says once what no reviewer got of the description', () => {
-  const caveats = [...describeLostText('the description', 'It returns a List<Row>.', 'acme/app')];
+  const caveats = [...describeHiddenContent('the description', 'It returns a List<Row>.', 'acme/app')];
   const text = formatReviewSummary({
     reviews: ['security', 'code-review'].map((name) => ({ ...reviewOf(name, []), caveats })),
     open: [],

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { fitWhole, formatDocuments } from '../../../../../roles/general/briefing/document.ts';
-import { loadHouseRules } from '../../../../../roles/general/briefing/guidelines.ts';
+import { fitInFull, formatDocuments } from '../../../../../roles/general/briefing/document.ts';
+import { loadGuidelines } from '../../../../../roles/general/briefing/guidelines.ts';
 import { findLinkedIssues, loadLinkedIssues } from '../../../../../roles/general/briefing/linked-issues.ts';
 import { maskSecrets } from '../../../../../roles/text/secrets/redact.ts';
 import { createLinkedForge } from '../../../../fakes/linked-forge.ts';
@@ -19,7 +19,7 @@ test('briefing / documents / long ones are cut before short ones, and say so', (
   assert.ok(text.length <= 2_000, `${text.length}`);
   assert.match(text, /\nshort\n.*\nlong \d+\n\[The rest is truncated\.\]\nRULES \w+>>>.*\nother 49\nRULES \w+>>>$/s);
   assert.equal(text.split('Second:').length, 2);
-  assert.deepEqual([fitWhole(DOCUMENTS, 2_000), fitWhole(DOCUMENTS, 20_000)], [false, true]);
+  assert.deepEqual([fitInFull(DOCUMENTS, 2_000), fitInFull(DOCUMENTS, 20_000)], [false, true]);
 });
 
 test('briefing / documents / without room the last ones are left out, and named', () => {
@@ -56,7 +56,7 @@ function toToolContext(paths: readonly string[] = []) {
 async function rulesOf(files: Record<string, string>, changed: readonly string[], isCut = false) {
   const forge = new MemoryForge({ files });
   if (isCut) forge.paths = async () => ({ items: [], cut: true });
-  return (await loadHouseRules(changed, toToolContext(), forge)).documents.map(({ text }) => text.split('\n')[0]);
+  return (await loadGuidelines(changed, toToolContext(), forge)).documents.map(({ text }) => text.split('\n')[0]);
 }
 
 test('briefing / house rules / only those above a changed file, nearest first, each text once', async () => {
@@ -106,7 +106,7 @@ test('briefing / house rules / a rule that is commented out is removed with a no
 });
 
 async function loadRules(content: Parameters<typeof createLinkedForge>[0], paths: readonly string[] = []) {
-  const { documents, caveats } = await loadHouseRules(['api/a.ts'], toToolContext(paths), createLinkedForge(content));
+  const { documents, caveats } = await loadGuidelines(['api/a.ts'], toToolContext(paths), createLinkedForge(content));
   return { texts: documents.map(({ text }) => text), caveats };
 }
 

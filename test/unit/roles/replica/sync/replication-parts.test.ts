@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { TOPICS } from '../../../../../protocols/names.ts';
 import type { HeadsMessage } from '../../../../../protocols/wire/log-sync.ts';
-import { CatchUpTurn } from '../../../../../roles/replica/sync/catch-up-turn.ts';
+import { CatchUpQueue } from '../../../../../roles/replica/sync/catch-up-turn.ts';
 import { chooseLinks } from '../../../../../roles/replica/sync/choose-links.ts';
 import { gossipIntervalMs, HeadsGossip } from '../../../../../roles/replica/sync/heads-gossip.ts';
 import { reconnectDelayMs } from '../../../../../roles/replica/sync/link-manager.ts';
@@ -169,7 +169,7 @@ describe('replica / catch-up turn', () => {
   const setUp = () => {
     const runtime = manualRuntime();
     const began: string[] = [];
-    const turn = new CatchUpTurn<{ name: string }>(runtime);
+    const turn = new CatchUpQueue<{ name: string }>(runtime);
     const [a, b, c] = ['a', 'b', 'c'].map((name) => ({ name })) as [
       { name: string },
       { name: string },

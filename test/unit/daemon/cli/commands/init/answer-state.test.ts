@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { judgeAnswer } from '../../../../../../daemon/cli/commands/init/answer-state.ts';
+import { checkAnswered } from '../../../../../../daemon/cli/commands/init/answer-state.ts';
 import type { ExplainView } from '../../../../../../protocols/api/operator.ts';
 
 const CLEAN = { attempts: [], result: { answer: { findings: [] } } };
@@ -9,7 +9,7 @@ const POSTED = { kind: 'review', doneAt: 1, ref: { url: 'link' } };
 
 function judge(fields: object, state: 'on' | 'off' = 'on', hasOpenFindings = false): string | undefined {
   const view: Partial<ExplainView> = { waiting: [], tasks: [], settled: { at: 1, outcome: 'done' }, ...fields };
-  return JSON.stringify(judgeAnswer(view as ExplainView, { comments: state, reviews: state }, hasOpenFindings));
+  return JSON.stringify(checkAnswered(view as ExplainView, { comments: state, reviews: state }, hasOpenFindings));
 }
 
 const CASES = [

@@ -2,7 +2,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parse } from 'yaml';
 import { editYaml } from '../../../../../../daemon/cli/commands/init/edit-yaml.ts';
-import { listRoutesOff, planRoutes, replanRoutes } from '../../../../../../daemon/cli/commands/init/unused-routes.ts';
+import {
+  listDisabledRoutes,
+  planRoutes,
+  replanRoutes,
+} from '../../../../../../daemon/cli/commands/init/unused-routes.ts';
 import { routesSection } from '../../../../../../daemon/config/sections/routes.ts';
 import type { Kind } from '../../../../../../protocols/events/event.ts';
 import { KINDS } from '../../../../../../protocols/events/event-constants.ts';
@@ -40,16 +44,16 @@ test('cli / init / deleting one line turns one route on', () => {
   assert.equal(editYaml(text, planRoutes(DEFAULTS)), text);
   const without = text.replace(/.*issue-sorted.*\n/, '');
   assert.deepEqual(route(without, 'issue_opened'), route('', 'issue_opened'));
-  assert.deepEqual(listRoutesOff(load(without)), ['commit-graph', 'pr-merged', 'pull-request-closed']);
+  assert.deepEqual(listDisabledRoutes(load(without)), ['commit-graph', 'pr-merged', 'pull-request-closed']);
 });
 
 test('cli / init / routes follow later effects, except those that the user wrote or deleted', () => {
   const own = '  - { name: pr-merged, match: { kind: pr_merged }, generals: [security] } # mine\n';
   const first = editYaml('', planRoutes(DEFAULTS)).replace(/.*pr-merged.*\n/, own);
   const more = editYaml(first, replanRoutes(load(first), DEFAULTS, ALL));
-  assert.deepEqual(listRoutesOff(load(more)), ['commit-graph']);
+  assert.deepEqual(listDisabledRoutes(load(more)), ['commit-graph']);
   const fewer = editYaml(more, replanRoutes(load(more), ALL, DEFAULTS));
-  assert.deepEqual(listRoutesOff(load(fewer)), ['commit-graph', 'issue-sorted', 'pull-request-closed']);
+  assert.deepEqual(listDisabledRoutes(load(fewer)), ['commit-graph', 'issue-sorted', 'pull-request-closed']);
   assert.deepEqual(route(fewer, 'pr_merged'), ['security-general']);
   assert.match(fewer, /# mine/);
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { applyCommitForm } from '../../../../../../../roles/general/agents/developer/conventions/commit-form.ts';
+import { applyCommitConventions } from '../../../../../../../roles/general/agents/developer/conventions/commit-form.ts';
 import { describeChanges } from '../../../../../../../roles/general/agents/developer/names.ts';
 
 const TYPED = ['fix: a', 'feat(api)!: b', 'chore: c', 'docs: d', 'Update README.md'];
@@ -15,7 +15,7 @@ const FORMS: readonly (readonly [id: string, subjects: readonly string[], given:
 ];
 for (const [id, subjects, given, wanted] of FORMS) {
   test(`developer / form of commits / a message ${id}`, () => {
-    assert.equal(applyCommitForm(given, 'fix', { subjects, signOff: false }), wanted);
+    assert.equal(applyCommitConventions(given, 'fix', { subjects, signOff: false }), wanted);
   });
 }
 
