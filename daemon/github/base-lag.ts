@@ -2,7 +2,7 @@ import * as z from 'zod';
 import type { BaseLag, IssueRef } from '../../roles/ports/forge/forge.ts';
 import { splitRepository, toPullParameters } from '../forge/rest.ts';
 import type { GitHub } from './client.ts';
-import { decodeResponse } from './reply.ts';
+import { decodeResponse } from './decode-response.ts';
 
 const PULL = 'GET /repos/{owner}/{repo}/pulls/{pull_number}';
 const COMPARE = 'GET /repos/{owner}/{repo}/compare/{basehead}';

@@ -3,7 +3,7 @@ import { MeshError } from '../../protocols/errors.ts';
 import type { CheckOutput } from '../../roles/ports/forge/forge.ts';
 import { IdSchema, splitRepository } from '../forge/rest.ts';
 import type { GitHub, GitHubParameters } from './client.ts';
-import { decodeResponse } from './reply.ts';
+import { decodeResponse } from './decode-response.ts';
 
 const RUNS = 'GET /repos/{owner}/{repo}/commits/{ref}/check-runs';
 const ANNOTATIONS = 'GET /repos/{owner}/{repo}/check-runs/{check_run_id}/annotations';

@@ -6,10 +6,10 @@ import type { GitAccess } from '../../roles/ports/forge/platform.ts';
 import type { KeyState } from '../config/secret.ts';
 import { formatRequest, splitRepository } from '../forge/rest.ts';
 import { ConditionalFetch } from './conditional-fetch.ts';
+import { decodeResponse } from './decode-response.ts';
 import { toGitHubError } from './github-error.ts';
 import type { GitHubOptions } from './github-options.ts';
 import { createOctokit, type OctokitParts } from './octokit.ts';
-import { decodeResponse } from './reply.ts';
 import { workflowsPermissionError } from './workflows.ts';
 
 export interface GitHubParts extends Omit<OctokitParts, 'clock' | 'etags'> {

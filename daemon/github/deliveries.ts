@@ -3,8 +3,8 @@ import type { Deliveries, DeliveryPage, HookDelivery } from '../../roles/ports/f
 import type { SweepTarget } from '../config/sections/sweep.ts';
 import { IdSchema } from '../forge/rest.ts';
 import type { GitHub, GitHubParameters, GitHubResponse } from './client.ts';
+import { decodeResponse } from './decode-response.ts';
 import { PER_PAGE } from './pages.ts';
-import { decodeResponse } from './reply.ts';
 
 /** https://docs.github.com/rest/repos/webhooks#list-deliveries-for-a-repository-webhook; current ids are beyond 2⁵³. */
 const DeliverySchema = z.object({

@@ -4,7 +4,7 @@ import type { ForgeFile } from '../../roles/ports/forge/forge.ts';
 import { decodeFile, toLinkFile, UNREADABLE_FILE } from '../forge/file-content.ts';
 import { ifFound, splitRepository } from '../forge/rest.ts';
 import type { GitHub, GitHubParameters } from './client.ts';
-import { decodeResponse } from './reply.ts';
+import { decodeResponse } from './decode-response.ts';
 
 const LINK_MODE = '120000';
 

@@ -21,6 +21,7 @@ import { readBaseLag } from './base-lag.ts';
 import { ifChecksReadable } from './check-access.ts';
 import { readCheckOutput } from './check-output.ts';
 import type { GitHub, GitHubParameters } from './client.ts';
+import { decodeResponse } from './decode-response.ts';
 import { GitHubDiffs, type GitHubDiffsParts } from './diffs/github-diffs.ts';
 import { readFile } from './file.ts';
 import {
@@ -36,7 +37,6 @@ import {
   toReview,
 } from './forge-shapes.ts';
 import { fetchAllPages } from './pages.ts';
-import { decodeResponse } from './reply.ts';
 
 /**
  * GitHub lists at most this many commits of a pull request.

@@ -3,8 +3,8 @@ import { hasCode } from '../../protocols/errors.ts';
 import type { GitObjects, ListedCommit, NewCommit, TreeEntry } from '../forge/branches/git-objects.ts';
 import { ifFound } from '../forge/rest.ts';
 import type { GitHub, GitHubParameters } from './client.ts';
+import { decodeResponse } from './decode-response.ts';
 import { fetchAllPages } from './pages.ts';
-import { decodeResponse } from './reply.ts';
 import { WORKFLOWS_DIR, workflowsPermissionError } from './workflows.ts';
 
 interface RepoRef {

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { MeshError } from '../../protocols/errors.ts';
 import type { GitHub, GitHubResponse } from './client.ts';
-import { decodeResponse } from './reply.ts';
+import { decodeResponse } from './decode-response.ts';
 
 /** GraphQL mutations without a REST equivalent, with the types of their input. */
 const MUTATION_INPUT_TYPES = {

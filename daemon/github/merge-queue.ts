@@ -2,8 +2,8 @@ import * as z from 'zod';
 import { hasCode } from '../../protocols/errors.ts';
 import type { CreationOutcome } from '../../roles/ports/effects.ts';
 import type { GitHub } from './client.ts';
+import { decodeResponse } from './decode-response.ts';
 import { mutate, requestGraphql } from './graphql.ts';
-import { decodeResponse } from './reply.ts';
 
 const QUERY = 'query($id: ID!) { node(id: $id) { ... on PullRequest { isInMergeQueue } } }';
 const QueuedSchema = z.object({ data: z.object({ node: z.object({ isInMergeQueue: z.boolean() }) }) });

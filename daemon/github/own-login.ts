@@ -3,8 +3,8 @@ import { hasCode } from '../../protocols/errors.ts';
 import type { OwnAccount } from '../forge/own-account.ts';
 import type { RestApi } from '../forge/rest.ts';
 import type { GitHub } from './client.ts';
+import { decodeResponse } from './decode-response.ts';
 import { fetchAllPages } from './pages.ts';
-import { decodeResponse } from './reply.ts';
 
 const UserSchema = z.object({ login: z.string() });
 const AppSchema = z.object({ slug: z.string() });

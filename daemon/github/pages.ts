@@ -2,7 +2,7 @@ import * as z from 'zod';
 import type { Listing } from '../../roles/ports/forge/forge.ts';
 import type { PaginationOptions } from '../forge/rest.ts';
 import type { GitHub } from './client.ts';
-import { decodeResponse } from './reply.ts';
+import { decodeResponse } from './decode-response.ts';
 
 /** The maximum page size. https://docs.github.com/rest/using-the-rest-api/using-pagination-in-the-rest-api */
 export const PER_PAGE = 100;

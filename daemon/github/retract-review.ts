@@ -3,10 +3,10 @@ import { hasCode } from '../../protocols/errors.ts';
 import { RETRACTION_NOTE } from '../forge/effects/review-text.ts';
 import { IdSchema, ifFound, type toPullParameters } from '../forge/rest.ts';
 import type { GitHub } from './client.ts';
+import { decodeResponse } from './decode-response.ts';
 import { mutate } from './graphql.ts';
 import { ReviewSchema } from './own-reviews.ts';
 import { fetchAllPages } from './pages.ts';
-import { decodeResponse } from './reply.ts';
 
 type ReviewParameters = ReturnType<typeof toPullParameters> & { readonly review_id: string };
 

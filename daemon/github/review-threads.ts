@@ -5,11 +5,11 @@ import type { IssueRef } from '../../roles/ports/forge/forge.ts';
 import type { ReviewThread, ReviewThreads } from '../../roles/ports/forge/review-threads.ts';
 import { listOwnComments } from '../forge/effects/comment.ts';
 import { splitRepository, toIssueParameters, toPullParameters } from '../forge/rest.ts';
+import { decodeResponse } from './decode-response.ts';
 import { requestGraphql } from './graphql.ts';
 import type { OwnParts } from './own-login.ts';
 import { toOwnAccount } from './own-login.ts';
 import { getReviewEffectKey, listOwnReviews } from './own-reviews.ts';
-import { decodeResponse } from './reply.ts';
 
 const CommentSchema = z.object({
   body: z.string(),

@@ -8,7 +8,7 @@ import {
   SANDBOX_HOME,
   type SandboxPaths,
 } from '../sandbox/bubblewrap-args.ts';
-import type { JobDirectories } from './job-folder.ts';
+import type { JobDirectories } from './job-directories.ts';
 import type { MountedProgram } from './programs.ts';
 
 /** Directory in the sandbox with links to the agent's programs. */

@@ -5,8 +5,8 @@ import type { SandboxPaths } from '../sandbox/bubblewrap-args.ts';
 import { Tail } from '../sandbox/tail.ts';
 import { BareProcess } from './bare-process.ts';
 import { buildBareEnv, buildJobArgs, buildJobCommand } from './job-args.ts';
+import { type JobDirectories, readResultFile } from './job-directories.ts';
 import { describeJobEnd, type JobLimits, type KillReason } from './job-end.ts';
-import { type JobDirectories, readResultFile } from './job-folder.ts';
 import type { JobOutput } from './job-output.ts';
 import type { MountedProgram } from './programs.ts';
 

@@ -5,7 +5,7 @@ import type { JobName, JobSpec, Jobs, ObservedJob } from '../../roles/ports/runs
 import { killOrphans } from '../sandbox/orphans.ts';
 import { resolveSandboxPaths } from '../sandbox/sandbox-paths.ts';
 import { type JobSecrets, readSecrets } from './host-secrets.ts';
-import { JobRoot } from './job-folder.ts';
+import { JobRoot } from './job-directories.ts';
 import { JobOutput } from './job-output.ts';
 import { ProcessJob } from './process-job.ts';
 import { findProgram } from './programs.ts';

@@ -4,9 +4,9 @@ import type { Message, OutputFormat, ToolSpec } from '../../roles/ports/models/m
 import type { Completion, ModelCall, TokenCounts } from '../../roles/ports/models/model-provider.ts';
 import { readChatMessage, toMessageParam } from './chat-message.ts';
 import { ChatAssembler } from './chat-stream.ts';
-import { withSchemaInPrompt } from './form-in-prompt.ts';
 import { readOutput, toTokenCount } from './model-output.ts';
 import type { Protocol, RequestTerms } from './protocol.ts';
+import { withSchemaInPrompt } from './schema-in-prompt.ts';
 import { toStrictSchema } from './strict-schema.ts';
 
 /**

@@ -3,10 +3,10 @@ import { asObject, parseJson } from '../../lib/json.ts';
 import type { Message, OutputFormat, ToolSpec } from '../../roles/ports/models/model.ts';
 import type { Completion, ModelCall, TokenCounts } from '../../roles/ports/models/model-provider.ts';
 import { isChatReasoning } from './chat-message.ts';
-import { withSchemaInPrompt } from './form-in-prompt.ts';
 import { MessagesAssembler } from './messages-stream.ts';
 import { normalizeToolCalls, readOutput, toTokenCount } from './model-output.ts';
 import type { Protocol, RequestTerms } from './protocol.ts';
+import { withSchemaInPrompt } from './schema-in-prompt.ts';
 import { toAnthropicSchema } from './strict-schema.ts';
 
 /** Anthropic's Messages protocol. https://platform.claude.com/docs/en/api/messages */

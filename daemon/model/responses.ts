@@ -4,9 +4,9 @@ import { asList, asObject, type JsonObject } from '../../lib/json.ts';
 import type { Message, OutputFormat, ToolSpec } from '../../roles/ports/models/model.ts';
 import type { Completion, ModelCall, TokenCounts } from '../../roles/ports/models/model-provider.ts';
 import { isChatReasoning } from './chat-message.ts';
-import { withSchemaInPrompt } from './form-in-prompt.ts';
 import { ensureObjectArguments, normalizeToolCalls, readOutput, toTokenCount } from './model-output.ts';
 import type { Assembler, Protocol, RequestTerms } from './protocol.ts';
+import { withSchemaInPrompt } from './schema-in-prompt.ts';
 import { toStrictSchema } from './strict-schema.ts';
 
 const FINAL_EVENTS: ReadonlySet<unknown> = new Set(['response.completed', 'response.incomplete', 'response.failed']);

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { MeshError } from '../../protocols/errors.ts';
 import type { Config } from '../config/config.ts';
-import { findPageDirectory } from '../dashboard/folder.ts';
+import { findPageDirectory } from '../dashboard/page-directory.ts';
 import type { Routes } from '../http/app.ts';
 import { createTokenResolver } from '../http/auth/auth.ts';
 import { type Certificate, readCertificate } from '../http/certificate.ts';

@@ -14,7 +14,7 @@ import { type BackupPiece, type RestoreStats, restoreAll } from '../../roles/rep
 import { decodeLogFrame } from '../../roles/replica/sync/frames.ts';
 import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 import type { DecryptionKeys } from '../backup/age.ts';
-import { prepareEmptyDirectory } from '../backup/empty-folder.ts';
+import { prepareEmptyDirectory } from '../backup/empty-directory.ts';
 import { readBackupFile } from '../backup/read-backup-file.ts';
 import type { NodePaths } from '../config/node-paths.ts';
 import { createLog } from '../log.ts';

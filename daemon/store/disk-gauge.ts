@@ -2,7 +2,7 @@ import { statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { DiskSpaceProbe } from '../../roles/ports/store/disk-space.ts';
 import { cacheByStamp, computeFileStamp } from '../config/file-stamp.ts';
-import { measureDirectory } from './folder-size.ts';
+import { measureDirectory } from './directory-size.ts';
 
 /** Measures the disk of the store. @param dir directory of the store, which must exist */
 export function createDiskGauge(dir: string): DiskSpaceProbe {

@@ -3,10 +3,10 @@ import { type LogId, logKey } from '../../protocols/ids.ts';
 import type { SignedHead } from '../../protocols/records/log-chain.ts';
 import type { Batch, CommitGroup, Disk } from '../../roles/ports/store/disk.ts';
 import type { AbsenceFilters } from './absence.ts';
+import { measureDirectory } from './directory-size.ts';
 import { toReadError, toWriteError } from './failures.ts';
 import { isFileBacked } from './files/live-files.ts';
 import { encodeFloorRow, readFloor } from './floor-row.ts';
-import { measureDirectory } from './folder-size.ts';
 import { readLastRows } from './last-rows.ts';
 import {
   encodeSegment,

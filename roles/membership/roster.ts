@@ -5,7 +5,7 @@ import { DAY_MS } from '../../protocols/time.ts';
 import type { Mesh } from '../ports/mesh/links.ts';
 import type { Member, Roster } from '../ports/mesh/roster.ts';
 import type { Runtime } from '../ports/runtime.ts';
-import { DuplicateDetector } from './twins.ts';
+import { DuplicateDetector } from './duplicate-detector.ts';
 
 export interface RosterOptions {
   readonly self: PeerId;

@@ -13,7 +13,7 @@ import type { Tables } from '../ports/store/tables.ts';
 import { loadEventHistory } from '../replica/queries/event-histories.ts';
 import { getEventRow } from '../replica/queries/subject-events.ts';
 import { listDueMessages } from './due/due-messages.ts';
-import { findAffectedEventId, loadRecentEventIds } from './due/recent-news.ts';
+import { findAffectedEventId, loadRecentEventIds } from './due/recent-events.ts';
 import { deriveMessageKey, getMessageRow, MAX_NOTICE_AGE_MS, type Message, NOTICE_SLOT } from './message.ts';
 
 export interface NoticesOptions {

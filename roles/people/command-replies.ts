@@ -20,7 +20,7 @@ import { canActorApprove, getNewCommentOrReview } from '../replica/queries/permi
 import { getEventRow } from '../replica/queries/subject-events.ts';
 import { rangeRows } from '../replica/tables/rows.ts';
 import { type CommandReply, chooseReply, OWN_ACCOUNT_REPLY } from './command-reply.ts';
-import { type DecidedComment, explainIneffectiveCommands } from './unmet-commands.ts';
+import { type DecidedComment, explainIneffectiveCommands } from './ineffective-commands.ts';
 
 export interface CommandRepliesOptions {
   readonly self: PeerId;

@@ -8,11 +8,11 @@ import type { Tables } from '../ports/store/tables.ts';
 import { loadOpenRunRows, type OpenRunRow } from '../replica/queries/open-runs.ts';
 import { getSessionOrders, isResumedSince } from '../replica/queries/session-orders.ts';
 import { affectsRuns } from './affects-runs.ts';
-import { jobNameOf, loadRunRequest, type StartJobParts, startJob } from './begin-job.ts';
 import { type EndRunParts, endRun } from './end-run.ts';
 import { isSurplus, type RunAction, reconcile } from './reconcile.ts';
 import { ReconcileLoop } from './reconcile-loop.ts';
 import type { RunLeadership } from './run-leadership.ts';
+import { jobNameOf, loadRunRequest, type StartJobParts, startJob } from './start-job.ts';
 
 export interface RunDriverOptions {
   readonly self: NodeCard;

@@ -9,11 +9,11 @@ import type { Journal } from '../ports/store/journal.ts';
 import { type Tables, tableKey } from '../ports/store/tables.ts';
 import { getRow, type Row, rangeRows } from '../replica/tables/rows.ts';
 import { affectsRuns } from './affects-runs.ts';
-import { jobNameOf } from './begin-job.ts';
 import { ReconcileLoop } from './reconcile-loop.ts';
 import type { RunLeadership } from './run-leadership.ts';
 import { buildRequestView, buildRunView } from './run-view.ts';
 import { loadRunsSnapshot, type RunsSnapshot } from './runs-snapshot.ts';
+import { jobNameOf } from './start-job.ts';
 
 export interface RunResourceSyncParts {
   readonly leadership: RunLeadership;

@@ -6,7 +6,7 @@ import { loadOpenRuns, type OpenRunDetails } from '../replica/queries/open-runs.
 import { isSuspended } from '../replica/queries/session-orders.ts';
 import type { Row } from '../replica/tables/rows.ts';
 import { admit } from './admit.ts';
-import { jobNameOf } from './begin-job.ts';
+import { jobNameOf } from './start-job.ts';
 import { computeRunStatus, type RunStatus } from './status.ts';
 
 /** A cluster's open runs, queues and jobs at one moment. */

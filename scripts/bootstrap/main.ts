@@ -3,7 +3,7 @@ import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { loadPolicy } from '../../daemon/orgs/load-policy.ts';
-import { reportErrors } from '../cluster/tell-errors.ts';
+import { reportErrors } from '../cluster/report-errors.ts';
 import { withUsage } from '../with-usage.ts';
 import { prepareFolder } from './folder.ts';
 import { describePlan, install } from './install.ts';

@@ -8,8 +8,8 @@ import { takeDown } from './down.ts';
 import { commandInside, environmentOf, loadCommandOf } from './inside.ts';
 import { untilInterrupted } from './interrupted.ts';
 import { loadImage } from './load-image.ts';
+import { reportErrors } from './report-errors.ts';
 import { isUp, statusOf } from './status.ts';
-import { reportErrors } from './tell-errors.ts';
 import { openToolbox } from './toolbox.ts';
 import { bringUp } from './up.ts';
 

@@ -16,7 +16,7 @@ import { takeDown } from './down.ts';
 import { commandInside, environmentOf } from './inside.ts';
 import { untilInterrupted } from './interrupted.ts';
 import { prepareTests } from './prepare-tests.ts';
-import { reportErrors } from './tell-errors.ts';
+import { reportErrors } from './report-errors.ts';
 import { openToolbox } from './toolbox.ts';
 import { bringUp } from './up.ts';
 

@@ -1,7 +1,7 @@
 // npm run tailnet -- up [TAGS...] | down | status | exec NUMBER COMMAND...
 import { spawnSync } from 'node:child_process';
 import { checkMachine } from '../cluster/check-machine.ts';
-import { reportErrors } from '../cluster/tell-errors.ts';
+import { reportErrors } from '../cluster/report-errors.ts';
 import { withUsage } from '../with-usage.ts';
 import { Tailnet } from './tailnet.ts';
 

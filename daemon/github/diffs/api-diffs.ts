@@ -4,10 +4,10 @@ import type { ChangedFile, CommitRange, Comparison, IssueRef, Listing } from '..
 import { CommitSchema } from '../../forge/commit-shape.ts';
 import { splitRepository, toPullParameters } from '../../forge/rest.ts';
 import type { GitHub } from '../client.ts';
+import { decodeResponse } from '../decode-response.ts';
 import { TreeSchema } from '../forge-shapes.ts';
 import { hasResponse } from '../github-error.ts';
 import { fetchAllPages, PER_PAGE } from '../pages.ts';
-import { decodeResponse } from '../reply.ts';
 import { type FileEntry, FileSchema, toChangedFile } from './file-shape.ts';
 
 // Diffs as GitHub's API returns them, including their gaps.

@@ -6,8 +6,8 @@ import type { ConvergingAdapter } from '../../../roles/ports/effects.ts';
 import { byId, decodeInput, IdSchema, ifFound, splitRepository, toEffectRef } from '../../forge/rest.ts';
 import { truncateCheckSummary } from '../../forge/truncate.ts';
 import type { GitHub, GitHubParameters } from '../client.ts';
+import { decodeResponse } from '../decode-response.ts';
 import { fetchAllPages } from '../pages.ts';
-import { decodeResponse } from '../reply.ts';
 
 const CheckRunSchema = z.object({
   id: IdSchema,

@@ -7,8 +7,8 @@ import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects
 import { findClosedOutcome } from '../../forge/effects/pull-request.ts';
 import { decodeInput, toPullParameters } from '../../forge/rest.ts';
 import type { GitHub, GitHubParameters } from '../client.ts';
+import { decodeResponse } from '../decode-response.ts';
 import { enqueue, isQueueRequired } from '../merge-queue.ts';
-import { decodeResponse } from '../reply.ts';
 
 const PullSchema = z.object({
   node_id: z.string().default(''),

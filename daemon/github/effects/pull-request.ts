@@ -8,10 +8,10 @@ import { formatTitle, requestReviews } from '../../forge/effects/pull-request.ts
 import { isSameLogin } from '../../forge/own-account.ts';
 import { decodeInput, splitRepository, toEffectRef } from '../../forge/rest.ts';
 import { truncateBody } from '../../forge/truncate.ts';
+import { decodeResponse } from '../decode-response.ts';
 import type { OwnParts } from '../own-login.ts';
 import { toOwnAccount } from '../own-login.ts';
 import { fetchAllPages } from '../pages.ts';
-import { decodeResponse } from '../reply.ts';
 
 const PullSchema = z.object({
   number: z.int(),

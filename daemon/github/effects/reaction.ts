@@ -5,7 +5,7 @@ import type { Marker } from '../../../protocols/effects/marker.ts';
 import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects.ts';
 import { decodeInput, IdSchema, splitRepository } from '../../forge/rest.ts';
 import type { GitHub } from '../client.ts';
-import { decodeResponse } from '../reply.ts';
+import { decodeResponse } from '../decode-response.ts';
 
 const REACTIONS = {
   thread: 'POST /repos/{owner}/{repo}/issues/comments/{comment_id}/reactions',

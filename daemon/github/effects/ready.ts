@@ -5,8 +5,8 @@ import type { Marker } from '../../../protocols/effects/marker.ts';
 import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects.ts';
 import { decodeInput, toEffectRef, toPullParameters } from '../../forge/rest.ts';
 import type { GitHub } from '../client.ts';
+import { decodeResponse } from '../decode-response.ts';
 import { mutate } from '../graphql.ts';
-import { decodeResponse } from '../reply.ts';
 
 const PullSchema = z.object({
   node_id: z.string(),

@@ -3,9 +3,9 @@ import type { EffectTarget } from '../../../protocols/effects/effects.ts';
 import type { Marker } from '../../../protocols/effects/marker.ts';
 import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects.ts';
 import { decodeInput, ifFound, toPullParameters } from '../../forge/rest.ts';
+import { decodeResponse } from '../decode-response.ts';
 import type { OwnParts } from '../own-login.ts';
 import { ReviewSchema } from '../own-reviews.ts';
-import { decodeResponse } from '../reply.ts';
 
 const REVIEW_PATH = '/repos/{owner}/{repo}/pulls/{pull_number}/reviews/{review_id}';
 

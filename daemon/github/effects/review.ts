@@ -8,9 +8,9 @@ import type { ConvergingAdapter } from '../../../roles/ports/effects.ts';
 import { inlineLineComments, type ReviewBody } from '../../forge/effects/review-text.ts';
 import { decodeInput, ifFound, toEffectRef, toPullParameters } from '../../forge/rest.ts';
 import { truncateBody } from '../../forge/truncate.ts';
+import { decodeResponse } from '../decode-response.ts';
 import type { OwnParts } from '../own-login.ts';
 import { type GitHubReview, getReviewEffectKey, isPending, listOwnReviews, ReviewSchema } from '../own-reviews.ts';
-import { decodeResponse } from '../reply.ts';
 import { retractReview } from '../retract-review.ts';
 
 export interface ReviewEffectOptions {

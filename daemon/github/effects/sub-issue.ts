@@ -5,8 +5,8 @@ import type { Marker } from '../../../protocols/effects/marker.ts';
 import type { CreationOutcome, ExactAdapter } from '../../../roles/ports/effects.ts';
 import { decodeInput, IdSchema, toIssueParameters } from '../../forge/rest.ts';
 import type { GitHub } from '../client.ts';
+import { decodeResponse } from '../decode-response.ts';
 import { fetchAllPages } from '../pages.ts';
-import { decodeResponse } from '../reply.ts';
 
 const GET = 'GET /repos/{owner}/{repo}/issues/{issue_number}';
 const SUB_ISSUES_PATH = '/repos/{owner}/{repo}/issues/{issue_number}/sub_issues';

@@ -7,9 +7,9 @@ import { CommentSchema } from '../../forge/effects/comment.ts';
 import { isSameLogin } from '../../forge/own-account.ts';
 import { byId, decodeInput, ifFound, splitRepository, toEffectRef, toPullParameters } from '../../forge/rest.ts';
 import { truncateBody } from '../../forge/truncate.ts';
+import { decodeResponse } from '../decode-response.ts';
 import type { OwnParts } from '../own-login.ts';
 import { fetchAllPages } from '../pages.ts';
-import { decodeResponse } from '../reply.ts';
 
 const LIST = 'GET /repos/{owner}/{repo}/pulls/{pull_number}/comments';
 const CREATE = 'POST /repos/{owner}/{repo}/pulls/{pull_number}/comments/{comment_id}/replies';

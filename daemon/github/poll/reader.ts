@@ -4,8 +4,8 @@ import type { DatedListing } from '../../../roles/ports/forge/feed.ts';
 import { parseForgeTime } from '../../forge/polled-thread.ts';
 import { type PaginationOptions, splitRepository } from '../../forge/rest.ts';
 import type { GitHub, GitHubParameters } from '../client.ts';
+import { decodeResponse } from '../decode-response.ts';
 import { fetchAllPages } from '../pages.ts';
-import { decodeResponse } from '../reply.ts';
 
 const ROUTE = 'GET /repos/{owner}/{repo}';
 

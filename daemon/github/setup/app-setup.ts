@@ -3,7 +3,7 @@ import { errorMessage, hasCode, MeshError } from '../../../protocols/errors.ts';
 import type { WebhookTarget } from '../../../roles/ports/forge/forge-setup.ts';
 import { ifFound, splitRepository } from '../../forge/rest.ts';
 import type { GitHub, GitHubParameters } from '../client.ts';
-import { decodeResponse } from '../reply.ts';
+import { decodeResponse } from '../decode-response.ts';
 
 // https://docs.github.com/rest/apps/apps
 

@@ -8,8 +8,8 @@ import { BORDER_PROTOCOL } from '../../../protocols/orgs/border.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import { type HostPort, parseHostPort, toListenError, toMultiaddr, withoutPeer } from '../addresses.ts';
 import type { Networks } from '../networks.ts';
+import { PendingHandshakes } from './pending-handshakes.ts';
 import { type BorderSettings, buildBorderHostOptions } from './settings.ts';
-import { PendingHandshakes } from './strangers.ts';
 
 const STOP_DEADLINE_MS = 3_000;
 

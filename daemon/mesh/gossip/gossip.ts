@@ -13,7 +13,7 @@ import type { Admission } from '../admission.ts';
 import { DirectReach } from '../direct-reach.ts';
 import { GRAYLIST_SCORE, setHeartbeat } from '../libp2p-settings.ts';
 import type { PeerOrgs } from '../peer-orgs.ts';
-import { UnknownPeers } from '../strangers.ts';
+import { UnknownPeers } from '../unknown-peers.ts';
 import { packGossip, unpackGossip } from './encoding.ts';
 import { PresenceLinks } from './presence-links.ts';
 import { createPresenceValidator } from './presence-validator.ts';

@@ -1,5 +1,5 @@
 import { omitUndefined } from '../../../lib/omit-undefined.ts';
-import type { PreparedJob } from '../../../roles/runs/begin-job.ts';
+import type { PreparedJob } from '../../../roles/runs/start-job.ts';
 import { getCaBundle } from '../../network/authorities.ts';
 import { buildProxyVariables } from '../../network/child-variables.ts';
 import { isLoopback, LOCAL_NETWORK, LOOPBACK } from '../../network/proxy-router.ts';

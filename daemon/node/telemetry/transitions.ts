@@ -1,7 +1,7 @@
-import { TASK_STATES } from '../../../protocols/display/task-states.ts';
 import { errorMessage } from '../../../protocols/errors.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { RUN_PHASES } from '../../../protocols/work/run.ts';
+import { TASK_STATES } from '../../../protocols/work/task-states.ts';
 import type { Meter, Runtime } from '../../../roles/ports/runtime.ts';
 import { tableKey } from '../../../roles/ports/store/tables.ts';
 import { type EventHistoryParts, loadFacts } from '../../../roles/replica/queries/event-histories.ts';

@@ -9,7 +9,7 @@ import { buildNotice } from '../messages/event-notice.ts';
 import { buildResultNotice } from '../messages/result-notice.ts';
 import { buildDeadLetterNotice } from '../messages/waiting-notice.ts';
 import { isAlertNotification, loadAlertThread } from './alert-thread.ts';
-import { hasResults } from './recent-news.ts';
+import { hasResults } from './recent-events.ts';
 import { listOpenRequests } from './waiting.ts';
 
 /** Returns the messages about an event that are due in a channel, in order. Some may already have been posted. */

@@ -9,7 +9,7 @@ import type { Copies } from '../../ports/store/copies.ts';
 import { computePartition, digestPartitions } from '../log/heads.ts';
 import type { Replica } from '../replica.ts';
 import { getRow } from '../tables/rows.ts';
-import { CatchUpQueue } from './catch-up-turn.ts';
+import { CatchUpQueue } from './catch-up-queue.ts';
 import { MAX_LINKS } from './choose-links.ts';
 import { ExchangeTimer } from './exchange-timer.ts';
 import { FloorWait } from './floor-wait.ts';

@@ -1,6 +1,6 @@
 import { EVENT_STATES } from '../../../../protocols/api/event-state.ts';
-import { TASK_LINE_STATES } from '../../../../protocols/display/task-states.ts';
 import { KINDS, SEVERITIES, TRUST_LEVELS } from '../../../../protocols/events/event-constants.ts';
+import { TASK_LINE_STATES } from '../../../../protocols/work/task-states.ts';
 import { getString, isOn } from '../../args.ts';
 import type { CommandTable } from '../../command.ts';
 import {

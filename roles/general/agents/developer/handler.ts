@@ -10,7 +10,7 @@ import type { TaskContext } from '../../workflow/workflow.ts';
 import { createDeveloperWorkflow } from './developer.ts';
 import type { DevelopmentParts } from './parts.ts';
 import { canDevelop, listMissingPrerequisites } from './prerequisites.ts';
-import { withBaseMerge } from './pull/catch-up.ts';
+import { withBaseMerge } from './pull/base-merge.ts';
 
 /** Event kinds that can complete the pair of label and approval (roles/orchestrator/routing/default-routes.ts). */
 const TRIGGER_KINDS: readonly string[] = ['issue_labeled', 'issue_commented', 'issue_updated'];

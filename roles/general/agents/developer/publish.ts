@@ -14,7 +14,7 @@ import { renderBlocks, renderCode } from '../../markdown/outgoing.ts';
 import { joinBlocks } from '../../markdown/result-comment.ts';
 import type { TaskContext } from '../../workflow/workflow.ts';
 import { listReviewers } from './conventions/approver.ts';
-import { applyCommitConventions, loadCommitConventions } from './conventions/commit-form.ts';
+import { applyCommitConventions, loadCommitConventions } from './conventions/commit-conventions.ts';
 import type { Change } from './form.ts';
 import { buildBranchName, describeChanges, formatCommitMessage, sanitizeDescription } from './names.ts';
 import type { DevelopmentParts } from './parts.ts';

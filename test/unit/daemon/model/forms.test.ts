@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as z from 'zod';
-import { parseStructuredOutput } from '../../../../daemon/model/read-form.ts';
 import { toAnthropicSchema, toStrictSchema } from '../../../../daemon/model/strict-schema.ts';
+import { parseStructuredOutput } from '../../../../daemon/model/structured-output.ts';
 import { FindingSchema } from '../../../../protocols/work/result.ts';
 
 const SCHEMA = z.object({ findings: z.array(FindingSchema) });

@@ -12,7 +12,7 @@ import { unlessRefused } from '../../../context/unless-refused.ts';
 import { followLinks } from '../../../settings/follow-links.ts';
 import type { RepositoryContext } from '../context.ts';
 import type { DeveloperState } from '../state.ts';
-import { loadCommitConventions } from './commit-form.ts';
+import { loadCommitConventions } from './commit-conventions.ts';
 
 export interface BriefQuery {
   /** Files that the change is known to touch. */

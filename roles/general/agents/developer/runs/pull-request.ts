@@ -5,7 +5,7 @@ import { PULL_REQUEST_EFFECT } from '../../../../replica/tables/developed-pulls.
 import { locateEvent } from '../../../context/tool-context.ts';
 import { findGrant } from '../../../development/grant.ts';
 import { listReviewers } from '../conventions/approver.ts';
-import { applyCommitConventions, loadCommitConventions } from '../conventions/commit-form.ts';
+import { applyCommitConventions, loadCommitConventions } from '../conventions/commit-conventions.ts';
 import { stripDirectives } from '../names.ts';
 import type { DevelopmentParts } from '../parts.ts';
 import type { PushedRun, RunTaskContext } from './outcome.ts';

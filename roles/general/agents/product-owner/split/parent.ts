@@ -14,7 +14,7 @@ import { loadStoredConversation, recordConversation } from '../conversation-stor
 import type { IssueScope } from '../machine.ts';
 import type { ProductOwnerParts } from '../parts.ts';
 import { classifyPart, findDuePart, formatProgress, type Progress, summarizeProgress } from './progress.ts';
-import { upsertComment } from './standing-comment.ts';
+import { upsertComment } from './upsert-comment.ts';
 
 /** Returns the plan that is being carried out for exactly this text of the issue. */
 export function findActivePlan(

@@ -9,7 +9,7 @@ import { computeApprovalCode } from '../approval-code.ts';
 import { loadStoredConversation, recordConversation } from '../conversation-store.ts';
 import type { IssueScope } from '../machine.ts';
 import type { ProductOwnerParts } from '../parts.ts';
-import { upsertComment } from './standing-comment.ts';
+import { upsertComment } from './upsert-comment.ts';
 
 const BUILD_AGAIN =
   'Describe what should change in a comment, then comment `/mindmesh ok` to implement this part again.';

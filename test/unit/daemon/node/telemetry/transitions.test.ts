@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { countTransitions } from '../../../../../daemon/node/telemetry/transitions.ts';
-import { TASK_STATES } from '../../../../../protocols/display/task-states.ts';
 import { buildSlotId } from '../../../../../protocols/ids.ts';
 import { RUN_PHASES } from '../../../../../protocols/work/run.ts';
+import { TASK_STATES } from '../../../../../protocols/work/task-states.ts';
 import { sessionOrderRecord } from '../../../../fakes/agent-records.ts';
 import { acceptedRecord, distributionRecord, doneRecord, runRequestedRecord } from '../../../../fakes/records.ts';
 import { startedNode } from '../../../../fakes/replica-node.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { TOPICS } from '../../../../../protocols/names.ts';
 import type { HeadsMessage } from '../../../../../protocols/wire/log-sync.ts';
-import { CatchUpQueue } from '../../../../../roles/replica/sync/catch-up-turn.ts';
+import { CatchUpQueue } from '../../../../../roles/replica/sync/catch-up-queue.ts';
 import { chooseLinks } from '../../../../../roles/replica/sync/choose-links.ts';
 import { gossipIntervalMs, HeadsGossip } from '../../../../../roles/replica/sync/heads-gossip.ts';
 import { reconnectDelayMs } from '../../../../../roles/replica/sync/link-manager.ts';

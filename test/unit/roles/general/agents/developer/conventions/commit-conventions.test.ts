@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { applyCommitConventions } from '../../../../../../../roles/general/agents/developer/conventions/commit-form.ts';
+import { applyCommitConventions } from '../../../../../../../roles/general/agents/developer/conventions/commit-conventions.ts';
 import { describeChanges } from '../../../../../../../roles/general/agents/developer/names.ts';
 
 const TYPED = ['fix: a', 'feat(api)!: b', 'chore: c', 'docs: d', 'Update README.md'];

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { LIMITS } from '../../../../../daemon/mesh/border/limits.ts';
-import { PendingHandshakes } from '../../../../../daemon/mesh/border/strangers.ts';
+import { PendingHandshakes } from '../../../../../daemon/mesh/border/pending-handshakes.ts';
 import { parsePeerId } from '../../../../../protocols/ids.ts';
 import { FakeStream } from '../../../../fakes/fake-stream.ts';
 import { manualRuntime } from '../../../../fakes/manual-runtime.ts';
