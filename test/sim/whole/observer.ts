@@ -61,7 +61,7 @@ export interface Promised {
 }
 
 /** Warnings caused by the simulated faults themselves. */
-const EXPECTED = new Set(['execution failed', 'the log cannot be written any more']);
+const EXPECTED = new Set(['execution failed', 'cannot write to the log']);
 
 interface Reviewed {
   readonly eventId: EventId;
