@@ -109,7 +109,7 @@ type BorrowingTransition =
   | {
       readonly to: 'offer' | 'fetch';
       readonly state: OfferState;
-      readonly isCheap?: boolean;
+      readonly skipCheckpoint?: boolean;
       readonly actions?: readonly { type: string; name: string; payload: Record<string, unknown> }[];
     };
 
@@ -212,12 +212,12 @@ async function fetchResult(
   }
   if (reply.type === 'open' || reply.type === 'accepted') {
     await sleep(runtime, MIN_POLL_MS - (runtime.monotonic() - requestedAt), signal);
-    return { to: 'fetch', state: offered, isCheap: true };
+    return { to: 'fetch', state: offered, skipCheckpoint: true };
   }
   // The other org has lost the task, for instance with its disk. Offers it again with exponential backoff.
   if (reply.type === 'refused' && !reply.final) {
     await sleep(runtime, exponentialBackoff(offered.lost, MIN_POLL_MS, MAX_POLL_MS), signal);
-    return { to: 'offer', state: { ...offered, lost: offered.lost + 1 }, isCheap: true };
+    return { to: 'offer', state: { ...offered, lost: offered.lost + 1 }, skipCheckpoint: true };
   }
   return handleFinalReply(reply, offered, context, options, parts);
 }

@@ -39,19 +39,19 @@ export class BorderHost {
     const libp2p = await createLibp2p(
       buildBorderHostOptions(settings, { privateKey, gater: createGater(parts), log: runtime.log }),
     );
-    const strangers = new PendingHandshakes({
+    const handshakes = new PendingHandshakes({
       runtime,
       tooSlow: ({ remoteAddr }) => refused(extractHost(remoteAddr), 'too-slow'),
     });
     libp2p.addEventListener('connection:open', ({ detail }) => {
       // A connection may close while it is being set up; its `close` event then came before this one.
-      if (detail.direction === 'inbound' && detail.status === 'open') strangers.opened(detail);
+      if (detail.direction === 'inbound' && detail.status === 'open') handshakes.opened(detail);
     });
-    libp2p.addEventListener('connection:close', ({ detail }) => strangers.forget(detail));
+    libp2p.addEventListener('connection:close', ({ detail }) => handshakes.forget(detail));
     const handle = (stream: Stream, connection: Connection) => {
       // Only the dialling side opens a stream, so the other side cannot start a handshake on an outbound connection.
       if (connection.direction === 'outbound') stream.abort(new Error('the caller opens the stream'));
-      else parts.called(connection, stream, () => strangers.forget(connection));
+      else parts.called(connection, stream, () => handshakes.forget(connection));
     };
     await libp2p.handle(BORDER_PROTOCOL, handle, { maxInboundStreams: 1, maxOutboundStreams: 1 });
     try {

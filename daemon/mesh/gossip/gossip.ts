@@ -42,7 +42,7 @@ export class Gossip {
   readonly #self: PeerId;
   readonly #parts: GossipParts;
   readonly #listeners: Listeners = { [TOPICS.heads]: [], [TOPICS.presence]: [] };
-  readonly #strangers: UnknownPeers;
+  readonly #unknownPeers: UnknownPeers;
   readonly #reach: DirectReach;
   readonly #links: PresenceLinks;
   readonly #floods: () => boolean;
@@ -55,7 +55,7 @@ export class Gossip {
     this.#reach = new DirectReach(options.self, () => parts.runtime.monotonic());
     this.#self = options.self;
     this.#parts = parts;
-    this.#strangers = new UnknownPeers(parts.runtime);
+    this.#unknownPeers = new UnknownPeers(parts.runtime);
     this.#links = new PresenceLinks(parts);
     parts.streams.serve(PROTOCOLS.presence, ({ peer }) => {
       const validate = createPresenceValidator(peer);
@@ -89,7 +89,7 @@ export class Gossip {
 
   /** Cards of nodes whose gossip arrives through members but which are not members for this node. */
   strangers(): readonly NodeCard[] {
-    return this.#strangers.cards().filter(({ peer }) => !this.#parts.admission.mayBelong(peer));
+    return this.#unknownPeers.cards().filter(({ peer }) => !this.#parts.admission.mayBelong(peer));
   }
 
   isGossip(stream: Stream): boolean {
@@ -191,7 +191,7 @@ export class Gossip {
     if (author === this.#self) return { verdict: 'ignore', reason: 'own message' };
     const { admission, orgs, isRevoked } = this.#parts;
     if (!admission.mayBelong(author)) {
-      if (topic === TOPICS.presence && author !== '') this.#strangers.record(parsePeerId(author), bytes);
+      if (topic === TOPICS.presence && author !== '') this.#unknownPeers.record(parsePeerId(author), bytes);
       return { verdict: 'ignore', reason: 'the author is not a member' };
     }
     if (isRevoked(author as PeerId)) return { verdict: 'ignore', reason: 'the author is revoked' };

@@ -123,7 +123,7 @@ function isPassingCheck({ kind, body }: Intent): boolean {
 
 async function publish(transcript: Transcript, step: StepContext): Promise<StepResult<Transcript>> {
   const { analysis, planned, reviewing } = transcript;
-  if (analysis === undefined) return { to: 'think', state: EMPTY_TRANSCRIPT, isCheap: true };
+  if (analysis === undefined) return { to: 'think', state: EMPTY_TRANSCRIPT, skipCheckpoint: true };
   const current = pinToHead(step, reviewing);
   const plan = planned ?? [
     ...(await planEffects(analysis, current, reviewing)),
@@ -151,7 +151,7 @@ function completeWithAnswer(transcript: Transcript, analysis: Analysis, step: St
   if (task.assignment === undefined || (parts.effects === undefined && reviewing === undefined)) return { end: result };
   const reviewState = reviewing && { reviewing: { ...reviewing, news: '' } };
   const state = { ...EMPTY_TRANSCRIPT, began, turns, usage, ...reviewState, analysis: result };
-  return { to: 'publish', state, isCheap: analysis.engine !== 'model' && turns === 0 };
+  return { to: 'publish', state, skipCheckpoint: analysis.engine !== 'model' && turns === 0 };
 }
 
 function toUntrustedAnalysis({ trust, task }: StepContext): Analysis {

@@ -74,7 +74,7 @@ export class WorkflowRunner {
       }
       position = { step: next.to, turn: position.turn + 1, state: next.state };
       // During shutdown no further step begins: the workflow continues from the checkpoint.
-      await (next.isCheap === true ? session?.note(actions) : session?.save(position, actions));
+      await (next.skipCheckpoint === true ? session?.note(actions) : session?.save(position, actions));
       if (context.signal.aborted) throw new MeshError('overloaded', { reason: 'the node is shutting down' });
     }
   }

@@ -42,8 +42,8 @@ export interface AuditedAction {
 
 /** Next step, end or wait, with the actions to record for the audit. */
 export type StepResult<S> = (
-  | /** To another step, or the same again, with what it needs. `isCheap` skips the checkpoint, for a step that is cheap to repeat. */
-  { readonly to: string; readonly state: S; readonly isCheap?: boolean }
+  | /** Continues with a step. `skipCheckpoint` is for work that is cheaper to repeat than to save. */
+  { readonly to: string; readonly state: S; readonly skipCheckpoint?: boolean }
   | { readonly end: Analysis }
   | Wait
 ) & { readonly actions?: readonly AuditedAction[] };

@@ -44,5 +44,5 @@ export async function beginDevelopment(
     pull === undefined
       ? { ...createDeveloperState(approved, defaultBranch || 'main'), earlier }
       : await createStateFromPull(pull, { issue: approved, remarks: [] }, parts.forge, signal);
-  return { to: 'plan', state, isCheap: true };
+  return { to: 'plan', state, skipCheckpoint: true };
 }

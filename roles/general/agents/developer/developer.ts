@@ -93,7 +93,7 @@ async function runTimed(
   step: (current: DeveloperState, work: AssignedTask) => Promise<StepResult<State>>,
 ): Promise<StepResult<State>> {
   const { assignment } = context;
-  if (assignment === undefined || state === null) return { to: 'begin', state: null, isCheap: true };
+  if (assignment === undefined || state === null) return { to: 'begin', state: null, skipCheckpoint: true };
   const startedAt = runtime.monotonic();
   const next = await step(state, { ...context, assignment });
   if (!('to' in next) || next.state === null) return next;
@@ -155,7 +155,7 @@ async function callTools(
   work: AssignedTask,
   parts: DeveloperParts,
 ): Promise<StepResult<State>> {
-  if (state.conversation === undefined) return { to, state, isCheap: true };
+  if (state.conversation === undefined) return { to, state, skipCheckpoint: true };
   const bench = { workspace: await openWorkspace(state, work, parts), syntax: parts.syntax, redact: parts.redact };
   const step = createStepContext(work, parts);
   const { conversation, actions } = await callWorkTools(state.conversation, state, step, bench);
@@ -184,7 +184,7 @@ async function testChanges(
 ): Promise<StepResult<State>> {
   // A review may need only an answer.
   if (written.review !== undefined && written.changes.every(isEmpty))
-    return { to: 'publish', state: written, isCheap: true };
+    return { to: 'publish', state: written, skipCheckpoint: true };
   const workspace = await openWorkspace(written, context, parts);
   const bench = { workspace, syntax: parts.syntax, redact: parts.redact };
   const isPartial = remainingPaths(written).length > 0;
@@ -199,13 +199,17 @@ async function testChanges(
     return { ...(await retryOrGiveUp({ ...state, feedback }, NOT_INSTALLED, context, parts)), actions };
   }
   if (isWhole && (await applyToWorkspaceBase(state.changes, bench)).files.size === 0)
-    return { to: state.review === undefined ? 'decline' : 'publish', state: { ...state, tests: [] }, isCheap: true };
+    return {
+      to: state.review === undefined ? 'decline' : 'publish',
+      state: { ...state, tests: [] },
+      skipCheckpoint: true,
+    };
   // A partial change is only parsed: its tests would fail without the rest.
   const suites = isPartial ? [] : (await loadContext(state, context, workspace, parts)).suites;
   const plan = { suites, limits: TEST_LIMITS, signal: context.signal };
   const first = unseen.length > 0 ? refuseUnseen(unseen) : await tryChanges(state.changes, plan, bench);
   if (isPartial && first.outcome !== 'refused')
-    return { to: 'write', state: { ...state, feedback: '' }, isCheap: true };
+    return { to: 'write', state: { ...state, feedback: '' }, skipCheckpoint: true };
   const trial = await evaluateTestAttempt(first, state.baseline ?? [], plan, { workspace, redact: parts.redact });
   if (context.signal.aborted) throw new MeshError('overloaded', { reason: 'the node is shutting down' });
   const trials = state.trials + 1;
@@ -256,12 +260,12 @@ async function publishChanges(
   parts: DeveloperParts,
 ): Promise<StepResult<State>> {
   // compat: 1b75ea3 did not store the result of each command.
-  if (state.tests === undefined && !state.changes.every(isEmpty)) return { to: 'try', state, isCheap: true };
+  if (state.tests === undefined && !state.changes.every(isEmpty)) return { to: 'try', state, skipCheckpoint: true };
   const workspace = await openWorkspace(state, context, parts);
   const { files, base, problems } = await applyToWorkspaceBase(state.changes, { ...parts, workspace });
   // Checkpoints are redacted, so text that was masked as a secret is lost; the model must write it again.
-  if (problems.length > 0) return { to: 'try', state, isCheap: true };
-  if (files.size === 0 && state.review === undefined) return { to: 'decline', state, isCheap: true };
+  if (problems.length > 0) return { to: 'try', state, skipCheckpoint: true };
+  if (files.size === 0 && state.review === undefined) return { to: 'decline', state, skipCheckpoint: true };
   const changeSet = { files, base, baseSha: workspace.baseSha };
   const { review } = state;
   try {
@@ -276,7 +280,7 @@ async function publishChanges(
     // Someone pushed in the meantime: start again on the new head.
     if (review === undefined || !hasCode(error, 'effect-conflict') || !(await hasBranchMoved(state, context, parts)))
       throw error;
-    return { to: 'begin', state: null, isCheap: true };
+    return { to: 'begin', state: null, skipCheckpoint: true };
   }
 }
 

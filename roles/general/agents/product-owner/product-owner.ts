@@ -93,7 +93,7 @@ interface OwnerState {
   readonly transcript?: Transcript;
 }
 
-const RESTART = { to: 'read', state: {}, isCheap: true } as const;
+const RESTART = { to: 'read', state: {}, skipCheckpoint: true } as const;
 const STATUS_SUMMARIES: Readonly<Record<Exclude<ConversationState, 'in_development'>, string>> = {
   analyzing: 'Analysis in progress',
   needs_clarification: 'Waiting for answers',
@@ -121,7 +121,12 @@ export function createProductOwnerWorkflow(parts: ProductOwnerParts): Workflow<O
             state: { reading, known, transcript: asked.transcript },
           };
         const state = { reading, known, asked };
-        return { to: 'say', state, isCheap: asked.by.engine !== 'model', actions: [toAnalysisAction(asked, reading)] };
+        return {
+          to: 'say',
+          state,
+          skipCheckpoint: asked.by.engine !== 'model',
+          actions: [toAnalysisAction(asked, reading)],
+        };
       },
       act: async (state, context) => {
         if (state.transcript === undefined) return RESTART;

@@ -36,7 +36,7 @@ interface Fix {
   readonly parts: ReviewParts;
 }
 
-const RESTART: StepResult<State> = { to: 'begin', state: null, isCheap: true };
+const RESTART: StepResult<State> = { to: 'begin', state: null, skipCheckpoint: true };
 const MAX_DESCRIPTION_CHARS = 8_000;
 
 /**

@@ -38,7 +38,7 @@ function talk(turn: (number: number) => Promise<void> | void, asked: number[]): 
         asked.push(said.length);
         await turn(said.length);
         const next = [...said, `turn ${said.length}`];
-        if (next.length < 5) return { to: 'turn', state: { said: next }, isCheap: next.length === 4 };
+        if (next.length < 5) return { to: 'turn', state: { said: next }, skipCheckpoint: next.length === 4 };
         const answer = { summary: next.join(', '), findings: [], recommendations: [], confidence: 1 };
         return { end: { answer, engine: 'model', usage: { promptTokens: 0, completionTokens: 0, costUsd: 0 } } };
       },
