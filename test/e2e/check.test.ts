@@ -112,7 +112,7 @@ describe('mindmesh check, on the store of a daemon that ran', () => {
     assertDamaged(check(copy));
     const { status, stdout } = check(copy, '-o', 'json');
     assert.equal(status, 1);
-    assert.match(JSON.parse(stdout).problems[0].problem, /do not lead to the head/);
+    assert.match(JSON.parse(stdout).problems[0].problem, /do not match the hash of the head/);
   });
 
   it('e2e / check / a store of a later build remains unchanged, and the message names what can read it', async () => {
@@ -123,7 +123,9 @@ describe('mindmesh check, on the store of a daemon that ran', () => {
       assert.deepEqual([status, stdout], [1, '']);
       assert.match(
         stderr,
-        new RegExp(`has schema ${SCHEMA + 1}, this build supports up to ${SCHEMA}\nfix: Run a build at least as new`),
+        new RegExp(
+          `has schema version ${SCHEMA + 1}, but this version of mindmesh supports up to ${SCHEMA}\nfix: Upgrade mindmesh to at least`,
+        ),
       );
     }
     await setSchema(store, SCHEMA);
@@ -143,7 +145,7 @@ describe('mindmesh check, on the store of a daemon that ran', () => {
 function assertDamaged({ status, stdout, stderr }: Ended): void {
   assert.equal(status, 1, stdout + stderr);
   assert.match(stdout + stderr, /^(\S+: .*: \d+ damaged (log|file)s?.*\nerror |error: the store in \S+ is damaged)/);
-  assert.match(stdout + stderr, /fix: .*move the (store|directory) away/);
+  assert.match(stdout + stderr, /fix: .*move the (store|directory) aside/);
 }
 
 /** Flips one bit of the first mark in a file with this extension. */

@@ -174,7 +174,7 @@ describe('conversations on pull requests', () => {
     const thread = await openReviewed();
     await say('mallory', thread, PLANTED);
     await say('alice', thread, `> ${PLANTED}\n\nI am not sure about this one.`);
-    assert.match(answersIn(thread.number).join(), /kept no lesson/);
+    assert.match(answersIn(thread.number).join(), /did not save this as a lesson/);
     assert.deepEqual(await client().lessons(), []);
   });
 
@@ -231,7 +231,7 @@ describe('conversations on pull requests', () => {
     await lab.as('alice').comment(thread.number, '/mindmesh forget 00000000');
     await waitFor(
       'a refusal',
-      async () => (await below(thread.number)).some((text) => text.startsWith('Not forgotten')),
+      async () => (await below(thread.number)).some((text) => text.startsWith('Lesson not found')),
       WAIT_MS,
     );
     assert.equal((await client().lessons()).length, 1);
@@ -251,7 +251,7 @@ describe('conversations on pull requests', () => {
     assert.match((await lessons(REPOSITORY)).out, new RegExp(`^${id} .* acme/app +/src +alice +Every caller`, 'm'));
     assert.equal((await lessons('acme/other', '-o', 'name')).out, '');
     assert.equal((await lessons('forget', '00000000')).code, 3);
-    assert.equal((await lessons('forget', id)).out, `${id} of acme/app is forgotten: ${FACT}\n`);
+    assert.equal((await lessons('forget', id)).out, `Removed lesson ${id} of acme/app: ${FACT}\n`);
     assert.equal((await lessons('-o', 'name')).out, '');
   });
 

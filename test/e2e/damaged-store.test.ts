@@ -73,7 +73,7 @@ describe('a flipped bit in the store of the aggregator', () => {
     const given = [...launcher.args, 'check', '--data-dir', data];
     const check = spawnSync(launcher.command, given, { encoding: 'utf8', cwd: dir });
     assert.equal(check.status, 1, check.stdout);
-    assert.match(check.stdout + check.stderr, /move the (directory|store) away|peers/i);
+    assert.match(check.stdout + check.stderr, /move the (directory|store) aside|peers/i);
     for (const delivery of acknowledged) assert.ok(await knows('orchestrator', delivery), delivery);
     await rm(join(data, STORE_DIR), { recursive: true });
     mesh.start('aggregator');

@@ -58,5 +58,8 @@ test('e2e / dev / reads GitHub with GITHUB_TOKEN, takes a configuration, and wri
     await ended;
     await Promise.all([lab.stop(), rm(cwd, { recursive: true, force: true })]);
   }
-  assert.match(await notes, /ignored in a dev mesh: node\.org, effects\n.* with \$GITHUB_TOKEN, and write nothing\n/);
+  assert.match(
+    await notes,
+    /the dev mesh ignores these keys: node\.org, effects\n.* with \$GITHUB_TOKEN, but never write to it\n/,
+  );
 });

@@ -67,11 +67,11 @@ describe('mindmesh dev --json', () => {
   it('e2e / dev / without a model, the rules find faults of the sample on their lines', async () => {
     const story = await new OperatorClient(report.sockets.orchestrator ?? '').explain(report.sampleEventId ?? '');
     assert.deepEqual(formatFindings(story), [
-      '  high      .github/workflows/test.yml:8  Words of others become part of a script',
-      '  medium    migrations/0002_search.sql:2  The column `coupon` is dropped',
-      '  medium    src/payments.js:6             Certificates are not checked here',
-      '  medium    test/orders.test.js:5         Only this test runs',
-      'Fixed rules found these. A model finds more: set OPENAI_API_KEY, or OPENAI_BASE_URL, and start again.',
+      '  high      .github/workflows/test.yml:8  Script injection through the pull request title',
+      '  medium    migrations/0002_search.sql:2  Destructive migration drops the column `coupon`',
+      '  medium    src/payments.js:6             TLS certificate verification is disabled',
+      '  medium    test/orders.test.js:5         Focused test skips all other tests',
+      'These findings are from the fixed rules. To review with a model, set OPENAI_API_KEY or OPENAI_BASE_URL and restart.',
     ]);
   });
 

@@ -74,14 +74,14 @@ function worked({ tasks }: ExplainView): readonly Task[] {
  */
 function needsNoModel({ kind }: ExplainView, { general, result }: Task): boolean {
   if (result?.degraded !== undefined) return false;
-  if (result?.answer.summary === 'It has already reviewed this commit.') return true;
+  if (result?.answer.summary === 'This commit is already reviewed.') return true;
   if (general === 'deployment-general') return kind === 'check_completed';
   const isOfIssue = general === 'product-owner-general' && kind.startsWith('issue_');
   return isOfIssue && NOTHING_TO_ASK.test(result?.answer.summary ?? '');
 }
 
 const NOTHING_TO_ASK =
-  /^(?:No conversation|State: \w+(?:\. \d+ asked before, 0 of them asked now)?); (?:the issue is closed|nothing new was written|somebody set the label)\.$/;
+  /^(?:Skipped|Analysis in progress|Waiting for answers|Ready for development|Completed): (?:the issue is closed|the issue has no new edits or comments|the ready label was added)\.$/;
 
 describe('every example payload, no model', () => {
   let stop: (() => Promise<void>) | undefined;
@@ -166,7 +166,7 @@ describe('every example payload, an OpenAI-compatible server', () => {
       story.tasks.filter(({ general }) => general === 'product-owner-general'),
     );
     assert.ok(
-      ofOwner.some(({ result }) => result?.answer.summary.includes('State: ready_for_dev.')),
+      ofOwner.some(({ result }) => result?.answer.summary.includes('Ready for development. Read and understood.')),
       'an issue was analysed',
     );
   });

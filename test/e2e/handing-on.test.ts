@@ -30,7 +30,7 @@ describe('a node that leaves for good (W8)', () => {
         await sender.stop();
       }
       const { data, log } = nodeFilePaths(mesh.node('aggregator').dir);
-      assert.doesNotMatch(await readFile(log, 'utf8'), /records that no other node has/);
+      assert.doesNotMatch(await readFile(log, 'utf8'), /stopping with unreplicated records/);
       await rm(data, { recursive: true });
       for (const delivery of sender.acknowledged) {
         const id = buildEventId('github', delivery);
@@ -60,7 +60,7 @@ describe('a node that leaves for good (W8)', () => {
       assert.equal(await child?.exited, 0);
       assert.match(
         await readFile(nodeFilePaths(mesh.node('aggregator').dir).log, 'utf8'),
-        /records that no other node has/,
+        /stopping with unreplicated records/,
       );
     } finally {
       mesh.child('orchestrator')?.signal('SIGCONT');

@@ -192,7 +192,7 @@ export class IssueStory {
       case 'failed':
         return this.#isSaid(`\`${LINT}\` failed`);
       case 'checked':
-        return !(await this.#pullNow()).draft && (await this.#isSaid('1 earlier remark is settled.'));
+        return !(await this.#pullNow()).draft && (await this.#isSaid('1 earlier remark is addressed.'));
       case 'merged':
         return (await this.#pullNow()).merged === true;
       case 'deployed':

@@ -66,7 +66,7 @@ describe('a mesh whose nodes all name the first one', () => {
       RED_MS,
     );
     assert.match(trouble.problem, /work is waiting for general, which is running but cannot be reached/);
-    assert.ok(trouble.problem.includes(`${gate?.address}: no answer`), trouble.problem);
+    assert.ok(trouble.problem.includes(`${gate?.address}: connection timed out`), trouble.problem);
     assert.match(trouble.fix, /mesh\.announce on general/);
     gate?.open();
     assert.equal((await settledStory(mesh, delivery, SETTLE_MS)).settled?.outcome, 'done');

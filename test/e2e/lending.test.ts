@@ -121,20 +121,20 @@ describe('a partner that gives second opinions', () => {
     const work = { tasks: 1, tokens: 1_100, usd: 0.015 };
     assert.partialDeepStrictEqual(lent, { name: 'acme', connected: true, lent: work, borrowed: { tasks: 0 } });
     assert.partialDeepStrictEqual(borrowed, { name: 'globex', connected: true, borrowed: work, lent: { tasks: 0 } });
-    assert.match(await globex.text('partners'), /lent +1 task.*\$0\.0150\n +left today: 0 of 1 offers/);
+    assert.match(await globex.text('partners'), /lent +1 task.*\$0\.0150\n +remaining today: 0 of 1 offers/);
   });
 
   it('e2e / lending / a quota that is used up is told on both sides, and work goes on once it is raised', async () => {
     await alice.push({ branch: 'two', files: { 'b.ts': 'export const b = 1;\n' } });
     waiting = await alice.openPull({ head: 'two' });
-    const told = /tasks for the partner globex wait: the quota of 1 offers a day is used up/;
+    const told = /tasks for the partner globex are waiting: the quota of 1 offers a day is used up/;
     await eventually('acme is told', async () => told.test((await acme.text('status')).replaceAll(/\s+/g, ' ')));
     assert.doesNotMatch(await acme.text('status'), /unavailable/);
     assert.match(await globex.text('status'), /tasks of the partner acme are declined/);
-    assert.match(await acme.text('partners'), /held back: the quota of 1 offers/);
+    assert.match(await acme.text('partners'), /blocked: the quota of 1 offers/);
     await lend(100);
     await eventually('the task arrives', async () => (await listQuestions())[0]);
-    assert.doesNotMatch(await acme.text('partners'), /held back/);
+    assert.doesNotMatch(await acme.text('partners'), /blocked/);
   });
 
   it('e2e / lending / the tasks of a removed partner end on both sides, and are no dead letters', async () => {
@@ -155,7 +155,7 @@ describe('a partner that gives second opinions', () => {
     assert.deepEqual([settled?.outcome, tasks.map(({ slot }) => slot)], ['done', ['security-general']]);
     assert.match(
       await acme.text('explain', eventId),
-      /kept here +orgs\.yaml does not share it with security-general of globex/,
+      /not shared +orgs\.yaml does not allow sharing the event with security-general of globex/,
     );
   });
 });

@@ -61,7 +61,7 @@ test('e2e / node tools / an alert reads MCP servers, and an approved call is mad
   assert.deepEqual(
     checks.slice(0, 2).map(({ state, about }) => [state, about]),
     [
-      ['error', 'Prometheus: it answers 401, and not as the API of Prometheus does'],
+      ['error', 'Prometheus: HTTP 401, not a Prometheus API response'],
       ['ok', 'offers list_flags, set_flag'],
     ],
   );
@@ -87,6 +87,6 @@ test('e2e / node tools / an alert reads MCP servers, and an approved call is mad
   await waitFor('the answer', isDone, DEADLINE_MS);
   assert.deepEqual(set, ['new-checkout']);
   const told = JSON.stringify(model.getRequests().at(-1)?.body);
-  assert.match(told, /<<<MCP.*new-checkout: on.*Failed: .*answers 401.*It is unknown whether the call took effect/);
+  assert.match(told, /<<<MCP.*new-checkout: on.*Failed: .*HTTP 401.*It is unknown whether the call took effect/);
   assert.doesNotMatch(told, new RegExp(`${TOKEN}|delete_all|unset`));
 });

@@ -132,7 +132,8 @@ describe('three generals and one review', () => {
       ['COMMENTED'],
     );
 
-    const isSecond = async () => (await summaries(number)).some((text) => text.includes('1 earlier remark is settled'));
+    const isSecond = async () =>
+      (await summaries(number)).some((text) => text.includes('1 earlier remark is addressed'));
     await alice.push({ branch: 'login', files: { [PATH]: SECOND } });
     await waitFor('the new summary', isSecond, WAIT_MS);
     assert.equal((await summaries(number)).length, 1);

@@ -93,7 +93,7 @@ describe('a product owner at GitHub, without a model', () => {
     const number = await alice.openIssue({ title: 'The list crashes', body: 'It is bad.' });
     await isLabeled(number, 'needs-clarification');
     const [questions = ''] = await ofMesh(number);
-    assert.match(questions, /Fixed rules suggest that something is missing/);
+    assert.match(questions, /Fixed rules suggest that details are missing/);
     assert.match(questions, /Which version is it\?/);
 
     await alice.editIssue(number, { body: BUG });

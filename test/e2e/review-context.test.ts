@@ -85,7 +85,7 @@ describe('what the reviewers of a pull request are told', () => {
 
   it('e2e / review context / the rules are those of the base, for the changed folders, as people see them', () => {
     assert.deepEqual(fenced('RULES'), [
-      '=== AGENTS.md\nAmounts are whole cents.\n(Removed, because people do not see it: 1 HTML comment.)',
+      '=== AGENTS.md\nAmounts are whole cents.\n(Hidden content was removed: 1 HTML comment.)',
       '=== api/CLAUDE.md\nNever divide without rounding.',
     ]);
     assert.deepEqual(fenced('INSTRUCTIONS'), ['=== api/**\nHandlers must be idempotent.']);

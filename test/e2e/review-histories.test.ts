@@ -132,7 +132,7 @@ describe('histories of a pull request', () => {
       await summarised(number, /^### 1 serious/);
       assert.ok(isBlocked(number));
       await undo(branch);
-      await summarised(number, /^### All remarks are settled/);
+      await summarised(number, /^### All remarks are addressed/);
       await checked(branch, 'success');
       assert.deepEqual([unresolved(number), isBlocked(number)], [[], false]);
     });
@@ -150,7 +150,10 @@ describe('histories of a pull request', () => {
     const summary = await summarised(number, new RegExp(sha.slice(0, 7)));
     await checked('moved', 'failure');
     assert.match(prompts.join(), /=== src\/after\.ts\n\(renamed from src\/before\.ts\)/);
-    assert.deepEqual([remarks(number).length, summary.match(/Flaw travels/g)?.length], [1, 1]);
+    assert.deepEqual(
+      [remarks(number).length, summary.replace(/<!-- remarks=.*-->/, '').match(/Flaw travels/g)?.length],
+      [1, 1],
+    );
   });
 
   it('e2e / histories / a commit that the API does not show yet is reviewed, and told once it does', async () => {

@@ -50,8 +50,8 @@ test('e2e / revocation / a revoked node gets no event and runs no task, also whe
 
   const { code, text } = await issuer.cli('org', 'revoke', 'gone');
   assert.equal(code, 1, text);
-  assert.match(text, /only by some nodes[\s\S]*do not act on other:[\s\S]*still knows mesh\.secret/);
-  assert.match(await issuer.text('status'), /revocations do not act on other/);
+  assert.match(text, /only by some nodes[\s\S]*are not enforced on other:[\s\S]*still knows mesh\.secret/);
+  assert.match(await issuer.text('status'), /revocations are not enforced on other/);
   assert.deepEqual([isConnected(issuer, gone), isConnected(other, gone)], [false, true]);
 
   await other.stop();
@@ -60,8 +60,8 @@ test('e2e / revocation / a revoked node gets no event and runs no task, also whe
   await waitFor('the remedy works', async () => /other +online/.test(await issuer.text('peers')));
   const again = await issuer.cli('org', 'revoke', `…${peer.slice(-8)}`);
   assert.equal(again.code, 0, again.text);
-  assert.match(again.text, /Nothing changed[\s\S]*gone is refused from now on/);
-  assert.doesNotMatch(await issuer.text('status'), /revocations do not act/);
+  assert.match(again.text, /Nothing changed[\s\S]*gone is rejected from now on/);
+  assert.doesNotMatch(await issuer.text('status'), /revocations are not enforced/);
   await waitFor('all have hung up', () => gone.core.mesh.connected().length === 0);
 
   const after = await settledAt(issuer, 'pull_request');
@@ -84,9 +84,9 @@ test('e2e / revocation / a node returns with a new credential, or with a new key
   const id = await waitFor('the issuer knows its credential', async () => {
     return /worker.* ([\da-f-]{36}) /.exec(await issuer.text('org', 'nodes', '-o', 'wide'))?.[1];
   });
-  assert.match(await issuer.text('org', 'revoke', id), /worker is refused until it shows a new credential/);
+  assert.match(await issuer.text('org', 'revoke', id), /worker is rejected until it has a new credential/);
   await waitFor('it is cut off', () => !isConnected(issuer, worker));
-  assert.match(await issuer.text('org', 'nodes'), /worker +\S+ +it is revoked/);
+  assert.match(await issuer.text('org', 'nodes'), /worker +\S+ +the credential is revoked/);
   await invite(issuer, worker);
   await waitFor('it is back', async () => /worker +online/.test(await issuer.text('peers')), 60_000);
 

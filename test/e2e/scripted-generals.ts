@@ -63,7 +63,7 @@ function scriptDeveloper(model: LLMock, name: string): void {
       files: [wrong],
       tests: [{ path: test, code: testCode, edits: [] }],
     },
-    '(?:Fix|Mend) it:': { ...change, files: [mended], tests: [] },
+    'Fix the problem\\.': { ...change, files: [mended], tests: [] },
     'Answer the review:': {
       ...change,
       commitMessage: `docs: what the ${name} is`,

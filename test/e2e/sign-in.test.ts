@@ -94,7 +94,7 @@ test('e2e / sign-in / it holds at every orchestrator', async (t) => {
     await b.stop();
     assert.deepEqual(await fetchStatuses(cookie, a), [200]);
     const name = (await a.text('token', 'list', '-o', 'name')).trim();
-    assert.match(await a.text('token', 'revoke', name), /Not reached: second/);
+    assert.match(await a.text('token', 'revoke', name), /Unreachable nodes: second/);
     await b.start();
     assert.deepEqual(await fetchStatuses(cookie, a, b), [401, 401]);
   });
@@ -114,7 +114,7 @@ test('e2e / sign-in / it holds at every orchestrator', async (t) => {
     await waitFor('it has joined', async () => /worker +online/.test(await a.text('peers')));
     const headers = { cookie: await signIn(a, await createLink(a)) };
     assert.equal((await fetch(`http://127.0.0.1:${worker.ports.hooks}/v1/status`, { headers })).status, 401);
-    assert.match(await worker.text('ui'), /only orchestrators have it/);
+    assert.match(await worker.text('ui'), /only orchestrators serve the dashboard/);
     assert.equal(await signIn(a, { token: await createToken(worker, 'bob') }), '');
     assert.deepEqual([await isAnswered(worker, a), await isAnswered(b, a)], [false, true]);
   });

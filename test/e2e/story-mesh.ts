@@ -204,7 +204,7 @@ function assertOnce(seen: Seen, told: ReadonlySet<string>, { name, builder }: Om
   assertEach(onIssue, [QUESTION, '/mindmesh ok ']);
   const answer = isOfMesh ? ['It says so now.'] : [];
   const [summary = '', ...others] = REVIEWS;
-  assertEach(onPull, [summary, `It is at <https://shop.example/${name}>`, ...answer]);
+  assertEach(onPull, [summary, `URL: <https://shop.example/${name}>`, ...answer]);
   for (const each of others) assert.match(onPull.find((text) => text.includes(summary)) ?? '', new RegExp(each));
   assert.deepEqual(seen.labels, ['ready-for-dev']);
   assert.deepEqual([...seen.labelling].sort(), [

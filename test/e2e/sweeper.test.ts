@@ -82,7 +82,7 @@ describe('an aggregator that was down while GitHub delivered', () => {
       const found = await about();
       return found.length > 0 ? found : undefined;
     });
-    assert.match(concern?.problem ?? '', /GitHub does not allow GET \/repos/);
+    assert.match(concern?.problem ?? '', /GitHub denied permission for GET \/repos/);
     assert.match(concern?.fix ?? '', /permission/);
     github.failure = undefined;
     await waitFor('it to be well', async () => (await about()).length === 0);

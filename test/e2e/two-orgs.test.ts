@@ -76,7 +76,7 @@ describe('mindmesh dev --orgs 2', () => {
     assert.match(offline.stdout, /1 × answer of globex .* of globex +yes/);
     const unknown = mindmesh('audit', 'verify', '--backup', backup);
     assert.equal(unknown.status, 1);
-    assert.match(unknown.stdout, /NO: the org globex is not known here/);
+    assert.match(unknown.stdout, /NO: the org globex is unknown to this node/);
   });
 
   it('e2e / two orgs / what acme sent is read with a role, and lies in no file of globex', async () => {
@@ -115,7 +115,7 @@ describe('mindmesh dev --orgs 2', () => {
   it('e2e / two orgs / a refused event ends with the reason, and never arrives at the other org', async () => {
     const { tasks, settled } = await explain('orchestrator', report.shown?.refused.event);
     assert.equal(settled?.outcome, 'dead');
-    assert.match(tasks[0]?.dead ?? '', /globex refused the task: no rule accepts pr_closed of acme/);
+    assert.match(tasks[0]?.dead ?? '', /globex rejected the task: no rule accepts pr_closed of acme/);
     const events = await new OperatorClient(report.sockets['globex-orchestrator'] ?? '').events({});
     assert.ok(events.some(({ eventId }) => eventId === report.shown?.answered.atGlobex));
     assert.ok(events.every(({ kind }) => kind === 'pr_created'));

@@ -49,7 +49,7 @@ test('journey / connect a repository and get a review', async (t) => {
   delete terminal.env.OPENAI_API_KEY;
   delete terminal.env.OPENAI_BASE_URL;
   const node = await terminal.run(RUN);
-  await terminal.until('the first poll', () => node.printed().includes('polling begins'));
+  await terminal.until('the first poll', () => node.printed().includes('polling started'));
   await alice.push({ branch: 'login', files: { 'src/login.ts': LOGIN } });
   const number = await alice.openPull({ head: 'login', title: 'Add a login', body: '' });
   assert.equal(await init.ended, 0, init.printed() + node.printed());
@@ -96,7 +96,7 @@ test('journey / connect a repository and get a review', async (t) => {
   // The running node polls a further repository without a restart.
   const adding = terminal.start(`mindmesh init ${target.replace('/app', '/web')} --timeout 1m`);
   await terminal.until('the new repository to be polled', () =>
-    /polling begins.*acme\/web|acme\/web.*polling begins/.test(restarted.printed()),
+    /polling started.*acme\/web|acme\/web.*polling started/.test(restarted.printed()),
   );
   const web = lab.as('alice', 'acme/web');
   await web.push({ branch: 'login', files: { 'src/login.ts': LOGIN } });

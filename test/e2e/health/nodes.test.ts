@@ -45,7 +45,7 @@ testFaults('faults among nodes', [
     title: 'one key that runs twice',
     seenOn: 'orchestrator',
     problem: /two processes use the node key \w+, .*copy.* and general/,
-    fix: /Stop the copy/,
+    fix: /Stop the duplicate/,
     cause: (org) => startTwin(org, 'general'),
     mend: async ({ mesh }) => {
       twin?.signal('SIGTERM');
@@ -58,7 +58,7 @@ testFaults('faults among nodes', [
   {
     title: 'orchestrators with different routes',
     seenOn: 'general',
-    problem: /the orchestrators differ in routes: aggregator vs\. orchestrator/,
+    problem: /the orchestrators have different routes: aggregator vs\. orchestrator/,
     fix: /Give every orchestrator the same routes/,
     cause: (org) => addOrchestrator(org, { routes: ROUTES }),
     mend: (org) => org.reconfigure('orchestrator', (config) => (config.routes = ROUTES)),
@@ -66,7 +66,7 @@ testFaults('faults among nodes', [
   {
     title: 'orchestrators with different policies',
     seenOn: 'general',
-    problem: /the orchestrators differ in orgs\.yaml: aggregator vs\. orchestrator/,
+    problem: /the orchestrators have different orgs\.yaml: aggregator vs\. orchestrator/,
     fix: /the same orgs\.yaml\. No restart/,
     cause: ({ mesh }) => writeFile(join(mesh.node('aggregator').dir, 'orgs.yaml'), PARTNER),
     mend: ({ mesh }) => writeFile(join(mesh.node('aggregator').dir, 'orgs.yaml'), '# no partners\norgs: {}'),

@@ -35,7 +35,7 @@ testFaults(
         await waitFor(
           'the partner knows as much as it can',
           async () => {
-            assert.match(await globex.text('doctor'), /partner acme .*does not accept the credential of this node/);
+            assert.match(await globex.text('doctor'), /partner acme .*rejects the credential of this node/);
             return true;
           },
           60_000,

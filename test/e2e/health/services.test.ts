@@ -26,7 +26,7 @@ testFaults('faults of keys and webhooks', [
   {
     title: 'a model key that is refused',
     seenOn: 'orchestrator',
-    problem: /the model provider openai rejects the key in \S+model: it answered 401/,
+    problem: /the model provider openai rejects the key in \S+model: HTTP 401/,
     fix: /Write a valid key into \S+model\. No restart/,
     cause: ({ keys }) => writeFile(keys.model, 'a-key-that-was-revoked'),
     mend: ({ keys }) => writeFile(keys.model, MODEL_KEY),
@@ -47,7 +47,7 @@ testFaults('faults of keys and webhooks', [
     title: 'generals without a GitHub credential',
     seenOn: 'orchestrator',
     problem: /there is no GitHub credential on general/,
-    fix: /Set github\.app or github\.token there, and restart/,
+    fix: /Set github\.app or github\.token on those nodes, and restart/,
     cause: (org) => org.reconfigure('general', (config) => Object.assign(config, { github: {}, effects: {} })),
     mend: (org) =>
       org.reconfigure('general', (config) => Object.assign(config, { github: app(org), effects: { comments: 'on' } })),
@@ -55,7 +55,7 @@ testFaults('faults of keys and webhooks', [
   {
     title: 'a webhook with a wrong secret',
     seenOn: 'general',
-    problem: /the last 2 deliveries of the webhook github were refused: .*signature/,
+    problem: /the last 2 deliveries of the webhook github were rejected: .*signature/,
     fix: /secret.*redeliver/,
     cause: (org) => Promise.all([1, 2].map(() => deliver(org, 403, { secret: 'a typing error' }))),
     mend: (org) => deliver(org, 204),
@@ -63,7 +63,7 @@ testFaults('faults of keys and webhooks', [
   {
     title: 'a webhook with a wrong path',
     seenOn: 'general',
-    problem: /the webhook github was refused: nothing is served at the path/,
+    problem: /the webhook github was rejected: no webhook endpoint exists at the requested path/,
     fix: /\/webhook\/github/,
     cause: (org) => deliver(org, 404, { prefix: '/hooks' }),
     mend: (org) => deliver(org, 204),
@@ -71,7 +71,7 @@ testFaults('faults of keys and webhooks', [
   {
     title: 'a sweep that is off',
     seenOn: 'general',
-    problem: /the sweep for missed webhooks is off/,
+    problem: /the sweep for missed webhooks is disabled/,
     fix: /Set github\.app on the aggregators/,
     cause: (org) => org.reconfigure('aggregator', (config) => (config.github = token(org))),
     mend: (org) => org.reconfigure('aggregator', (config) => (config.github = app(org))),
@@ -96,7 +96,7 @@ testFaults('faults of keys and webhooks', [
     title: 'no aggregator',
     seenOn: 'general',
     problem: /no aggregator of dev is live/,
-    fix: /Start one/,
+    fix: /Start an aggregator/,
     cause: (org) => org.stop('aggregator'),
     mend: async ({ mesh }) => mesh.start('aggregator'),
   },

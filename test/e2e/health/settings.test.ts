@@ -16,7 +16,7 @@ testFaults('faults of settings', [
   {
     title: 'a budget for a misspelt general',
     seenOn: 'orchestrator',
-    problem: /developper limits nothing/,
+    problem: /developper has no effect/,
     fix: /Did you mean developer-general\?/,
     cause: (org) => org.reconfigure('general', budgetFor('developper')),
     mend: (org) => org.reconfigure('general', budgetFor('developer')),
@@ -25,7 +25,7 @@ testFaults('faults of settings', [
     title: 'an exclusion without its owner',
     seenOn: 'orchestrator',
     problem: /excludes no repository/,
-    fix: /Correct the file/,
+    fix: /Fix the file/,
     cause: (org) => exclude(org, 'payroll'),
     mend: (org) => exclude(org, 'acme/payroll'),
   },

@@ -14,7 +14,7 @@ testFaults('faults of the store', [
     title: 'wrong bytes in the store of a running node',
     seenOn: 'orchestrator',
     problem: /the store is damaged.*\.log/,
-    fix: /Stop the node, run `mindmesh check --repair` there, and start it/,
+    fix: /Stop the node, run `mindmesh check --repair` on it, and start it/,
     cause: async ({ mesh }) => {
       const store = join(nodeFilePaths(mesh.node('general').dir).data, STORE_DIR);
       await using journal = await open(join(store, (await readdir(store)).find(isJournal) ?? assert.fail()), 'r+');

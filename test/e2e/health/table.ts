@@ -36,7 +36,7 @@ export function testFaults(title: string, faults: readonly Fault[], options: Org
         assert.deepEqual((await org.mesh.status(node)).concerns, []);
         const { code, stdout } = await org.mindmesh(node, 'status', '--check');
         assert.equal(code, 0, stdout);
-        return stdout.includes('Nothing is wrong.');
+        return stdout.includes('No problems found.');
       };
       await waitFor(`${node} to report that nothing is wrong`, hasNoConcern, MINUTE_MS);
     }

@@ -37,7 +37,7 @@ test('e2e / review command / reads staged, unstaged and untracked files, no igno
   );
   for (const line of ['stagedLine', 'old = 2', 'a == b']) assert.match(rig.prompts(), new RegExp(line));
   assert.doesNotMatch(rig.prompts(), /ignoredLine|nodeLine/);
-  assert.match(view.notes.join(), /Left out .*dump\.sql, nested\/, state\/key/);
+  assert.match(view.notes.join(), /Skipped untracked paths .*dump\.sql, nested\/, state\/key/);
   assert.equal(view.usage.calls, rig.asked.length);
   assert.ok(view.usage.costUsd > 0);
   assert.deepEqual(listContents(rig.root), before);
@@ -133,7 +133,7 @@ routes: [{match: {kind: pr_created, branch: main}, generals: [security]}]
   for (const args of [['--base', 'main'], [], [`${rig.server.url}/acme/app/pull/1`]]) {
     const refused = await rig.review(args);
     assert.deepEqual([refused.code, rig.asked.length], [2, 0]);
-    assert.match(refused.err, /only if you name it\nfix: .*--config/);
+    assert.match(refused.err, /only if you pass it explicitly\nfix: .*--config/);
   }
   const below = await rig.review(['--base', 'main'], { cwd: join(rig.root, 'src') });
   assert.deepEqual([below.code, rig.asked.length], [2, 0]);
@@ -155,7 +155,7 @@ test('e2e / review command / the data directory in a checkout configures nothing
   rig.write({ 'src/login.ts': LOGIN, '.mindmesh/node.key': 'nodeLine\n' });
   const { generals, notes } = await rig.json([]);
   assert.equal(generals.length, 5);
-  assert.match(notes.join(), /Left out .*\.mindmesh\/node\.key/);
+  assert.match(notes.join(), /Skipped untracked paths .*\.mindmesh\/node\.key/);
   assert.doesNotMatch(rig.prompts(), /nodeLine/);
 });
 
@@ -178,9 +178,9 @@ test('e2e / review command / wrong input is named, with its fix', async (t) => {
   const cases = [
     [['--base', 'nowhere'], 3, /no branch, tag or commit nowhere\nfix: `git branch/],
     [['--base=--output=x'], 3, /no branch, tag or commit/],
-    [['--head', 'main'], 2, /--head needs --base/],
-    [['--post'], 2, /--post needs the address/],
-    [['main'], 2, /not the address of a pull request\nfix: .*--base/],
+    [['--head', 'main'], 2, /--head requires --base/],
+    [['--post'], 2, /--post requires the URL/],
+    [['main'], 2, /not a pull request URL\nfix: .*--base/],
     [['--general', 'nobody'], 3, /no general nobody\nfix: .*security-general/],
   ] as const;
   for (const [args, code, message] of cases) {
@@ -188,7 +188,10 @@ test('e2e / review command / wrong input is named, with its fix', async (t) => {
     assert.match(ended.err, message);
     assert.equal(ended.code, code);
   }
-  assert.match((await rig.review([], { cwd: rig.home })).err, /not a git repository.*\nfix: Run it in a git checkout/);
+  assert.match(
+    (await rig.review([], { cwd: rig.home })).err,
+    /not a git repository.*\nfix: Run the command in a git checkout/,
+  );
   assert.deepEqual([rig.asked, rig.leftovers()], [[], []]);
 });
 

@@ -28,7 +28,7 @@ test('e2e / review command / shows the verdict, defects by severity with their f
   );
   assert.doesNotMatch(out, /\(\(\(|Test the login/);
   assert.match(out, /^1 suggested test/m);
-  assert.match(out, /^Passed without a model: .*Deployment/m);
+  assert.match(out, /^Skipped without calling a model: .*Deployment/m);
   assert.match(out, /\nCost: \$0\.\d+ · \d+ calls to .*\n$/);
 });
 
@@ -41,7 +41,7 @@ test('e2e / review command / the check of all findings drops what the code does 
   rig.write({ 'src/login.ts': LOGIN });
   const view = await rig.json(['--fail-on', 'low']);
   assert.deepEqual([view.code, view.findings, rig.asked.filter(isCheck).length], [0, [], 1]);
-  assert.match(view.notes.join(), /check rejected 1 finding/);
+  assert.match(view.notes.join(), /Verification against the code rejected 1 finding/);
 });
 
 test('e2e / review command / findings that the repository hides are counted, and not denied', async (t) => {
@@ -49,7 +49,7 @@ test('e2e / review command / findings that the repository hides are counted, and
   rig.commit({ '.mindmesh.yaml': 'reviews: {severity: critical}\n' });
   rig.write({ 'src/login.ts': LOGIN });
   const { verdict, notes, findings } = await rig.json([]);
-  assert.deepEqual([verdict, findings], ['No defect reaches the severity that this repository shows.', []]);
+  assert.deepEqual([verdict, findings], ['No defects at or above this repository’s severity threshold.', []]);
   assert.match(notes.join(), /reviews\.severity .*: 1\./);
 });
 
@@ -59,8 +59,8 @@ test('e2e / review command / a check that fails is named, and a fix that no pars
   rig.write({ 'src/login.kt': LOGIN });
   const { findings, notes } = await rig.json(['--general', 'code-review']);
   assert.deepEqual([findings.length, findings[0]?.replacement], [1, undefined]);
-  assert.match(findings[0]?.detail ?? '', /Proposed for line 2:[\s\S]*a === b/);
-  assert.match(notes.join(), /1 finding could not be checked/);
+  assert.match(findings[0]?.detail ?? '', /Suggested fix for line 2:[\s\S]*a === b/);
+  assert.match(notes.join(), /1 finding could not be verified/);
 });
 
 test('e2e / review command / no text of a model or a file controls the terminal, and no secret is shown', async (t) => {
@@ -120,7 +120,7 @@ test('e2e / review command / a refused key, an outage and an unread file each ex
   rig.write({ 'src/login.ts': LOGIN });
   const refused = await rig.review([]);
   assert.equal(refused.code, 6);
-  assert.match(refused.out, /^Not reviewed\.\n[\s\S]*why: [\s\S]*401 Not today[\s\S]*fix: Check the key/);
+  assert.match(refused.out, /^Not reviewed\.\n[\s\S]*why: [\s\S]*401 Not today[\s\S]*fix: Check the API key/);
 
   refuse = (text) => (text.includes('You are security-general') ? 503 : undefined);
   const down = await rig.json([]);

@@ -43,11 +43,14 @@ describe('mindmesh review with the address of a pull request', () => {
     assert.match(rig.prompts(), /login\(user, 4711\)/, 'git found the caller');
     assert.ok(requests.every(({ login, method }) => login === '' && method === 'GET'));
     assert.ok(requests.length <= 15, `${requests.length} of the 60 requests of an hour`);
-    assert.match((await rig.review([url, '--post'], anonymous)).err, /--post needs a token\nfix: Set GITHUB_TOKEN/);
+    assert.match((await rig.review([url, '--post'], anonymous)).err, /--post requires a token\nfix: Set GITHUB_TOKEN/);
     assert.match((await rig.review([url, '--post'], withToken)).err, /is closed, so nothing can be posted/);
     assert.match((await rig.review([`${url}00`], anonymous)).err, /404.*\nfix: Set GITHUB_TOKEN/);
     const elsewhere = `${rig.server.url}/acme/app/pull/1`;
-    assert.match((await rig.review([elsewhere], withToken)).err, /is not at http.*\nfix: Set github\.baseUrl/);
+    assert.match(
+      (await rig.review([elsewhere], withToken)).err,
+      /is not on the configured GitHub server http.*\nfix: Set github\.baseUrl/,
+    );
     assert.deepEqual(rig.leftovers(), []);
   });
 
