@@ -77,7 +77,7 @@ describe('an alert of a real Alertmanager, from its beginning to its fix', () =>
   });
 
   const listRoots = () => slack.messages().filter(({ threadTs }) => threadTs === undefined);
-  const listAnswers = () => slack.messages().filter(({ text }) => text.includes('Before it:'));
+  const listAnswers = () => slack.messages().filter(({ text }) => text.includes('Preceding change:'));
   const listIssues = async () =>
     (await lab.as('alice').all('GET /repos/{owner}/{repo}/issues', { state: 'all' })).filter(
       (each) => !each.pull_request,
@@ -148,7 +148,7 @@ describe('an alert of a real Alertmanager, from its beginning to its fix', () =>
     await alertmanager.alert({ ...LABELS, pod: 'a' }, { endsAt: new Date().toISOString() });
     await waitFor('the first message to say that it ended again', isResolved, WAIT_MS);
     assert.deepEqual([listRoots().length, listAnswers().length, model.requests.length], [1, 2, requests]);
-    assert.ok(!slack.messages().some(({ text }) => text.includes('Not answered again')));
+    assert.ok(!slack.messages().some(({ text }) => text.includes('Skipped:')));
   });
 
   it('host / alert thread / the developer takes the issue once it has the label and the approval', async () => {

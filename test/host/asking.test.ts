@@ -43,7 +43,7 @@ describe('generals of this build that ask each other, beside an orchestrator and
   /** Asks all other clusters, and can say only what they answered. */
   const mind: Mind = async ({ text, tools, isToldResults }) => {
     const answer = (summary: string) => ({ value: { summary, findings: [], recommendations: [], confidence: 0.9 } });
-    if (text.includes('in cluster eu.')) return gate.then(() => answer(CAUSE));
+    if (text.includes('in the cluster "eu".')) return gate.then(() => answer(CAUSE));
     if (isToldResults) return answer(text.includes(CAUSE) ? `In eu, ${CAUSE}.` : 'Nobody knows.');
     if (!tools.includes('ask_general')) return answer('I cannot ask.');
     return { calls: [{ name: 'ask_general', arguments: '{"question":"Is the database up?","cluster":"*"}' }] };
@@ -81,13 +81,13 @@ describe('generals of this build that ask each other, beside an orchestrator and
       explained.stdout,
       /asked triage-general in eu: done, \d+ tokens.*\n.*\? Is the database up\?\n.*= postgres-0/,
     );
-    assert.match(explained.stdout, /in all \d+ tokens/);
+    assert.match(explained.stdout, /total: \d+ tokens/);
   });
 
   it('host / asking / the older build owns no question, answers none, and stays ready', async () => {
     const refused = await run('ask', 'and here?', '--cluster', 'ap');
     assert.equal(refused.code, 3);
-    assert.match(refused.stderr, /triage-general in ap cannot be asked, because its nodes run an older build/);
+    assert.match(refused.stderr, /triage-general in ap cannot be asked, because its nodes run an older version/);
     const client = mesh.client('orchestrator');
     // By hash, half of them would belong to the older orchestrator.
     const asked = await Promise.all([1, 2, 3, 4, 5, 6].map((n) => client.ask({ question: `${n}?`, clusters: ['eu'] })));
@@ -95,7 +95,9 @@ describe('generals of this build that ask each other, beside an orchestrator and
       const { distributedBy, settled } = await waitForEnd(eventId);
       assert.deepEqual([distributedBy, settled?.outcome], [mesh.node('orchestrator').peer, 'done']);
     }
-    assert.ok(server.requests.every(({ body }) => !JSON.stringify(body).includes('in cluster ap.')));
+    assert.ok(
+      server.requests.every(({ body }) => !/in (cluster ap|the cluster \\"ap\\")\./.test(JSON.stringify(body))),
+    );
     for (const name of ['old-orchestrator', 'old-general']) assert.equal((await mesh.status(name)).ready, true, name);
   });
 

@@ -38,7 +38,7 @@ describe('ctrl-C at npm start', () => {
       const args = ['start', '--', '--no-sample', '--ports', 'auto'];
       const mesh = startTyped('npm', args, { ...somebody, env }, ROOT);
       t.after(() => mesh.kill());
-      await mesh.says(/Stop with ctrl-C\./, READY_MS);
+      await mesh.says(/Press Ctrl-C to stop\./, READY_MS);
       const pointer = await readDevPointer(env);
       assert.ok(pointer);
       const end = await mesh.ctrlC();
@@ -46,7 +46,7 @@ describe('ctrl-C at npm start', () => {
         ends.some(([code, signal]) => code === end[0] && signal === end[1]),
         `${end}`,
       );
-      assert.match(mesh.stderr(), /stopping: work in progress is finished first/);
+      assert.match(mesh.stderr(), /stopping after the work in progress has finished/);
       assert.deepEqual(
         readdirSync(somebody.tmp).filter((name) => name.startsWith('mindmesh-')),
         [],

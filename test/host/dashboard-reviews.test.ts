@@ -42,7 +42,7 @@ test('host / dashboard / an unfinished review is shown with its next attempt, an
 
   const view = await DashboardPage.open(browser, (await client.signInLink()).url);
   const card = view.card(/security-general: .*no usable answer.*Next attempt in (29|30) min/);
-  await view.card('Needs a person').getByText('1 unfinished review').waitFor();
+  await view.card('Needs attention').getByText('1 unfinished review').waitFor();
   await card.waitFor();
   await view.checkLooks('overview-pending');
   await view.show('Waiting for you');

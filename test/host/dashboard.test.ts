@@ -73,7 +73,7 @@ describe('the dashboard', () => {
     const stranger = await DashboardPage.open(browser, url);
     await stranger.page.getByLabel('Token').fill('nonsense');
     await stranger.press('Sign in');
-    await stranger.page.getByText('this sign-in token is invalid, used or expired').waitFor();
+    await stranger.page.getByText('this sign-in token is invalid, already used or expired').waitFor();
     await stranger.checkAccess();
     await stranger.page.getByLabel('Token').fill(story.mesh.token);
     await stranger.press('Sign in');
@@ -97,7 +97,7 @@ describe('the dashboard', () => {
     assert.ok(bytes > 10_000 && bytes <= 150_000, `the page takes ${bytes} bytes`);
     view.checkProblems();
     const late = await DashboardPage.open(browser, link);
-    await late.page.getByText('this sign-in link is invalid, used or expired').waitFor();
+    await late.page.getByText('this sign-in link is invalid, already used or expired').waitFor();
     await late.context.close();
   });
 
@@ -247,7 +247,7 @@ describe('the dashboard', () => {
       repository: 'acme/shop',
       ifRunnable: true,
     });
-    await assert.rejects(doomed, /there is no program story-agent/);
+    await assert.rejects(doomed, /the program story-agent was not found/);
     await writeFile(join(agents, 'story-agent'), AGENT, { mode: 0o755 });
     await view.press('Schedule');
     await view.page.waitForURL(/events\/run/);

@@ -16,7 +16,7 @@ test('host / developer / a file that the model has not seen is not replaced, but
     await developWith(model, world);
     const [, first, second] = model.requests.map(promptOf);
     assert.doesNotMatch(first ?? '', /HISTORY\.txt \(whole\)/);
-    assert.match(second ?? '', /=== HISTORY\.txt \(whole\)\n1\.0 has a sum\n[\s\S]*without having seen it/);
+    assert.match(second ?? '', /=== HISTORY\.txt \(whole\)\n1\.0 has a sum\n[\s\S]*without reading it/);
     assert.equal(world.git('show', `${BRANCH}:HISTORY.txt`), '1.1 has a mean\n1.0 has a sum');
   }, HISTORY);
 });
@@ -46,7 +46,7 @@ const ENDINGS = {
   'a question in place of the change': {
     turns: [planning(), changing({ decline: QUESTION })],
     cause: 'question',
-    told: /a question is open\. Answer in a comment.*\n\nIs the mean of nothing 0/,
+    told: /the developer has a question\. Answer in a comment.*\n\nIs the mean of nothing 0/,
   },
   'an answer without files': {
     turns: [planning(), changing({ notes: 'There is one already.' })],

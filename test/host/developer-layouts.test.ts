@@ -120,7 +120,7 @@ function modelOf({ broken, mended }: Pick<Layout, 'broken' | 'mended'>): Model &
     asked,
     turn: async (request) => {
       if (request.form?.name === 'plan') return replyWith(request, { value: { ...PLAN, wants } });
-      const isShown = request.messages.some(({ text }) => /the tests ended with \d/.test(text));
+      const isShown = request.messages.some(({ text }) => /the tests exited with code \d/.test(text));
       asked.push(isShown ? 'mended' : 'broken');
       return replyWith(request, { value: changeOf(isShown ? mended : broken) });
     },
@@ -190,7 +190,7 @@ const UNSHOWN: Readonly<Record<string, Unshown>> = {
     mended: {},
     asked: ['broken'],
     told: [
-      /^\*\*Nothing shows that the tests pass\.\*\*/m,
+      /^\*\*The test results are inconclusive\.\*\*/m,
       /\| \*\*tests could not run\*\*: `never_published_here` is missing \|$/m,
       /^Packages that could not be installed: `never-published-here`\.$/m,
     ],

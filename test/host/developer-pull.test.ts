@@ -49,7 +49,7 @@ describe('host / developer / the life of its pull request', () => {
     const prompts = pull.prompts().slice(asked);
     assert.equal(prompts.length, 2);
     assert.match(prompts[1] ?? '', /<<<CONVERSATION[\s\S]*Is it documented\?[\s\S]*Shall I add a line\?/);
-    assert.match(prompts[1] ?? '', /1 comments of bots and of people without a say are left out/);
+    assert.match(prompts[1] ?? '', /1 comments by bots and non-approvers are omitted/);
     assert.doesNotMatch(prompts.join(), /back door/);
   });
 
@@ -101,7 +101,10 @@ describe('host / developer / the life of its pull request', () => {
     story.onRequest = (method, path) => method === 'PATCH' && path.includes('/git/refs/') && kill?.signal('SIGKILL');
     await fail('ten');
     await story.restart('general', kill);
-    assert.match((await pull.said(/It says ten/)).join(), /Repair 1 of at most 2, for the failed check `lint`\./);
+    assert.match(
+      (await pull.said(/It says ten/)).join(),
+      /Automatic repair 1 of at most 2, for the failed check `lint`\./,
+    );
     const short = (await pull.head()).slice(0, 7);
     await pull.until('the summary is of the new commit', async () =>
       (await pull.comments(/Verdict/)).join().includes(short),
@@ -109,13 +112,13 @@ describe('host / developer / the life of its pull request', () => {
     assert.deepEqual(await pull.comments(/`lint` failed/), []);
 
     await fail('10');
-    await pull.said(/Repair 2 of at most 2/);
+    await pull.said(/Automatic repair 2 of at most 2/);
     const asked = pull.prompts().length;
     await fail('10');
-    await pull.said(/I stop here/);
+    await pull.said(/Stopped after 2 automatic repairs/);
     await fail('10');
     await story.settled();
-    assert.equal((await pull.comments(/Repair \d|I stop here/)).length, 3);
+    assert.equal((await pull.comments(/Automatic repair \d|Stopped after 2 automatic repairs/)).length, 3);
     assert.equal(await story.lab.bare().text(['rev-list', '--count', `${start}..${pull.branch}`]), '2');
     assert.equal(pull.prompts().length, asked);
   });
@@ -144,7 +147,10 @@ describe('host / developer / the life of its pull request', () => {
     assert.equal(await pull.isDraft(), true);
     reviewed.resolve();
     await pull.until('the draft is ready', async () => !(await pull.isDraft()));
-    assert.match((await pull.comments(/It is finished/)).join(), /Repair 1 of at most 2, for the finding “Says TODO”/);
+    assert.match(
+      (await pull.comments(/It is finished/)).join(),
+      /Automatic repair 1 of at most 2, for the finding “Says TODO”/,
+    );
   });
 
   it('a conflict with the base is resolved in one merge commit, also across a kill', async () => {
@@ -154,7 +160,7 @@ describe('host / developer / the life of its pull request', () => {
     const ours = await lab.bare().textOf(pull.branch, pull.path);
     const conflict = /<<<<<<< this pull request[\s\S]*prices\.length/;
     pull.script(conflict, { notes: 'Nothing to do.' });
-    pull.script(/Conflict markers are left in src\/rebate\.js/, { notes: 'The tenth stays.', code: ours ?? '' });
+    pull.script(/Conflict markers remain in src\/rebate\.js/, { notes: 'The tenth stays.', code: ours ?? '' });
     const kill = story.mesh.child('general');
     story.onRequest = (method, path) => method === 'POST' && path.endsWith('/git/commits') && kill?.signal('SIGKILL');
     const files = { [pull.path]: theirs, '.github/workflows/ci.yml': 'on: push\n' };
@@ -194,7 +200,7 @@ describe('host / developer / the life of its pull request', () => {
     const files = { 'package.json': JSON.stringify(manifest), 'test/half.test.js': test };
     const tip = await lab.as('alice').push({ branch: 'main', files });
     await story.restart('general', kill);
-    const answers = await pull.said(/Repair 2 of at most 2, for the new commits/);
+    const answers = await pull.said(/Automatic repair 2 of at most 2, for the new commits/);
     assert.equal(answers.length, 1);
     assert.match(answers.join(), /These tests pass[\s\S]*3 ran: 3 passed/);
     assert.equal(await lab.bare().text(['log', '-1', '--format=%P', pull.branch]), `${head} ${tip}`);

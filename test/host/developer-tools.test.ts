@@ -49,9 +49,9 @@ test('host / developer / tools / the model looks around, writes, runs one test, 
     assertResults(last, [
       /^Done/,
       /^Done/,
-      /^The command ended with 1\.\n[\s\S]*9 == 3/,
+      /^The command exited with code 1\.\n[\s\S]*9 == 3/,
       /^Done/,
-      /^The command ended with 0\./,
+      /^The command exited with code 0\./,
       /\nmean\.js:3: .*all\.length;\nsum\.js:1: /,
     ]);
     assert.equal(promptOf(last), promptOf(third), 'providers can cache the prompt');
@@ -118,10 +118,10 @@ test('host / developer / tools / bad edits are refused with their reason, and se
       assertResults(model.requests.at(-1), [
         /not in the file/,
         /line 1, column/,
-        /no agent may change this file/,
+        /agents may not change this file/,
         /not a path in the repository/,
         /one of its parents is a file/,
-        /holds a GitHub token/,
+        /contains a GitHub token/,
         /1: \[a GitHub token\]/,
         /\n\[a GitHub token\]/,
         /^Done/,
@@ -155,7 +155,7 @@ test('host / developer / tools / what a command changes is kept byte for byte, u
       assert.match(kept, /part of your change: 4\. Not kept: 4\./);
       for (const path of ['CODEOWNERS', 'key.txt', 'image.bin', 'large.txt'])
         assert.ok(kept.includes(`not kept: ${path}`), kept);
-      assert.match(flooded, /Nothing is kept/);
+      assert.match(flooded, /No changes were kept/);
       const changed = world.git('diff', '--name-status', '--no-renames', 'main', BRANCH);
       assert.equal(changed, 'A\t-a b.snap\nA\tnew.txt\nD\told.txt\nM\tsum.js');
       assert.equal(world.git('cat-file', '-s', `${BRANCH}:-a b.snap`), '6');

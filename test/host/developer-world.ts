@@ -114,9 +114,9 @@ class Beginner implements Model {
 
   async turn<T>(request: TurnRequest<T>): Promise<TurnReply<T>> {
     const prompt = request.messages.map(({ text }) => text).join('\n');
-    const isFailing = prompt.includes('the tests ended with');
+    const isFailing = prompt.includes('the tests exited with code');
     const isFurther =
-      prompt.includes('<<<REVIEW') || prompt.includes('An earlier text of this issue has already been built');
+      prompt.includes('<<<REVIEW') || prompt.includes('An earlier version of this issue is already implemented');
     const [asked, value] =
       isFurther && request.form?.name !== 'plan'
         ? this.#answer(prompt, isFailing)

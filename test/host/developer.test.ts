@@ -64,10 +64,10 @@ test('host / developer / a change that never passes the tests leads to no pull r
     assert.equal(said.length, 1);
     assert.match(
       said[0] ?? '',
-      /There is no pull request: no attempt passed the tests\. Add to the issue what is missing/,
+      /No pull request was opened: no attempt passed the tests\. Add the missing details to the issue/,
     );
     // `mindmesh explain` shows this reason.
-    assert.match(JSON.stringify(await doneIn(disk)), /After 4 trials: the tests ended with 1/);
+    assert.match(JSON.stringify(await doneIn(disk)), /After 4 attempts: the tests exited with code 1/);
   });
 });
 
@@ -110,7 +110,10 @@ test('host / developer / a change that is too long for one answer is requested o
     assert.deepEqual([model.asked, pulls.length], [['plan', 'write'], 0]);
     const said = issues.ofAgents.map(({ body }) => body);
     assert.equal(said.length, 1);
-    assert.match(said[0] ?? '', /There is no pull request: this is too large.* Split the issue into smaller ones/);
+    assert.match(
+      said[0] ?? '',
+      /No pull request was opened: the change is too large.* Split the issue into smaller ones/,
+    );
     assert.doesNotMatch(said[0] ?? '', /tokens/i);
   });
 });
@@ -135,7 +138,10 @@ test('host / developer / the time budget covers the whole development, and the a
     await node.runtime.advance(100_000);
     await finished(node);
     assert.deepEqual([asked, pulls.length], [['plan', 'change'], 0]);
-    assert.match(issues.ofAgents[0]?.body ?? '', /There is no pull request: this is too large to be built in one go/);
+    assert.match(
+      issues.ofAgents[0]?.body ?? '',
+      /No pull request was opened: the change is too large to implement at once/,
+    );
   });
 });
 

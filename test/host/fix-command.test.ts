@@ -172,7 +172,7 @@ describe('/mindmesh fix', () => {
     );
     assert.match(
       answer,
-      /Nothing was pushed, run or tested, because its author may not write.* offers 1 suggestion\..* 1 change to check.* Left out: 2 changes/,
+      /Nothing was pushed, run or tested, because the author of the pull request has no write permission.* a review with 1 suggestion\..* Check and apply 1 change.* Skipped 2 changes/,
     );
     assert.match(answer, /`src\/total\.js:1`[\s\S]*```\nexport const total = 0;\n```/);
     assert.doesNotMatch(answer, /@bob/);
@@ -189,7 +189,7 @@ describe('/mindmesh fix', () => {
     await story.lab.as('alice').reply(pull.number, thread, '/mindmesh fix');
     const answers = await pull.answers();
     assert.deepEqual([answers.length, await pull.commits(), pull.suggestions().length], [1, [], 1]);
-    assert.match(answers[0] ?? '', /^Nothing was pushed.* accepts no commit/);
+    assert.match(answers[0] ?? '', /^Nothing was pushed.* the branch rejected the push/);
     assert.match(pull.prompts(DEVELOPER)[0] ?? '', /<<<REVIEW \w+\n[^\n]*This refunds\./);
   });
 
@@ -211,7 +211,7 @@ describe('/mindmesh fix', () => {
     await alice.comment(pull.number, '/mindmesh fix');
     assert.match(
       (await pull.answers())[0] ?? '',
-      /No changes were made\. No finding is open, and no check has failed.*`\/mindmesh fix WHAT`/,
+      /No changes were made\. There are no open findings or failed checks.*`\/mindmesh fix WHAT`/,
     );
     await alice.editPull(pull.number, { state: 'closed' });
     await alice.comment(pull.number, '/mindmesh fix the fee');

@@ -34,7 +34,7 @@ describe('a full disk', () => {
         });
       }
       assert.ok(isFull(failure), String(failure));
-      assert.match(failure.fix, /free space/i);
+      assert.match(failure.fix, /free up disk space/i);
       assert.equal(fatal.length, 1);
       assert.ok(acknowledged.length > 100);
       remount(LARGER);

@@ -59,7 +59,7 @@ describe('host / images', () => {
   });
 
   it('host / images / --push refuses options that it would ignore', () => {
-    assertFails(push('--out', 'image.tar'), 2, 'leave out --name and --out');
+    assertFails(push('--out', 'image.tar'), 2, 'cannot be combined with --name or --out');
   });
 
   it('host / images / an unknown authority fails with the place for its certificate', () => {

@@ -71,7 +71,7 @@ describe('an issue off the straight way', () => {
     await approve(issue, await said(issue, '/mindmesh ok '));
     await asked.promise;
     await alice.comment(issue, '/mindmesh ok');
-    await said(issue, 'This text is being built already.');
+    await said(issue, 'This issue is already being implemented.');
 
     await alice.editIssue(issue, { state: 'closed' });
     const tasks = (await ended())
@@ -94,10 +94,10 @@ describe('an issue off the straight way', () => {
     const first = await pulled(issue);
     await ended();
     await alice.comment(issue, '/mindmesh ok');
-    await said(issue, `This text is built already: #${first}.`);
+    await said(issue, `This issue is already implemented in #${first}.`);
 
     await story.killing('orchestrator', () => alice.editPull(first, { state: 'closed' }));
-    const last = await said(issue, `#${first} was closed without a merge.`);
+    const last = await said(issue, `#${first} was closed without being merged.`);
     await story.killing('orchestrator', async () => void (await approve(issue, last)));
     await pulled(issue, 2);
     await ended();
@@ -170,7 +170,7 @@ describe('an issue off the straight way', () => {
     await pulled(second);
     await ended();
     const [progress = '', ...more] = await listSaid(issue, 'Parts done');
-    assert.match(progress, new RegExp(`1 of 2[^]*\\[x\\] #${first} done\n- \\[ \\] #${second} handed`));
+    assert.match(progress, new RegExp(`1 of 2[^]*\\[x\\] #${first} done\n- \\[ \\] #${second} assigned`));
     const all = await alice.all('GET /repos/{owner}/{repo}/issues', { state: 'all' });
     const opened = all.filter(({ body }) => String(body).includes(` of 2 of #${issue}.`));
     const pulls = await Promise.all([issue, first, second].map(listPulls));

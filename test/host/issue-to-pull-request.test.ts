@@ -27,7 +27,8 @@ for (const as of ['app', 'token'] as const) {
     after(() => story?.stop());
 
     /** Returns the requests to the developer after the repository's tests had failed. */
-    const fixes = () => story.model.getRequests().filter(({ body }) => /Task:\\nFix it:/.test(JSON.stringify(body)));
+    const fixes = () =>
+      story.model.getRequests().filter(({ body }) => /Task:\\nFix the problem\./.test(JSON.stringify(body)));
 
     it(`host / issue to pull request / by ${as}: the first patch fails the tests of the repository, the second passes, and then there is a pull request`, async () => {
       const before: number[] = [];

@@ -137,7 +137,7 @@ describe('jobs as processes', () => {
   test('host / launcher / tasks written by strangers do not run as processes', async () => {
     const { jobs, run, close } = await open();
     for (const trust of ['stranger', 'bot'] as const) {
-      await assert.rejects(run('exit 0', { trust }), { code: 'job-refused', message: /a stranger wrote/ });
+      await assert.rejects(run('exit 0', { trust }), { code: 'job-refused', message: /from an untrusted author/ });
     }
     assert.deepEqual(jobs.list(), []);
     await close();
@@ -199,7 +199,7 @@ describe('jobs as processes without a sandbox', () => {
       const { output, warning } = await run(`env; touch ~/mine; (setsid sleep ${mark} &); sleep ${mark} & exit 0`);
       assert.match(output, /^HOME=\S+\/jobs\/\S+\/home$/m);
       assert.ok(!output.includes(SECRET), output);
-      assert.match(warning ?? '', /works without a sandbox.*apt-get install bubblewrap/);
+      assert.match(warning ?? '', /runs without a sandbox.*apt-get install bubblewrap/);
       await waitFor('nothing is left', async () => (await processesWith(mark)) === 0, LONG_MS);
     } finally {
       delete process.env.MINDMESH_TEST_SECRET;

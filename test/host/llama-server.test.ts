@@ -126,7 +126,10 @@ describe('a model server that decodes for real', () => {
     const { form: _, ...free } = asked;
     const endless = model.turn({ ...free, messages: messages('Talk for ever.'), signal: leaving.signal });
     leaving.abort();
-    await assert.rejects(endless, (error) => hasCode(error, 'model-unavailable') && /aborted/.test(error.message));
+    await assert.rejects(
+      endless,
+      (error) => hasCode(error, 'model-unavailable') && /request was cancelled/.test(error.message),
+    );
     assert.ok((await model.turn({ ...asked, messages: messages('And now?') })).value !== undefined);
   });
 });

@@ -119,7 +119,7 @@ describe('a disk that fills while a mesh works', () => {
       });
       assert.equal(refused.retryAfter, '5');
       assert.equal(Object(refused.body).code, 'overloaded');
-      assert.match(await crowd.concerns('aggregator'), /webhooks get 503/);
+      assert.match(await crowd.concerns('aggregator'), /webhooks get HTTP 503/);
 
       // The other program takes released space until no ballast is left.
       await waitFor('the ballasts to be given up', async () => {

@@ -8,7 +8,7 @@ import { type Newcomer, newcomer, startTyped, typed } from './newcomer.ts';
 import { onSystemdMachine } from './systemd-machine.ts';
 
 const ROOT = resolve(import.meta.dirname, '../..');
-const ANSWERED = /A sample pull request went to 7 generals; 7 have answered/;
+const ANSWERED = /A sample pull request was sent to 7 generals; 7 have answered/;
 const MEGABYTE = 1e6;
 
 describe('what people install', () => {
@@ -68,7 +68,7 @@ describe('what people install', () => {
       ROOT,
     );
     assert.equal(status, 1);
-    assert.match(stderr, /npm cannot install a git address with --global; pack it first: `npm pack ADDRESS`/);
+    assert.match(stderr, /npm cannot install from a git URL with --global; pack it first: `npm pack URL`/);
   });
 
   it('host / packages / the one file, without any Node', async () => {
@@ -86,7 +86,7 @@ describe('what people install', () => {
     assert.deepEqual([homeless.status, homeless.stderr], [1, HOMELESS]);
     const cache = join(dir, 'no-cache');
     const full = typed(`ulimit -f 1000; XDG_CACHE_HOME=${cache} ${file} version`, somebody, dir);
-    assert.match(full.stderr, /could not be unpacked to .*; it needs 160 MB, gzip and tar/);
+    assert.match(full.stderr, /cannot unpack to .*; this requires 160 MB of free space, gzip and tar/);
     assert.deepEqual(readdirSync(join(cache, 'mindmesh')), []);
   });
 
@@ -120,7 +120,7 @@ describe('what people install', () => {
   });
 });
 
-const HOMELESS = 'mindmesh: set HOME or XDG_CACHE_HOME to a folder of your own, for 160 MB\n';
+const HOMELESS = 'mindmesh: set HOME or XDG_CACHE_HOME to a writable directory with 160 MB of free space\n';
 
 const DEBIAN = `
 export HOME=/root DEBIAN_FRONTEND=noninteractive

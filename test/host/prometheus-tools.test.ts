@@ -116,7 +116,7 @@ test('prometheus tools / credentials are sent, and follow no redirect', async (t
   };
   for (const each of [options, { ...options, username: 'a' }]) {
     const answer = callTool('prometheus_query', { query: 'up' }, { prometheus: createPrometheusReader(each) });
-    await assert.rejects(answer, { code: 'tool-failed', message: /answers 302/ });
+    await assert.rejects(answer, { code: 'tool-failed', message: /HTTP 302/ });
   }
   assert.deepEqual(seen, [
     ['Bearer b', 'x'],

@@ -80,7 +80,7 @@ describe('README and getting started, in a fresh clone', () => {
   }, async () => {
     assert.ok(!existsSync(join(clone, 'node_modules')));
     mesh = startTyped('npm', ['start'], somebody, clone);
-    await mesh.says(/Stop with ctrl-C\./, FIRST_START_MS);
+    await mesh.says(/Press Ctrl-C to stop\./, FIRST_START_MS);
     assert.match(mesh.stderr(), /installing packages with npm ci \(first start\)/);
     const [, transcript = ''] = blocksOf(pages).transcripts;
     assert.match(transcript, /nodes are up/);
@@ -118,7 +118,7 @@ describe('README and getting started, in a fresh clone', () => {
     const [code, signal] = await mesh.ctrlC();
     // npm ends like its shell; see ctrl-c.test.ts.
     assert.ok(code === 0 || code === 130 || signal === 'SIGINT', `${code} ${signal}`);
-    assert.match(mesh.stderr(), /stopping: work in progress is finished first/);
+    assert.match(mesh.stderr(), /stopping after the work in progress has finished/);
     assert.deepEqual(
       readdirSync(somebody.tmp).filter((name) => name.startsWith('mindmesh-')),
       [],
@@ -129,7 +129,7 @@ describe('README and getting started, in a fresh clone', () => {
 
   it('host / README / npm run dev: the mesh also runs from the sources', { timeout: FIRST_START_MS }, async () => {
     mesh = startTyped('npm', ['run', 'dev', '--', '--no-sample', '--ports', 'auto'], somebody, clone);
-    await mesh.says(/Stop with ctrl-C\./, FIRST_START_MS);
+    await mesh.says(/Press Ctrl-C to stop\./, FIRST_START_MS);
     await mesh.ctrlC();
   });
 

@@ -115,7 +115,7 @@ describe('what a run does around its agent', { timeout }, () => {
     const agent = `cat > said.txt; ${says({ result: 'Done.' })}`;
     assert.match(
       (await run(agent, { sourceBranch: 'main', tag: 'web' })).output,
-      /no tag web: --tag takes one of \["mobile"\]/,
+      /no tag web: set --tag to one of \["mobile"\]/,
     );
     const { code, output } = await run(agent, { sourceBranch: 'main', tag: 'mobile' });
     assert.equal(code, 0, output);
@@ -173,7 +173,7 @@ describe('what a run does around its agent', { timeout }, () => {
     },
     'a token without access': {
       gitSecrets: mounted('old'),
-      says: /acme\/platform cannot be read: .*Authentication failed/,
+      says: /cannot fetch \S+acme\/platform: .*Authentication failed/,
     },
     'a missing token': { gitSecrets: {}, says: /create the Secret github-pat-octocat with the key token/ },
     'a missing key': {
@@ -181,18 +181,18 @@ describe('what a run does around its agent', { timeout }, () => {
       gitSecrets: {},
       says: /create the Secret github-ssh-octocat with the key ssh-privatekey/,
     },
-    'an agent missing in the image': { agent: '', says: /there is no program agent here/ },
+    'an agent missing in the image': { agent: '', says: /the program agent was not found/ },
     'an agent that fails': {
       agent: `echo '{"type":"message_end","message":{"role":"assistant"}}'; exit 42`,
-      says: /the agent ended with exit code 42\. Nothing was changed/,
+      says: /the agent terminated with exit code 42\. Nothing was changed/,
     },
     'an agent that fails halfway': {
       agent: `echo half > work.txt; ${says({ is_error: true, result: 'API Error: 402 over budget' })}`,
-      says: /an error: API Error: 402 over budget\. What was done by then is on feature/,
+      says: /an error: API Error: 402 over budget\. The partial work is on the branch feature/,
     },
     'an agent that does nothing': {
       agent: says({ result: 'It is done already.' }),
-      says: /changed nothing\. Its last words: It is done already\./,
+      says: /changed nothing\. Its last message: It is done already\./,
     },
     'an agent without write access': {
       agent: says({ permission_denials: [{ tool_name: 'Write' }, { tool_name: 'Write' }] }),
@@ -226,7 +226,7 @@ describe('what a run does around its agent', { timeout }, () => {
     const { printed, patch = '' } = splitOutput(output);
     assert.ok(Buffer.byteLength(output) < 8 * 2 ** 20);
     assert.match(printed, /^1 x/m);
-    assert.match(printed, /^run: \d+ lines are left out here\n\d+ x/m);
+    assert.match(printed, /^run: \d+ lines omitted\n\d+ x/m);
     assert.match(printed, /^400 x/m);
     assert.match(patch, /^\+2$/m);
   });
@@ -239,7 +239,7 @@ describe('what a run does around its agent', { timeout }, () => {
       {},
       { workspace },
     );
-    await waitFor('the agent to have begun', () => killed.output().includes('agent begins\n\n'), timeout);
+    await waitFor('the agent to have begun', () => killed.output().includes('agent started\n\n'), timeout);
     await killed.kill();
     const next = await run('echo 2 >> work.txt; ls', {}, { workspace });
     assert.equal(next.code, 0, next.output);
@@ -254,13 +254,13 @@ describe('what a run does around its agent', { timeout }, () => {
   it('host / run / work that is finished when the run is stopped is pushed', async () => {
     const { start, read } = repository();
     const job = start('echo half > work.txt; echo; exec sleep 1000');
-    await waitFor('the agent to have begun', () => job.output().includes('agent begins\n\n'), timeout);
+    await waitFor('the agent to have begun', () => job.output().includes('agent started\n\n'), timeout);
     await job.stop();
     const { code, output } = await job.ended;
     assert.equal(code, 1);
     assert.match(
       output,
-      /failed: the run was stopped before the agent had finished\. What was done by then is on feature/,
+      /failed: the run was stopped before the agent had finished\. The partial work is on the branch feature/,
     );
     assert.equal(read('show', `${BRANCH}:work.txt`), 'half');
   });
@@ -273,7 +273,7 @@ describe('what a run does around its agent', { timeout }, () => {
       `(${other}; git push -q origin "HEAD:$BRANCH"); printf 'ours caf\\351\\n' > work.txt`,
     );
     assert.equal(code, 1, output);
-    assert.match(output, /failed: feature\/\S+ cannot be pushed: .*stale info/);
+    assert.match(output, /failed: cannot push feature\/\S+: .*stale info/);
     assert.equal(read('show', `${BRANCH}:work.txt`), 'theirs');
     const { patch = '' } = splitOutput(output);
     const checkout = join(dir, 'checkout');

@@ -89,7 +89,10 @@ describe('host / runs / the life of a coding agent’s pull request', () => {
   it('a failed check is mended from its log', async () => {
     story.lab.jobLogs.text = '##[error]write lint into NOTES';
     await story.lab.as('ci').check(await pull.head(), { name: 'lint', conclusion: 'failure' });
-    assert.match((await pull.said(/I wrote lint/)).join(), /Repair 1 of at most 2, for the failed check `lint`/);
+    assert.match(
+      (await pull.said(/I wrote lint/)).join(),
+      /Automatic repair 1 of at most 2, for the failed check `lint`/,
+    );
     assert.equal(await story.lab.bare().textOf(pull.branch, 'NOTES'), 'tenth\nlint\n');
   });
 
@@ -104,7 +107,7 @@ describe('host / runs / the life of a coding agent’s pull request', () => {
       async () => (await listRuns()).find(({ phase }) => phase === 'Failed'),
       90_000,
     );
-    assert.match(failed.message ?? '', /conflict markers are left in src\/rebate\.js/);
+    assert.match(failed.message ?? '', /conflict markers remain in src\/rebate\.js/);
     await waitFor(
       'the notice',
       async () => (await pull.comments(/could not be checked or repaired/)).length > 0,

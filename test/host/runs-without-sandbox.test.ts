@@ -67,5 +67,5 @@ test('host / runs / without bubblewrap an agent only handles requests made at it
   assert.match(other.message ?? '', /apt-get install bubblewrap/);
 
   const { concerns } = await mesh.status('orchestrator');
-  assert.match(concerns.find(({ about }) => about === 'runs')?.problem ?? '', /bubblewrap is missing/);
+  assert.match(concerns.find(({ about }) => about === 'runs')?.problem ?? '', /bubblewrap is not installed/);
 });

@@ -86,7 +86,7 @@ describe('runs of a mesh without a cluster', () => {
     const running = await line(({ phase }) => phase === 'Running');
     // Requested over the mesh, because this node has no agents.
     const asked = made.mesh.client('aggregator').editor(running?.run ?? '');
-    await assert.rejects(asked, /has no editor: its agent works in a process of its node/);
+    await assert.rejects(asked, /has no editor: the agent runs as a local process/);
     const tell = (order: 'pause' | 'resume') => client().orderSession({ id: running?.eventId ?? '', order });
     await tell('pause');
     await waitFor('its agent has been ended', async () => (await processesWith(MARK)) === 0, LONG_MS);
@@ -105,7 +105,7 @@ describe('runs of a mesh without a cluster', () => {
     const logs = (follow: boolean) =>
       textOf(client().runLogs({ run: running?.run ?? '', follow }, AbortSignal.timeout(LONG_MS)));
     const said = await logs(true);
-    assert.match(said, /^run: test-agent begins$[\s\S]*^run: pushed [0-9a-f]{40} to docs-generation/m);
+    assert.match(said, /^run: test-agent started$[\s\S]*^run: pushed [0-9a-f]{40} to docs-generation/m);
     assert.equal(await logs(false), said);
 
     const isOver = ({ phase }: RunLine) => phase === 'Succeeded' || phase === 'Failed';

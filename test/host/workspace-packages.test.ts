@@ -249,7 +249,7 @@ test('host / workspace / tests have the submodules of the same forge, and others
     assert.match(output, /^a case\n/);
     assert.match(
       installProblem ?? '',
-      /^The submodule far is left out: it is not on 127\.0\.0\.1.*\nThe submodule gone is left out: .*$/,
+      /^The submodule far was skipped: it is not hosted on 127\.0\.0\.1.*\nThe submodule gone was skipped: .*$/,
     );
     assert.equal(await app.diff(), '');
   });

@@ -143,7 +143,7 @@ describe('reviews', () => {
     await lab.as('alice').push({ branch: head, files: { 'src/a.ts': 'one\n2\n3\n' } });
     const comments = [{ ...remarkOn(2, '```suggestion\nx\n```'), startLine: 1 }, remarkOn(3)];
     await effects.review.write(at, MARKER, { sha, text: 'See.', comments }, SIGNAL);
-    assert.deepEqual(await readRemarks(number), ['2 Suggested in place of lines 1–2:\n\n```suggestion\nx\n```']);
+    assert.deepEqual(await readRemarks(number), ['2 Suggested replacement for lines 1–2:\n\n```suggestion\nx\n```']);
     assert.match((await forge.reviews(at, SIGNAL)).items[0]?.body ?? '', /`src\/a.ts:3` Why\?/);
     await assert.rejects(effects.review.write(at, OTHER, { sha: '1'.repeat(40), text: 'Late.' }, SIGNAL), {
       code: 'gitea-head-gone',

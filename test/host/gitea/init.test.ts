@@ -40,7 +40,7 @@ test('host / gitea init / a repository gets one webhook, with the secret of the 
   const line = `${await addRepository('app', 'admin')} --webhook-url http://127.0.0.1:${(receiver.address() as AddressInfo).port}`;
   const [first, second] = [createInitFolder(t), createInitFolder(t)];
   assert.match(await first.init(0, line, { stdin: bot.token }), /✓ Added a webhook/);
-  assert.match(await first.init(0, line, { stdin: bot.token }), /Nothing has changed/);
+  assert.match(await first.init(0, line, { stdin: bot.token }), /No changes to/);
   assert.match(await second.init(0, line, { stdin: bot.token }), /✓ Replaced the webhook/);
 
   assert.deepEqual(second.config().ingest.poll.repositories, ['127.0.0.1/alice/app']);
@@ -61,7 +61,7 @@ test('host / gitea init / an account that may not add the webhook is told the wa
   const printed = await init(1, `${line} --webhook-url http://127.0.0.1:1`, { stdin: bot.token });
   assert.match(
     printed,
-    /✗ The token may not manage the webhooks.*--poll.*shop\/settings\/hooks.*gitea-webhook-secret/s,
+    /✗ The token has no permission to manage the webhooks.*--poll.*shop\/settings\/hooks.*gitea-webhook-secret/s,
   );
   await init(0, `${gitea.url}/alice/shop --poll`);
   assert.deepEqual(config().ingest.poll.repositories, ['127.0.0.1/alice/shop']);
@@ -70,12 +70,12 @@ test('host / gitea init / an account that may not add the webhook is told the wa
 test('host / gitea init / GitHub joins as the second forge, and the owner’s token gets a warning', async (t) => {
   const { init, config } = createInitFolder(t);
   const line = `${await addRepository('site', 'read')} --effects all`;
-  assert.match(await init(1, line, { stdin: bot.token }), /✗ mesh may only read alice\/site/);
-  assert.match(await init(0, line, { stdin: alice.token }), /! .*own account, alice, who owns the repository/);
+  assert.match(await init(1, line, { stdin: bot.token }), /✗ mesh has read-only access to alice\/site/);
+  assert.match(await init(0, line, { stdin: alice.token }), /! .*own account, alice \(the repository owner\)/);
   await init(0, `${(await startEnterprise(t)).target} --token-file -`, { stdin: ACCOUNTS.alice.token });
   assert.deepEqual(config().ingest.poll.repositories, ['127.0.0.1/alice/site', 'acme/app']);
   assert.equal(config().effects.merges, 'on');
-  assert.match(await init(0, ''), /GitHub accepts.*Gitea accepts.*Nothing has changed/s);
+  assert.match(await init(0, ''), /GitHub accepts.*Gitea accepts.*No changes to/s);
 });
 
 test('host / gitea init / a token is saved only with the scopes that the effects need, and trying it writes nothing', async (t) => {
@@ -89,15 +89,15 @@ test('host / gitea init / a token is saved only with the scopes that the effects
   };
   const reader = await createToken('reader', 'read:repository read:issue read:organization');
   const pusher = await createToken('pusher', 'write:repository');
-  assert.match(await init(1, line, reader), /lacks write:issue, write:repository for alice\/scoped/);
-  assert.match(await init(1, `${line} --effects checks`, pusher), /lacks read:issue for/);
+  assert.match(await init(1, line, reader), /is missing write:issue, write:repository for alice\/scoped/);
+  assert.match(await init(1, `${line} --effects checks`, pusher), /is missing read:issue for/);
   assert.match(await init(1, line, await createToken('talker', 'write:issue')), /read:repository/);
   assert.deepEqual(readdirSync(dir), []);
 
-  assert.match(await init(0, `${line} --effects none`, reader), /✓ reader may read alice\/scoped/);
+  assert.match(await init(0, `${line} --effects none`, reader), /✓ reader can read alice\/scoped/);
   const writer = await createToken('writer', 'write:repository write:issue');
-  assert.match(await init(0, `${line} --effects all`, writer), /! .*read:organization.*✓ writer may write/s);
-  assert.doesNotMatch(await init(0, line, { stdin: bot.token }), /lacks/);
+  assert.match(await init(0, `${line} --effects all`, writer), /! .*read:organization.*✓ writer can write/s);
+  assert.doesNotMatch(await init(0, line, { stdin: bot.token }), /is missing|has no \S+ scope|is not subscribed/);
   assert.deepEqual(await alice.request('GET /repos/alice/scoped/issues?state=all'), []);
   await alice.request('PATCH /repos/alice/scoped', { archived: true });
   assert.match(await init(1, ''), /✗ alice\/scoped is archived/);

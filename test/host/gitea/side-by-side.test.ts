@@ -90,7 +90,9 @@ describe('a repository of one name at Gitea and at GitHub', () => {
     configure(mesh, 'tea', { github: { baseUrl: lab.url } });
     for (const name of ['aggregator', 'orchestrator', 'hub']) mesh.start(name);
     const isWarned = async () =>
-      (await mesh.status('aggregator')).concerns?.some(({ problem }) => problem.includes('work for 127.0.0.1 waits'));
+      (await mesh.status('aggregator')).concerns?.some(({ problem }) =>
+        problem.includes('tasks for 127.0.0.1 are waiting'),
+      );
     await waitFor('the warning', isWarned, WAIT_MS);
     lab.hook({ url: `${mesh.url('aggregator')}/webhook/github`, secret: mesh.secret });
     const config = { url: `${mesh.url('aggregator')}/webhook/gitea`, content_type: 'json', secret: HOOK_SECRET };

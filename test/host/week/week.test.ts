@@ -58,7 +58,7 @@ describe('host / the dashboard after a week', { timeout: 1_800_000 }, () => {
   });
 
   it('the overview counts what was found, fixed, built and left undone, over the chosen range', async () => {
-    await view.card('Pull requests built').getByRole('img', { name: '1 opened' }).waitFor();
+    await view.card('Pull requests opened').getByRole('img', { name: '1 opened' }).waitFor();
     await view.checkLooks('overview');
     await view.picture('overview', 885);
     // Past midnight, seven days would lack the first one.
@@ -74,7 +74,7 @@ describe('host / the dashboard after a week', { timeout: 1_800_000 }, () => {
       .card('Cost')
       .getByText(/month: \d+% of \$5/)
       .waitFor();
-    await view.card('Needs a person').getByText('1 serious finding').waitFor();
+    await view.card('Needs attention').getByText('1 serious finding').waitFor();
     assert.equal(await view.card('Findings').locator('.bars > div').count(), 30);
   });
 
@@ -119,7 +119,7 @@ describe('host / the dashboard after a week', { timeout: 1_800_000 }, () => {
     await see(ASKED);
     await view.checkLooks('alert');
     await view.show('Overview');
-    await follow('Pull requests built');
+    await follow('Pull requests opened');
     await follow('A rebate for totals');
     await view.page.locator('.timeline a[href*="/pull/"]').first().waitFor();
     assert.equal(await view.page.locator('.finding').count(), 0, 'an answered question is no finding');
@@ -152,7 +152,7 @@ describe('host / the dashboard after a week', { timeout: 1_800_000 }, () => {
     await page.getByLabel('Person').fill('alice');
     await awaitRows('Renew subscriptions');
     await page.getByLabel('Any time').selectOption('24');
-    await see('Nothing matches.');
+    await see('No matching results.');
     await view.show('Results');
     await page.getByLabel('Any severity').selectOption('critical');
     await page.getByLabel('Any type').selectOption('pull-request');
@@ -168,7 +168,7 @@ describe('host / the dashboard after a week', { timeout: 1_800_000 }, () => {
     await view.checkLooks('events');
     const housekeeping = page.locator('.row', { hasText: 'workflow progressed' });
     assert.equal(await housekeeping.count(), 0);
-    await page.getByLabel('Show echoes and housekeeping').check();
+    await page.getByLabel('Show routine events').check();
     await housekeeping.first().waitFor();
   });
 
