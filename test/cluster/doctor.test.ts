@@ -17,6 +17,7 @@ const PATIENCE_MS = 180_000;
 const POD = 'orchestrator';
 /** Nothing listens there: the gateway only needs a model to be configured. */
 const MODEL = { baseUrl: 'http://127.0.0.1:1/v1' };
+const STARTING = /^warning: the probe Job \S+ is still starting/;
 const LEFT_OUT = ['Namespace', 'Deployment', 'StatefulSet', 'ConfigMap', 'PodDisruptionBudget'];
 
 /** `state: about → fix` of each check, by name. */
@@ -83,7 +84,7 @@ async function doctor(): Promise<Findings> {
 async function settledDoctor(): Promise<Findings> {
   const look = async () => {
     const found = await doctor();
-    return found.Jobs.startsWith('warning: still starting') ? undefined : found;
+    return STARTING.test(found.Jobs) ? undefined : found;
   };
   const findings = await waitFor('the result of the Job', look, PATIENCE_MS);
   assert.equal(await at('claude-jobs', 'get', 'jobs,coderuns,docsruns', '--output=name'), '');
@@ -151,7 +152,7 @@ describe('doctor in a Pod', { timeout: LONG_MS }, () => {
     await at('ops', 'delete', 'service', ORCHESTRATOR.name);
     // The Job retries both connections, for longer than doctor waits.
     const first = await doctor();
-    assert.match(first.Jobs, /^warning: still starting/);
+    assert.match(first.Jobs, STARTING);
     assert.match(first.NetworkPolicies, /^warning: not tested: .*still starting/);
     const limits = '--output=jsonpath={.items[*].spec.activeDeadlineSeconds} {.items[*].spec.ttlSecondsAfterFinished}';
     assert.equal(await at('claude-jobs', 'get', 'jobs', limits), '900 300');

@@ -122,7 +122,7 @@ describe('the editor of a run', { timeout: 2 * LONG_MS }, () => {
     assert.equal(readme, '# An API\nGo on');
     const [code] = await once(command, 'exit');
     assert.equal(code, 3);
-    assert.match(await complaint, /its run has ended, and its editor with it/);
+    assert.match(await complaint, /has no editor: the run has ended/);
   });
 });
 

@@ -29,12 +29,15 @@ describe('Pods of an organisation', { timeout: LONG_MS }, () => {
   });
 
   it('cluster / enrolment / a token for another audience is refused, and the log says why', async () => {
-    await pods.logged(pods.otherAudience, /token of this Pod is not valid: .*audience.*mindmesh/);
+    await pods.logged(pods.otherAudience, /this Pod's service account token is invalid: .*audience.*mindmesh/);
   });
 
   it('cluster / enrolment / a Pod of a namespace that is not listed is refused, and the log says why', async () => {
     const { namespace } = pods.elsewhere;
-    await pods.logged(pods.elsewhere, new RegExp(`org.pods does not list the service account ${namespace}/default`));
+    await pods.logged(
+      pods.elsewhere,
+      new RegExp(`org.pods of the issuer does not list the service account ${namespace}/default`),
+    );
   });
 
   it('cluster / enrolment / an invite of one orchestrator works once, at whichever is asked', async () => {

@@ -40,7 +40,7 @@ const SCRIPT = `case $REPO_URL in
   */reason) echo 'run: failed: nothing was changed'; exit 1 ;;
 esac`;
 const ENDS = {
-  exit: /exit code 42: its output says why/,
+  exit: /exited with code 42: check the run's output/,
   reason: /^nothing was changed$/,
 };
 

@@ -38,7 +38,7 @@ test('cluster / job problems / a job exceeds its memory limit', async () => {
       { state, exitCode, reason: problem?.reason },
       { state: 'failed', exitCode: 137, reason: 'memory' },
     );
-    assert.match(problem?.message ?? '', /64Mi: raise jobs\.memoryLimit/);
+    assert.match(problem?.message ?? '', /64Mi \(OOMKilled\): raise jobs\.memoryLimit/);
   });
 });
 
@@ -124,7 +124,7 @@ test('cluster / job problems / the machine is drained', async () => {
     await kubectl(['create', '--raw', path, '--filename', '-'], { input: JSON.stringify(eviction) });
     const { problem } = await endOf(jobs, order);
     assert.equal(problem?.reason, 'lost');
-    assert.match(problem?.message ?? '', /its Pod was evicted/);
+    assert.match(problem?.message ?? '', /the Pod was evicted/);
   });
 });
 

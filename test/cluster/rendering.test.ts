@@ -221,7 +221,7 @@ test('cluster / rendering / mistakes in a folder are named', async () => {
   await assert.rejects(check({ 'keys/tls-key': (await generate()).private }), /a certificate and its key/);
   await assert.rejects(
     check({ 'keys/registry-auth': '{"auths":{"ghcr.io":{}},"credsStore":"desktop"}' }),
-    /has no password/,
+    /contains no registry credentials/,
   );
   await assert.rejects(check({ 'generals/billing-general/manifest.json': '{' }), /manifest\.json/);
 });
@@ -230,7 +230,7 @@ test('cluster / rendering / mistakes in values are named', () => {
   assert.throws(() => template({ profile: 'tiny' }), /profile/);
   assert.throws(() => template({ volumes: { class: 'fast' } }), /class/);
   assert.throws(() => template({ replicas: { generals: 2 } }), /profile full has no workload generals/);
-  assert.throws(() => template({ tailnet: { authKey: 'joins' } }), /need an organisation/);
+  assert.throws(() => template({ tailnet: { authKey: 'joins' } }), /require org\.issuer/);
   assert.throws(() => template({ settings: { agents: { model: MODEL } } }), /--set-file keys\.anthropic=FILE/);
-  assert.throws(() => template({ namespaces: { jobs: 'ops' } }), /must differ/);
+  assert.throws(() => template({ namespaces: { jobs: 'ops' } }), /must all differ/);
 });

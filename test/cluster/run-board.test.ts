@@ -35,9 +35,9 @@ const shown = (fields: Partial<RunResourceStatus>): RunResourceStatus => ({
   eventId: buildEventId('test', 'one'),
   task,
   phase: 'Running',
-  message: 'Its agent is at work.',
+  message: 'The agent is running.',
   attempt: 2,
-  conditions: [{ type: 'Ready', status: 'True', reason: 'AtWork', message: 'Its agent is at work.' }],
+  conditions: [{ type: 'Ready', status: 'True', reason: 'AtWork', message: 'The agent is running.' }],
   ...fields,
 });
 

@@ -44,20 +44,20 @@ async function complaintAbout(manifest: object): Promise<string> {
 
 const badDocs: readonly (readonly [id: string, change: object, says: RegExp])[] = [
   ['no repository', { repositoryUrl: undefined }, /spec\.repositoryUrl: Required value/],
-  [
-    'a name instead of a URL',
-    { repositoryUrl: 'acme/trader' },
-    /spec\.repositoryUrl: .*not the address of a git repository like/,
-  ],
-  ['a password in the URL', { repositoryUrl: 'https://ada:pw@github.com/acme/trader' }, /not the address/],
-  ['a file URL', { repositoryUrl: 'file:///etc/passwd' }, /not the address/],
-  ['a command in the URL', { repositoryUrl: 'git@github.com:acme/trader;id' }, /not the address/],
+  ['a name instead of a URL', { repositoryUrl: 'acme/trader' }, /spec\.repositoryUrl: .*not a git URL like/],
+  ['a password in the URL', { repositoryUrl: 'https://ada:pw@github.com/acme/trader' }, /not a git URL/],
+  ['a file URL', { repositoryUrl: 'file:///etc/passwd' }, /not a git URL/],
+  ['a command in the URL', { repositoryUrl: 'git@github.com:acme/trader;id' }, /not a git URL/],
   ['no branch', { sourceBranch: undefined }, /spec\.sourceBranch: Required value/],
-  ['a branch with a space', { sourceBranch: 'my branch' }, /spec\.sourceBranch: .*not the name of a branch/],
-  ['a branch that git reads as a flag', { sourceBranch: '--force' }, /not the name of a branch/],
-  ['a branch with ..', { sourceBranch: '../main' }, /not the name of a branch/],
-  ['an absolute folder', { workingDirectory: '/etc' }, /spec\.workingDirectory: .*not a folder below the root/],
-  ['a folder outside of the repository', { workingDirectory: 'docs/../..' }, /not a folder below the root/],
+  ['a branch with a space', { sourceBranch: 'my branch' }, /spec\.sourceBranch: .*not a valid branch name/],
+  ['a branch that git reads as a flag', { sourceBranch: '--force' }, /not a valid branch name/],
+  ['a branch with ..', { sourceBranch: '../main' }, /not a valid branch name/],
+  [
+    'an absolute folder',
+    { workingDirectory: '/etc' },
+    /spec\.workingDirectory: .*not a directory inside the repository/,
+  ],
+  ['a folder outside of the repository', { workingDirectory: 'docs/../..' }, /not a directory inside the repository/],
   ['no GitHub user', { githubUser: undefined }, /spec\.githubUser: Required value/],
   ['an invalid GitHub login', { githubUser: 'ada_l' }, /spec\.githubUser: .*not a GitHub login/],
   ['an empty model', { model: '' }, /spec\.model.*at least 1/],
@@ -69,11 +69,11 @@ const badCode: readonly (readonly [id: string, change: object, says: RegExp])[] 
   ['task nought', { taskId: 0 }, /spec\.taskId: .*greater than 0/],
   ['a fractional task id', { taskId: 1.5 }, /spec\.taskId: .*must be of type integer/],
   ['a task id in words', { taskId: 'seven' }, /spec\.taskId: .*must be of type integer/],
-  ['capital letters in the service', { service: 'Trader' }, /spec\.service: .*not a name of a service/],
+  ['capital letters in the service', { service: 'Trader' }, /spec\.service: .*not a valid service name/],
   ['a service name that is too long', { service: 's'.repeat(64) }, /spec\.service: Too long/],
   ['no docs repository', { docsRepositoryUrl: undefined }, /spec\.docsRepositoryUrl: Required value/],
   ['an unknown tool set', { toolConfig: 'all' }, /supported values: "minimal", "default", "advanced"/],
-  ['a tool with a space', { localTools: ['read file'] }, /spec\.localTools\[0\]: .*not the name of a tool/],
+  ['a tool with a space', { localTools: ['read file'] }, /spec\.localTools\[0\]: .*not a valid tool name/],
   ['too many tools', { remoteTools: Array.from({ length: 51 }, (_, n) => `t${n}`) }, /spec\.remoteTools: Too many/],
   ['version nought', { contextVersion: 0 }, /spec\.contextVersion: .*greater than 0/],
   [
@@ -81,7 +81,7 @@ const badCode: readonly (readonly [id: string, change: object, says: RegExp])[] 
     { promptModification: 'x'.repeat(16_385) },
     /spec\.promptModification: Too long/,
   ],
-  ['an invalid variable name', { env: { '1ST': 'x' } }, /spec\.env: .*not the name of a variable/],
+  ['an invalid variable name', { env: { '1ST': 'x' } }, /spec\.env: .*not a valid environment variable name/],
   ['a number as a variable', { env: { RETRIES: 3 } }, /spec\.env\.RETRIES: .*must be of type string/],
   [
     'an incomplete secret reference',
@@ -125,7 +125,7 @@ test('cluster / run resources / missing fields get defaults, and existing ones c
   };
   assert.partialDeepStrictEqual(spec, { ...code, ...said, env: {}, localTools: [] });
   const change = namespace.apply(object('CodeRun', 'kept', { ...code, taskId: 8 }));
-  await assert.rejects(change, /spec: .*a run cannot be changed: delete it and apply another/);
+  await assert.rejects(change, /spec: .*the spec of a run is immutable: delete the run and create a new one/);
 });
 
 test('cluster / run resources / kubectl get shows useful columns', async () => {

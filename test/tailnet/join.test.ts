@@ -145,12 +145,12 @@ describe('tailnet / join', { timeout: 1_200_000 }, () => {
       /copy from another orchestrator.*routes.*orgs\.yaml/s,
     );
     await start(second);
-    await waitFor('the warning', () => hasConcern(issuer, /differ in routes: issuer vs\. second/), DEADLINE_MS);
+    await waitFor('the warning', () => hasConcern(issuer, /have different routes: issuer vs\. second/), DEADLINE_MS);
     await stop(second);
     configure(second, { name: 'second' }, { routes: ROUTES });
     await start(second);
     await waitForPeer(issuer, 'second');
-    await waitFor('they agree', async () => !(await hasConcern(issuer, /differ in/)), DEADLINE_MS);
+    await waitFor('they agree', async () => !(await hasConcern(issuer, /have different/)), DEADLINE_MS);
   });
 
   test('joined nodes reach each other', async () => {
@@ -181,7 +181,11 @@ describe('tailnet / join', { timeout: 1_200_000 }, () => {
     await start(issuer);
     assert.equal(new URL(invite('general')).hostname, addressOf(issuer));
     tailnet.headscale('apikeys', 'expire', '--id=1');
-    await waitFor('the warning', () => hasConcern(issuer, /new machines .* API key is refused/), DEADLINE_MS);
+    await waitFor(
+      'the warning',
+      () => hasConcern(issuer, /new machines .* Headscale rejected the API key/),
+      DEADLINE_MS,
+    );
   });
 
   test('a tailscaled in userspace mode is reported', async () => {

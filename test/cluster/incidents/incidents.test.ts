@@ -196,7 +196,7 @@ describe('six incidents in a cluster with Prometheus and Alertmanager', () => {
   it('cluster / incidents / those of logs and metrics reach the notice, but no public repository or partner', async () => {
     const { text } = await awaitNotice('orders');
     assert.ok(text.includes(MARKERS.log) && text.includes(MARKERS.metric), text);
-    assert.match(text, /No issue in acme\/site: it is public/);
+    assert.match(text, /No issue was opened in acme\/site: the repository is public/);
     await lab.deliveries.idle();
     const writes = (repository: string) =>
       lab.deliveries.tries

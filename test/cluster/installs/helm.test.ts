@@ -148,7 +148,7 @@ describe(`cluster / installs / Helm / a release of ${INSTALLED_RELEASE}`, SUITE,
     useHelm(await installHelm());
     await whileWebhooksArrive('ops', SECRET, async () => {
       const notes = await type(manual('volumes.enabled=true'));
-      assert.match(notes, /The move is not finished.*\nNot ready .*StatefulSet\/mindos-orchestrator/);
+      assert.match(notes, /The migration is not finished.*\nNot ready .*StatefulSet\/mindos-orchestrator/);
       const seesOldPods = async () =>
         /gitlens-aggregator-\w+-\w+ .*online/.test(
           await type('kubectl exec -n ops mindos-orchestrator-0 -- mindmesh peers'),

@@ -102,12 +102,12 @@ describe('cluster / installs / script / by the manual, beside a foreign ops', SU
     writeFileSync(join(folder, 'keys/github-token'), 'ours');
     const output = await bootstrap('--namespace ops', 1);
     assert.match(output, /no default StorageClass.*--storage-class: local/);
-    assert.match(output, /did not make secret\/github -n ops/);
-    assert.match(output, /would read secret\/grafana -n ops/);
+    assert.match(output, /not created by this script: secret\/github -n ops/);
+    assert.match(output, /would read objects that do not belong to mindmesh: secret\/grafana -n ops/);
     await setDefault(true);
     assert.match(
       await bootstrap('--namespace other --namespace jobs=ops', 1),
-      /would apply to deployment.apps\/of-another-team/,
+      /would also apply to deployment.apps\/of-another-team/,
     );
     await type('kubectl delete secret github grafana -n ops; rm -r ../acme');
     assert.deepEqual(await snapshot(), untouched);
@@ -115,7 +115,7 @@ describe('cluster / installs / script / by the manual, beside a foreign ops', SU
 
   test('the first call proves a webhook and a Job, and names what is missing', async () => {
     const output = await type(manual('acme --image'));
-    assert.match(output, /general-purpose-general answered a signed webhook, by fixed rules/);
+    assert.match(output, /general-purpose-general answered a signed webhook, with offline rules/);
     assert.match(output, /a Job with registry.example.org\/mindmesh-agent:0.2.0 ran/);
     assert.match(output, /ok +NetworkPolicies: enforced.*Generals have no model.*acme works/s);
     assert.deepEqual(Object.keys(await nodePods()).sort(), ['generals-0', 'mindos-orchestrator-0']);
@@ -152,9 +152,9 @@ describe('cluster / installs / script / by the manual, beside a foreign ops', SU
     assert.match(await bootstrap('', 1), /would not start.*ingest\.ack/s);
     revert();
     edit('kubernetes/base/settings.yaml', (text) => text.replaceAll('\n', '\r'));
-    assert.match(await bootstrap('', 1), /settings.yaml end with CR alone/);
+    assert.match(await bootstrap('', 1), /settings.yaml has CR line endings/);
     revert();
-    assert.match(await bootstrap('--namespace elsewhere', 1), /cannot change namespaces/);
+    assert.match(await bootstrap('--namespace elsewhere', 1), /cannot change the namespaces/);
     edit('generals/general-purpose-general/context.hbs', () => 'Amounts are in euros.');
     await bootstrap();
     assert.match(company.prompts(), /Amounts are in euros/);
@@ -175,7 +175,7 @@ describe('cluster / installs / script / by the manual, beside a foreign ops', SU
     const hasWorkspace = () => kubectl(['get', 'pvc', '-n', 'mindmesh-jobs', '-oname']);
     await waitFor('the run to get a workspace', hasWorkspace, 120_000);
     await type('kubectl create configmap added-later -n mindmesh-agents');
-    assert.match(await type(manual('undo.sh')), /mindmesh-agents stays.*: configmap\/added-later\n/);
+    assert.match(await type(manual('undo.sh')), /mindmesh-agents was kept.*: configmap\/added-later\n/);
     await type('kubectl delete configmap added-later -n mindmesh-agents');
     await type(manual('undo.sh'));
     assert.deepEqual(await snapshot(), untouched);
@@ -224,12 +224,12 @@ describe(`cluster / installs / script / after that of ${INSTALLED_RELEASE}`, SUI
       const output = await bootstrap(`--environment staging --image ${REPOSITORY}:0.2.0`);
       assert.match(
         output,
-        /deployment\/mindos-orchestrator.*No node offers code-review-general.*acme is installed, with the gaps/s,
+        /deployment\/mindos-orchestrator.*No node offers code-review-general.*acme is installed, but not fully verified/s,
       );
       const move = `${manual('acme --volumes').trim()} --environment staging --profile small`;
       // With another secret the new Pods become ready, but hear only each other.
       const revert = edit('keys/mesh-secret', () => 'x'.repeat(32));
-      await type(`exec 3< <(exec ${move}); grep -m1 'does not hear' <&3; kill -9 $!`);
+      await type(`exec 3< <(exec ${move}); grep -m1 'is not yet connected to' <&3; kill -9 $!`);
       revert();
       await type(move);
     });
@@ -243,7 +243,7 @@ describe(`cluster / installs / script / after that of ${INSTALLED_RELEASE}`, SUI
   });
 
   test('undo.sh leaves the namespaces, of which nobody knows who made them', async () => {
-    assert.match(await type(manual('undo.sh')), /namespace ops stays/);
+    assert.match(await type(manual('undo.sh')), /namespace ops was kept/);
     assert.equal(await kubectl(['get', 'secrets', '-n', 'border', '-oname']), '');
     const left = await kubectl(['get', 'deploy,sts,cm,secrets,pvc,svc,hpa', '-n', 'ops', '-oname']);
     assert.equal(left, 'deployment.apps/of-another-team\nconfigmap/kube-root-ca.crt\nconfigmap/of-another-team\n');

@@ -119,7 +119,7 @@ describe('cluster / bootstrap', { timeout: 3 * LONG_MS }, () => {
     timeout: 2 * LONG_MS,
   }, async () => {
     const begun = Date.now();
-    await bootstrap(options(), 'Key for the tailnet');
+    await bootstrap(options(), 'Tailnet auth key');
     await configure();
     for (const step of ['Namespaces, Secrets', 'created namespace/mindmesh', 'Nodes'])
       assert.equal((await bootstrap([...options(), ...overTailnet()], step)).code, null);
