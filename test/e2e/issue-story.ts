@@ -192,7 +192,11 @@ export class IssueStory {
       case 'failed':
         return this.#isSaid(`\`${LINT}\` failed`);
       case 'checked':
-        return !(await this.#pullNow()).draft && (await this.#isSaid('1 earlier remark is addressed.'));
+        // Released builds, whose data directories come from this story, say "settled".
+        return (
+          !(await this.#pullNow()).draft &&
+          (await this.#comments(this.#pull)).some((body) => /1 earlier remark is (?:addressed|settled)\./.test(body))
+        );
       case 'merged':
         return (await this.#pullNow()).merged === true;
       case 'deployed':

@@ -63,7 +63,8 @@ function scriptDeveloper(model: LLMock, name: string): void {
       files: [wrong],
       tests: [{ path: test, code: testCode, edits: [] }],
     },
-    'Fix the problem\\.': { ...change, files: [mended], tests: [] },
+    // Released builds, which some tests run, say "it".
+    '(?:Fix the problem\\.|(?:Fix|Mend) it:)': { ...change, files: [mended], tests: [] },
     'Answer the review:': {
       ...change,
       commitMessage: `docs: what the ${name} is`,
