@@ -140,7 +140,7 @@ test('audit --follow / writes a backlog whole, waits for a daemon that is away, 
   const second = follow();
   const [gap, ...rest] = await second.until(2);
   assert.deepEqual([gap.action, gap.payload.records, rest.map(({ id }) => id)], ['audit-gap', 1, idsOf(453)]);
-  assert.match(second.terminal.err(), /^warning: the retention dropped 1 /);
+  assert.match(second.terminal.err(), /^warning: retention deleted 1 /);
 });
 
 test('audit --follow / ends when it is refused, and touches no file that is no cursor', async (t) => {
@@ -155,7 +155,7 @@ test('audit --follow / ends when it is refused, and touches no file that is no c
   await writeFile(file, 'notes\n');
   const { ended, terminal } = follow();
   assert.notEqual(await ended, 0);
-  assert.match(terminal.err(), /holds no cursor/);
+  assert.match(terminal.err(), /is not a cursor file/);
   assert.equal(await readFile(file, 'utf8'), 'notes\n');
 });
 

@@ -142,7 +142,7 @@ test('embeddings / limits / other errors are not tried again, and cutting has an
   for (const [refusal, count, message] of [
     [[500, 'out of memory'], 1, /status 500/],
     [[429, 'Too many requests'], 1, /status 429/],
-    [[413, ''], 14, /refuses 26 characters as too large/],
+    [[413, ''], 14, /rejects even 26 characters as too large/],
   ] as const) {
     const { embedder, requests } = await startLimitedServer(t, () => refusal);
     await assert.rejects(embedder.embed(texts), { code: 'embeddings-unavailable', message });

@@ -42,15 +42,15 @@ test('contract / init / an App gets what its effects need, and later effects wai
   const more = '--effects reviews,merges';
   assert.match(
     await init(1, more),
-    /lacks contents: write\n.*organizations\/acme\/settings\/apps\/my-mesh\/permissions/,
+    /Missing permissions: contents: write\n.*organizations\/acme\/settings\/apps\/my-mesh\/permissions/,
   );
   github.app.permissions = { ...github.app.permissions, contents: 'write' };
-  assert.match(await init(1, more), /Accept contents: write at /);
+  assert.match(await init(1, more), /Accept the new permissions \(contents: write\) at /);
   assert.deepEqual(config().effects, { reviews: 'on' });
   github.install();
   await init(0, more);
   assert.deepEqual(config().effects, { reviews: 'on', merges: 'on' });
-  assert.match(await init(0, more), /Nothing has changed/);
+  assert.match(await init(0, more), /No changes to /);
   assert.match(await init(1, '--webhook-url http://127.0.0.1:1'), /✗ The App has no webhook/);
   assert.equal(github.apps.length, 1);
 });
@@ -91,7 +91,7 @@ test('contract / init / neither ctrl-C during the exchange nor a wrong model key
   const before = read();
   await init(1, `--model-url ${(await startModel(t)).url} --model-key-file -`, { stdin: 'wrong' });
   assert.equal(read(), before);
-  assert.match(await init(1, ''), /○ Waiting for the App’s installation\n +Install it on acme\/app at http/);
+  assert.match(await init(1, ''), /○ Waiting for the App’s installation\n +Install the App on acme\/app at http/);
   github.install();
   await init(0, '');
   assert.equal(github.apps.length, 1);
@@ -113,15 +113,15 @@ test('contract / init / a token adds one webhook, and the file keeps its text, m
   symlinkSync('real.yaml', join(dir, 'mindmesh.yaml'));
   const line = `${target} ${WITH_TOKEN} --webhook-url http://127.0.0.1:1`;
   const first = await init(0, line, { ...TOKEN, env: { GITHUB_TOKEN: 'of-the-shell' } });
-  assert.match(first, /! The mesh ignores the commands and approvals of its own account, alice/);
+  assert.match(first, /! The mesh ignores commands and approvals from its own account, alice/);
   assert.match(first, /! GITHUB_TOKEN overrides github.token/);
-  assert.match(await init(0, line, TOKEN), /Nothing has changed/);
+  assert.match(await init(0, line, TOKEN), /No changes to /);
   assert.match(await init(0, '', { env: { GITHUB_TOKEN: 'of-the-shell' } }), /token of alice.*GITHUB_TOKEN overrides/s);
   const hooks = await lab.as('alice').all('GET /repos/{owner}/{repo}/hooks');
   assert.equal(JSON.stringify(hooks).match(/webhook\/github/g)?.length, 1);
   assert.ok(read().startsWith(own) && lstatSync(join(dir, 'mindmesh.yaml')).isSymbolicLink());
   assert.equal(statSync(join(dir, 'real.yaml')).mode & 0o777, 0o640);
-  assert.match(await init(1, 'http://127.0.0.1:1/acme/app --forge github'), /cannot have a second one/);
+  assert.match(await init(1, 'http://127.0.0.1:1/acme/app --forge github'), /supports only one GitHub server/);
 });
 
 test('contract / init / a terminal is asked again after a wrong answer, and shows no secret', async (t) => {
@@ -154,14 +154,14 @@ test('contract / init / what is missing or wrong is named at once, and nothing i
     [2, `${(await startModel(t)).url}/acme/app`, /--forge/],
     [2, target, /--model-key-file/],
     [2, `${target} --provider none`, /--timeout 10m/],
-    [2, `${target} --effects coments`, /coments is no effect/],
+    [2, `${target} --effects coments`, /unknown effect coments/],
     [2, `${target} --timeout 25h`, /at most 24h/],
-    [2, `${target} --webhook-url hooks`, /address of a webhook/],
+    [2, `${target} --webhook-url hooks`, /expected a webhook URL/],
     [2, `${target} --mesh-port many`, /is not a port/],
     [2, `${target} --provider none --token-file pasted-secret`, /never the secret itself/],
-    [2, `${target} --token-file - --model-key-file -`, /not both/],
-    [2, target.replace('://', '://me:pasted-secret@'), /a repository is like/],
-    [1, `${target.replace('/app', '/typo')} ${WITH_TOKEN}`, /alice sees no repository/],
+    [2, `${target} --token-file - --model-key-file -`, /only one of --token-file and --model-key-file/],
+    [2, target.replace('://', '://me:pasted-secret@'), /expected OWNER\/NAME for GitHub, or a repository URL/],
+    [1, `${target.replace('/app', '/typo')} ${WITH_TOKEN}`, /acme\/typo does not exist, or alice cannot access it/],
   ] as const;
   for (const [code, line, message] of cases) {
     const printed = await init(code, line, TOKEN);
@@ -177,7 +177,7 @@ test('contract / init / what is missing or wrong is named at once, and nothing i
 test('contract / init / after ctrl-C, the printed arguments replace the typed answers', async (t) => {
   const { github, init, config } = await setUp(t);
   const printed = await init(130, '', { answers: [`${github.url}/acme/app`, '', 'labels,reviews', 'none'] });
-  await init(0, `${/(?<=add: ).*/.exec(printed)?.[0]} --token-file -`, TOKEN);
+  await init(0, `${/(?<=add these arguments: ).*/.exec(printed)?.[0]} --token-file -`, TOKEN);
   assert.deepEqual(config().effects, { labels: 'on', reviews: 'on' });
 });
 
@@ -188,11 +188,11 @@ test('contract / init / a token is saved only with the scopes or permissions tha
   const reviewing = { issues: 'write', pull_requests: 'write', statuses: 'write' };
   const line = `${target} ${github.url}/acme/web ${WITH_TOKEN}`;
   const cases = [
-    [{ scopes: '' }, /lacks the scope repo /],
-    [{ scopes: 'repo:status, read:org' }, /lacks the scope repo /],
-    [{ permissions: {} }, /lacks issues: write, pull_requests: write, statuses: write for acme\/app/],
-    [{ permissions: { ...reviewing, statuses: 'read' } }, /lacks statuses: write for/],
-    [{ permissions: reviewing, repositories: ['acme/app'] }, /lacks issues: write for acme\/web/],
+    [{ scopes: '' }, /is missing the scope repo /],
+    [{ scopes: 'repo:status, read:org' }, /is missing the scope repo /],
+    [{ permissions: {} }, /is missing issues: write, pull_requests: write, statuses: write for acme\/app/],
+    [{ permissions: { ...reviewing, statuses: 'read' } }, /is missing statuses: write for/],
+    [{ permissions: reviewing, repositories: ['acme/app'] }, /is missing issues: write for acme\/web/],
   ] as const;
   for (const [grant, problem] of cases) {
     const printed = await init(1, line, { stdin: github.issueToken(grant) });
@@ -203,9 +203,9 @@ test('contract / init / a token is saved only with the scopes or permissions tha
 
   await init(0, line, { stdin: github.issueToken({ scopes: 'gist, repo' }) });
   const printed = await init(0, line, { stdin: github.issueToken({ permissions: reviewing }) });
-  assert.match(printed, /✓ mesh-bot may write to acme\/web.*`mindmesh ui`.*`\/mindmesh review`/s);
-  assert.doesNotMatch(printed, /does not tell/);
-  assert.match(await init(1, '--effects all'), /lacks contents: write for/);
+  assert.match(printed, /✓ mesh-bot can write to acme\/web.*`mindmesh ui`.*`\/mindmesh review`/s);
+  assert.doesNotMatch(printed, /Cannot verify/);
+  assert.match(await init(1, '--effects all'), /is missing contents: write for/);
   assert.equal(config().effects.merges, undefined);
   assert.deepEqual(await lab.as('alice').all('GET /repos/{owner}/{repo}/issues'), []);
 });
@@ -224,7 +224,7 @@ test('contract / init / a renamed repository gets its new name, with a token and
   other.write(other.read().replace('- acme/app', '- acme/old\n      - acme/app'));
   assert.doesNotMatch(await other.init(0, ''), /✓.*acme\/old/);
   assert.deepEqual(other.config().ingest.poll.repositories, ['acme/app']);
-  assert.match(await init(0, ''), /Nothing has changed/);
+  assert.match(await init(0, ''), /No changes to /);
 });
 
 test('contract / init / a new configuration turns routes off, and an existing one keeps its routes', async (t) => {
@@ -250,5 +250,5 @@ test('contract / init / a webhook that sends no pull requests is not ticked', as
   const alice = lab.as('alice');
   const hook = (await alice.all('GET /repos/{owner}/{repo}/hooks')).at(-1);
   await alice.request('PATCH /repos/{owner}/{repo}/hooks/{id}', { id: hook?.id, events: ['push', 'issue_comment'] });
-  assert.match(await init(1, line, TOKEN), /✗ .*lacks the events pull_request\n/);
+  assert.match(await init(1, line, TOKEN), /✗ .*is not subscribed to these events: pull_request\n/);
 });

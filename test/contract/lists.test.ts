@@ -88,7 +88,7 @@ test('lists / cli / a list that is cut says so beside its output, with the curso
   ]) {
     const list = (...more: string[]) => cli(...command.split(' '), '-o', 'json', ...more);
     const [whole, first] = [await list(), await list('-n', '5')];
-    const cursor = /^There are more than these 5\..* --cursor (\S+)\n$/.exec(first.err)?.[1] ?? '';
+    const cursor = /^Showing the first 5 results\..* --cursor (\S+)\n$/.exec(first.err)?.[1] ?? '';
     const rest = await list('--cursor', cursor);
     assert.deepEqual([whole.err, rest.err, first.code], ['', '', 0], command);
     assert.deepEqual(

@@ -212,7 +212,7 @@ describe('the model gateway', () => {
       assert.equal(unknown.status, 404);
       assert.match(
         await unknown.text(),
-        /haiku is not available through the endpoint \/v1\/messages: the configuration has opus/,
+        /haiku is not available through the endpoint \/v1\/messages: the configured models are opus/,
       );
       const otherwise = await open.ask('/messages', { model: 'gpt', messages });
       assert.match(await otherwise.text(), /its provider openai does not support this API.*choose an agent/);

@@ -58,7 +58,7 @@ test('kube / token review / only a valid token of a service account for this aud
       message: problem,
     });
   };
-  await refused('of a person', /belongs to no service account/);
-  await refused('for any audience', /not for the audience mindmesh/);
+  await refused('of a person', /does not belong to a service account/);
+  await refused('for any audience', /not issued for the audience mindmesh/);
   await refused('expired', /service account token has expired/);
 });

@@ -100,7 +100,7 @@ test('sim / asking / a partial answer is not complete, for an operator and for a
   }));
   const view = buildAnswersView({ eventId, asked, notAsked }, { ...story, tasks });
   assert.equal(view.state, 'partial');
-  assert.match(view.answers[0]?.problem ?? '', /^It is partial, because/);
+  assert.match(view.answers[0]?.problem ?? '', /^The answer is partial, because/);
 
   const [task = assert.fail()] = (await loadEventHistory(eventId, mesh.getParts('orc'))).tasks;
   const done = task.done ?? assert.fail();
@@ -192,12 +192,12 @@ test('sim / asking / the model is told whom it could not ask, and why', async ()
   await mesh.advance(20_000);
   const [moon, self, third, partner, all] = mesh.listResults(id);
   assert.match(moon ?? '', /^Refused: no general runs in the cluster "moon" \(clusters: us, ap, eu\)/);
-  assert.match(self ?? '', /^Refused: that is you/);
+  assert.match(self ?? '', /^Refused: you cannot ask yourself/);
   assert.match(third ?? '', /^Refused: no general "third" .*first-general, second-general/);
   assert.match(partner ?? '', /^Refused: no partner "globex"/);
   assert.match(
     all ?? '',
-    /^Answer of second-general in eu.*in ap cannot be asked, because its nodes run an older build/s,
+    /^Answer of second-general in eu.*in ap cannot be asked, because its nodes run an older version/s,
   );
   assert.match(all ?? '', /in us was not asked, because you have too few tokens left/);
 });
@@ -274,7 +274,7 @@ test('sim / asking / an operator asks every cluster, and is told which one could
     view.answers.map(({ from, answer }) => [from, answer?.summary]),
     ['eu', 'us'].map((cluster) => [`second-general in ${cluster}`, 'About checkout']),
   );
-  assert.deepEqual(view.notAsked, ['second-general in ap cannot be asked, because its nodes run an older build']);
+  assert.deepEqual(view.notAsked, ['second-general in ap cannot be asked, because its nodes run an older version']);
   assert.equal(view.state, 'partial');
   await assert.rejects(mesh.askAsOperator({ question: 'checkout' }), /no general "triage-general" is offered/);
 });

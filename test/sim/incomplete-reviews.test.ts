@@ -73,7 +73,7 @@ test('incomplete reviews / a refused key: the pull request says so, and is revie
   assert.equal(check(number), 'pending: Not reviewed yet: the model was not available');
   assert.match(
     summary(number),
-    /^### Not reviewed\n\n.*The review is incomplete.*\n\n> .*Code review.*because the model was not available\. It will be/,
+    /^### Not reviewed\n\n.*The review is incomplete.*\n\n> .*Code review.*because the model was not available\. The review will be/,
   );
   assert.match(await why(number), /Code review: not reviewed, because the model was not available/);
   assert.doesNotMatch(JSON.stringify([github.comments, github.checks]), /credit/);
@@ -82,7 +82,7 @@ test('incomplete reviews / a refused key: the pull request says so, and is revie
   assert.equal(check(number), 'failure: high: Flaw index');
   assert.match(summary(number), /^### 1 serious remark\n\n\*\*/);
   assert.equal(github.reviews.flatMap(({ said }) => said.comments ?? []).length, 1);
-  assert.match(await why(number), /Code review: it has reviewed this commit/);
+  assert.match(await why(number), /Code review: reviewed this commit/);
   assert.equal(retries(), 3, 'architecture and deployment passed without a model');
   assert.deepEqual(mesh.troubles, []);
 });
@@ -97,13 +97,13 @@ test('incomplete reviews / after three retries it is given up, and a comment ask
   assert.equal(check(number), 'given-up: Not reviewed: the model gave no usable answer');
   assert.match(
     summary(number),
-    /^### Partly reviewed\n\n.*The review is incomplete.*\n\n> Quality assurance: Not reviewed.*`\/mindmesh review` to ask/,
+    /^### Partly reviewed\n\n.*The review is incomplete.*\n\n> Quality assurance: Not reviewed.*`\/mindmesh review` to retry/,
   );
   state.habit = () => undefined;
   github.comment(number, 'ada', '/mindmesh review');
   await mesh.pass(10_000);
-  assert.equal(check(number), 'success: Nothing found');
-  assert.match(summary(number), /^### Nothing is open/);
+  assert.equal(check(number), 'success: No findings');
+  assert.match(summary(number), /^### No open remarks/);
 });
 
 test('incomplete reviews / a retry repeats the review that a comment asked for, and none of its commands', async () => {
@@ -114,7 +114,7 @@ test('incomplete reviews / a retry repeats the review that a comment asked for, 
   await mesh.pass(10_000);
   state.habit = () => undefined;
   await mesh.pass(2 * MINUTE);
-  assert.equal(check(number), 'success: Nothing found');
+  assert.equal(check(number), 'success: No findings');
   const retries = mesh.records.flatMap((each) => (each.type === 'event' && each.event.causationid ? [each.event] : []));
   assert.deepEqual(new Set(retries.map(({ data }) => data.comment)), new Set([undefined]));
 });
@@ -138,7 +138,7 @@ for (const sign of ['another review succeeds', 'its node starts again'] as const
     if (sign === 'its node starts again') mesh.killIn(0, 'staff');
     else await open({ 'src/other.ts': filler('other', 2) });
     await mesh.pass(MINUTE);
-    assert.equal(check(number), 'success: Nothing found');
+    assert.equal(check(number), 'success: No findings');
   });
 }
 
@@ -162,7 +162,7 @@ test('incomplete reviews / a task that waits for the model is in progress, and e
   assert.deepEqual([check(number), summary(number)], ['pending: Not reviewed yet: the model was not available', '']);
   state.habit = () => tooSlowError('m', 'it sent nothing', 'Wait.');
   await mesh.pass(30 * MINUTE);
-  assert.equal(check(number), 'given-up: Not reviewed: it failed too often');
+  assert.equal(check(number), 'given-up: Not reviewed: the task failed too many times');
   assert.match(summary(number), /^### Partly reviewed/);
 });
 
@@ -178,7 +178,7 @@ test('incomplete reviews / a server with a smaller context than stated gets smal
   const tooLong = contextOverflowError(about);
   const { answered, open, check } = await office(({ prompt }) => (prompt.length > 14_000 ? tooLong : undefined));
   const number = await open({ 'src/a.ts': filler('a', 600) });
-  assert.equal(check(number), 'success: Nothing found');
+  assert.equal(check(number), 'success: No findings');
   assert.equal(linesSeenBy(QA, answered).size, 600);
 });
 
@@ -196,7 +196,7 @@ test('incomplete reviews / a batch that fails leaves the findings of the others,
   assert.equal(check(number), 'failure: high: Flaw first');
   assert.match(
     summary(number),
-    /^### 1 serious remark · partly reviewed\n.*Not read whole: 1 of 2 files: `docs\/rest.md`/s,
+    /^### 1 serious remark · partly reviewed\n.*Not fully read: 1 of 2 files: `docs\/rest.md`/s,
   );
 });
 

@@ -68,8 +68,8 @@ test('sim / variants / a task waits for a node with its model, and no other node
   const id = await mesh.emit(eventAbout(subjectOf('b')));
   await mesh.advance(20_000);
   const reason = (await mesh.story(id)).distribution?.waiting[0]?.reason ?? '';
-  assert.match(reason, /gen in prod-us is without the model openai\/large/);
-  assert.match(reason, /old in prod-us is of an older build/);
+  assert.match(reason, /gen in prod-us is missing the model openai\/large/);
+  assert.match(reason, /old in prod-us is running an older version/);
   assert.equal((await loadExperiment(mesh)).variants[1]?.open, 1);
   await mesh.add('big', { offers: [SECURITY], models: [LARGE] });
   mesh.general('big').behaviour.failures = 1;
@@ -96,7 +96,7 @@ test('sim / variants / an earlier route with the same general spoils the subject
   await mesh.settle(await mesh.emit(eventAbout(subjectOf('b'))));
   const { variants, notes } = await loadExperiment(mesh);
   assert.deepEqual([variants[1]?.subjects, variants[1]?.leftOut], [0, 1]);
-  assert.match(notes[0]?.problem ?? '', /^1 subject left out: another route/);
+  assert.match(notes[0]?.problem ?? '', /^1 subject excluded: another route/);
 });
 
 test('sim / variants / so does a route that had the same commit reviewed before, but not the experiment itself', async () => {

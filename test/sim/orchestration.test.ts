@@ -107,7 +107,7 @@ test('orchestration / busy / the next candidate gets the offer, and the first ge
       .offersOf(second)
       .map(({ to, answer }) => [mesh.nameOf(to), answer]),
     [
-      [other, 'busy: again in 1000 ms'],
+      [other, 'busy: retry in 1000 ms'],
       [other === 'gen1' ? 'gen2' : 'gen1', 'accept'],
     ],
   );
@@ -180,7 +180,7 @@ test('orchestration / refused / a task that every candidate finally refuses beco
   }
   const story = await mesh.settle(await mesh.emit(eventAbout('acme/app#1')));
   assert.equal(story.settled?.outcome, 'dead');
-  assert.match(story.tasks[0]?.dead?.reason ?? '', /refused: not my kind of work/);
+  assert.match(story.tasks[0]?.dead?.reason ?? '', /refused the task: not my kind of work/);
   assert.equal(mesh.orchestrator('orc').offersOf(story.eventId).length, 2);
 });
 
@@ -191,7 +191,7 @@ test('orchestration / failures / after eight failed executions a task becomes a 
   assert.equal(story.settled?.outcome, 'dead');
   assert.equal(story.tasks[0]?.attempts.length, 8);
   assert.equal(mesh.executions().length, 8);
-  assert.match(story.tasks[0]?.dead?.reason ?? '', /8 executions failed, the last with internal: it was told to/);
+  assert.match(story.tasks[0]?.dead?.reason ?? '', /8 attempts failed, the last with internal: it was told to/);
 });
 
 test('orchestration / failures / the next execution runs on the other replica, and its success counts', async () => {

@@ -45,10 +45,7 @@ test('passing / the check says that nothing was read, and a full review asks all
   await readers();
   const { conclusion, title } =
     mesh.github.checks.findLast(({ name }) => name === 'quality-assurance-general') ?? assert.fail();
-  assert.deepEqual(
-    [conclusion, title],
-    ['success', 'No review needed: the change touches no file in the field of this general'],
-  );
+  assert.deepEqual([conclusion, title], ['success', 'Skipped: no relevant files changed']);
   mesh.github.comment(number, 'ada', '/mindmesh review full');
   assert.deepEqual(await readers(), ['architecture', 'code-review', 'quality-assurance', 'security']);
 });

@@ -143,7 +143,7 @@ test('slow models / tasks that time out end as dead letters with their cost, and
   }
   for (const id of hard) {
     const task = await taskOf(id);
-    assert.match(task?.dead?.reason ?? '', /sent nothing for 60000 ms, although it answers other requests/);
+    assert.match(task?.dead?.reason ?? '', /sent no data for 60000 ms, although the model responds to other requests/);
     assert.match(task?.attempts.at(-1)?.failed?.fix ?? '', /model\.timeout/);
     const booked = usage.filter(({ eventId, promptTokens }) => eventId === id && promptTokens === 1_000);
     assert.equal(booked.length, MAX_ATTEMPTS);

@@ -86,7 +86,7 @@ test('tasks / leaving / without another node a task waits until one joins', asyn
   await leave(mesh, 'gen1', [id]);
   await mesh.crash('gen1');
   await mesh.advance(60_000);
-  assert.equal((await operatorOn(mesh, 'orc').tasks())[0]?.note, 'handed back before it began');
+  assert.equal((await operatorOn(mesh, 'orc').tasks())[0]?.note, 'handed back before it started');
   await mesh.add('gen2', { roles: ['general'], offers: ['triage-general'] });
   assert.equal((await mesh.settle(id)).settled?.outcome, 'done');
 });
@@ -222,7 +222,7 @@ test('tasks / dead letters / one can be retried from any node, and is then settl
   await mesh.advance(1_000);
   const { letters } = operatorOn(mesh, 'gen1');
   const [letter] = (await letters.list({ limit: 10 })).items;
-  assert.match(letter?.reason ?? '', /refused: not my kind of work/);
+  assert.match(letter?.reason ?? '', /refused the task: not my kind of work/);
   assert.deepEqual([letter?.eventId, letter?.slot, letter?.round], [id, TRIAGE, 0]);
   for (const name of ['gen1', 'gen2']) mesh.general(name).behaviour.answer = undefined;
   assert.deepEqual(await letters.retry(id), { eventId: id, slots: [TRIAGE] });

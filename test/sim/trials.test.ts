@@ -72,7 +72,7 @@ test('sim / trials / one that expired unrecorded is left out, and not counted as
   await sim.append('b', ACCEPTED, DONE);
   await sim.append('a', records.settledRecord(0));
   await sweeps.later(2 * KEEP_MS);
-  assert.match((await loadLine(sim.node('a'))).note ?? '', /^1 subject left out: the events expired/);
+  assert.match((await loadLine(sim.node('a'))).note ?? '', /^1 subject excluded: the events expired/);
 });
 
 const stray = (rule: string) => records.distributionRecord(1, [], { slots: slots.map((slot) => ({ ...slot, rule })) });
@@ -81,17 +81,17 @@ const byAgent = { ...DONE, result: { ...DONE.result, agent: 'claude' } };
 
 /** What a node of this build writes, what one of an older build writes, and the note. */
 const CASES: Readonly<Record<string, readonly [MeshRecord[], MeshRecord[], RegExp | undefined]>> = {
-  'an older general': [[], [records.acceptedRecord(0), DONE], /an older build/],
+  'an older general': [[], [records.acceptedRecord(0), DONE], /an older version/],
   'an older owner that revised the decision': [
     [ACCEPTED, DONE],
     [{ ...DECIDED, revision: 1, variants: undefined }],
-    /an older build/,
+    /an older version/,
   ],
-  'an older owner of the next event': [[ACCEPTED, DONE], [stray('pr-created')], /an older build/],
-  'an older node that published': [[ACCEPTED, DONE], [published], /an older build/],
+  'an older owner of the next event': [[ACCEPTED, DONE], [stray('pr-created')], /an older version/],
+  'an older node that published': [[ACCEPTED, DONE], [published], /an older version/],
   'an offer without the model': [[records.acceptedRecord(0), DONE], [], /without the model/],
   'a coding agent': [[ACCEPTED, byAgent], [], /a coding agent/],
-  'an owner with the route but no variants': [[ACCEPTED, DONE, stray('review')], [], /without its variants/],
+  'an owner with the route but no variants': [[ACCEPTED, DONE, stray('review')], [], /without the variants/],
   'an event of another route': [[ACCEPTED, DONE, stray('other')], [], undefined],
   'an older node that gave out nothing': [
     [ACCEPTED, DONE],

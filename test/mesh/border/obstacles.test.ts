@@ -31,7 +31,7 @@ interface Case {
   readonly callee: RegExp;
 }
 
-const REFUSED = /does not accept the credential of this node.*needs own with network: net.*\| unknown/;
+const REFUSED = /it rejects the credential of this node.*needs own with network: net.*\| unknown/;
 
 const CASES: readonly Case[] = [
   {
@@ -56,37 +56,37 @@ const CASES: readonly Case[] = [
     id: 'an expired credential',
     spoil: async (caller) => (caller.own = await acme.issue(caller.peer)),
     caller: REFUSED,
-    callee: /it expired at .*acme must give its orchestrator a new credential/,
+    callee: /it expired at .*Ask acme to give its orchestrator a new credential/,
   },
   {
     id: 'a revoked node',
     spoil: (caller, callee) => callee.revoke(caller.org, caller.peer),
     caller: REFUSED,
-    callee: /is revoked \| acme must give/,
+    callee: /is revoked \| Ask acme to give/,
   },
   {
     id: 'another root key, whose network is not suggested',
     spoil: async (caller) => (caller.own = await (await testOrg('acme', NOW)).issue(caller.peer, { aud: 'other' })),
     caller: REFUSED,
-    callee: /no known root key of acme signed for it \| Compare the keys/,
+    callee: /not signed by a known root key of acme \| Compare the keys/,
   },
   {
     id: 'border.networks',
     networks: ['10.0.0.0/8'],
     caller: /Ask globex to add the address of this node to its border\.networks/,
-    callee: /but one from 127\.0\.0\.1 was refused as outside border\.networks/,
+    callee: /but a connection from 127\.0\.0\.1 was rejected as outside border\.networks/,
   },
   {
     id: 'no credential',
     spoil: async (caller) => (caller.own = undefined),
     caller: /this node has no credential/,
-    callee: /no inbound connection from it \|/,
+    callee: /it has not dialled this node \|/,
   },
   {
     id: 'nothing listens',
     spoil: (_, callee) => callee.border.stop(),
     caller: /127\.0\.0\.1:\d+: connection refused.*Correct the addresses of globex/,
-    callee: /no inbound connection from it \|/,
+    callee: /it has not dialled this node \|/,
   },
 ];
 

@@ -121,7 +121,7 @@ test('border / ask / an org that does not know this one closes, and the error sa
   unknown.know([called]);
   await unknown.border.start();
   await assert.rejects(unknown.border.ask('globex', GENERALS, never), (error) => {
-    return hasCode(error, 'org-unreachable') && error.message.includes('does not accept the credential');
+    return hasCode(error, 'org-unreachable') && error.message.includes('rejects the credential of this node');
   });
 });
 

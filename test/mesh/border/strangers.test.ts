@@ -112,13 +112,13 @@ const CREDENTIALS: readonly {
   {
     id: 'forged with other keys',
     issue: async (peer) => (await testOrg('globex', NOW)).issue(peer),
-    problem: /no known root key of globex/,
+    problem: /not signed by a known root key of globex/,
   },
   { id: 'whose roles were altered', issue: altered, problem: /not signed by its issuer/ },
   {
     id: 'of an org that the policy does not name',
     issue: (peer) => initech.issue(peer),
-    problem: /the org initech is not known/,
+    problem: /the org initech is unknown/,
   },
   { id: 'of the same org', issue: (peer) => acme.issue(peer), problem: /org acme/ },
   {
@@ -150,7 +150,7 @@ const CREDENTIALS: readonly {
 
 /** Why the border refused its last callers. */
 function refusals(): readonly string[] {
-  const refused = border.lines.filter(({ phrase }) => phrase === 'caller not admitted');
+  const refused = border.lines.filter(({ phrase }) => phrase === 'rejected an inbound border connection');
   return refused.map(({ facts }) => String(Object(facts).problem));
 }
 

@@ -67,5 +67,5 @@ test('general / lesson / its paths are around the file of the thread, or words o
 test('general / lesson / a reply reports only what was recorded, and offers no unchecked suggestion', () => {
   assert.equal(formatReply('', {}, maskSecrets), '');
   assert.equal(formatReply('```suggestion\na\n```', {}, maskSecrets), '```\na\n```');
-  assert.doesNotMatch(formatReply('Right.', { remark: 'kept', lesson: 'full' }, maskSecrets), /withdrawn|Kept/);
+  assert.doesNotMatch(formatReply('Right.', { remark: 'kept', lesson: 'full' }, maskSecrets), /withdrawn|Saved/);
 });

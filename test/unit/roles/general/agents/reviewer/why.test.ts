@@ -134,5 +134,5 @@ for (const { id, records, says } of CASES) {
 test('general / why / a closed pull request gets no review, and a stranger no answer', async () => {
   assert.match((await answerAfter(() => [], { pull: { state: 'closed' } })) ?? '', /pull request .*closed/);
   const stranger = await answerAfter(() => [], { by: { authorassociation: 'NONE' } });
-  assert.doesNotMatch(stranger ?? '', /No general reviews/);
+  assert.doesNotMatch(stranger ?? '', /No review of/);
 });
