@@ -61,7 +61,7 @@ describe('lost keys', { concurrency: true }, () => {
       const { concerns } = await statusOf(issuer);
       return [concerns.map(({ problem }) => problem).join('\n'), await issuer.text('doctor')];
     };
-    const lacking = /has no credential, so it cannot work with globex/;
+    const lacking = /has no credential, so it cannot work with the partners in orgs\.yaml \(globex\)/;
     for (const said of await restore('plain')) assert.match(said, lacking);
     for (const said of await restore('whole', '--identity', 'identity')) assert.doesNotMatch(said, lacking);
     await meets(issuer);

@@ -53,7 +53,7 @@ test('journey / connect a repository and get a review', async (t) => {
   await alice.push({ branch: 'login', files: { 'src/login.ts': LOGIN } });
   const number = await alice.openPull({ head: 'login', title: 'Add a login', body: '' });
   assert.equal(await init.ended, 0, init.printed() + node.printed());
-  assert.match(init.printed(), /✓ acme\/app#1 .*http/);
+  assert.match(init.printed(), /✓ Posted a response on acme\/app#1: http/);
 
   const first = await awaitReview(terminal, alice, number);
   assert.equal(first.comments.length, 1);
@@ -91,7 +91,7 @@ test('journey / connect a repository and get a review', async (t) => {
   assert.equal((await connect(terminal).doctor()).find(({ name }) => name === 'GitHub')?.state, 'ok');
   assert.doesNotMatch(await terminal.type('git status --porcelain'), /secrets|\.mindmesh\//);
   assert.ok(!(init.printed() + node.printed()).includes(MODEL_KEY));
-  assert.match(await terminal.type('mindmesh init --timeout 1m'), /✓ acme\/app#1/);
+  assert.match(await terminal.type('mindmesh init --timeout 1m'), /✓ Posted a response on acme\/app#1/);
 
   // The running node polls a further repository without a restart.
   const adding = terminal.start(`mindmesh init ${target.replace('/app', '/web')} --timeout 1m`);
@@ -102,7 +102,7 @@ test('journey / connect a repository and get a review', async (t) => {
   await web.push({ branch: 'login', files: { 'src/login.ts': LOGIN } });
   await web.openPull({ head: 'login', title: 'Add a login', body: '' });
   assert.equal(await adding.ended, 0, adding.printed());
-  assert.match(adding.printed(), /✓ acme\/web#1 .*`mindmesh ui`/s);
+  assert.match(adding.printed(), /✓ Posted a response on acme\/web#1: .*`mindmesh ui`/s);
   assert.doesNotMatch(adding.printed(), /Restart/);
 
   const changed = terminal.start('mindmesh init --effects comments,reviews');
