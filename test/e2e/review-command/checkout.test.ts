@@ -176,7 +176,7 @@ test('e2e / review command / wrong input is named, with its fix', async (t) => {
   rig.commit({ 'README.md': '# App\n' });
   rig.write({ 'src/login.ts': LOGIN });
   const cases = [
-    [['--base', 'nowhere'], 3, /no branch, tag or commit nowhere\nfix: Run `git branch/],
+    [['--base', 'nowhere'], 3, /no branch, tag or commit nowhere\nfix: List the branches with `git branch/],
     [['--base=--output=x'], 3, /no branch, tag or commit/],
     [['--head', 'main'], 2, /--head requires --base/],
     [['--post'], 2, /--post requires the URL/],
