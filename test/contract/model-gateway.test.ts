@@ -215,7 +215,7 @@ describe('the model gateway', () => {
         /haiku is not available through the endpoint \/v1\/messages: the configured models are opus/,
       );
       const otherwise = await open.ask('/messages', { model: 'gpt', messages });
-      assert.match(await otherwise.text(), /its provider openai does not support this API.*choose an agent/);
+      assert.match(await otherwise.text(), /the provider openai does not support this API.*choose an agent/);
       assert.equal((await open.ask('/models', {})).status, 404);
     });
   });

@@ -207,7 +207,7 @@ test('mesh / link / opening to a peer that is away fails as unreachable, also wh
 
 test('mesh / link / serving twice, or after the start, is a bug that is told', () => {
   const [client, server] = nodes;
-  assert.throws(() => client.mesh.serve(PROTOCOLS.log, () => silent), /has started/);
+  assert.throws(() => client.mesh.serve(PROTOCOLS.log, () => silent), /has already started/);
   assert.throws(() => server.mesh.serve(PROTOCOLS.log, () => silent), /cannot be served/);
 });
 

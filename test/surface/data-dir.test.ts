@@ -14,6 +14,12 @@ import { askAll, type Told } from './told.ts';
 /** The daemon may have to be built first, on a busy machine. */
 const BUILD_MS = 300_000;
 
+/** Old and new wording of text that a node formats for each response. Stored text never changes. */
+const REWORDED = [
+  ['nothing that waits now', 'no pending request'],
+  ['It was understood as:', 'The product owner’s interpretation:'],
+] as const;
+
 const CASES = RELEASES.flatMap((release) => ['data directory', 'backup'].map((kept) => ({ release, kept })));
 
 for (const { release, kept } of CASES) {
@@ -21,7 +27,8 @@ for (const { release, kept } of CASES) {
     timeout: BUILD_MS,
   }, async (t) => {
     const read = (name: string) => gunzipSync(readFileSync(join(goldenOf(release), name)));
-    const { since, told } = JSON.parse(read('data-dir.json.gz').toString()) as { since: string; told: Told };
+    const json = REWORDED.reduce((text, [old, now]) => text.replaceAll(old, now), read('data-dir.json.gz').toString());
+    const { since, told } = JSON.parse(json) as { since: string; told: Told };
     const dir = await mkdtemp(join(tmpdir(), 'mindmesh-old-data-'));
     let stop = async () => {};
     t.after(async () => {
