@@ -19,7 +19,9 @@ test('mesh / admission / a peer that is not listed is refused, and learns why no
   await stranger.mesh.start();
   stranger.discovery.replace([{ peer: a.peer, addresses: a.mesh.addresses() }]);
   await waitFor('a refuses', () => hasRefused(a, 'unlisted'));
-  await waitFor('the stranger knows', () => /check that its mesh\.peers lists the peer id of this node/.test(stranger.mesh.links()[0]?.problem ?? ''));
+  await waitFor('the stranger knows', () =>
+    /check that its mesh\.peers lists the peer id of this node/.test(stranger.mesh.links()[0]?.problem ?? ''),
+  );
   assert.deepEqual(stranger.mesh.connected(), []);
   assert.deepEqual(a.mesh.connected(), [b.peer]);
   // Listed now: no restart of anyone, the stranger's own dialling brings it in.

@@ -47,7 +47,10 @@ test('mesh / orgs / nodes of two orgs that list each other open no stream, and e
     acme.mesh.foreign().map(({ peer, org }) => [peer, org]),
     [[globex.peer, 'globex']],
   );
-  assert.match(acme.mesh.links()[0]?.problem ?? '', /belongs to the org globex\. Connect organisations through the border/);
+  assert.match(
+    acme.mesh.links()[0]?.problem ?? '',
+    /belongs to the org globex\. Connect organisations through the border/,
+  );
   // Neither is dialled again and again.
   const dials = acme.counts.get('mindmesh_mesh_dial_failures_total') ?? 0;
   acme.discovery.replace([{ peer: globex.peer, addresses: globex.mesh.addresses() }]);

@@ -33,6 +33,7 @@ test('bench / reviews / a diff is read by file and line, and files that are not 
   assert.deepEqual(parseDiff(DIFF), [
     {
       path: 'my app.ts',
+      exclusion: undefined,
       lines: [
         { sign: '-', number: 8, text: '-- old;' },
         { sign: '-', number: 9, text: '-- old;' },
@@ -77,8 +78,8 @@ test('bench / reviews / a general is named before or after the fenced text, whic
 
 test('bench / reviews / a list has commits with or without names, and a wrong line is named', () => {
   assert.deepEqual(parsePullList('# comment\n\na b\r\none c d\ntwo acme/app e f\n', 'list'), [
-    { name: 'line-3', base: 'a', head: 'b' },
-    { name: 'one', base: 'c', head: 'd' },
+    { name: 'line-3', origin: undefined, base: 'a', head: 'b' },
+    { name: 'one', origin: undefined, base: 'c', head: 'd' },
     { name: 'two', origin: 'acme/app', base: 'e', head: 'f' },
   ]);
   assert.throws(() => parsePullList('a b\nc\n', 'list'), /list:2: write BASE HEAD/);

@@ -40,7 +40,7 @@ test('cli / revocation / the notes name each way back, and none that is closed',
   const outcome = { ...done, targets: [resolveTarget('one', known)], nodes, hasSecret: true };
   assert.match(
     buildRevocationNotes({ ...outcome, missing: ['two'] }).join('\n'),
-    /only by some nodes[\s\S]*do not act on two.*org\.keys: \[KEY\]/,
+    /only by some nodes[\s\S]*are not enforced on two.*org\.keys: \[KEY\]/,
   );
   assert.match(buildRevocationNotes(outcome).join('\n'), /still knows mesh\.secret[\s\S]*one has the issuing key/);
   const required = [nodeOf('one', 'a', { required: true })];

@@ -83,7 +83,10 @@ suite('developer / ask', () => {
     await asking;
     const [system, user] = requests[0]?.messages.map(({ text }) => text) ?? [];
     assert.match(system ?? '', /\n\nacme\/app is old\.\nIssues are short\.$/);
-    assert.match(user ?? '', /Its tests are run by npm test in web\/ and named test\/….test.js, in separate directories\.\n/);
+    assert.match(
+      user ?? '',
+      /Its tests are run by npm test in web\/ and named test\/….test.js, in separate directories\.\n/,
+    );
   });
 
   test('a call that would exceed the token budget is not made', async () => {

@@ -49,7 +49,11 @@ const NONE: readonly { id: string; labels?: Record<string, string>; more?: BootO
   { id: 'for a repository that the setting does not name', labels: { repository: 'globex/shop' } },
   { id: 'for a pattern in the label', labels: { repository: 'acme/*' } },
   { id: 'for noise', more: { model: new ScriptedModel(ANSWER) } },
-  { id: 'in a public repository', labels: { repository: 'acme/web-site' }, says: /acme\/web-site: the repository is public/ },
+  {
+    id: 'in a public repository',
+    labels: { repository: 'acme/web-site' },
+    says: /acme\/web-site: the repository is public/,
+  },
   { id: 'without effects.issues', more: { adapters: {} }, says: /Set effects\.issues: on/ },
 ];
 for (const { id, labels = SHOP, more, says } of NONE) {

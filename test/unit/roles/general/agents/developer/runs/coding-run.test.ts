@@ -127,10 +127,7 @@ suite('general / coding run', () => {
     await ended(node, { left: { ...LEFT, body: 'All 41 tests pass.' } });
     await until('it is done', async () => (await recorded(node, 'done')).length > 0);
     const [pull] = world.items.map(({ body }) => PullRequestBodySchema.parse(body));
-    assert.match(
-      pull?.text ?? '',
-      /^All 41 tests pass\.\n\nAny statements about tests are the coding agent’s own/,
-    );
+    assert.match(pull?.text ?? '', /^All 41 tests pass\.\n\nAny statements about tests are the coding agent’s own/);
   });
 
   test('a second run of a task continues the open pull request of its branch: GitHub would refuse another', async () => {
