@@ -34,13 +34,13 @@ async function setting() {
 
 /** What people are told of a run that is begun, on the node that has its job and on one that has none. */
 const CASES: readonly { id: string; job: Partial<ObservedJob> | 'unknown'; here: string[] }[] = [
-  { id: 'its job waits', job: {}, here: ['Pending', 'Its job has not started yet.'] },
+  { id: 'its job waits', job: {}, here: ['Pending', 'The job has not started yet.'] },
   {
     id: 'an image holds it up',
     job: { problem: { reason: 'image', message: NO_IMAGE } },
     here: ['Pending', NO_IMAGE],
   },
-  { id: 'its agent works', job: { state: 'running' }, here: ['Running', 'Its agent is at work.'] },
+  { id: 'its agent works', job: { state: 'running' }, here: ['Running', 'The agent is running.'] },
   { id: 'jobs are not known', job: 'unknown', here: ['Running', ''] },
 ];
 
@@ -64,7 +64,7 @@ for (const { id, job, here } of CASES) {
     else jobs.become(`${run}-1`, job);
     const told = async (desk: ReturnType<typeof composeRunsApi>) =>
       (await desk.runs({ limit: 10 })).items.map(({ phase, message = '' }) => [phase, message]);
-    const behind = job === 'unknown' ? '' : `The run waits for a branch, behind ${run}.`;
+    const behind = job === 'unknown' ? '' : `The run is queued for its branch, behind ${run}.`;
     assert.deepEqual(await told(composeRunsApi(core, host)), [['Locked', behind], here]);
     assert.deepEqual(await told(composeRunsApi(core)), [
       ['Locked', ''],

@@ -165,7 +165,10 @@ describe('store / damage / is found at the start, remembered, and ended by a rep
       }
       const { records } = await repair(dir);
       assert.ok(records >= 2 * (EVENTS + 1) && records < RECORDS, `${records} records`);
-      assert.match((await cli(dir, 'check', '--rebuild')).text, new RegExp(`rebuilt from ${records} records`));
+      assert.match(
+        (await cli(dir, 'check', '--rebuild')).text,
+        new RegExp(`rebuilt all tables from ${records} records`),
+      );
     });
   }
 
