@@ -239,7 +239,7 @@ test('orchestrator / people / commands apply to all open work of the subject exc
   const about = { v: 1, at: AT, eventId: eventId(1), slot: SLOT };
   assert.deepEqual(said, [
     { ...about, type: 'session-order', order: 'steer', by: 'ada', text: 'mind the cache' },
-    { ...about, type: 'session-order', order: 'cancel', by: 'ada' },
+    { ...about, type: 'session-order', order: 'cancel', by: 'ada', text: undefined },
     { ...about, type: 'dead', reason: 'cancelled by ada', round: 0 },
     { ...about, type: 'dropped', round: 0 },
   ]);
