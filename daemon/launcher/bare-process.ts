@@ -70,7 +70,8 @@ export class BareProcess {
     this.ended = new Promise((resolve, reject) => {
       child.on('error', (error) => {
         stopWatch();
-        reject(new MeshError('sandbox-missing', { problem: error.message }, { cause: error }));
+        const fix = 'Install bash, and check that this user can run it.';
+        reject(new MeshError('sandbox-missing', { problem: error.message }, { cause: error, fix }));
       });
       child.on('exit', (code) => {
         stopWatch();

@@ -29,10 +29,14 @@ export async function readSecrets(
     const value = dir === undefined ? undefined : (await readFolder(join(dir, secretName)))[secretKey];
     if (value === undefined) {
       const file = join(dir ?? '<jobs.secretsDir>', secretName, secretKey);
-      throw new MeshError('job-refused', {
-        job: name,
-        problem: `the value of ${variable} is missing: ${file} does not exist`,
-      });
+      throw new MeshError(
+        'job-refused',
+        {
+          job: name,
+          problem: `the value of ${variable} is missing: ${file} does not exist`,
+        },
+        { fix: `Write the value to ${file}, then run \`mindmesh dlq retry EVENT\`.` },
+      );
     }
     env[variable] = value;
   }

@@ -53,10 +53,14 @@ export class JobRoot {
     // Anyone may have created the directory, because its parent is writable for everyone.
     const { uid, mode } = await lstat(dir);
     if (uid !== process.getuid?.() || (mode & 0o022) !== 0) {
-      throw new MeshError('data-dir-unusable', {
-        dir,
-        problem: 'it belongs to another user, or other users can write to it',
-      });
+      throw new MeshError(
+        'data-dir-unusable',
+        {
+          dir,
+          problem: 'it belongs to another user, or other users can write to it',
+        },
+        { fix: `Move ${dir} aside. The node creates it again with the right owner and mode.` },
+      );
     }
   }
 
@@ -132,7 +136,11 @@ export async function readResultFile({ state }: JobDirectories): Promise<string 
 /** Rejects paths: the names come from records and templates. */
 function checkPlainName(name: string): string {
   if (/^[\w-][\w.-]{0,250}$/.test(name)) return name;
-  throw new MeshError('path-outside', { path: name, problem: 'it is not a plain name' });
+  throw new MeshError(
+    'path-outside',
+    { path: name, problem: 'it is not a plain name' },
+    { fix: 'Use a name of letters, digits, `.`, `-` and `_` that does not start with a dot.' },
+  );
 }
 
 /** Removes read-only directories too: package managers create some that even their owner cannot write to. */

@@ -44,7 +44,10 @@ export class JobOutput {
     // A follower is woken as soon as the job exists, which may be before its file does.
     await this.#file;
     const handle = await open(this.#path).catch((error: NodeJS.ErrnoException) => {
-      throw error.code === 'ENOENT' ? new MeshError('not-found', { what: 'output', id: basename(this.#path) }) : error;
+      const fix = 'The job may have been deleted. Run `mindmesh runs` to see the state of its run.';
+      throw error.code === 'ENOENT'
+        ? new MeshError('not-found', { what: 'output', id: basename(this.#path) }, { fix })
+        : error;
     });
     const aborted = new Promise<void>((resolve) => signal.addEventListener('abort', () => resolve(), { once: true }));
     try {

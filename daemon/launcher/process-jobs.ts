@@ -41,10 +41,12 @@ interface JobEntry {
 
 /** Authors who may not write to the repository. */
 const UNTRUSTED_LEVELS: readonly Trust[] = ['stranger', 'bot'];
-const UNTRUSTED_PROBLEM =
-  'the event is from an untrusted author, and local jobs share the node’s machine and network. Run such jobs in Kubernetes (jobs.host)';
+const UNTRUSTED_PROBLEM = 'the event is from an untrusted author, and local jobs share the node’s machine and network';
+const UNTRUSTED_FIX = 'Run such jobs in Kubernetes (jobs.host), then run `mindmesh dlq retry EVENT`.';
 const INSTALL_HINT = 'Install bubblewrap (`apt-get install bubblewrap`)';
-const NO_SANDBOX_PROBLEM = `this machine has no sandbox, so it only runs agents that are started on this node with \`mindmesh task\`. ${INSTALL_HINT}, or set jobs.host`;
+const NO_SANDBOX_PROBLEM =
+  'this machine has no sandbox, so it only runs agents that are started on this node with `mindmesh task`';
+const NO_SANDBOX_FIX = `${INSTALL_HINT} and restart the node, or run jobs in Kubernetes (jobs.host).`;
 const NO_SANDBOX_WARNING = `The agent runs without a sandbox, and can read and modify everything that the node’s user can. ${INSTALL_HINT}.`;
 const MAX_PROCESSES = 1_024;
 /** A run of several hours writes a few MiB. */
@@ -99,10 +101,11 @@ export class ProcessJobs implements Jobs {
 
   async create(order: JobSpec): Promise<void> {
     const { name, run, attempt, trust } = order;
-    if (UNTRUSTED_LEVELS.includes(trust)) throw new MeshError('job-refused', { job: name, problem: UNTRUSTED_PROBLEM });
+    if (UNTRUSTED_LEVELS.includes(trust))
+      throw new MeshError('job-refused', { job: name, problem: UNTRUSTED_PROBLEM }, { fix: UNTRUSTED_FIX });
     const isBare = this.#options.isOwn !== undefined;
     if (isBare && !(await this.#options.isOwn?.(run)))
-      throw new MeshError('job-refused', { job: name, problem: NO_SANDBOX_PROBLEM });
+      throw new MeshError('job-refused', { job: name, problem: NO_SANDBOX_PROBLEM }, { fix: NO_SANDBOX_FIX });
     const secrets = await readSecrets(order, this.#options.secretsDir);
     await this.#root.open();
     if (this.#jobs.has(name)) return;
@@ -129,7 +132,12 @@ export class ProcessJobs implements Jobs {
     options: { readonly follow: boolean; readonly signal: AbortSignal },
   ): AsyncIterable<string> {
     const job = this.#jobs.get(name);
-    if (job === undefined) throw new MeshError('not-found', { what: 'job', id: name });
+    if (job === undefined)
+      throw new MeshError(
+        'not-found',
+        { what: 'job', id: name },
+        { fix: 'The job may have been deleted. Run `mindmesh runs` to see the state of its run.' },
+      );
     yield* job.output.read(options);
   }
 

@@ -57,7 +57,13 @@ export class OpenAiEmbedder implements Embedder {
     }
     if (text.length > MIN_CHARS) return this.#embedBatch([text.slice(0, text.length * KEPT_SHARE)]);
     const problem = `the server rejects even ${text.length} characters as too large`;
-    throw new MeshError('embeddings-unavailable', { model: this.#options.model, problem });
+    throw new MeshError(
+      'embeddings-unavailable',
+      { model: this.#options.model, problem },
+      {
+        fix: 'Raise the input limit of the embeddings server, or set another model in embeddings.name. Until then, code search uses keywords only.',
+      },
+    );
   }
 
   async #request(texts: readonly string[]): Promise<Float32Array[] | 'too large'> {
@@ -77,7 +83,10 @@ export class OpenAiEmbedder implements Embedder {
       });
       if (response.ok) return parseVectors(await response.json(), input.length, model);
       if (await isTooLarge(response)) return 'too large';
-      throw new MeshError('embeddings-unavailable', { model, problem: `status ${response.status}` });
+      throw new MeshError('embeddings-unavailable', {
+        model,
+        problem: `the server responded with status ${response.status}`,
+      });
     } catch (error) {
       if (error instanceof MeshError) throw error;
       // The message is only `fetch failed`; the details are in the cause.

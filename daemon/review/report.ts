@@ -31,7 +31,7 @@ const FIX_BY_CAUSE: Readonly<Record<string, string>> = {
   size: 'Review fewer commits at a time, or exclude files with reviews.paths in .mindmesh.yaml.',
   diff: 'Exclude oversized and binary files with reviews.paths in .mindmesh.yaml.',
   settings: 'Fix .mindmesh.yaml on the base branch and commit it.',
-  'no-model': 'Set OPENAI_API_KEY, or effects.offline: findings in mindmesh.yaml.',
+  'no-model': 'Set OPENAI_API_KEY, or set effects.offline to "findings" in mindmesh.yaml.',
   failures: 'Run the command again.',
 } satisfies Record<Exclude<IncompleteCause, PartnerCause>, string>;
 

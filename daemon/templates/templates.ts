@@ -94,7 +94,11 @@ export function loadTemplates({ dir = SHIPPED_DIR, own, runs }: TemplateSources 
     render: (name, context) => {
       const template = templates.get(name);
       if (template === undefined)
-        throw new MeshError('template-failed', { template: name, problem: 'the template does not exist' });
+        throw new MeshError(
+          'template-failed',
+          { template: name, problem: 'the template does not exist' },
+          { fix: 'Create the template, or correct its name. docs/generals.md lists the files of a general.' },
+        );
       const fullContext = { manifest: manifests.get(dirname(name)), ...context };
       try {
         return template(fullContext);

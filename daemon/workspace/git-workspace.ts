@@ -158,7 +158,14 @@ export class GitWorkspace implements Workspace {
     // Either the push was refused or its response was lost: the tip of the branch tells which.
     const tip = await this.#readRemoteTip(ref, signal);
     if (tip === sha) return { sha };
-    if ((tip ?? '') === expected) throw new MeshError('git-failed', { what: 'push', problem });
+    if ((tip ?? '') === expected)
+      throw new MeshError(
+        'git-failed',
+        { what: 'push', problem },
+        {
+          fix: 'Check that this node’s token has write access to the repository, and that no branch protection rule or hook rejects the push.',
+        },
+      );
     throw new MeshError('git-conflict', { branch: commit.branch, expected: expected || 'nothing' });
   }
 
@@ -172,7 +179,11 @@ export class GitWorkspace implements Workspace {
     await git.run(['add', '--all'], { signal });
     const tree = (await git.run(['write-tree'], { signal })).trim();
     if (tree === (await git.run(['rev-parse', `${this.baseSha}^{tree}`], { signal })).trim()) {
-      throw new MeshError('git-failed', { what: 'commit', problem: 'there are no changes to commit' });
+      throw new MeshError(
+        'git-failed',
+        { what: 'commit', problem: 'there are no changes to commit' },
+        { fix: 'Check whether the branch already contains the change.' },
+      );
     }
     const date = `${Math.floor(at / 1_000)} +0000`;
     const env = {

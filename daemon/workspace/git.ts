@@ -89,7 +89,12 @@ export class Git {
     };
     const env = { ...network, ...call.env };
     const { code, output, stderr, isCut } = await this.#spawn(args, { ...call, env }, MAX_OUTPUT_BYTES);
-    if (isCut) throw new MeshError('git-failed', { what: args[0], problem: 'the output is too large' });
+    if (isCut)
+      throw new MeshError(
+        'git-failed',
+        { what: args[0], problem: 'the output is too large' },
+        { fix: 'The repository or the change is too large for this command. Split the change, or make it manually.' },
+      );
     const isUnreached = server !== undefined && UNREACHABLE_MESSAGE.test(stderr);
     const problem = `${summarizeStderr(stderr, code, call)}${isUnreached ? `; ${suggestFix(stderr, server, proxy)}` : ''}`;
     return { code, stdout: String(output), problem, isUnreached };

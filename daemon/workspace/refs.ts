@@ -10,10 +10,14 @@ const SHA = /^[0-9a-f]{40}([0-9a-f]{24})?$/;
 /** @throws MeshError `git-failed` */
 export function validateRepository(name: string): string {
   if (REPOSITORY.test(withoutHost(name)) && !name.includes('..')) return name;
-  throw new MeshError('git-failed', {
-    what: 'clone',
-    problem: `${quote(name)} is not a valid repository name (expected OWNER/NAME)`,
-  });
+  throw new MeshError(
+    'git-failed',
+    {
+      what: 'clone',
+      problem: `${quote(name)} is not a valid repository name (expected OWNER/NAME)`,
+    },
+    { fix: 'Correct the name of the repository.' },
+  );
 }
 
 /** @throws MeshError `git-failed` */
@@ -29,7 +33,11 @@ export function toBranchRef(branch: string): string {
   const isUnsafe =
     branch.includes('..') || branch.includes('@{') || /\.(lock)?(\/|$)/.test(branch) || branch.length > 200;
   if (BRANCH.test(branch) && !isUnsafe) return `refs/heads/${branch}`;
-  throw new MeshError('git-failed', { what: 'branch', problem: `${quote(branch)} is not a valid branch name` });
+  throw new MeshError(
+    'git-failed',
+    { what: 'branch', problem: `${quote(branch)} is not a valid branch name` },
+    { fix: 'Use a branch name of at most 200 letters, digits and . _ + @ - /.' },
+  );
 }
 
 export function isSha(ref: string): boolean {
@@ -39,7 +47,11 @@ export function isSha(ref: string): boolean {
 /** @throws MeshError `git-failed` */
 export function validateSha(sha: string, what = 'push'): string {
   if (isSha(sha)) return sha;
-  throw new MeshError('git-failed', { what, problem: `${quote(sha)} is not a valid commit SHA` });
+  throw new MeshError(
+    'git-failed',
+    { what, problem: `${quote(sha)} is not a valid commit SHA` },
+    { fix: 'Use the full SHA of the commit, in lowercase.' },
+  );
 }
 
 function quote(text: string): string {

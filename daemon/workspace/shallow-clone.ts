@@ -44,7 +44,11 @@ export async function assertWithinBounds(
   const bytes = sumBy(sizes, (size) => size);
   if (sizes.length - 1 <= files && bytes <= treeBytes) return;
   const problem = `${sizes.length - 1} files with ${bytes} bytes (the limits are ${files} files and ${treeBytes} bytes)`;
-  throw new MeshError('workspace-full', { repository, problem });
+  throw new MeshError(
+    'workspace-full',
+    { repository, problem },
+    { fix: 'Make the change manually: the repository is too large, and these limits are not configurable.' },
+  );
 }
 
 export interface TreeFile {

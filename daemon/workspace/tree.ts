@@ -39,7 +39,7 @@ export class Tree {
     if (bytes > this.#bounds.fileBytes) throw this.#tooLargeError(path, bytes);
     const { file, stats } = await this.#locate(path);
     if (stats !== undefined && !stats.isFile())
-      throw new MeshError('path-outside', { path, problem: 'it is a directory' });
+      throw new MeshError('path-outside', { path, problem: 'it is a directory' }, { fix: 'Use the path of a file.' });
     await mkdir(join(file, '..'), { recursive: true });
     const { O_WRONLY, O_CREAT, O_TRUNC, O_NOFOLLOW } = constants;
     const handle = await open(file, O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW, 0o644);
@@ -52,7 +52,8 @@ export class Tree {
 
   async remove(path: string): Promise<void> {
     const { file, stats } = await this.#locate(path);
-    if (stats?.isDirectory() === true) throw new MeshError('path-outside', { path, problem: 'it is a directory' });
+    if (stats?.isDirectory() === true)
+      throw new MeshError('path-outside', { path, problem: 'it is a directory' }, { fix: 'Use the path of a file.' });
     await rm(file, { force: true });
   }
 
@@ -68,14 +69,22 @@ export class Tree {
         throw new MeshError('path-outside', { path, problem: 'it goes through a symbolic link' });
       const isLast = index === segments.length - 1;
       if (!isLast && !stats.isDirectory())
-        throw new MeshError('path-outside', { path, problem: 'one of its parents is a file' });
+        throw new MeshError(
+          'path-outside',
+          { path, problem: 'one of its parents is a file' },
+          { fix: 'Use another path, or remove that file first.' },
+        );
     }
     return { file, stats };
   }
 
   #tooLargeError(path: string, bytes: number): MeshError {
     const problem = `${path} has ${bytes} bytes (the limit is ${this.#bounds.fileBytes})`;
-    return new MeshError('workspace-full', { repository: this.#repository, problem });
+    return new MeshError(
+      'workspace-full',
+      { repository: this.#repository, problem },
+      { fix: 'Change this file manually. The limit is not configurable.' },
+    );
   }
 }
 

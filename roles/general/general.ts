@@ -162,7 +162,12 @@ export class General implements Pick<DispatchHandler, 'offer'> {
     await this.#reviews.load(this.#options.generals, this.#parts);
     if (isReady()) return this.#open();
     this.#cancelOpening = onceReady(isReady, runtime, () => {
-      this.#open().catch((error: unknown) => runtime.log.error({ error }, 'cannot resume the tasks in the inbox'));
+      this.#open().catch((error: unknown) =>
+        runtime.log.error(
+          { error },
+          'cannot resume the tasks in the inbox; this node runs no tasks until it is restarted',
+        ),
+      );
     });
   }
 
@@ -282,7 +287,12 @@ export class General implements Pick<DispatchHandler, 'offer'> {
       throw new MeshError('general-not-here', { general, offered: generals.map(({ name }) => name).join(', ') });
     }
     if (this.#phase !== 'open') throw new MeshError('overloaded', { reason: `the node is ${this.#phase}` });
-    if (this.#countHeld(general) >= capacity) throw new MeshError('queue-full', { general, limit: capacity });
+    if (this.#countHeld(general) >= capacity)
+      throw new MeshError(
+        'queue-full',
+        { general, limit: capacity },
+        { fix: 'Retry later, or raise generals[].capacity in the configuration of this node.' },
+      );
   }
 
   #admissionState(general: string): AdmissionState {

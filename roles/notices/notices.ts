@@ -213,10 +213,11 @@ export class Notices {
   }
 
   #report(error: unknown, eventId?: EventId): void {
-    const { message, fix } = asMeshError(error);
+    const { message, fix, retryable } = asMeshError(error);
     const { channel } = this.#options.channel.target;
     this.#problem = { text: `${channel}: ${message}`, fix };
-    this.#parts.runtime.log.warn({ eventId, channel, problem: message, fix }, 'cannot send notice');
+    const outcome = retryable && eventId !== undefined ? 'will retry' : 'skipping it';
+    this.#parts.runtime.log.warn({ eventId, channel, problem: message, fix }, `cannot send notice; ${outcome}`);
   }
 }
 

@@ -93,7 +93,7 @@ async function explainApproval({ event, distribution }: DecidedComment, parts: E
   const state = await loadDevelopmentState(text, parts);
   if (state.is === 'building') return 'This issue is already being implemented.';
   if (state.is !== 'proposed') return undefined;
-  return `This issue is already implemented in #${state.pull}. Request changes there, or close it and approve again.`;
+  return `This issue is already implemented in #${state.pull}. Request changes there, or close it and comment \`/mindmesh ok\` here again.`;
 }
 
 /** Explains an approval of a commit that no agent has asked for. */

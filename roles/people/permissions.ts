@@ -137,7 +137,10 @@ export class Permissions {
     } catch (error) {
       const { retryable, message: problem } = asMeshError(error);
       if (retryable) throw error;
-      runtime.log.warn({ repository, problem }, 'the forge rejected a permission lookup');
+      runtime.log.warn(
+        { repository, problem },
+        'the forge rejected a permission lookup; check that the token or the App has access to the repository',
+      );
       return { login, repository, problem };
     }
   }

@@ -52,6 +52,12 @@ export function tooSlowError(model: string, problem: string, fix: string): MeshE
   return new MeshError('model-unavailable', facts, { fix });
 }
 
+/** Ends a running task because this node stops. */
+export function shutdownError(options: { readonly cause?: unknown } = {}): MeshError {
+  const fix = 'No action is needed: the task continues on another node, or after this node has restarted.';
+  return new MeshError('overloaded', { reason: 'the node is shutting down' }, { ...options, fix });
+}
+
 export function isTooSlow(error: unknown): boolean {
   return hasCode(error, 'model-unavailable') && error.facts.reason === 'slow';
 }

@@ -45,8 +45,8 @@ const RESERVE_FACTORS = { hold: 1.2, busy: 1.1, closed: 1 } as const;
 const HYSTERESIS = 1.05;
 
 const DISK_FULL_REASON = 'the disk is nearly full';
-const STORE_FULL_REASON = 'the store has reached its size limit';
-const TOO_MANY_OPEN_REASON = 'too many events are open';
+const STORE_FULL_REASON = 'the store has reached its size limit (ingest.maxStoreBytes)';
+const TOO_MANY_OPEN_REASON = 'too many events are open (ingest.maxOpenEvents)';
 
 /** @param previous the pressure until now */
 export function computePressure(load: ResourceUsage, marks: Watermarks, previous: Pressure = NO_PRESSURE): Pressure {

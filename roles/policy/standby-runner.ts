@@ -123,7 +123,10 @@ export class StandbyRunner {
   #retry(error: unknown, work: SharedWork, attempt: Attempt): void {
     const { log, random, wall } = this.#runtime;
     const { message, fix, retryable, retryAt = 0 } = asMeshError(error);
-    log.warn({ ...work.facts, problem: message, fix }, this.#options.failure);
+    log.warn(
+      { ...work.facts, problem: message, fix },
+      `${this.#options.failure}; ${retryable ? 'will retry' : 'this attempt is not retried'}`,
+    );
     if (!retryable) return;
     const failed = attempt.failed + 1;
     this.#repeat(Math.max(backoffMs(failed, random()), retryAt - wall()), work, { ...attempt, failed });

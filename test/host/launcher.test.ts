@@ -187,7 +187,11 @@ describe('jobs as processes', () => {
 describe('jobs as processes without a sandbox', () => {
   test('host / launcher / without a sandbox only requests from users of this node are accepted', async () => {
     const { run, close } = await open({ isOwn: async () => false });
-    await assert.rejects(run('exit 0'), { code: 'job-refused', message: /apt-get install bubblewrap/ });
+    await assert.rejects(run('exit 0'), {
+      code: 'job-refused',
+      message: /no sandbox/,
+      fix: /apt-get install bubblewrap/,
+    });
     await close();
   });
 

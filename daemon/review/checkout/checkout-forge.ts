@@ -76,7 +76,11 @@ export class CheckoutForge implements Forge {
 
   async issue({ number }: IssueRef): Promise<ForgeIssue> {
     if (number === this.#pull.number) return { ...this.#pull, isPullRequest: true };
-    throw new MeshError('not-found', { what: 'issue in a checkout, such as', id: `#${number}` });
+    throw new MeshError(
+      'not-found',
+      { what: 'issue', id: `#${number}` },
+      { fix: 'A local checkout has no issues. To include them, pass the URL of a pull request.' },
+    );
   }
 
   async tip({ branch }: { readonly branch: string }): Promise<string> {

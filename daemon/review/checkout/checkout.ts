@@ -47,7 +47,12 @@ export class Checkout {
   /** @throws MeshError `usage` outside a checkout, `git-failed` */
   static async open(options: CheckoutOptions): Promise<Checkout> {
     const { cwd, dir, signal } = options;
-    if (!existsSync(cwd)) throw new MeshError('usage', { problem: `the directory ${cwd} does not exist` });
+    if (!existsSync(cwd))
+      throw new MeshError(
+        'usage',
+        { problem: `the directory ${cwd} does not exist` },
+        { fix: 'Run the command in a git checkout.' },
+      );
     const paths = ['objects', 'index', 'shallow'].flatMap((name) => ['--git-path', name]);
     const found = await runGit(['rev-parse', '--show-toplevel', '--show-object-format', ...paths], options);
     if (found.code !== 0) {

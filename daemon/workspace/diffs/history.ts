@@ -18,7 +18,11 @@ export async function loadCommitHistory(clone: ScratchClone, { base, head }: Com
     return { mergeBase, commits: await listCommitsBetween(clone, { base, head }) };
   }
   const problem = `${base} and ${head} have no common ancestor within ${FETCH_DEPTHS.at(-1)} commits`;
-  throw new MeshError('git-failed', { what: 'merge-base', problem });
+  throw new MeshError(
+    'git-failed',
+    { what: 'merge-base', problem },
+    { fix: 'Rebase the branch onto its base branch, or merge the base branch into it.' },
+  );
 }
 
 /** In a shallow clone, a commit whose parents were not fetched looks like a root commit, except in its raw text. */

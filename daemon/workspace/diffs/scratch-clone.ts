@@ -42,7 +42,14 @@ export async function withScratchClone<T>(
   const git = new Git({ home, gitDir, workTree, protocol: url.startsWith('http://') ? 'http' : 'https' });
   const controller = new AbortController();
   const signal = AbortSignal.any([callerSignal, controller.signal]);
-  const abortAtLimit = (problem: string) => controller.abort(new MeshError('workspace-full', { repository, problem }));
+  const abortAtLimit = (problem: string) =>
+    controller.abort(
+      new MeshError(
+        'workspace-full',
+        { repository, problem },
+        { fix: 'Split the change into smaller ones. This limit is not configurable.' },
+      ),
+    );
   const checkDisk = async () => {
     if ((await measureBytes(join(gitDir, 'objects'))) > diskBytes)
       abortAtLimit(`computing the diff needs more than ${diskBytes} bytes`);

@@ -90,7 +90,14 @@ export class Clone {
   async #withinLimits(signal: AbortSignal, work: (signal: AbortSignal) => Promise<unknown>): Promise<void> {
     const { repository, fetchBytes } = this.#options;
     const limit = new AbortController();
-    const abort = (problem: string) => limit.abort(new MeshError('workspace-full', { repository, problem }));
+    const abort = (problem: string) =>
+      limit.abort(
+        new MeshError(
+          'workspace-full',
+          { repository, problem },
+          { fix: 'If the fetch was slow, check the connection to the git server. This limit is not configurable.' },
+        ),
+      );
     const checkDisk = async () => {
       if ((await this.#measure()) - this.bytes > fetchBytes) abort(`a fetch needs more than ${fetchBytes} bytes`);
     };

@@ -59,7 +59,11 @@ export class CommitReader implements GitReader {
         return await work(commit, AbortSignal.any([signal, timeout]));
       } catch (error) {
         if (!timeout.aborted) throw error;
-        throw new MeshError('git-failed', { what, problem: `timed out after ${this.#timeMs / 1_000} s` });
+        throw new MeshError(
+          'git-failed',
+          { what, problem: `timed out after ${this.#timeMs / 1_000} s` },
+          { fix: 'Narrow the request to fewer files. If this persists, check the load of this node.' },
+        );
       }
     });
   }

@@ -22,7 +22,8 @@ export async function grepCommit(
   const run = (engine: string) => git.read(['grep', engine, ...flags, ...operands], MAX_OUTPUT_BYTES, { env, signal });
   const first = await run(syntax === 'fixed' ? '-F' : '-P');
   const { code, output, problem, isCut } = first.problem.includes('USE_LIBPCRE') ? await run('-E') : first;
-  if (!isCut && code !== 0 && code !== NO_MATCH_CODE) throw new MeshError('git-failed', { what: 'grep', problem });
+  if (!isCut && code !== 0 && code !== NO_MATCH_CODE)
+    throw new MeshError('git-failed', { what: 'grep', problem }, { fix: 'Check the search pattern and the path.' });
   return { sha, items: parseMatches(String(output), sha), cut: isCut || problem.includes('unable to read') };
 }
 

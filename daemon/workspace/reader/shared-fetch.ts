@@ -40,7 +40,14 @@ export class SharedFetch {
   async wait(signal: AbortSignal, isPatient: boolean): Promise<string> {
     if (this.#state !== 'running') return this.#sha;
     const givenUp = Promise.withResolvers<never>();
-    const giveUp = (problem: string) => givenUp.reject(new MeshError('git-failed', { what: 'fetch', problem }));
+    const giveUp = (problem: string) =>
+      givenUp.reject(
+        new MeshError(
+          'git-failed',
+          { what: 'fetch', problem },
+          { fix: 'No action is needed: the repository is fetched when it is read again.' },
+        ),
+      );
     const leave = () => {
       giveUp('the fetch was cancelled');
       this.#waiters -= 1;

@@ -11,6 +11,7 @@ import type { Registry } from './registries.ts';
 const MAX_CONNECTIONS = 256;
 const MAX_NOTES = 3;
 const MAX_NOTE_CHARS = 250;
+const ALLOW_HINT = 'Set npm_config_registry, PIP_INDEX_URL, GOPROXY or MAVEN_MIRROR_URL on the node to allow one.';
 
 /**
  * The HTTP proxy of an installation sandbox, and its only network access. It terminates TLS with a CA that only this
@@ -71,7 +72,7 @@ export class RegistryGate {
     const origins = ['https', 'http'].map((scheme) => URL.parse(`${scheme}://${url}`)?.origin);
     const origin = origins.find((each) => this.#registries.some(({ prefix }) => prefix.startsWith(`${each}/`)));
     if (origin === undefined || this.#origins.has(socket)) {
-      this.#note(`${url.replace(/:443$/, '')} is not an allowed registry on this node.`);
+      this.#note(`${url.replace(/:443$/, '')} is not an allowed registry on this node. ${ALLOW_HINT}`);
       socket.end('HTTP/1.1 403 Forbidden\r\ncontent-length: 0\r\n\r\n');
       return;
     }
@@ -92,7 +93,7 @@ export class RegistryGate {
     const address = url === null ? '' : `${url.origin}${url.pathname}`;
     const registry = this.#registries.find(({ prefix }) => address.startsWith(prefix));
     if (url === null || registry === undefined || hasHiddenParent(url.pathname)) {
-      this.#note(`${address} is not in an allowed registry on this node.`);
+      this.#note(`${address} is not in an allowed registry on this node. ${ALLOW_HINT}`);
       return void response.writeHead(403).end();
     }
     if (method !== 'GET' && method !== 'HEAD') return void response.writeHead(405).end();

@@ -118,7 +118,11 @@ function createUnavailableError(problem: string): MeshError {
 }
 
 function createNonsenseError(model: string): MeshError {
-  return new MeshError('model-nonsense', { model, problem: 'it called tools instead of answering' });
+  return new MeshError(
+    'model-nonsense',
+    { model, problem: 'it called tools instead of answering' },
+    { fix: 'Use a model and a server that support `tool_choice: none`.' },
+  );
 }
 
 /** Charges the general for requests over a connection (`POST /process`) too, although they have no assignment. */

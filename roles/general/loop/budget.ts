@@ -58,11 +58,16 @@ export function checkBudget(
 ): BudgetVerdict {
   const next = estimateTokens(messages);
   const { turns, tokens } = computeSpent(transcript, budget);
-  if (tokens + next > budget.tokens) return stop(`the budget of ${budget.tokens} tokens would be exceeded`);
+  if (tokens + next > budget.tokens)
+    return stop(`the budget of ${budget.tokens} tokens would be exceeded (budget.tokens)`);
   const elapsed = (now - transcript.began) / 1_000;
   if (elapsed > budget.seconds)
-    return { action: 'stop', reason: `the ${budget.seconds} s time budget is exhausted`, isLate: true };
-  if (turns >= budget.turns) return stop(`the model gave no answer within ${budget.turns} turns`);
+    return {
+      action: 'stop',
+      reason: `the ${budget.seconds} s time budget is exhausted (budget.seconds)`,
+      isLate: true,
+    };
+  if (turns >= budget.turns) return stop(`the model gave no answer within ${budget.turns} turns (budget.turns)`);
   // The next request also contains the results of the tools.
   const isLast =
     turns + 1 >= budget.turns || tokens + 3 * next > budget.tokens || elapsed > ANSWER_DEADLINE_SHARE * budget.seconds;

@@ -59,7 +59,7 @@ export async function markCheckPending(reviewing: ReviewSession | undefined, ste
   await performPlan(checks, step).catch((error: unknown) => {
     runtime.log.warn(
       { eventId: step.task.event.id, problem: errorMessage(error) },
-      'cannot mark a check as in progress',
+      'cannot mark a check as in progress; the review is not affected',
     );
   });
 }
@@ -133,7 +133,7 @@ export async function performPlan(
       if (!isOptional(planned, error)) throw error;
       parts.runtime.log.warn(
         { eventId: task.event.id, kind: planned.kind, problem: error.message },
-        'optional effect failed and must be done manually',
+        'cannot merge or revert automatically; do it manually',
       );
       return refused;
     }

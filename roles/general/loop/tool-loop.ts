@@ -156,7 +156,9 @@ function completeWithAnswer(transcript: Transcript, analysis: Analysis, step: St
 
 function toUntrustedAnalysis({ trust, task }: StepContext): Analysis {
   return {
-    ...createNoteAnalysis(`Skipped: this general does not accept events with trust level ${trust}.`),
+    ...createNoteAnalysis(
+      `Skipped: this general does not accept events with trust level ${trust} (see trust in its manifest).`,
+    ),
     degraded: 'the general’s manifest excludes this trust level',
     // It must not count as a review.
     ...(isReview(task.event) && { leftOut: UNTRUSTED }),

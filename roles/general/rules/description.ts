@@ -85,11 +85,11 @@ function checkRequirements({ title, body }: { title: string; body: string }): Si
     const defectDetail = 'Something does not work as it did or should.';
     signals.push(signal('defect', 'info', 'Bug report', defectDetail, 'description'));
     if (!STEPS.test(body)) {
-      const detail = 'It describes a defect, but no steps, no expected result and no version.';
+      const detail = 'The report has no steps, no expected result and no version.';
       signals.push(signal('no-steps', 'medium', 'No steps to reproduce', detail, 'description'));
     }
   } else if (!CRITERIA.test(body)) {
-    const detail = 'Nothing says how to tell that it is done.';
+    const detail = 'The description does not say when the work counts as done.';
     signals.push(signal('no-criteria', 'medium', 'There are no acceptance criteria', detail, 'description'));
   }
   return signals;

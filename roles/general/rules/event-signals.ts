@@ -51,7 +51,7 @@ function detectTruncation({ data }: MeshEvent): Signal[] {
   const fields = data.truncated ?? [];
   return fields.length === 0
     ? []
-    : [signal('truncated', 'info', 'The event was truncated', `Fields: ${formatList(fields)}.`)];
+    : [signal('truncated', 'info', 'The event was truncated', `Text is missing from ${formatList(fields)}.`)];
 }
 
 /**
@@ -81,7 +81,7 @@ function detectPushSignals({ data }: MeshEvent): Signal[] {
   const isMain = push.ref === `refs/heads/${defaultBranch}`;
   const signals: Signal[] = [];
   if (push.forced) {
-    const detail = `${ref} was forced from ${shortSha(push.before)} to ${shortSha(push.after)}.`;
+    const detail = `${ref} was force-pushed from ${shortSha(push.before)} to ${shortSha(push.after)}.`;
     signals.push(signal('forced', isMain ? 'high' : 'low', 'Force push', detail, ref));
   }
   if (push.deleted)

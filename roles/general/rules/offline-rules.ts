@@ -1,6 +1,6 @@
-import { hasCode, MeshError } from '../../../protocols/errors.ts';
+import { hasCode, type MeshError } from '../../../protocols/errors.ts';
 import type { IncompleteCause } from '../../../protocols/work/incomplete.ts';
-import { isUnavailable } from '../../policy/failure.ts';
+import { isUnavailable, shutdownError } from '../../policy/failure.ts';
 import { isContextOverflow, isModelFailure } from '../../ports/models/model.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import { type Analysis, NO_USAGE } from '../workflow/analysis.ts';
@@ -49,10 +49,10 @@ export interface FallbackReason {
  */
 export function toFallbackReason(error: unknown, context: TaskContext, { log }: Pick<Runtime, 'log'>): FallbackReason {
   const { general, event, signal, assignment } = context;
-  if (signal.aborted) throw new MeshError('overloaded', { reason: 'the node is shutting down' }, { cause: error });
+  if (signal.aborted) throw shutdownError({ cause: error });
   if (!isModelFailure(error) || (assignment !== undefined && isUnavailable(error))) throw error;
   const { code, message } = error;
-  log.warn({ general: general.name, eventId: event.id, code, problem: message }, 'model failed');
+  log.warn({ general: general.name, eventId: event.id, code, problem: message }, 'model failed; continuing without it');
   return { reason: message, cause: classifyCause(error) };
 }
 

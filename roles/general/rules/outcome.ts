@@ -34,7 +34,7 @@ function detectCheckSignals({ data }: MeshEvent): Signal[] {
   const { check, defaultBranch } = data;
   if (check === undefined) return [];
   const outcome = check.conclusion ?? check.status;
-  const detail = `${quote(check.name)} on ${check.branch ?? check.headSha.slice(0, 7)}: ${outcome}.`;
+  const detail = `${quote(check.name)} on ${check.branch ?? check.headSha.slice(0, 7)} has the status ${quote(outcome)}.`;
   if (FAILED_STATES.has(outcome)) {
     const isMain = check.branch !== undefined && check.branch === defaultBranch;
     return [signal('failed', isMain ? 'high' : 'medium', 'A check failed', detail, check.name)];
@@ -50,7 +50,7 @@ function detectDeploymentSignals({ data }: MeshEvent): Signal[] {
   if (deployment === undefined) return [];
   const { environment, state = 'created', ref } = deployment;
   const isProduction = PRODUCTION.test(environment);
-  const detail = `${ref} to ${quote(environment)}: ${state}.`;
+  const detail = `The deployment of ${ref} to ${quote(environment)} has the status ${quote(state)}.`;
   const production = isProduction
     ? [signal('production', 'low', 'Production environment', `The environment is ${quote(environment)}.`, environment)]
     : [];

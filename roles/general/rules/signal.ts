@@ -72,7 +72,7 @@ export const SIGNALS = {
   succeeded: 'Nothing to do.',
   stopped: 'Rerun the check, or explain why it is not needed.',
   'still-running': 'Wait for the result.',
-  'deployment-failed': 'Check the state of the environment.',
+  'deployment-failed': 'Read the deployment log, and check which version is running.',
   production: 'Notify the on-call engineer.',
   prerelease: 'Keep this release out of production.',
   'no-notes': 'Describe what changed, and for whom.',
@@ -80,7 +80,7 @@ export const SIGNALS = {
   'alert-over': 'Document what resolved the alert.',
   severity: 'Use the severity that the sender reported.',
   // the event itself
-  truncated: 'Check the original event, because parts of it were truncated.',
+  truncated: 'Read the full text at its source.',
 } as const satisfies Readonly<Record<string, string>>;
 
 export type SignalId = keyof typeof SIGNALS;

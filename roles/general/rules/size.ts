@@ -73,7 +73,7 @@ export function detectSizeSignals(size: ChangeSize, paths: readonly TouchedPath[
         'spread',
         'medium',
         'The change spans many directories',
-        `${folders.length} top-level folders: ${formatList(folders)}`,
+        `${folders.length} top-level directories: ${formatList(folders)}`,
       ),
     );
   }

@@ -36,16 +36,16 @@ export function admit(offer: Pick<Offer, 'general' | 'slot' | 'deadline'>, state
   const general = state.generals.find(({ name }) => name === offer.general);
   if (general === undefined) {
     const offered = state.generals.map(({ name }) => name).join(', ');
-    const reason = `this node does not offer ${offer.general} (offered: ${offered || 'none'})`;
+    const reason = `this node does not run ${offer.general} (it runs: ${offered || 'none'})`;
     // After a start, a node offers generals of another org again once that org has answered.
     return { type: 'refuse', reason, final: !isBorrowedName(offer.general) };
   }
   if (generalOfSlot(offer.slot) !== offer.general)
-    return refuse(`slot ${offer.slot} does not belong to ${offer.general}`);
+    return refuse(`the task ${offer.slot} does not belong to ${offer.general}`);
   if (offer.slot !== offer.general && offer.slot !== buildSlotId(offer.general, state.cluster)) {
-    return refuse(`slot ${offer.slot} does not belong to cluster ${state.cluster}`);
+    return refuse(`the task ${offer.slot} does not belong to cluster ${state.cluster}`);
   }
-  if (offer.deadline <= state.now) return refuse('the deadline of the offer has passed');
+  if (offer.deadline <= state.now) return refuse('the task arrived after its deadline for acceptance');
   if (state.phase === 'starting') return { type: 'busy', retryAfterMs: STARTING_RETRY_MS };
   if (state.phase === 'crowded') return { type: 'busy', retryAfterMs: CROWDED_RETRY_MS };
   if (state.phase === 'draining') return { type: 'busy', retryAfterMs: DRAINING_RETRY_MS };

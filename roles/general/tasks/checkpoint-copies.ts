@@ -49,7 +49,7 @@ async function copy(record: SessionRecord, context: CopyContext, parts: Checkpoi
     const { code } = asMeshError(error);
     runtime.log.warn(
       { eventId, slot, blob: stateRef, code, problem: errorMessage(error) },
-      'cannot replicate a checkpoint',
+      'cannot replicate a checkpoint; the task continues, and no action is needed',
     );
   }
 }

@@ -52,6 +52,12 @@ export class DirectJob implements Job {
   }
 
   async aborted(): Promise<void> {
-    this.#settle.reject(new MeshError('overloaded', { reason: 'the node is shutting down' }));
+    this.#settle.reject(
+      new MeshError(
+        'overloaded',
+        { reason: 'the node is shutting down' },
+        { fix: 'Send the request again, to another node or after this node has restarted.' },
+      ),
+    );
   }
 }

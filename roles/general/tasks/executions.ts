@@ -158,7 +158,10 @@ export class Executions<J extends Job> {
       return { ok: true, result: { general: name, cluster, specialisations, ...recorded, durationMs } };
     } catch (caught) {
       const error = asMeshError(caught);
-      runtime.log.error({ general: general.name, eventId: job.event.id, code: error.code, error }, 'execution failed');
+      runtime.log.error(
+        { general: general.name, eventId: job.event.id, code: error.code, error },
+        'execution failed; `mindmesh explain EVENT` shows whether the task is retried',
+      );
       return { ok: false, error };
     }
   }

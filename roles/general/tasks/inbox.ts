@@ -225,7 +225,10 @@ export class Inbox {
     }
     if (event === undefined) {
       // The event may still arrive. If not, the owner's lease expires, and the task is offered again with its event.
-      runtime.log.warn({ eventId, slot }, 'the event of an accepted task is missing');
+      runtime.log.warn(
+        { eventId, slot },
+        'the event of an accepted task is missing; the task starts when the event arrives',
+      );
       return undefined;
     }
     const attempts = await this.loadAttempts(row);

@@ -52,7 +52,10 @@ export class ReturningTasks {
     try {
       await work();
     } catch (error) {
-      this.#parts.log.warn({ eventId, slot, problem: errorMessage(error) }, 'cannot resume a returned task');
+      this.#parts.log.warn(
+        { eventId, slot, problem: errorMessage(error) },
+        'cannot resume a returned task; will retry when this node restarts',
+      );
     }
   }
 }

@@ -97,7 +97,10 @@ export class IndexedCodeSearch implements CodeSearch {
       runtime.log.info({ repository: target.repository, read, kept }, 'repository indexed');
     } catch (error) {
       run.problem = errorMessage(error);
-      runtime.log.warn({ repository: target.repository, problem: run.problem }, 'cannot index a repository');
+      runtime.log.warn(
+        { repository: target.repository, problem: run.problem },
+        'cannot index a repository for code search; will retry on a later search',
+      );
     } finally {
       run.isFinished = true;
     }

@@ -38,7 +38,14 @@ export async function requireApproval(
   const decision = getRow(parts.tables, 'approvals', tableKey(event.subject, textHash));
   if (decision !== undefined) return decision;
   // Work that ends with its connection cannot wait for a person.
-  if (assignment === undefined) throw new MeshError('not-allowed', { who: general.name, action: what });
+  if (assignment === undefined)
+    throw new MeshError(
+      'not-allowed',
+      { who: general.name, action: `continue without approval (${what})` },
+      {
+        fix: 'This action needs a person’s approval, which a direct request cannot wait for. Submit the work as an event instead.',
+      },
+    );
   const { eventId, slot } = assignment;
   const key = effectKey(eventId, slot, `approval-${name}`);
   const pending = getRow(parts.tables, 'approvals_asked', tableKey(eventId, slot, key));

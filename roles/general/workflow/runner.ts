@@ -1,5 +1,6 @@
 import { MeshError } from '../../../protocols/errors.ts';
 import type { ActionRecord } from '../../../protocols/records/agent-records.ts';
+import { shutdownError } from '../../policy/failure.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import { NO_ORDERS } from '../../replica/queries/session-orders.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
@@ -75,7 +76,7 @@ export class WorkflowRunner {
       position = { step: next.to, turn: position.turn + 1, state: next.state };
       // During shutdown no further step begins: the workflow continues from the checkpoint.
       await (next.skipCheckpoint === true ? session?.note(actions) : session?.save(position, actions));
-      if (context.signal.aborted) throw new MeshError('overloaded', { reason: 'the node is shutting down' });
+      if (context.signal.aborted) throw shutdownError();
     }
   }
 

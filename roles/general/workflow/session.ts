@@ -126,7 +126,7 @@ export class Session {
       return bytes && JSON.parse(Buffer.from(bytes).toString('utf8'));
     } catch (error) {
       if (!hasCode(error, 'blob-missing')) throw error;
-      runtime.log.warn({ eventId, slot, blob: name }, 'the blob of a checkpoint is missing');
+      runtime.log.warn({ eventId, slot, blob: name }, 'the blob of a checkpoint is missing; the session starts over');
       return undefined;
     }
   }
@@ -158,7 +158,10 @@ export class Session {
       const bytes = Buffer.from(JSON.stringify(redactJson(state, redact)));
       return { stateRef: await blobs.keep(bytes, eventId, 'checkpoint') };
     }
-    runtime.log.warn({ eventId, slot, step, bytes: json.length }, 'the checkpoint is too large to be stored');
+    runtime.log.warn(
+      { eventId, slot, step, bytes: json.length },
+      'the checkpoint is too large to be stored; the task continues, but a crash would repeat this step',
+    );
     return undefined;
   }
 

@@ -71,7 +71,7 @@ function rank({ obstacle, cluster }: Addressee, asker: Asker): number {
 function describeUnknownPlace({ cluster, partner }: Address, directory: readonly Addressee[]): string {
   if (partner !== undefined) {
     const partners = listNames(directory.flatMap((each) => each.partner ?? []));
-    return `no partner ${JSON.stringify(partner)} currently lends a general (partners: ${partners})`;
+    return `no partner ${JSON.stringify(partner)} currently shares a general with this organisation (partners: ${partners})`;
   }
   const clusters = listNames(directory.flatMap((each) => each.cluster ?? []));
   return `no general runs in the cluster ${JSON.stringify(cluster ?? ALL_CLUSTERS)} (clusters: ${clusters})`;
@@ -80,7 +80,7 @@ function describeUnknownPlace({ cluster, partner }: Address, directory: readonly
 function describeUnknownGeneral({ general, specialisation }: Address, asker: Asker, there: readonly Addressee[]) {
   const generals = listNames(there.map(getOwnName));
   if (specialisation === undefined)
-    return `no general ${JSON.stringify(general ?? asker.general)} is offered there (generals: ${generals})`;
+    return `no general ${JSON.stringify(general ?? asker.general)} runs there (generals: ${generals})`;
   const who = general === undefined ? 'no general' : `no general ${JSON.stringify(general)}`;
   return `${who} there has the specialisation ${JSON.stringify(specialisation)} (generals: ${generals})`;
 }

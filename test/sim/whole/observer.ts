@@ -61,7 +61,10 @@ export interface Promised {
 }
 
 /** Warnings caused by the simulated faults themselves. */
-const EXPECTED = new Set(['execution failed', 'cannot write to the log']);
+const EXPECTED = new Set([
+  'execution failed; `mindmesh explain EVENT` shows whether the task is retried',
+  'cannot write to the log',
+]);
 
 interface Reviewed {
   readonly eventId: EventId;

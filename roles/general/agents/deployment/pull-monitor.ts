@@ -37,11 +37,12 @@ export function createPullMonitor(parts: DeploymentParts): Workflow<null> {
 async function inspectPull(step: StepContext<DeploymentParts>): Promise<StepResult<null>> {
   const { forge, repository, signal } = step.toolContext;
   const pull = await findOpenPull(step);
-  if (forge === undefined || pull === undefined) return endWith('No open pull request has this commit as its head.');
+  if (forge === undefined || pull === undefined)
+    return endWith('No open pull request has this commit as its latest commit.');
   const checks = await forge.checks({ repository, sha: pull.head.sha }, signal);
   const others = { ...checks, items: checks.items.filter((check) => !isMeshCheck(check)) };
   if (others.items.some(({ status }) => status !== 'completed'))
-    return endWith(`Checks of #${pull.number} are still running.`);
+    return endWith(`Checks on #${pull.number} are still running.`);
   const verdict = combineChecks(others.items);
   const developed = lookupDevelopedPull(pull, step.parts.tables);
   if (developed !== undefined && !isUnknown(others)) await recordCheckVerdict(developed, verdict, step);
@@ -76,7 +77,7 @@ async function analyzeChecks(
   const { task, toolContext, manifest, parts } = step;
   const verdict = combineChecks(checks.items);
   const result = isUnknown(checks) ? 'unknown, because some checks could not be read' : verdict;
-  const { answer, ...rest } = createNoteAnalysis(`Checks of #${pull.number}: ${result}.`);
+  const { answer, ...rest } = createNoteAnalysis(`Checks on #${pull.number}: ${result}.`);
   const analysis = { ...rest, answer: { ...answer, findings: toCheckFindings(checks.items, toolContext.redact) } };
   if (verdict === 'none' || task.event.hops + 1 > MAX_HOPS) return analysis;
   if (verdict === 'failed' && (await isExcludedFromReview(pull, step))) return analysis;
@@ -161,7 +162,10 @@ async function planMerge(
   const approvers = scopeApprovers(step.parts.approvers, step.task.event.repository);
   if (forge === undefined || !isMergeWanted(repository)) return [];
   if (effects?.serves('merge') !== true) {
-    runtime.log.warn({ repository, number: pull.number }, 'approvals.autoMerge requires effects.merges on this node');
+    runtime.log.warn(
+      { repository, number: pull.number },
+      'approvals.autoMerge requires effects.merges on this node; the pull request is not merged',
+    );
     return [];
   }
   const reviews = (await forge.reviews(pull, signal)).items;

@@ -13,6 +13,7 @@ import { createNoteAnalysis } from '../../workflow/analysis.ts';
 import { isWait } from '../../workflow/waits.ts';
 import type { StepResult } from '../../workflow/workflow.ts';
 import { postAnswer, postReply, RULES_ATTRIBUTION } from './answer.ts';
+import { HOP_LIMIT } from './hop-limit.ts';
 import { loadApprovedComments } from './issue-comments.ts';
 import type { AssignedTask, ReviewParts } from './publish.ts';
 import { findNeededMerge } from './pull/base-lag.ts';
@@ -34,14 +35,14 @@ export async function beginReview(work: AssignedTask, parts: ReviewParts): Promi
   const statement = getNewCommentOrReview(event);
   const number = (event.data.pullRequest ?? event.data.issue)?.number;
   if (statement === undefined || number === undefined || event.hops + 1 > MAX_HOPS)
-    return skip('the event is not a review');
+    return skip(event.hops + 1 > MAX_HOPS ? HOP_LIMIT : 'the event is not a review');
   if (!canActorApprove(event, statement, parts.tables, parts.approvers)) return skip('the reviewer is not an approver');
   const pull = await parts.forge.pullRequest({ repository: event.repository, number }, signal);
   const developed = lookupDevelopedPull(pull, parts.tables);
   if (developed === undefined || pull.state !== 'open')
-    return skip('the pull request is closed or was not opened by the developer');
+    return skip(`the pull request ${developed === undefined ? 'was not opened by the developer agent' : 'is closed'}`);
   const conversation = await loadConversation(pull, event, parts, signal);
-  if (conversation.remarks.length === 0) return skip('the developer was not asked for anything');
+  if (conversation.remarks.length === 0) return skip('the developer agent was not asked for anything');
   const [by, places] = [RULES_ATTRIBUTION, toAskedPlaces(conversation)];
   if ((await countRounds(event, parts.tables)) >= MAX_ROUNDS) {
     const text = `I have reached the limit of ${MAX_ROUNDS} comments and reviews per pull request and will not respond here again. Make further changes manually, or open another issue.`;
@@ -69,7 +70,7 @@ async function beginRepair(work: AssignedTask, parts: ReviewParts): Promise<Step
   const pull = await parts.forge.pullRequest({ repository: event.repository, number }, signal);
   const developed = lookupDevelopedPull(pull, parts.tables);
   if (developed === undefined || pull.state !== 'open')
-    return skip('the pull request is closed or was not opened by the developer');
+    return skip(`the pull request ${developed === undefined ? 'was not opened by the developer agent' : 'is closed'}`);
   // The newer commit triggers its own event after it has been reviewed.
   if (pull.head.sha !== event.data.pullRequest?.head.sha) return skip('the pull request has a newer commit');
   const issue = await loadApprovedIssue(developed, work, parts);

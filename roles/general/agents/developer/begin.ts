@@ -5,6 +5,7 @@ import { findGrant } from '../../development/grant.ts';
 import { createNoteAnalysis } from '../../workflow/analysis.ts';
 import type { StepResult, TaskContext } from '../../workflow/workflow.ts';
 import { beginReview, createStateFromPull } from './begin-review.ts';
+import { HOP_LIMIT } from './hop-limit.ts';
 import { loadApprovedComments } from './issue-comments.ts';
 import { findPriorWork } from './prior-work.ts';
 import type { ReviewParts } from './publish.ts';
@@ -22,7 +23,11 @@ export async function beginDevelopment(
   const { issue, defaultBranch, review } = event.data;
   if (assignment !== undefined && isRepairEvent(event)) return beginReview({ ...context, assignment }, parts);
   if (assignment === undefined || (review === undefined && issue === undefined) || event.hops + 1 > MAX_HOPS)
-    return { end: createNoteAnalysis('The event exceeds the hop limit or is not about an issue.') };
+    return {
+      end: createNoteAnalysis(
+        event.hops + 1 > MAX_HOPS ? `Skipped: ${HOP_LIMIT}.` : 'Skipped: the event is not about an issue.',
+      ),
+    };
   if (issue === undefined || issue.isPullRequest || review !== undefined)
     return beginReview({ ...context, assignment }, parts);
   const grant = await findGrant(event, parts);
@@ -36,7 +41,11 @@ export async function beginDevelopment(
   if (issueState === 'closed') return { end: createNoteAnalysis('Skipped: the issue is closed.') };
   const textHash = issueTextHash({ title, body });
   if (textHash !== grant.textHash)
-    return { end: createNoteAnalysis('Skipped: the issue was edited after it was approved.') };
+    return {
+      end: createNoteAnalysis(
+        'Skipped: the issue was edited after it was approved. Approve it again with `/mindmesh ok`.',
+      ),
+    };
   const said = await loadApprovedComments({ subject: event.subject, textHash }, context, parts);
   const approved = { number, title, body, textHash, said };
   const { open: pull, count: earlier } = await findPriorWork({ ...context, assignment }, parts);

@@ -1,4 +1,5 @@
-import { hasCode, MeshError } from '../../../../protocols/errors.ts';
+import { hasCode } from '../../../../protocols/errors.ts';
+import { shutdownError } from '../../../policy/failure.ts';
 import type { Retrieval } from '../../../ports/code/retrieval.ts';
 import type { Syntax } from '../../../ports/code/syntax.ts';
 import type { Workspace, Workspaces } from '../../../ports/code/workspace.ts';
@@ -53,7 +54,10 @@ type State = DeveloperState | null;
 const MAX_TEST_ATTEMPTS = 4;
 const NOT_INSTALLED: Omit<Obstacle, 'why'> = {
   what: 'the packages that the change adds could not be installed.',
-  way: { issue: 'List the packages to use in the issue and approve it again', review: 'Name the packages to use' },
+  way: {
+    issue: 'List the packages to use in the issue and approve it again with `/mindmesh ok`',
+    review: 'Name the packages to use',
+  },
 };
 /** Failing tests may be reported anywhere in the output. */
 const TEST_LIMITS = { keepBytes: 262_144 };
@@ -191,7 +195,7 @@ async function testChanges(
   const isWhole =
     !isPartial && unseen.length + (await applyToWorkspaceBase(written.changes, bench)).problems.length === 0;
   const { problem, ...installed } = isWhole ? await installDependencies(written.changes, bench, context.signal) : {};
-  if (context.signal.aborted) throw new MeshError('overloaded', { reason: 'the node is shutting down' });
+  if (context.signal.aborted) throw shutdownError();
   const state = { ...written, ...installed };
   if (problem !== undefined && (state.added ?? []).length > 0) {
     const feedback = `The packages that you added could not be installed:\n${problem}`;
@@ -211,7 +215,7 @@ async function testChanges(
   if (isPartial && first.outcome !== 'refused')
     return { to: 'write', state: { ...state, feedback: '' }, skipCheckpoint: true };
   const trial = await evaluateTestAttempt(first, state.baseline ?? [], plan, { workspace, redact: parts.redact });
-  if (context.signal.aborted) throw new MeshError('overloaded', { reason: 'the node is shutting down' });
+  if (context.signal.aborted) throw shutdownError();
   const trials = state.trials + 1;
   const { outcome, baseline, tests, lacking } = trial;
   const feedback = formatFeedback(trial);
@@ -247,7 +251,7 @@ function describeObstacle(
   const protectedFile = problems.find(({ path }) => findProtectionReason(path) !== undefined);
   if (protectedFile !== undefined) return { what: `agents may not change ${renderCode(protectedFile.path, redact)}.` };
   const way = {
-    issue: 'Add the missing details to the issue and approve it again',
+    issue: 'Add the missing details to the issue and approve it again with `/mindmesh ok`',
     review: 'Add more detail in another review',
   };
   const isTested = problems.length === 0;

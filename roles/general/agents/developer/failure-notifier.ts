@@ -53,7 +53,7 @@ export class DevelopmentFailureNotifier {
     this.#options = options;
     this.#parts = parts;
     this.#turns = new StandbyRunner(
-      { self: options.self, turnMs: TURN_MS, failure: 'cannot report a failed development' },
+      { self: options.self, turnMs: TURN_MS, failure: 'cannot comment that the developer agent failed' },
       parts,
     );
     parts.journal.onCommit((entries) => {

@@ -32,11 +32,14 @@ const TOO_LARGE: Omit<Obstacle, 'why'> = {
 const DECLINES: Readonly<Record<Decline['kind'], Pick<Obstacle, 'what' | 'way'>>> = {
   'not-here': {
     what: 'this cannot be done in this repository.',
-    way: { issue: 'If it can, explain how in a comment and approve the issue again', review: 'If it can, explain how' },
+    way: {
+      issue: 'If it can, explain how in a comment and approve the issue again with `/mindmesh ok`',
+      review: 'If it can, explain how',
+    },
   },
   question: {
-    what: 'the developer has a question.',
-    way: { issue: 'Answer in a comment and approve the issue again', review: 'Answer it' },
+    what: 'the developer agent has a question.',
+    way: { issue: 'Answer in a comment and approve the issue again with `/mindmesh ok`', review: 'Answer it' },
   },
 };
 
@@ -46,7 +49,10 @@ export function describeDecline({ kind, text }: Decline): Obstacle {
 
 export function describeEmptyChange({ changes }: DeveloperState): Obstacle {
   const words = changes.at(-1)?.notes ?? '';
-  const way = { issue: 'Add the missing details to the issue and approve it again', review: 'Add more detail' };
+  const way = {
+    issue: 'Add the missing details to the issue and approve it again with `/mindmesh ok`',
+    review: 'Add more detail',
+  };
   return { what: 'no file was changed.', way, cause: 'no-change', words, why: `no file was changed. ${words}`.trim() };
 }
 

@@ -93,7 +93,10 @@ async function describePull(
   const listed = await (
     forge && runWithTimeout((within) => forge.pullRequestsOf({ repository, sha }, within), limits, runtime)
   )?.catch((error: unknown) => {
-    runtime.log.warn({ repository, problem: errorMessage(error) }, 'cannot find the pull request of a deployment');
+    runtime.log.warn(
+      { repository, problem: errorMessage(error) },
+      'cannot find the pull request of a deployment; using the last known merge instead',
+    );
   });
   const merged = listed?.items.filter((pull) => pull.merged) ?? [];
   const own = merged.find(({ mergeSha }) => mergeSha === sha) ?? merged[0];

@@ -1,10 +1,11 @@
 import { sharedKey } from '../../../../protocols/effects/effects.ts';
-import { errorMessage, hasCategory, MeshError } from '../../../../protocols/errors.ts';
+import { errorMessage, hasCategory } from '../../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import { DAY_MS } from '../../../../protocols/time.ts';
 import { readAlertRepository } from '../../../policy/alerts.ts';
 import { isPrivateRepository } from '../../../policy/allowed-tools.ts';
 import { READY_LABEL } from '../../../policy/development.ts';
+import { shutdownError } from '../../../policy/failure.ts';
 import { issueTextHash } from '../../../policy/text-hash.ts';
 import type { EffectService } from '../../../ports/effects.ts';
 import type { Forge, ForgeIssue } from '../../../ports/forge/forge.ts';
@@ -48,15 +49,18 @@ export async function openAlertIssue(
   const isWorthIt = analysis.engine === 'model' && hasFindingAtLeast(analysis, 'medium');
   if (repository === undefined || assignment === undefined || !isWorthIt) return undefined;
   if (forge === undefined || effects?.serves('issue') !== true)
-    return `No issue was opened in ${repository}. Set effects.issues: on in the configuration of ${parts.self.name}.`;
+    return `No issue was opened in ${repository}. Set effects.issues to "on" in the configuration of ${parts.self.name}.`;
   const limits = { ms: ISSUE_TIMEOUT_MS, signal: task.signal, late: (problem: string) => new Error(problem) };
   try {
     const open = (signal: AbortSignal) =>
       ensureIssue(analysis, { repository, step, assignment, effects, forge, signal });
     return await runWithTimeout(open, limits, runtime);
   } catch (error) {
-    if (task.signal.aborted) throw new MeshError('overloaded', { reason: 'the node is shutting down' });
-    runtime.log.warn({ eventId: task.event.id, repository, problem: errorMessage(error) }, 'cannot open an issue');
+    if (task.signal.aborted) throw shutdownError();
+    runtime.log.warn(
+      { eventId: task.event.id, repository, problem: errorMessage(error) },
+      'cannot open an issue; run `mindmesh replay EVENT` to retry',
+    );
     return `Cannot confirm that an issue was opened in ${repository}. Run \`mindmesh replay ${task.event.id}\` to retry. Cause: ${errorMessage(error)}`;
   }
 }
@@ -72,14 +76,14 @@ async function ensureIssue(analysis: Analysis, scope: IssueScope): Promise<strin
   const { repository, step, forge, signal } = scope;
   // Applies even without tools, because the labels and texts of an alert come from metrics.
   if (!(await isPrivateRepository(forge, repository, signal)))
-    return `No issue was opened in ${repository}: the repository is public or inaccessible. Set a private one in alerts.issues.`;
+    return `No issue was opened in ${repository}: the repository is public or inaccessible. Set a private repository in alerts.issues.`;
   let number = await findEarlierIssue(step.task.event, repository, step.parts);
   let issue = number === undefined ? undefined : await readEarlierIssue(number, scope);
   for (let passed = 0; ; passed++) {
     if (issue?.state === 'open') return `Issue: ${issue.url}${await explainApproval(issue, scope)}`;
     if (issue?.isDiscarded === true) return `No new issue: ${issue.url} was closed as not planned.`;
     if (passed > MAX_CLOSED_ISSUES)
-      return `No issue was opened in ${repository}: this alert has too many closed issues.`;
+      return `No issue was opened in ${repository}: this alert has too many closed issues. Open one manually.`;
     number = await createIssue(analysis, number, scope);
     issue = await forge.issue({ repository, number }, signal);
   }
@@ -119,7 +123,7 @@ async function explainApproval(issue: ForgeIssue, scope: IssueScope): Promise<st
   const { event } = step.task;
   const { number, labels, locked } = issue;
   if (labels.includes(READY_LABEL) || locked === true) return '';
-  const body = `To have the developer implement this, add the label \`${READY_LABEL}\` and comment \`/mindmesh ok ${issueTextHash(issue)}\`.`;
+  const body = `To have the developer agent implement this, add the label \`${READY_LABEL}\` and comment \`/mindmesh ok ${issueTextHash(issue)}\`.`;
   if (!effects.serves('comment') || step.manifest.approval.includes('comment')) return ` ${body}`;
   const name = `approval ${repository} ${number}`;
   const effect = { name, key: sharedKey(event.subject, name), target: { repository, number }, body };

@@ -152,11 +152,15 @@ async function readAndPlan(context: TaskContext, parts: ProductOwnerParts): Prom
   const { event, general } = context;
   const trust = getTrustLevel(event);
   if (!resolveManifest(general, parts.manifests).trust.includes(trust)) {
-    return { end: createNoteAnalysis(`Skipped: this general does not accept events with trust level ${trust}.`) };
+    return {
+      end: createNoteAnalysis(
+        `Skipped: this general does not accept events with trust level ${trust} (see trust in its manifest).`,
+      ),
+    };
   }
   const relayed = parseRelayFacts(event);
   if (parts.forge === undefined && Object.keys(relayed ?? {}).length > 0)
-    return { end: createNoteAnalysis('This node cannot read the issue.') };
+    return { end: createNoteAnalysis('This node cannot read the issue, because it has no credentials for the forge.') };
   const known = loadStoredConversation(event.subject, parts.tables);
   const approvers = scopeApprovers(parts.approvers, context.event.repository);
   const reading = await readIssue(context, parts.forge, { approvers, heard: known?.heard });
@@ -199,7 +203,7 @@ async function converse(
   if (status === undefined) return { end: createNoteAnalysis(`Skipped: ${plan.why}.`) };
   // A result never changes, so it must not claim a state that the developer's task may have left.
   if (status === 'in_development')
-    return { end: createNoteAnalysis('Handed over to the developer: see its task for the outcome.') };
+    return { end: createNoteAnalysis('Handed over to the developer agent: see its task for the outcome.') };
   return { end: createNoteAnalysis(`${STATUS_SUMMARIES[status]}: ${plan.why}.`) };
 }
 
@@ -304,12 +308,12 @@ function toAnalysisAction({ analysis, by }: AnalysisResult, { textHash, heard }:
 function toAnalysis({ analysis, by, usage }: AnalysisResult, ask: readonly string[]): Analysis {
   const isOpen = analysis.needs_clarification;
   const summary = isOpen
-    ? `Asked ${plural(ask.length, 'new question')} (${analysis.questions.length} unanswered).`
+    ? `Needs clarification. Asked ${plural(ask.length, 'new question')} (${analysis.questions.length} unanswered).`
     : `Ready for development. ${analysis.refined_description}`.slice(0, 2_000);
   const findings = analysis.questions.map((question) => {
     return { severity: 'medium' as const, title: 'Question', detail: question, where: 'description' };
   });
-  const recommendations = isOpen ? [] : ['Approve the issue, or edit it.'];
+  const recommendations = isOpen ? [] : ['Approve the issue with `/mindmesh ok`, or edit it.'];
   return {
     answer: { summary, findings, recommendations, confidence: by.engine === 'model' ? 0.7 : 0.3 },
     ...by,

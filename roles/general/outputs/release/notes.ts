@@ -65,7 +65,7 @@ export function formatReleaseNotes({ pulls, commits, known, cut }: ReleaseConten
     .map(([name, of]) => `### ${name}\n${of.map(({ text }) => text).join('\n')}`);
   const rest = [
     more > 0 ? `and ${more} more changes.` : '',
-    cut ? 'The release contains more than this list.' : '',
+    cut ? 'The release contains more changes than are listed here.' : '',
   ].filter(Boolean);
   return [...parts, ...rest].join('\n\n');
 }

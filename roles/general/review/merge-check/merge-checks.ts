@@ -108,7 +108,11 @@ export class MergeChecks {
       (rows) => {
         for (const [subject] of rows) if (!this.#problems.has(subject)) this.#update(subject, 'sweep');
       },
-      (error: unknown) => runtime.log.warn({ problem: asMeshError(error).message }, 'cannot list open pull requests'),
+      (error: unknown) =>
+        runtime.log.warn(
+          { problem: asMeshError(error).message },
+          'cannot list open pull requests to update their checks; will retry',
+        ),
     );
   }
 

@@ -48,7 +48,10 @@ export class ClosedPullReader {
 
   constructor({ self }: { readonly self: PeerId }, parts: ClosedPullParts) {
     this.#parts = parts;
-    this.#turns = new StandbyRunner({ self, turnMs: TURN_MS, failure: 'cannot count the outcomes of remarks' }, parts);
+    this.#turns = new StandbyRunner(
+      { self, turnMs: TURN_MS, failure: 'cannot count which review remarks were addressed' },
+      parts,
+    );
     parts.journal.onCommit((entries) => this.#onCommit(entries));
   }
 

@@ -8,14 +8,14 @@ import { classifySize, countChangedLines } from '../size.ts';
 export const ANALYTICS: RuleProfile = {
   view: 'Analytics',
   weights: {
-    size: [0, 'Compare with the usual size of changes in this repository: large ones wait longer.'],
+    size: [0, 'Compare with the usual size of changes in this repository: large changes wait longer for review.'],
     'many-commits': [0, 'Check how long this branch lived: it is a large batch.'],
-    revert: [0, 'Count it towards the rate of rework.'],
+    revert: [0, 'Count the revert towards the rework rate.'],
     forced: [-1],
     bot: [0],
     automated: [0],
-    failed: [-1, 'Count it towards the failure rate of this check.'],
-    'deployment-failed': [-1, 'Count it towards the change failure rate.'],
+    failed: [-1, 'Count this run towards the failure rate of the check.'],
+    'deployment-failed': [-1, 'Count this deployment towards the change failure rate.'],
     'alert-open': [-1],
     outsider: [-1],
     truncated: [1, 'Get the full figures from the source: the lists in this event were truncated.'],

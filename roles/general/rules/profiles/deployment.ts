@@ -49,7 +49,9 @@ export const DEPLOYMENT: RuleProfile = {
 function judge({ event, has }: EventSignals): Judgement {
   const { pullRequest, deployment, push, defaultBranch } = event.data;
   if (deployment !== undefined)
-    return { headline: `The state of ${deployment.environment} is ${deployment.state ?? 'unknown'}.` };
+    return {
+      headline: `The deployment to ${deployment.environment} has the status “${deployment.state ?? 'unknown'}”.`,
+    };
   if (pullRequest !== undefined) {
     const held = has('draft') || has('failed') || has('changes-requested');
     const rolloutState = pullRequest.merged

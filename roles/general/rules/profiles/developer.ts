@@ -20,7 +20,7 @@ export const DEVELOPER: RuleProfile = {
     'lock-without-manifest': [0, 'Regenerate the lockfile from its manifest.'],
     'schema-files': [0, 'Write the migration and its rollback before the code that needs it.'],
     breaking: [0, 'Keep the old version working alongside the new one for one release.'],
-    performance: [0, 'Measure first, and keep the measurement as a test.'],
+    performance: [0, 'Benchmark before you change anything, and add the benchmark as a regression test.'],
     size: [-1, 'Split the work into commits that each leave the main branch working.'],
     'vague-messages': [0, 'Rewrite the messages before asking for a review.'],
     'no-reviewers': [0, 'Ask somebody to review it.'],

@@ -10,7 +10,7 @@ export const PRODUCT_OWNER: RuleProfile = {
     'no-description': [1, 'Ask the author who needs this and why.'],
     'short-description': [0, 'Ask for an example of how it would be used.'],
     'vague-title': [0, 'Rephrase the title as the outcome a user sees.'],
-    'no-criteria': [0, 'Write acceptance criteria as given, when, then, and have the author confirm them.'],
+    'no-criteria': [0, 'Write acceptance criteria in Given/When/Then form, and have the author confirm them.'],
     'no-steps': [0, 'Ask for the steps, the expected and the actual outcome.'],
     questions: [0, 'Answer the open questions before anybody builds it.'],
     'open-checklist': [0, 'Decide which open items are in scope.'],

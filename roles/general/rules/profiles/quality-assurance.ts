@@ -18,7 +18,7 @@ export const QUALITY_ASSURANCE: RuleProfile = {
     succeeded: [0],
     'still-running': [0],
     'no-steps': [1, 'Ask for steps, expected and actual outcome, version and environment.'],
-    'no-criteria': [0, 'Write one given, when, then for the request.'],
+    'no-criteria': [0, 'Write a Given/When/Then scenario for the request.'],
     'open-checklist': [1, 'Verify the open items of the checklist one by one.'],
     'no-description': [0, 'Ask which behaviour is meant to change: without that, nothing can be validated.'],
     'schema-files': [0, 'Test the upgrade with data from the previous version, and the rollback.'],

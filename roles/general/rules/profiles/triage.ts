@@ -6,7 +6,7 @@ export const TRIAGE: RuleProfile = {
   view: 'Triage',
   weights: {
     'no-labels': [1, 'Set type and area as labels.'],
-    labels: [0, 'Assign it to the owner of these labels.'],
+    labels: [0, 'Assign the work to the owner of these labels.'],
     'no-reviewers': [0, 'Assign a reviewer.'],
     'no-description': [0, 'Ask the author for a description.'],
     'vague-title': [0, 'Choose a descriptive, searchable title.'],
@@ -23,7 +23,7 @@ export const TRIAGE: RuleProfile = {
     'hidden-text': [0, 'Have a person read the raw text before any agent acts on it.'],
     urgent: [0, 'Ask the on-call engineer to confirm the urgency.'],
     failed: [0, 'Assign the failure to the author of the change first, then to the maintainer of the pipeline.'],
-    'deployment-failed': [0, 'Assign the failure to the operator of the environment.'],
+    'deployment-failed': [0, 'Assign the failure to the team that owns the environment.'],
     'alert-open': [0, 'Assign the alert to the on-call engineer.'],
     severity: [0],
     'changes-requested': [0, 'Return the pull request to its author.'],

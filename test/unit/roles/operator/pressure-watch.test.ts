@@ -98,7 +98,7 @@ describe('operator / pressure watch', () => {
     await runtime.advance(1_000);
     setOpen(10);
     await runtime.advance(1_000);
-    assert.deepEqual(changes, ['calm: too many events are open', 'calm']);
+    assert.deepEqual(changes, ['calm: too many events are open (ingest.maxOpenEvents)', 'calm']);
   });
 
   test('a disk that cannot be read ends nothing, is logged once, and the pressure stays as it was', async () => {

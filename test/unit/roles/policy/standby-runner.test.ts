@@ -101,7 +101,12 @@ test('policy / turn taking / a transient error is retried with backoff, a final 
     const [{ level, phrase, facts } = assert.fail('nothing was logged'), ...more] = node.runtime.lines;
     assert.deepEqual(
       [level, phrase, Object(facts).subject, more.length],
-      ['warn', 'not done', 'acme/app#7', Math.min(tries, 3) - 1],
+      [
+        'warn',
+        `not done; ${tries > 1 ? 'will retry' : 'this attempt is not retried'}`,
+        'acme/app#7',
+        Math.min(tries, 3) - 1,
+      ],
     );
   }
 });

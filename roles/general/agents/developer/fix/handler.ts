@@ -15,7 +15,13 @@ export function selectFixCommand(agents: FixAgents, parts: DevelopmentParts): Ha
     if (!isFixRequest(event, parts.tables, parts.approvers)) return undefined;
     if (forge === undefined || effects?.serves('comment') !== true) {
       const missing = forge === undefined ? 'github.app or github.token' : 'effects.comments: on';
-      throw new MeshError('developer-unequipped', { subject: event.subject, missing });
+      throw new MeshError(
+        'developer-unequipped',
+        { subject: event.subject, missing },
+        {
+          fix: 'Configure this on a node that runs the developer general. If the task has failed permanently, comment `/mindmesh fix` again.',
+        },
+      );
     }
     return toAgentHandler(createFixWorkflow(agents, { ...parts, forge, effects }));
   };

@@ -15,6 +15,7 @@ import type { StepResult, TaskContext, Workflow } from '../../../workflow/workfl
 import { postAnswer } from '../answer.ts';
 import { createStateFromPull } from '../begin-review.ts';
 import { createDeveloperWorkflow } from '../developer.ts';
+import { HOP_LIMIT } from '../hop-limit.ts';
 import { canDevelop } from '../prerequisites.ts';
 import type { AssignedTask, ReviewParts } from '../publish.ts';
 import { type AskedPlaces, type PullAnswer, toAskedPlaces } from '../pull/places.ts';
@@ -48,7 +49,11 @@ export function createFixWorkflow(agents: FixAgents, parts: ReviewParts): Workfl
     (run: (state: State, fix: Fix) => Promise<StepResult<State>>): Step =>
     async (state, { assignment, ...context }) =>
       assignment === undefined || context.event.hops + 1 > MAX_HOPS
-        ? { end: createNoteAnalysis('No changes were made: the event exceeds the hop limit or has no task.') }
+        ? {
+            end: createNoteAnalysis(
+              `No changes were made: ${assignment === undefined ? 'a direct request cannot push' : HOP_LIMIT}.`,
+            ),
+          }
         : run(state, { work: { ...context, assignment }, agents, parts });
   const pushing = Object.entries(canDevelop(parts) ? createDeveloperWorkflow(parts).steps : {}).map(([name, step]) => {
     const run = async (state: State, fix: Fix) => {
@@ -91,7 +96,12 @@ async function begin(fix: Fix): Promise<StepResult<State>> {
   const issue = { number, title, body, textHash: issueTextHash({ title, body }) };
   const task = fix.agents.buildTask({ pull, issue, review }, event);
   if (task !== undefined) return { to: 'delegate', state: { task, branch: pull.head.ref } };
-  if (!canDevelop(parts)) return toSuggestions(review, pull, 'mindmesh is not configured to test and push');
+  if (!canDevelop(parts))
+    return toSuggestions(
+      review,
+      pull,
+      'mindmesh is not configured to test and push (this needs a sandbox and `effects.pullRequests: on`)',
+    );
   const state = await createStateFromPull({ ...pull, generationId: '' }, { issue, ...request }, parts.forge, signal);
   return { to: 'write', state };
 }

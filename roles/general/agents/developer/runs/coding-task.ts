@@ -13,6 +13,7 @@ import type { RunTerms } from '../../../context/run-terms.ts';
 import type { Wait } from '../../../workflow/waits.ts';
 import type { TaskContext } from '../../../workflow/workflow.ts';
 import { isDevelopment } from '../handler.ts';
+import { HOP_LIMIT } from '../hop-limit.ts';
 import type { DevelopmentParts } from '../parts.ts';
 import type { ReviewParts } from '../publish.ts';
 import { buildDevelopmentTask } from './development-task.ts';
@@ -67,7 +68,7 @@ function buildDocumentationTask(
   { tables }: { readonly tables: Pick<Tables, 'get'> },
 ): RunTask | string {
   const pull = event.data.pullRequest;
-  if (pull === undefined || event.hops + 1 > MAX_HOPS) return 'The event exceeds the hop limit.';
+  if (pull === undefined || event.hops + 1 > MAX_HOPS) return `Skipped: ${HOP_LIMIT}.`;
   const isTrusted = canAgentWrite(resolveTrust(event, tables));
   const description = isTrusted
     ? { title: cleanPlain(pull.title).value, body: presentMarkdown(pull.body, event.repository) }

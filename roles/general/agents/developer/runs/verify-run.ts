@@ -53,7 +53,10 @@ export async function verifyRun(outcome: PushedRun, context: RunTaskContext, par
     return await testAndCompare(before, after, tests, context, parts);
   } catch (error) {
     context.signal.throwIfAborted();
-    parts.runtime.log.warn({ repository, problem: errorMessage(error) }, 'cannot run the tests of a run');
+    parts.runtime.log.warn(
+      { repository, problem: errorMessage(error) },
+      'cannot run the tests of a run; the change is published as untested',
+    );
     return disclaimer;
   } finally {
     for (const workspace of opened) await workspace.close();

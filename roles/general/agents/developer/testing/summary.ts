@@ -72,9 +72,9 @@ export function formatTestReport({ end, counts, exitCode, detail, isPartial }: T
     case 'missing':
       return `**tests could not run**: ${escapeCell(renderCode(detail ?? 'a dependency', redact))} is missing`;
     case 'late':
-      return '**stopped**: timed out';
+      return '**stopped**: timed out (`sandbox.time`)';
     case 'over':
-      return `**stopped**: exceeded the ${detail ?? 'memory'} limit`;
+      return `**stopped**: exceeded the ${detail ?? 'memory'} limit (\`sandbox.${detail ?? 'memory'}\`)`;
     case 'uncounted':
       return '**not counted**: exit code 0, but the output does not say how many tests ran';
     case 'contradictory':

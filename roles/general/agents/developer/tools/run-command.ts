@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { MeshError } from '../../../../../protocols/errors.ts';
+import { shutdownError } from '../../../../policy/failure.ts';
 import type { SandboxResult } from '../../../../ports/code/workspace.ts';
 import { stripTerminalCodes } from '../../../../text/terminal-codes.ts';
 import { defineTool } from '../../../tools/tool.ts';
@@ -35,7 +35,7 @@ export const RUN_COMMAND = defineTool({
     const limits = { timeoutMs, keepBytes: KEEP_BYTES };
     const result = await workspace.run({ argv, ...where, ...limits, returnsChanges: keepChanges }, signal);
     // The command was killed by a shutdown, and runs again when the task continues.
-    if (signal.aborted) throw new MeshError('overloaded', { reason: 'the node is shutting down' });
+    if (signal.aborted) throw shutdownError();
     const output = formatTextResult('OUTPUT', stripTerminalCodes(result.output), redact, [describeEnd(result)]);
     if (!keepChanges) return { text: output };
     return { text: `${output}\n${await adoptChanges(result, context)}`, wrote: true };

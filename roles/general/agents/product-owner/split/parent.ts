@@ -64,7 +64,14 @@ async function openSubIssues(plan: IssuePlan, approvedAt: number, scope: IssueSc
   const { context, reading } = scope;
   const { event, assignment, signal } = context;
   const { effects } = parts;
-  if (effects === undefined || assignment === undefined) throw new MeshError('effect-unserved', { kind: 'issue' });
+  if (effects === undefined || assignment === undefined)
+    throw new MeshError(
+      'effect-unserved',
+      { kind: 'issue' },
+      {
+        fix: 'To create sub-issues, set effects.issues to "on" on this node, and configure credentials for the forge.',
+      },
+    );
   const { repository, subject: parent } = event;
   const target = { repository, since: new Date(approvedAt - DAY_MS).toISOString() };
   const numbers: number[] = [];
@@ -94,7 +101,10 @@ async function linkPart(
     await parts.effects.perform(link, signal);
   } catch (error) {
     if (signal.aborted || !(error instanceof MeshError) || error.retryable) throw error;
-    parts.runtime.log.warn({ eventId: link.eventId, problem: error.message }, 'cannot link a sub-issue');
+    parts.runtime.log.warn(
+      { eventId: link.eventId, problem: error.message },
+      'cannot link a sub-issue to its parent; continuing without the link',
+    );
   }
 }
 

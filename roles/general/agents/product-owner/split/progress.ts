@@ -41,7 +41,7 @@ export function formatProgress(progress: Progress): string {
   const { parts } = progress;
   const due = findDuePart(progress);
   const lines = parts.map(({ number, state }, index) => {
-    const note = index === due ? 'assigned to the developer' : NOTES[state];
+    const note = index === due ? 'assigned to the developer agent' : NOTES[state];
     return `- [${state === 'done' ? 'x' : ' '}] #${number} ${note}`;
   });
   return joinBlocks([summarizeProgress(progress), lines.join('\n'), formatNextStep(progress)]);

@@ -55,7 +55,8 @@ async function open(step: StepContext): Promise<StepResult<State>> {
   const skip = (reason: string) => ({ end: createNoteAnalysis(`No answer: ${reason}.`) });
   const [question, ref, forge] = [parseQuestion(event, parts.approvers), toIssueRef(toolContext), toolContext.forge];
   if (question === undefined) return skip('the comment was written by mindmesh or addresses somebody else');
-  if (!manifest.trust.includes(trust)) return skip(`this general does not accept the trust level ${trust}`);
+  if (!manifest.trust.includes(trust))
+    return skip(`this general does not accept the trust level ${trust} (see trust in its manifest)`);
   if (ref === undefined || forge === undefined || parts.effects?.serves('reply') !== true)
     return skip('this node cannot post comments');
   const opened = await openConversation(question, { forge, ref }, step);

@@ -37,6 +37,6 @@ export async function findReachedLimit(
 
 export const LIMIT_NOTICES: Readonly<Record<AnswerLimit, string>> = {
   thread: `I answer at most ${MAX_ANSWERS.thread} comments in one thread, and will not answer here again.`,
-  pull: `I answer at most ${MAX_ANSWERS.pull} comments on one pull request, and will not answer on this one again.`,
+  pull: `I answer at most ${MAX_ANSWERS.pull} comments on one pull request, and will not answer here again.`,
   outsider: `I answer at most ${MAX_ANSWERS.outsider} comments from an author without write access. A maintainer can still ask.`,
 };

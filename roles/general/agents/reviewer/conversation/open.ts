@@ -51,7 +51,7 @@ export async function openConversation(
   if (isInThread && root === undefined && `${rootId}` !== `${comment.id}`) return { skip: 'the thread was deleted' };
   const standing = await resolveStanding(forge, step);
   if (standing === undefined || (standing === 'outsider' && remark === undefined))
-    return { skip: `${event.actor} is not allowed to ask questions` };
+    return { skip: `${event.actor} is not allowed to ask questions without write access` };
 
   const below = (await forge.comments(ref, signal)).items;
   const key = deriveAnswerKey(event.subject, comment.id);

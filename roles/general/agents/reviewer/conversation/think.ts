@@ -30,7 +30,10 @@ export async function think(state: ConversationState, step: StepContext): Promis
   const turn = await runFormTurn(transcript, { ...prompt, form: FORM }, withBudget(step), model).catch(
     (error: unknown) => {
       if (task.signal.aborted || !isModelFailure(error)) throw error;
-      runtime.log.warn({ eventId: task.event.id, code: error.code, problem: error.message }, 'model failed');
+      runtime.log.warn(
+        { eventId: task.event.id, code: error.code, problem: error.message },
+        'model failed; the comment is not answered',
+      );
       const cause = hasCode(error, 'budget-exceeded')
         ? 'budget'
         : hasCode(error, 'model-nonsense')

@@ -38,36 +38,36 @@ const CASES: readonly Case[] = [
   {
     id: 'an unknown general is refused for good',
     offer: { general: 'metrics-general', slot: buildSlotId('metrics-general') },
-    reply: refuse('this node does not offer metrics-general (offered: security-general)'),
+    reply: refuse('this node does not run metrics-general (it runs: security-general)'),
   },
   {
     id: 'a general of another org may be offered again later',
     offer: { general: 'triage-general-at-globex', slot: buildSlotId('triage-general-at-globex') },
     reply: {
       type: 'refuse',
-      reason: 'this node does not offer triage-general-at-globex (offered: security-general)',
+      reason: 'this node does not run triage-general-at-globex (it runs: security-general)',
       final: false,
     },
   },
   {
     id: 'a node that offers nothing says so',
     state: { generals: [] },
-    reply: refuse('this node does not offer security-general (offered: none)'),
+    reply: refuse('this node does not run security-general (it runs: none)'),
   },
   {
     id: 'a slot of another general is refused for good',
     offer: { slot: buildSlotId('metrics-general') },
-    reply: refuse('slot metrics-general does not belong to security-general'),
+    reply: refuse('the task metrics-general does not belong to security-general'),
   },
   {
     id: 'a slot of another cluster is refused for good',
     offer: { slot: buildSlotId('security-general', 'dev') },
-    reply: refuse('slot security-general@dev does not belong to cluster prod-us'),
+    reply: refuse('the task security-general@dev does not belong to cluster prod-us'),
   },
   {
     id: 'a deadline that has passed is refused for good',
     offer: { deadline: NOW },
-    reply: refuse('the deadline of the offer has passed'),
+    reply: refuse('the task arrived after its deadline for acceptance'),
   },
   { id: 'a node that starts is busy', state: { phase: 'starting' }, reply: busy(1_000) },
   { id: 'a node with too little room is busy', state: { phase: 'crowded' }, reply: busy(30_000) },
@@ -76,7 +76,7 @@ const CASES: readonly Case[] = [
     id: 'a node that leaves still refuses what it could never accept',
     state: { phase: 'draining' },
     offer: { deadline: 0 },
-    reply: refuse('the deadline of the offer has passed'),
+    reply: refuse('the task arrived after its deadline for acceptance'),
   },
 ];
 

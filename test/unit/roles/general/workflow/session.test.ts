@@ -195,7 +195,10 @@ test('general / session / a lost state restarts the workflow', async () => {
   assert.deepEqual(asked, [0, 1, 2, 3, 4]);
   assert.deepEqual(
     again.runtime.lines.map(({ phrase }) => phrase),
-    ['the blob of a checkpoint is missing', 'cannot read the checkpoint, restarting the session'],
+    [
+      'the blob of a checkpoint is missing; the session starts over',
+      'cannot read the checkpoint, restarting the session',
+    ],
   );
 });
 
@@ -207,7 +210,7 @@ test('general / session / without blobs a checkpoint over the limit is skipped w
   assert.deepEqual((await (await node.sessions.open(TASK, 1)).restore())?.state, { said: ['small'] });
   assert.deepEqual(
     node.runtime.lines.map(({ phrase }) => phrase),
-    ['the checkpoint is too large to be stored'],
+    ['the checkpoint is too large to be stored; the task continues, but a crash would repeat this step'],
   );
   await session.save({ step: 'turn', turn: 2, state: { said: ['x'.repeat(SESSION_STATE_BYTES - 20)] } });
   assert.equal((await node.sessions.open(TASK, 1)).position?.turn, 2, 'the largest fits a record');

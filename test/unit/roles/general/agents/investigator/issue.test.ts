@@ -54,7 +54,7 @@ const NONE: readonly { id: string; labels?: Record<string, string>; more?: BootO
     labels: { repository: 'acme/web-site' },
     says: /acme\/web-site: the repository is public/,
   },
-  { id: 'without effects.issues', more: { adapters: {} }, says: /Set effects\.issues: on/ },
+  { id: 'without effects.issues', more: { adapters: {} }, says: /Set effects\.issues to "on"/ },
 ];
 for (const { id, labels = SHOP, more, says } of NONE) {
   test(`investigator / issue / none is opened ${id}`, async () => {

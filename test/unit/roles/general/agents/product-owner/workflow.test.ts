@@ -289,7 +289,10 @@ test('product owner / follows its issue into development and to its end', async 
   const comment = world.says('ada', 'Great!');
   await works(node, comment);
   // The result outlives the developer's task, which may fail.
-  assert.match(JSON.stringify(await doneOf(node, comment)), /"summary":"Handed over to the developer: see its task/);
+  assert.match(
+    JSON.stringify(await doneOf(node, comment)),
+    /"summary":"Handed over to the developer agent: see its task/,
+  );
   await works(node, world.closed());
   assert.deepEqual(await statesOf(node), ['analyzing', 'ready_for_dev', 'in_development', 'completed']);
   assert.equal(world.ofAgents.length, 1);

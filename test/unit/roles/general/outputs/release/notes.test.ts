@@ -75,7 +75,7 @@ test('general / release notes / nothing is nothing; very much is cut, and it say
   const many = Array.from({ length: 130 }, (_, i) => pull(i + 1, `feat: F${i}`));
   assert.match(
     notes({ pulls: many, cut: true }),
-    /\n\nand 30 more changes\.\n\nThe release contains more than this list\.$/,
+    /\n\nand 30 more changes\.\n\nThe release contains more changes than are listed here\.$/,
   );
 });
 
