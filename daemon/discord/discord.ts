@@ -81,7 +81,11 @@ export class Discord {
   #rateLimitError(request: string, remainingMs: number, cause?: unknown): MeshError {
     const retryAt = Math.ceil(this.#clock.wall() + remainingMs);
     const problem = `rate limited until ${new Date(retryAt).toISOString()}`;
-    return new MeshError('discord-unavailable', { request, problem }, { retryAt, cause });
+    return new MeshError(
+      'discord-unavailable',
+      { request, problem },
+      { retryAt, cause, fix: 'No action is needed: the request is retried when the limit resets.' },
+    );
   }
 }
 

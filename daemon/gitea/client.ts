@@ -75,7 +75,7 @@ export class GiteaClient implements RestApi {
   }
 
   async fetchOne<T>(route: string, parameters: RestParameters, schema: z.ZodType<T>, signal?: AbortSignal): Promise<T> {
-    return decode(schema, (await this.request(route, parameters, signal)).data, route);
+    return decode(schema, (await this.request(route, parameters, signal)).data, formatRequest(route, parameters));
   }
 
   /**
@@ -86,18 +86,19 @@ export class GiteaClient implements RestApi {
     const { route, parameters, schema, limit = Number.POSITIVE_INFINITY, listField } = options;
     const size = Math.min(await readPageSize(this, signal), limit);
     const list = z.array(schema).nullable();
+    const request = formatRequest(route, parameters);
     const items: T[] = [];
     for (let page = 1; page <= MAX_PAGES; page++) {
       const { data, headers } = await this.request(route, { ...parameters, limit: size, page }, signal);
-      const listed = listField === undefined ? data : decode(z.looseObject({}), data, route)[listField];
-      const pageItems = decode(list, listed, route) ?? [];
+      const listed = listField === undefined ? data : decode(z.looseObject({}), data, request)[listField];
+      const pageItems = decode(list, listed, request) ?? [];
       if (pageItems.length > size) return { items: pageItems, cut: false };
       if (items.length > 0 && isDeepStrictEqual(pageItems, items)) return { items, cut: false };
       items.push(...pageItems);
       if (pageItems.length < size && page * size >= Number(headers.get('x-total-count'))) return { items, cut: false };
       if (items.length >= limit) return { items, cut: true };
     }
-    throw toTooManyPagesError(route);
+    throw toTooManyPagesError(request);
   }
 
   /** Whether a read succeeds without a token. */
@@ -151,10 +152,14 @@ function buildRequest(route: string, parameters: RestParameters): RequestInit & 
   const path = template.replaceAll(/\{(\w+)\}/g, (_, name: string) => encodeURIComponent(String(parameters[name])));
   // URL normalisation would turn these into another route.
   if (/\/\.\.?(\/|$)/.test(path)) {
-    throw new MeshError('gitea-not-found', {
-      request: `${method} ${path}`,
-      problem: '"." and ".." are not valid names',
-    });
+    throw new MeshError(
+      'gitea-not-found',
+      {
+        request: `${method} ${path}`,
+        problem: '"." and ".." are not valid names',
+      },
+      { fix: 'Use a name or path without "." and ".." segments.' },
+    );
   }
   const rest = Object.entries(parameters).filter(
     ([name, value]) => value !== undefined && !template.includes(`{${name}}`),
@@ -171,7 +176,11 @@ async function readBody(response: Response, request: string): Promise<unknown> {
   for await (const chunk of response.body ?? []) {
     bytes += chunk.length;
     if (bytes > MAX_REPLY_BYTES) {
-      throw new MeshError('gitea-nonsense', { request, problem: `the response exceeds ${MAX_REPLY_BYTES} bytes` });
+      throw new MeshError(
+        'gitea-nonsense',
+        { request, problem: `the response exceeds ${MAX_REPLY_BYTES} bytes` },
+        { fix: 'mindmesh cannot read a response this large. Split the change, or handle it manually.' },
+      );
     }
     chunks.push(chunk);
   }

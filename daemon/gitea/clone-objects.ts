@@ -100,7 +100,12 @@ export class CloneObjects implements GitObjects {
 
   async moveBranch(branch: string, sha: string, from: string): Promise<void> {
     // The lease would allow a push that drops commits.
-    if (!(await this.isAncestor(from, sha))) throw refusedPushError(branch, `${sha} does not descend from ${from}`);
+    if (!(await this.isAncestor(from, sha)))
+      throw refusedPushError(
+        branch,
+        `${sha} does not descend from ${from}`,
+        'Nothing was overwritten. Review the new commits on the branch.',
+      );
     await this.#push(branch, sha, from);
   }
 
@@ -120,7 +125,12 @@ export class CloneObjects implements GitObjects {
         'origin',
         `${sha}:${ref}`,
       ]);
-      if (/^=\t/m.test(report)) throw refusedPushError(branch, 'another writer has pushed the same commit');
+      if (/^=\t/m.test(report))
+        throw refusedPushError(
+          branch,
+          'another writer has pushed the same commit',
+          'No action is needed: the branch already has the commit.',
+        );
     } catch (error) {
       const isRefused = hasCode(error, 'git-failed') && !isUnavailable(error) && PUSH_REFUSED.test(error.message);
       throw isRefused ? refusedPushError(branch, String(error.facts.problem)) : error;
@@ -148,7 +158,9 @@ function invalidPathError(path: string): MeshError {
   });
 }
 
-function refusedPushError(branch: string, problem: string): MeshError {
-  const fix = 'Grant the account of gitea.token write access to the repository, and check the branch protection rules.';
+const PUSH_ACCESS_FIX =
+  'Grant the account of gitea.token write access to the repository, and check the branch protection rules.';
+
+function refusedPushError(branch: string, problem: string, fix = PUSH_ACCESS_FIX): MeshError {
   return new MeshError('gitea-forbidden', { request: `a push to ${branch}`, problem }, { fix });
 }

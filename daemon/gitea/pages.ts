@@ -16,5 +16,7 @@ export async function readPageSize(api: RestApi, signal = new AbortController().
 }
 
 export function toTooManyPagesError(request: string): MeshError {
-  return new MeshError('gitea-nonsense', { request, problem: `the list has more than ${MAX_PAGES} pages` });
+  const fix =
+    'mindmesh cannot read a list this long. Raise [api] MAX_RESPONSE_ITEMS on the Gitea server to 100. If the list is short, check that no proxy drops the `page` parameter.';
+  return new MeshError('gitea-nonsense', { request, problem: `the list has more than ${MAX_PAGES} pages` }, { fix });
 }

@@ -1,7 +1,13 @@
 import * as z from 'zod';
 import { sumBy } from '../../lib/sum.ts';
 import type { IssueRef } from '../../roles/ports/forge/forge.ts';
-import { type RestApi, type RestParameters, toIssueParameters, toPullParameters } from '../forge/rest.ts';
+import {
+  formatRequest,
+  type RestApi,
+  type RestParameters,
+  toIssueParameters,
+  toPullParameters,
+} from '../forge/rest.ts';
 import { ifVisible } from './gitea-error.ts';
 import { MAX_PAGES, readPageSize, toTooManyPagesError } from './pages.ts';
 import { PULL_PATH, REPOSITORY_PATH } from './pulls.ts';
@@ -46,7 +52,7 @@ export async function listTimelineEntries<T>(
     lineComments ??= await countLineComments(api, ref, signal);
     if (page * size - entries.length >= lineComments + SPARE_PAGES * size) return entries;
   }
-  throw toTooManyPagesError(ROUTE);
+  throw toTooManyPagesError(formatRequest(ROUTE, filter));
 }
 
 /** Returns 0 for an issue, which has no reviews. */

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import * as z from 'zod';
 import type { ForgeFile } from '../../roles/ports/forge/forge.ts';
 import { decodeFile, toLinkFile, UNREADABLE_FILE } from '../forge/file-content.ts';
-import { ifFound, splitRepository } from '../forge/rest.ts';
+import { formatRequest, ifFound, splitRepository } from '../forge/rest.ts';
 import type { GitHub, GitHubParameters } from './client.ts';
 import { decodeResponse } from './decode-response.ts';
 
@@ -35,8 +35,8 @@ export async function readFile(
 ): Promise<ForgeFile | undefined> {
   const get = async <T>(resource: string, query: GitHubParameters, schema: z.ZodType<T>) => {
     const route = `GET /repos/{owner}/{repo}/${resource}`;
-    const reply = await github.request(route, { ...splitRepository(repository), ...query }, signal);
-    return decodeResponse(schema, reply, route);
+    const parameters = { ...splitRepository(repository), ...query };
+    return decodeResponse(schema, await github.request(route, parameters, signal), formatRequest(route, parameters));
   };
   const found = await ifFound(get('contents/{path}', { path, ref }, ContentSchema));
   if (found?.type === 'symlink') return toLinkFile(found.target ?? '');

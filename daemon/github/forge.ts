@@ -16,7 +16,7 @@ import type {
   Listing,
 } from '../../roles/ports/forge/forge.ts';
 import { CommitSchema } from '../forge/commit-shape.ts';
-import { ifFound, splitRepository, toIssueParameters, toPullParameters } from '../forge/rest.ts';
+import { formatRequest, ifFound, splitRepository, toIssueParameters, toPullParameters } from '../forge/rest.ts';
 import { readBaseLag } from './base-lag.ts';
 import { ifChecksReadable } from './check-access.ts';
 import { readCheckOutput } from './check-output.ts';
@@ -214,7 +214,11 @@ export class GitHubForge implements Forge {
     schema: z.ZodType<T>,
     signal: AbortSignal,
   ): Promise<T> {
-    return decodeResponse(schema, await this.#github.request(route, parameters, signal), route);
+    return decodeResponse(
+      schema,
+      await this.#github.request(route, parameters, signal),
+      formatRequest(route, parameters),
+    );
   }
 
   #fetchAll<T>(

@@ -27,7 +27,10 @@ export function toGitHubError(error: unknown, request: string, { wall, hasKey }:
   const { status = 0, response } = FailureSchema.safeParse(error).data ?? {};
   const problem = truncateMessage(errorMessage(error));
   const cause = { cause: error };
-  if (status === 0 && !hasKey) return new MeshError('github-unauthorized', { request, problem }, cause);
+  if (status === 0 && !hasKey) {
+    const fix = 'Set github.app.privateKey to the PEM file that GitHub generated for the App.';
+    return new MeshError('github-unauthorized', { request, problem }, { ...cause, fix });
+  }
   if (response === undefined) return new MeshError('github-unavailable', { request, problem }, cause);
   if (status === 401) return new MeshError('github-unauthorized', { request, problem }, cause);
   if (status === 403) return new MeshError('github-forbidden', { request, problem }, cause);

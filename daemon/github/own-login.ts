@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { hasCode } from '../../protocols/errors.ts';
 import type { OwnAccount } from '../forge/own-account.ts';
-import type { RestApi } from '../forge/rest.ts';
+import { formatRequest, type RestApi } from '../forge/rest.ts';
 import type { GitHub } from './client.ts';
 import { decodeResponse } from './decode-response.ts';
 import { fetchAllPages } from './pages.ts';
@@ -55,7 +55,7 @@ export function toOwnAccount({ github, self }: OwnParts): OwnAccount {
   const api: RestApi = {
     request: (route, parameters, signal) => github.request(route, parameters, signal),
     fetchOne: async (route, parameters, schema, signal) =>
-      decodeResponse(schema, await github.request(route, parameters, signal), route),
+      decodeResponse(schema, await github.request(route, parameters, signal), formatRequest(route, parameters)),
     fetchAll: (options, signal) => fetchAllPages(github, options, signal),
   };
   return { api, self };

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import type { Listing } from '../../roles/ports/forge/forge.ts';
-import type { PaginationOptions } from '../forge/rest.ts';
+import { formatRequest, type PaginationOptions } from '../forge/rest.ts';
 import type { GitHub } from './client.ts';
 import { decodeResponse } from './decode-response.ts';
 
@@ -17,11 +17,12 @@ export async function fetchAllPages<T>(
   signal: AbortSignal,
 ): Promise<Listing<T>> {
   const list = z.array(schema);
+  const request = formatRequest(route, parameters);
   const items: T[] = [];
   for (let page = 1; ; page++) {
     const reply = await github.request(route, { ...parameters, per_page: PER_PAGE, page }, signal);
-    const data = listField === undefined ? reply.data : decodeResponse(z.looseObject({}), reply, route)[listField];
-    const pageItems = decodeResponse(list, { data }, route);
+    const data = listField === undefined ? reply.data : decodeResponse(z.looseObject({}), reply, request)[listField];
+    const pageItems = decodeResponse(list, { data }, request);
     for (const each of pageItems) items.push(each);
     const hasNext = /rel="next"/.test(String(reply.headers.link ?? ''));
     if (pageItems.length < PER_PAGE && !hasNext) return { items, cut: false };

@@ -107,7 +107,9 @@ export class KubeClusterReader implements ClusterReader {
 
   #assertReadable(namespace: string): void {
     if (this.#namespaces.length === 0 || this.#namespaces.includes(namespace)) return;
-    throw new Error(`this node may only read the namespaces ${this.#namespaces.join(', ')}`);
+    throw new Error(
+      `this node may only read the namespaces ${this.#namespaces.join(', ')} (tools.kubernetes.namespaces)`,
+    );
   }
 
   async #use<T>(

@@ -16,7 +16,7 @@ const START_DEADLINE_MS = 10_000;
 const RETRY_MS = 250;
 
 const EDITOR_DISABLED_FIX =
-  'Set jobs.editor.enabled to on for every orchestrator of the cluster. Only runs that start afterwards have an editor.';
+  'Set jobs.editor.enabled to "on" for every orchestrator of the cluster. Only runs that start afterwards have an editor.';
 const EDITOR_UNREACHABLE_FIX =
   'Try again in a moment. If the error persists, check `kubectl logs` for the container `editor`. Nodes outside the cluster cannot reach editors.';
 

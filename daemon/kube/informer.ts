@@ -159,7 +159,7 @@ export class Informer<T extends KubeObject> {
   #log(error: unknown, failures: number): void {
     const { log } = this.#parts.runtime;
     const facts = { resource: this.#options.resource, failures, problem: errorMessage(error) };
-    if (failures === FAILURES_BEFORE_WARNING) log.warn(facts, 'Kubernetes watch keeps failing');
+    if (failures === FAILURES_BEFORE_WARNING) log.warn(facts, 'Kubernetes watch keeps failing; will retry');
     else log.debug(facts, 'Kubernetes watch interrupted');
   }
 }

@@ -115,8 +115,14 @@ export function checkJob(job: unknown, jobSpec: JobSpec, settings: Pick<JobSetti
 }
 
 function refuse(job: string, violation: string): never {
-  throw new MeshError('job-refused', {
-    job,
-    problem: `the Job exceeds the privileges allowed for an agent: ${violation}`,
-  });
+  throw new MeshError(
+    'job-refused',
+    {
+      job,
+      problem: `the Job exceeds the privileges allowed for an agent: ${violation}`,
+    },
+    {
+      fix: 'The Job was not created. Check the `jobs` section of the configuration. If it does not explain this, report a bug.',
+    },
+  );
 }

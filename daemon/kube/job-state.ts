@@ -150,7 +150,7 @@ function explainWait(
   if (pod === undefined) return refusal === undefined ? undefined : unschedulableProblem(refusal);
   const { containerStatuses, initContainerStatuses } = pod.status;
   const agent = `${settings.image} cannot be pulled: set jobs.image (JOB_IMAGE) to an available image`;
-  const editor = `${settings.editor?.image} of the editor cannot be pulled: set jobs.editor.image to an available image, or jobs.editor.enabled to off`;
+  const editor = `${settings.editor?.image} of the editor cannot be pulled: set jobs.editor.image to an available image, or jobs.editor.enabled to "off"`;
   const blocked =
     explainContainerWait(initContainerStatuses[0], editor) ?? explainContainerWait(containerStatuses[0], agent);
   if (blocked) return blocked;

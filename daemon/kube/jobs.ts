@@ -139,7 +139,12 @@ export class KubeJobs implements Jobs {
       const job = this.#jobs.get(name);
       const pods = this.#newestPods();
       const state = job && this.#observe(job, pods)?.state;
-      if (state === undefined) throw new MeshError('not-found', { what: 'job', id: name });
+      if (state === undefined)
+        throw new MeshError(
+          'not-found',
+          { what: 'job', id: name },
+          { fix: 'The Job was deleted. Run `mindmesh runs output RUN` to see the stored output.' },
+        );
       const pod = pods.get(name);
       if (pod && pod.status.phase !== 'Pending') log ??= new PodLog(pod.metadata.name, this.#parts);
       // An agent that is being terminated reports in its last lines what it has saved.

@@ -135,6 +135,9 @@ export class KubeLease implements Leadership {
   }
 
   #warn(error: unknown): void {
-    this.#parts.runtime.log.warn({ problem: errorMessage(error) }, 'cannot renew the leader lease');
+    this.#parts.runtime.log.warn(
+      { problem: errorMessage(error) },
+      'cannot renew the leader lease; another orchestrator may take over the runs',
+    );
   }
 }

@@ -44,7 +44,12 @@ export class PodLog {
       }
     } catch (error) {
       signal.throwIfAborted();
-      if (hasKubeStatus(error, 404)) throw new MeshError('not-found', { what: 'Pod', id: this.#pod }, { cause: error });
+      if (hasKubeStatus(error, 404))
+        throw new MeshError(
+          'not-found',
+          { what: 'Pod', id: this.#pod },
+          { cause: error, fix: 'The Pod was deleted. Run `mindmesh runs output RUN` to see the stored output.' },
+        );
       if (!follow || !hasCode(error, 'cluster-unavailable')) throw error;
     }
   }

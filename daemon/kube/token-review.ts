@@ -37,5 +37,11 @@ export async function verifyServiceAccountToken(
 }
 
 function invalidTokenError(problem: string): MeshError {
-  return new MeshError('enrolment-refused', { problem: `this Pod's service account token is invalid: ${problem}` });
+  return new MeshError(
+    'enrolment-refused',
+    { problem: `this Pod's service account token is invalid: ${problem}` },
+    {
+      fix: 'Mount a projected service account token with the audience mindmesh in the Pod, as in deploy/orgs/member.yaml.',
+    },
+  );
 }

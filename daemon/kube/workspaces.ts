@@ -71,7 +71,10 @@ export class Workspaces {
   /** Only warns about failures: the role may be missing these permissions, and runs work without them. */
   async #bestEffort(work: Promise<unknown>): Promise<void> {
     await work.catch((error: unknown) => {
-      this.#parts.runtime.log.warn({ problem: errorMessage(error) }, 'cannot clean up run workspaces');
+      this.#parts.runtime.log.warn(
+        { problem: errorMessage(error) },
+        'cannot clean up run workspaces; unused PersistentVolumeClaims may remain',
+      );
     });
   }
 }

@@ -32,9 +32,9 @@ const TimeShape = z.union([z.iso.date(), z.iso.datetime({ offset: true })]).tran
 
 const EventsShape = z.object({
   kind: KindSchema.optional(),
-  repository: z.string().optional().describe('owner/name'),
-  state: z.string().optional().describe('For example running, done, dead.'),
-  subject: z.string().optional().describe('For example owner/name#7.'),
+  repository: z.string().optional().describe('Repository, as owner/name.'),
+  state: z.string().optional().describe('State of the event, for example running, done or dead.'),
+  subject: z.string().optional().describe('A pull request, issue or alert, for example owner/name#7.'),
   ...SearchQuerySchema.pick({ search: true, person: true, severity: true }).shape,
   since: TimeShape.optional(),
   until: TimeShape.optional(),
@@ -46,8 +46,8 @@ const EventsShape = z.object({
 
 const TaskShape = z.object({
   org: z.string(),
-  task: z.string().describe('The first line is the title.'),
-  repository: z.string().optional().describe('owner/name'),
+  task: z.string().describe('What the coding agent should do. The first line is the title.'),
+  repository: z.string().optional().describe('Repository, as owner/name.'),
   labels: z.array(z.string()).optional(),
 });
 
@@ -88,7 +88,9 @@ export function createMcpServer(backend: McpBackend, version: string): McpServer
     {
       description:
         'Explains where an event was routed, why, and with what result. For a pull request, issue or alert: its findings, timeline and cost.',
-      inputSchema: z.object({ id: z.string().describe('An event id or its suffix, or a subject like owner/name#7.') }),
+      inputSchema: z.object({
+        id: z.string().describe('An event id or its suffix, or a pull request or issue like owner/name#7.'),
+      }),
       annotations: readOnly,
     },
     ({ id }) =>

@@ -98,7 +98,10 @@ export class Admission {
     if (previous?.org === org) return;
     this.#parts.meter.count('mindmesh_mesh_refused_total', { reason: 'org' });
     const { message, fix } = new MeshError('peer-foreign', { peer, org });
-    this.#parts.runtime.log.warn({ peer, reason: 'org', org, problem: message, fix }, 'peer refused');
+    this.#parts.runtime.log.warn(
+      { peer, reason: 'org', org, problem: message, fix },
+      'peer refused; it cannot join the mesh through this node',
+    );
   }
 
   /** Refuses a peer whose credential is missing or not valid. Each problem is logged once. */
@@ -108,7 +111,10 @@ export class Admission {
     this.#parts.meter.count('mindmesh_mesh_refused_total', { reason: 'credential' });
     if (previous?.problem === problem) return;
     const { message, fix } = new MeshError('credential-refused', { peer, problem });
-    this.#parts.runtime.log.warn({ peer, reason: 'credential', problem: message, fix }, 'peer refused');
+    this.#parts.runtime.log.warn(
+      { peer, reason: 'credential', problem: message, fix },
+      'peer refused; it cannot join the mesh through this node',
+    );
   }
 
   /** Returns why the credential of a peer was refused; undefined if it was not. */
@@ -186,7 +192,7 @@ export class Admission {
     const { fix } = new MeshError('peer-refused', { peer: remote });
     this.#parts.runtime.log.warn(
       { peer: remote, reason, ...facts, fix: reason === 'unlisted' ? fix : undefined },
-      'peer refused',
+      'peer refused; it cannot join the mesh through this node',
     );
     return false;
   }

@@ -195,7 +195,10 @@ export class Connections {
       } catch (error) {
         // An exception here would reach libp2p, which ends the process, and the remaining listeners would miss the
         // event.
-        this.#runtime.log.error({ peer: event.peer, kind: event.kind, error }, 'connection listener failed');
+        this.#runtime.log.error(
+          { peer: event.peer, kind: event.kind, error },
+          'connection listener failed; please report this bug',
+        );
       }
     }
   }

@@ -95,7 +95,11 @@ function parseKey(file: string, text: string): Ed25519PrivateKey {
 }
 
 function unreadableError(file: string, error: unknown): MeshError {
-  return new MeshError('secret-unreadable', { name: 'node key', file, problem: errorMessage(error) }, { cause: error });
+  return new MeshError(
+    'secret-unreadable',
+    { name: 'node key', file, problem: errorMessage(error) },
+    { cause: error, fix: 'Make the file readable by the user that runs the node, or correct node.keyFile.' },
+  );
 }
 
 function isErrno(error: unknown, code: string): boolean {

@@ -177,7 +177,11 @@ export class StreamLink implements Link {
     const failure = asMeshError(error);
     const { code, message } = failure;
     if (this.#failed !== undefined) this.#failed(failure);
-    else this.#log.warn({ peer: this.peer, protocol: this.#stream.protocol, code, problem: message }, 'stream aborted');
+    else
+      this.#log.warn(
+        { peer: this.peer, protocol: this.#stream.protocol, code, problem: message },
+        'stream aborted; the connection to the peer stays open',
+      );
     this.#end(message);
     this.#stream.abort(new Error(message));
   }
@@ -191,7 +195,10 @@ export class StreamLink implements Link {
       this.#handler?.closed();
     } catch (error) {
       // An exception would escape from a listener of the stream, where no caller can catch it.
-      this.#log.error({ peer: this.peer, protocol: this.#stream.protocol, error }, 'link handler failed');
+      this.#log.error(
+        { peer: this.peer, protocol: this.#stream.protocol, error },
+        'link handler failed; please report this bug',
+      );
     }
   }
 

@@ -194,7 +194,10 @@ export class Members {
     if (frame.type !== 'refused' || check?.revocationOf(sender) !== undefined) return;
     if (frame.revocation !== undefined) {
       const warn = (error: unknown) =>
-        runtime.log.warn({ problem: errorMessage(error) }, 'cannot store the revocation');
+        runtime.log.warn(
+          { problem: errorMessage(error) },
+          'cannot store the revocation; check with `mindmesh org nodes` on an issuer whether this node is revoked',
+        );
       check?.learn(frame.revocation).catch(warn);
     }
     // A node without its org's keys cannot verify the list, so it only reports the peer's reason.

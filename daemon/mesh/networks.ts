@@ -37,6 +37,10 @@ function addBlock(list: BlockList, block: string): void {
   const bits = Number(prefix);
   const isBlock = family !== 0 && /^\d{1,3}$/.test(prefix) && bits <= (family === 4 ? 32 : 128) && rest.length === 0;
   if (!isBlock)
-    throw new MeshError('usage', { problem: `mesh.networks: ${block} is not a CIDR block like 10.0.0.0/8` });
+    throw new MeshError(
+      'usage',
+      { problem: `mesh.networks: ${block} is not a CIDR block like 10.0.0.0/8` },
+      { fix: 'Correct mesh.networks in the configuration.' },
+    );
   list.addSubnet(address, bits, family === 4 ? 'ipv4' : 'ipv6');
 }

@@ -274,7 +274,7 @@ class Libp2pNode implements MeshNode {
     this.#members.stop();
     const { runtime } = this.#parts;
     await withTimeout(runtime, STOP_DEADLINE_MS, this.#stopLibp2p(), () => {
-      runtime.log.warn({ afterMs: STOP_DEADLINE_MS }, 'mesh did not stop in time');
+      runtime.log.warn({ afterMs: STOP_DEADLINE_MS }, 'mesh did not stop in time; continuing the shutdown');
     });
   }
 
@@ -369,7 +369,10 @@ class Libp2pNode implements MeshNode {
       await this.#gossip.stop();
       await this.#libp2p?.stop();
     } catch (error) {
-      this.#parts.runtime.log.warn({ problem: errorMessage(error) }, 'mesh did not stop cleanly');
+      this.#parts.runtime.log.warn(
+        { problem: errorMessage(error) },
+        'mesh did not stop cleanly; continuing the shutdown',
+      );
     }
   }
 
@@ -394,5 +397,5 @@ class Libp2pNode implements MeshNode {
 }
 
 function describeForeignPeer(org: string): string {
-  return `the peer belongs to the org ${org}. Connect organisations through the border port (docs/organisations.md)`;
+  return `the peer belongs to the org ${org}. Connect organisations through border.port (docs/organisations.md)`;
 }

@@ -107,7 +107,7 @@ export class ModelClient {
         throw new MeshError(
           'model-unavailable',
           { model, problem: 'the request was cancelled', ...tokens },
-          { cause: error },
+          { cause: error, fix: 'No action is needed: the task was stopped or reassigned.' },
         );
       }
       if (request.isSilent) throw idleTimeoutError({ model, tokens }, timeoutMs);
@@ -122,7 +122,7 @@ export class ModelClient {
       if (newlyRefused)
         this.#runtime.log.warn(
           { provider, model, parameter: newlyRefused.part },
-          'model provider rejected a request parameter',
+          'model provider rejected a request parameter; retrying without it',
         );
       return this.#send(call, next);
     }

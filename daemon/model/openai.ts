@@ -100,7 +100,7 @@ export class OpenAiProvider implements ModelProvider {
     this.#consecutiveFailures += 1;
     if (this.#consecutiveFailures >= openAfter) this.#circuitOpenUntil = monotonic() + halfOpenAfterMs;
     if (this.#consecutiveFailures === openAfter)
-      log.warn({ provider }, 'model provider paused after repeated failures');
+      log.warn({ provider }, 'model provider paused after repeated failures; calls resume automatically');
   }
 }
 

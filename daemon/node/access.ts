@@ -52,7 +52,10 @@ export async function composeAccess(config: Config, core: Core): Promise<Access>
 
   await browsers.load();
   await tokens.revokeOrphans().catch((error: unknown) => {
-    runtime.log.warn({ problem: errorMessage(error) }, 'cannot store the revocation of sign-ins');
+    runtime.log.warn(
+      { problem: errorMessage(error) },
+      'cannot store the revocation of sign-ins; will retry at the next start',
+    );
   });
   peers.serve((request) => signIns.redeemHere(request));
   const replication = {

@@ -112,7 +112,10 @@ export async function composeCore(config: Config, version: string, commit?: stri
   const { identity, privateKey } = await loadIdentity(config.node.keyFile);
   secrets.add(await readFile(config.node.keyFile, 'utf8'));
   await ignoreDataDir(config.node.dataDir).catch((error: unknown) =>
-    log.warn({ problem: errorMessage(error) }, 'cannot write .gitignore to node.dataDir'),
+    log.warn(
+      { problem: errorMessage(error) },
+      'cannot write .gitignore to node.dataDir; make sure that the directory is not committed to git',
+    ),
   );
   const platform = await composePlatform(config, { runtime, version, learnSecret: secrets.learn });
   const configured = await buildCard(config, identity, platform, version, commit);
@@ -275,7 +278,10 @@ async function prepareDiskSpace({ node }: Config, { log }: Runtime): Promise<{ b
     .catch(() => undefined);
   if (node.ballast === 0 || (space && shouldReleaseBallast(space.freeBytes, ballast))) {
     if (await ballast.isHeld())
-      log.warn({ ...space, releasedBytes: ballast.bytes }, 'released the disk space reserve (node.ballast)');
+      log.warn(
+        { ...space, releasedBytes: ballast.bytes },
+        'released the disk space reserve (node.ballast); free up disk space if the disk is full',
+      );
     await ballast.release();
   }
   return { ballast, dir };

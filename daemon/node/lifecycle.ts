@@ -78,7 +78,7 @@ async function stopAll(started: LifecycleStep[], log: Logger, stopMs: number): P
     try {
       await withDeadline(step.stop?.(), Math.max(MIN_STEP_TIMEOUT_MS, deadline - performance.now()));
     } catch (error) {
-      log.warn({ step: step.name, problem: errorMessage(error) }, 'stop failed');
+      log.warn({ step: step.name, problem: errorMessage(error) }, 'stop failed; continuing the shutdown');
     }
   }
 }
@@ -128,7 +128,10 @@ export function waitForShutdownSignal({ debounceMs = SIGNAL_DEBOUNCE_MS } = {}):
  */
 export function exitOnUncaught(log: Logger): void {
   const onUncaught = (error: unknown) => {
-    const phrase = hasCode(error, 'store-write-failed') || hasCode(error, 'disk-full') ? 'the disk failed' : 'uncaught';
+    const phrase =
+      hasCode(error, 'store-write-failed') || hasCode(error, 'disk-full')
+        ? 'the disk failed; exiting'
+        : 'uncaught error; exiting';
     log.error({ problem: errorMessage(error), ...(error instanceof Error && { stack: error.stack }) }, phrase);
     process.exit(1);
   };

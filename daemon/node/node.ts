@@ -96,7 +96,12 @@ function createDamageWatchStep(core: Core, { aggregator, general }: Roles): Life
     store.damage.start(runtime);
     store.damage.found
       .then(withdraw)
-      .catch((error: unknown) => runtime.log.warn({ problem: errorMessage(error) }, 'cannot hand back the tasks of this node'));
+      .catch((error: unknown) =>
+        runtime.log.warn(
+          { problem: errorMessage(error) },
+          'cannot hand back the tasks of this node; they are reassigned when their leases expire',
+        ),
+      );
   };
   return { name: 'damage', start, stop: () => store.damage.stop() };
 }

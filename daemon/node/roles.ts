@@ -179,7 +179,11 @@ function createThrottledDispatcher({ dispatcher, pressure }: Core): Dispatcher {
   return {
     offer: async (peer, offer) => {
       if (canOffer(pressure.now)) return dispatcher.offer(peer, offer);
-      throw new MeshError('overloaded', { reason: 'its disk is nearly full, so it dispatches no new tasks' });
+      throw new MeshError(
+        'overloaded',
+        { reason: 'its disk is nearly full, so it dispatches no new tasks' },
+        { fix: 'Free up disk space or enlarge the volume; the node then resumes automatically.' },
+      );
     },
     note: (peer, note) => dispatcher.note(peer, note),
   };

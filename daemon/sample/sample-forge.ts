@@ -12,7 +12,12 @@ export function createSampleForge(): Forge {
     return (await loadSampleFiles()).map((file) => ({ path: file.path, text: file[side] })).filter(({ text }) => text);
   };
   const getPull = (wanted: number) => {
-    if (wanted !== number) throw new MeshError('not-found', { what: 'pull request of the sample', id: `${wanted}` });
+    if (wanted !== number)
+      throw new MeshError(
+        'not-found',
+        { what: 'pull request of the sample', id: `${wanted}` },
+        { fix: `The sample has only the pull request #${number}.` },
+      );
     return SAMPLE_PULL;
   };
   const listNothing = async () => toListing([]);

@@ -87,7 +87,11 @@ export class Slack {
   #rateLimitError(request: string, remainingMs: number): MeshError {
     const retryAt = Math.ceil(this.#clock.wall() + remainingMs);
     const problem = `rate limited until ${new Date(retryAt).toISOString()}`;
-    return new MeshError('slack-unavailable', { request, problem }, { retryAt });
+    return new MeshError(
+      'slack-unavailable',
+      { request, problem },
+      { retryAt, fix: 'No action is needed: the request is retried when the limit resets.' },
+    );
   }
 }
 

@@ -106,7 +106,8 @@ class StoreChecker {
   /** Returns the first problem. */
   async #checkLog(log: LogId): Promise<string | undefined> {
     const floor = this.#readFloor(log);
-    if (floor && !this.#verify(floor)) return `the floor at ${floor.length} is not signed by its origin`;
+    if (floor && !this.#verify(floor))
+      return `the start of the log, at record ${floor.length}, is not signed by its node`;
     let hash = floor?.hash ?? genesisHash(log);
     let length = floor?.length ?? 0;
     for await (const [key, segment] of this.#readSegments(log)) {
@@ -114,8 +115,9 @@ class StoreChecker {
       if (segment.from < length) return `record ${segment.from} is duplicated`;
       hash = chainHash(hash, readSegmentRecords(segment));
       const head = readSegmentHead(key, segment);
-      if (Buffer.compare(hash, head.hash) !== 0) return `the records do not match the hash of the head at ${head.length}`;
-      if (!this.#verify(head)) return `the head at ${head.length} is not signed by its origin`;
+      if (Buffer.compare(hash, head.hash) !== 0)
+        return `the records up to ${head.length} do not match their signed hash`;
+      if (!this.#verify(head)) return `the records up to ${head.length} are not signed by their node`;
       length = head.length;
       this.#records += segment.end - segment.from;
       this.#heads += 1;

@@ -68,7 +68,12 @@ export async function openStore({ dir }: StoreOptions, { runtime }: StoreParts):
   const absence = new AbsenceFilters();
   const loading = absence
     .load(sublevels)
-    .catch((error: unknown) => runtime.log.warn({ error }, 'cannot load the Bloom filters of the store'));
+    .catch((error: unknown) =>
+      runtime.log.warn(
+        { error },
+        'cannot load the Bloom filters of the store; lookups are slower, but no data is affected',
+      ),
+    );
   const damage = new DamageWatch({ dir, problem }, { db, scrubber, log: runtime.log });
   const disk = new LevelDisk(dir, { db, sublevels, absence, onDamage: damage.report });
   const failed = (failure: MeshError) => disk.fail(failure);

@@ -65,7 +65,7 @@ export function planMigrations(
 function tooOldError(dir: string, found: number): MeshError {
   const problem = `the store has schema version ${found}, which this version of mindmesh can no longer migrate`;
   const fix =
-    'Start release 17d5b54b once to migrate the store, or move the directory away: the node then fetches the logs from its peers.';
+    'Start release 17d5b54b once to migrate the store, or move the directory aside: the node then fetches the logs from its peers.';
   return new MeshError('data-dir-unusable', { dir, problem }, { fix });
 }
 

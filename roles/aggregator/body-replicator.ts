@@ -48,7 +48,10 @@ export class BodyReplicator {
         const delayMs = RETRY_DELAYS_MS[failures];
         if (delayMs !== undefined) return void runtime.after(delayMs, () => this.#enqueue(blob, eventId, failures + 1));
         // It can still be fetched on demand.
-        runtime.log.warn({ eventId, blob, problem: errorMessage(error) }, 'cannot replicate the body of an event');
+        runtime.log.warn(
+          { eventId, blob, problem: errorMessage(error) },
+          'cannot replicate the body of an event; it stays on the node that received it, and is fetched when needed',
+        );
       }
       this.#pending--;
     });

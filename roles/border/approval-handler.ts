@@ -36,7 +36,11 @@ export function createApprovalHandler<C extends { readonly event: MeshEvent }>({
   return async (_runner: unknown, context: C): Promise<Pick<Result, 'answer' | 'engine' | 'usage'> | ApprovalWait> => {
     const { event } = context;
     if (event.data.lentTo === undefined) {
-      throw new MeshError('not-allowed', { who: 'an event of this org', action: 'request this approval' });
+      throw new MeshError(
+        'not-allowed',
+        { who: 'an event of this org', action: 'request this approval' },
+        { fix: 'This general only approves the tasks of partner orgs. Remove it from the routes.' },
+      );
     }
     const decision = await ask(buildApprovalQuestion(event), context);
     if ('wait' in decision) return decision;

@@ -188,7 +188,7 @@ export class BorderHandler {
     const { policy, quotas } = this.#parts;
     const offerings = this.#parts.generals().filter(({ name }) => name === general);
     const busy = { type: 'busy', retryAfterMs: BUSY_RETRY_MS } as const;
-    if (offerings.length === 0) return { ...busy, reason: `no node offers ${general}` };
+    if (offerings.length === 0) return { ...busy, reason: `no node runs ${general}` };
     const capacity = sumBy(offerings, (each) => each.capacity);
     const share = Math.max(1, Math.floor(capacity / (policy.orgs().length + 1)));
     return quotas.countOpenTasks(from) < share

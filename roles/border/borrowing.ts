@@ -150,7 +150,12 @@ async function sendOffer(
   const { event, assignment, signal } = context;
   const { org, general } = options;
   // Work that ends with its connection would leave an orphaned task at the other org.
-  if (assignment === undefined) throw new MeshError('not-allowed', { who: 'a connection', action: `ask ${org}` });
+  if (assignment === undefined)
+    throw new MeshError(
+      'not-allowed',
+      { who: 'a connection', action: `ask ${org}` },
+      { fix: 'Send the event through an orchestrator, which can track a task of another org.' },
+    );
   const attachment = await loadDiffAttachment({ org, general, event, signal }, parts);
   if ('leftOut' in attachment) return { end: toLeftOutResult(attachment) };
   // After the forge has answered, because the policy may have changed meanwhile.
@@ -246,7 +251,11 @@ async function handleFinalReply(
     case 'refused':
       throw new MeshError(reply.final ? 'org-refused' : 'org-busy', { org, reason: reply.reason });
     case 'failed':
-      throw new MeshError('org-refused', { org, reason: reply.reason });
+      throw new MeshError(
+        'org-refused',
+        { org, reason: reply.reason },
+        { fix: `Ask the operators of ${org} why the task failed, then run \`mindmesh dlq retry EVENT\`.` },
+      );
     case 'accepted':
     case 'open':
     case 'generals':
@@ -267,7 +276,13 @@ async function verifyResult(
   const { org } = options;
   const signer = await credentials.check(credential, peer).catch((error: unknown) => {
     // Retryable: another credential or a corrected clock can fix this.
-    throw hasCode(error, 'credential-refused') ? new MeshError('org-busy', { org, reason: error.message }) : error;
+    throw hasCode(error, 'credential-refused')
+      ? new MeshError(
+          'org-busy',
+          { org, reason: error.message },
+          { fix: `The task is retried. If this persists, ask ${org} to renew its credential, and check the clocks.` },
+        )
+      : error;
   });
   if (signer.org !== org) throw invalidResultError(org, `it was signed by a node of ${signer.org}`);
   const claims = await credentials.open(signed, RESULT_TYPE, peer);

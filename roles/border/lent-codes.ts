@@ -32,7 +32,11 @@ const FORBIDDEN_REPLY = {
 export class LentCodes {
   readonly #parts: LentCodesParts;
   #ask: (wanted: CodeRequest) => Promise<BorderReply> = async ({ org }) => {
-    throw new MeshError('org-unreachable', { org, problem: 'the border is not enabled on this node' });
+    throw new MeshError(
+      'org-unreachable',
+      { org, problem: 'this node does not connect to partner orgs' },
+      { fix: 'Give every orchestrator the same orgs.yaml and a credential.' },
+    );
   };
 
   /** Must be called before the mesh starts. */

@@ -24,7 +24,8 @@ export async function grantSharedCode(org: string, task: string, parts: SharedCo
     const shared = event && parts.policy.share(org, general, event);
     if (shared?.allowed !== true || deriveLentTaskId({ eventId, slot }, digestSharedEvent(shared.event)) !== task)
       continue;
-    if (shared.code !== true || event?.repository === '') return refuse('no rule shares the code of this task');
+    if (shared.code !== true || event?.repository === '')
+      return refuse('no rule in orgs.yaml shares the code of this task');
     const code = await parts.access(event?.repository ?? '');
     if (code.token === undefined && event?.data.private !== false) {
       return refuse('only a GitHub App can give access to one private repository, and this org has none');

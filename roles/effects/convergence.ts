@@ -107,7 +107,10 @@ export class Convergence {
       }
     } catch (error) {
       if (this.#stopping.signal.aborted) return;
-      runtime.log.warn({ ...act, problem: errorMessage(error) }, 'cannot check an effect for duplicates');
+      runtime.log.warn(
+        { ...act, problem: errorMessage(error) },
+        'cannot check an effect for duplicates; a duplicate may remain on the forge',
+      );
       this.#postpone(act, error);
     }
   }

@@ -107,7 +107,11 @@ export class Effects implements EffectService {
     return this.#withRetries(call, async () => {
       const result = await adapter.create(act.target, marker, effect.body, signal);
       if (result.outcome !== 'conflict') return { ref: result.ref, removed: 0 };
-      throw new MeshError('effect-conflict', { kind: act.kind, key: act.key, problem: result.problem });
+      throw new MeshError(
+        'effect-conflict',
+        { kind: act.kind, key: act.key, problem: result.problem },
+        { fix: result.fix },
+      );
     });
   }
 

@@ -38,7 +38,14 @@ export class RateLimit {
     if (waitMs > maxWaitMs) {
       const { name, perMinute } = this.#options;
       const problem = `the rate limit of ${perMinute} requests per minute is reached; retry in ${Math.ceil(waitMs / 1_000)} s`;
-      throw new MeshError('model-unavailable', { model: name, problem }, { retryAt: this.#runtime.wall() + waitMs });
+      throw new MeshError(
+        'model-unavailable',
+        { model: name, problem },
+        {
+          retryAt: this.#runtime.wall() + waitMs,
+          fix: 'Tasks wait and resume automatically. To allow more calls, raise requestsPerMinute in `model` or model.providers.',
+        },
+      );
     }
     await this.#enqueue(signal);
     return this.#runtime.monotonic() - now;

@@ -122,12 +122,17 @@ export class Spending {
   #toRefusal({ account, what, limit, left, wanted }: Shortage): MeshError {
     const { scope, key } = account;
     this.#parts.meter.count('mindmesh_model_refused_total', { scope });
-    const format = (amount: number) => (what === 'usd' ? `$${amount.toFixed(6)}` : `${amount} tokens`);
+    const format = (amount: number) => (what === 'usd' ? formatDollars(amount) : `${amount} tokens`);
     const period = scope === 'month' ? 'month' : 'day';
     const facts = { whose: describeOwner(account), key, period, limit: format(limit), wanted: format(wanted) };
     if (wanted > limit) return new MeshError('budget-too-small', facts);
     return new MeshError('budget-exceeded', { ...facts, left: format(left) });
   }
+}
+
+/** Shows fractions of a cent only where there are any: `$5.00`, `$0.0124`. */
+function formatDollars(usd: number): string {
+  return `$${usd.toFixed(usd < 0.01 ? 6 : 4).replace(/(\.\d{2,}?)0+$/, '$1')}`;
 }
 
 function describeOwner({ scope, name, key }: BudgetAccount): string {

@@ -11,7 +11,13 @@ export async function untilAborted<T>(
 ): Promise<T> {
   const controller = new AbortController();
   const onAbort = () =>
-    controller.abort(new MeshError('model-unavailable', { model, problem: 'the request was cancelled' }));
+    controller.abort(
+      new MeshError(
+        'model-unavailable',
+        { model, problem: 'the request was cancelled' },
+        { fix: 'No action is needed: the task was stopped or reassigned.' },
+      ),
+    );
   signal.addEventListener('abort', onAbort, { once: true });
   if (signal.aborted) onAbort();
   try {

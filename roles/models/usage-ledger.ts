@@ -73,7 +73,7 @@ export class UsageLedger {
       // A failed write ends the process (L8). Otherwise the node is shutting down and its log is already closed.
       this.#parts.runtime.log.warn(
         { eventId, slot, spent: amount, problem: errorMessage(error) },
-        'cannot record model usage',
+        'cannot record model usage; this call is missing from budgets and `mindmesh usage`',
       );
     }
   }

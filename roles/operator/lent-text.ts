@@ -22,7 +22,11 @@ export function createPartnerTextApi({ texts, ...logs }: LentTextParts): Handler
       const { event, tasks } = eventId === undefined ? {} : await loadEventHistory(eventId, logs);
       const org = event?.data.lentTo?.org;
       if (event === undefined || org === undefined)
-        throw new MeshError('not-found', { what: 'task of another org', id });
+        throw new MeshError(
+          'not-found',
+          { what: 'task of another org', id },
+          { fix: 'Specify an event that a partner org sent. `mindmesh events` lists the events.' },
+        );
       const opened = await texts.open(event);
       const { lentTo: _lentTo, asked: _asked, ...data } = opened.data;
       const answers = (tasks ?? []).flatMap(({ slot, done }) => (done === undefined ? [] : [{ slot, ...done }]));

@@ -139,7 +139,11 @@ export class PressureWatch {
     const facts = { stage, closedFor, ...this.#facts };
     const { log } = this.#parts.runtime;
     if (stage === 'calm' && closedFor.length === 0) log.info(facts, 'backpressure has ended: resuming work');
-    else log.warn(facts, 'low disk space or too many open events: applying backpressure');
+    else
+      log.warn(
+        facts,
+        'low disk space or too many open events: applying backpressure; `mindmesh status` shows what is paused',
+      );
     for (const listener of this.#listeners) listener(this.#now);
   }
 
@@ -152,7 +156,7 @@ export class PressureWatch {
       await ballast.release();
       runtime.log.warn(
         { freeBytes, releasedBytes: ballast.bytes },
-        'the disk is full: deleted the ballast file to free space',
+        'the disk is full: deleted the ballast file to free space; free up more space or enlarge the volume',
       );
       return 'released';
     }
@@ -179,7 +183,10 @@ export class PressureWatch {
   /** Logs a problem once, not at each check. */
   #warnOnce(problem: string): void {
     if (this.#facts.problem !== undefined) return;
-    this.#parts.runtime.log.warn({ problem }, 'cannot read the free disk space');
+    this.#parts.runtime.log.warn(
+      { problem },
+      'cannot read the free disk space; a full disk is not detected until this is fixed',
+    );
   }
 }
 

@@ -27,7 +27,13 @@ export class DecisionWaits {
     const waiting = this.#waiting.get(id) ?? new Set();
     this.#waiting.set(id, waiting.add(resolve));
     const facts = { peer: owner ?? 'unknown', ms: DECISION_TIMEOUT_MS };
-    const cancel = this.#runtime.after(DECISION_TIMEOUT_MS, () => reject(new MeshError('request-timeout', facts)));
+    const cancel = this.#runtime.after(DECISION_TIMEOUT_MS, () =>
+      reject(
+        new MeshError('request-timeout', facts, {
+          fix: 'The event is stored, and is routed when an orchestrator is available. Run `mindmesh status` to check the orchestrators.',
+        }),
+      ),
+    );
     // Avoids an unhandled rejection if the decision already existed and nobody awaits this promise.
     promise.catch(() => undefined);
     const stop = () => {

@@ -165,7 +165,10 @@ export class EventFlow {
       }
       this.#hasResumed = true;
     } catch (error) {
-      this.#parts.runtime.log.error({ problem: asMeshError(error).message }, 'cannot read open events');
+      this.#parts.runtime.log.error(
+        { problem: asMeshError(error).message },
+        'cannot read open events; restart the node to resume them',
+      );
     }
   }
 
@@ -296,7 +299,7 @@ export class EventFlow {
       }
     } catch (error) {
       const problem = asMeshError(error).message;
-      this.#parts.runtime.log.error({ eventId: event.id, problem }, 'event processing failed');
+      this.#parts.runtime.log.error({ eventId: event.id, problem }, 'event processing failed; will retry');
       event.isQueued = false;
       this.#due.set(event.id, this.#now() + FAULT_RETRY_MS);
       this.#endTakeover(event);

@@ -67,7 +67,10 @@ export class EventReopener {
         owners.set(eventId, by);
       }
     } catch (error) {
-      runtime.log.error({ problem: errorMessage(error) }, 'cannot scan for events that ended too early');
+      runtime.log.error(
+        { problem: errorMessage(error) },
+        'cannot scan for events that ended too early; some of their tasks may not run',
+      );
     }
   }
 
@@ -84,7 +87,10 @@ export class EventReopener {
       const histories = [history, ...(await this.#loadDuplicates(history))];
       await Promise.all(findUndoneTasks(histories).map(([eventId, task]) => this.#reopen(eventId, task)));
     } catch (error) {
-      runtime.log.error({ eventId: id, problem: errorMessage(error) }, 'cannot reopen event');
+      runtime.log.error(
+        { eventId: id, problem: errorMessage(error) },
+        'cannot reopen event; run `mindmesh replay EVENT` to process it again',
+      );
     }
   }
 

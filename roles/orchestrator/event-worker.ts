@@ -113,7 +113,7 @@ export class EventWorker {
     } catch (error) {
       this.#parts.runtime.log.error(
         { eventId: event.id, problem: errorMessage(error) },
-        'cannot route event before its commit',
+        'cannot route event before its commit; routing it afterwards instead',
       );
       return undefined;
     }
@@ -178,7 +178,10 @@ export class EventWorker {
     const revised = planner.revise(distribution, history.event, this.#listTakenSlots(history));
     if (revised !== undefined || !isWaiting || runtime.monotonic() < this.#abandonDeadline(history)) return revised;
     for (const { general, reason } of distribution.waiting) {
-      runtime.log.warn({ eventId: event.id, general, reason }, 'timed out waiting for a node that offers the general');
+      runtime.log.warn(
+        { eventId: event.id, general, reason },
+        'timed out waiting for a node that runs the general; giving up on its task',
+      );
     }
     return planner.giveUpWaiting(distribution);
   }
@@ -288,7 +291,10 @@ export class EventWorker {
       if (revision === 0) meter.count('mindos_distributions_total', { strategy: toStrategyLabel(strategy) });
       log.debug({ eventId, revision, rule, slots: slots.length, waiting: waiting.length }, 'event distributed');
     } else if (record.type === 'dead') {
-      log.warn({ eventId, slot: record.slot, reason: record.reason }, 'task failed permanently');
+      log.warn(
+        { eventId, slot: record.slot, reason: record.reason },
+        'task failed permanently; fix the cause, then run `mindmesh dlq retry EVENT`',
+      );
     } else if (record.type === 'superseded') {
       log.debug({ eventId, slot: record.slot, by: record.by }, 'task superseded');
     } else if (record.type === 'settled') {

@@ -68,7 +68,7 @@ export interface ConvergingAdapter {
  */
 export type CreationOutcome =
   | { readonly outcome: 'created' | 'exists'; readonly ref: EffectRef }
-  | { readonly outcome: 'conflict'; readonly problem: string };
+  | { readonly outcome: 'conflict'; readonly problem: string; readonly fix?: string };
 
 /** An idempotent service: it accepts each item only once. Throws like a converging adapter. */
 export interface ExactAdapter {

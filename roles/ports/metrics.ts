@@ -26,10 +26,10 @@ export const METRICS = {
   http_request_size_bytes: histogram('Size of request bodies.', BYTE_BUCKETS, 'method', 'endpoint'),
   http_response_size_bytes: histogram('Size of response bodies.', BYTE_BUCKETS, 'method', 'endpoint'),
   // generals and distributions
-  mindos_llm_generals_total: gauge('Known generals, counted once per cluster that offers them.'),
+  mindos_llm_generals_total: gauge('Known generals, counted once per cluster that runs them.'),
   mindos_llm_generals_active: gauge('Generals that accept work.'),
   mindos_llm_generals_busy: gauge('Generals whose live nodes are all at capacity.'),
-  mindos_distributions_total: counter('Distributions decided by this node.', 'strategy'),
+  mindos_distributions_total: counter('Events routed to generals by this node, by routing strategy.', 'strategy'),
   // ingest
   mindmesh_ingest_deliveries_total: counter('Webhooks received, by outcome.', 'source', 'outcome'),
   mindmesh_ingest_refused_total: counter('Webhooks rejected, by error code.', 'code'),
@@ -37,32 +37,37 @@ export const METRICS = {
   mindmesh_ingest_waiting_events: gauge('Events not acknowledged yet, by the step they are waiting for.', 'for'),
   mindmesh_ingest_copy_seconds: histogram('Time until another node has a copy (with `ack: peer`).'),
   mindmesh_polls_total: counter('Polls of a repository, by outcome.', 'outcome'),
-  mindmesh_sweeps_total: counter('Sweeps of GitHub’s list of recent deliveries, by outcome.', 'outcome'),
+  mindmesh_sweeps_total: counter('Checks of GitHub’s recent deliveries for missed webhooks, by outcome.', 'outcome'),
   mindmesh_sweep_redeliveries_total: counter('Redeliveries requested from GitHub, by outcome.', 'outcome'),
   mindmesh_sweep_missing_events: gauge(
-    'Events that GitHub sent but that are missing from the log, as of the last sweep.',
+    'Events that GitHub sent but that are missing from the log, as of the last check for missed webhooks.',
   ),
   // disk space and overload (I4, L8)
   mindmesh_disk_free_bytes: gauge('Free space on the disk of the data directory.'),
-  mindmesh_store_bytes: gauge('Size of the store.'),
-  mindmesh_open_events: gauge('Events not settled yet.'),
+  mindmesh_store_bytes: gauge('Disk space used by the database in the data directory.'),
+  mindmesh_open_events: gauge('Events whose processing has not finished.'),
   mindmesh_overload_stages: gauge(
-    'Overload stage of this node (calm, hold, busy or closed): 1 for the current stage, otherwise 0.',
+    'Overload stage of this node (calm; hold: dispatches no tasks; busy: also accepts none; closed: also rejects webhooks): 1 for the current stage, otherwise 0.',
     'stage',
   ),
-  mindmesh_ballast_bytes: gauge('Disk space that deleting the ballast file would free.'),
+  mindmesh_ballast_bytes: gauge('Disk space reserved for emergencies (`node.ballast`); 0 after it was released.'),
   // the log
-  mindmesh_log_commits_total: counter('Synced commit groups.'),
-  mindmesh_log_commit_records: histogram('Records in a commit group.', RECORD_BUCKETS),
-  mindmesh_log_commit_seconds: histogram('Time to write and sync a commit group.'),
+  mindmesh_log_commits_total: counter('Batches of records written and synced to disk.'),
+  mindmesh_log_commit_records: histogram('Records in one batch written to disk.', RECORD_BUCKETS),
+  mindmesh_log_commit_seconds: histogram('Time to write and sync one batch of records.'),
   mindmesh_log_records_total: counter('Records stored, by origin: this node or a peer.', 'from'),
   mindmesh_log_unreadable_total: counter('Records that this version cannot read.'),
   mindmesh_log_refused_total: counter('Records ignored because no credential authorises them.'),
-  mindmesh_log_cut_records_total: counter('Records deleted after retention: settled, and older than `node.retention`.'),
-  mindmesh_log_forks_total: counter('Logs quarantined because two signed heads disagree.'),
-  mindmesh_projection_faults_total: counter('Records that a projection failed to apply.', 'projection'),
+  mindmesh_log_cut_records_total: counter(
+    'Records deleted because their event has finished and is older than `node.retention`.',
+  ),
+  mindmesh_log_forks_total: counter('Logs quarantined because their node signed two conflicting versions.'),
+  mindmesh_projection_faults_total: counter(
+    'Records that could not be applied to a table of the store, because of a bug.',
+    'projection',
+  ),
   // health
-  mindmesh_concerns: gauge('Concerns of this node that `status` lists, by level.', 'level'),
+  mindmesh_concerns: gauge('Problems of this node that `mindmesh status` lists, by level.', 'level'),
   mindmesh_key_expiry_timestamp_seconds: gauge(
     'When a key of this node expires, by kind: credential, issuer, github or token.',
     'kind',
@@ -89,7 +94,7 @@ export const METRICS = {
     'outcome',
   ),
   // work
-  mindmesh_dispatch_answers_total: counter('Responses to task offers made by this node.', 'answer'),
+  mindmesh_dispatch_answers_total: counter('Responses of the nodes to which this node dispatched a task.', 'answer'),
   mindmesh_tasks: gauge('Unfinished tasks owned by this node, by state.', 'state'),
   mindmesh_tasks_ended_total: counter('Finished tasks owned by this node, by outcome.', 'outcome'),
   mindmesh_dead_tasks: gauge('Dead-lettered tasks of the org that have not been retried or dropped.'),
@@ -103,8 +108,12 @@ export const METRICS = {
     undefined,
     'general',
   ),
-  mindmesh_effects_total: counter('Effects outside the mesh attempted by this node, by outcome.', 'kind', 'outcome'),
-  mindmesh_effects_surplus_total: counter('Duplicate effects that were removed.', 'kind'),
+  mindmesh_effects_total: counter(
+    'External writes, such as comments and branches, attempted by this node, by outcome.',
+    'kind',
+    'outcome',
+  ),
+  mindmesh_effects_surplus_total: counter('Duplicate external writes, such as comments, that were removed.', 'kind'),
   // the model
   mindmesh_model_calls_total: counter(
     'Model turns, including retries of invalid output, by outcome.',

@@ -136,7 +136,7 @@ export class Replica implements Journal {
       projections,
       onFault: (fault) => {
         parts.meter.count('mindmesh_projection_faults_total', { projection: fault.projection });
-        runtime.log.error(fault, 'projection failed on a record');
+        runtime.log.error(fault, 'projection failed on a record; views may omit the record, please report this bug');
       },
     });
     this.#review = new Reauthoriser({
@@ -409,6 +409,10 @@ export class Replica implements Journal {
 
   #assertRunning(): void {
     if (this.#state === 'running') return;
-    throw new MeshError('overloaded', { reason: 'its log is not open for writing' });
+    throw new MeshError(
+      'overloaded',
+      { reason: 'its log is not open for writing' },
+      { fix: 'The node is starting or stopping. Try again when it is running.' },
+    );
   }
 }

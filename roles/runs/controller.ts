@@ -55,7 +55,7 @@ export class RunController {
     try {
       if (await this.#parts.leadership.isHeld()) await this.#decide();
     } catch (error) {
-      this.#parts.runtime.log.warn({ problem: errorMessage(error) }, 'cannot admit runs');
+      this.#parts.runtime.log.warn({ problem: errorMessage(error) }, 'cannot admit runs; will retry');
     }
   }
 

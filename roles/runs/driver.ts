@@ -119,7 +119,7 @@ export class RunDriver {
       }
       this.#removeSurplus(observed, wanted);
     } catch (error) {
-      runtime.log.warn({ problem: errorMessage(error) }, 'cannot reconcile run jobs');
+      runtime.log.warn({ problem: errorMessage(error) }, 'cannot reconcile run jobs; will retry');
     }
   }
 
@@ -148,7 +148,10 @@ export class RunDriver {
       (error: unknown) => {
         this.#steps.delete(name);
         if (controller.signal.aborted) return;
-        this.#parts.runtime.log.warn({ job: name, step: action.do, problem: errorMessage(error) }, 'run step failed');
+        this.#parts.runtime.log.warn(
+          { job: name, step: action.do, problem: errorMessage(error) },
+          'run step failed; will retry at the next check',
+        );
       },
     );
     this.#steps.set(name, { controller, ended });

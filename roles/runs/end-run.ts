@@ -94,7 +94,10 @@ async function saveArtifacts(
       ...(patch && { patch: await blobs.keep(Buffer.from(patch, 'latin1'), eventId) }),
     };
   } catch (error) {
-    runtime.log.warn({ eventId, problem: errorMessage(error) }, 'cannot save the output of a run');
+    runtime.log.warn(
+      { eventId, problem: errorMessage(error) },
+      'cannot save the output of a run; its output and patch are lost',
+    );
     return {};
   }
 }
@@ -114,7 +117,10 @@ async function readOutput(
   } catch (error) {
     signal.throwIfAborted();
     if (!hasCode(error, 'not-found')) {
-      runtime.log.warn({ job: name, problem: errorMessage(error) }, 'cannot read the output of a job');
+      runtime.log.warn(
+        { job: name, problem: errorMessage(error) },
+        'cannot read the output of a job; the run ends without its output and patch',
+      );
     }
     return EMPTY_OUTPUT;
   }
@@ -135,7 +141,10 @@ function parseLastPr(text: string, { redact, runtime }: EndRunParts): LastPr | u
   try {
     return LastPrSchema.parse(redactJson(JSON.parse(text), redact));
   } catch (error) {
-    runtime.log.warn({ problem: errorMessage(error) }, 'cannot parse the result of a coding agent');
+    runtime.log.warn(
+      { problem: errorMessage(error) },
+      'cannot parse the result of a coding agent; the run ends without a link to its pull request',
+    );
     return undefined;
   }
 }

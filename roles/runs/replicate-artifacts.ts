@@ -48,7 +48,7 @@ async function fetchArtifacts(
   } catch (error) {
     runtime.log.warn(
       { run: deriveRunId(eventId, slot), problem: errorMessage(error) },
-      'cannot copy the artifacts of a run',
+      'cannot copy the artifacts of a run; they are fetched when needed',
     );
   }
 }

@@ -80,7 +80,10 @@ export class RunResourceSync {
     try {
       await work();
     } catch (error) {
-      this.#parts.runtime.log.warn({ eventId, problem: errorMessage(error) }, 'cannot update the status of a run');
+      this.#parts.runtime.log.warn(
+        { eventId, problem: errorMessage(error) },
+        'cannot update the status of a run; will retry',
+      );
     }
   }
 

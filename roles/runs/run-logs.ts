@@ -127,7 +127,12 @@ export class RunLogs {
 
   #requireRow({ eventId, slot }: RunRef): Row<'runs'> {
     const row = getRow(this.#parts.tables, 'runs', tableKey(eventId, slot));
-    if (row === undefined) throw new MeshError('not-found', { what: 'run', id: deriveRunId(eventId, slot) });
+    if (row === undefined)
+      throw new MeshError(
+        'not-found',
+        { what: 'run', id: deriveRunId(eventId, slot) },
+        { fix: 'Run `mindmesh runs --all` to list the runs.' },
+      );
     return row;
   }
 }

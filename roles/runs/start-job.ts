@@ -63,5 +63,9 @@ export async function loadRunRequest(
 ): Promise<RunRequestedRecord> {
   const decoded = await journal.read(row.requested);
   if (decoded?.ok && decoded.record.type === 'run-requested') return decoded.record;
-  throw new MeshError('not-found', { what: 'request of the run', id: deriveRunId(row.eventId, row.slot) });
+  throw new MeshError(
+    'not-found',
+    { what: 'request of the run', id: deriveRunId(row.eventId, row.slot) },
+    { fix: 'This node cannot read the request. Upgrade the node if others are newer, or start the run again.' },
+  );
 }

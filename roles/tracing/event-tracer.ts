@@ -55,7 +55,10 @@ export class EventTracer implements Tracer {
   #end(eventId: EventId, describe: (context: TraceContext) => SpanFacts): void {
     const sent = this.#send(eventId, describe)
       .catch((error: unknown) =>
-        this.#parts.runtime.log.warn({ eventId, problem: errorMessage(error) }, 'cannot report span'),
+        this.#parts.runtime.log.warn(
+          { eventId, problem: errorMessage(error) },
+          'cannot report span; the trace is incomplete',
+        ),
       )
       .finally(() => this.#pending.delete(sent));
     this.#pending.add(sent);

@@ -17,7 +17,7 @@ const PATIENCE_MS = 180_000;
 const POD = 'orchestrator';
 /** Nothing listens there: the gateway only needs a model to be configured. */
 const MODEL = { baseUrl: 'http://127.0.0.1:1/v1' };
-const STARTING = /^warning: the probe Job \S+ is still starting/;
+const STARTING = /^warning: still starting: the probe Job \S+/;
 const LEFT_OUT = ['Namespace', 'Deployment', 'StatefulSet', 'ConfigMap', 'PodDisruptionBudget'];
 
 /** `state: about → fix` of each check, by name. */

@@ -64,7 +64,7 @@ describe('Pods of an organisation', { timeout: LONG_MS }, () => {
     const { namespace } = pods.orchestrator;
     const policy = `orgs: { globex: { keys: [${createOrgKey().key}] } }`;
     await kubectl(['create', 'configmap', 'mindmesh-partners', '-n', namespace, `--from-literal=orgs.yaml=${policy}`]);
-    await pods.logged(pods.orchestrator, /border is open/);
+    await pods.logged(pods.orchestrator, /the port for partner orgs is open/);
     const jsonpath = '--output=jsonpath={.spec.clusterIP}';
     const host = await kubectl(['--namespace', namespace, 'get', 'service', 'mindmesh-border', jsonpath]);
     // Kubernetes gives the file to one Pod after the other.

@@ -51,7 +51,10 @@ test('cluster reader / a list follows its pages up to a limit, and says that the
 test('cluster reader / asks for no namespace but the listed ones', async (t) => {
   const { reader, asked } = await serve(t, ['shop', 'pay'], () => [200, { metadata: {}, items: [] }]);
   const log = { namespace: 'vault', pod: 'a', container: 'a', previous: false, lines: 1 };
-  const refusal = { code: 'tool-failed', message: 'Kubernetes: this node may only read the namespaces shop, pay' };
+  const refusal = {
+    code: 'tool-failed',
+    message: 'Kubernetes: this node may only read the namespaces shop, pay (tools.kubernetes.namespaces)',
+  };
   await assert.rejects(reader.readLog(log, SIGNAL), refusal);
   await assert.rejects(reader.list({ resource: 'pods', namespace: 'vault' }, SIGNAL), refusal);
   await assert.rejects(reader.get({ resource: 'pods', namespace: 'vault', name: 'a' }, SIGNAL), refusal);

@@ -94,7 +94,7 @@ describe('mindmesh check, on the store of a daemon that ran', () => {
     assert.equal(table.status, 0);
     assert.match(
       table.stdout,
-      new RegExp(`: 3 logs, ${report.records} records, ${report.heads} signed heads: intact\n`),
+      new RegExp(`: 3 logs, ${report.records} records, ${report.heads} signatures: intact\n`),
     );
   });
 
@@ -112,7 +112,7 @@ describe('mindmesh check, on the store of a daemon that ran', () => {
     assertDamaged(check(copy));
     const { status, stdout } = check(copy, '-o', 'json');
     assert.equal(status, 1);
-    assert.match(JSON.parse(stdout).problems[0].problem, /do not match the hash of the head/);
+    assert.match(JSON.parse(stdout).problems[0].problem, /do not match their signed hash/);
   });
 
   it('e2e / check / a store of a later build remains unchanged, and the message names what can read it', async () => {

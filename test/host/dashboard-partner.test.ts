@@ -38,8 +38,8 @@ test('host / dashboard / a partner is in the picture, and its page counts work a
     .waitFor(WAIT);
   await view.checkLooks('mesh-partner');
   await view.page.getByRole('link', { name: 'globex', exact: true }).click();
-  await view.card('Borrowed').getByText('1', { exact: true }).waitFor(WAIT);
-  assert.match(await view.card('Lent:').innerText(), /Tasks\s+0/);
+  await view.card('for us').getByText('1', { exact: true }).waitFor(WAIT);
+  assert.match(await view.card('Our work for').innerText(), /Tasks\s+0/);
   await globex.stop();
   await view.page.getByText('not connected', { exact: true }).waitFor(WAIT);
   await view.checkLooks('partner');

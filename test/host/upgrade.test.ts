@@ -151,7 +151,9 @@ function upgradeFrom(release: Release): void {
     for (const { name } of mesh.nodes) {
       const { log, concerns: all } = await mesh.status(name);
       // This mesh has a token and lists no webhook, which the first two releases do not mention.
-      const concerns = all.filter(({ problem }) => !/^the sweep for missed webhooks is (off|disabled)/.test(problem));
+      const concerns = all.filter(
+        ({ problem }) => !/^the (sweep|check) for missed webhooks is (off|disabled)/.test(problem),
+      );
       assert.deepEqual({ unreadable: log.unreadable, concerns }, { unreadable: 0, concerns: [] }, name);
     }
   }

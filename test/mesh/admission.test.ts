@@ -10,7 +10,12 @@ after(stopEverything);
 after(assertNothingUncaught);
 
 function hasRefused({ lines }: TestNode, reason: string): boolean {
-  return lines.some(({ phrase, facts }) => phrase === 'peer refused' && 'reason' in facts && facts.reason === reason);
+  return lines.some(
+    ({ phrase, facts }) =>
+      phrase === 'peer refused; it cannot join the mesh through this node' &&
+      'reason' in facts &&
+      facts.reason === reason,
+  );
 }
 
 test('mesh / admission / a peer that is not listed is refused, and learns why nobody answers', async () => {
@@ -72,7 +77,10 @@ test('mesh / admission / a peer that knocks all the time fills one log line, not
     await waitFor('it is refused', () => node.counts.get('mindmesh_mesh_refused_total') === knocks);
     await waitFor('the raw peer knows', () => raw.libp2p.getConnections().length === 0);
   }
-  assert.equal(node.lines.filter(({ phrase }) => phrase === 'peer refused').length, 1);
+  assert.equal(
+    node.lines.filter(({ phrase }) => phrase === 'peer refused; it cannot join the mesh through this node').length,
+    1,
+  );
 });
 
 test('mesh / node / a port in use, an address of another machine: each its error, and nothing stays behind', async () => {

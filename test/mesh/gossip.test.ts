@@ -108,7 +108,10 @@ test('mesh / gossip / five rejected messages end the connection and keep the pee
   await waitFor('it is refused', async () => {
     await raw.connect(node).catch(() => undefined);
     return node.lines.some(
-      ({ phrase, facts }) => phrase === 'peer refused' && 'reason' in facts && facts.reason === 'banned',
+      ({ phrase, facts }) =>
+        phrase === 'peer refused; it cannot join the mesh through this node' &&
+        'reason' in facts &&
+        facts.reason === 'banned',
     );
   });
   assert.ok(node.mesh.connected().includes(nodes[1].peer));
@@ -142,7 +145,11 @@ test('mesh / gossip / a message over the limit is not sent, and the next one pas
   const large: Presence = { ...presenceOf(sender.peer), epoch: parseEpoch('01ARZ3NDEKTSV4RRFFQ69G5FAV') };
   const card = { ...large.card, name: 'x'.repeat(LIMITS.gossipBytes) };
   sender.mesh.publish(TOPICS.presence, { ...large, card });
-  assert.ok(sender.lines.some(({ level, phrase }) => level === 'warn' && phrase === 'gossip too large to publish'));
+  assert.ok(
+    sender.lines.some(
+      ({ level, phrase }) => level === 'warn' && phrase === 'gossip too large to publish; the message is dropped',
+    ),
+  );
   const next = presenceOf(sender.peer);
   sender.mesh.publish(TOPICS.presence, next);
   await waitFor('the next', () => heard[1]?.includes(`${sender.peer} ${next.counter}`) === true);
@@ -158,7 +165,11 @@ test('mesh / gossip / a listener that throws is told in the log and stops nobody
   const heard = listen(nodes);
   await join(nodes);
   await warmUp([sender, receiver], heard);
-  assert.ok(receiver.lines.some(({ level, phrase }) => level === 'error' && phrase === 'gossip listener failed'));
+  assert.ok(
+    receiver.lines.some(
+      ({ level, phrase }) => level === 'error' && phrase === 'gossip listener failed; please report this bug',
+    ),
+  );
 });
 
 test('mesh / gossip / streams that a message over the receiver’s limit killed are mended on the living connection', async () => {

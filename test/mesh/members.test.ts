@@ -82,7 +82,11 @@ test('mesh / members / where credentials are required, only valid ones get in, a
   await waitFor('the members are connected', () => b.mesh.connected().includes(a.peer));
   await b.mesh.open(PROTOCOLS.log, a.peer, NO_HANDLER);
   await waitFor('both others are refused', () =>
-    [a, b].every((node) => phrases(node).filter((phrase) => phrase === 'peer refused').length === 2),
+    [a, b].every(
+      (node) =>
+        phrases(node).filter((phrase) => phrase === 'peer refused; it cannot join the mesh through this node')
+          .length === 2,
+    ),
   );
   await waitFor('the refused node says what to do', () => phrases(without).includes('a peer rejected this node'));
   const reported = without.lines.find(({ phrase }) => phrase === 'a peer rejected this node')?.facts;

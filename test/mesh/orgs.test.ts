@@ -25,7 +25,8 @@ function serveAll({ mesh }: TestNode): readonly string[] {
 }
 
 const NO_HANDLER = { frame: () => undefined, closed: () => undefined };
-const refusals = ({ lines }: TestNode) => lines.filter(({ phrase }) => phrase === 'peer refused');
+const refusals = ({ lines }: TestNode) =>
+  lines.filter(({ phrase }) => phrase === 'peer refused; it cannot join the mesh through this node');
 const cardOf = (node: TestNode, org: string) => {
   const presence = presenceOf(node.peer);
   return { ...presence, card: { ...presence.card, org } };
@@ -49,7 +50,7 @@ test('mesh / orgs / nodes of two orgs that list each other open no stream, and e
   );
   assert.match(
     acme.mesh.links()[0]?.problem ?? '',
-    /belongs to the org globex\. Connect organisations through the border/,
+    /belongs to the org globex\. Connect organisations through border\.port/,
   );
   // Neither is dialled again and again.
   const dials = acme.counts.get('mindmesh_mesh_dial_failures_total') ?? 0;

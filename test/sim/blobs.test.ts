@@ -102,7 +102,7 @@ describe('sim / blobs', () => {
       assert.equal((await a.blobs.get(NAME, EVENT)).length, BODY.length);
       assert.deepEqual(
         a.runtime.lines.map(({ phrase }) => phrase),
-        ['cannot fetch a blob'],
+        ['cannot fetch a blob; trying the remaining peers'],
       );
     });
   }

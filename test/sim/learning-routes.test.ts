@@ -96,7 +96,7 @@ test('sim / variants / an earlier route with the same general spoils the subject
   await mesh.settle(await mesh.emit(eventAbout(subjectOf('b'))));
   const { variants, notes } = await loadExperiment(mesh);
   assert.deepEqual([variants[1]?.subjects, variants[1]?.leftOut], [0, 1]);
-  assert.match(notes[0]?.problem ?? '', /^1 subject excluded: another route/);
+  assert.match(notes[0]?.problem ?? '', /^1 pull request or issue excluded from the comparison: another route/);
 });
 
 test('sim / variants / so does a route that had the same commit reviewed before, but not the experiment itself', async () => {

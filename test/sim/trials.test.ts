@@ -72,7 +72,10 @@ test('sim / trials / one that expired unrecorded is left out, and not counted as
   await sim.append('b', ACCEPTED, DONE);
   await sim.append('a', records.settledRecord(0));
   await sweeps.later(2 * KEEP_MS);
-  assert.match((await loadLine(sim.node('a'))).note ?? '', /^1 subject excluded: the events expired/);
+  assert.match(
+    (await loadLine(sim.node('a'))).note ?? '',
+    /^1 pull request or issue excluded from the comparison: the events expired/,
+  );
 });
 
 const stray = (rule: string) => records.distributionRecord(1, [], { slots: slots.map((slot) => ({ ...slot, rule })) });

@@ -24,7 +24,7 @@ export async function prepareTip(
   body: BranchBody,
   signing: Signing,
   git: GitObjects,
-): Promise<NewTip | { readonly problem: string }> {
+): Promise<NewTip | { readonly problem: string; readonly fix: string }> {
   if ('sha' in body) {
     const { sha } = body;
     return {

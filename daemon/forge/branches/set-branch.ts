@@ -11,7 +11,7 @@ export async function setBranch(
   signing: Signing,
 ): Promise<CreationOutcome> {
   const wanted = await prepareTip(spec, signing, git);
-  if ('problem' in wanted) return { outcome: 'conflict', problem: wanted.problem };
+  if ('problem' in wanted) return { outcome: 'conflict', ...wanted };
   const explain = async (tip: string | undefined): Promise<CreationOutcome> => {
     const id = tip === undefined ? undefined : await wanted.findIn(tip);
     if (id !== undefined) return { outcome: 'exists', ref: { id } };

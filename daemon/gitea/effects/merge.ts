@@ -68,10 +68,16 @@ export class MergeEffect implements ExactAdapter {
     const outcome = await findOutcome();
     if (problem !== undefined) return outcome ?? { outcome: 'conflict', problem };
     if (outcome === undefined)
-      throw new MeshError('gitea-nonsense', {
-        request: `the merge of #${ref.number}`,
-        problem: 'the pull request is still open',
-      });
+      throw new MeshError(
+        'gitea-nonsense',
+        {
+          request: `the merge of #${ref.number}`,
+          problem: 'the pull request is still open',
+        },
+        {
+          fix: 'The merge is retried. If this persists, merge the pull request manually and check the Gitea server’s log.',
+        },
+      );
     return outcome.outcome === 'exists' ? { ...outcome, outcome: 'created' } : outcome;
   }
 

@@ -125,7 +125,11 @@ export class ReviewWriter {
       // A person who shares the account is writing this review.
       if (comments.some(({ body }) => parseEffectKey(body) === undefined)) {
         const problem = 'the account has an unsubmitted review on this pull request';
-        throw new MeshError('effect-conflict', { kind: 'review', key, problem });
+        throw new MeshError(
+          'effect-conflict',
+          { kind: 'review', key, problem },
+          { fix: 'Sign in to Gitea with the account of gitea.token, submit or delete its pending review, then retry.' },
+        );
       }
       const isAbandoned = performance.now() - seen.at >= this.#abandonAfterMs;
       if (isAbandoned) await this.#delete(REVIEW_PATH, pull, pending.id, signal);

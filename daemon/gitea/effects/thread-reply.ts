@@ -31,10 +31,14 @@ export class ThreadReplyEffect implements ConvergingAdapter {
     const { items } = await listThreads(this.#api, pull, signal);
     const root = items.find((thread) => [thread.root, ...thread.replies].some((each) => each.id === id))?.root;
     if (root === undefined)
-      throw new MeshError('gitea-not-found', {
-        request: `a reply to comment ${id}`,
-        problem: 'the comment was deleted',
-      });
+      throw new MeshError(
+        'gitea-not-found',
+        {
+          request: `a reply to comment ${id}`,
+          problem: 'the comment was deleted',
+        },
+        { fix: 'No action is needed: there is nothing left to reply to.' },
+      );
     const place = { path: root.path, new_position: root.position, old_position: root.original_position };
     const comments = [{ ...place, body: withField(text, 'reply', root.id) }];
     const heading = withMarker(`In reply to [this thread](${root.html_url}):`, marker);

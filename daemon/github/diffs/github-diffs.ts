@@ -150,7 +150,10 @@ export class GitHubDiffs {
     } catch (error) {
       if (signal.aborted || (isUnavailable(error) && this.#recordFailure(repository) < GIT_OUTAGE_TIMEOUT_MS))
         throw error;
-      git.runtime.log.warn({ repository, base, head, problem: errorMessage(error) }, 'cannot complete a diff with git');
+      git.runtime.log.warn(
+        { repository, base, head, problem: errorMessage(error) },
+        'cannot complete a diff with git; using only the part that the GitHub API returned',
+      );
       return undefined;
     }
   }

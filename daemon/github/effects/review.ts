@@ -188,11 +188,15 @@ export class ReviewEffect implements ConvergingAdapter {
     signal: AbortSignal,
   ): Promise<number> {
     if (getReviewEffectKey(pending) === undefined) {
-      throw new MeshError('effect-conflict', {
-        kind: 'review',
-        key: String(pending.id),
-        problem: 'the account has an unsubmitted review on this pull request',
-      });
+      throw new MeshError(
+        'effect-conflict',
+        {
+          kind: 'review',
+          key: String(pending.id),
+          problem: 'the account has an unsubmitted review on this pull request',
+        },
+        { fix: 'Sign in to GitHub with the account of github.token, submit or delete its pending review, then retry.' },
+      );
     }
     const ms = this.#options.pollMs ?? 1_000;
     if (waitedMs < (this.#options.abandonAfterMs ?? 20_000)) await wait(ms, undefined, { signal });
@@ -219,5 +223,9 @@ function isInvalid(error: unknown): error is MeshError {
 }
 
 function conflictError({ key }: Marker, problem: string): MeshError {
-  return new MeshError('effect-conflict', { kind: 'review', key, problem });
+  return new MeshError(
+    'effect-conflict',
+    { kind: 'review', key, problem },
+    { fix: 'Comment `/mindmesh review` on the pull request to try again.' },
+  );
 }

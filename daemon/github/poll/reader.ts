@@ -2,7 +2,7 @@ import * as z from 'zod';
 import type { JsonObject } from '../../../lib/json.ts';
 import type { DatedListing } from '../../../roles/ports/forge/feed.ts';
 import { parseForgeTime } from '../../forge/polled-thread.ts';
-import { type PaginationOptions, splitRepository } from '../../forge/rest.ts';
+import { formatRequest, type PaginationOptions, splitRepository } from '../../forge/rest.ts';
 import type { GitHub, GitHubParameters } from '../client.ts';
 import { decodeResponse } from '../decode-response.ts';
 import { fetchAllPages } from '../pages.ts';
@@ -25,7 +25,9 @@ export class RepositoryReader {
 
   async get<T>(path: string, schema: z.ZodType<T>, query: GitHubParameters = {}): Promise<T> {
     const route = ROUTE + path;
-    return decodeResponse(schema, await this.#github.request(route, { ...this.#where, ...query }, this.#signal), route);
+    const parameters = { ...this.#where, ...query };
+    const reply = await this.#github.request(route, parameters, this.#signal);
+    return decodeResponse(schema, reply, formatRequest(route, parameters));
   }
 
   getRepository(): Promise<JsonObject> {

@@ -138,7 +138,11 @@ export class OrgBorder implements BorderNode {
       const connection = this.#findLeastLoaded(org) ?? (await this.#reach(knownOrg, signal));
       // The request may contain data that the policy no longer shares.
       if (policyVersion !== this.#policyVersion)
-        throw new MeshError('org-unreachable', { org, problem: POLICY_CHANGED });
+        throw new MeshError(
+          'org-unreachable',
+          { org, problem: POLICY_CHANGED },
+          { fix: 'No action is needed: the request is retried under the new policy.' },
+        );
       const reply = await connection.ask(request, signal);
       count(reply.type);
       return reply;
@@ -196,8 +200,12 @@ export class OrgBorder implements BorderNode {
   }
 
   async #reach(org: KnownOrg, signal: AbortSignal): Promise<OrgConnection> {
-    const unreachable = (problem: string) => new MeshError('org-unreachable', { org: org.name, problem });
-    if (this.#host === undefined) throw unreachable('the border of this node is closed, because it has no credential');
+    const unreachable = (problem: string, fix?: string) =>
+      new MeshError('org-unreachable', { org: org.name, problem }, { fix });
+    if (this.#host === undefined) {
+      const fix = 'Run `mindmesh org nodes` to see how this node gets a credential.';
+      throw unreachable('this node has no credential, so its port for partner orgs is closed', fix);
+    }
     await abortable(this.#dialer.reach(org), signal);
     const connection = this.#findLeastLoaded(org.name);
     if (connection === undefined) throw unreachable('it closed the connection');
@@ -215,7 +223,11 @@ export class OrgBorder implements BorderNode {
     this.#reconcile().catch((error: unknown) => {
       const { code, message } = asMeshError(error);
       this.#listenProblem = message;
-      this.#throttledLog.warn('border', { code, problem: message }, 'border is closed');
+      this.#throttledLog.warn(
+        'border',
+        { code, problem: message },
+        'the port for partner orgs (border.port) is closed; will retry',
+      );
     });
   }
 
@@ -248,13 +260,13 @@ export class OrgBorder implements BorderNode {
     if (!this.#running || orgs.length === 0 || credentials.own() === undefined) {
       const host = this.#host;
       this.#host = undefined;
-      for (const connection of this.#open) connection.close('the border is closing');
+      for (const connection of this.#open) connection.close('the port for partner orgs is closing');
       await host?.close();
       return;
     }
     if (this.#host === undefined) {
       this.#host = await this.#listen();
-      runtime.log.info({ addresses: this.addresses() }, 'border is open');
+      runtime.log.info({ addresses: this.addresses() }, 'the port for partner orgs is open');
     }
     await this.#host.forgetPeers();
     this.#closeOutdated();
@@ -336,7 +348,11 @@ export class OrgBorder implements BorderNode {
     const own = this.#parts.credentials.own();
     const host = this.#host;
     if (own === undefined || host === undefined) {
-      throw new MeshError('org-unreachable', { org, problem: 'the border of this node is closed' });
+      throw new MeshError(
+        'org-unreachable',
+        { org, problem: 'the port for partner orgs is closed on this node' },
+        { fix: 'Run `mindmesh status` on this node to see why.' },
+      );
     }
     const { connection, stream } = await host.call(address, signal);
     const { link, admitted } = startHandshake(
@@ -422,7 +438,11 @@ export class OrgBorder implements BorderNode {
     };
     const learn = async (signed: SignedRevocations) => {
       const problem = await credentials.learn(signed, holder.org).catch(errorMessage);
-      if (problem !== undefined) runtime.log.warn({ org: holder.org, problem }, 'rejected a revocation list');
+      if (problem !== undefined)
+        runtime.log.warn(
+          { org: holder.org, problem },
+          'rejected a revocation list; the previous list of that org still applies',
+        );
     };
     const connection: OrgConnection = new OrgConnection(holder, { link, share, runtime, learn, ended });
     this.#open.add(connection);
@@ -435,7 +455,11 @@ export class OrgBorder implements BorderNode {
 
   #refuse(remote: string, reason: string, facts: object): void {
     this.#parts.meter.count('mindmesh_border_refused_total', { reason });
-    this.#throttledLog.warn(remote, { reason, ...facts }, 'rejected a connection with another org');
+    this.#throttledLog.warn(
+      remote,
+      { reason, ...facts },
+      'rejected a connection with another org; if it is a partner, `mindmesh doctor` shows the fix',
+    );
   }
 }
 

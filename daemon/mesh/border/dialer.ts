@@ -119,7 +119,7 @@ export class BorderDialer {
       if (endpoint.failures === 0) {
         runtime.log.warn(
           { org, address: endpoint.name, problem: endpoint.obstacle.detail },
-          'cannot connect to another org',
+          'cannot connect to another org; will retry',
         );
       }
       endpoint.failures++;
@@ -150,7 +150,7 @@ function toObstacle(error: unknown): ConnectionProblem {
   return EARLY_CLOSE_ERRORS.test(`${error instanceof Error ? error.name : ''} ${errorMessage(error)}`)
     ? {
         cause: 'unanswered',
-        detail: 'the address is not a border port, or its border.networks does not include this node',
+        detail: 'the address is not the partner’s border.port, or its border.networks does not include this node',
       }
     : { cause: 'unreachable', detail: explainDialError(error) };
 }

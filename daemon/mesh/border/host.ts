@@ -92,7 +92,10 @@ export class BorderHost {
 
   async close(): Promise<void> {
     const stopped = Promise.resolve(this.#libp2p.stop()).catch((error: unknown) => {
-      this.#runtime.log.warn({ problem: errorMessage(error) }, 'border did not stop cleanly');
+      this.#runtime.log.warn(
+        { problem: errorMessage(error) },
+        'the port for partner orgs did not close cleanly; no action is needed',
+      );
     });
     await withTimeout(this.#runtime, STOP_DEADLINE_MS, stopped, () => {});
   }

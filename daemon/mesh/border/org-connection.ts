@@ -111,7 +111,10 @@ export class OrgConnection {
     // A link that cannot send closes, and the next one starts with all lists.
     const send = async () => this.#link.send(encodeBorderFrame({ type: 'revoked', signed }));
     send().catch((error: unknown) =>
-      this.#runtime.log.warn({ problem: errorMessage(error) }, 'cannot send a revocation list to another org'),
+      this.#runtime.log.warn(
+        { problem: errorMessage(error) },
+        'cannot send a revocation list to another org; will resend it on the next connection',
+      ),
     );
   }
 

@@ -62,7 +62,10 @@ export class OrgLimiter {
       return reply;
     } catch (error) {
       count('error');
-      this.#runtime.log.error({ org: from.org, type: request.type, error }, 'request of another org failed');
+      this.#runtime.log.error(
+        { org: from.org, type: request.type, error },
+        'request of another org failed; responding with an internal error',
+      );
       return INTERNAL_ERROR_REPLY;
     } finally {
       this.#activeRequests--;

@@ -35,7 +35,10 @@ export function serveDispatch(link: Link, handler: DispatchHandler, log: Logger)
     // The link closed while the offer was waiting, so no response can be sent.
     if (isClosed) return;
     answer(id, offer).catch((error: unknown) => {
-      log.debug({ peer: link.peer, eventId: offer.eventId, code: asMeshError(error).code }, 'cannot send the response to an offer');
+      log.debug(
+        { peer: link.peer, eventId: offer.eventId, code: asMeshError(error).code },
+        'cannot send the response to an offer',
+      );
     });
   };
   return {
@@ -57,7 +60,10 @@ async function handleOffer(handler: DispatchHandler, link: Link, offer: Offer, l
   try {
     return await handler.offer(link.peer, offer);
   } catch (error) {
-    log.error({ peer: link.peer, eventId: offer.eventId, slot: offer.slot, error }, 'offer handler failed');
+    log.error(
+      { peer: link.peer, eventId: offer.eventId, slot: offer.slot, error },
+      'offer handler failed; refusing the task, so the orchestrator retries it',
+    );
     return { type: 'refuse', reason: errorMessage(error), final: false };
   }
 }

@@ -111,7 +111,10 @@ export class Gossip {
     const reach = topic === TOPICS.presence && this.#floods() ? this.#reach.claim(neighbours) : undefined;
     const json = Buffer.from(JSON.stringify({ ...message, reach }));
     if (json.length > LIMITS.gossipBytes) {
-      runtime.log.warn({ topic, bytes: json.length, limit: LIMITS.gossipBytes }, 'gossip too large to publish');
+      runtime.log.warn(
+        { topic, bytes: json.length, limit: LIMITS.gossipBytes },
+        'gossip too large to publish; the message is dropped',
+      );
       return;
     }
     const service = this.#service;
@@ -212,7 +215,7 @@ export class Gossip {
         listener(from, message);
       } catch (error) {
         // gossipsub would swallow the error and count the message as ignored.
-        this.#parts.runtime.log.error({ topic, from, error }, 'gossip listener failed');
+        this.#parts.runtime.log.error({ topic, from, error }, 'gossip listener failed; please report this bug');
       }
     }
   }

@@ -70,7 +70,7 @@ export class GossipRepair {
     const connection = connections.preferred(peer);
     if (!this.#running || connection === undefined || connections.ageOf(peer) < STREAM_SETUP_MS) return;
     if (gossip.isGraylisted(peer)) {
-      runtime.log.warn({ peer, forMs: BAN_MS }, 'peer banned for invalid gossip');
+      runtime.log.warn({ peer, forMs: BAN_MS }, 'peer banned for invalid gossip; it can reconnect when the ban ends');
       meter.count('mindmesh_gossip_repairs_total', { action: 'ban' });
       admission.ban(peer, BAN_MS);
       connections.hangUp(peer, 'banned');
@@ -102,7 +102,7 @@ export class GossipRepair {
     meter.count('mindmesh_gossip_repairs_total', { action: isOverdue ? 'hang-up' : 'identify' });
     if (isOverdue) {
       this.#brokenSince.delete(peer);
-      runtime.log.warn({ peer }, 'gossip cannot be restored, disconnecting');
+      runtime.log.warn({ peer }, 'gossip cannot be restored, disconnecting; will reconnect when needed');
       connections.hangUp(peer, 'gossip cannot be restored');
       return;
     }

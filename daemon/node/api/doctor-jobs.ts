@@ -10,7 +10,7 @@ type JobSettings = Pick<Config['jobs'], 'image' | 'namespace'>;
 
 const RETRY_HINT = 'Run `mindmesh doctor` again: it reuses the same Job.';
 const JOBS_FIRST_HINT = 'Fix the Jobs check first.';
-const DISABLE_HINT = 'If you need no coding agents, set jobs.host: off.';
+const DISABLE_HINT = 'If you do not need coding agents, set jobs.host: off.';
 
 /** Uses the probe Job to check whether runs can start. */
 export function checkJobs(
@@ -20,7 +20,8 @@ export function checkJobs(
 ): string {
   if (result.state === 'starting') {
     throw new CheckFailure(
-      `the probe Job ${namespace}/${result.job} is still starting, and may be pulling ${image}`,
+      // compat: the bootstrap script of 17d5b54b waits while the text starts with "still starting".
+      `still starting: the probe Job ${namespace}/${result.job} may be pulling ${image}`,
       RETRY_HINT,
       { code: 'job-starting' },
     );
@@ -34,6 +35,7 @@ export function checkJobs(
   const ran = `a Job with ${image} ran in ${namespace}`;
   if (gatewayUrl === undefined) {
     const fix = `Set model.apiKey or model.baseUrl on the orchestrators. ${DISABLE_HINT}`;
+    // compat: the bootstrap script of 17d5b54b looks for "but no model is configured".
     throw new CheckFailure(`${ran}, but no model is configured, so there is no model gateway`, fix, {
       code: 'no-model',
     });

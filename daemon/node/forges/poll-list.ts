@@ -71,7 +71,8 @@ export class PollListWatch implements LifecycleStep {
   }
 
   #warn(problem: string): void {
-    if (problem !== this.#problem) this.#parts.runtime.log.warn({ problem }, `${KEY} was not reloaded`);
+    if (problem !== this.#problem)
+      this.#parts.runtime.log.warn({ problem }, `${KEY} was not reloaded; still polling the previous repositories`);
     this.#problem = problem;
   }
 }

@@ -83,7 +83,10 @@ export async function composeSandbox(
     await sandbox.check();
     return sandbox;
   } catch (error) {
-    log.warn({ problem: errorMessage(error) }, 'the sandbox is unavailable; the developer cannot run builds or tests');
+    log.warn(
+      { problem: errorMessage(error) },
+      'the sandbox is unavailable; the developer agent cannot run builds or tests',
+    );
     return undefined;
   }
 }

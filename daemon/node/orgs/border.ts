@@ -59,7 +59,12 @@ export function composePartnerServices(config: Config, core: Core): PartnerServi
       };
       orgPolicy.onChange(() => {
         // After startup, a port that is in use must not crash the node.
-        openIfConfigured().catch((error: unknown) => runtime.log.error({ error }, 'cannot open the border to other orgs'));
+        openIfConfigured().catch((error: unknown) =>
+          runtime.log.error(
+            { error },
+            'cannot open the port for partner orgs; check border.host and border.port, then restart the node',
+          ),
+        );
       });
       // Needed even without a border: the last partner may have been removed while the node was down.
       const revocations = composeRevocationWatch(config, core);

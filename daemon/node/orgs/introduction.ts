@@ -44,7 +44,7 @@ export function createIntroductionStep({
     replica.refreshWriters();
     const recording = replica.lacksCredential ? introduce() : Promise.resolve();
     recording.catch((error: unknown) =>
-      runtime.log.warn({ problem: errorMessage(error) }, 'cannot record the credential'),
+      runtime.log.warn({ problem: errorMessage(error) }, 'cannot record the credential; will retry'),
     );
     cancel = runtime.after(CHECK_INTERVAL_MS, check, 'poll');
   };

@@ -126,7 +126,7 @@ export function createRequireCredentialsStep({ org }: Config, core: Core): Lifec
   const watch = () => {
     check()
       .catch((error: unknown) =>
-        runtime.log.warn({ problem: errorMessage(error) }, 'cannot apply org.requireCredentials'),
+        runtime.log.warn({ problem: errorMessage(error) }, 'cannot apply org.requireCredentials; will retry'),
       )
       .finally(() => {
         cancel = runtime.after(CHECK_INTERVAL_MS, watch, 'poll');

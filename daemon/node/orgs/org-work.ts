@@ -188,7 +188,10 @@ function servePartners(core: OrgWorkCore, parts: OrgWorkParts, store: (event: Me
     const reply = await grantSharedCode(org, task, { ...logs, policy, access: parts.repository });
     // The partner receives the same reason, but only this org can fix it.
     if (reply.type === 'refused')
-      runtime.log.warn({ org, task, reason: reply.reason }, 'denied the request of a partner org for source code');
+      runtime.log.warn(
+        { org, task, reason: reply.reason },
+        'denied the request of a partner org for source code; its coding agent cannot clone the repository',
+      );
     return reply;
   };
   const answering = new BorderHandler(

@@ -32,7 +32,11 @@ export function composeOwnEditors({ mesh, runtime, roster, card }: Core, kube: K
   serveEditors({ mesh, log: runtime.log }, async (peer, target) => {
     const requester = roster.members().find((member) => member.peer === peer)?.presence.card;
     if (requester?.org !== card.org)
-      throw new MeshError('not-allowed', { who: peer, action: 'open editors of this org' });
+      throw new MeshError(
+        'not-allowed',
+        { who: peer, action: 'open editors of this org' },
+        { fix: 'Run the command on a node of the org that owns the run.' },
+      );
     return open(target);
   });
   return open;
@@ -49,7 +53,12 @@ export function composeEditors(core: Core, own?: OpenOwnEditor): EditorApi {
   return {
     openEditor: async ({ run, attempt }) => {
       const line = toRunLine(await service.find(run), tables);
-      if (line === undefined) throw new MeshError('not-found', { what: 'run', id: run });
+      if (line === undefined)
+        throw new MeshError(
+          'not-found',
+          { what: 'run', id: run },
+          { fix: 'Run `mindmesh runs --all` to list the runs.' },
+        );
       const peers = findEditorHosts(line, { self, members: roster.members(), attempt });
       const open = (peer: PeerId) => (own && peer === self.peer ? own(line) : openEditor(mesh, peer, line));
       return { attempt: line.attempt, ...(await openOnFirstPeer(peers, open)) };

@@ -66,7 +66,7 @@ export async function composeJobHost(config: Config, { core, kube, hasModels }: 
 const NO_MODEL = 'no model is configured on this orchestrator: set model.apiKey or model.baseUrl';
 
 function findHostProblem({ jobs }: Config, kube: Kube | undefined): string | undefined {
-  if (jobs.host === 'off') return 'jobs.host is off';
+  if (jobs.host === 'off') return 'jobs.host is set to "off"';
   if (kube !== undefined || process.platform === 'linux') return undefined;
   return 'no Kubernetes cluster is configured, and agents can run as local processes only on Linux: set jobs.host';
 }
@@ -84,7 +84,11 @@ function createRefusingJobs(problem: string): Jobs {
     },
     remove: async () => undefined,
     output: (name) => {
-      throw new MeshError('not-found', { what: 'job', id: name });
+      throw new MeshError(
+        'not-found',
+        { what: 'job', id: name },
+        { fix: `This node runs no coding agents: ${problem}.` },
+      );
     },
   };
 }

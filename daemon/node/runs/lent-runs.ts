@@ -40,10 +40,16 @@ export function composeLentRuns(
     const { org = '', task = '' } = lentTo ?? {};
     const code = await codes.fetchCode({ org, task });
     if (isHostedAt(code.url, gitUrl)) return code;
-    throw new MeshError('org-result-invalid', {
-      org,
-      problem: `the repository is not hosted on ${gitUrl}, which this org uses`,
-    });
+    throw new MeshError(
+      'org-result-invalid',
+      {
+        org,
+        problem: `the repository is not hosted on ${gitUrl}, which this org uses`,
+      },
+      {
+        fix: 'Coding agents work for a partner only if both orgs use the same forge. Ask the partner to run the task itself.',
+      },
+    );
   };
   return {
     loadTask: async (eventId) => {

@@ -31,7 +31,11 @@ function observeRecord(record: MeshRecord, parts: TransitionParts): void {
   if (record.type === 'distribution' && record.revision > 0) {
     loadEarlierSlots(record, parts).then(
       (slots) => countRecord(record, { slots }, parts),
-      (error) => runtime.log.warn({ problem: errorMessage(error) }, 'cannot count the tasks of a decision'),
+      (error) =>
+        runtime.log.warn(
+          { problem: errorMessage(error) },
+          'cannot count the tasks of a decision; only metrics are affected',
+        ),
     );
   } else if (record.type === 'session-order') {
     const hasRun = getRow(tables, 'openRuns', tableKey(record.eventId, record.slot)) !== undefined;

@@ -69,7 +69,9 @@ export class DamageWatch {
   /** Runs a round now, or joins the one in progress. */
   scrub(): Promise<void> {
     this.#scrubbing ??= this.#round()
-      .catch((error: unknown) => this.#parts.log.warn({ problem: errorMessage(error) }, 'cannot verify the store'))
+      .catch((error: unknown) =>
+        this.#parts.log.warn({ problem: errorMessage(error) }, 'cannot verify the store; will retry'),
+      )
       .finally(() => {
         this.#scrubbing = undefined;
       });
@@ -92,7 +94,11 @@ export class DamageWatch {
 
   async #persistDamage(problem: string): Promise<void> {
     const { db, log } = this.#parts;
-    const warn = (error: unknown) => log.warn({ problem: errorMessage(error) }, 'cannot write to the damaged store');
+    const warn = (error: unknown) =>
+      log.warn(
+        { problem: errorMessage(error) },
+        'cannot write to the damaged store; stop the node and run `mindmesh check --repair`',
+      );
     await writeMark(this.#dir, problem).catch(warn);
     // The rows of a damaged journal are still in memory. Compacting an empty range flushes them to a table file.
     await db.compactRange('\0', '\0').catch(warn);

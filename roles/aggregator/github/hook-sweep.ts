@@ -99,7 +99,10 @@ export class HookSweep {
       if (hasCategory(error, 'unavailable')) return error;
       // GitHub no longer has this delivery, but may still have the others.
       if (!hasCategory(error, 'not-found') && !hasCategory(error, 'refused')) throw error;
-      runtime.log.warn({ ...facts, problem: errorMessage(error) }, 'cannot request redelivery of a missed webhook');
+      runtime.log.warn(
+        { ...facts, problem: errorMessage(error) },
+        'cannot request redelivery of a missed webhook; the event may be lost',
+      );
       return undefined;
     }
   }

@@ -138,7 +138,10 @@ export class Sweeper {
       waitMs = Math.max(Math.min(waitMs, RETRY_MS), retryAt - runtime.wall());
       watch.problem = { text: errorMessage(error), fix };
       meter.count('mindmesh_sweeps_total', { outcome: 'failed' });
-      runtime.log.warn({ hook: watch.hook, problem: errorMessage(error) }, 'cannot check webhook deliveries');
+      runtime.log.warn(
+        { hook: watch.hook, problem: errorMessage(error) },
+        'cannot check webhook deliveries; will retry',
+      );
     }
     watch.dueAt = runtime.monotonic() + waitMs;
   }

@@ -138,7 +138,7 @@ export class Poller {
     const waitMs = Math.max(backoffMs, (asMeshError(error).retryAt ?? 0) - runtime.wall());
     const failure = { problem: errorMessage(error), fix: suggestFix(error) };
     if (failure.problem !== watch.failure?.problem)
-      runtime.log.warn({ repository: watch.repository, ...failure }, 'cannot poll repository');
+      runtime.log.warn({ repository: watch.repository, ...failure }, 'cannot poll repository; will retry');
     watch.failure = { ...failure, count, retryAt: runtime.monotonic() + waitMs };
     meter.count('mindmesh_polls_total', { outcome: 'failed' });
   }

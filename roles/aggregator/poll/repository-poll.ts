@@ -72,7 +72,7 @@ export class RepositoryPoll {
     const since = Math.max(cursor.since, now - this.#options.horizonMs);
     const updates = items.filter(({ updatedAt }) => updatedAt >= since).sort((a, b) => a.updatedAt - b.updatedAt);
     if (cut || updates.length < items.length)
-      this.#log.warn({}, 'skipping updates that are too old or exceed the limit');
+      this.#log.warn({}, 'skipping updates that are too old or exceed the limit; they create no events');
     const failures = await this.#tryEach(updates, (update) => this.#pollThread(update, cursor, since));
     if (updates.every((update) => isUpToDate(cursor.threads[update.number], update))) advance(cursor, items, now);
     const idle = this.#listOpenPulls().filter(({ state }) => state.number === idlePull);

@@ -45,7 +45,11 @@ export async function pollThread(
   const isStale = mayLag || state.updatedAt < (known?.state.updatedAt ?? 0);
   // An event must not carry a thread that is older than its act.
   if (isStale || !isUnchanged(thread, await feed.readThread(update, signal), known)) return undefined;
-  if (timeline.cut) context.log.warn({ number: state.number }, 'timeline is too long to be polled in full');
+  if (timeline.cut)
+    context.log.warn(
+      { number: state.number },
+      'timeline is too long to be polled in full; some comments or reviews may create no events',
+    );
 
   const since = Math.max(context.since, (known?.readAt ?? 0) - OVERLAP_MS);
   const keptFrom = Math.min(since, known?.state.updatedAt ?? 0) - OVERLAP_MS;

@@ -134,7 +134,7 @@ export class Reconciler {
     try {
       await this.#compareDue();
     } catch (error) {
-      runtime.log.warn({ problem: asMeshError(error).message }, 'cannot list the connected repositories');
+      runtime.log.warn({ problem: asMeshError(error).message }, 'cannot list the connected repositories; will retry');
     }
     const waits = [...this.#watches.values()].map(({ dueAt }) => dueAt - runtime.monotonic());
     this.#schedule(Math.max(FOLLOW_UP_MS, Math.min(RECONCILE_INTERVAL_MS, ...waits)));
@@ -176,7 +176,8 @@ export class Reconciler {
       if (this.#shutdown.signal.aborted) return;
       const { message, fix, retryAt = 0 } = asMeshError(error);
       const problem = `cannot check open pull requests for missing reviews: ${message}`;
-      if (problem !== watch.problem?.problem) runtime.log.warn({ repository: name, problem, fix }, 'cannot reconcile');
+      if (problem !== watch.problem?.problem)
+        runtime.log.warn({ repository: name, problem, fix }, 'cannot reconcile; will retry');
       // The poller reports its own repositories, and one that was deleted has no pull requests.
       watch.problem = repository.key === undefined || hasCategory(error, 'not-found') ? undefined : { problem, fix };
       watch.dueAt = runtime.monotonic() + Math.max(RECONCILE_INTERVAL_MS, retryAt - runtime.wall());

@@ -30,7 +30,7 @@ export function checkIngest({ self, webhookSecrets, closed, draining }: ConcernF
 export function checkRefusedDeliveries({ refusedHooks = [] }: ConcernFacts): Concern[] {
   return refusedHooks.map(({ hook, count, problem, fix }) => {
     const which = count === 1 ? 'the last delivery' : `the last ${count} deliveries`;
-    const refused = `${which} of the webhook ${hook} ${count === 1 ? 'was' : 'were'} rejected:  ${problem}`;
+    const refused = `${which} of the webhook ${hook} ${count === 1 ? 'was' : 'were'} rejected: ${problem}`;
     return error('ingest', refused, `${fix} Then redeliver from the sender.`);
   });
 }
@@ -40,7 +40,7 @@ export function checkMissingSweep({ self, members, lacksSweep, uptimeMs }: Conce
   const isSwept = others.some(({ presence: { card } }) => card.org === self.org && card.sweeps !== undefined);
   if (!lacksSweep || isSwept || (others.length === 0 && uptimeMs < STARTUP_GRACE_MS)) return [];
   const problem =
-    'the sweep for missed webhooks is disabled: GitHub deliveries are lost while no aggregator is reachable';
+    'the check for missed webhooks is disabled: GitHub deliveries are lost while no aggregator is reachable';
   const fix =
     'Set github.app on the aggregators, or list the webhooks in ingest.github.sweep.hooks (see docs/github.md). To silence this warning, set that key to [].';
   return [warning('ingest', problem, fix)];
@@ -73,8 +73,8 @@ export function checkMissingCopies({ self, members, copiesWanted, uptimeMs }: Co
   if (uptimeMs < STARTUP_GRACE_MS) return [];
   const others = members.filter(({ peer, presence: { card } }) => peer !== self.peer && card.org === self.org);
   if (!copiesWanted || others.some(({ connected }) => connected)) return [];
-  const problem = `ingest.ack is peer, but no other node of ${self.org} is connected: events are stored, but senders get HTTP 503`;
-  return [error('ingest', problem, 'Start another node, fix the connection to it, or set ingest.ack to disk.')];
+  const problem = `ingest.ack is set to "peer", but no other node of ${self.org} is connected: events are stored, but senders get HTTP 503`;
+  return [error('ingest', problem, 'Start another node, fix the connection to it, or set ingest.ack to "disk".')];
 }
 
 /** Warns only without an orchestrator: deployments set `forwardTo` in a working mesh, where it is harmless. */

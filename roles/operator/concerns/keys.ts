@@ -78,7 +78,7 @@ function checkServedGenerals(host: string, cards: readonly NodeCard[]): Concern[
         .flatMap(({ generals }) => generals.filter(needsForge).map(({ name }) => name)),
     );
   const unserved = listOffered(cards).difference(listOffered(cards.filter(({ forges }) => forges?.includes(host))));
-  const problem = `tasks for ${host} are waiting: no node with a token for this host offers ${[...unserved].sort().join(', ')}`;
+  const problem = `tasks for ${host} are waiting: no node with a token for this host runs ${[...unserved].sort().join(', ')}`;
   const fix = 'Set gitea.url and gitea.token on the nodes of these generals, and restart them. See docs/gitea.md.';
   return unserved.size === 0 ? [] : [warning('gitea', problem, fix)];
 }

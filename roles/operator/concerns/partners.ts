@@ -77,8 +77,8 @@ export function diagnosePartner(
 
 function describeSilence(org: string): PartnerDiagnosis {
   return {
-    problem: 'it has not dialled this node',
-    fix: `Ask ${org} to run \`mindmesh status\` and to list this node's border address in its orgs.yaml. Or add the addresses of ${org} to orgs.yaml on this node.`,
+    problem: 'the partner has not dialled this node',
+    fix: `Ask ${org} to run \`mindmesh status\` and to list this node's address and border.port in its orgs.yaml. Or add the addresses of ${org} to orgs.yaml on this node.`,
   };
 }
 
@@ -87,12 +87,12 @@ function explainObstacle(org: string, obstacle: ConnectionProblem, own: PartnerF
   switch (cause) {
     case 'no-credential':
       return {
-        problem: 'this node has no credential, so its border port is closed',
+        problem: 'this node has no credential, so its port for partner orgs is closed',
         fix: 'Create the keys of your org with `mindmesh org init`. If they already exist, `mindmesh org nodes` on an issuer shows how this node gets a credential.',
       };
     case 'closed':
       return {
-        problem: `cannot open the border port: ${detail}`,
+        problem: `cannot open the port for partner orgs: ${detail}`,
         fix: 'Correct border.host or border.port, and restart the node.',
       };
     case 'credential':

@@ -43,7 +43,7 @@ function explainHold(
   }
   const names = formatNames(hold.peers);
   return [
-    `${item} is pending, and the older version on ${names} cannot keep it beyond the retention period`,
+    `${item} is pending, and deleting older records would lose it on ${names} (older version)`,
     `Upgrade ${names}, or ${resolution}.`,
   ];
 }
@@ -58,7 +58,7 @@ function describeItem(item: WaitingItem): readonly [name: string, resolution: st
       ];
     case 'dead-letter':
       return [
-        `the dead letter of ${item.eventId}`,
+        `a dead-lettered task of event ${item.eventId}`,
         `run \`mindmesh dlq retry ${item.eventId}\` or \`mindmesh dlq drop ${item.eventId}\``,
       ];
     case 'conversation':

@@ -22,7 +22,7 @@ export function checkStalledReviews({ stalledReviews }: Pick<ConcernFacts, 'stal
     'there are too many open pull requests to check all reviews, so this list and `mindmesh tasks` are incomplete';
   return [
     ...concerns,
-    warning('work', problem, 'Run `mindmesh explain SUBJECT` to check the review of one pull request.'),
+    warning('work', problem, 'Run `mindmesh explain OWNER/NAME#NUMBER` to check the review of one pull request.'),
   ];
 }
 
@@ -38,7 +38,7 @@ function describeGroup(group: readonly StalledGeneral[]): Concern[] {
   const problem = `the ${isOne ? 'review' : 'reviews'} of ${formatNames(subjects, MAX_NAMES)} ${verb} (${generals}): ${first.why}${next}`;
   const state = first.state === 'pending' ? '' : ' --state given-up';
   const all = subjects.length > MAX_NAMES ? ` Run \`mindmesh tasks${state}\` to list all.` : '';
-  const fix = suggestFix(first, isOne ? first.subject : 'SUBJECT') + all;
+  const fix = suggestFix(first, isOne ? first.subject : 'OWNER/NAME#NUMBER') + all;
   const remedy = isOne && suggestsRetry(first) ? { action: 'retry-review', target: first.subject } : undefined;
   return [warning('reviews', problem, fix, remedy)];
 }

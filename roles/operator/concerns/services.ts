@@ -12,7 +12,7 @@ export function checkModel({ self, model }: ConcernFacts): Concern[] {
     return [
       warning(
         'model',
-        'no model is configured: generals use only their fixed rules (offline-rules)',
+        'no model is configured: generals use only their fixed rules',
         'Set OPENAI_API_KEY, or OPENAI_BASE_URL for a local server.',
       ),
     ];
@@ -28,7 +28,7 @@ function toRetirementWarning({ name, date, successor }: RetiringModel): Concern 
   const other = successor === undefined ? 'another model' : successor;
   return warning(
     'model',
-    `the model ${name} is retired on ${date}`,
+    `the provider retires the model ${name} on ${date}`,
     `Use ${other} instead, in model.name or model.classes.`,
   );
 }

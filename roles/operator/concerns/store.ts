@@ -72,7 +72,7 @@ export function checkLogs({ unreadable, refused = 0, quarantined }: ConcernFacts
     ...quarantined.map((log) =>
       error(
         'log',
-        `the log ${log} is quarantined: it has two conflicting signed heads`,
+        `the log ${log} is quarantined: its node signed two conflicting versions of it`,
         'Two nodes use the same key, or a backup was restored while the original was running. Stop one of them and give it its own key.',
       ),
     ),

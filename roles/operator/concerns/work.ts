@@ -34,7 +34,7 @@ export function checkUnofferedGenerals({ members, routed, uptimeMs }: ConcernFac
   );
   const missing = [...new Set(routed)].filter((general) => !offered.has(general));
   if (missing.length === 0) return [];
-  const problem = `routes name generals that no live node offers: ${missing.join(', ')}`;
+  const problem = `routes name generals that no live node runs: ${missing.join(', ')}`;
   return [
     warning('work', problem, 'Add them to `generals` of a node with the role general, or remove them from the routes.'),
   ];

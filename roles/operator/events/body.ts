@@ -24,6 +24,11 @@ export async function loadEventBody(
   const id = await findEvent(idOrPrefix);
   if (id === undefined) throw new MeshError('not-found', { what: 'event', id: idOrPrefix });
   const { event } = await loadEventHistory(id, logs);
-  if (event?.dataref === undefined) throw new MeshError('not-found', { what: 'kept body of event', id });
+  if (event?.dataref === undefined)
+    throw new MeshError(
+      'not-found',
+      { what: 'stored body of event', id },
+      { fix: `Not every event has a body. Run \`mindmesh explain ${id}\` to see the event.` },
+    );
   return blobs.get(event.dataref, id);
 }

@@ -49,7 +49,7 @@ export function chooseGeneral({ general_info }: ProcessRequest, offered: readonl
   if (general_info === undefined) {
     if (only !== undefined && others.length === 0) return only;
     throw new MeshError('request-invalid', {
-      problem: `general_info.name is missing; this node offers ${offered.join(', ')}`,
+      problem: `general_info.name is missing; this node runs ${offered.join(', ')}`,
     });
   }
   const name = resolveGeneralName(general_info.name);

@@ -70,7 +70,7 @@ export class EventWatch {
       } catch (error) {
         this.#parts.runtime.log.warn(
           { eventId, problem: errorMessage(error) },
-          'cannot report the state of an event to watchers',
+          'cannot report the state of an event to watchers; live views may miss this update',
         );
       }
     }

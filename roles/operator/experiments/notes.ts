@@ -11,7 +11,7 @@ const FLAW_NOTES: Readonly<Record<TrialFlaw, ExperimentNote>> = {
   'older-build': { problem: 'a node of an older version routed, ran or published the work', fix: 'Upgrade all nodes.' },
   'other-routes': { problem: 'an orchestrator routed an event without the variants', fix: SAME_ROUTES },
   'other-model': {
-    problem: 'an older orchestrator offered a task without the model of the variant, or a coding agent ran the task',
+    problem: 'an older orchestrator dispatched a task without the model of the variant, or a coding agent ran the task',
     fix: 'Upgrade all orchestrators. Coding agents use the model of `runs`, which a variant cannot change.',
   },
   overridden: {
@@ -24,17 +24,21 @@ const FLAW_NOTES: Readonly<Record<TrialFlaw, ExperimentNote>> = {
   },
 };
 
+function countSubjects(count: number): string {
+  return plural(count, 'pull request or issue', 'pull requests or issues');
+}
+
 /** Reports which subjects of an experiment are excluded, and which figures are misleading. */
 export function listSubjectNotes(subjects: readonly TestedSubject[]): ExperimentNote[] {
   const known: Readonly<Partial<Record<string, ExperimentNote>>> = FLAW_NOTES;
   const flaws = [...Map.groupBy(subjects, ({ flaw }) => flaw)].flatMap(([flaw, { length }]) => {
     if (flaw === undefined) return [];
     const { problem, fix } = known[flaw] ?? { problem: flaw, fix: 'Run this command on a node of the newest version.' };
-    return [{ problem: `${plural(length, 'subject')} excluded: ${problem}`, fix }];
+    return [{ problem: `${countSubjects(length)} excluded from the comparison: ${problem}`, fix }];
   });
   const unpriced = subjects.filter((subject) => subject.flaw === undefined && isUnpriced(subject)).length;
-  const problem = `${plural(unpriced, 'subject')} used a model without a price, which counts as $0`;
-  return [...flaws, ...(unpriced > 0 ? [{ problem, fix: 'Set `prices` for the model.' }] : [])];
+  const problem = `${countSubjects(unpriced)} used a model without a price, which counts as $0`;
+  return [...flaws, ...(unpriced > 0 ? [{ problem, fix: 'Set `prices` for the model in model.catalog.' }] : [])];
 }
 
 /** Names the generals of variants that no live node offers with their model. */
@@ -45,7 +49,7 @@ export function listModelNotes(variants: readonly Variant[], live: readonly Pres
     generals
       .filter((general) => model !== undefined && !isOffered(general, model))
       .map((general) => ({
-        problem: `the tasks of variant ${name} are waiting: no live node offers ${general} with the model ${model}`,
+        problem: `the tasks of variant ${name} are waiting: no live node runs ${general} with the model ${model}`,
         fix: 'Add the model to `model.classes` or `model.providers` of a node with that general.',
       })),
   );
@@ -56,8 +60,9 @@ export function listMeshNotes(live: readonly Presence[]): ExperimentNote[] {
   const working = live.filter(({ card }) => card.roles.includes('orchestrator') || card.roles.includes('general'));
   const older = working.flatMap(({ card }) => (card.models === undefined ? [card.name] : [])).sort();
   const digests = new Set(live.flatMap(({ health }) => health?.settings?.routes ?? []));
-  const olderProblem = `nodes of an older version do not support variants, so their subjects are excluded: ${older.join(', ')}`;
-  const driftProblem = 'the orchestrators have different routes, so an experiment may get only some of its subjects';
+  const olderProblem = `nodes of an older version do not support variants, so experiments exclude the pull requests and issues that they handle: ${older.join(', ')}`;
+  const driftProblem =
+    'the orchestrators have different routes, so an experiment may get only some of its pull requests and issues';
   return [
     ...(older.length > 0 ? [{ problem: olderProblem, fix: 'Upgrade these nodes.' }] : []),
     ...(digests.size > 1 ? [{ problem: driftProblem, fix: SAME_ROUTES }] : []),

@@ -65,7 +65,11 @@ export class Approvals {
     const { plan } = verdict === 'approved' && ready?.textHash === line.textHash ? parseSplit(ready) : {};
     if (plan !== undefined && (hash === undefined || ready?.code?.startsWith(hash) !== true)) {
       const problem = `${line.subject} has a plan, so approving it requires its approval code: run \`mindmesh approvals ls -o yaml\` to see both`;
-      throw new MeshError('usage', { problem });
+      throw new MeshError(
+        'usage',
+        { problem },
+        { fix: `Read the plan, then run \`mindmesh approvals approve ${line.subject} CODE\`.` },
+      );
     }
     const round = verdict === 'approved' ? await findApprovalRound(text, this.#parts) : 0;
     const approval = {
@@ -190,24 +194,36 @@ function matchesHash(hash: string, { textHash, code }: ApprovalLine): boolean {
 /** Finds the named request. Decided ones can be named too, so that an approval can be withdrawn. */
 function selectRequest(lines: readonly ApprovalLine[], subject: string, hash: string | undefined): ApprovalLine {
   if (hash !== undefined && !isHashPrefix(hash)) {
-    throw new MeshError('usage', { problem: `invalid hash ${hash}: expected at least ${MIN_HASH_PREFIX} hex digits` });
+    throw new MeshError(
+      'usage',
+      { problem: `invalid hash ${hash}: expected at least ${MIN_HASH_PREFIX} hex digits` },
+      { fix: 'Copy the code from `mindmesh approvals ls`.' },
+    );
   }
   const named = lines.filter((line) => line.subject.toLowerCase() === subject.toLowerCase());
   const matches = named.filter((line) => (hash === undefined ? line.state === 'open' : matchesHash(hash, line)));
   const [line, ...more] = matches;
   if (line === undefined) {
-    throw new MeshError('not-found', {
-      what: 'approval request for',
-      id: hash === undefined ? subject : `${subject} ${hash}`,
-    });
+    throw new MeshError(
+      'not-found',
+      {
+        what: 'approval request for',
+        id: hash === undefined ? subject : `${subject} ${hash}`,
+      },
+      { fix: 'Run `mindmesh approvals ls` to list the pending requests.' },
+    );
   }
   if (more.length > 0) {
     const hashes = matches
       .map(({ textHash, code = textHash, what }) => `${code.slice(0, CODE_DIGITS)} (${what})`)
       .join(', ');
-    throw new MeshError('usage', {
-      problem: `${subject} has several pending approval requests; specify one of: ${hashes}`,
-    });
+    throw new MeshError(
+      'usage',
+      {
+        problem: `${subject} has several pending approval requests; specify one of: ${hashes}`,
+      },
+      { fix: `Repeat the command with the code after ${subject}.` },
+    );
   }
   return line;
 }

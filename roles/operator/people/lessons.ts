@@ -32,7 +32,12 @@ export async function forgetLesson(
   { journal, tables, runtime }: LessonsParts,
 ): Promise<Lesson> {
   const lesson = (await loadLessons(tables)).find((each) => each.id === id.toLowerCase());
-  if (lesson === undefined) throw new MeshError('not-found', { what: 'lesson', id });
+  if (lesson === undefined)
+    throw new MeshError(
+      'not-found',
+      { what: 'lesson', id },
+      { fix: 'Run `mindmesh lessons` to list the lessons and their ids.' },
+    );
   await journal.append(buildForgetRecord(lesson, { by, at: timestamp(runtime) }));
   return lesson;
 }

@@ -60,7 +60,7 @@ export class SessionService {
     if (line === undefined) throw notFoundError(id, slot);
     if (more.length > 0) {
       throw new MeshError('usage', {
-        problem: `the event has several sessions; specify one of these slots: ${lines.map((each) => each.slot).join(', ')}`,
+        problem: `the event has several sessions; specify one of them after the event: ${lines.map((each) => each.slot).join(', ')}`,
       });
     }
     const { tables } = this.#parts;
@@ -139,5 +139,9 @@ function isInProgress({ state }: Task): boolean {
 }
 
 function notFoundError(id: string, slot?: string): MeshError {
-  return new MeshError('not-found', { what: 'session of', id: slot === undefined ? id : `${id} ${slot}` });
+  return new MeshError(
+    'not-found',
+    { what: 'session of', id: slot === undefined ? id : `${id} ${slot}` },
+    { fix: 'Run `mindmesh sessions ls` to list the sessions.' },
+  );
 }

@@ -51,7 +51,8 @@ function toReviewView(state: ReviewState): ReviewView {
 /** Returns what an operator can do about a stalled review. */
 export function suggestFix({ state, reason, cause, canRetry }: GeneralReview, subject: string): string {
   if (reason === 'no-node') {
-    const start = 'Start a node that offers the general, or set the general to active (see `mindmesh generals`).';
+    const start =
+      'Start a node that runs the general, or enable the general on the Mesh page of the dashboard (`mindmesh ui`).';
     return state === 'pending' ? start : `${start} ${ASK_AGAIN}`;
   }
   const explain = `Run \`mindmesh explain ${subject}\` to see the error.`;

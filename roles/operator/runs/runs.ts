@@ -65,7 +65,11 @@ export class RunService {
       abbreviatesId(deriveRunId(eventId, slot), nameOrPrefix),
     );
     const [row] = rows;
-    if (row === undefined || rows.length > 1) throw new MeshError('not-found', { what: 'run', id: nameOrPrefix });
+    if (row === undefined || rows.length > 1) {
+      const hint = rows.length > 1 ? `${rows.length} runs match: use the full name. ` : '';
+      const fix = `${hint}Run \`mindmesh runs --all\` to list the runs.`;
+      throw new MeshError('not-found', { what: 'run', id: nameOrPrefix }, { fix });
+    }
     return row;
   }
 
@@ -78,7 +82,16 @@ export class RunService {
     const end = await readRunEnd(row, this.#parts);
     const name = artifact === 'patch' ? end?.patch : end?.output;
     if (name === undefined)
-      throw new MeshError('not-found', { what: `stored ${artifact ?? 'output'} of run`, id: run });
+      throw new MeshError(
+        'not-found',
+        { what: `stored ${artifact ?? 'output'} of run`, id: run },
+        {
+          fix:
+            end === undefined
+              ? `The run has not finished. Follow it with \`mindmesh runs logs -f ${run}\`.`
+              : 'The run ended without storing any. Run `mindmesh runs --all` to see how it ended.',
+        },
+      );
     const bytes = await this.#parts.blobs.get(name, row.eventId);
     return artifact === undefined ? tailLines(bytes) : bytes;
   }

@@ -73,7 +73,7 @@ async function readAndVerify(
     const batch = await disk.read(log, start.length, limits);
     if (batch === undefined || batch.head.length <= seq) return 'the record is missing';
     if (!isSameHash(extendTip(start, batch.records).hash, batch.head.hash)) {
-      return 'the record was changed: the hash chain does not lead to the signed head';
+      return 'the record was changed: it no longer matches the hash that its node signed';
     }
     return isSigned(batch.head) ? batch : 'the record is not signed by its node';
   } catch (error) {

@@ -50,7 +50,11 @@ export async function countDeadLetters(tables: Tables): Promise<number> {
 }
 
 function noDeadLetterError(id: string, slot: string | undefined): MeshError {
-  return new MeshError('not-found', { what: 'dead letter of', id: slot === undefined ? id : `${id} ${slot}` });
+  return new MeshError(
+    'not-found',
+    { what: 'dead letter of', id: slot === undefined ? id : `${id} ${slot}` },
+    { fix: 'Run `mindmesh dlq ls` to list the dead letters.' },
+  );
 }
 
 /** Events whose orders share a commit. */
@@ -91,7 +95,11 @@ export class DeadLetters {
   async applyToAll(order: 'retry' | 'drop', selection: DeadLetterSelection): Promise<DeadLetterChange[]> {
     const listed = sortAfter(await listLetters(selection, this.#parts.tables), '').toReversed();
     if (listed.length === 0 && selection.cause !== undefined) {
-      throw new MeshError('not-found', { what: 'dead letter with the cause', id: selection.cause });
+      throw new MeshError(
+        'not-found',
+        { what: 'dead letter with the cause', id: selection.cause },
+        { fix: 'Run `mindmesh dlq ls` to list the causes and their ids.' },
+      );
     }
     const events = [...Map.groupBy(listed, ([, { eventId }]) => eventId)];
     const changes: DeadLetterChange[] = [];

@@ -91,7 +91,12 @@ export class RoutingService {
     const { runtime, normalize } = this.#parts;
     const context = { org: this.#options.org, now: runtime.wall(), unique: runtime.ulid() };
     const event = eventFromPayload(request.event, request.payload, context, normalize);
-    if (event === undefined) throw new MeshError('not-found', { what: 'supported GitHub event', id: request.event });
+    if (event === undefined)
+      throw new MeshError(
+        'not-found',
+        { what: 'supported GitHub event', id: request.event },
+        { fix: 'Use the value of the X-GitHub-Event header, such as pull_request or issues.' },
+      );
     return event;
   }
 
@@ -105,7 +110,11 @@ export class RoutingService {
   #requireOrchestrator(): RouteTester {
     const { orchestrator } = this.#parts;
     if (orchestrator !== undefined) return orchestrator;
-    throw new MeshError('not-found', { what: 'orchestrator on this node:', id: this.#options.name });
+    throw new MeshError(
+      'not-found',
+      { what: 'orchestrator on the node', id: this.#options.name },
+      { fix: 'Run this command on an orchestrator (see `mindmesh peers`).' },
+    );
   }
 
   #testRoute(orchestrator: RouteTester, event: MeshEvent): RouteTestView {

@@ -89,7 +89,11 @@ export async function schedule(
 export function createScheduledEvent(request: ScheduleRequest, context: ScheduleContext): MeshEvent {
   const { org, partners, gitUrl, now, unique } = context;
   if (request.org !== org && !partners.includes(request.org)) {
-    throw new MeshError('not-found', { what: 'org', id: request.org });
+    throw new MeshError(
+      'not-found',
+      { what: 'org', id: request.org },
+      { fix: `Use one of: ${[org, ...partners].join(', ')}. Partner orgs are listed in orgs.yaml.` },
+    );
   }
   const { by = 'operator', task, labels = [] } = request;
   const repository = request.repository ?? inferRepository(task, context.repositories);
@@ -152,9 +156,13 @@ function inferRepository(task: string, known: readonly string[]): string {
   const named = known.filter((name) => task.toLowerCase().includes(name.toLowerCase()));
   const [only, ...others] = named.length > 0 ? named : known;
   if (only !== undefined && others.length === 0) return only;
-  throw new MeshError('usage', {
-    problem: 'cannot infer the repository of the task: specify it, such as "repository": "acme/api"',
-  });
+  throw new MeshError(
+    'usage',
+    {
+      problem: 'cannot infer the repository of the task: specify it, such as "repository": "acme/api"',
+    },
+    { fix: 'Set `repository` in the request, or name exactly one known repository in the task.' },
+  );
 }
 
 const MIN_TASK_NUMBER = 100_000;

@@ -101,7 +101,7 @@ export class ChildKeeper {
       await this.#check(child).catch((error: unknown) =>
         this.#parts.runtime.log.error(
           { eventId: child, problem: errorMessage(error) },
-          'cannot process a question between generals',
+          'cannot process a question between generals; will retry',
         ),
       );
       this.#schedule();

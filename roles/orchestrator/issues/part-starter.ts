@@ -55,7 +55,10 @@ export class PartStarter {
     this.#queue = this.#queue
       .then(() => this.#beginDuePart(parent))
       .catch((error: unknown) =>
-        log.error({ subject: parent, problem: errorMessage(error) }, 'cannot start the next part of a split issue'),
+        log.error(
+          { subject: parent, problem: errorMessage(error) },
+          'cannot start the next part of a split issue; will retry at the next start of this node',
+        ),
       );
   }
 

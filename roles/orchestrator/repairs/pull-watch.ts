@@ -115,7 +115,7 @@ export class PullWatch {
     } catch (error) {
       runtime.log.error(
         { subject, problem: errorMessage(error) },
-        'cannot check whether a pull request needs a repair',
+        'cannot check whether a pull request needs a repair; will retry',
       );
       this.#schedule(subject, STANDBY_POLL_MS);
     }

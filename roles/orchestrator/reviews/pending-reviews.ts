@@ -110,7 +110,10 @@ export class PendingReviews {
   #track(work: Promise<void>): void {
     const tracked = work
       .catch((error: unknown) =>
-        this.#parts.runtime.log.error({ problem: errorMessage(error) }, 'cannot retry a pending review'),
+        this.#parts.runtime.log.error(
+          { problem: errorMessage(error) },
+          'cannot retry a pending review; if it stays pending, comment `/mindmesh review` on the pull request',
+        ),
       )
       .finally(() => this.#inFlight.delete(tracked));
     this.#inFlight.add(tracked);

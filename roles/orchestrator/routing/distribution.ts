@@ -72,7 +72,7 @@ export function isRanked(candidate: Candidate): boolean {
 
 function describeWaiting(reason: string, absentOrgs: string[]) {
   if (absentOrgs.length === 0) return { reason };
-  const absent = absentOrgs.map((org) => `the partner ${org} is not connected, or does not lend this general`);
+  const absent = absentOrgs.map((org) => `the partner ${org} is not connected, or does not share this general`);
   return { reason: [reason, ...absent].join('; '), absentOrgs };
 }
 

@@ -88,7 +88,10 @@ export class Schedules {
     const { runtime } = this.#parts;
     for (const cursor of this.#cursors) {
       await this.#check(cursor).catch((error: unknown) =>
-        runtime.log.error({ route: cursor.route.name, problem: errorMessage(error) }, 'cannot fire a schedule'),
+        runtime.log.error(
+          { route: cursor.route.name, problem: errorMessage(error) },
+          'cannot fire a schedule; will retry',
+        ),
       );
     }
     const waits = this.#cursors.map(({ due, next }) => (due === undefined ? next - runtime.wall() : DUE_POLL_MS));
@@ -139,7 +142,8 @@ export class Schedules {
     for (const earlier of open) if (earlier < id) await this.#giveUp(earlier);
     const event = buildCronEvent(route, { org: this.#org, time, missed });
     await journal.append({ v: WIRE_VERSION, type: 'event', at: timestamp(runtime), event });
-    if (missed > 0) runtime.log.warn({ route: route.name, missed }, 'schedule missed some of its times');
+    if (missed > 0)
+      runtime.log.warn({ route: route.name, missed }, 'schedule missed some of its times; only the latest one runs');
   }
 
   async #countMissed({ schedule }: ScheduledRoute, lastId: EventId | undefined, time: number): Promise<number> {

@@ -73,7 +73,10 @@ export class OfferSender {
       await this.#offer(peer, task);
     } catch (error) {
       const { eventId } = task.assignment;
-      this.#parts.runtime.log.error({ eventId, problem: asMeshError(error).message }, 'cannot send offer');
+      this.#parts.runtime.log.error(
+        { eventId, problem: asMeshError(error).message },
+        'cannot send a task to a node; will retry',
+      );
       if (stateIfAssigned(peer, task) !== undefined) task.onReply({ type: 'unreachable' });
     }
   }

@@ -57,7 +57,7 @@ function offerNext(state: TaskState, view: PeerAvailability, context: Transition
     return { state: { ...backedOff.state, isUndecided: true }, effects: [{ type: 'replan' }] };
   }
   if (view.known.length > 0 && view.known.every((each) => state.refused.includes(each))) {
-    return endAsDeadLetter(state, `every node that offers the general refused the task: ${state.refusal}`);
+    return endAsDeadLetter(state, `every node that runs the general refused the task: ${state.refusal}`);
   }
   return backOff(state, view, context);
 }
@@ -83,7 +83,7 @@ function backOff(state: TaskState, view: PeerAvailability, { now, random }: Tran
   if (now >= end)
     return endAsDeadLetter(
       state,
-      isOffered ? formatDeadlineReason(state) : 'no node offered the general before the deadline',
+      isOffered ? formatDeadlineReason(state) : 'no node running the general was available before the deadline',
     );
   const wait = Math.max(backoffMs(state.tries, random), state.retryAfterMs);
   return stay({

@@ -31,12 +31,16 @@ export class AbandonedLogs {
     try {
       const moved = (from: Position, to: Position) => this.#moved.set(positionKey(from), to);
       const records = await reissue(log, { journal, tables, moved });
-      if (records > 0) runtime.log.warn({ log: key, records }, 'log abandoned: reissued its open events in a new log');
+      if (records > 0)
+        runtime.log.warn(
+          { log: key, records },
+          'log abandoned: reissued its open events in a new log; no action is needed',
+        );
     } catch (error) {
       // A failed write ends the process. The next start, or the next peer that refuses the log, tries again.
       runtime.log.error(
         { log: key, problem: errorMessage(error) },
-        'cannot reissue the open events of an abandoned log',
+        'cannot reissue the open events of an abandoned log; will retry at the next start',
       );
     }
   }

@@ -89,7 +89,7 @@ export class GroupWriter {
     } catch (error) {
       this.#parts.runtime.log.error(
         { type: record.type, problem: errorMessage(error) },
-        'cannot add a record to its commit group',
+        'cannot add a record to its commit group; writing it separately',
       );
       return [];
     }

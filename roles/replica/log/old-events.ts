@@ -90,7 +90,11 @@ export class OldEvents {
     const isYoung = (eventId: EventId) => isReceivedAfter(eventId, cutoff, tables);
     const exclusions = floor.origin === this.#options.self ? {} : { leftOut: HOLDER_RECORD_TYPES };
     const records = await reissue(floor, { journal, tables, isIncluded: isYoung, ...exclusions });
-    if (records > 0) runtime.log.warn({ log: logKey(floor), records }, 'reissued the records of open events that a peer has already expired');
+    if (records > 0)
+      runtime.log.warn(
+        { log: logKey(floor), records },
+        'reissued the records of open events that a peer has already expired; no action is needed',
+      );
   }
 
   async forgetBelow(floor: SignedHead): Promise<void> {

@@ -41,7 +41,10 @@ export class Quarantine {
     state.quarantined = true;
     const { length } = theirs;
     meter.count('mindmesh_log_forks_total');
-    runtime.log.error({ log: logKey(theirs), length, from }, 'log quarantined: two of its signed heads conflict');
+    runtime.log.error(
+      { log: logKey(theirs), length, from },
+      'log quarantined: it exists in two conflicting versions; check whether two nodes use the same key',
+    );
     renounce(theirs);
     const row = { at: runtime.wall(), length, ours: toHex(state.pending.hash), theirs: toHex(theirs.hash), from };
     await note([put('quarantine', quarantineKey(theirs), row)]);

@@ -65,7 +65,7 @@ export class Reauthoriser {
     const { disk, rows, runtime, writers } = this.#parts;
     const { judgedBy } = writers;
     if (await this.#isOutdated(judgedBy)) {
-      runtime.log.warn({}, 'the set of authorised records has changed: rebuilding the tables');
+      runtime.log.warn({}, 'the set of authorised records has changed: rebuilding the tables; no action is needed');
       await rows.whileRebuilt(() => rebuildProjections(this.#parts));
     }
     const row =

@@ -53,7 +53,7 @@ export class OpenCount {
     try {
       this.#value = await this.#count();
     } catch (error) {
-      this.#parts.runtime.log.warn({ problem: errorMessage(error) }, 'cannot count open events');
+      this.#parts.runtime.log.warn({ problem: errorMessage(error) }, 'cannot count open events; will retry');
     }
     if (!this.#stopped) this.#cancel = this.#parts.runtime.after(RECOUNT_MS, () => void this.#recount());
   }

@@ -169,7 +169,10 @@ export class Retention {
     const events = await expireEvents(cutoff, letters.events, { tables, replica });
     const expired = letters.expired.filter((eventId) => !isEventKnown(eventId, tables));
     if (expired.length > 0)
-      runtime.log.warn({ events: expired.length }, 'dead letters expired without being retried or dropped');
+      runtime.log.warn(
+        { events: expired.length },
+        'dead letters expired without being retried or dropped; they can no longer be retried',
+      );
     await expireDecisions(cutoff, { tables, replica });
     await expireAgents(cutoff, { tables, replica });
     await expireLessons(cutoff, { tables, replica });
@@ -229,7 +232,7 @@ export class Retention {
     try {
       await this.sweep();
     } catch (error) {
-      this.#parts.runtime.log.warn({ problem: errorMessage(error) }, 'cannot drop old records');
+      this.#parts.runtime.log.warn({ problem: errorMessage(error) }, 'cannot drop old records; will retry');
     }
   }
 

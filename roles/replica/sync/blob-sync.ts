@@ -66,7 +66,10 @@ export class BlobSync implements Blobs {
       } catch (error) {
         const { code } = asMeshError(error);
         if (code === 'disk-full' || code === 'store-write-failed') throw error;
-        runtime.log.warn({ peer, blob: name, code, problem: errorMessage(error) }, 'cannot fetch a blob');
+        runtime.log.warn(
+          { peer, blob: name, code, problem: errorMessage(error) },
+          'cannot fetch a blob; trying the remaining peers',
+        );
       }
     }
     throw new MeshError('blob-missing', { blob: name });

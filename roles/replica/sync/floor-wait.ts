@@ -164,7 +164,8 @@ export class FloorWait {
     this.#gaps.set(logKey(log), gap);
     replica.floors.keptForMs(log).then(
       (ms) => Object.assign(gap, { youngUntil: since + ms }),
-      (error) => runtime.log.warn({ log: logKey(log), problem: errorMessage(error) }, 'cannot continue a log'),
+      (error) =>
+        runtime.log.warn({ log: logKey(log), problem: errorMessage(error) }, 'cannot continue a log; will retry'),
     );
     // Links that have not been asked yet are asked when it is their turn to catch up.
     const others = this.#parts.readers().filter((receiver) => receiver !== from);
@@ -253,11 +254,14 @@ export class FloorWait {
         this.#skips = [...this.#recentSkips(), skip];
         this.#parts.runtime.log.warn(
           { peer, log: logKey(log), floor: floor.length },
-          'missed records have expired on all peers: skipping to the floor of the log',
+          'missed records have expired on all peers; continuing with the oldest remaining record, no action is needed',
         );
       }
     } catch (error) {
-      this.#parts.runtime.log.warn({ log: logKey(gap.log), problem: errorMessage(error) }, 'cannot continue a log');
+      this.#parts.runtime.log.warn(
+        { log: logKey(gap.log), problem: errorMessage(error) },
+        'cannot continue a log; will retry',
+      );
     }
     this.#close(gap);
   }

@@ -243,7 +243,7 @@ export class LogReceiver implements LinkHandler {
         const { origin, epoch, length } = floor;
         this.#parts.log.warn(
           { peer: this.peer, log: logKey({ origin, epoch }), floor: length },
-          'missed records have expired on all peers: skipping to the floor of the log',
+          'missed records have expired on all peers; continuing with the oldest remaining record, no action is needed',
         );
       }
     } catch (error) {
@@ -286,7 +286,10 @@ export class LogReceiver implements LinkHandler {
     }
     if (hasCode(error, 'chain-broken')) this.#parts.onSuspect(head);
     const { code } = asMeshError(error);
-    this.#parts.log.warn({ peer: this.peer, log: logKey(head), code, problem: errorMessage(error) }, 'batch refused');
+    this.#parts.log.warn(
+      { peer: this.peer, log: logKey(head), code, problem: errorMessage(error) },
+      'batch refused; its records are requested again',
+    );
     this.close(errorMessage(error));
   }
 

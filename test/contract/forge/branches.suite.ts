@@ -125,7 +125,11 @@ export function branchesSuite(lab: ForgeLab): void {
 
     await lab.as('bob').push({ branch: 'main', files: { [one]: 'and more\n' } });
     const late = await adapter.create({ repository, branch: nameBranch() }, MARKER, await revert(), SIGNAL);
-    assert.deepEqual(late, { outcome: 'conflict', problem: `${one} was modified by a later commit` });
+    assert.deepEqual(late, {
+      outcome: 'conflict',
+      problem: `${one} was modified by a later commit`,
+      fix: `Revert the commit ${commit} manually.`,
+    });
   });
 
   test('pull requests / one that was merged before anybody knew that it was opened is not opened again', async () => {

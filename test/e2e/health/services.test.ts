@@ -71,7 +71,7 @@ testFaults('faults of keys and webhooks', [
   {
     title: 'a sweep that is off',
     seenOn: 'general',
-    problem: /the sweep for missed webhooks is disabled/,
+    problem: /the check for missed webhooks is disabled/,
     fix: /Set github\.app on the aggregators/,
     cause: (org) => org.reconfigure('aggregator', (config) => (config.github = token(org))),
     mend: (org) => org.reconfigure('aggregator', (config) => (config.github = app(org))),

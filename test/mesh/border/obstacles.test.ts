@@ -80,13 +80,13 @@ const CASES: readonly Case[] = [
     id: 'no credential',
     spoil: async (caller) => (caller.own = undefined),
     caller: /this node has no credential/,
-    callee: /it has not dialled this node \|/,
+    callee: /the partner has not dialled this node \|/,
   },
   {
     id: 'nothing listens',
     spoil: (_, callee) => callee.border.stop(),
     caller: /127\.0\.0\.1:\d+: connection refused.*Correct the addresses of globex/,
-    callee: /it has not dialled this node \|/,
+    callee: /the partner has not dialled this node \|/,
   },
 ];
 

@@ -81,7 +81,7 @@ function Usage({ by, usage: { since, lines, total } }: UsageProps) {
   if (lines.length === 0) {
     return (
       <Empty title="No model calls yet.">
-        Without a model, generals use offline rules. Run <code>mindmesh config explain model.apiKey</code> to see how to
+        Without a model, generals use fixed rules. Run <code>mindmesh config explain model.apiKey</code> to see how to
         set one.
       </Empty>
     );

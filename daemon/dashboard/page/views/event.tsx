@@ -150,7 +150,7 @@ function buildDecisionRows(view: ExplainView): readonly (readonly [string, Compo
     ],
     ['Rule', rule && [rule, strategy, priority && `priority ${priority}`].filter(Boolean).join(' · ')],
     ...describeLearning(view, ['Variant', 'Weights']),
-    ['Generals', isUnrouted && `none:  ${explainNoGeneral(view)}`],
+    ['Generals', isUnrouted && `none: ${explainNoGeneral(view)}`],
     ...reviewedFor.map(({ general, eventId }): [string, ComponentChildren] => [
       general,
       <span key={general}>

@@ -51,7 +51,10 @@ export class TrackRecordCache {
     this.#cancel ??= runtime.after(RELOAD_DELAY_MS, () => {
       this.#cancel = undefined;
       this.#loading = this.#load().catch((error: unknown) =>
-        runtime.log.warn({ problem: errorMessage(error) }, 'cannot read the outcomes of remarks'),
+        runtime.log.warn(
+          { problem: errorMessage(error) },
+          'cannot read the outcomes of remarks; learned routing uses the previous figures',
+        ),
       );
     });
   }

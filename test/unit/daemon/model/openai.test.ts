@@ -358,7 +358,10 @@ describe('model / openai / a server that answers', () => {
     await runtime.advance(300);
     assert.deepEqual((await ask(model)).value, ANSWER);
     const phrases = runtime.lines.map(({ phrase }) => phrase);
-    assert.deepEqual(phrases, ['model provider paused after repeated failures', 'model provider is available again']);
+    assert.deepEqual(phrases, [
+      'model provider paused after repeated failures; calls resume automatically',
+      'model provider is available again',
+    ]);
   });
 });
 

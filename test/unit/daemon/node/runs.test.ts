@@ -110,7 +110,7 @@ describe('where runs work', () => {
   });
 
   const REFUSED = [
-    { id: 'switched off', jobs: { host: 'off' }, hasModels: true, why: /jobs\.host is off/ },
+    { id: 'switched off', jobs: { host: 'off' }, hasModels: true, why: /jobs\.host is set to "off"/ },
     { id: 'without a model', jobs: {}, hasModels: false, why: /no model is configured/ },
   ];
   for (const { id, jobs, hasModels, why } of REFUSED) {

@@ -161,7 +161,7 @@ describe('store / check', () => {
     {
       id: 'a record was changed',
       change: (sublevels) => changeLast(sublevels, 7),
-      problem: /do not match.*head.*\b10\b/,
+      problem: /up to 10 do not match their signed hash/,
     },
     {
       id: 'records are missing',
@@ -186,7 +186,7 @@ describe('store / check', () => {
         const forged = signHead(fakeIdentity(other.origin), log, head);
         await sublevels.segments.put(segmentRowKey(log, 19), encodeSegment({ from, records, head: forged }).value);
       },
-      problem: /the head at 22 is not signed/,
+      problem: /the records up to 22 are not signed/,
     },
     {
       id: 'a head is truncated',

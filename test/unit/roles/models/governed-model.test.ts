@@ -370,7 +370,10 @@ describe('models / usage', () => {
     log.append = () => Promise.reject(new MeshError('overloaded', { reason: 'its log is closed' }));
     assert.deepEqual((await model.turn(asked)).value, sure);
     await model.turn(asked);
-    assert.deepEqual(runtime.lines[0]?.phrase, 'cannot record model usage');
+    assert.deepEqual(
+      runtime.lines[0]?.phrase,
+      'cannot record model usage; this call is missing from budgets and `mindmesh usage`',
+    );
   });
 });
 

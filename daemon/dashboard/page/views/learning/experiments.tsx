@@ -7,7 +7,7 @@ import type {
 import { formatComparison } from '../../../../../protocols/display/experiment-text.ts';
 import { Facts } from '../../parts/facts.tsx';
 import { Fix } from '../../parts/fix.tsx';
-import { count, formatElapsed } from '../../parts/format.ts';
+import { formatElapsed } from '../../parts/format.ts';
 import { Empty } from '../../parts/query-result.tsx';
 import { State } from '../../parts/state.tsx';
 import { Table } from '../../parts/table.tsx';
@@ -38,7 +38,7 @@ function ExperimentCard({ experiment, needed }: { readonly experiment: Experimen
       <h3>Route {route}</h3>
       <p class="quiet">
         {from === undefined ? (
-          'No subjects yet.'
+          'No pull requests or issues yet.'
         ) : (
           <>
             Started <Ago at={from} />.
@@ -55,7 +55,7 @@ function ExperimentCard({ experiment, needed }: { readonly experiment: Experimen
 }
 
 function describeVariant({ generals, model, subjects, open, leftOut }: VariantLine): string {
-  const counts = [count(subjects, 'subject'), open > 0 && `${open} open`, leftOut > 0 && `${leftOut} excluded`];
+  const counts = [`${subjects} assigned`, open > 0 && `${open} open`, leftOut > 0 && `${leftOut} excluded`];
   return [generals && (generals.join(', ') || 'no generals'), model, ...counts].filter(Boolean).join(' · ');
 }
 

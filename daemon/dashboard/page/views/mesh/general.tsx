@@ -20,7 +20,7 @@ export function GeneralPage({ id }: { readonly id: string }) {
       <h2>Where it runs</h2>
       <NodeTiles nodes={nodes} isDense={nodes.length > MAX_TILES} />
       <QueryResult asked={generals}>
-        {() => (offers.length > 0 ? <Generals generals={offers} /> : <Empty title="No node offers this general." />)}
+        {() => (offers.length > 0 ? <Generals generals={offers} /> : <Empty title="No node runs this general." />)}
       </QueryResult>
       <h2>Tasks</h2>
       <OpenTasks general={id} />

@@ -29,8 +29,8 @@ export function PartnerPage({ id }: { readonly id: string }) {
                   <Fix>{fix}</Fix>
                 </p>
               )}
-              <Direction title={`Lent: our work for ${id}`} work={lent} />
-              <Direction title={`Borrowed: work of ${id} for us`} work={borrowed} />
+              <Direction title={`Our work for ${id}`} work={lent} />
+              <Direction title={`Work of ${id} for us`} work={borrowed} />
               <p class="quiet">
                 Since {countedFrom === undefined ? since : new Date(countedFrom).toLocaleString('en')}. The organisation
                 that does the work pays. Quotas reset at midnight UTC.

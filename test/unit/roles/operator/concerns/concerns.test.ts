@@ -79,7 +79,7 @@ const cases: readonly Case[] = [
         { by: 'older-builds', peers: [peerNamed('gen')], item: { kind: 'conversation', subject: 'acme/app#7' } },
       ],
     },
-    expected: [['warning', 'log', /retention.*dead letter.*github:old.*older version.* gen\b/]],
+    expected: [['warning', 'log', /retention.*dead-lettered task.*github:old.* gen \(older version\)/]],
   },
   {
     id: 'retention is held back for two causes',
@@ -132,7 +132,7 @@ const cases: readonly Case[] = [
         retiring: [{ name: 'openai/gpt-4o-mini', date: '2027-01-14', successor: 'gpt-6-luna' }],
       },
     },
-    expected: [['warning', 'model', /openai\/gpt-4o-mini is retired on 2027-01-14/]],
+    expected: [['warning', 'model', /retires the model openai\/gpt-4o-mini on 2027-01-14/]],
   },
   {
     id: 'a model escapes the budgets',
@@ -235,7 +235,7 @@ const cases: readonly Case[] = [
     },
     expected: [
       ['warning', 'mesh', /no heartbeat.* gen for 60 s/],
-      ['warning', 'work', /offers: security-general$/],
+      ['warning', 'work', /runs: security-general$/],
     ],
   },
   {
@@ -278,12 +278,12 @@ const cases: readonly Case[] = [
   {
     id: 'a route names what nobody offers',
     facts: { routed: ['security-general', 'priority-general', 'priority-general'] },
-    expected: [['warning', 'work', /offers: priority-general$/]],
+    expected: [['warning', 'work', /runs: priority-general$/]],
   },
   {
     id: 'a general has no model',
     facts: { self: generalCard, model: { configured: false } },
-    expected: [['warning', 'model', /offline-rules/]],
+    expected: [['warning', 'model', /only their fixed rules/]],
   },
   { id: 'an aggregator has no model', facts: { model: { configured: false } }, expected: [] },
   {

@@ -106,7 +106,10 @@ test('operator / watch / an event that cannot be read is logged, and the next on
   const { phrase, facts } = runtime.lines.find(({ level }) => level === 'warn') ?? assert.fail('nothing was logged');
   assert.deepEqual(
     [phrase, facts],
-    ['cannot report the state of an event to watchers', { eventId: eventId(1), problem: 'the disk is ill' }],
+    [
+      'cannot report the state of an event to watchers; live views may miss this update',
+      { eventId: eventId(1), problem: 'the disk is ill' },
+    ],
   );
   await replica.stop();
 });

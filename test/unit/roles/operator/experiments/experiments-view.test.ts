@@ -63,13 +63,13 @@ test('experiments / view / a variant that helps more and costs more is better an
   assert.deepEqual(listVerdicts(view), { ...same, fixed: 'better', fixes: 'better', cost: 'worse' });
   assert.match(render(view), /^b +security-general +round_robin +openai\/large +40 +0 +0$/m);
   assert.match(render(view), /^remarks fixed +25% +75% +\+\d+% to \+\d+% +better$/m);
-  assert.match(render(view), /^cost per subject +\$0\.0100 +\$0\.0500 +\+\$0\.03\d+ to \+\$0\.04\d+ +worse$/m);
+  assert.match(render(view), /^cost per PR or issue +\$0\.0100 +\$0\.0500 +\+\$0\.03\d+ to \+\$0\.04\d+ +worse$/m);
 });
 
 test('experiments / view / twelve pull requests are too few, although they have 48 remarks', async () => {
   const view = await viewOf([...recordsOf('a', { count: 40, fixed: 0 }), ...recordsOf('b', { count: 12, fixed: 4 })]);
   assert.deepEqual(new Set(Object.values(listVerdicts(view))), new Set(['too-few']));
-  assert.match(render(view), /^remarks fixed +0% +100% +- +too few: 12 of 30 subjects$/m);
+  assert.match(render(view), /^remarks fixed +0% +100% +- +too few: 12 of 30 PRs or issues$/m);
 });
 
 test('experiments / view / a few subjects that are left out are told, and many end all verdicts', async () => {
@@ -77,7 +77,7 @@ test('experiments / view / a few subjects that are left out are told, and many e
   const spoilt = (count: number) => viewOf([...base, ...recordsOf('b', { count, end: { flaw: 'older-build' } })]);
   const few = await spoilt(4);
   assert.deepEqual(listVerdicts(few), { done: 'unclear', cost: 'unclear', time: 'better' });
-  assert.match(render(few), /^note 4 subjects .*older version.*Upgrade/m);
+  assert.match(render(few), /^note 4 pull requests or issues .*older version.*Upgrade/m);
   assert.deepEqual(new Set(Object.values(listVerdicts(await spoilt(5)))), new Set(['unreliable']));
 });
 
@@ -85,7 +85,7 @@ test('experiments / view / a model without a price does not win by cost', async 
   const free = { count: 30, end: { costNanoUsd: 0, isUnpriced: true } } as const;
   const view = await viewOf([...recordsOf('a', { count: 30 }), ...recordsOf('b', free)]);
   assert.deepEqual(listVerdicts(view), { done: 'unclear', cost: 'unreliable', time: 'unclear' });
-  assert.match(render(view), /30 subjects .*price/);
+  assert.match(render(view), /30 pull requests or issues .*price/);
 });
 
 test('experiments / view / changed variants are counted apart, and an ended experiment leaves the list', async () => {
@@ -113,6 +113,6 @@ test('experiments / view / names what keeps subjects away now', async () => {
   assert.equal(notes.length, 3);
   assert.match(
     notes.join(),
-    /tasks of variant b are waiting: .* openai\/large.*are excluded: old\..*have different routes/,
+    /tasks of variant b are waiting: .* openai\/large.*experiments exclude .*: old\..*have different routes/,
   );
 });

@@ -93,7 +93,7 @@ suite('audit verify', () => {
       'done failed acme',
       'event verified acme',
     ]);
-    assert.match(view.parts.find(({ state }) => state === 'failed')?.reason ?? '', /hash chain/);
+    assert.match(view.parts.find(({ state }) => state === 'failed')?.reason ?? '', /no longer matches the hash/);
   });
 
   test('a head that its node did not sign proves nothing', async () => {

@@ -179,7 +179,7 @@ const CASES: readonly Case[] = [
     id: 'a task that every node refused for good becomes a dead letter',
     facts: [...offered, answer(A, NEVER), answer(B, NEVER)],
     phase: 'dying',
-    effects: [{ type: 'bury', reason: 'every node that offers the general refused the task: not mine' }],
+    effects: [{ type: 'bury', reason: 'every node that runs the general refused the task: not mine' }],
   },
   {
     id: 'if all reachable nodes refused, the task waits for an absent one',
@@ -571,7 +571,7 @@ const CASES: readonly Case[] = [
     id: 'after seven days without such a node the task ends',
     facts: [recorded(), [7 * DAY, go([], [A])]],
     phase: 'dying',
-    effects: [{ type: 'bury', reason: 'no node offered the general before the deadline' }],
+    effects: [{ type: 'bury', reason: 'no node running the general was available before the deadline' }],
   },
 ];
 
