@@ -12,8 +12,7 @@ export async function fetchChangedFiles(toolContext: ToolContext, forge: Forge):
 async function listFiles(toolContext: ToolContext, forge: Forge): Promise<Listing<ChangedFile>> {
   const issueRef = toIssueRef(toolContext);
   const { repository, sha, commits, signal } = toolContext;
-  if (issueRef !== undefined && toolContext.isPullRequest)
-    return forge.changedFiles({ ...issueRef, commits }, signal);
+  if (issueRef !== undefined && toolContext.isPullRequest) return forge.changedFiles({ ...issueRef, commits }, signal);
   if (sha === undefined) return { items: [], cut: false };
   const { files } = await forge.compare({ repository, base: toolContext.base ?? `${sha}~1`, head: sha }, signal);
   return files;
