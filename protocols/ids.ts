@@ -30,7 +30,7 @@ export type EventId = z.infer<typeof EventIdSchema>;
  */
 export const SlotIdSchema = z
   .string()
-  .regex(/^[a-z0-9][a-z0-9-]*(@[a-z0-9][a-z0-9.-]*)?$/, 'is not a slot')
+  .regex(/^[a-z0-9][a-z0-9-]*(@[a-z0-9][a-z0-9.-]*)?$/, 'is not a task name like security-general')
   .brand<'SlotId'>();
 export type SlotId = z.infer<typeof SlotIdSchema>;
 

@@ -93,14 +93,17 @@ function checkTools({ node, tools }: Settings): Concern[] {
       warning('tools has no effect: this node has no generals', 'Configure tools on nodes with the role general.'),
     !kubernetes.enabled &&
       kubernetes.namespaces.length > 0 &&
-      warning('tools.kubernetes.namespaces has no effect', 'Set tools.kubernetes.enabled, or remove the namespaces.'),
+      warning(
+        'tools.kubernetes.namespaces has no effect: the Kubernetes tools are disabled',
+        'Set tools.kubernetes.enabled, or remove the namespaces.',
+      ),
     prometheus.url === undefined &&
       prometheus.token !== undefined &&
-      warning('tools.prometheus.token has no effect', 'Set tools.prometheus.url, or remove the token.'),
+      warning('tools.prometheus.token has no effect without a URL', 'Set tools.prometheus.url, or remove the token.'),
     prometheus.token === undefined &&
       prometheus.username !== undefined &&
       warning(
-        'tools.prometheus.username has no effect',
+        'tools.prometheus.username has no effect without a password',
         'Set tools.prometheus.token to the password, or remove the username.',
       ),
   ];

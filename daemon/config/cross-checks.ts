@@ -120,7 +120,7 @@ function checkOrg({ org, mesh }: Settings): ConfigConflict[] {
 function checkModel({ model }: Settings): ConfigConflict[] {
   const { provider, name, providers } = model;
   const isWrongProvider = provider === 'anthropic' && name.startsWith('gpt-');
-  const text = `is ${name}, which anthropic does not offer; use an Anthropic model`;
+  const text = `is set to "${name}", which Anthropic does not offer; use an Anthropic model`;
   const isConfigured = model.apiKey !== undefined || model.baseUrl !== undefined;
   const names = [...(isConfigured ? [provider] : []), ...providers.map((each) => each.name)];
   const duplicate = names.find((each, index) => names.indexOf(each) < index);
@@ -150,7 +150,12 @@ function checkAck({ ingest, mesh, overlay, node }: Settings): ConfigConflict[] {
   const canDiscoverPeers = mesh.join.length > 0 || overlay.tailscaled !== undefined || overlay.headscale !== undefined;
   if (ingest.ack === 'disk' || !node.roles.includes('aggregator') || mesh.peers.length > 0 || canDiscoverPeers)
     return [];
-  return [{ key: 'ingest.ack', text: 'is peer, but mesh.peers lists no other node; add a peer, or use disk' }];
+  return [
+    {
+      key: 'ingest.ack',
+      text: 'is set to "peer", but mesh.peers lists no other node; add a peer, or set it to "disk"',
+    },
+  ];
 }
 
 /** One of two sources with the same path would never receive its webhooks. */
@@ -182,7 +187,7 @@ function checkEffects({ effects, github, gitea, node }: Settings): ConfigConflic
   const hasCredentials = (github.token ?? github.app ?? gitea.token) !== undefined;
   if (hasCredentials || !node.roles.includes('general')) return [];
   return listEnabledWrites(effects).map((name) => {
-    return { key: `effects.${name}`, text: 'is on, but requires github.token, github.app or gitea.token' };
+    return { key: `effects.${name}`, text: 'is set to "on", but requires github.token, github.app or gitea.token' };
   });
 }
 

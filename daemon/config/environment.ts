@@ -10,7 +10,10 @@ export const OTHER_VARIABLES = [
     name: 'ORCHESTRATOR_API_URL',
     help: 'URL of a remote orchestrator for commands to connect to, like https://mindos.example.org; --api-url overrides it.',
   },
-  { name: 'MINDMESH_TOKEN', help: 'Bearer token of that orchestrator: the content of its `http.auth.tokenFile`.' },
+  {
+    name: 'MINDMESH_TOKEN',
+    help: 'Bearer token of the remote orchestrator: the content of its `http.auth.tokenFile`.',
+  },
 ] as const;
 
 /**

@@ -237,7 +237,8 @@ async function readMesh({ secret: ref, ...rest }: Settings['mesh'], read: Secret
   const { length } = secret.reveal();
   if (length >= MIN_SECRET_CHARACTERS) return { ...rest, secret };
   const problem = `it has ${length} characters, but needs at least ${MIN_SECRET_CHARACTERS}; generate one with: openssl rand -hex 32`;
-  throw new MeshError('secret-unreadable', { name: 'mesh.secret', file: secret.origin, problem });
+  const fix = 'Set the same longer secret on all nodes.';
+  throw new MeshError('secret-unreadable', { name: 'mesh.secret', file: secret.origin, problem }, { fix });
 }
 
 async function readModel(

@@ -19,7 +19,7 @@ function listProblems(route: Route, routes: readonly Route[]): string[] {
     ],
     [
       setups.some(({ strategy, generals }) => strategy === 'learned' && new Set(generals).size < 2),
-      'uses the strategy learned, which chooses among generals; list at least two, or use load_balanced',
+      'uses the strategy "learned", which chooses among generals; list at least two, or use "load_balanced"',
     ],
     [
       orgs.some((org) => org !== 'self') && variants?.some(({ model }) => model !== undefined) === true,
@@ -45,7 +45,7 @@ export function checkSchedules({ routes, node }: Pick<Settings, 'routes' | 'node
       ...conflict(name === undefined, 'name', 'is missing: a route with a schedule needs a name'),
       ...conflict(isTaken, 'name', 'is used by two schedules; rename one'),
       ...conflict(generals.length === 0, 'generals', 'is empty: a route with a schedule needs at least one general'),
-      ...conflict(strategy === 'learned', 'strategy', 'cannot be used with a schedule; use load_balanced'),
+      ...conflict(strategy === 'learned', 'strategy', 'cannot be used with a schedule; use "load_balanced"'),
       // A time whose event has expired would be fired again.
       ...conflict(schedule.catchUp > node.retention, 'schedule.catchUp', 'is longer than node.retention; shorten it'),
       ...ignored.flatMap(([key]) => conflict(true, key, 'has no effect on a route with a schedule; remove it')),

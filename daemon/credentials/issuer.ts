@@ -20,6 +20,8 @@ import { openPod } from './pods.ts';
 import type { CredentialRecord } from './record.ts';
 import { readUnverifiedClaims } from './signatures.ts';
 
+const POD_FIX = 'Add the Pod’s service account to org.pods on the issuer.';
+
 /** Permissions of the Pods of one service account. */
 interface PodRights extends Pick<NodeRights, 'roles' | 'generals'> {
   /** NAMESPACE/NAME */
@@ -81,15 +83,21 @@ export class Issuer {
   async enrolHere({ peer, signed }: EnrolmentRequest): Promise<EnrolmentReply | undefined> {
     const { credentials, record, runtime } = this.#parts;
     const claims = EnrolmentClaimsSchema.safeParse(await credentials.open(signed, ENROLMENT_TYPE, peer));
-    if (!claims.success) throw enrolmentRefused('the request is malformed');
+    if (!claims.success)
+      throw enrolmentRefused('the request is malformed', 'Run the same version of mindmesh on both nodes.');
     const { invite: claimed, pod, credential } = claims.data;
     // Read each time, so that a new key needs no restart.
     const { dir, issuerFile } = this.#options;
-    if ((await readIssuer(issuerFile)) === undefined) throw enrolmentRefused('this node has no issuing key');
+    if ((await readIssuer(issuerFile)) === undefined)
+      throw enrolmentRefused(
+        'this node has no issuing key',
+        'Copy the issuing key to the node at this URL, or use the URL of a node that has it.',
+      );
     const issuer = await loadValidIssuer(dir, issuerFile, this.#now());
     const revocations = record.lists(issuer.org).map((list) => list.signed);
     const isNew = claimed !== undefined || pod !== undefined;
-    if (isNew && record.revoked(issuer.org).peers.has(peer)) throw enrolmentRefused('this node is revoked');
+    if (isNew && record.revoked(issuer.org).peers.has(peer))
+      throw enrolmentRefused('this node is revoked', 'Move the node’s data directory aside, and join as a new node.');
     if (claimed !== undefined) {
       const invite = await redeemInvite(dir, claimed, { peer, now: this.#now() });
       if (invite === undefined) return undefined;
@@ -114,11 +122,11 @@ export class Issuer {
   async #authorizePod(sealed: string, peer: PeerId): Promise<NodeRights> {
     const { runtime } = this.#parts;
     const pods = await this.#parts.pods?.();
-    if (pods === undefined) throw enrolmentRefused('the issuer lists no service accounts in org.pods');
+    if (pods === undefined) throw enrolmentRefused('the issuer lists no service accounts in org.pods', POD_FIX);
     const account = await pods.reviewToken(await openPod(sealed, { peer, secret: pods.secret }));
     const rights = pods.rights.find(({ serviceAccount }) => serviceAccount === account);
     if (rights === undefined)
-      throw enrolmentRefused(`org.pods of the issuer does not list the service account ${account}`);
+      throw enrolmentRefused(`org.pods of the issuer does not list the service account ${account}`, POD_FIX);
     runtime.log.info({ peer, account, roles: rights.roles }, 'a Pod joined');
     return { ...rights, cluster: pods.cluster };
   }
@@ -143,6 +151,6 @@ function readRootKeyId(certificate: string): string | undefined {
   return typeof read === 'string' ? undefined : read.kid;
 }
 
-function enrolmentRefused(problem: string): MeshError {
-  return new MeshError('enrolment-refused', { problem });
+function enrolmentRefused(problem: string, fix?: string): MeshError {
+  return new MeshError('enrolment-refused', { problem }, { fix });
 }

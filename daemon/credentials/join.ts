@@ -21,7 +21,9 @@ export interface JoinResult {
 export async function joinOrg(invite: InviteLink, identity: Identity): Promise<JoinResult> {
   const { url, token, root } = invite;
   const { peer } = identity;
-  const refuse = (problem: string) => new MeshError('credential-refused', { peer, problem });
+  const fix =
+    'Check that the URL in the invite is an issuer of your org, and get a new invite (`mindmesh org invite`).';
+  const refuse = (problem: string) => new MeshError('credential-refused', { peer, problem }, { fix });
   const { membership, welcome } = await enrol(url, { invite: claimInvite(token, peer) }, identity);
   if (membership === undefined || welcome === undefined) throw refuse('the issuer sent no credential');
   const keys = membership.keys.filter((key) => computeKeyId(key) === root);

@@ -164,7 +164,7 @@ export class Membership {
       const problem = errorMessage(error);
       this.#problems[what] = problem;
       if (problem === before) return;
-      this.#parts.runtime.log.warn({ problem }, 'cannot renew the credential of this node');
+      this.#parts.runtime.log.warn({ problem }, 'cannot renew the credential of this node; will retry');
     }
   }
 
@@ -199,7 +199,8 @@ export class Membership {
     if (issuer === undefined || !isUsable(issuer, now)) return;
     if (issuer.org !== org) {
       const problem = `it belongs to the org ${issuer.org}, but node.org of this node is ${org}`;
-      throw new MeshError('file-unusable', { file: issuerFile, problem });
+      const fix = 'Correct node.org, or replace the file with an issuing key of this node’s org.';
+      throw new MeshError('file-unusable', { file: issuerFile, problem }, { fix });
     }
     const own = this.#claims();
     // The old issuing key may be revoked.

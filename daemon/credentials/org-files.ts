@@ -88,5 +88,6 @@ async function readSecretJson<T extends z.ZodType>(file: string, schema: T): Pro
   const text = (await readSecretFile('org key', file, REAL_FILE_SYSTEM)).reveal();
   const parsed = schema.safeParse(parseJson(text));
   if (parsed.success) return parsed.data;
-  throw new MeshError('file-unusable', { file, problem: 'it does not contain an org key' });
+  const fix = 'Restore the file from a backup. `mindmesh org issuer` creates a new issuing key.';
+  throw new MeshError('file-unusable', { file, problem: 'it does not contain an org key' }, { fix });
 }

@@ -171,7 +171,8 @@ async function readRevokedIds(file: string): Promise<RevokedIds> {
   if (signed === undefined) return { seq: 0, peers: [], credentials: [], issuers: [] };
   const claims = readUnverifiedRevocations(signed);
   if (claims !== undefined) return claims;
-  throw new MeshError('file-unusable', { file, problem: 'it does not contain a revocation list' });
+  const fix = 'Restore the file from a backup.';
+  throw new MeshError('file-unusable', { file, problem: 'it does not contain a revocation list' }, { fix });
 }
 
 function withRevoked({ seq, peers, credentials, issuers }: RevokedIds, revoked: readonly string[]): RevokedIds {

@@ -21,7 +21,8 @@ interface PodBinding {
 export async function claimPod(tokenFile: string, { peer, secret }: PodBinding): Promise<string> {
   const token = await readFile(tokenFile, 'utf8').catch((error: unknown) => {
     const facts = { name: 'service account token', file: tokenFile, problem: errorMessage(error) };
-    throw new MeshError('secret-unreadable', facts, { cause: error });
+    const fix = 'Mount a service account token at that path in the Pod. See docs/kubernetes.md.';
+    throw new MeshError('secret-unreadable', facts, { cause: error, fix });
   });
   return seal({ peer, token: token.trim() }, secret, PURPOSE);
 }
@@ -36,5 +37,6 @@ export async function openPod(sealed: string, { peer, secret }: PodBinding): Pro
     () => undefined,
   );
   if (pod?.peer === peer) return pod.token;
-  throw new MeshError('enrolment-refused', { problem: 'this Pod does not know mesh.secret' });
+  const fix = 'Give the Pod the same mesh.secret as the issuer.';
+  throw new MeshError('enrolment-refused', { problem: 'this Pod does not know mesh.secret' }, { fix });
 }

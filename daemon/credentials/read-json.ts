@@ -10,6 +10,7 @@ export async function readJson<T extends z.ZodType>(file: string, schema: T): Pr
     if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return undefined;
     const problem =
       error instanceof Error && 'issues' in error ? 'its content does not have the expected format' : undefined;
-    throw new MeshError('file-unusable', { file, problem: problem ?? errorMessage(error) }, { cause: error });
+    const fix = problem && 'Restore the file from a backup, or copy it again from where it was created.';
+    throw new MeshError('file-unusable', { file, problem: problem ?? errorMessage(error) }, { cause: error, fix });
   }
 }

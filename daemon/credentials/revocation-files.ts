@@ -43,7 +43,7 @@ export class RevocationFiles {
         this.#accepted.add(signed.list);
       } else if (!this.#refused.has(signed.list)) {
         this.#refused.add(signed.list);
-        runtime.log.warn({ file, problem }, 'rejected a revocation list');
+        runtime.log.warn({ file, problem }, 'rejected a revocation list; the revocations in this file are not applied');
       }
     }
   }

@@ -28,7 +28,7 @@ export async function buildOrgsReport(
 /** Renders the human-readable report. @param command how to invoke the CLI from here */
 export function renderOrgs({ policies, shown, dir, dashboard }: OrgsReport, command: string): string {
   const lines = [
-    '\nTwo organisations are up: acme, and globex, which lends it a general.',
+    '\nTwo organisations are up: acme, and globex, which runs a general for acme.',
     `  dashboard         ${dashboard.link}`,
     `  policy of acme    ${policies.acme}`,
     `  policy of globex  ${policies.globex}`,

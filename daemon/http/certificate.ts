@@ -15,6 +15,7 @@ export async function readCertificate(certFile: string, keyFile: string): Promis
   try {
     return { cert: await readFile(certFile, 'utf8'), key: key.reveal() };
   } catch (error) {
-    throw new MeshError('file-unusable', { file: certFile, problem: errorMessage(error) }, { cause: error });
+    const fix = 'Set http.dashboard.certFile and keyFile to a readable PEM certificate and its private key.';
+    throw new MeshError('file-unusable', { file: certFile, problem: errorMessage(error) }, { cause: error, fix });
   }
 }

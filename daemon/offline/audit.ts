@@ -80,7 +80,8 @@ async function isBehind({ disk, tables }: Store): Promise<boolean> {
 
 async function catchUp({ disk, tables }: Store, self: PeerId): Promise<void> {
   const log = createLog({ level: 'warn' }, { redact: maskSecrets });
-  const onFault = (fault: object) => log.error(fault, 'projection failed on a record');
+  const onFault = (fault: object) =>
+    log.error(fault, 'projection failed on a record, so the tables may be incomplete; please report this bug');
   const projector = new Projector({ self, projections: PROJECTIONS, onFault });
   await catchUpProjections({ disk, tables, projector });
 }

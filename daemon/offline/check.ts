@@ -55,7 +55,8 @@ export async function rebuildDataDir({ dataDir, keyFile, onProgress }: RebuildOp
     await assertExists(keyFile, 'node key', 'Pass the configuration that sets node.keyFile with --config FILE.');
     const { identity } = await loadIdentity(keyFile);
     const { log } = createQuietRuntime();
-    const onFault = (fault: object) => log.error(fault, 'projection failed on a record');
+    const onFault = (fault: object) =>
+      log.error(fault, 'projection failed on a record, so the tables may be incomplete; please report this bug');
     const projector = new Projector({ self: identity.peer, projections: PROJECTIONS, onFault });
     const disk = withReadProgress(store.disk, (done) => onProgress(done, before.records));
     await rebuildProjections({ disk, tables: store.tables, projector });

@@ -91,7 +91,8 @@ function createAnswerer(
     // Without an assignment, some generals would answer as if a client were waiting on a connection.
     const assignment = { eventId: event.id, slot: buildSlotId(name), attempt: 1, isRepeat: false };
     const analysis = await handler(runner, { general, event, assignment, signal });
-    if (isWait(analysis)) throw new MeshError('approval-wanted', { what: `the work of ${name} on this case` });
+    const fix = 'An evaluation cannot be approved. Remove this case, or `approval` from the general’s manifest.';
+    if (isWait(analysis)) throw new MeshError('approval-wanted', { what: `the work of ${name} on this case` }, { fix });
     return analysis;
   };
 }
@@ -131,7 +132,8 @@ function loadEvalSets(
       .find(existsSync);
     if (manifest !== undefined && file !== undefined) return [{ manifest, set: readSet(file) }];
     if (names.length === 0) return [];
-    throw new MeshError('not-found', { what: 'general with cases (eval.json)', id: name });
+    const fix = 'Check the name, and that the general’s directory contains an eval.json.';
+    throw new MeshError('not-found', { what: 'general with cases (eval.json)', id: name }, { fix });
   });
 }
 

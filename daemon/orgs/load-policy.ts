@@ -43,7 +43,7 @@ export async function readPolicyFile(
     throw new MeshError(
       'policy-invalid',
       { file, problem: `it cannot be read: ${errorMessage(error)}` },
-      { cause: error },
+      { cause: error, fix: 'Check that org.policyFile is a file that this user can read.' },
     );
   }
 }

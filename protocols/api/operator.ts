@@ -38,9 +38,14 @@ export type EventsQuery = z.input<typeof EventsQuerySchema>;
 /** With any of the added fields, routine events are omitted unless `all` or `kind` is set. */
 export const SearchQuerySchema = EventsQuerySchema.extend({
   search: z.string().max(200).optional().describe('Words that must all occur in an event or its answers.'),
-  person: z.string().max(200).optional().describe('Login of the actor, or of the author of the subject.'),
+  person: z.string().max(200).optional().describe('Login of the actor, or of the author of the pull request or issue.'),
   severity: SeveritySchema.optional().describe('Minimum severity of a finding or an alert.'),
-  since: z.coerce.number().int().nonnegative().optional().describe('Unix milliseconds.'),
+  since: z.coerce
+    .number()
+    .int()
+    .nonnegative()
+    .optional()
+    .describe('Only events since this time, in Unix milliseconds.'),
   until: z.coerce.number().int().nonnegative().optional().describe('Unix milliseconds, exclusive.'),
   all: z
     .stringbool()

@@ -41,7 +41,7 @@ export const PARTNER_ENDPOINTS = {
   partners: {
     method: 'GET',
     path: '/v1/partners',
-    summary: 'Each partner organisation with its connection, its quotas, and what was lent and borrowed',
+    summary: 'Each partner organisation with its connection, its quotas, and the tasks exchanged with it',
     access: 'viewer',
     /** `since` is a UTC day. Default: the last seven days, today included. */
     request: z.object({ since: DaySchema.optional() }),

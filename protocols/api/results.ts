@@ -16,7 +16,10 @@ export type SubjectType = z.infer<typeof SubjectTypeSchema>;
 const SubjectsQuerySchema = SearchQuerySchema.omit({ before: true }).extend({
   type: SubjectTypeSchema.optional(),
   status: z.enum(SUBJECT_STATUSES).optional().describe('Current status in the source system.'),
-  unfixed: z.stringbool().optional().describe('Only subjects with an open finding, of `severity` or worse if given.'),
+  unfixed: z
+    .stringbool()
+    .optional()
+    .describe('Only pull requests, issues and alerts with an open finding, of `severity` or worse if given.'),
 });
 export type SubjectsQuery = z.output<typeof SubjectsQuerySchema>;
 

@@ -16,8 +16,8 @@ export function formatComparison(
     done: ['tasks done', formatPercent],
     fixed: ['remarks fixed', formatPercent],
     disputed: ['remarks disputed', formatPercent],
-    fixes: ['fixes per subject', (count) => count.toFixed(2)],
-    cost: ['cost per subject', (usd) => `$${usd.toFixed(4)}`],
+    fixes: ['fixes per PR or issue', (count) => count.toFixed(2)],
+    cost: ['cost per PR or issue', (usd) => `$${usd.toFixed(4)}`],
     time: ['time per event', (ms) => formatMs(Math.round(ms))],
   };
   return other.figures.map((figure) => {
@@ -37,6 +37,6 @@ export function formatComparison(
 
 function formatVerdict({ verdict, effectiveSubjects }: Figure, base: Figure | undefined, needed: number): string {
   const subjects = Math.min(effectiveSubjects, base?.effectiveSubjects ?? 0);
-  if (verdict === 'too-few') return `too few: ${subjects} of ${needed} subjects`;
+  if (verdict === 'too-few') return `too few: ${subjects} of ${needed} PRs or issues`;
   return verdict === 'unreliable' ? 'unreliable: see the notes' : (verdict ?? '');
 }

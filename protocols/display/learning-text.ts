@@ -40,7 +40,7 @@ function listWeighingLines(weighing: Weighing): string[] {
 
 function formatChoice({ language, needed, generals, chosen, isKept }: Weighing): string {
   if (isKept) return `kept the previous reviewers, ${chosen.join(', ')}`;
-  if (language === undefined) return 'load_balanced, because the repository has no remarks on code yet';
+  if (language === undefined) return 'chose by load, because the repository has no remarks on code yet';
   if (generals.every(({ weight }) => weight !== undefined)) return `chose ${chosen.join(', ')}`;
-  return `load_balanced, because there is not enough data yet: each general needs ${needed} pull requests`;
+  return `chose by load, because there is not enough data yet: each general needs ${needed} pull requests`;
 }

@@ -35,7 +35,7 @@ export const CONFIGURATION_ERRORS = {
     retryable: false,
     http: 500,
     text: 'cannot read the secret {name} from {file}: {problem}',
-    fix: 'Create the file with mode 0600 and only the secret in it, or set the environment variable instead.',
+    fix: 'Put only the secret in the file (mode 0600) or environment variable that the configuration names.',
   },
   'setup-failed': {
     retryable: false,

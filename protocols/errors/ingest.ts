@@ -41,13 +41,13 @@ export const INGEST_ERRORS = {
     retryable: false,
     http: 413,
     text: 'the request body is larger than {limit} bytes',
-    fix: 'Split the payload. GitHub never sends more than 25 MB.',
+    fix: 'Send a smaller body. For webhooks, ingest.maxBodyBytes sets the limit.',
   },
   'body-too-slow': {
     retryable: true,
     http: 408,
     text: 'timed out reading the request body after {ms} ms',
-    fix: 'Send the request again over a faster connection.',
+    fix: 'Send the request again over a faster connection. For webhooks, ingest.readDeadline sets the timeout.',
   },
   'payload-invalid': {
     retryable: false,
@@ -59,7 +59,7 @@ export const INGEST_ERRORS = {
     retryable: true,
     http: 429,
     text: 'too many requests from {source}',
-    fix: 'Retry in {seconds} s (see Retry-After).',
+    fix: 'Retry in {seconds} s (see Retry-After). ingest.rate and ingest.burst set the limit.',
   },
   'copy-missing': {
     retryable: true,
@@ -71,6 +71,6 @@ export const INGEST_ERRORS = {
     retryable: true,
     http: 503,
     text: 'this node is temporarily unavailable: {reason}',
-    fix: 'Retry after the time in the Retry-After header. Events that were already acknowledged are not lost.',
+    fix: 'Tasks are retried automatically, and acknowledged events are not lost. If you sent a request, send it again in a few seconds.',
   },
 } as const satisfies Record<string, ErrorEntry>;

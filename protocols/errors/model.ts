@@ -11,19 +11,19 @@ export const MODEL_ERRORS = {
     retryable: false,
     http: 502,
     text: 'the model {model} rejected the request: {problem}',
-    fix: 'Check the API key (OPENAI_API_KEY), the model name and your account with the provider. The task falls back to offline-rules, or fails.',
+    fix: 'Check the API key (OPENAI_API_KEY), the model name and your account with the provider.',
   },
   'model-nonsense': {
     retryable: true,
     http: 502,
     text: 'the answer of the model {model} is unusable: {problem}',
-    fix: 'Use a model that supports structured output (json_schema). The task falls back to offline-rules.',
+    fix: 'If this happens often, set model.name to a model that supports structured output (json_schema).',
   },
   'model-cut': {
     retryable: false,
     http: 502,
     text: 'the answer of the model {model} exceeded the limit of {limit} tokens, including reasoning',
-    fix: 'Raise maxTokens up to the model’s limit, or split the request. The task falls back to offline-rules, or fails.',
+    fix: 'Raise model.maxTokens up to the model’s limit, or split the change into smaller ones.',
   },
   'run-token-refused': {
     retryable: false,
@@ -47,7 +47,7 @@ export const MODEL_ERRORS = {
     retryable: false,
     http: 429,
     text: 'the budget of {whose} is too low for this model call: {left} of {limit} are left for the {period}, and the call may use {wanted}',
-    fix: 'The task falls back to offline-rules, or resumes in the next {period} (UTC). To continue sooner, raise {key} on the nodes that offer the general. `mindmesh usage` shows what was spent.',
+    fix: 'Postponed tasks resume when the next {period} starts (UTC). To continue sooner, raise {key} on the nodes that run the general, then run `mindmesh dlq retry EVENT`. `mindmesh usage` shows what was spent.',
   },
   'session-over-budget': {
     retryable: false,
@@ -59,6 +59,6 @@ export const MODEL_ERRORS = {
     retryable: false,
     http: 429,
     text: 'this model call exceeds the whole budget of {whose}: the call may use {wanted}, and the limit is {limit} per {period}',
-    fix: 'Raise {key} on the nodes that offer the general, use a cheaper model, or lower maxTokens. The task falls back to offline-rules, or fails.',
+    fix: 'Raise {key} on the nodes that run the general, use a cheaper model, or lower model.maxTokens.',
   },
 } as const satisfies Record<string, ErrorEntry>;

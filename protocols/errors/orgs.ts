@@ -12,13 +12,13 @@ export const ORG_ERRORS = {
     retryable: true,
     http: 503,
     text: 'cannot connect to any node of the org {org}: {problem}',
-    fix: 'The connection is retried automatically. Check the org’s addresses in `orgs.yaml`, and that its border port is open.',
+    fix: 'The connection is retried automatically. Check the org’s addresses in `orgs.yaml`, and that its port for partners (border.port) is open.',
   },
   'org-busy': {
     retryable: true,
     http: 503,
     text: 'the org {org} is not accepting more work right now: {reason}',
-    fix: 'No action is needed: the task is offered again automatically.',
+    fix: 'No action is needed: the task is sent again automatically.',
   },
   // No longer thrown, because such a task is parked instead. Released codes are never removed.
   'org-undecided': {

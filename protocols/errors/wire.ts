@@ -46,13 +46,13 @@ export const WIRE_ERRORS = {
   'head-forged': {
     retryable: false,
     http: 403,
-    text: 'the head of the log {log} at length {length} is not signed by the node that owns the log',
+    text: 'the first {length} records of the log {log} are not signed by the node that owns the log',
     fix: 'The records are discarded. Investigate the peer {peer}, which sent them.',
   },
   'head-forked': {
     retryable: false,
     http: 409,
-    text: 'the log {log} has forked: two signed heads differ at length {length}',
+    text: 'the log {log} has forked: its node signed two different versions of the first {length} records',
     fix: 'The log is quarantined. Check whether two nodes use the same key, or a backup was restored while the original node was running, and stop the duplicate.',
   },
   'peer-unreachable': {

@@ -16,7 +16,7 @@ export const WORK_ERRORS = {
   'general-not-here': {
     retryable: false,
     http: 404,
-    text: 'this node does not offer {general}',
+    text: 'this node does not run {general}',
     fix: 'Use one of the generals of this node: {offered}.',
   },
   // No longer thrown, because such a task is parked instead. Released codes are never removed.
@@ -73,7 +73,7 @@ export const WORK_ERRORS = {
     retryable: true,
     http: 503,
     text: 'the queue of {general} is full (limit: {limit})',
-    fix: 'No action is needed: the orchestrator tries another node. If this happens often, raise the general’s capacity.',
+    fix: 'No action is needed: the orchestrator tries another node. If this happens often, raise generals[].capacity on this node.',
   },
   'template-failed': {
     retryable: false,
@@ -85,7 +85,7 @@ export const WORK_ERRORS = {
     retryable: false,
     http: 400,
     text: 'there is no local tool {tool}; available servers: {known}',
-    fix: 'Specify a server, or one of its tools as SERVER_TOOL. Add other servers in the configuration of runs.',
+    fix: 'Specify a server, or one of its tools as SERVER_TOOL. Add other servers in jobs.tools.servers.',
   },
   'general-invalid': {
     retryable: false,

@@ -37,7 +37,7 @@ export function validateGossip<T extends Topic>(
   const parsed = PARSERS[topic](json);
   if (!parsed.success) return { verdict: 'reject', reason: 'the message does not match its schema' };
   if ('card' in parsed.data && parsed.data.card.peer !== from) {
-    return { verdict: 'reject', reason: 'the card belongs to another peer' };
+    return { verdict: 'reject', reason: 'the node announcement belongs to another peer' };
   }
   return { verdict: 'accept', message: parsed.data };
 }

@@ -165,7 +165,10 @@ export const CodeRunSpecSchema = z.strictObject({
   githubUser: githubUser.describe(
     'GitHub user whose Secrets (github-ssh-<user> or github-pat-<user>) give access to the repositories.',
   ),
-  toolConfig: z.enum(['minimal', 'default', 'advanced']).default('default').describe('Set of MCP tools.'),
+  toolConfig: z
+    .enum(['minimal', 'default', 'advanced'])
+    .default('default')
+    .describe('Preset that selects which MCP tools the agent gets.'),
   localTools: z.array(toolName).max(50).default([]).describe('Additional MCP tools that run next to the agent.'),
   remoteTools: z.array(toolName).max(50).default([]).describe('Additional MCP tools on remote servers.'),
   contextVersion: z

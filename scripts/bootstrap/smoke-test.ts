@@ -22,7 +22,7 @@ export async function smokeTest(nodes: readonly ConfiguredNode[], orchestrator: 
   const wanted = withRole('general').flatMap(({ settings }) => settings.generals.map(({ name }) => name));
   const offered = await awaitGenerals(wanted, orchestrator);
   const absent = GENERALS.map(({ name }) => name).filter((name) => !offered.includes(name));
-  const gaps = absent.length > 0 ? [`No node offers ${absent.join(', ')}, so their tasks stay queued.`] : [];
+  const gaps = absent.length > 0 ? [`No node runs ${absent.join(', ')}, so their tasks stay queued.`] : [];
 
   // Before the webhook, which would only wait if a key is wrong.
   if (general) report(general, await runDoctor(general));
@@ -33,7 +33,7 @@ export async function smokeTest(nodes: readonly ConfiguredNode[], orchestrator: 
   if (!aggregator?.settings.ingest.github.secrets.length) {
     gaps.push('No aggregator accepts GitHub webhooks: create keys/github-webhook-secret.');
   } else if (!offered.includes(recipient)) {
-    gaps.push(`The webhook test was skipped, because no node offers ${recipient}.`);
+    gaps.push(`The webhook test was skipped, because no node runs ${recipient}.`);
   } else if (!(await sendWebhook(aggregator, orchestrator))) {
     gaps.push('The webhook was accepted, but your routes sent it to no general.');
   }
@@ -61,7 +61,7 @@ async function awaitGenerals(wanted: readonly string[], { workload }: Configured
     );
     return missing.length > 0 ? [missing.join(', ')] : [];
   };
-  await waitUntil(listPending, 2, 'no node offers these generals. Are their Pods scaled to zero?');
+  await waitUntil(listPending, 2, 'no node runs these generals. Are their Pods scaled to zero?');
   return offered;
 }
 
@@ -128,7 +128,7 @@ async function sendWebhook(aggregator: ConfiguredNode, { workload }: ConfiguredN
       throw new Error(`${general} did not complete its task: ${reason}. Run mindmesh explain ${event} for details`);
     }
     console.log(
-      `  ${general} answered a signed webhook, ${result.engine === 'model' ? `with ${result.model}` : 'with offline rules'}`,
+      `  ${general} answered a signed webhook, ${result.engine === 'model' ? `with ${result.model}` : 'with the fixed rules'}`,
     );
   }
   return tasks.length > 0;

@@ -25,7 +25,7 @@ export function printSummary({ org, key, layout }: OrgFolder, outcome: Outcome):
 function* listNextSteps({ objects, nodes }: Outcome): Generator<string> {
   const generals = nodes.map(({ settings }) => settings).filter(({ node }) => node.roles.includes('general'));
   const fix = 'create keys/openai-api-key, or configure another provider in the settings.';
-  if (generals.some(hasNoModel)) yield `Generals have no model, so they use offline rules: ${fix}`;
+  if (generals.some(hasNoModel)) yield `Generals have no model, so they use only the fixed rules: ${fix}`;
   const launchers = nodes.filter(
     ({ settings }) => settings.node.roles.includes('orchestrator') && settings.jobs.host !== 'off',
   );

@@ -103,7 +103,10 @@ export class OperatorClient extends createEndpointClient(OPERATOR_API) {
     } catch (error) {
       if (signal.aborted) return;
       // The daemon responded, so it is not down; its log has the reason.
-      throw error instanceof MeshError ? error : new MeshError('interrupted', { what: 'the log' }, { cause: error });
+      const fix = 'Run the command again. If this persists, check the log of the daemon.';
+      throw error instanceof MeshError
+        ? error
+        : new MeshError('interrupted', { what: 'the log' }, { cause: error, fix });
     }
   }
 

@@ -130,7 +130,9 @@ export class Connection {
   toError(error?: unknown): MeshError {
     if (error instanceof MeshError) return error;
     if (error instanceof Error && error.name === 'TimeoutError') {
-      return new MeshError('request-timeout', { peer: this.#transport.name, ms: REQUEST_TIMEOUT_MS }, { cause: error });
+      const fix = 'Run the command again. If this persists, check the node’s load and its log.';
+      const facts = { peer: this.#transport.name, ms: REQUEST_TIMEOUT_MS };
+      return new MeshError('request-timeout', facts, { cause: error, fix });
     }
     return this.#transport.toError(error);
   }

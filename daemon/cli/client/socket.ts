@@ -71,5 +71,9 @@ function findDevSocket(node: string, pointer: DevPointer | undefined): string {
   const socket = pointer.sockets[node];
   if (socket !== undefined) return socket;
   const known = Object.keys(pointer.sockets).join(', ');
-  throw new MeshError('not-found', { what: 'dev mesh node named', id: `${node} (available: ${known})` });
+  throw new MeshError(
+    'not-found',
+    { what: 'dev mesh node named', id: `${node} (available: ${known})` },
+    { fix: 'Pass one of these names to --node.' },
+  );
 }

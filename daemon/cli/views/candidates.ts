@@ -7,7 +7,7 @@ type Names = Readonly<Record<string, string>>;
 
 /** Renders the nodes that were considered; those that are asked come first, in order. */
 export function renderCandidateTable(candidates: readonly Candidate[], names: Names, display: Display): string {
-  if (candidates.length === 0) return 'no node offers this general\n';
+  if (candidates.length === 0) return 'no node runs this general\n';
   const columns: readonly Column<Candidate>[] = [
     { head: 'ASKED', cell: ({ rank }) => (rank === undefined ? 'no' : `${rank + 1}.`) },
     { head: 'NODE', cell: ({ peer }) => nodeName(peer, names) },

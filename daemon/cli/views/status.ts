@@ -99,7 +99,7 @@ export function renderConcerns(list: readonly Concern[], display: Display): stri
   const lines = errorsFirst.flatMap(({ level, about: topic, problem, fix, nodes }) => {
     const label = level === 'error' ? paint.red('error') : paint.yellow('warning');
     const where = nodes === undefined ? '' : ` on ${formatNodeNames(nodes, display)}`;
-    return [`${label} ${sanitize(topic + where)}: ${sanitize(problem)}`, `  fix: ${sanitize(fix)}`];
+    return [`${label}${sanitize(`${where} (${topic})`)}: ${sanitize(problem)}`, `  fix: ${sanitize(fix)}`];
   });
   return `${[`${plural(list.length, 'problem needs', 'problems need')} attention:`, ...lines].join('\n')}\n`;
 }

@@ -117,7 +117,7 @@ function resultLines(result: Result, display: Display): string[] {
   const width = textWidth(display);
   const model = `model ${result.model ?? ''}`.trim();
   const agent = result.agent && `the coding agent ${result.agent}${result.model === undefined ? '' : `, ${model},`}`;
-  const engine = agent ?? (result.engine === 'model' ? model : result.engine);
+  const engine = agent ?? (result.engine === 'model' ? model : 'the fixed rules');
   const cost = [
     `in ${formatElapsed(result.durationMs)}`,
     ...(usage.promptTokens + usage.completionTokens === 0

@@ -13,15 +13,20 @@ export function renderWaiting(waiting: ExplainView['waiting'], { paint }: Displa
       const partner = absentOrgs.find((org) => general.endsWith(borrowedName('', org)));
       const name = partner === undefined ? general : general.slice(0, -borrowedName('', partner).length);
       const lines = [
-        `${paint.yellow('waiting')} ${sanitize(what)}: ${sanitize(reason)}${rule === undefined ? '' : ` (rule ${sanitize(rule)})`}`,
+        `${paint.yellow('waiting')} ${sanitize(what)}: ${sanitize(formatReason(reason))}${rule === undefined ? '' : ` (rule ${sanitize(rule)})`}`,
         ...absentOrgs.map(
           (org) =>
             `  fix: run \`mindmesh status\` to see why ${sanitize(org)} is not connected. If it is connected, share ${sanitize(name)} in your orgs.yaml, and ask ${sanitize(org)} to accept it in theirs.`,
         ),
-        `  ${absentOrgs.length > 0 ? 'or, if the route has self in its orgs' : 'fix'}: start a node ${sanitize(where)} that offers the general (\`mindmesh run --role general --general ${sanitize(general)}\`) or set it to active; the task is then dispatched automatically.`,
+        `  ${absentOrgs.length > 0 ? 'or, if the route has self in its orgs' : 'fix'}: start the general ${sanitize(where)} (\`mindmesh run --role general --general ${sanitize(general)}\`) or, if it is disabled, enable it on the dashboard; the task is then dispatched automatically.`,
       ];
       return (partner === undefined ? lines : lines.slice(0, -1)).join('\n');
     })
     .map((lines) => `${lines}\n`)
     .join('');
+}
+
+/** The reason is recorded and compared (`NOBODY_OFFERS`), so only its display is reworded. */
+function formatReason(reason: string): string {
+  return reason === 'nobody offers it' ? 'no node runs it' : reason;
 }

@@ -8,7 +8,7 @@ const schema = z
     wanted: listOf(repositoryPattern)
       .default(['**'])
       .describe(
-        'Repositories (`owner/name` with * and **) in which an issue is implemented only after a person has approved its exact text. In other repositories the label ready-for-dev is enough. An empty list disables approvals.',
+        'Repositories (`owner/name` with * and **) in which an issue is implemented only after a person has approved its exact text with a `/mindmesh ok` comment. In other repositories the label ready-for-dev is enough. An empty list disables approvals.',
       ),
     autoMerge: listOf(repositoryPattern)
       .default([])

@@ -9,30 +9,30 @@ function permissionSwitch(what: string) {
 const schema = z
   .strictObject({
     comments: permissionSwitch(
-      'on posts the findings of each general of this node as one comment on the issue or pull request, before its task is done, and reacts to commands in comments.',
+      '`on` posts the findings of each general of this node as one comment on the issue or pull request, before its task is done, and reacts to commands in comments.',
     ),
     reviews: z
       .enum(['off', 'on', 'verdicts'])
       .default('off')
       .describe(
-        'on lets generals review pull requests with inline comments, but without a verdict. With verdicts, they also request changes when a model is confident about a serious problem. They never approve. Requires github.token or github.app.',
+        '`on` lets generals review pull requests with inline comments, but without a verdict. With `verdicts`, they also request changes when a model is confident about a serious problem. They never approve. Requires github.token or github.app.',
       ),
-    labels: permissionSwitch('on lets generals add and remove labels on issues and pull requests.'),
+    labels: permissionSwitch('`on` lets generals add and remove labels on issues and pull requests.'),
     issues: permissionSwitch(
-      'on lets the product owner propose splitting a large issue and open the sub-issues of an approved plan, and lets the triage general open issues for alerts (`alerts.issues`).',
+      '`on` lets the product owner propose splitting a large issue and open the sub-issues of an approved plan, and lets the triage general open issues for alerts (`alerts.issues`).',
     ),
     checks: permissionSwitch(
-      'on publishes the `mindmesh` check, which branch protection can require, and the checks of individual generals. They are check runs with github.app, and commit statuses with a token, because only GitHub Apps can write check runs.',
+      '`on` publishes the `mindmesh` check, which branch protection can require, and the checks of individual generals. They are check runs with github.app, and commit statuses with a token, because only GitHub Apps can write check runs.',
     ),
     pullRequests: permissionSwitch(
-      'on lets generals create branches with commits, open pull requests from them, and mark drafts as ready for review.',
+      '`on` lets generals create branches with commits, open pull requests from them, and mark drafts as ready for review.',
     ),
-    merges: permissionSwitch('on lets generals merge pull requests, but only at the commit that was approved.'),
+    merges: permissionSwitch('`on` lets generals merge pull requests, but only at the commit that was approved.'),
     offline: z
       .enum(['off', 'findings', 'all'])
       .default('findings')
       .describe(
-        'What offline-rules publish when no model is available. findings: only problems in changed lines, such as a leaked secret or a workflow that runs untrusted code. all: everything that the rules observe about the event. The product owner asks its questions in either case.',
+        'What the fixed rules publish when no model is available. findings: only problems in changed lines, such as a leaked secret or a workflow that runs untrusted code. all: everything that the rules observe about the event. The product owner asks its questions in either case.',
       ),
   })
   .prefault({});

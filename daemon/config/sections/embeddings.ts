@@ -8,14 +8,14 @@ const schema = z
     enabled: z
       .enum(['off', 'on'])
       .default('off')
-      .describe('on enables semantic code search, which sends the beginning of each file to the server.'),
+      .describe('`on` enables semantic code search, which sends the beginning of each file to the server.'),
     baseUrl: webUrl
       .optional()
       .describe(
         'Base URL of a server with `/embeddings`, including `/v1`. Default: the URL and key of `model`, if apiKey is not set either.',
       ),
-    apiKey: SecretRefSchema.optional().describe('API key. A local server may not need one.'),
-    name: z.string().min(1).default('text-embedding-3-small').describe('Name of the model.'),
+    apiKey: SecretRefSchema.optional().describe('API key for `embeddings.baseUrl`. A local server may not need one.'),
+    name: z.string().min(1).default('text-embedding-3-small').describe('Embedding model to request from the server.'),
     timeout: duration('30s').describe('Timeout of one request. After a timeout, search falls back to keywords.'),
   })
   .prefault({});

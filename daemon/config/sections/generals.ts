@@ -15,10 +15,12 @@ const OfferSchema = z.preprocess(
       name: z
         .string()
         .regex(/^[a-z0-9][a-z0-9-]*$/, 'is not a valid general name: use lowercase letters, digits and -')
-        .describe('`code-review-general`, or `code-review` for short.'),
+        .describe('General to run, e.g. `code-review-general`, or `code-review` for short.'),
       specialisations: listOf(z.string().min(1))
         .optional()
-        .describe('Capabilities of the general. Default: those of the built-in general with this name.'),
+        .describe(
+          'Free-form topics of the general, e.g. [security, compliance]. They appear in its prompt, and routes with the strategy `capability` match them against an event’s labels and kind. Default: those of the built-in general with this name.',
+        ),
       capacity: z
         .int()
         .positive()
@@ -30,14 +32,18 @@ const OfferSchema = z.preprocess(
         .int()
         .positive()
         .default(DEFAULT_CONCURRENCY)
-        .describe('Maximum number of concurrent tasks; at most its capacity.'),
+        .describe('Maximum number of tasks that the general runs at once on this node; at most `generals[].capacity`.'),
     })
     .superRefine(({ name, specialisations, capacity, concurrency }, ctx) => {
       if (findGeneralKind(resolveGeneralName(name)) === undefined && specialisations === undefined) {
         ctx.addIssue({ code: 'custom', path: ['name'], message: describeUnknownGeneral(name) });
       }
       if (concurrency > capacity) {
-        ctx.addIssue({ code: 'custom', path: ['concurrency'], message: `is larger than the capacity of ${capacity}` });
+        ctx.addIssue({
+          code: 'custom',
+          path: ['concurrency'],
+          message: `is larger than this general’s capacity of ${capacity}; lower it, or raise generals[].capacity`,
+        });
       }
     })
     .transform(completeOffer),
@@ -53,24 +59,24 @@ interface Offer {
 export const generalsSection = {
   name: 'generals',
   about:
-    'Generals that a node with the role general offers. Each is a name or {name, specialisations, capacity, concurrency}. Default: all thirteen built-in generals.',
+    'Generals that a node with the role general runs. Each is a name or {name, specialisations, capacity, concurrency}. Default: all thirteen built-in generals.',
   schema: listOf(OfferSchema).prefault(GENERALS.map(({ name }) => name)),
   variables: [
     {
       name: 'GENERAL_TYPE',
       key: 'generals',
       parse: parseOffers,
-      help: '`code-review` offers code-review-general. Separate several with commas.',
+      help: 'Generals to run: `code-review` runs code-review-general. Separate several with commas.',
     },
     {
       name: 'SPECIALIZATION',
       key: 'generals',
       parse: () => undefined,
       requires: 'GENERAL_TYPE',
-      help: 'Specialisations of that general, separated by commas.',
+      help: 'Topics for the prompt and for `capability` routing, e.g. `security,compliance`. Applies to every general in GENERAL_TYPE.',
     },
   ],
-  flags: [{ name: 'general', key: 'generals', parse: asText, value: 'NAME', help: 'a general to offer', many: true }],
+  flags: [{ name: 'general', key: 'generals', parse: asText, value: 'NAME', help: 'a general to run', many: true }],
 } as const satisfies Section;
 
 function parseOffers(...[text, context]: Parameters<ParseText>): unknown {

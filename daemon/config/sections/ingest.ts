@@ -75,7 +75,7 @@ const schema = z
           .positive()
           .default(1_000)
           .describe(
-            'Burst size: requests that an idle source may send at once. A larger value lets one sender use more capacity.',
+            'Burst size: requests that an idle source may send at once. A larger value lets one sender use more of this node’s resources.',
           ),
       })
       .prefault({}),

@@ -58,8 +58,8 @@ const schema = z
               .string()
               .regex(/^[a-z0-9][a-z0-9-]*$/, 'is not a valid server name: use lowercase letters, digits and -')
               .describe('Name for --local-tools, and the prefix of its tools: NAME_TOOL.'),
-            command: z.string().min(1).describe('Program in the image.'),
-            args: listOf(z.string()).default([]).describe('Arguments of the program.'),
+            command: z.string().min(1).describe('Program that starts the MCP server; must exist in `jobs.image`.'),
+            args: listOf(z.string()).default([]).describe('Command-line arguments for `command`.'),
           }),
         )
           .default([])
@@ -67,7 +67,9 @@ const schema = z
         allow: listOf(z.string().min(1))
           .default([])
           .describe('Additional permissions of Claude Code, in its own syntax: `Bash(npm test:*)`, `WebFetch`.'),
-        deny: listOf(z.string().min(1)).default([]).describe('Permissions that Claude Code is denied.'),
+        deny: listOf(z.string().min(1))
+          .default([])
+          .describe('Tools that Claude Code must not use, in its own syntax, e.g. `Bash(git push:*)`.'),
       })
       .prefault({}),
     gateway: z
@@ -105,8 +107,12 @@ const schema = z
       .string()
       .regex(/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/, 'is not a valid namespace name')
       .default('default')
-      .describe('Namespace of the Jobs.'),
-    image: z.string().min(1).default(`mindmesh-agent:${packageJson.version}`).describe('Image of the coding agent.'),
+      .describe('Kubernetes namespace in which the Jobs of coding agents are created.'),
+    image: z
+      .string()
+      .min(1)
+      .default(`mindmesh-agent:${packageJson.version}`)
+      .describe('Container image in which coding agents run in Kubernetes.'),
     imagePullSecrets: listOf(z.string().regex(/^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$/, 'is not a valid Secret name'))
       .default([])
       .describe('Secrets in `jobs.namespace` with the credentials of private registries, for agents and editors.'),
@@ -116,10 +122,12 @@ const schema = z
     deadline: duration('7200s').describe(
       'How long a Job may run. In a cluster, this includes the time that it waits for capacity, such as a quota.',
     ),
-    memoryRequest: memory.default('2Gi').describe('Requested memory.'),
-    memoryLimit: memory.default('4Gi').describe('Memory limit.'),
-    cpuRequest: cores.default('1').describe('Requested CPU cores.'),
-    cpuLimit: cores.default('2').describe('CPU limit, in cores.'),
+    memoryRequest: memory.default('2Gi').describe('Memory that Kubernetes reserves for each coding agent’s Job.'),
+    memoryLimit: memory
+      .default('4Gi')
+      .describe('Memory limit of each coding agent’s Job. A Job that exceeds it is killed.'),
+    cpuRequest: cores.default('1').describe('CPU cores that Kubernetes reserves for each coding agent’s Job.'),
+    cpuLimit: cores.default('2').describe('CPU limit of each coding agent’s Job, in cores, e.g. 2 or 500m.'),
     workspaceSize: memory.default('10Gi').describe('Disk space for a run’s repositories, on a volume or local disk.'),
     storageClass: z
       .string()
@@ -142,9 +150,13 @@ const schema = z
           .enum(['off', 'on'])
           .default('off')
           .describe(
-            'on adds a password-protected editor to each agent’s Job. Open it with `mindmesh runs editor RUN`.',
+            '`on` adds a password-protected editor to each agent’s Job. Open it with `mindmesh runs editor RUN`.',
           ),
-        image: z.string().min(1).default(`mindmesh-editor:${packageJson.version}`).describe('Image with code-server.'),
+        image: z
+          .string()
+          .min(1)
+          .default(`mindmesh-editor:${packageJson.version}`)
+          .describe('Container image of the editor; must contain code-server.'),
         memoryLimit: memory.default('1Gi').describe('Memory limit of an editor, in addition to that of its agent.'),
       })
       .prefault({}),

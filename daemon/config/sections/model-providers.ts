@@ -20,7 +20,7 @@ export const PROVIDER_KEYS = {
     .describe(
       'API to use: responses, chat (chat completions) or messages. Default: responses for OpenAI, messages for Anthropic and for URLs below /anthropic/v1, chat for any other baseUrl.',
     ),
-  apiKey: SecretRefSchema.optional().describe('API key. A local server may not need one.'),
+  apiKey: SecretRefSchema.optional().describe('API key for the model provider. A local server may not need one.'),
   timeout: duration('15m').describe(
     'Idle timeout while waiting for a response. Code generation gets ten times as long. Some servers send nothing while the model reasons.',
   ),
@@ -37,7 +37,7 @@ export const MODEL_KEYS = {
     .min(0)
     .max(2)
     .default(0.7)
-    .describe('0 gives the most repeatable answers, 2 the most varied.'),
+    .describe('Sampling temperature: 0 gives the most repeatable answers, 2 the most varied.'),
   maxTokens: z
     .int()
     .positive()
@@ -48,7 +48,9 @@ export const MODEL_KEYS = {
   effort: z
     .enum(['low', 'medium', 'high'])
     .optional()
-    .describe('Reasoning effort of a reasoning model. Default: the provider’s default.'),
+    .describe(
+      'How long a reasoning model thinks before it answers; a higher effort is slower and costs more. Default: the provider’s default.',
+    ),
   prices: pricesSchema.prefault({}),
 };
 
@@ -111,15 +113,15 @@ const limits = z
 
 export const budgetsSchema = z
   .strictObject({
-    day: LimitSchema.optional().describe('Limit for the whole organisation per UTC day. Default: none.'),
+    day: LimitSchema.optional().describe('Spending limit for the whole organisation per UTC day. Default: none.'),
     month: LimitSchema.optional().describe(
-      'Limit for the whole organisation per calendar month in UTC. Default: none.',
+      'Spending limit for the whole organisation per calendar month in UTC. Default: none.',
     ),
-    perGeneral: LimitSchema.optional().describe('Limit for each general per day.'),
-    generals: limits.describe('Limits for particular generals per day, instead of perGeneral.'),
-    perRepository: LimitSchema.optional().describe('Limit for the events of each repository per day.'),
+    perGeneral: LimitSchema.optional().describe('Spending limit for each general per day.'),
+    generals: limits.describe('Spending limits for particular generals per day, instead of perGeneral.'),
+    perRepository: LimitSchema.optional().describe('Spending limit for the events of each repository per day.'),
     repositories: limits.describe(
-      'Limits for particular repositories, `owner/name` or a pattern, per day, instead of perRepository.',
+      'Spending limits for particular repositories, `owner/name` or a pattern, per day, instead of perRepository.',
     ),
   })
   .prefault({});

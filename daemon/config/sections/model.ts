@@ -10,7 +10,9 @@ const schema = z
     enabled: z
       .enum(['auto', 'off'])
       .default('auto')
-      .describe('auto uses a model if a key or a URL is set, otherwise offline-rules. off always uses offline-rules.'),
+      .describe(
+        '`auto` uses a model if a key or a URL is set, otherwise the fixed rules. `off` always uses the fixed rules.',
+      ),
     provider: PROVIDER_KEYS.provider,
     baseUrl: PROVIDER_KEYS.baseUrl,
     apiKey: PROVIDER_KEYS.apiKey,
@@ -47,7 +49,7 @@ const schema = z
 export const modelSection = {
   name: 'model',
   about:
-    'The language models that generals use. Without one, generals fall back to offline-rules and say so. A single model needs only the first keys; for several models and budgets see docs/models.md.',
+    'The language models that generals use. Without one, generals fall back to the fixed rules and say so. A single model needs only the first keys; for several models and budgets see docs/models.md.',
   schema,
   variables: [
     { name: 'OPENAI_API_KEY', key: 'model.apiKey', parse: secretFromEnv('OPENAI_API_KEY') },

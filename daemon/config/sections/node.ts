@@ -16,18 +16,24 @@ const schema = z
       )
       .optional()
       .describe('Display name of this node. Default: the host name.'),
-    org: slug('org').default('local').describe('Organisation that this node belongs to.'),
+    org: slug('org')
+      .default('local')
+      .describe('Organisation that this node belongs to. Must be the same on all nodes of one organisation.'),
     cluster: slug('cluster')
       .default('local')
       .describe('Cluster that this node runs in. A broadcast goes to each cluster once.'),
-    region: slug('region').default('local').describe('Region of the cluster.'),
+    region: slug('region')
+      .default('local')
+      .describe(
+        'Region of the cluster, e.g. eu-west. Routing can prefer nodes in the orchestrator’s region (`routing.nearFirst`).',
+      ),
     roles: listOf(z.enum(ROLES))
       .refine(
         (roles) => roles.length > 0 && new Set(roles).size === roles.length,
         'must list at least one role, without duplicates',
       )
       .default([...ROLES])
-      .describe('aggregator receives webhooks, orchestrator assigns tasks to nodes, general runs the tasks.'),
+      .describe('`aggregator` receives webhooks, `orchestrator` assigns tasks to nodes, `general` runs the tasks.'),
     dataDir: z
       .string()
       .min(1)

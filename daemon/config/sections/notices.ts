@@ -59,7 +59,9 @@ export const noticesSection = {
 
 const slack = z
   .strictObject({
-    baseUrl: webUrl.default('https://slack.com/api').describe('URL of the Web API.'),
+    baseUrl: webUrl
+      .default('https://slack.com/api')
+      .describe('URL of Slack’s Web API. Change it only for a proxy or a test server.'),
     token: SecretRefSchema.optional().describe('Bot token, which starts with xoxb-.'),
   })
   .prefault({});
@@ -77,8 +79,12 @@ export const slackSection = {
 
 const discord = z
   .strictObject({
-    baseUrl: webUrl.default('https://discord.com/api').describe('URL of the REST API.'),
-    token: SecretRefSchema.optional().describe('Bot token.'),
+    baseUrl: webUrl
+      .default('https://discord.com/api')
+      .describe('URL of Discord’s REST API. Change it only for a proxy or a test server.'),
+    token: SecretRefSchema.optional().describe(
+      'Token of the bot that posts notices, from its page in the Discord Developer Portal.',
+    ),
     channelId: z
       .string()
       .regex(

@@ -39,12 +39,16 @@ const MatchSchema = z
     repository: listOf(eventRepositoryPattern)
       .optional()
       .describe('`owner/name`; * matches any part of a name, e.g. acme/*.'),
-    label: listOf(glob).optional().describe('Label of the pull request or issue.'),
+    label: listOf(glob)
+      .optional()
+      .describe('Matches pull requests and issues that have one of these labels. * is a wildcard.'),
     branch: listOf(glob)
       .optional()
       .describe('Branch of the event, or base branch of the pull request. * is a wildcard.'),
-    trust: listOf(TrustSchema).optional().describe('Role of the actor in the repository.'),
-    severity: listOf(SeveritySchema).optional().describe('Severity of an alert.'),
+    trust: listOf(TrustSchema)
+      .optional()
+      .describe('Matches events whose actor has one of these roles in the repository.'),
+    severity: listOf(SeveritySchema).optional().describe('Matches alerts with one of these severities.'),
     development: listOf(DevelopmentStepSchema)
       .optional()
       .describe(
@@ -58,7 +62,7 @@ const MatchSchema = z
     readers: listOf(z.enum(READERS))
       .optional()
       .describe(
-        'Who reads comments on the subject. bot: a program opened the issue and will not answer. nobody: the subject is deleted, transferred, locked or archived. Otherwise people.',
+        'Who reads comments on the issue or pull request. bot: a program opened the issue and will not answer. nobody: it is deleted, transferred, locked or archived. Otherwise people.',
       ),
   })
   .prefault({});
@@ -117,14 +121,16 @@ const RouteSchema = z.strictObject({
     .describe(
       'Partners whose generals get the event in addition, for a second opinion, if the policy shares it (docs/organisations.md).',
     ),
-  enabled: z.boolean().default(true).describe('false removes the built-in route of this name.'),
+  enabled: z.boolean().default(true).describe('`false` removes the built-in route of this name.'),
   capabilities: listOf(z.string().min(1))
     .optional()
     .describe("Specialisations that the capability strategy looks for. Default: the event's labels and its kind."),
   strategy: RouteStrategySchema.default('round_robin').describe(
     'broadcast: the general in every cluster. The others pick one instance: round_robin in turn, load_balanced the least busy, capability the best fit. learned picks one of the generals by the outcomes of its remarks (docs/outcomes.md).',
   ),
-  priority: PrioritySchema.default('normal').describe('Order in which queued work is done.'),
+  priority: PrioritySchema.default('normal').describe(
+    'Priority of this route’s tasks: queued tasks with a higher priority run first.',
+  ),
   variants: createVariantsSchema(generalNameSchema),
 });
 
@@ -151,7 +157,7 @@ const routingSchema = z
       ),
     deadline: duration('24h').describe('How long a task is retried before it becomes a dead letter.'),
     waitingDeadline: duration('7d').describe(
-      'How long a task waits for a node to offer its general before it becomes a dead letter.',
+      'How long a task waits for a node that runs its general before it becomes a dead letter.',
     ),
   })
   .prefault({});
@@ -181,8 +187,15 @@ function createVariantsSchema(generalNameSchema: z.ZodType<string, string>) {
         'is not a valid variant name: use at most 63 letters, digits, dots, underscores and hyphens',
       )
       .describe('Shown by `mindmesh explain` and `mindmesh experiments`.'),
-    weight: z.int().min(1).max(1_000).default(1).describe('Relative share of the subjects that this variant gets.'),
-    generals: listOf(generalNameSchema).optional().describe('Default: the route’s generals.'),
+    weight: z
+      .int()
+      .min(1)
+      .max(1_000)
+      .default(1)
+      .describe('Relative share of the route’s pull requests, issues and alerts that this variant gets.'),
+    generals: listOf(generalNameSchema)
+      .optional()
+      .describe('Generals that get the events of this variant. Default: the route’s generals.'),
     strategy: RouteStrategySchema.optional().describe('Default: the route’s strategy.'),
     model: z
       .string()
@@ -197,6 +210,6 @@ function createVariantsSchema(generalNameSchema: z.ZodType<string, string>) {
     .refine((all) => new Set(all.map(({ name }) => name)).size === all.length, 'has two variants with the same name')
     .optional()
     .describe(
-      'Splits the subjects of the route between these variants, which `mindmesh experiments` compares with the first (docs/outcomes.md).',
+      'Splits the route’s pull requests, issues and alerts between these variants, which `mindmesh experiments` compares with the first (docs/outcomes.md).',
     );
 }

@@ -9,7 +9,7 @@ const RuleSchema = z.strictObject({
   from: listOf(z.enum(RUN_SOURCES))
     .default(['issues'])
     .describe(
-      'issues: a code run implements each issue that is ready for the developer, and addresses its reviews. merges: a docs run updates the documentation after each merged pull request.',
+      'issues: a code run implements each issue that is ready for the developer general, and addresses its reviews. merges: a docs run updates the documentation after each merged pull request.',
     ),
   githubUser: z
     .string()

@@ -67,7 +67,11 @@ const schema = z
       .strictObject({
         url: serviceUrl.optional().describe('URL of a Prometheus-compatible server, without `/api/v1`.'),
         token: SecretRefSchema.optional().describe('Bearer token, or the password if username is set.'),
-        username: z.string().min(1).optional().describe('For basic authentication.'),
+        username: z
+          .string()
+          .min(1)
+          .optional()
+          .describe('User name for basic authentication with Prometheus; `token` is the password.'),
         headers: z
           .record(z.string().regex(/^[\w-]+$/), z.string())
           .register(TYPE_HINTS, { takes: 'mapping' })

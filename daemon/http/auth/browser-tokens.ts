@@ -75,7 +75,10 @@ export class BrowserTokens {
     const lastUsed = formatUtcDay(runtime.wall());
     if (lastUsed > (row.lastUsed ?? '')) {
       this.merge([{ ...row, lastUsed }]).catch((error: unknown) => {
-        runtime.log.warn({ token: row.name, problem: errorMessage(error) }, 'cannot record the use of a token');
+        runtime.log.warn(
+          { token: row.name, problem: errorMessage(error) },
+          'cannot record the use of a token; it still works, but its last use may be out of date',
+        );
       });
     }
     return row;

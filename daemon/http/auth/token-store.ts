@@ -96,7 +96,8 @@ export class TokenStore {
    */
   async revoke(name: string): Promise<TokenLine> {
     const row = this.#all().find((each) => each.name === name);
-    if (row === undefined) throw new MeshError('not-found', { what: 'token', id: name });
+    if (row === undefined)
+      throw new MeshError('not-found', { what: 'token', id: name }, { fix: 'List them with `mindmesh token list`.' });
     this.#rows = indexByHash(this.#all().filter((each) => each !== row));
     try {
       await this.#save();
@@ -124,7 +125,10 @@ export class TokenStore {
     if (row.lastUsed === lastUsed) return;
     this.#rows = indexByHash(this.#all().map((each) => (each === row ? { ...each, lastUsed } : each)));
     this.#save().catch((error: unknown) => {
-      runtime.log.warn({ token: row.name, problem: errorMessage(error) }, 'cannot record the use of a token');
+      runtime.log.warn(
+        { token: row.name, problem: errorMessage(error) },
+        'cannot record the use of a token; it still works, but its last use may be out of date',
+      );
     });
   }
 

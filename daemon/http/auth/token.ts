@@ -34,7 +34,7 @@ async function createTokenFile(file: string): Promise<void> {
     throw new MeshError(
       'secret-unreadable',
       { name: CONFIG_KEY, file, problem: errorMessage(error) },
-      { cause: error },
+      { cause: error, fix: 'Make the directory writable for this user, or set http.auth.tokenFile to another path.' },
     );
   }
 }

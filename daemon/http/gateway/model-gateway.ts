@@ -109,7 +109,11 @@ export class ModelGateway {
         return;
       }
       if (protocol === undefined || request.method !== 'POST') {
-        throw new MeshError('route-unknown', { method: request.method ?? '', path });
+        throw new MeshError(
+          'route-unknown',
+          { method: request.method ?? '', path },
+          { fix: 'The model gateway serves only model calls. Check the API that the agent uses (jobs.agent).' },
+        );
       }
       await streamResponse(await this.#forward(protocol, request, disconnected.signal), response);
     } catch (error) {

@@ -27,7 +27,7 @@ export function generalRoutes(api: GeneralApi): Routes {
       api.process(request.body),
     );
     const card = {
-      summary: 'Agent card with the capabilities of this node’s generals',
+      summary: 'Names and specialisations of this node’s generals, as an A2A agent card',
       response: { 200: AgentCardSchema },
     };
     app.get('/.well-known/agent-card.json', { schema: card, config: { access: 'viewer' } }, (request) =>

@@ -59,7 +59,7 @@ export function orchestratorRoutes(api: OrchestratorApi): Routes {
 
 function distributionRoutes(app: App, api: OrchestratorApi): void {
   const distribute = {
-    summary: 'Distribute an event to generals',
+    summary: 'Submit an event and route it to generals',
     body: DistributeRequestSchema,
     response: { 200: DistributeResultSchema },
   };
@@ -68,7 +68,7 @@ function distributionRoutes(app: App, api: OrchestratorApi): void {
     if (request.body.event.specversion === '1.0') assertRole(requireCaller(request), 'admin');
     return api.distribute(request.body);
   });
-  const status = { summary: 'Generals and distributions of the org', response: { 200: MindosStatusSchema } };
+  const status = { summary: 'Generals of the org, and counts of routed events', response: { 200: MindosStatusSchema } };
   app.get('/status', { schema: status, config: { access: 'viewer' } }, () => api.status());
   const history = {
     summary: 'Latest distributions',

@@ -69,7 +69,10 @@ export class DeliveryReader {
   #startThread(): ReaderThread {
     const { entry, options, runtime } = this.#parts;
     const died = (problem: string) => {
-      runtime.log.error({ problem }, 'the webhook reader thread crashed');
+      runtime.log.error(
+        { problem },
+        'the webhook reader thread crashed; the webhooks it was reading get 503, and a new thread starts when needed',
+      );
       this.#dropThread();
     };
     this.#stopWhenIdle();

@@ -24,7 +24,7 @@ export const ASK_COMMANDS: CommandTable = [
     ],
     examples: [
       ['mindmesh ask "why is checkout slow?"', 'Ask the triage general'],
-      ['mindmesh ask "which pods restart?" --cluster all', 'Ask the triage general of every cluster'],
+      ['mindmesh ask "which pods are restarting?" --cluster all', 'Ask the triage general of every cluster'],
     ],
     load: () => import('./ask.ts'),
   },

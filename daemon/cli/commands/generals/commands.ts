@@ -61,10 +61,10 @@ export const AGENTS_COMMANDS: CommandTable = [
     name: 'generals eval',
     summary: 'Evaluate generals against their labelled cases',
     about:
-      "Reads the cases from each general's directory. Uses the configured model, or the rules if there is none. Requires no daemon and publishes nothing. Exits with 1 if a general scores below the threshold in its eval.json.",
+      "Reads the cases from each general's directory. Uses the configured model, or the fixed rules if there is none. Requires no daemon and publishes nothing. Exits with 1 if a general scores below the threshold in its eval.json.",
     operands: [{ name: 'which', help: 'generals to evaluate (default: all that have cases)', many: true }],
     options: [
-      { name: 'rules', type: 'switch', help: 'use the rules even if a model is configured' },
+      { name: 'rules', type: 'switch', help: 'use the fixed rules even if a model is configured' },
       ...OUTPUT_OPTIONS,
       CONFIG_FILE,
     ],
@@ -107,7 +107,7 @@ export const AGENTS_COMMANDS: CommandTable = [
     name: 'experiments',
     summary: 'Compare the variants of routes by outcome, cost and time',
     about:
-      'Compares each variant of a route with the first, over all subjects of the experiment, and warns when the sample is too small or unreliable. See docs/outcomes.md.',
+      'Compares each variant of a route with the first, over all pull requests, issues and alerts of the experiment, and warns when the sample is too small or unreliable. See docs/outcomes.md.',
     options: [
       {
         name: 'since',

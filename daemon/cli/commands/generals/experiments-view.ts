@@ -33,9 +33,7 @@ export const experimentsRendering: Rendering<ExperimentsView> = {
 function renderExperiment(experiment: Experiment, needed: number, display: Display): string {
   const { route, design, from, until, variants, notes } = experiment;
   const period =
-    from === undefined || until === undefined
-      ? 'no subjects yet'
-      : `${formatTimestamp(from)} to ${formatTimestamp(until)}`;
+    from === undefined || until === undefined ? 'no data yet' : `${formatTimestamp(from)} to ${formatTimestamp(until)}`;
   const [base, ...others] = variants;
   const comparisons =
     base && from !== undefined ? others.map((each) => renderComparison(base, each, needed, display)) : [];

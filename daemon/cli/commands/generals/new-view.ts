@@ -18,7 +18,7 @@ export const newGeneralRendering: Rendering<NewGeneralView> = {
     [
       ...files.map((file) => `wrote ${sanitize(file)}`),
       '',
-      'Add to mindmesh.yaml of the nodes that offer the general:',
+      'Add to mindmesh.yaml of the nodes that run the general:',
       `  node: { generalsDir: ${sanitize(dir)} }`,
       // A built-in general is offered by default.
       ...(specialisation === undefined

@@ -46,7 +46,8 @@ async function writeFolder(folder: string, files: Readonly<Record<string, string
     for (const [file, text] of Object.entries(files)) await writeFile(join(folder, file), text, { flag: 'wx' });
   } catch (error) {
     const alreadyExists = (error as NodeJS.ErrnoException).code === 'EEXIST';
-    if (alreadyExists) throw new MeshError('file-exists', { file: folder }, { cause: error });
+    const fix = 'Choose another name for the general, or remove that directory.';
+    if (alreadyExists) throw new MeshError('file-exists', { file: folder }, { cause: error, fix });
     throw new MeshError('file-unusable', { file: folder, problem: errorMessage(error) }, { cause: error });
   }
 }

@@ -51,7 +51,9 @@ export async function planForges(
   if (getList(args, 'repository').length > 0 || known.length === 0)
     return [await planDelivery(context, settings, await askTarget(context, settings, connected))];
   if (known.length > 1 && args['token-file'] !== undefined)
-    throw usageError('two forges are connected: use --forge to select the one that the token is for');
+    throw usageError(
+      'two forges are connected: use --forge github or --forge gitea to select the one that the token is for',
+    );
   const plans: ForgePlan[] = [];
   for (const forge of known) {
     const target = { forge, siteUrl: findSiteUrl(settings, forge) ?? '', repositories: listPolled(settings, forge) };

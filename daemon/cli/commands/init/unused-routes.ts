@@ -11,7 +11,7 @@ const OPTIONAL_ROUTES: readonly { readonly name: string; readonly about: string;
   { name: 'commit-graph', about: 'statistics of each push, for the dashboard' },
   { name: 'issue-sorted', about: 'triage and priority of issues', effect: 'labels' },
   { name: 'pr-merged', about: 'documentation of merges', effect: 'pullRequests' },
-  { name: 'pull-request-closed', about: 'outcome of the developer’s pull requests', effect: 'pullRequests' },
+  { name: 'pull-request-closed', about: 'outcome of the developer agent’s pull requests', effect: 'pullRequests' },
   ...['issue-opened', 'issue-labeled', 'issue-commented', 'issue-updated'].map((name) => ({
     name,
     about: 'the product owner',

@@ -126,9 +126,9 @@ function renderNextSteps({ keyFile, files = [], leftOut = [] }: RestoreView, { p
     keyFile === undefined
       ? 'start the node, and add its peer id (`mindmesh keygen`) to the other nodes.'
       : 'start the node. Never run the original node again alongside it.',
-    'The node starts a new epoch, rebuilds its tables, and fetches newer records from its peers.',
+    'The node starts a new log, rebuilds its tables, and fetches newer records from its peers.',
     leftOut.some(({ kind }) => kind === 'credential') &&
-      'It needs a new credential: invite it again, or give it the issuing key.',
+      'The node needs a new credential: invite it again (`mindmesh org invite`), or give it the issuing key.',
     files.some(({ kind }) => kind === 'tokens') &&
       'Tokens that were revoked after the backup are valid again. Check them with `mindmesh token list`.',
   ];

@@ -23,7 +23,7 @@ export const checkRendering: Rendering<StoreCheckView> = {
     const verdict = problems.length === 0 ? paint.green('intact') : paint.red(summarizeProblems(problems));
     const lines = [
       ...(rebuilt === undefined ? [] : [`rebuilt all tables from ${plural(rebuilt, 'record')}`]),
-      `${sanitize(dataDir)}: ${plural(logs, 'log')}, ${plural(records, 'record')}, ${plural(heads, 'signed head')}: ${verdict}`,
+      `${sanitize(dataDir)}: ${plural(logs, 'log')}, ${plural(records, 'record')}, ${plural(heads, 'signature')}: ${verdict}`,
       ...problems.map(({ log, problem }) => `${paint.red('error')} ${sanitize(log)}: ${sanitize(problem)}`),
       ...(problems.length === 0
         ? []

@@ -36,7 +36,7 @@ export const NODE_COMMANDS: CommandTable = [
         name: 'orgs',
         type: 'text',
         choices: ['1', '2'],
-        help: 'number of organisations; with 2, one lends a general to the other',
+        help: 'number of organisations; with 2, one runs a general for the other',
         fallback: '1',
       },
       { name: 'json', type: 'switch', help: 'print one JSON line when the mesh is ready' },

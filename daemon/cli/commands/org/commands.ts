@@ -35,7 +35,7 @@ export const ORG_COMMANDS: CommandTable = [
     name: 'org init',
     summary: "Create the organisation's root key and first issuing key",
     about:
-      'Partners add the public root key to their orgs.yaml. The root key stays in this directory, ideally on a machine outside the mesh; nodes that issue credentials get only the issuing key. A running node picks up a new one within seconds. Never overwrites a file. If the organisation already has a root key, creating another requires --new-root.',
+      'Partners add the public root key to their orgs.yaml. The root key stays in the key directory (--dir), ideally on a machine outside the mesh; nodes that issue credentials get only the issuing key. A running node picks up a new issuing key within seconds. Never overwrites a file. If the organisation already has a root key, creating another requires --new-root.',
     operands: [{ name: 'org', help: 'organisation name, as known to partners', required: true }],
     options: [
       DIR_OPTION,
@@ -95,7 +95,7 @@ export const ORG_COMMANDS: CommandTable = [
       ...OUTPUT_OPTIONS,
       CONFIG_FILE,
     ],
-    examples: [['mindmesh org issue 12D3KooW… --roles orchestrator', 'Issue a credential for a border node']],
+    examples: [['mindmesh org issue 12D3KooW… --roles orchestrator', 'Issue a credential for an orchestrator']],
     load: () => import('./issue.ts'),
   },
   {
@@ -135,7 +135,7 @@ export const ORG_COMMANDS: CommandTable = [
     name: 'org revoke',
     summary: 'Revoke nodes, credentials or issuing keys',
     about:
-      "Adds them to the organisation's signed revocation list. Run this on a machine that has the root key or the issuing key; only the root key can revoke issuing keys. A node that uses this directory distributes the list within seconds, to your own nodes and to other organisations. Otherwise, copy the file to a node. Names and short ids require a running node. Revokes nothing if any ID is unknown or ambiguous. Nodes whose credential was signed by a revoked issuing key need a new invite. Exits with 1 while a live node does not enforce the list: fix that node, and run it again.",
+      "Adds them to the organisation's signed revocation list. Run this on a machine that has the root key or the issuing key; only the root key can revoke issuing keys. A node that uses the key directory (--dir) distributes the list within seconds, to your own nodes and to other organisations. Otherwise, copy the file to a node. Names and short ids require a running node. Revokes nothing if any ID is unknown or ambiguous. Nodes whose credential was signed by a revoked issuing key need a new invite. Exits with 1 while a live node does not enforce the list: fix that node, and run it again.",
     operands: [
       {
         name: 'id',
@@ -172,7 +172,7 @@ export const ORG_COMMANDS: CommandTable = [
   },
   {
     name: 'partners',
-    summary: 'Show partners, their quotas, and what was lent and borrowed',
+    summary: 'Show partners, their quotas, and the tasks exchanged with them',
     about:
       'Shows for each partner organisation its connection status, today’s remaining quotas, and the tasks in both directions with their cost. Run it on an orchestrator. See docs/organisations.md.',
     options: [

@@ -7,14 +7,14 @@ const NamespaceSchema = z
   .string()
   .regex(
     /^[a-z]([a-z0-9-]{0,61}[a-z0-9])?$/,
-    'a namespace has up to 63 lowercase letters, digits and -, and starts with a letter',
+    'must have up to 63 lowercase letters, digits and -, and start with a letter',
   );
 
 const NamespacesSchema = z
   .strictObject({ ops: NamespaceSchema, agents: NamespaceSchema, jobs: NamespaceSchema, border: NamespaceSchema })
   .refine(
     (names) => new Set(Object.values(names)).size === Object.keys(SHIPPED_NAMESPACES).length,
-    'the four namespaces must have different names, to keep their Secrets separate',
+    'must all differ, to keep their Secrets separate',
   );
 export type Namespaces = z.output<typeof NamespacesSchema>;
 

@@ -11,7 +11,10 @@ const SESSION = {
   required: true,
 } as const;
 
-const SESSION_SLOT = { name: 'slot', help: 'slot of the event (default: all active slots)' } as const;
+const SESSION_SLOT = {
+  name: 'slot',
+  help: 'task of the event, e.g. security-general (default: all active tasks)',
+} as const;
 
 const SUBJECT = { name: 'subject', help: 'issue or pull request, e.g. acme/api#7', required: true } as const;
 
@@ -38,7 +41,7 @@ export const PEOPLE_COMMANDS: CommandTable = [
   {
     name: 'sessions show',
     summary: "Show a session's progress and received messages",
-    operands: [SESSION, { name: 'slot', help: 'slot of the event, if several are active' }],
+    operands: [SESSION, { name: 'slot', help: 'task of the event, e.g. security-general, if several are active' }],
     options: WATCHABLE_QUERY_OPTIONS,
     listedBy: 'sessions ls',
     load: createViewLoader(
@@ -49,7 +52,7 @@ export const PEOPLE_COMMANDS: CommandTable = [
   {
     name: 'sessions pause',
     summary: 'Pause a session after its current step',
-    about: 'Other work on the same subject continues.',
+    about: 'Other work on the same pull request, issue or alert continues.',
     operands: [SESSION, SESSION_SLOT],
     options: [BY, ...QUERY_OPTIONS],
     listedBy: 'sessions ls',
@@ -76,7 +79,7 @@ export const PEOPLE_COMMANDS: CommandTable = [
     summary: "Send a message for the agent's next turn",
     operands: [SESSION, { name: 'text', help: 'message to send', required: true }],
     options: [
-      { name: 'slot', type: 'text', value: 'SLOT', help: 'send only to this slot of the event' },
+      { name: 'slot', type: 'text', value: 'SLOT', help: 'send only to this task of the event, e.g. security-general' },
       BY,
       ...QUERY_OPTIONS,
     ],

@@ -18,7 +18,7 @@ export const POLICY_COMMANDS: CommandTable = [
   },
   {
     name: 'policy explain',
-    summary: 'Explain whether an event is shared or an offer accepted',
+    summary: 'Explain whether an event is shared or a task accepted',
     about:
       "share: an event of this organisation is sent to a partner's general. accept: a partner requests a general of this organisation. Shows the deciding rule and the exact data that would be sent.",
     operands: [{ name: 'direction', help: 'direction to check', required: true, choices: ['share', 'accept'] }],
@@ -39,7 +39,7 @@ export const POLICY_COMMANDS: CommandTable = [
         'mindmesh policy explain share --org globex --general security --repository acme/app',
         'Check an outgoing event',
       ],
-      ['mindmesh policy explain accept --org globex --general triage', 'Check an incoming offer'],
+      ['mindmesh policy explain accept --org globex --general triage', 'Check an incoming task'],
     ],
     load: () => import('./explain.ts'),
   },

@@ -12,7 +12,8 @@ export const run: CommandHandler = async (args, terminal) => {
   const source = await resolvePolicySource(getString(args, 'file'), args, terminal);
   const loaded = await loadPolicy(source);
   if (loaded === undefined) {
-    throw new MeshError('policy-invalid', { file: source.file, problem: 'the file does not exist' });
+    const fix = 'Pass the path of the policy file, or set org.policyFile.';
+    throw new MeshError('policy-invalid', { file: source.file, problem: 'the file does not exist' }, { fix });
   }
   const { policy, tests, concerns } = loaded;
   const view = {

@@ -7,7 +7,7 @@ import { print } from '../../format.ts';
 import { editorRendering } from './editor-view.ts';
 import { LocalForward } from './local-forward.ts';
 
-/** Forwards a local port to the editor of a run. Exits with 0 on Ctrl-C, and when the run ends. */
+/** Forwards a local port to the editor of a run. Exits with 0 on Ctrl-C, and with 3 when the run ends. */
 export const run: CommandHandler = async (args, terminal) => {
   const client = await createClient(args, terminal);
   const run = getString(args, 'run') ?? '';

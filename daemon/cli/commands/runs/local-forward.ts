@@ -37,8 +37,9 @@ export class LocalForward {
     } catch (error) {
       const address = { host: HOST, port, surface: 'editor' };
       const isTaken = error instanceof Error && 'code' in error && error.code === 'EADDRINUSE';
-      if (isTaken) throw new MeshError('port-in-use', address, { cause: error });
-      throw new MeshError('address-unusable', { ...address, problem: errorMessage(error) }, { cause: error });
+      const fix = 'Choose another --port, or omit it to use any free port.';
+      if (isTaken) throw new MeshError('port-in-use', address, { cause: error, fix });
+      throw new MeshError('address-unusable', { ...address, problem: errorMessage(error) }, { cause: error, fix });
     }
     return `http://${HOST}:${(this.#server.address() as AddressInfo).port}/`;
   }

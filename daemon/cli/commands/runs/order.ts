@@ -17,6 +17,8 @@ export async function orderRun(
   const [run, ...others] = (await client.runs({ limit: 1_000, run: name })).filter((each) =>
     abbreviatesId(each.run, name),
   );
-  if (run === undefined || others.length > 0) throw new MeshError('not-found', { what: 'active run', id: name });
+  const fix = others.length > 0 ? 'Several runs match. Pass the full name from `mindmesh runs`.' : undefined;
+  if (run === undefined || others.length > 0)
+    throw new MeshError('not-found', { what: 'active run', id: name }, { fix });
   return client.orderSession({ id: run.eventId, slot: run.slot, order, ...resolveActor(args, terminal) });
 }

@@ -49,7 +49,10 @@ const SEARCH_OPTIONS = [
 
 const EVENT = { name: 'event', help: 'event id, or a unique prefix or suffix', required: true } as const;
 
-const SLOT = { name: 'slot', help: 'slot of the event (default: all dead-lettered slots)' } as const;
+const SLOT = {
+  name: 'slot',
+  help: 'task of the event, e.g. security-general (default: all dead-lettered tasks)',
+} as const;
 
 const CAUSE = { name: 'cause', type: 'text', value: 'ID', help: 'filter by cause id, as shown by `dlq ls`' } as const;
 
@@ -65,7 +68,7 @@ export const WORK_COMMANDS: CommandTable = [
   {
     name: 'explain',
     summary: 'Show what happened to an event, pull request, issue or alert',
-    operands: [{ ...EVENT, help: `${EVENT.help}; or a subject, e.g. acme/api#7` }],
+    operands: [{ ...EVENT, help: `${EVENT.help}; or a pull request or issue, e.g. acme/api#7` }],
     options: WATCHABLE_QUERY_OPTIONS,
     examples: [
       ['mindmesh explain acme/api#7', 'Show the findings, timeline and cost of a pull request'],
@@ -201,7 +204,7 @@ export const WORK_COMMANDS: CommandTable = [
       GENERAL,
       ...WATCHABLE_QUERY_OPTIONS,
     ],
-    examples: [['mindmesh tasks --state waiting', 'List tasks for which no node has made an offer']],
+    examples: [['mindmesh tasks --state waiting', 'List tasks that no node can take yet']],
     load: createListLoader(
       'tasks',
       (args) => ({ ...pickArgs(args, 'state'), ...parseGeneralFilter(args) }),
@@ -231,7 +234,7 @@ export const WORK_COMMANDS: CommandTable = [
     name: 'dlq retry',
     summary: 'Retry dead letters, or an unfinished review',
     about:
-      'Keeps the event and its slots, and resets the attempt count and the deadline. Tasks postponed by an exhausted budget resume immediately. With a pull request instead of EVENT, retries its pending or permanently failed review now.',
+      'Keeps the event and its tasks, and resets the attempt count and the deadline. Tasks postponed by an exhausted budget resume immediately. With a pull request instead of EVENT, retries its pending or permanently failed review now.',
     ...DEAD_LETTERS,
     examples: [
       ['mindmesh dlq retry acme/api#7', 'Retry the review of a pull request now'],

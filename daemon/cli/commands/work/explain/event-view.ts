@@ -64,7 +64,7 @@ function renderEvent(view: ExplainViewWithText, display: Display): string {
 
 function renderDecision(view: ExplainView, display: Display): string {
   if (view.distributedAt === undefined) {
-    return `Not distributed yet${view.owner === undefined ? ': no orchestrator has claimed it' : `: waiting for ${nodeName(view.owner, view.names ?? {})}`}.\n`;
+    return `Not routed yet${view.owner === undefined ? ': no orchestrator has claimed it' : `: waiting for ${nodeName(view.owner, view.names ?? {})}`}.\n`;
   }
   const names = view.names ?? {};
   const after = formatElapsed(Math.max(0, view.distributedAt - view.receivedAt));
