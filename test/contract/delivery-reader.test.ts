@@ -123,7 +123,7 @@ test('http / reader / a thread that dies refuses what it had, and another one ta
   assert.deepEqual(await Promise.all(lost), [refused, refused]);
   assert.deepEqual(
     runtime.lines.map(({ phrase }) => phrase),
-    ['the webhook reader thread crashed'],
+    ['the webhook reader thread crashed; the webhooks it was reading get 503, and a new thread starts when needed'],
   );
   assert.equal(whereOf(await reader.read(requestOf(`b${LARGE}`))), 'thread b');
 });

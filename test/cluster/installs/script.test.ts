@@ -115,7 +115,7 @@ describe('cluster / installs / script / by the manual, beside a foreign ops', SU
 
   test('the first call proves a webhook and a Job, and names what is missing', async () => {
     const output = await type(manual('acme --image'));
-    assert.match(output, /general-purpose-general answered a signed webhook, with offline rules/);
+    assert.match(output, /general-purpose-general answered a signed webhook, with the fixed rules/);
     assert.match(output, /a Job with registry.example.org\/mindmesh-agent:0.2.0 ran/);
     assert.match(output, /ok +NetworkPolicies: enforced.*Generals have no model.*acme works/s);
     assert.deepEqual(Object.keys(await nodePods()).sort(), ['generals-0', 'mindos-orchestrator-0']);
@@ -224,7 +224,7 @@ describe(`cluster / installs / script / after that of ${INSTALLED_RELEASE}`, SUI
       const output = await bootstrap(`--environment staging --image ${REPOSITORY}:0.2.0`);
       assert.match(
         output,
-        /deployment\/mindos-orchestrator.*No node offers code-review-general.*acme is installed, but not fully verified/s,
+        /deployment\/mindos-orchestrator.*No node runs code-review-general.*acme is installed, but not fully verified/s,
       );
       const move = `${manual('acme --volumes').trim()} --environment staging --profile small`;
       // With another secret the new Pods become ready, but hear only each other.

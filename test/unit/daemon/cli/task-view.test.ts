@@ -10,7 +10,7 @@ import { EXPLAIN_MODEL, NOW, WELL } from './fixture-views.ts';
 const RUN = { engine: 'model', agent: 'claude' } as const;
 const BY = [
   { id: 'a model', by: { engine: 'model', model: 'gpt-6-luna' }, said: 'model gpt-6-luna' },
-  { id: 'rules', by: { engine: 'offline-rules', model: undefined }, said: 'offline-rules' },
+  { id: 'rules', by: { engine: 'offline-rules', model: undefined }, said: 'the fixed rules' },
   { id: 'a coding agent', by: { ...RUN, model: 'opus' }, said: 'the coding agent claude, model opus,' },
   { id: 'a coding agent of any model', by: { ...RUN, model: undefined }, said: 'the coding agent claude' },
 ] as const;

@@ -176,7 +176,7 @@ const BROKEN: readonly { readonly id: string; readonly yaml: string; readonly sa
   {
     id: 'an anthropic gpt',
     yaml: 'model: { provider: anthropic, name: gpt-4o-mini }\n',
-    says: /model\.name: is gpt-4o-mini/,
+    says: /model\.name: is set to "gpt-4o-mini"/,
   },
   {
     id: 'a class of a model that nobody has',
