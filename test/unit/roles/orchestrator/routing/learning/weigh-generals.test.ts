@@ -49,7 +49,7 @@ for (const [name, ofB] of Object.entries(TOO_FEW)) {
   test(`routing / learned / ${name} are too few, and all generals get the event`, () => {
     const weighing = weigh([...remarksOf('a', 40, 30), ...ofB])();
     assert.deepEqual(weighing.chosen, ['a', 'b']);
-    assert.match(describeLearning({ weighings: [weighing] }).join(), /load_balanced.*not enough data/);
+    assert.match(describeLearning({ weighings: [weighing] }).join(), /chose by load.*not enough data/);
   });
 }
 
