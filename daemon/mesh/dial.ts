@@ -15,7 +15,7 @@ export interface DialParts {
 }
 
 /**
-  * Dials the addresses of a peer in turn until one connects.
+ * Dials the addresses of a peer in turn until one connects.
  * @throws MeshError `peer-unreachable` with the reason for each address.
  */
 export async function dialPeer({ peer, listed, learnt }: Contact, signal: AbortSignal, parts: DialParts) {
@@ -61,7 +61,10 @@ const DIAL_PROBLEMS: readonly (readonly [RegExp, string])[] = [
     /ECONNRESET|EPIPE|Unexpected EOF.* 0\//,
     'the peer closed the connection: unless it was shutting down, add the address of this node to its mesh.networks',
   ],
-  [/Unexpected EOF/, 'the response is truncated or not from a mindmesh node: check that the port is the mesh.port of the peer'],
+  [
+    /Unexpected EOF/,
+    'the response is truncated or not from a mindmesh node: check that the port is the mesh.port of the peer',
+  ],
   [/EncryptionFailed/, 'the handshake failed: set the same mesh.secret and mesh.network on both nodes'],
 ];
 

@@ -158,7 +158,8 @@ export class PeerConnector {
     if (target !== undefined && event.livedMs >= STABLE_MS) target.failures = 0;
     else if (target !== undefined) target.failures++;
     if (target !== undefined && !event.admitted) {
-      target.problem = 'the peer disconnected after the handshake: check that its mesh.peers lists the peer id of this node';
+      target.problem =
+        'the peer disconnected after the handshake: check that its mesh.peers lists the peer id of this node';
       wakeWaiters(target);
     }
     this.#scheduleDial(event.peer);

@@ -79,7 +79,10 @@ export class Streams {
     const connection = this.#connections.preferred(peer);
     if (connection === undefined) throw new MeshError('peer-unreachable', { peer, problem: 'no connection' });
     if ((await this.#connections.admission(peer)) === false) {
-      throw new MeshError('peer-unreachable', { peer, problem: 'the peer has not identified itself as a member of this org' });
+      throw new MeshError('peer-unreachable', {
+        peer,
+        problem: 'the peer has not identified itself as a member of this org',
+      });
     }
     try {
       const signal = AbortSignal.timeout(OPEN_DEADLINE_MS);

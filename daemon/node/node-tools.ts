@@ -58,7 +58,10 @@ async function checkMcp(server: LazyMcpConnection): Promise<string> {
   const offered = await server.fetchTools();
   const missing = server.allowed.filter((tool) => !offered.some(({ name }) => name === tool));
   if (missing.length > 0) {
-    throw new CheckFailure(`the MCP server does not offer ${missing.join(', ')}`, 'Correct the tool names in its `allow` and `approval` lists.');
+    throw new CheckFailure(
+      `the MCP server does not offer ${missing.join(', ')}`,
+      'Correct the tool names in its `allow` and `approval` lists.',
+    );
   }
   const writing = offered.filter(({ name, writes }) => writes && !server.approval.includes(name));
   if (writing.length === 0) return `offers ${server.allowed.join(', ')}`;

@@ -63,7 +63,10 @@ export class SecretWatch {
     const previous = this.#problems.get(secret);
     const isRepeated = previous?.message === message;
     if (isRepeated && !previous.isReported) {
-      this.#parts.runtime.log.warn({ problem: message, fix }, 'cannot load the changed secret: keeping the previous value');
+      this.#parts.runtime.log.warn(
+        { problem: message, fix },
+        'cannot load the changed secret: keeping the previous value',
+      );
     }
     return { message, isReported: isRepeated };
   }

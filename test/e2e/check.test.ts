@@ -92,10 +92,7 @@ describe('mindmesh check, on the store of a daemon that ran', () => {
     assert.ok(report.records > MARKS.length && report.heads > 0);
     const table = check(copy);
     assert.equal(table.status, 0);
-    assert.match(
-      table.stdout,
-      new RegExp(`: 3 logs, ${report.records} records, ${report.heads} signatures: intact\n`),
-    );
+    assert.match(table.stdout, new RegExp(`: 3 logs, ${report.records} records, ${report.heads} signatures: intact\n`));
   });
 
   it('e2e / check / a changed byte of a record in the write-ahead file is found, now and in the next check', async () => {

@@ -28,7 +28,7 @@ export interface PeerFinderParts {
 }
 
 /**
-  * Finds peers whose ids are not configured. Dials the addresses of each source until all their peers are connected, or
+ * Finds peers whose ids are not configured. Dials the addresses of each source until all their peers are connected, or
  * until there are enough connections.
  */
 export class PeerFinder {

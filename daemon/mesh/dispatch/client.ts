@@ -119,7 +119,7 @@ export class DispatchClient {
 
   /**
    * Closes the stream if nothing at all was received since the request was sent: a stream can be dead while its
-    * connection is alive, and does not recover. The next request opens a new one. A slow peer still sends responses, so
+   * connection is alive, and does not recover. The next request opens a new one. A slow peer still sends responses, so
    * its stream is kept.
    */
   #expire(id: number): void {

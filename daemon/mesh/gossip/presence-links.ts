@@ -53,7 +53,10 @@ export class PresenceLinks {
     const outgoing: OutgoingStream = { isFull: false };
     this.#outgoing.set(peer, outgoing);
     const closed = () => this.#outgoing.get(peer) === outgoing && this.#outgoing.delete(peer);
-    const handler: LinkHandler = { frame: () => outgoing.link?.close('unexpected frame on a send-only stream'), closed };
+    const handler: LinkHandler = {
+      frame: () => outgoing.link?.close('unexpected frame on a send-only stream'),
+      closed,
+    };
     this.#parts.streams.open(PROTOCOLS.presence, peer, handler).then(
       (link) => {
         outgoing.link = link;

@@ -104,7 +104,8 @@ export class Tailscaled implements ControlServer {
     const code = 'code' in error ? error.code : undefined;
     if (code === 'ENOENT' || code === 'ECONNREFUSED')
       return `nothing is listening on ${this.#socket}: start tailscaled, or correct overlay.tailscaled`;
-    if (code === 'EACCES') return `permission denied on ${this.#socket}: give the user of this node access to the socket`;
+    if (code === 'EACCES')
+      return `permission denied on ${this.#socket}: give the user of this node access to the socket`;
     return `tailscaled does not respond on ${this.#socket}: ${errorMessage(error)}`;
   }
 }

@@ -26,7 +26,10 @@ export async function surveyStore(dir: string): Promise<StoreSurvey> {
     // A table file that the MANIFEST does not list is left over from a crash only if the journal is still there.
     const unlisted = names.includes(oldest) ? undefined : names.find((name) => isTableFile(name) && !tables.has(name));
     if (unlisted)
-      return { ...EMPTY_SURVEY, lost: { file, problem: `the file is truncated or outdated and does not list ${unlisted}` } };
+      return {
+        ...EMPTY_SURVEY,
+        lost: { file, problem: `the file is truncated or outdated and does not list ${unlisted}` },
+      };
     const later = names.filter((name) => isJournal(name) && Number.parseInt(name, 10) > journal);
     return { journals: journal === 0 ? later : [oldest, ...later], tables: [...tables] };
   } catch (error) {

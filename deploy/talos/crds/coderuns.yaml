@@ -154,7 +154,7 @@ spec:
                       message: is not a GitHub login
                 toolConfig:
                   default: default
-                  description: Set of MCP tools.
+                  description: Preset that selects which MCP tools the agent gets.
                   type: string
                   enum:
                     - minimal

@@ -37,7 +37,9 @@ export class BlobReader implements LinkHandler {
 
   /** Has no effect once the body has arrived. */
   closed(): void {
-    this.#reject(new MeshError('peer-unreachable', { peer: this.#peer, problem: 'the link closed before the blob arrived' }));
+    this.#reject(
+      new MeshError('peer-unreachable', { peer: this.#peer, problem: 'the link closed before the blob arrived' }),
+    );
   }
 
   #handleFrame(bytes: Uint8Array): void {
