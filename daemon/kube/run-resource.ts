@@ -38,7 +38,9 @@ export const RunStatusSchema = z.object({
   lastUpdate: time.describe('Time of the last update by the mesh.'),
   finishedAt: time.optional(),
   expireAt: time.describe('Time at which the Job and its ConfigMap and Secret are deleted.').optional(),
-  cleanupCompletedAt: time.describe('Time at which they were found to be deleted.').optional(),
+  cleanupCompletedAt: time
+    .describe('Time at which the deletion of the Job, ConfigMap and Secret was confirmed.')
+    .optional(),
   conditions: z
     .array(
       z.object({

@@ -32,7 +32,7 @@ export async function connectToPull(text: string, parts: TargetParts): Promise<P
   const { site, repository, word, number } = PULL_PATH.exec(url ? `${url.origin}${url.pathname}` : '')?.groups ?? {};
   if (site === undefined || repository === undefined) {
     const example = `${toSiteUrl(parts.config.github.baseUrl)}/OWNER/NAME/pull/7`;
-    const fix = `Pass a URL such as ${example}. For a branch or commit, use --base.`;
+    const fix = `Pass a URL such as ${example}. To review a local branch, check it out and pass the branch to compare it with, such as --base main.`;
     throw new MeshError('usage', { problem: `${text} is not a pull request URL` }, { fix });
   }
   const connect = word === 'pulls' ? connectToGitea : connectToGitHub;

@@ -17,7 +17,7 @@ export interface LoadedGenerals {
 }
 
 const MODULE_FILE = 'general.mjs';
-const NO_MANIFEST_PROBLEM = 'the directory has no manifest.json, and no shipped general has this name';
+const NO_MANIFEST_PROBLEM = 'the directory has no manifest.json, and no built-in general has this name';
 
 /** @throws MeshError `template-failed`, or `general-invalid` with the name of the file */
 export async function loadGenerals(sources: TemplateSources = {}): Promise<LoadedGenerals> {

@@ -52,8 +52,8 @@ export const CREDENTIAL_ERRORS = {
   'org-exists': {
     retryable: false,
     http: 409,
-    text: 'did not create a root key for {org}, because an org already has one (see {sign})',
-    fix: 'Use the existing key: `mindmesh org issuer --dir DIR`. If it is lost, follow "A lost root key" in docs/organisations.md: `mindmesh org init ORG --new-root --dir NEW_DIR`.',
+    text: 'did not create a root key for {org}, because one was created before (see {sign})',
+    fix: 'Use the existing key: `mindmesh org issuer --dir DIR`, where DIR is the directory that contains it. If it is lost, follow "A lost root key" in docs/organisations.md: `mindmesh org init ORG --new-root --dir NEW_DIR`.',
   },
   'issuer-expired': {
     retryable: false,

@@ -47,13 +47,13 @@ export const MODEL_ERRORS = {
     retryable: false,
     http: 429,
     text: 'the budget of {whose} is too low for this model call: {left} of {limit} are left for the {period}, and the call may use {wanted}',
-    fix: 'Postponed tasks resume when the next {period} starts (UTC). To continue sooner, raise {key} on the nodes that run the general, then run `mindmesh dlq retry EVENT`. `mindmesh usage` shows what was spent.',
+    fix: 'Postponed tasks resume when the next {period} starts (UTC). To continue sooner, raise {key} on the nodes that run the general, then run `mindmesh dlq retry EVENT`. `mindmesh usage` shows what was spent. `mindmesh tasks` shows the EVENT.',
   },
   'session-over-budget': {
     retryable: false,
     http: 429,
     text: 'a session of {general} reached its limit of {limit} tokens: {used} are used, and the next call may use {wanted}',
-    fix: 'Raise budget.tokens in the general’s manifest (docs/generals.md), then run `mindmesh dlq retry EVENT`. The session resumes where it stopped.',
+    fix: 'Raise budget.tokens in the general’s manifest (docs/generals.md), then run `mindmesh dlq retry EVENT`. The session resumes where it stopped. `mindmesh tasks` shows the EVENT.',
   },
   'budget-too-small': {
     retryable: false,

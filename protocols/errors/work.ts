@@ -55,7 +55,7 @@ export const WORK_ERRORS = {
     retryable: false,
     http: 502,
     text: 'the run {run} failed: {problem}',
-    fix: 'Run `mindmesh runs output {run}` to see the end of its output, and `mindmesh dlq retry EVENT` to restart it on the same branch.',
+    fix: 'Run `mindmesh runs output {run}` to see the end of its output, and `mindmesh dlq retry EVENT` to restart it on the same branch. `mindmesh tasks` shows the EVENT.',
   },
   'editor-missing': {
     retryable: false,
@@ -91,7 +91,7 @@ export const WORK_ERRORS = {
     retryable: false,
     http: 500,
     text: 'the general in {file} is invalid: {problem}',
-    fix: 'Fix the file, or remove its directory. docs/generals.md describes the format, and `mindmesh generals new` creates a working example.',
+    fix: 'Fix or add the file, or remove the general’s directory. docs/generals.md describes the format, and `mindmesh generals new` creates a working example.',
   },
   'tool-failed': {
     retryable: false,

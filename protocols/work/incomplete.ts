@@ -26,7 +26,7 @@ const DEVELOPER_CAUSES = {
 } as const;
 /** Why a question has no answer. */
 const QUESTION_CAUSES = {
-  limits: 'the general reached its token or turn limit',
+  limits: 'the general reached a limit of its manifest (budget.tokens or budget.turns)',
   declined: 'the general’s manifest does not allow questions at this trust level',
 } as const;
 /** What the investigation of an alert could not see. */

@@ -41,7 +41,7 @@ const COMMANDS: readonly (readonly [usage: string, effect: string, only?: Place]
   ['why', 'Explains why there was no review', 'pull request'],
   ['ask QUESTION', 'Answers a question. You can also mention this account in your question', 'pull request'],
   ['fix [WHAT]', 'Pushes a fix, or suggests one', 'pull request'],
-  ['ok [HASH]', 'Approves a commit, or an agent’s pending request', 'pull request'],
+  ['ok [HASH]', 'Approves merging a commit of the developer agent, or an agent’s pending request', 'pull request'],
   ['ok [CODE]', 'Approves this issue for development', 'issue'],
   ['deny [REASON]', 'Denies or withdraws an approval'],
   ['steer TEXT', 'Sends a message to the agents that are working here'],

@@ -402,6 +402,6 @@ test('http / ops / the description is a page where a browser asks, without scrip
   const { url } = await serveRoutes(t, { routes: ALL() });
   const page = await send(url, { path: '/docs' }, { ...BEARER, accept: 'text/html,*/*' });
   assert.match(String(page.headers['content-type']), /^text\/html/);
-  assert.match(page.text, /<code>POST \/distribute<\/code><\/td><td>Distribute an event to generals/);
+  assert.match(page.text, /<code>POST \/distribute<\/code><\/td><td>Submit an event and route it to generals/);
   assert.doesNotMatch(page.text, /<script|https?:\/\//);
 });

@@ -124,7 +124,7 @@ describe('every example payload, no model', () => {
     const tasks = stories.flatMap((story) => worked(story).filter((task) => !needsNoModel(story, task)));
     assert.ok(tasks.some(({ result }) => result?.degraded === 'no model is configured'));
     const { concerns } = await mesh.status(NODE);
-    assert.ok(concerns.some(({ about, problem }) => about === 'model' && problem.includes('offline-rules')));
+    assert.ok(concerns.some(({ about, problem }) => about === 'model' && problem.includes('fixed rules')));
   });
 });
 

@@ -276,7 +276,7 @@ test('sim / asking / an operator asks every cluster, and is told which one could
   );
   assert.deepEqual(view.notAsked, ['second-general in ap cannot be asked, because its nodes run an older version']);
   assert.equal(view.state, 'partial');
-  await assert.rejects(mesh.askAsOperator({ question: 'checkout' }), /no general "triage-general" is offered/);
+  await assert.rejects(mesh.askAsOperator({ question: 'checkout' }), /no general "triage-general" runs there/);
 });
 
 test('sim / asking / a cluster answers with the node that has tools', async () => {

@@ -22,7 +22,7 @@ const schema = z
       .min(1)
       .optional()
       .describe(
-        'Name of the model. Default: gpt-6-luna, with gpt-6.2-sol for large tasks; for anthropic claude-haiku-5-5 and claude-opus-5-5.',
+        'Name of the model. Default: gpt-6-luna, with gpt-6.2-sol for large tasks. For Anthropic: claude-haiku-5-5, with claude-opus-5-5 for large tasks.',
       ),
     ...MODEL_KEYS,
     timeout: PROVIDER_KEYS.timeout,

@@ -441,7 +441,7 @@ export class OrgBorder implements BorderNode {
       if (problem !== undefined)
         runtime.log.warn(
           { org: holder.org, problem },
-          'rejected a revocation list; the previous list of that org still applies',
+          'rejected a revocation list; the previous list of that org still applies. Notify its operators, and compare its keys in orgs.yaml',
         );
     };
     const connection: OrgConnection = new OrgConnection(holder, { link, share, runtime, learn, ended });

@@ -20,7 +20,7 @@ export function checkJobs(
 ): string {
   if (result.state === 'starting') {
     throw new CheckFailure(
-      // compat: the bootstrap script of 17d5b54b waits while the text starts with "still starting".
+      // compat: 17d5b54b's bootstrap script waits while the text starts with "still starting".
       `still starting: the probe Job ${namespace}/${result.job} may be pulling ${image}`,
       RETRY_HINT,
       { code: 'job-starting' },
@@ -35,7 +35,7 @@ export function checkJobs(
   const ran = `a Job with ${image} ran in ${namespace}`;
   if (gatewayUrl === undefined) {
     const fix = `Set model.apiKey or model.baseUrl on the orchestrators. ${DISABLE_HINT}`;
-    // compat: the bootstrap script of 17d5b54b looks for "but no model is configured".
+    // compat: 17d5b54b's bootstrap script looks for "but no model is configured".
     throw new CheckFailure(`${ran}, but no model is configured, so there is no model gateway`, fix, {
       code: 'no-model',
     });
@@ -69,7 +69,7 @@ export async function checkNetworkPolicies(
   });
   if (pod === undefined) {
     throw new CheckFailure(
-      'not tested: this orchestrator has no Pod ports that a Job could probe',
+      'not tested, so Jobs may not be isolated: the probe cannot determine this orchestrator’s Pod address and ports',
       'Run `mindmesh doctor` on an orchestrator in a Pod with an IPv4 address, the default http.host and a fixed jobs.gateway.port.',
     );
   }

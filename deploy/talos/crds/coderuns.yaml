@@ -317,7 +317,7 @@ spec:
                 cleanupCompletedAt:
                   type: string
                   format: date-time
-                  description: Time at which they were found to be deleted.
+                  description: Time at which the deletion of the Job, ConfigMap and Secret was confirmed.
                 conditions:
                   type: array
                   items:

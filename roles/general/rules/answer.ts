@@ -84,7 +84,7 @@ function weighSignal({ weights }: RuleProfile, { id, severity: base, ...rest }: 
 
 function formatOpening(event: MeshEvent, why: string): string {
   const where = event.repository === '' ? '' : ` in ${event.repository}`;
-  return `${why}: these observations come from fixed rules. They concern the ${describeSubject(event)}${where} (${event.kind}, by ${event.actor}).`;
+  return `${why}: these observations come from fixed rules. They apply to the ${describeSubject(event)}${where} (${event.kind}, by ${event.actor}).`;
 }
 
 function formatVerdict({ view }: RuleProfile, findings: readonly Finding[]): string {
@@ -95,7 +95,7 @@ function formatVerdict({ view }: RuleProfile, findings: readonly Finding[]): str
     .map(([severity, count]) => `${count} ${severity}`);
   const worst = findings[0];
   if (worst === undefined) return `${view}: the rules found nothing.`;
-  if (notable.length === 0) return `${view}: nothing stands out.`;
+  if (notable.length === 0) return `${view}: only informational findings.`;
   return `${view}: ${notable.join(', ')}; most important: ${lowerFirst(worst.title)}.`;
 }
 

@@ -44,9 +44,9 @@ export const SIGNALS = {
   'open-checklist': 'Finish or remove the open items.',
   questions: 'Answer the open questions.',
   defect: 'Reproduce the bug first.',
-  'no-steps': 'Ask for the steps, the expected and the actual result.',
+  'no-steps': 'Ask for steps to reproduce, and for the expected and actual results.',
   'no-criteria': 'Add acceptance criteria that define when the work is done.',
-  'vague-messages': 'Say in commit messages what changes and why.',
+  'vague-messages': 'Write commit messages that explain what changes and why.',
   // people and state
   outsider: 'Give the newcomer a quick and friendly answer.',
   fork: 'Review code from the fork before it runs with access to any secret.',

@@ -11,7 +11,7 @@ export const CODE_REVIEW: RuleProfile = {
     size: [0, 'Split the change so that each part can be reviewed in one sitting.'],
     spread: [0, 'Ask for one change per concern, or for a guide to the parts.'],
     'many-commits': [0, 'Ask the author to order the commits so that they can be read one after another.'],
-    'mostly-deletions': [0, 'Search for remaining uses of what is deleted.'],
+    'mostly-deletions': [0, 'Search for remaining references to the deleted code.'],
     'code-without-tests': [0, 'Ask for a test beside the change before reading the rest.'],
     'tests-removed': [1, 'Ask why each removed test is no longer needed.'],
     'test-files': [0],

@@ -10,7 +10,7 @@ export const DEVELOPER: RuleProfile = {
     'no-steps': [0, 'Ask for the steps before you look for the cause.'],
     'open-checklist': [0, 'Work through the open items.'],
     'changes-requested': [0, 'Answer each request with a commit or a reason.'],
-    'code-without-tests': [1, 'Write the missing test first, see it fail without the change, then keep both.'],
+    'code-without-tests': [1, 'Add a test that fails without this change.'],
     'tests-removed': [0, 'Restore the coverage of the removed tests.'],
     unfinished: [0, 'Finish the TODO items, one commit each.'],
     bypass: [0, 'Fix what the check found instead of skipping it.'],

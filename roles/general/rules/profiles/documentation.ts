@@ -37,7 +37,7 @@ function judge({ paths, topic, event }: EventSignals): Judgement {
   if (docs === 0 && code > 0) {
     return {
       headline: 'Code changed, but no documentation did.',
-      recommendations: ['Say in the change whether users notice it, and update the page they would look at.'],
+      recommendations: ['State whether the change is visible to users, and update the relevant documentation.'],
     };
   }
   const title = event.data.pullRequest?.title;

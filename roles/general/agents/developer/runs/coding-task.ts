@@ -51,7 +51,7 @@ async function findAppliedTask({ event }: TaskContext): Promise<RunTask | string
   if (event.data.run === undefined) return 'The event contains no run.';
   return canAgentWrite(getTrustLevel(event))
     ? event.data.run
-    : 'Coding agents work only for owners, members and collaborators.';
+    : 'No coding agent was started: the event’s sender is not an owner, member or collaborator. Ask one of them to request the run.';
 }
 
 function hasReviewParts(parts: DevelopmentParts): parts is ReviewParts {

@@ -56,7 +56,7 @@ export async function openConversation(
   const below = (await forge.comments(ref, signal)).items;
   const key = deriveAnswerKey(event.subject, comment.id);
   const own = [...onLines.filter(({ inReplyTo }) => inReplyTo !== undefined), ...below].filter(isOwn);
-  if (own.some(({ body }) => parseEffectKey(body) === key)) return { skip: 'the comment is already answered' };
+  if (own.some(({ body }) => parseEffectKey(body) === key)) return { skip: 'the comment has already been answered' };
   const place = isInThread ? onLines.filter(({ id, inReplyTo }) => (inReplyTo ?? id) === `${rootId}`) : below;
   const before = place.filter((each) => Number(each.id) < comment.id || isOwn(each));
   // The first comment gives the topic of a thread, and the last ones its current state.
