@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import packageJson from '../../package.json' with { type: 'json' };
-import { hasCode } from '../../protocols/errors.ts';
+import { hasCode, MeshError } from '../../protocols/errors.ts';
 import type { EventId } from '../../protocols/ids.ts';
 import { DEFAULT_ROUTES } from '../../roles/orchestrator/routing/default-routes.ts';
 import { isPolled } from '../../roles/policy/forges/forges.ts';
@@ -38,7 +38,11 @@ const DETECT_TIMEOUT_MS = 5_000;
  * @returns their names
  * @throws MeshError `model-refused`, `model-unavailable`
  */
-export async function probeModels(config: Config['model'], signal: AbortSignal): Promise<string[]> {
+export async function probeModels(
+  config: Config['model'],
+  signal: AbortSignal,
+  timeoutMs = PROBE_TIMEOUT_MS,
+): Promise<string[]> {
   const providers = listConfiguredProviders(config);
   const { small, large } = buildModelPlan(config, providers).classes;
   const choices = [...new Set([...small.slice(0, 1), ...large.slice(0, 1)])];
@@ -46,7 +50,14 @@ export async function probeModels(config: Config['model'], signal: AbortSignal):
     const client = new OpenAiProvider(provider, { runtime: createRuntime(PARTS.log) });
     for (const { model } of choices.filter((choice) => choice.provider === provider.name)) {
       const messages = [{ role: 'user', text: 'Say OK.' }] as const;
-      await client.complete({ model, messages, maxTokens: PROBE_TOKENS, timeoutMs: PROBE_TIMEOUT_MS, signal });
+      // `timeoutMs` limits only silence, and a server may send keep-alives for ever.
+      const deadline = AbortSignal.timeout(timeoutMs);
+      const request = { model, messages, maxTokens: PROBE_TOKENS, timeoutMs };
+      await client.complete({ ...request, signal: AbortSignal.any([signal, deadline]) }).catch((cause: unknown) => {
+        if (!deadline.aborted) throw cause;
+        const problem = `no answer to a test prompt within ${timeoutMs / 1_000} s`;
+        throw new MeshError('model-unavailable', { model, problem }, { cause });
+      });
     }
   }
   return choices.map(({ model }) => model);

@@ -19,6 +19,7 @@ interface ModelAnswer {
 
 const KEY_OPTION = 'model-key-file';
 const KEY_FILE = 'model-key';
+const SLOW_PROBE_MS = 5_000;
 
 /**
  * Tests the model, and saves it if it responds.
@@ -114,8 +115,12 @@ async function tryAndSave(context: InitContext, answer: ModelAnswer): Promise<Se
   const { key } = answer;
   const changes = { ...answer.changes, ...(key && { 'model.apiKey': files.secretRef(KEY_FILE) }) };
   let names: readonly string[];
+  const waiting = { blockers: ['Waiting for the model to answer a test prompt'] };
+  const progress = setTimeout(() => checklist.show(waiting), SLOW_PROBE_MS);
   try {
-    names = await probeModels(await loadModel(context, { changes, key }), signal);
+    names = await loadModel(context, { changes, key })
+      .then((model) => probeModels(model, signal))
+      .finally(() => clearTimeout(progress));
   } catch (error) {
     if (!hasCode(error, 'model-refused') && !hasCode(error, 'model-unavailable')) throw error;
     // Some servers quote the key that they reject.
