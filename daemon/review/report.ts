@@ -16,7 +16,8 @@ const USE_OTHER_MODEL = 'Run the command again, or choose a stronger model with 
 
 /** The default fixes of these errors describe what a node does next, which does not apply here. */
 const FIX_BY_CODE: Readonly<Partial<Record<ErrorCode, string>>> = {
-  'model-unavailable': 'Check the URL (OPENAI_BASE_URL) and the provider’s status page, then run the command again.',
+  'model-unavailable':
+    'Check the URL (model.baseUrl or OPENAI_BASE_URL) and the provider’s status page, then run the command again.',
   'model-refused': 'Check the API key (OPENAI_API_KEY or AI_API_KEY), the model (--model) and the provider’s account.',
   'model-nonsense': USE_OTHER_MODEL,
   'model-cut': 'Raise the output token limit (AI_MAX_TOKENS), or review fewer commits at a time.',

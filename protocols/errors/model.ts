@@ -5,7 +5,7 @@ export const MODEL_ERRORS = {
     retryable: true,
     http: 503,
     text: 'the model {model} is unavailable: {problem}',
-    fix: 'Tasks that need the model wait and resume automatically. If this persists, check the provider’s URL (OPENAI_BASE_URL) and its status page.',
+    fix: 'Tasks that need the model wait and resume automatically. If this persists, check the provider’s URL (model.baseUrl or OPENAI_BASE_URL) and its status page.',
   },
   'model-refused': {
     retryable: false,

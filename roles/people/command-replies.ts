@@ -38,10 +38,10 @@ export interface CommandRepliesParts {
 const COMMANDS: readonly (readonly [usage: string, effect: string, only?: Place])[] = [
   ['review', 'Reviews the changes since the last review', 'pull request'],
   ['review full', 'Reviews the whole change again', 'pull request'],
-  ['why', 'Explains why there was no review', 'pull request'],
+  ['why', 'Shows the state of the review, and why a reviewer was skipped', 'pull request'],
   ['ask QUESTION', 'Answers a question. You can also mention this account in your question', 'pull request'],
   ['fix [WHAT]', 'Pushes a fix, or suggests one', 'pull request'],
-  ['ok [HASH]', 'Approves merging a commit of the developer agent, or an agent’s pending request', 'pull request'],
+  ['ok [HASH]', 'Allows what an agent is waiting to do. HASH selects a request or a commit', 'pull request'],
   ['ok [CODE]', 'Approves this issue for development', 'issue'],
   ['deny [REASON]', 'Denies or withdraws an approval'],
   ['steer TEXT', 'Sends a message to the agents that are working here'],

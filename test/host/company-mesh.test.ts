@@ -189,7 +189,7 @@ describe('a released mesh behind the proxy of a company', { timeout: 9 * LONG_MS
       validated,
     ]) {
       assert.match(text, /HTTPS_PROXY is ignored.*Set HTTPS_PROXY to a URL like/s);
-      assert.match(text, /SSL_CERT_FILE is ignored.*Set SSL_CERT_FILE to a file/s);
+      assert.match(text, /SSL_CERT_FILE is ignored.*Set SSL_CERT_FILE to a readable file/s);
     }
     const logs = await Promise.all(mesh.nodes.map(({ dir }) => readFile(nodeFilePaths(dir).log, 'utf8')));
     assert.doesNotMatch([...logs, validated].join(), PASSWORD);

@@ -190,7 +190,8 @@ function buildModelChecks({ model }: Config): readonly DoctorCheck[] {
       const offered = await fetchModelIds(provider, wanted.join(', '));
       const missing = offered === undefined ? [] : wanted.filter((name) => !offered.includes(name));
       if (missing.length === 0) return offered === undefined ? 'reachable' : `available: ${wanted.join(', ')}`;
-      const fix = 'Configure models that the provider offers, or ask it for access.';
+      const fix =
+        'Check the model’s name, and that the API key may use it. Some local servers answer for models that they do not list.';
       throw new CheckFailure(`the provider does not list ${missing.join(', ')}`, fix, { isWarning: true });
     },
   }));

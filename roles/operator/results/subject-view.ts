@@ -35,7 +35,7 @@ interface SubjectQuery {
 
 const MAX_EVENTS = 500;
 const FIX =
-  'Use the form acme/app#7, or search with `mindmesh events --search WORDS`. Events are kept for node.retention. If the pull request is older than the repository’s connection, comment `/mindmesh review` on it.';
+  'Check the repository and the number (acme/app#7), or search with `mindmesh events --search WORDS`. Events expire after node.retention (default: 7 days). If the pull request is older than the repository’s connection, comment `/mindmesh review` on it.';
 
 /** @throws MeshError `not-found` */
 export async function loadSubjectView(query: SubjectQuery, parts: SubjectViewParts): Promise<SubjectView> {

@@ -32,7 +32,7 @@ export async function retryPullReview(
   const fix =
     review === undefined
       ? 'Specify an open pull request, such as acme/app#7. Run `mindmesh status` to list the reviews that can be retried.'
-      : `The review is ${review.state}: ${review.why}. ${review.fix ?? 'For a new review, comment `/mindmesh review` on it.'}`;
+      : `Nothing to retry: ${review.why}. ${review.fix ?? 'For a new review, comment `/mindmesh review` on it.'}`;
   throw new MeshError('not-found', { what, id: request.subject }, { fix });
 }
 

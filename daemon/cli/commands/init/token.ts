@@ -71,7 +71,7 @@ export async function connectToken(
   if (newToken !== undefined || isOwner) {
     checklist.warn(
       `The mesh ignores commands and approvals from its own account, ${login}${isOwner ? ' (the repository owner)' : ''}`,
-      'If this is your account, your `/mindmesh ok` is ignored. Create a separate account for the mesh.',
+      'Nothing to do if only the mesh uses this account. If a person uses it too, create a separate one for the mesh.',
     );
   }
   const plan = await followRenames(
