@@ -39,8 +39,10 @@ export class WireUsage {
   readonly #parser: EventSourceParser = createParser({
     maxBufferSize: MAX_BUFFERED_CHARS,
     onEvent: ({ data }) => {
-      this.#events += 1;
-      this.#read(data);
+      // Some servers omit the empty lines, so that their events arrive joined.
+      const events = data.includes('\n') && parseJson(data) === undefined ? data.split('\n') : [data];
+      this.#events += events.length;
+      for (const event of events) this.#read(event);
     },
     onError: ({ type, line = '' }) => {
       // An oversized event is dropped. An unknown field may be a JSON body with the wrong content type.

@@ -43,3 +43,10 @@ test('models / wire usage / a JSON body that is labelled as a stream is read', (
   reader.push(Buffer.from(USAGE_JSON));
   assert.deepEqual(reader.end(), EXPECTED);
 });
+
+test('models / wire usage / events without empty lines between them are read and counted', () => {
+  const reader = new WireUsage({ isStream: true });
+  reader.push(Buffer.from(`data: {"text":"a"}\ndata: ${USAGE_JSON}\ndata: [DONE]\n`));
+  assert.deepEqual(reader.end(), EXPECTED);
+  assert.equal(reader.events, 3);
+});
