@@ -59,7 +59,7 @@ export const INGEST_ERRORS = {
     retryable: true,
     http: 429,
     text: 'too many requests from {source}',
-    fix: 'Retry in {seconds} s (see Retry-After). ingest.rate and ingest.burst set the limit.',
+    fix: 'Retry in {seconds} s (see Retry-After). ingest.rate.perSource and ingest.rate.burst set the limit.',
   },
   'copy-missing': {
     retryable: true,

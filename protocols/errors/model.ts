@@ -53,7 +53,7 @@ export const MODEL_ERRORS = {
     retryable: false,
     http: 429,
     text: 'a session of {general} reached its limit of {limit} tokens: {used} are used, and the next call may use {wanted}',
-    fix: 'Raise budget.tokens in the general’s manifest (docs/generals.md), then run `mindmesh dlq retry EVENT`. The session resumes where it stopped. `mindmesh tasks` shows the EVENT.',
+    fix: 'Raise budget.tokens in the general’s manifest (docs/generals.md), then run `mindmesh dlq retry EVENT`. The session resumes where it stopped. `mindmesh dlq ls` shows the EVENT.',
   },
   'budget-too-small': {
     retryable: false,

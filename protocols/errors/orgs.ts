@@ -31,13 +31,13 @@ export const ORG_ERRORS = {
     retryable: false,
     http: 403,
     text: 'the sharing policy does not allow sharing this event with {org}: {reason}',
-    fix: 'Run `mindmesh policy explain` to see which rules apply. After you change orgs.yaml, run `mindmesh dlq retry EVENT`. `mindmesh tasks` shows the EVENT.',
+    fix: 'Run `mindmesh policy explain` to see which rules apply. After you change orgs.yaml, run `mindmesh dlq retry EVENT`. `mindmesh dlq ls` shows the EVENT.',
   },
   'org-refused': {
     retryable: false,
     http: 403,
     text: 'the org {org} rejected the task: {reason}',
-    fix: 'Ask the operators of that org to allow the task, then run `mindmesh dlq retry EVENT`. `mindmesh tasks` shows the EVENT.',
+    fix: 'Ask the operators of that org to allow the task, then run `mindmesh dlq retry EVENT`. `mindmesh dlq ls` shows the EVENT.',
   },
   'org-text-deleted': {
     retryable: false,
@@ -49,6 +49,6 @@ export const ORG_ERRORS = {
     retryable: false,
     http: 502,
     text: 'the org {org} returned an invalid result: {problem}',
-    fix: 'Report this to the operators of that org, then run `mindmesh dlq retry EVENT` to fetch the result again. `mindmesh tasks` shows the EVENT.',
+    fix: 'Report this to the operators of that org, then run `mindmesh dlq retry EVENT` to fetch the result again. `mindmesh dlq ls` shows the EVENT.',
   },
 } as const satisfies Record<string, ErrorEntry>;

@@ -23,7 +23,7 @@ export const REPOSITORY_ERRORS = {
     retryable: false,
     http: 409,
     text: 'cannot create the {kind} {key}: {problem}',
-    fix: 'Resolve the conflict in the repository and run `mindmesh dlq retry EVENT`, or make the change manually. `mindmesh tasks` shows the EVENT.',
+    fix: 'Resolve the conflict in the repository and run `mindmesh dlq retry EVENT`, or make the change manually. `mindmesh dlq ls` shows the EVENT.',
   },
   'embeddings-unavailable': {
     retryable: true,
@@ -59,7 +59,7 @@ export const REPOSITORY_ERRORS = {
     retryable: false,
     http: 409,
     text: 'the job {job} was rejected: {problem}',
-    fix: 'Fix this cause, then run `mindmesh dlq retry EVENT`. `mindmesh doctor` checks whether jobs can run. `mindmesh tasks` shows the EVENT.',
+    fix: 'Fix this cause, then run `mindmesh dlq retry EVENT`. `mindmesh doctor` checks whether jobs can run. `mindmesh dlq ls` shows the EVENT.',
   },
   'sandbox-missing': {
     retryable: false,
@@ -71,7 +71,7 @@ export const REPOSITORY_ERRORS = {
     retryable: true,
     http: 501,
     text: 'this node is not configured to implement {subject}: it needs {missing}',
-    fix: 'The task is retried on another node. If it fails there too, give one node that runs developer-general a model, forge credentials, `effects.pullRequests: on` and bubblewrap (docs/developer.md), then run `mindmesh dlq retry EVENT`. `mindmesh tasks` shows the EVENT.',
+    fix: 'The task is retried on another node. If it fails there too, give one node that runs developer-general a model, forge credentials, `effects.pullRequests: on` and bubblewrap (docs/developer.md), then run `mindmesh dlq retry EVENT`. `mindmesh dlq ls` shows the EVENT.',
   },
   'edit-refused': {
     retryable: false,

@@ -55,7 +55,7 @@ export const WORK_ERRORS = {
     retryable: false,
     http: 502,
     text: 'the run {run} failed: {problem}',
-    fix: 'Run `mindmesh runs output {run}` to see the end of its output, and `mindmesh dlq retry EVENT` to restart it on the same branch. `mindmesh tasks` shows the EVENT.',
+    fix: 'Run `mindmesh runs output {run}` to see the end of its output, and `mindmesh dlq retry EVENT` to restart it on the same branch. `mindmesh dlq ls` shows the EVENT.',
   },
   'editor-missing': {
     retryable: false,

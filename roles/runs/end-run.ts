@@ -143,7 +143,7 @@ function parseLastPr(text: string, { redact, runtime }: EndRunParts): LastPr | u
   } catch (error) {
     runtime.log.warn(
       { problem: errorMessage(error) },
-      'cannot parse the result of a coding agent; the run ends without a link to its pull request',
+      'cannot parse the result of a coding agent; no pull request is opened or answered, so check its branch for pushed commits',
     );
     return undefined;
   }

@@ -72,7 +72,7 @@ export class RegistryGate {
     const origins = ['https', 'http'].map((scheme) => URL.parse(`${scheme}://${url}`)?.origin);
     const origin = origins.find((each) => this.#registries.some(({ prefix }) => prefix.startsWith(`${each}/`)));
     if (origin === undefined || this.#origins.has(socket)) {
-      this.#note(`${url.replace(/:443$/, '')} is not an allowed registry on this node. ${ALLOW_HINT}`);
+      this.#noteDenial(`${url.replace(/:443$/, '')} is not an allowed registry on this node.`);
       socket.end('HTTP/1.1 403 Forbidden\r\ncontent-length: 0\r\n\r\n');
       return;
     }
@@ -93,7 +93,7 @@ export class RegistryGate {
     const address = url === null ? '' : `${url.origin}${url.pathname}`;
     const registry = this.#registries.find(({ prefix }) => address.startsWith(prefix));
     if (url === null || registry === undefined || hasHiddenParent(url.pathname)) {
-      this.#note(`${address} is not in an allowed registry on this node. ${ALLOW_HINT}`);
+      this.#noteDenial(`${address} is not in an allowed registry on this node.`);
       return void response.writeHead(403).end();
     }
     if (method !== 'GET' && method !== 'HEAD') return void response.writeHead(405).end();
@@ -110,6 +110,12 @@ export class RegistryGate {
       }
       if (!response.headersSent) response.writeHead(502).end();
     }
+  }
+
+  /** The hint is a note of its own, so that it appears once and leaves room for the package manager's error. */
+  #noteDenial(text: string): void {
+    this.#note(text);
+    this.#note(ALLOW_HINT);
   }
 
   #note(text: string): void {

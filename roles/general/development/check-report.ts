@@ -19,7 +19,7 @@ const CONCLUSION_LABELS: Readonly<Record<string, string>> = {
   failure: 'failed',
   timed_out: 'timed out',
   startup_failure: 'did not start',
-  action_required: 'requires action',
+  action_required: 'needs an action',
   cancelled: 'was cancelled',
   stale: 'never ended',
 };

@@ -52,6 +52,6 @@ export function checkReconciliation({
   const own = unreconciled.filter(({ repository }) => !unpolled.has(repository));
   return [...Map.groupBy(own, ({ fix }) => fix)].map(([fix, failed]) => {
     const names = formatNames(failed.map(({ repository }) => repository));
-    return warning('ingest', `cannot check ${names} for missed reviews: ${failed[0]?.problem}`, fix);
+    return warning('ingest', `${names}: ${failed[0]?.problem}`, fix);
   });
 }

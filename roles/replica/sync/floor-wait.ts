@@ -254,7 +254,7 @@ export class FloorWait {
         this.#skips = [...this.#recentSkips(), skip];
         this.#parts.runtime.log.warn(
           { peer, log: logKey(log), floor: floor.length },
-          'missed records have expired on all peers; continuing with the oldest remaining record, no action is needed',
+          'no reachable peer has the missed records any more; continuing with the oldest remaining record',
         );
       }
     } catch (error) {

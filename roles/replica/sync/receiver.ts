@@ -243,7 +243,7 @@ export class LogReceiver implements LinkHandler {
         const { origin, epoch, length } = floor;
         this.#parts.log.warn(
           { peer: this.peer, log: logKey({ origin, epoch }), floor: length },
-          'missed records have expired on all peers; continuing with the oldest remaining record, no action is needed',
+          'no reachable peer has the missed records any more; continuing with the oldest remaining record',
         );
       }
     } catch (error) {

@@ -63,6 +63,8 @@ function judge({ event, has, topic, paths }: EventSignals): Judgement {
 
 function describeAuthor({ authorassociation }: MeshEvent, isExternal: boolean): string {
   if (isExternal) return 'an external contributor';
-  const isUnknown = authorassociation === 'UNKNOWN' || authorassociation === 'NONE';
-  return isUnknown ? 'not associated with the repository' : `associated with the repository (${authorassociation})`;
+  if (authorassociation === 'UNKNOWN') return 'of unknown association with the repository';
+  return authorassociation === 'NONE'
+    ? 'not associated with the repository'
+    : `associated with the repository (${authorassociation})`;
 }

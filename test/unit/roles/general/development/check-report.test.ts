@@ -73,3 +73,19 @@ test('general / check report / no secret is kept, and very many fit into a recor
   assert.ok(Buffer.byteLength(JSON.stringify(failures)) < 128 * 1024);
   assert.doesNotMatch(JSON.stringify(failures), /ghp_/);
 });
+
+test('general / check report / release 17d5b54b recognises every title as that of a failed check', () => {
+  const released = /^`.*` (failed|timed out|did not start|needs an action|was cancelled|never ended|ended with)/;
+  for (const conclusion of [
+    'failure',
+    'timed_out',
+    'startup_failure',
+    'action_required',
+    'cancelled',
+    'stale',
+    'new',
+  ]) {
+    const [finding] = toCheckFindings([check('a', conclusion)], maskSecrets);
+    assert.match(finding?.title ?? '', released);
+  }
+});
