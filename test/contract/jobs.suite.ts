@@ -85,7 +85,7 @@ export function jobsSuite(host: string, open: () => Promise<OpenJobs>): void {
       await jobs.create(order, never);
       const { state, problem, exitCode } = await seen(jobs, order.name, isOver);
       assert.deepEqual([state, problem?.reason, exitCode], ['failed', 'exit', 42]);
-      assert.match(problem?.message ?? '', /exit code 42/);
+      assert.match(problem?.message ?? '', /exited with code 42/);
     });
 
     on('the same name is made once, whoever asks again', async (jobs) => {

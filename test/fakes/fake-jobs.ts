@@ -108,6 +108,6 @@ function endOf(exitCode: number): Partial<ObservedJob> {
   return {
     state: 'failed',
     exitCode,
-    problem: { reason: 'exit', message: `The agent ended with exit code ${exitCode}.` },
+    problem: { reason: 'exit', message: `The agent exited with code ${exitCode}.` },
   };
 }

@@ -116,7 +116,7 @@ test('runs / driver / a failed run ends with the reason', async () => {
   await request(1);
   await work(jobOf(1));
   const { outcome, message } = (await endOf(1)) ?? {};
-  assert.deepEqual([outcome, message], ['failed', 'The agent ended with exit code 42.']);
+  assert.deepEqual([outcome, message], ['failed', 'The agent exited with code 42.']);
   await stop();
 });
 
