@@ -7,7 +7,8 @@ import { StoryMesh } from '../e2e/story-mesh.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { needTool } from './need.ts';
 
-const WAIT_MS = 120_000;
+/** Below the limit of a test, so that a failure names what was awaited. */
+const WAIT_MS = 60_000;
 const EFFECTS = { comments: 'on', labels: 'on', issues: 'on', pullRequests: 'on' };
 
 describe('an issue off the straight way', () => {
@@ -53,14 +54,20 @@ describe('an issue off the straight way', () => {
       WAIT_MS,
     );
 
-  it('host / issue / is stopped by closing, read again after reopening and after a closed pull request, and built once for each approval', async () => {
+  it('host / issue / is stopped by closing, read again after reopening and after a closed pull request, and built once for each approval', async (t) => {
     const alice = story.lab.as('alice');
-    const [asked, release] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
-    let isHeld = true;
+    const release = Promise.withResolvers<void>();
+    let [isAsked, isHeld] = [false, true];
+    const stopHolding = () => {
+      isHeld = false;
+      release.resolve();
+    };
+    // The following tests share the model.
+    t.after(stopHolding);
     story.model.prependFixture({
       match: { systemMessage: 'You write code and its tests for an issue', predicate: () => isHeld },
       response: async () => {
-        asked.resolve();
+        isAsked = true;
         await release.promise;
         return { content: '{}' };
       },
@@ -69,7 +76,7 @@ describe('an issue off the straight way', () => {
     await said(issue, QUESTION);
     await alice.comment(issue, ANSWER);
     await approve(issue, await said(issue, '/mindmesh ok '));
-    await asked.promise;
+    await waitFor('the developer to call the model', () => isAsked, WAIT_MS);
     await alice.comment(issue, '/mindmesh ok');
     await said(issue, 'This issue is already being implemented.');
 
@@ -78,8 +85,7 @@ describe('an issue off the straight way', () => {
       .flatMap((each) => each.tasks)
       .filter(({ general }) => general === 'developer-general');
     assert.match(JSON.stringify(tasks), /cancelled by alice/);
-    isHeld = false;
-    release.resolve();
+    stopHolding();
 
     await story.killing('general', () => alice.editIssue(issue, { state: 'open' }));
     const again = await said(issue, '/mindmesh ok ', 2);
