@@ -93,19 +93,19 @@ function renderWithin(facts: SummaryFacts, limits: SummaryLimits): string {
     ([text, same]) => `> ${same.map(({ title }) => renderInline(title, redact)).join(', ')}: ${text}`,
   );
   const sorted = open.toSorted(bySeverityDesc);
-  const [defects, wishes] = [sorted.filter(({ isWish }) => !isWish), sorted.filter(({ isWish }) => isWish)];
+  const [defects, testSuggestions] = [sorted.filter(({ isWish }) => !isWish), sorted.filter(({ isWish }) => isWish)];
   const format = (remarks: readonly RemarkAtForge[]) => remarks.map((remark) => formatItem(remark, facts, limits));
   const items = format(defects.slice(0, limits.remarks));
   const folded = items.splice(MAX_UNFOLDED);
-  const wished = format(wishes.slice(0, Math.max(0, limits.remarks - defects.length)));
-  const cut = open.length - items.length - folded.length - wished.length;
+  const suggestionItems = format(testSuggestions.slice(0, Math.max(0, limits.remarks - defects.length)));
+  const cut = open.length - items.length - folded.length - suggestionItems.length;
   return joinBlocks([
     `### ${formatHeadline(facts)}`,
     `**Verdict:** ${truncateMarkdown(renderInline(chooseOpeningSentence(facts), redact), MAX_SENTENCE_CHARS)}`,
     ...gapNotes,
     joinItems(items),
     fold(`${folded.length} less severe`, folded),
-    fold(plural(wished.length, 'suggested test'), wished),
+    fold(plural(suggestionItems.length, 'suggested test'), suggestionItems),
     cut > 0 ? `${cut} less severe remarks were omitted to fit the size limit.` : '',
     omitted === 0 ? '' : `Less severe findings omitted: ${omitted}.`,
     omitsSettledCount
@@ -116,7 +116,7 @@ function renderWithin(facts: SummaryFacts, limits: SummaryLimits): string {
     `<sub>Commit ${renderCode(head.slice(0, 7), redact)}. Comment \`/mindmesh review\` for another review.</sub>`,
     open.length === 0
       ? ''
-      : formatSummaryMarker([...items, ...folded, ...wished].flatMap(({ marked }) => marked ?? [])),
+      : formatSummaryMarker([...items, ...folded, ...suggestionItems].flatMap(({ marked }) => marked ?? [])),
   ]);
 }
 
