@@ -1,5 +1,6 @@
+import { replaceLongWords } from './long-words.ts';
 import { OWN_SECRET_MASK } from './own-secrets.ts';
-import { isMostlyWords } from './secret-shapes.ts';
+import { isMostlyWords, isRandom } from './secret-shapes.ts';
 
 export const PRIVATE_KEY_KIND = 'a private key';
 
@@ -61,6 +62,29 @@ function maskBody(body: string, hasEnd: boolean, mask: () => string): string {
     isInKey &&= hasData || isShortLine || ARMOR.test(rest) || rest.includes(OWN_SECRET_MASK);
   }
   return pieces.join('');
+}
+
+/** A full line of PEM, OpenSSH or MIME, also with the `n` of an escaped line end before it. */
+const FULL_LINE = /(?<![A-Za-z0-9+/])n?[A-Za-z0-9+/]{64}(?:[A-Za-z0-9+/]{6}){0,2}(?![A-Za-z0-9+/])/g;
+const MIN_FULL_LINE_CHARS = 64;
+const FOOTER = new RegExp(`-----END ${LABEL}|Private-MAC: `);
+
+/**
+ * Masks the data of keys whose header is missing, as in a log that starts within one. Certificates look the same, and
+ * are masked too.
+ */
+export function replaceKeyData(lines: readonly string[], mask: string): string[] {
+  const maskWord = (word: string) =>
+    word.length < MIN_FULL_LINE_CHARS ? word : word.replace(FULL_LINE, (run) => (isRandom(run) ? mask : run));
+  return lines.map((line, at) => {
+    const masked = replaceLongWords(line, maskWord);
+    if (!FOOTER.test(lines[at + 1] ?? '')) return masked;
+    // The last line has any length.
+    return masked.replace(BASE64, (run, from: number) => {
+      const isPadded = run.endsWith('=') && run.length % 4 === 0 && !/\w/.test(masked.charAt(from + run.length));
+      return isData(run) || isPadded || run === masked.trim() ? mask : run;
+    });
+  });
 }
 
 function isData(run: string): boolean {

@@ -1,6 +1,7 @@
 import { Buffer } from 'node:buffer';
 import { cleanPlain } from '../../../../../text/markdown/untrusted.ts';
-import { MAX_KEY_CHARS } from '../../../../../text/secrets/private-keys.ts';
+import { MAX_KEY_CHARS, replaceKeyData } from '../../../../../text/secrets/private-keys.ts';
+import { RANDOM_TOKEN_KIND } from '../../../../../text/secrets/random-tokens.ts';
 import type { Redact } from '../../../../../text/secrets/redact.ts';
 import { stripTerminalCodes } from '../../../../../text/terminal-codes.ts';
 
@@ -117,7 +118,8 @@ export class MaskedLines {
   #mask(upTo: number): LogLine[] {
     this.#pendingChars = 0;
     if (upTo <= this.#returned) return [];
-    const masked = this.#redact(this.#lines.map(({ text }) => text).join('\n')).split('\n');
+    const redacted = this.#redact(this.#lines.map(({ text }) => text).join('\n'));
+    const masked = replaceKeyData(redacted.split('\n'), `[${RANDOM_TOKEN_KIND}]`);
     const batch: LogLine[] = [];
     for (let at = this.#returned; at < upTo; at += 1) {
       const { time = 0, part } = this.#lines[at] ?? {};

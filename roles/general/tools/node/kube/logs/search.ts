@@ -45,7 +45,7 @@ interface SearchParts {
 }
 
 /**
- * Read beyond both ends of the time range, or a range that starts within a private key would show the rest of it.
+ * Read beyond both ends of the time range, because the name of a secret may be in the line before its value.
  * Also, standard output and standard error are not ordered by time.
  */
 const RANGE_MARGIN_MICROS = MINUTE_MS * 1000;

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { hash } from 'node:crypto';
 import { test } from 'node:test';
 import { MeshError } from '../../../../../../protocols/errors.ts';
 import { type LogLine, MaskedLines } from '../../../../../../roles/general/tools/node/kube/logs/masked-lines.ts';
@@ -150,6 +151,42 @@ test('kube_logs / a secret is found by no pattern, and shown by no range', async
     assert.doesNotMatch(await search(log, given), /ghp_|miiev/i);
   for (const given of [{ contains: 'ghp_01' }, { pattern: '^MIIE' }])
     assert.match(await search(log, given), /^Nothing was found/);
+});
+
+/** The same in every run, and as random as a key. */
+const KEY_DATA = times(5, (at) => hash('sha512', String(at), 'base64').slice(0, 84)).join('');
+const KEY_LAYOUTS: Readonly<Record<string, (line: string) => string>> = {
+  plain: (line) => line,
+  logfmt: (line) => `level=info msg=${line} source=setup`,
+  JSON: (line) => JSON.stringify({ log: `${line}\n`, stream: 'stdout' }),
+};
+
+for (const [name, layout] of Object.entries(KEY_LAYOUTS)) {
+  test(`kube_logs / a key is masked in a log that starts at any of its lines: ${name}`, async () => {
+    const footer = layout('-----END OPENSSH PRIVATE KEY-----');
+    for (const [width, last] of [
+      [64, 'Zm9vYg=='],
+      [70, KEY_DATA.slice(-24)],
+      [76, 'Zm9vYmE='],
+    ] as const) {
+      const body = [...times(4, (at) => KEY_DATA.slice(at * width, (at + 1) * width)), last];
+      for (const from of body.keys()) {
+        const result = await search([...body.slice(from).map(layout), footer], { pattern: '.', context: 0 });
+        assert.deepEqual(
+          body.filter((line) => result.includes(line.slice(0, 7))),
+          [],
+        );
+        assert.ok(result.includes(layout('[a random token]')) && result.includes(footer), result);
+      }
+    }
+  });
+}
+
+test('kube_logs / no pattern finds a key without its header and end, and digests and names stay', async () => {
+  const harmless = [`pulled sha256:${hash('sha256', '')}`, `at ${'AbstractOrderService2/'.repeat(3).slice(0, 64)}`];
+  const log = [KEY_DATA.slice(0, 64), ...harmless];
+  assert.deepEqual(listLines(await search(log)), ['[a random token]', ...harmless]);
+  assert.match(await search(log, { contains: KEY_DATA.slice(0, 8) }), /^Nothing was found/);
 });
 
 test('kube_logs / batches are masked like the whole log, wherever their borders are', () => {
