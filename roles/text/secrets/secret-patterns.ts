@@ -53,7 +53,11 @@ const URL_CREDENTIALS_KIND = 'credentials in an address';
 const INTERPOLATED =
   /^(?:[\w.-]{0,20}|\W{1,2}[\w.]{1,80}\W?s?):(?:[$#]?\{{1,2}[\w.()]{1,80}\}{1,2}|\$[A-Z_]{1,80}|%\(\w{1,80}\)s)$/;
 
+/** Replaces a value that a tool does not show. */
+export const WITHHELD = '[withheld]';
+
 function isLiteral({ before, name, value, after }: SecretMatch): boolean {
+  if (value.startsWith(WITHHELD) && /^[\],]{0,200}$/.test(value.slice(WITHHELD.length))) return false;
   // The quote ends a string, and code follows: `"password=" + password + "&"`.
   if (/["'`]$/.test(name)) return !/^ ?[+.,] [\w$@.()[\]]{1,100}(?: [+.]|,) ?$/.test(value);
   // The next line of a diff, after a name without a value.

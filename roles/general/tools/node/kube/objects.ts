@@ -4,6 +4,7 @@ import { hasCode } from '../../../../../protocols/errors.ts';
 import { compareText } from '../../../../../protocols/ids.ts';
 import { type ClusterReader, formatKind } from '../../../../ports/node-tools.ts';
 import type { Redact } from '../../../../text/secrets/redact.ts';
+import { WITHHELD } from '../../../../text/secrets/secret-patterns.ts';
 import { readText } from '../fields.ts';
 import { defineNodeTool, formatTime, joinParts, maskText, NOT_SERVED } from '../node-tool.ts';
 import { NamespaceSchema } from './arguments.ts';
@@ -11,7 +12,7 @@ import { formatEvents } from './events.ts';
 import { KindSchema, resolveKind } from './kinds.ts';
 import { renderField } from './render.ts';
 import { loadSummarizer, SUMMARIES } from './summaries.ts';
-import { createValuePolicy, WITHHELD, WITHHELD_NOTE, withholdUnknownKind, withholdValues } from './withhold.ts';
+import { createValuePolicy, WITHHELD_NOTE, withholdUnknownKind, withholdValues } from './withhold.ts';
 
 export const KUBE_LIST = defineNodeTool({
   label: 'KUBERNETES',

@@ -1,13 +1,14 @@
 import * as z from 'zod';
 import { isObject, type JsonObject } from '../../../../../lib/json.ts';
 import { COMMON_KINDS } from '../../../../ports/node-tools.ts';
+import { WITHHELD } from '../../../../text/secrets/secret-patterns.ts';
 import { readNumber, readObject, readObjects, readText } from '../fields.ts';
 import { defineNodeTool, formatTime, joinParts, NOT_SERVED } from '../node-tool.ts';
 import { defineKindSchema, NameSchema, NamespaceSchema } from './arguments.ts';
 import { listChildren, renderInline } from './render.ts';
 import { formatSelector } from './selectors.ts';
 import { formatImages, summarizeDaemonSet, summarizeReplicas } from './summaries/workloads.ts';
-import { createValuePolicy, type ValuePolicy, WITHHELD, WITHHELD_NOTE, withholdValues } from './withhold.ts';
+import { createValuePolicy, type ValuePolicy, WITHHELD_NOTE, withholdValues } from './withhold.ts';
 
 interface Revision {
   readonly number: number;

@@ -1,6 +1,7 @@
 import { isObject, type JsonObject } from '../../../../../lib/json.ts';
 import { type ClusterKind, formatKind, type ValueRule } from '../../../../ports/node-tools.ts';
 import { matchesName } from '../../../../text/patterns/glob.ts';
+import { WITHHELD } from '../../../../text/secrets/secret-patterns.ts';
 import { readObject, readObjects } from '../fields.ts';
 import { isStateField } from './summaries/unknown-kind.ts';
 
@@ -9,7 +10,6 @@ import { isStateField } from './summaries/unknown-kind.ts';
  * fields are withheld, wherever in an object they are, unless they are plain or the operator allows them.
  */
 
-export const WITHHELD = '[withheld]';
 export const WITHHELD_NOTE = `${WITHHELD} replaces a value that may be secret. An operator can allow it with tools.kubernetes.showValues.`;
 
 /** Whether the operator allows the value of a key. `parents` are the names of the fields around it. */
@@ -40,6 +40,8 @@ const QUOTED_MANIFEST = /last-applied|\/applied$|\/original$/;
 const PLAIN_VALUE = /^(?:true|false|\d{1,5}(?:ms|[smhkKMG]|[KMG]i)?)$/;
 const TIME = /^\d{4}-\d\d-\d\dT[\d:.]{8,18}Z$/;
 const SECRET_WORD = /pass|pwd|secret|key|token|pin|auth|cred|code|salt/i;
+/** Custom resources such as ClusterSecret hold what a Secret does, under any key. */
+const SECRET_KIND = /secret|credential|password|token/;
 /** `secretName`, `passwordSecretRef`: they name a Secret, and hold none. */
 const REFERENCE = /[a-z](?:Name|Ref)$/;
 /** `--port`, `--port=…`, `-log.level=…` or `-p`, but not `-pPASSWORD`. */
@@ -50,12 +52,17 @@ const PASSWORD_OPTION = /^-[ap]/;
 const ARGUMENTS_FIELD = /(?:args|arguments|commands?)$/i;
 const PROGRAM = /^[\w./-]{1,100}$/;
 
-/** A key that suggests a secret is allowed only by a rule that has its exact name. */
+/**
+ * A key that suggests a secret is allowed only by a rule that has its exact name. A kind that does is allowed only by
+ * a rule that names it or its group.
+ */
 export function createValuePolicy(rules: readonly ValueRule[], kind: ClusterKind, namespace: string): ValuePolicy {
   const matches = (pattern: string | undefined, names: readonly string[]) =>
     pattern === undefined || names.some((name) => matchesName(pattern.replaceAll('*', '**'), name));
   const kindNames = [formatKind(kind), kind.plural, ...kind.aliases];
-  const applying = rules.filter((rule) => matches(rule.namespace, [namespace]) && matches(rule.kind, kindNames));
+  const applying = rules
+    .filter((rule) => matches(rule.namespace, [namespace]) && matches(rule.kind, kindNames))
+    .filter((rule) => !SECRET_KIND.test(kind.plural) || /\w/.test(rule.kind ?? ''));
   return (key, parents = []) => {
     const names = [...parents, key];
     const isReference = REFERENCE.test(key) || (/^(?:name|key)$/.test(key) && REFERENCE.test(parents.at(-1) ?? ''));

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { JsonObject } from '../../../../../../lib/json.ts';
 import type { ValueRule } from '../../../../../../roles/ports/node-tools.ts';
+import { maskSecrets } from '../../../../../../roles/text/secrets/redact.ts';
 import { buildObject, createCluster } from '../../../../../support/node-tools/cluster.ts';
 
 /** No pattern recognises it. */
@@ -32,6 +33,23 @@ test('node tools / values / ConfigMaps and annotations show plain values, and na
   const text = await describeSettings({ namespace: 'other' }, { namespace: 'shop', kind: 'Pod' });
   assert.match(text, /tools\.kubernetes\.showValues.*THREADS: 3.*body-size: 8m/s);
   assert.doesNotMatch(text, /4711|internal|marmalade|listen|blue/);
+});
+
+test('node tools / values / a withheld password looks like any withheld value', async () => {
+  assert.match(await describeSettings(), /DB_PASSWORD: \[withheld\]/);
+  const containers = [{ args: [`--password=${MARKER}`, `--api-key=${MARKER}`] }];
+  const pod = await describeInOpenNamespace('pods', { spec: { containers } });
+  assert.match(pod, /\[--password=\[withheld\], --api-key=\[withheld\]\]/);
+  assert.doesNotMatch(maskSecrets(`password=[withheld]${MARKER}`), /marmalade/);
+});
+
+test('node tools / values / a kind that suggests secrets is shown only by a rule that names it or its group', async () => {
+  const kind = 'clustersecrets.example.org';
+  const objects = { [kind]: [buildObject('a', { data: { DB_HOST: MARKER } })] };
+  const read = (...showValues: ValueRule[]) =>
+    createCluster(objects, { showValues }).call('kube_describe', { kind, namespace: 'shop', name: 'a' });
+  assert.match(await read({ namespace: 'shop' }, { key: '*_HOST' }, { kind: '*' }), /DB_HOST: \[withheld\]/);
+  assert.match(await read({ kind: '*.example.org' }), /DB_HOST: marmalade/);
 });
 
 test('node tools / values / a namespace allows all but suspicious keys, masked by format', async () => {
