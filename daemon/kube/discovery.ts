@@ -19,6 +19,7 @@ const ResourcesSchema = z.object({
   ),
 });
 
+type Resource = z.infer<typeof ResourcesSchema>['resources'][number];
 type GroupVersion = Pick<ClusterKind, 'group' | 'version'>;
 
 const MAX_GROUP_VERSIONS = 500;
@@ -31,6 +32,8 @@ const SEGMENT = /^[a-z0-9][a-z0-9-]{0,62}$/;
 const GROUP = /^(?:[a-z0-9][a-z0-9.-]{0,252})?$/;
 /** In a path, these are verbs: `/api/v1/watch/secrets`. */
 const PATH_VERBS: ReadonlySet<string> = new Set(['watch', 'proxy']);
+/** The only subresources that a CustomResourceDefinition can have. */
+const HARMLESS_SUBRESOURCE = /^[^/]+\/(?:status|scale)$/;
 
 /** Whether the kind is neither Secrets nor a subresource, and its path cannot lead to one. */
 export function isReadable(kind: ClusterKind): boolean {
@@ -55,15 +58,18 @@ export async function discoverKinds(client: Pick<KubeClient, 'read'>, signal: Ab
     { group: '', version: 'v1' },
     ...groups.flatMap(({ name, versions }) => versions.map(({ version }) => ({ group: name, version }))),
   ].filter(isValidVersion);
-  const loaded = new Map<GroupVersion, readonly ClusterKind[] | undefined>();
+  const loaded = new Map<GroupVersion, readonly Resource[] | undefined>();
   const queue = versions.slice(0, MAX_GROUP_VERSIONS).values();
   const work = async () => {
-    for (const version of queue) loaded.set(version, await loadKinds(client, version, signal));
+    for (const version of queue) loaded.set(version, await loadResources(client, version, signal));
   };
   await Promise.all(Array.from({ length: CONCURRENT_REQUESTS }, work));
-  const kinds = versions.flatMap((version) => loaded.get(version) ?? []);
+  const kinds = versions.flatMap((version) => listKinds(version, loaded.get(version) ?? []));
   return {
     kinds: [...Map.groupBy(kinds, formatKind).values()].flatMap((same) => same.slice(0, 1)),
+    sensitive: versions.flatMap((version) =>
+      (loaded.get(version) ?? []).filter(isSensitive).map(({ name }) => ({ group: version.group, plural: name })),
+    ),
     unavailableGroups: [
       ...new Set(versions.filter((version) => !loaded.get(version)).map(({ group }) => group || 'core')),
     ],
@@ -71,15 +77,24 @@ export async function discoverKinds(client: Pick<KubeClient, 'read'>, signal: Ab
 }
 
 /** Returns undefined if the version is unavailable. */
-async function loadKinds(
+async function loadResources(
   client: Pick<KubeClient, 'read'>,
   version: GroupVersion,
   outer: AbortSignal,
-): Promise<ClusterKind[] | undefined> {
+): Promise<Resource[] | undefined> {
   const signal = AbortSignal.any([outer, AbortSignal.timeout(VERSION_TIMEOUT_MS)]);
   const response = await client.read({ resource: formatApiPath(version), signal }).catch(() => outer.throwIfAborted());
-  return ResourcesSchema.safeParse(response)
-    .data?.resources.filter(({ verbs }) => verbs?.includes('list'))
+  return ResourcesSchema.safeParse(response).data?.resources;
+}
+
+/** Verbs are ignored: an extension API server need not declare that `get` opens a console or a proxy. */
+function isSensitive({ name, kind }: Resource): boolean {
+  return name.includes('/') ? !HARMLESS_SUBRESOURCE.test(name) : [name, kind].some(namesSecrets);
+}
+
+function listKinds(version: GroupVersion, resources: readonly Resource[]): ClusterKind[] {
+  return resources
+    .filter(({ verbs }) => verbs?.includes('list'))
     .map(({ name, kind, singularName, shortNames, namespaced }) => ({
       ...version,
       plural: name,

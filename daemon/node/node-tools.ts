@@ -1,5 +1,6 @@
 import type { Clock } from '../../lib/clock.ts';
 import { withTimeout } from '../../lib/timeout.ts';
+import { formatSome } from '../../roles/general/tools/node/kube/render.ts';
 import { type OfferedTool, offerTool } from '../../roles/general/tools/node/mcp-specs.ts';
 import { CheckFailure, type DoctorCheck } from '../../roles/operator/doctor.ts';
 import { type ClusterReader, formatKind, type NodeTools, type PrometheusReader } from '../../roles/ports/node-tools.ts';
@@ -55,7 +56,14 @@ export async function checkCluster(cluster: ClusterReader, apiGroups: readonly s
   const fieldSelector = 'metadata.name=mindmesh-doctor';
   const resources = ['pods', 'deployments', 'events'] as const;
   for (const resource of resources) await cluster.list({ resource, fieldSelector }, NEVER);
-  const kinds = apiGroups.length > 0 ? (await cluster.discover(0, NEVER)).kinds : [];
+  const { kinds, sensitive } = apiGroups.length > 0 ? await cluster.discover(0, NEVER) : { kinds: [], sensitive: [] };
+  const granted = new Set(sensitive.filter(({ group }) => apiGroups.includes(group)).map(formatKind));
+  if (granted.size > 0)
+    throw new CheckFailure(
+      `tools.kubernetes.apiGroups also grants ${formatSome([...granted])}, which the tools never read`,
+      'Remove the group from that setting, and bind a role of your own that names its kinds.',
+      { isWarning: true },
+    );
   const samples = apiGroups.flatMap((group) => kinds.find((kind) => kind.group === group) ?? []);
   for (const resource of samples) await cluster.list({ resource, fieldSelector }, NEVER);
   const missing = apiGroups.filter((group) => !samples.some((kind) => kind.group === group));

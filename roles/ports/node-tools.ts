@@ -71,6 +71,8 @@ export function namesSecrets(name: string): boolean {
 export interface Discovery {
   /** Never Secrets or subresources. */
   readonly kinds: readonly ClusterKind[];
+  /** Secrets, and subresources that may be more than a view of their object. A wildcard in a role grants them. */
+  readonly sensitive: readonly Pick<ClusterKind, 'group' | 'plural'>[];
   /** Groups whose kinds may be missing. */
   readonly unavailableGroups: readonly string[];
 }

@@ -173,6 +173,25 @@ test('cluster reader / the doctor tries each configured group', async (t) => {
   await assert.rejects(checkCluster(reader, ['typo.test']), /does not serve typo\.test/);
 });
 
+test('cluster reader / the doctor warns of what the wildcard grants besides kinds', async (t) => {
+  const plain = ['cars', 'cars/status', 'cars/scale'].map((name) => buildResource(name, 'Car'));
+  const sensitive = [buildResource('cars/console', 'Car'), buildResource('entries', 'Secret')];
+  const { reader } = await serve(t, [], ({ pathname }) => [
+    200,
+    {
+      groups: [buildGroup('plain.test', 'v1'), buildGroup('wide.test', 'v1', 'v2')],
+      resources: pathname.includes('plain.test') ? plain : [...plain, ...sensitive],
+      metadata: {},
+      items: [],
+    },
+  ]);
+  assert.match(await checkCluster(reader, ['plain.test']), /^may list/);
+  await assert.rejects(
+    checkCluster(reader, ['wide.test']),
+    /grants cars\/console\.wide\.test, entries\.wide\.test, which/,
+  );
+});
+
 test('cluster reader / the shipped role reads every kind that the tools know, without Secrets or a wildcard', () => {
   const [role] = parseAllDocuments(
     readFileSync(join(import.meta.dirname, '../../deploy/cluster-tools/rbac.yaml'), 'utf8'),
