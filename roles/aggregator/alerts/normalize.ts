@@ -93,7 +93,8 @@ function readLabels(
   const runbook =
     getString(getObject(payload, 'commonAnnotations'), 'runbook_url') ||
     getString(getObject(first, 'annotations'), 'runbook_url');
-  const all = listLabels({ url, runbook, ...getObject(payload, 'commonLabels') });
+  // A label `runbook` is often only a name.
+  const all = listLabels({ url, runbook, ...getObject(payload, 'commonLabels'), ...(runbook && { runbook }) });
   const clipped = clip.list(all, LIST_LIMITS.labels, 'alert.labels', ([label, value]) => {
     const name = clip.text(label, 'name', 'alert.labels');
     return [name, clip.text(value, 'name', `alert.labels.${name}`)] as const;

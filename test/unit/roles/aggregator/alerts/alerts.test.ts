@@ -81,6 +81,13 @@ test('aggregator / alerts / a group has what its alerts share once, their descri
   assert.equal(labels.runbook, 'http://wiki.test/0');
 });
 
+test('aggregator / alerts / a label named runbook does not replace the annotation', () => {
+  const readRunbook = (commonAnnotations: object) =>
+    eventOf(notification([{}], { commonLabels: { runbook: 'errors' }, commonAnnotations })).data.alert?.labels.runbook;
+  assert.equal(readRunbook({ runbook_url: 'http://wiki.test/errors' }), 'http://wiki.test/errors');
+  assert.equal(readRunbook({}), 'errors');
+});
+
 test('aggregator / alerts / descriptions that do not fit are counted, and push out no alert', () => {
   const lines = describedGroup(90, ' More.'.repeat(200)).summary.split('\n');
   const count = (text: string) => lines.filter((line) => line.includes(text)).length;
