@@ -1,3 +1,4 @@
+import { resolvePath } from '../../../lib/resolve-path.ts';
 import type { ForgeFile } from '../../ports/forge/forge.ts';
 
 const MAX_LINKS = 5;
@@ -27,10 +28,5 @@ export async function followLinks(
 /** Resolves a path that is written in a file. Returns undefined if it leaves the repository. */
 export function resolveRelativePath(from: string, relative: string): string | undefined {
   if (/^[/~]/.test(relative)) return undefined;
-  const parts = from.split('/').slice(0, -1);
-  for (const part of relative.split('/')) {
-    if (part === '..' && parts.pop() === undefined) return undefined;
-    if (!['', '.', '..'].includes(part)) parts.push(part);
-  }
-  return parts.length === 0 ? undefined : parts.join('/');
+  return resolvePath(`${from}/..`, relative) || undefined;
 }

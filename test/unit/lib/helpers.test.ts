@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { exponentialBackoff, withEqualJitter } from '../../../lib/backoff.ts';
 import { BoundedMap } from '../../../lib/bounded-map.ts';
 import { omitUndefined } from '../../../lib/omit-undefined.ts';
+import { resolvePath } from '../../../lib/resolve-path.ts';
 import { abortable, withTimeout } from '../../../lib/timeout.ts';
 import { truncate, truncateWithCount } from '../../../lib/truncate.ts';
 
@@ -63,4 +64,9 @@ test('lib / truncate / stays within the limit and splits no character', () => {
 test('lib / omitUndefined / keeps the defaults below it, and values that are merely falsy', () => {
   const given = { a: undefined as number | undefined, b: 0, c: null };
   assert.deepEqual({ a: 1, ...omitUndefined(given) }, { a: 1, b: 0, c: null });
+});
+
+test('lib / resolvePath / resolves dots, and never leaves the repository', () => {
+  const resolved = ['./c//d/', '../c', '../..', '../../../a'].map((relative) => resolvePath('a/b', relative));
+  assert.deepEqual(resolved, ['a/b/c/d', 'a/c', '', undefined]);
 });

@@ -1,4 +1,5 @@
 import { asObject } from '../../../../../lib/json.ts';
+import { resolvePath } from '../../../../../lib/resolve-path.ts';
 import { findFoldersWith, isWithin, joinPath, listAncestors, type RepositoryFacts } from './facts.ts';
 
 // Which projects the test command of a workspace covers. In doubt a project is not covered, and gets its own command.
@@ -47,9 +48,9 @@ export function isCargoMember(folder: string, facts: RepositoryFacts): boolean {
     if (table === undefined) return false;
     const isListed = (key: string) => {
       const list = new RegExp(`^[ \\t]*${key} *= *\\[([^\\]]*)`, 'm').exec(table)?.[1] ?? '';
-      return [...list.matchAll(/["']([^"']+)["']/g)].some(([, path = '']) =>
-        isWithin(`${folder}/`, resolve(root, path)),
-      );
+      return [...list.matchAll(/["']([^"']+)["']/g)]
+        .flatMap(([, path = '']) => resolvePath(root, path) ?? [])
+        .some((path) => isWithin(`${folder}/`, path));
     };
     return isListed('members') || !isListed('exclude');
   });
@@ -59,7 +60,9 @@ export function isCargoMember(folder: string, facts: RepositoryFacts): boolean {
 export function listMavenRoots(facts: RepositoryFacts): string[] {
   const folders = [...findFoldersWith(facts, /^pom\.xml$/).keys()];
   const read = (folder: string) => facts.text(joinPath(folder, 'pom.xml'));
-  const modules = new Set(folders.flatMap((folder) => parseModules(read(folder)).map((path) => resolve(folder, path))));
+  const modules = new Set(
+    folders.flatMap((folder) => parseModules(read(folder)).map((path) => resolvePath(folder, path))),
+  );
   // Projects below `src` are test input. Of a very large repository, not all manifests are read.
   const covered = new Set(folders.map((folder) => (read(folder) === undefined ? folder : joinPath(folder, 'src'))));
   return folders.filter(
@@ -77,13 +80,4 @@ function parseModules(pom = ''): string[] {
     .replaceAll(/<!--.*?(?:-->|$)/gs, '')
     .replaceAll(/<profile>.*?(?:<\/profile>|$)/gs, (profile) => (profile.includes('<activation>') ? profile : ''));
   return [...active.matchAll(/<module>([^<]+)/g)].map(([, path = '']) => path.trim().replace(/[^/]*\.xml$/, ''));
-}
-
-function resolve(folder: string, path: string): string {
-  const parts: string[] = [];
-  for (const part of joinPath(folder, path).split('/')) {
-    if (part === '..') parts.pop();
-    else if (part !== '' && part !== '.') parts.push(part);
-  }
-  return parts.join('/');
 }

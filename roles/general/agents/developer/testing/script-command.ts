@@ -1,4 +1,5 @@
 import { asObject } from '../../../../../lib/json.ts';
+import { resolvePath } from '../../../../../lib/resolve-path.ts';
 import { findScriptManager } from '../../../../../protocols/repositories/package-managers.ts';
 import { listRequiredPackages } from './dependants.ts';
 import {
@@ -72,7 +73,9 @@ function needsOwnBuild(folder: string, facts: RepositoryFacts): boolean {
     .filter((path) => isWithin(path, folder) && isScriptTest(path))
     .some((path) => {
       const text = facts.text(path) ?? '';
-      const targets = [...text.matchAll(RELATIVE_IMPORT)].map(([, target = '']) => resolvePath(folderOf(path), target));
+      const targets = [...text.matchAll(RELATIVE_IMPORT)].flatMap(
+        ([, target = '']) => resolvePath(folderOf(path), target) ?? [],
+      );
       // Jest and Vitest mostly map the package's own name to its sources.
       const importsItself =
         targets.includes(folder) ||
@@ -88,7 +91,7 @@ function needsOwnBuild(folder: string, facts: RepositoryFacts): boolean {
 function lacksEntryPoint(folder: string, facts: RepositoryFacts): boolean {
   const { exports, main } = parseManifestFields(facts.text(joinPath(folder, 'package.json')));
   const entries = JSON.stringify([exports, main]).match(/(?<=")[^"*]+\.[cm]?js(?=")/g) ?? [];
-  return entries.some((entry) => !facts.paths.includes(resolvePath(folder, entry)));
+  return entries.some((entry) => !facts.paths.includes(resolvePath(folder, entry) ?? ''));
 }
 
 /** Accepts a directory, and a file with any extension: TypeScript imports `a.ts` as `a.js`. */
@@ -97,15 +100,6 @@ function isTracked(path: string, { paths }: RepositoryFacts): boolean {
   return (
     path === '' || paths.some((each) => each === stem || each.startsWith(`${stem}/`) || each.startsWith(`${stem}.`))
   );
-}
-
-function resolvePath(folder: string, relative: string): string {
-  const names: string[] = [];
-  for (const name of `${folder}/${relative}`.split('/')) {
-    if (name === '..') names.pop();
-    else if (name !== '' && name !== '.') names.push(name);
-  }
-  return names.join('/');
 }
 
 function toRelative(from: string, to: string): string {
