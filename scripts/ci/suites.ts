@@ -54,6 +54,7 @@ const TABLE = {
       ...['health/', 'lost-keys.', 'review-histories.', 'lending.', 'degrading.', 'handing-on.'].map(
         (name) => `e2e/${name}`,
       ),
+      'e2e/review-command/failures.',
       ...['e2e/exposed.', 'contract/github-poll-quota.', 'contract/forge-diffs.', 'mesh/gossip.', 'mesh/rejoin.'],
     ],
   },
