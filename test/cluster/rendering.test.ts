@@ -300,6 +300,7 @@ test('cluster / rendering / a cluster that joins gets only generals, and no secr
   );
   for (const wrong of [{ volumes: { enabled: false } }, { replicas: { generals: 2 } }, { profile: 'full' }])
     assert.throws(() => template({ ...values, ...wrong }), /an invite admits one node/);
+  assert.throws(() => template({ ...values, expose: { address: 'mesh.example.org' } }), /is for the home cluster/);
 });
 
 test('cluster / rendering / chart and script agree on both ends of a tailnet', async () => {

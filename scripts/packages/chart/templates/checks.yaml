@@ -10,6 +10,9 @@
   {{- if or $v.org.issuer $v.liveOrg }}
     {{- fail "org.invite is for another cluster, but this one has the orchestrators: check the context of kubectl" }}
   {{- end }}
+  {{- if $v.expose.address }}
+    {{- fail "expose.address is for the home cluster, but this one joins with org.invite: check the context of kubectl" }}
+  {{- end }}
   {{- if or (not $v.volumes.enabled) (ne $v.profile "small") (gt (dig "generals" 1 $v.replicas | int) 1) }}
     {{- fail "an invite admits one node, whose key must be on a volume: org.invite requires the profile small, volumes.enabled, and one replica" }}
   {{- end }}
