@@ -8,7 +8,6 @@ import { resolveToolPaths } from './node-tools.ts';
 import { expandHomeVariable } from './path-variables.ts';
 import { resolveUserPath } from './paths.ts';
 import type { SecretRef } from './secret.ts';
-import { ALL_NETWORKS } from './sections/mesh.ts';
 import { withDefaultModels } from './sections/model-defaults.ts';
 
 export interface ResolveContext {
@@ -80,11 +79,7 @@ export function resolveSettings(
       ...withDefaultModels(withAbsoluteKey(validated.model, absolute)),
       providers: validated.model.providers.map((provider) => withAbsoluteKey(provider, absolute)),
     },
-    mesh: {
-      ...validated.mesh,
-      ...(validated.mesh.secret && { secret: absolute(validated.mesh.secret) }),
-      ...(validated.mesh.expose && sources.get('mesh.networks')?.from === 'default' && { networks: ALL_NETWORKS }),
-    },
+    mesh: { ...validated.mesh, ...(validated.mesh.secret && { secret: absolute(validated.mesh.secret) }) },
     overlay: {
       ...withAbsoluteKey(validated.overlay, absolute),
       ...(validated.overlay.tailscaled && { tailscaled: resolveFrom(base, validated.overlay.tailscaled) }),

@@ -37,7 +37,9 @@ export interface ForeignPeer {
 
 export interface AdmissionParts {
   readonly discovery: Discovery;
-  readonly networks: Networks;
+  /** Where peers may connect from, and where they are dialled. */
+  readonly inbound: Networks;
+  readonly outbound: Networks;
   readonly runtime: Runtime;
   readonly meter: Meter;
 }
@@ -70,8 +72,8 @@ export class Admission {
   get gater(): ConnectionGater {
     return {
       denyDialPeer: (peer) => !this.#admits(peer, 'dialled', FOREIGN_DIAL_BLOCK_MS),
-      denyDialMultiaddr: (address) => !this.#isInNetworks(address),
-      denyInboundConnection: ({ remoteAddr }) => !this.#isInNetworks(remoteAddr),
+      denyDialMultiaddr: (address) => !this.#isInNetworks(address, this.#parts.outbound),
+      denyInboundConnection: ({ remoteAddr }) => !this.#isInNetworks(remoteAddr, this.#parts.inbound),
       denyInboundEncryptedConnection: (peer, { remoteAddr }) => !this.#admits(peer, remoteAddr.toString()),
       denyOutboundEncryptedConnection: (peer, { remoteAddr }) => !this.#admits(peer, remoteAddr.toString()),
     };
@@ -178,9 +180,9 @@ export class Admission {
     return true;
   }
 
-  #isInNetworks(address: Multiaddr): boolean {
+  #isInNetworks(address: Multiaddr, networks: Networks): boolean {
     const host = address.getComponents().find(({ name }) => name === 'ip4' || name === 'ip6')?.value;
-    if (host === undefined || this.#parts.networks.contain(host)) return true;
+    if (host === undefined || networks.contain(host)) return true;
     return this.#refuse(host, 'outside', { address: address.toString() });
   }
 

@@ -31,6 +31,11 @@ export function createNetworks(blocks: readonly string[]): Networks {
   };
 }
 
+export const LINK_LOCAL = createNetworks(['169.254.0.0/16', 'fe80::/10']);
+
+/** Every address but the link-local ones, at which clouds serve credentials. */
+export const ROUTABLE: Networks = { contain: (address) => isIP(address) !== 0 && !LINK_LOCAL.contain(address) };
+
 function addBlock(list: BlockList, block: string): void {
   const [address = '', prefix = '', ...rest] = block.split('/');
   const family = isIP(address);

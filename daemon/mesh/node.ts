@@ -24,7 +24,7 @@ import { IdlePeers } from './idle.ts';
 import { Keepalive, type KeepaliveParts } from './keepalive.ts';
 import { buildLibp2pOptions, type MeshServices, shouldFlood } from './libp2p-settings.ts';
 import { Members } from './members.ts';
-import { createNetworks, DEFAULT_NETWORKS } from './networks.ts';
+import { createNetworks, DEFAULT_NETWORKS, ROUTABLE } from './networks.ts';
 import { OwnAddresses } from './own-addresses.ts';
 import { PeerConnector } from './peer-connector.ts';
 import { PeerOrgs } from './peer-orgs.ts';
@@ -54,6 +54,8 @@ export interface MeshNodeOptions {
    * overlay block 100.64.0.0/10.
    */
   readonly networks?: readonly string[];
+  /** Directions in which every routable address is allowed instead. */
+  readonly publicPeers?: { readonly accepts: boolean; readonly dials: boolean };
   /**
    * Connections that one address may open per second. Default 50; with more, one machine can keep this one busy with
    * handshakes.
@@ -157,8 +159,10 @@ class Libp2pNode implements MeshNode {
     this.#options = options;
     this.#parts = parts;
     const networks = createNetworks(options.networks ?? DEFAULT_NETWORKS);
+    const inbound = options.publicPeers?.accepts ? ROUTABLE : networks;
+    const outbound = options.publicPeers?.dials ? ROUTABLE : networks;
     const membership = { ...self, secret: options.secret !== undefined };
-    const admission = new Admission(membership, { networks, discovery, runtime, meter });
+    const admission = new Admission(membership, { inbound, outbound, discovery, runtime, meter });
     const isProven = (peer: PeerId) => this.#members.isProven(peer);
     const orgs = new PeerOrgs({ org: options.org }, { remembered: parts.orgOf, isProven });
     const connections = new Connections(self, { runtime, orgs: options.org === undefined ? undefined : orgs });
@@ -199,7 +203,7 @@ class Libp2pNode implements MeshNode {
     this.#repair = new GossipRepair({ connections, admission, runtime, meter, identify, gossip: this.#gossip });
     const onLoopback = isLoopback(options.listen.host);
     // An announced loopback address would lead back to this machine.
-    const mayDial = (address: string) => networks.contain(address) && (onLoopback || !isLoopback(address));
+    const mayDial = (address: string) => outbound.contain(address) && (onLoopback || !isLoopback(address));
     const addressBook = new AddressBook(self, { mayDial, runtime });
     const contacts = new Contacts({ discovery, book: addressBook });
     const dial = (contact: Contact, signal: AbortSignal) =>

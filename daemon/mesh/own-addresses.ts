@@ -2,7 +2,7 @@ import { isIP, isIPv6 } from 'node:net';
 import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os';
 import type { IdentifyResult } from '@libp2p/interface';
 import { type HostPort, isLoopback, isWildcardHost, parseHostPort, toMultiaddr, withoutPeer } from './addresses.ts';
-import { createNetworks } from './networks.ts';
+import { LINK_LOCAL } from './networks.ts';
 
 export interface AddressSources {
   /** Where this node listens, with its actual port. */
@@ -22,7 +22,6 @@ const MAX_OBSERVED = 3;
 /** Bridges of containers and virtual machines: other machines use the same addresses for their own bridges. */
 const BRIDGE_INTERFACE = /^(docker|br-|virbr|cni|podman|lxc|veth|flannel|cilium)/;
 /** Valid on a single link only. */
-const LINK_LOCAL = createNetworks(['169.254.0.0/16', 'fe80::/10']);
 
 /** Returns the multiaddrs that a node announces to its peers, the most likely to work first. */
 export function computeOwnAddresses({ listen, announce, interfaces, observed }: AddressSources): readonly string[] {

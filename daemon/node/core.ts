@@ -27,7 +27,9 @@ import { getRow } from '../../roles/replica/tables/rows.ts';
 import { OwnSecrets } from '../../roles/text/secrets/own-secrets.ts';
 import { createRedactor, type Redact } from '../../roles/text/secrets/redact.ts';
 import type { Config } from '../config/config.ts';
+import type { LoadedConfig } from '../config/load.ts';
 import { listToolNames } from '../config/node-tools.ts';
+import { resolvePublicPeers } from '../config/public-peers.ts';
 import { OrgMembers } from '../credentials/org-members.ts';
 import { OrgPeers } from '../credentials/org-peers.ts';
 import { RevokedNodes } from '../credentials/revoked-nodes.ts';
@@ -101,7 +103,8 @@ interface LateBindings {
 }
 
 /** Opens the identity and the store, and builds everything that depends on them. Nothing listens yet. */
-export async function composeCore(config: Config, version: string, commit?: string): Promise<Core> {
+export async function composeCore(loaded: LoadedConfig, version: string, commit?: string): Promise<Core> {
+  const { config } = loaded;
   const secrets = new OwnSecrets(collectSecrets(config));
   const redact = createRedactor(secrets);
   const log = createLog({ ...config.log, fields: { node: config.node.name } }, { redact });
@@ -150,8 +153,9 @@ export async function composeCore(config: Config, version: string, commit?: stri
     connected: () => mesh.connected(),
   });
   const overlay = composeOverlay(config, runtime);
+  const publicPeers = resolvePublicPeers(loaded);
   const mesh: MeshNode = createMeshNode(
-    { ...meshOptions, org: card.org, listen: config.mesh, ...(secret && { secret: secret.reveal() }) },
+    { ...meshOptions, publicPeers, org: card.org, listen: config.mesh, ...(secret && { secret: secret.reveal() }) },
     {
       privateKey,
       identity,

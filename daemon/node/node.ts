@@ -33,7 +33,7 @@ export interface Daemon extends Lifecycle {
 export async function composeNode(loaded: LoadedConfig, version: string, commit?: string): Promise<Daemon> {
   const { config } = loaded;
   const { problems } = applyNetwork();
-  const { core, steps: tracing } = await composeTracing(await composeCore(config, version, commit));
+  const { core, steps: tracing } = await composeTracing(await composeCore(loaded, version, commit));
   core.runtime.log.info({ version, commit, roles: config.node.roles }, 'starting');
   for (const { problem, fix } of problems) core.runtime.log.warn({ problem, fix }, 'invalid network setting');
   exitOnDiskFailure(core);

@@ -8,7 +8,7 @@ import { pipeline } from 'node:stream';
 import { after, before, describe, test } from 'node:test';
 import { LLMock } from '@copilotkit/aimock';
 import { parse } from 'yaml';
-import type { InviteView } from '../../daemon/cli/commands/org/org-view.ts';
+import type { InviteView, JoinedView } from '../../daemon/cli/commands/org/org-view.ts';
 import { enrol } from '../../daemon/credentials/enrol.ts';
 import { readIssuer, readMember, writeOrgFile } from '../../daemon/credentials/org-files.ts';
 import { createOrg, issueMemberFile } from '../../daemon/credentials/org-folder.ts';
@@ -130,7 +130,7 @@ describe('e2e / exposed', { timeout: 120_000 }, () => {
   test('the node stores only the exposed address, and its cluster answers', async () => {
     assert.equal((await eu.cli('join', invite)).code, 0);
     const { mesh } = parse(await readFile(join(eu.dir, 'data/org/joined.yaml'), 'utf8'));
-    assert.deepEqual([mesh.join, mesh.peers], [[`${HOST}:${port}`], undefined]);
+    assert.deepEqual([mesh.join, mesh.peers, mesh.networks], [[`${HOST}:${port}`], undefined, undefined]);
     await eu.start();
     assert.match(eu.core.card.name, /\.eu$/);
     assert.deepEqual(
@@ -140,6 +140,21 @@ describe('e2e / exposed', { timeout: 120_000 }, () => {
     const { code, text } = await eu.cli('org', 'verify');
     assert.equal(code, 0, text);
     assert.match(text, /triage-general in eu\n +It was read/);
+  });
+
+  test('join reports custom generals, and keeps a long name unique', async () => {
+    const cluster = 'c'.repeat(62);
+    const far = await OrgNode.create(cleanup, 'far');
+    const created = await createInvite('--cluster', cluster, '--generals', 'security,billing-general');
+    const text = await far.text('join', created.invite);
+    const again: JoinedView = JSON.parse(await far.text('join', created.invite, '-o', 'json'));
+    assert.deepEqual([again.isNew, again.missingGenerals], [false, ['billing-general']]);
+    const { node, generals } = parse(await readFile(join(far.dir, 'data/org/joined.yaml'), 'utf8'));
+    assert.deepEqual([node.name, generals], [`${again.peer.slice(-8)}.${cluster}`.slice(0, 63), ['security-general']]);
+    assert.match(text, new RegExp(`not built in: billing-general.*this node is ${node.name}`, 's'));
+
+    await rm(join(far.dir, 'data/node.key'));
+    assert.match(await far.text('join', created.invite), /used\s+by\s+another\s+node/);
   });
 
   test('a replayed request for a test question is refused', async () => {
@@ -197,6 +212,9 @@ describe('e2e / exposed', { timeout: 120_000 }, () => {
   test('after its revocation it gets nothing, also with a new key', async () => {
     assert.equal((await issuer.cli('org', 'revoke', eu.core.card.name)).code, 0);
     assert.match(await eu.text('org', 'verify'), /revoked/);
+    assert.match(await eu.text('join', invite), /already joined.*issuer was not asked.*mindmesh status/s);
+    await waitFor('its status', async () => /revoked/.test(await eu.text('status')));
+    assert.equal((await eu.cli('status', '--check')).code, 1);
     await eu.stop();
     for (const path of ['node.key', 'store', 'org/credential.json'])
       await rm(join(eu.dir, 'data', path), { recursive: true });

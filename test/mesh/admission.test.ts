@@ -60,6 +60,22 @@ test('mesh / admission / addresses outside the networks are refused in and out',
   assert.deepEqual([inside.mesh.connected(), outside.mesh.connected()], [[], []]);
 });
 
+for (const [direction, publicPeers] of [
+  ['accepts', { accepts: true, dials: false }],
+  ['dials', { accepts: false, dials: true }],
+] as const) {
+  test(`mesh / admission / a node that ${direction} public addresses refuses them in the other direction`, async () => {
+    const secret = 's'.repeat(32);
+    const node = await newNode({ secret, networks: ['10.0.0.0/8'], publicPeers });
+    const [caller, callee] = [await newNode({ secret }), await newNode({ secret })];
+    await Promise.all([node, caller, callee].map(({ mesh }) => mesh.start()));
+    caller.discovery.replace([{ peer: node.peer, addresses: node.mesh.addresses() }]);
+    node.discovery.replace([{ peer: callee.peer, addresses: callee.mesh.addresses() }]);
+    await waitFor('a connection and a refusal', () => node.mesh.connected().length > 0 && hasRefused(node, 'outside'));
+    assert.deepEqual(node.mesh.connected(), [publicPeers.accepts ? caller.peer : callee.peer]);
+  });
+}
+
 test('mesh / admission / nodes of different networks do not speak, whatever their lists say', async () => {
   const [here, there] = [await newNode({ network: 'here' }), await newNode({ network: 'there' })];
   await Promise.all([here.mesh.start(), there.mesh.start()]);

@@ -17,9 +17,6 @@ const PRIVATE_NETWORKS = [
   'fc00::/7',
 ];
 
-/** For both ends of `mesh.expose`, where the secret and a credential admit a peer. */
-export const ALL_NETWORKS = ['0.0.0.0/0', '::/0'];
-
 /** A multiaddr that ends in `/p2p/PEER` gives both the peer and its address. */
 const PeerSchema = z.preprocess(
   splitAddress,
@@ -65,7 +62,7 @@ const schema = z
     networks: listOf(cidr)
       .default(PRIVATE_NETWORKS)
       .describe(
-        'CIDR ranges allowed for inbound and outbound peer connections. With `expose`, the default is all addresses.',
+        'CIDR ranges allowed for inbound and outbound peer connections. Unless this key is set, a node with `expose` also accepts peers from public addresses, and a node that joined it also dials them.',
       ),
   })
   .prefault({});

@@ -169,7 +169,7 @@ export const ORG_COMMANDS: CommandTable = [
     name: 'join',
     summary: 'Join an organisation with an invite',
     about:
-      "Writes the credential and the issuer's mesh settings to the data directory. After that, `mindmesh run` needs no configuration, and the node renews its credential automatically. Repeating the command with the same invite changes nothing.",
+      "Writes the credential and the issuer's mesh settings to the data directory. After that, `mindmesh run` needs no configuration, and the node renews its credential automatically. Repeating the command with the same invite changes nothing, and does not ask the issuer: `mindmesh status` shows whether the node is still a member.",
     operands: [{ name: 'invite', help: 'invite printed by `mindmesh org invite`', required: true }],
     options: [
       { name: 'data-dir', type: 'text', value: 'DIR', help: 'data directory of the node' },

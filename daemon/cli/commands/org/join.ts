@@ -2,16 +2,16 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
 import { findGeneralKind } from '../../../../protocols/generals.ts';
+import type { PeerId } from '../../../../protocols/ids.ts';
 import { ROLES } from '../../../../protocols/names.ts';
-import type { Settings } from '../../../config/config.ts';
+import type { NodeClaims } from '../../../../protocols/orgs/credential.ts';
 import { JOINED_FILE, JOINED_SECRET_FILE } from '../../../config/joined.ts';
-import { ALL_NETWORKS } from '../../../config/sections/mesh.ts';
 import { writeFileAtomic } from '../../../config/write-file.ts';
 import { deriveInviteId, type InviteLink, parseInvite } from '../../../credentials/invites.ts';
 import { type JoinResult, joinOrg } from '../../../credentials/join.ts';
 import { ORG_FILES, readMember, writeOrgFile } from '../../../credentials/org-files.ts';
 import { readUnverifiedClaims } from '../../../credentials/signatures.ts';
-import { loadIdentity } from '../../../mesh/identity.ts';
+import { type LoadedIdentity, loadIdentity } from '../../../mesh/identity.ts';
 import { getString, usageError } from '../../args.ts';
 import type { CommandHandler } from '../../command.ts';
 import { loadCliSettings } from '../../config-flags.ts';
@@ -22,6 +22,8 @@ import { joinedRendering } from './org-view.ts';
 
 /** The limit of `node.name`. */
 const MAX_NAME_CHARS = 63;
+/** As many as tables show. */
+const PEER_SUFFIX_CHARS = 8;
 
 /** Makes this node a member of an org: afterwards `mindmesh run` needs no configuration. */
 export const run: CommandHandler = async (args, terminal) => {
@@ -33,45 +35,63 @@ export const run: CommandHandler = async (args, terminal) => {
   }
   const { settings } = await loadCliSettings(args, terminal);
   const { dir } = settings.org;
+  const { identity } = await loadIdentity(settings.node.keyFile);
   // A Pod runs this command at each start, also while no issuer is reachable.
-  const known = await readMember(dir);
-  const claims = known?.invite === deriveInviteId(invite.token) && readUnverifiedClaims(known.credential.node);
-  const { node, isAdmitted } = claims
-    ? { node: claims, isAdmitted: settings.mesh.secret !== undefined }
-    : await redeem(invite, settings);
+  const known = await readRedeemed(invite, identity.peer, dir);
+  const { node, ...outcome } = known
+    ? { node: known, isAdmitted: settings.mesh.secret !== undefined }
+    : await redeem(invite, identity, dir);
   const { iss: org, sub: peer, roles, cluster, exp } = node;
-  await print({ org, peer, roles, cluster, dir, endsAt: exp * 1_000, isAdmitted }, joinedRendering, args, terminal);
+  const configured = new Set(['*', ...settings.generals.map(({ name }) => name)]);
+  const missingGenerals = node.generals.filter((name) => !findGeneralKind(name) && !configured.has(name));
+  const view = { org, peer, roles, cluster, dir, endsAt: exp * 1_000, isNew: !known, missingGenerals, ...outcome };
+  await print(view, joinedRendering, args, terminal);
   return EXIT.ok;
 };
 
+/** Returns the claims of the stored credential, if this key got it with this invite. */
+async function readRedeemed({ token }: InviteLink, peer: PeerId, dir: string): Promise<NodeClaims | undefined> {
+  const member = await readMember(dir);
+  if (member?.invite !== deriveInviteId(token)) return undefined;
+  const claims = readUnverifiedClaims(member.credential.node);
+  return claims?.sub === peer ? claims : undefined;
+}
+
 /** Writes the credential last, so that an interrupted call is repeated. */
-async function redeem(invite: InviteLink, { node: { keyFile }, org: { dir } }: Settings) {
-  const { identity } = await loadIdentity(keyFile);
+async function redeem(invite: InviteLink, identity: LoadedIdentity['identity'], dir: string) {
   const joined = await joinOrg(invite, identity);
   const { member, node, welcome } = joined;
   const secretFile = join(dir, JOINED_SECRET_FILE);
+  const { name, shortName } = (welcome.exposed && chooseName(node)) ?? {};
   if (welcome.secret !== undefined) await writeFileAtomic(secretFile, `${welcome.secret}\n`);
-  await writeFileAtomic(join(dir, JOINED_FILE), renderJoinedConfig(joined, secretFile, invite.url));
+  await writeFileAtomic(join(dir, JOINED_FILE), renderJoinedConfig(joined, { name, secretFile, url: invite.url }));
   await writeOrgFile(join(dir, ORG_FILES.credential), member);
-  return { node, isAdmitted: welcome.secret !== undefined };
+  return { node, isAdmitted: welcome.secret !== undefined, shortName };
+}
+
+/** Pods have the same host name in every cluster. Cutting either name could make two nodes indistinguishable. */
+function chooseName({ sub: peer, cluster }: NodeClaims): { name: string; shortName?: string } {
+  const name = `${hostname()}.${cluster}`;
+  if (name.length <= MAX_NAME_CHARS) return { name };
+  const shortName = `${peer.slice(-PEER_SUFFIX_CHARS)}.${cluster}`.slice(0, MAX_NAME_CHARS);
+  return { name: shortName, shortName };
 }
 
 /** The part of the configuration that the issuer provides. Any other source overrides it. */
-function renderJoinedConfig({ node, welcome }: JoinResult, secretFile: string, url: string): string {
+function renderJoinedConfig(
+  { node, welcome }: JoinResult,
+  { name, secretFile, url }: { readonly name?: string; readonly secretFile: string; readonly url: string },
+): string {
   const { network, secret, exposed } = welcome;
-  const { cluster, generals } = node;
   const roles = ROLES.filter((role) => node.roles.includes(role));
-  // Pods have the same host name in every cluster.
-  const name = exposed && `${hostname()}.${cluster}`.slice(0, MAX_NAME_CHARS);
-  // The issuers behind an exposed address may be replaced, and its name may resolve to any IP address.
-  const contacts = exposed
-    ? { join: [`${exposed.host}:${exposed.port}`], networks: ALL_NETWORKS }
-    : { peers: groupByPeer(welcome.peers, url) };
+  // Custom generals need more than a name.
+  const generals = node.generals.includes('*') ? [] : node.generals.filter((general) => findGeneralKind(general));
+  // The issuers behind an exposed address may be replaced.
+  const contacts = exposed ? { join: [`${exposed.host}:${exposed.port}`] } : { peers: groupByPeer(welcome.peers, url) };
   const config = {
-    node: { name, org: node.iss, cluster, ...(roles.length > 0 && { roles }) },
+    node: { name, org: node.iss, cluster: node.cluster, ...(roles.length > 0 && { roles }) },
     mesh: { network, ...contacts, ...(secret !== undefined && { secret: { file: secretFile } }) },
-    // Custom generals need more than a name.
-    ...(generals.length > 0 && generals.every((general) => findGeneralKind(general)) && { generals }),
+    ...(generals.length > 0 && { generals }),
   };
   return `# Written by \`mindmesh join\`. mindmesh.yaml overrides it.\n${stringify(config)}`;
 }

@@ -167,6 +167,12 @@ export interface JoinedView {
   readonly endsAt: number;
   /** False if other nodes must list this one first. */
   readonly isAdmitted: boolean;
+  /** False if the node had already used the invite. Then no issuer has confirmed that it is still a member. */
+  readonly isNew: boolean;
+  /** Custom generals that the credential allows, and the configuration lacks. */
+  readonly missingGenerals: readonly string[];
+  /** The default name of the node, if HOST.CLUSTER is too long. */
+  readonly shortName?: string;
 }
 
 const ORCHESTRATOR_NOTE = `
@@ -176,25 +182,45 @@ This node will route events, but an invite does not include the routing rules. B
 \`mindmesh status\` warns if orchestrators have different rules.
 `;
 
+const REPEATED_NOTE = `
+This node has already joined with this invite. Nothing was changed, and the issuer was not asked.
+While the node runs, \`mindmesh status\` shows whether it is still a member: it may be revoked, or its credential expired.
+`;
+
 export const joinedRendering: Rendering<JoinedView> = {
   names: ({ peer }) => [peer],
-  table: ({ org, peer, roles, cluster, dir, isAdmitted }, display) =>
+  table: (view, display) =>
     [
       renderFacts(
         [
-          ['org', org],
-          ['peer', peer],
-          ['roles', roles.join(', ')],
-          ['cluster', cluster],
-          ['credential', `in ${dir}, renewed automatically`],
+          ['org', view.org],
+          ['peer', view.peer],
+          ['roles', view.roles.join(', ')],
+          ['cluster', view.cluster],
+          [
+            'credential',
+            `in ${view.dir}, ${view.isNew ? 'renewed automatically' : `issued until ${new Date(view.endsAt).toISOString()}`}`,
+          ],
         ],
         display,
         '',
       ),
-      isAdmitted
+      view.missingGenerals.length === 0
         ? ''
-        : `\nThe mesh has no secret, so add this node to mesh.peers on the other nodes:\n  - ${sanitize(peer)}\n`,
-      roles.includes('orchestrator') ? ORCHESTRATOR_NOTE : '',
-      '\nStart the node with `mindmesh run`.\n',
+        : `\nwarning: the invite allows generals that are not built in: ${sanitize(view.missingGenerals.join(', '))}. To run them, list them with the others under generals in mindmesh.yaml (docs/generals.md).\n`,
+      view.isNew ? renderNextSteps(view) : REPEATED_NOTE,
     ].join(''),
 };
+
+function renderNextSteps({ peer, roles, isAdmitted, shortName }: JoinedView): string {
+  return [
+    shortName === undefined
+      ? ''
+      : `\nHOST.CLUSTER is too long for a name, so unless you set node.name, this node is ${sanitize(shortName)}.\n`,
+    isAdmitted
+      ? ''
+      : `\nThe mesh has no secret, so add this node to mesh.peers on the other nodes:\n  - ${sanitize(peer)}\n`,
+    roles.includes('orchestrator') ? ORCHESTRATOR_NOTE : '',
+    '\nStart the node with `mindmesh run`.\n',
+  ].join('');
+}

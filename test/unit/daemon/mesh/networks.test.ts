@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createNetworks, DEFAULT_NETWORKS } from '../../../../daemon/mesh/networks.ts';
+import { createNetworks, DEFAULT_NETWORKS, ROUTABLE } from '../../../../daemon/mesh/networks.ts';
 import { hasCode } from '../../../../protocols/errors.ts';
 
 const CASES: readonly { readonly address: string; readonly inside: boolean }[] = [
@@ -28,6 +28,19 @@ for (const { address, inside } of CASES) {
     assert.equal(createNetworks(DEFAULT_NETWORKS).contain(address), inside);
   });
 }
+
+test('mesh / networks / public addresses are routable, link-local ones and names are not', () => {
+  const addresses = [
+    '203.0.113.7',
+    '2001:db8::1',
+    '10.0.0.1',
+    '169.254.0.1',
+    '::ffff:169.254.0.1',
+    'fe80::1',
+    'a.test',
+  ];
+  assert.deepEqual(addresses.filter(ROUTABLE.contain), addresses.slice(0, 3));
+});
 
 test('mesh / networks / configured blocks replace the default ones', () => {
   const networks = createNetworks(['203.0.113.0/24']);
