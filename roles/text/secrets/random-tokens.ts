@@ -14,6 +14,8 @@ export const RANDOM_TOKEN_KIND = 'a random token';
 /** Names of digests and public keys, and markers before names. */
 const PUBLIC_CONTEXT =
   /(?:(?:sha-?\d{0,3}|md5|h1|integrity|digest|checksum|fingerprint|nonce|public[ _-]?key|"(?:x|y|n|kid|x5t(?:#S256)?)")["']?\s?[-=:~]\s?["']?|[%@#])$/i;
+/** `source/Name/id`, like the subject of an alert. It may have a token's length, but no token begins and ends so. */
+const PATH_TO_ID = /^[a-z]{5,20}\/[\w-]{1,80}\/[0-9a-f]{12,16}$/;
 const PUBLIC_CONTEXT_CHARS = 24;
 /** No shorter word matches either pattern. */
 const MIN_CHARS = 33;
@@ -26,7 +28,7 @@ export function replaceRandom(word: string, before: string, mask: () => string):
   if (word.length < MIN_CHARS) return word;
   const replace = (token: string, at: number) => {
     const isPublic = PUBLIC_CONTEXT.test(`${before}${word.slice(0, at)}`.slice(-PUBLIC_CONTEXT_CHARS));
-    return isRandom(token) && !isPublic ? mask() : token;
+    return isRandom(token) && !isPublic && !PATH_TO_ID.test(token) ? mask() : token;
   };
   return word.replace(BARE_TOKEN, replace).replace(PREFIXED_TOKEN, replace);
 }
