@@ -185,3 +185,17 @@ for (const { id, labels, events, pulls = [], says } of CHANGES) {
     assert.ok(wordy.requests[0]?.messages[1]?.text.includes(change), 'the model gets the same text');
   });
 }
+
+for (const tool of ['kubernetes', 'prometheus']) {
+  test(`investigator / the model gets one set of rules, which matches its tools: ${tool}`, async () => {
+    const card = cardOf('node', { cluster: 'eu', tools: [tool], offers: [TRIAGE] });
+    const model = new ScriptedModel(SAID);
+    const nodeTools = tool === 'prometheus' ? { prometheus: UP } : {};
+    const node = await bootInvestigator({ card, model, templates, manifests, nodeTools });
+    await answerAlert(node, alertEvent([{ cluster: 'eu' }]));
+    const system = model.requests[0]?.messages[0]?.text ?? '';
+    assert.match(system, /at most five[\s\S]*at most three[\s\S]*"confidence"/);
+    assert.doesNotMatch(system, /at most ten|at most seven|two to four sentences/);
+    assert.equal(system.includes('the metric behind the alert'), tool === 'prometheus');
+  });
+}
