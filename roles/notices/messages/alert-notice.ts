@@ -1,6 +1,7 @@
 import type { Notice } from '../../../protocols/effects/notice.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import type { Result } from '../../../protocols/work/result.ts';
+import { parseSeverity } from '../../policy/severity-aliases.ts';
 import { getEventTitle } from '../../policy/title.ts';
 import { takeFirstSentence } from '../../text/markdown/first-sentence.ts';
 import { maskSecrets } from '../../text/secrets/redact.ts';
@@ -27,7 +28,9 @@ export function buildAlertNotice(event: MeshEvent, state: AlertState): Notice {
   const { title, colour } = STYLES[state];
   const { labels = {}, summary = '' } = event.data.alert ?? {};
   const place = PLACE_LABELS.flatMap((name) => (labels[name] === undefined ? [] : [`${name}=${labels[name]}`]));
-  const facts = [...(event.severity === undefined ? [] : [`severity=${event.severity}`]), ...place].join(', ');
+  // People know the alert's own word, such as `warning`, but another alert of the group may be worse.
+  const severity = parseSeverity(labels.severity ?? '') === event.severity ? labels.severity : event.severity;
+  const facts = [...(severity === undefined ? [] : [`severity=${severity}`]), ...place].join(', ');
   return {
     title: `${title}: ${shorten(getEventTitle(event), MAX_NAME_CHARACTERS)}`,
     text: `${shorten(summary, MAX_SUMMARY_CHARACTERS)}\n${shorten(facts, MAX_NAME_CHARACTERS)}`.trim(),
