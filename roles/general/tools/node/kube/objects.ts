@@ -5,11 +5,12 @@ import { compareText } from '../../../../../protocols/ids.ts';
 import { type ClusterReader, formatKind } from '../../../../ports/node-tools.ts';
 import type { Redact } from '../../../../text/secrets/redact.ts';
 import { WITHHELD } from '../../../../text/secrets/secret-patterns.ts';
-import { readText } from '../fields.ts';
+import { readObject, readObjects, readText } from '../fields.ts';
 import { defineNodeTool, formatTime, joinParts, maskText, NOT_SERVED } from '../node-tool.ts';
 import { NamespaceSchema } from './arguments.ts';
 import { formatEvents } from './events.ts';
 import { KindSchema, resolveKind } from './kinds.ts';
+import { formatManagers } from './managers.ts';
 import { renderField } from './render.ts';
 import { loadSummarizer, SUMMARIES } from './summaries.ts';
 import { createValuePolicy, WITHHELD_NOTE, withholdUnknownKind, withholdValues } from './withhold.ts';
@@ -76,6 +77,7 @@ export const KUBE_DESCRIBE = defineNodeTool({
     const { apiVersion: _version, kind: _kind, metadata, status, ...spec } = withhold(object, policy);
     const lines = [
       summarize(object).text,
+      formatManagers(object),
       ...events.slice(0, MAX_DESCRIBED_EVENTS).map((line) => `event ${line}`),
       ...Object.entries({ ...spec, status, metadata })
         .flatMap(([field, value]) => renderField(field, value))
@@ -87,12 +89,22 @@ export const KUBE_DESCRIBE = defineNodeTool({
       notes: [
         note,
         ...notes,
+        hasServiceLinks(object) && SERVICE_LINKS_NOTE,
         lines.some((line) => line.includes(WITHHELD)) && WITHHELD_NOTE,
         more > 0 && `It has ${more} more events.`,
       ].filter((each) => typeof each === 'string'),
     };
   },
 });
+
+const SERVICE_LINKS_NOTE =
+  'enableServiceLinks is on: containers also get variables like NAME_PORT=tcp://IP:PORT for each Service that was in the namespace when they started, unless they set them.';
+
+function hasServiceLinks(object: JsonObject): boolean {
+  return [readObject(object, 'spec'), readObject(object, 'spec.template.spec')].some(
+    (spec) => readObjects(spec, 'containers').length > 0 && spec.enableServiceLinks !== false,
+  );
+}
 
 /** Splits a value of several lines, after masking it: a private key is recognised only as a whole. */
 function splitValue(line: string, redact: Redact): string[] {

@@ -13,7 +13,8 @@ import { isStateField } from './summaries/unknown-kind.ts';
 export const WITHHELD_NOTE = `${WITHHELD} replaces a value that may be secret. An operator can allow it with tools.kubernetes.showValues.`;
 
 /** Whether the operator allows the value of a key. `parents` are the names of the fields around it. */
-export type ValuePolicy = (key: string, parents?: readonly string[]) => boolean;
+type AllowsValue = (key: string, parents?: readonly string[]) => boolean;
+export type ValuePolicy = AllowsValue & { readonly isSecretKind: boolean };
 
 /** Mappings that take any text: of ConfigMaps, of storage classes and of volumes. */
 const FREE_MAPPINGS: ReadonlySet<string> = new Set([
@@ -33,6 +34,10 @@ const SHOWN_ANNOTATIONS: ReadonlySet<string> = new Set([
   'volume.kubernetes.io/selected-node',
   'volume.kubernetes.io/storage-provisioner',
 ]);
+/** Annotations that are written for people to read. */
+const PROSE_ANNOTATION = /^(?:(?:kubernetes\.io\/|a8r\.io\/)?description|(?:a8r\.io\/)?owner|team)$/;
+/** A longer one is withheld, because a secret that is cut before masking is no longer recognised. */
+const MAX_PROSE_CHARS = 1_000;
 /** Annotations that quote the whole object, including the values that stay withheld. */
 const QUOTED_MANIFEST = /last-applied|\/applied$|\/original$/;
 
@@ -60,10 +65,11 @@ export function createValuePolicy(rules: readonly ValueRule[], kind: ClusterKind
   const matches = (pattern: string | undefined, names: readonly string[]) =>
     pattern === undefined || names.some((name) => matchesName(pattern.replaceAll('*', '**'), name));
   const kindNames = [formatKind(kind), kind.plural, ...kind.aliases];
+  const isSecretKind = SECRET_KIND.test(kind.plural);
   const applying = rules
     .filter((rule) => matches(rule.namespace, [namespace]) && matches(rule.kind, kindNames))
-    .filter((rule) => !SECRET_KIND.test(kind.plural) || /\w/.test(rule.kind ?? ''));
-  return (key, parents = []) => {
+    .filter((rule) => !isSecretKind || /\w/.test(rule.kind ?? ''));
+  const allows: AllowsValue = (key, parents = []) => {
     const names = [...parents, key];
     const isReference = REFERENCE.test(key) || (/^(?:name|key)$/.test(key) && REFERENCE.test(parents.at(-1) ?? ''));
     const suspicious = isReference ? undefined : names.findLast(suggestsSecret);
@@ -71,6 +77,7 @@ export function createValuePolicy(rules: readonly ValueRule[], kind: ClusterKind
       suspicious === undefined ? matches(rule.key, names) : rule.key === suspicious || rule.key === key,
     );
   };
+  return Object.assign(allows, { isSecretKind });
 }
 
 function suggestsSecret(text: string): boolean {
@@ -169,7 +176,7 @@ function withholdItems(name: string, items: readonly unknown[], policy: ValuePol
 }
 
 /** Keeps the program and the names of options. */
-function withholdArguments(field: string, words: readonly string[], policy: ValuePolicy): string[] {
+function withholdArguments(field: string, words: readonly string[], policy: AllowsValue): string[] {
   return words.map((word, at) => {
     if (at === 0 && field === 'command' && PROGRAM.test(word)) return word;
     const [option] = OPTION.exec(word) ?? [];
@@ -184,10 +191,11 @@ function withholdArguments(field: string, words: readonly string[], policy: Valu
 
 function showAnnotation(key: string, value: unknown, policy: ValuePolicy): unknown {
   if (QUOTED_MANIFEST.test(key)) return WITHHELD;
-  return SHOWN_ANNOTATIONS.has(key) ? value : showValue(key, value, policy);
+  const isProse = PROSE_ANNOTATION.test(key) && !policy.isSecretKind && String(value).length <= MAX_PROSE_CHARS;
+  return isProse || SHOWN_ANNOTATIONS.has(key) ? value : showValue(key, value, policy);
 }
 
-function showValue(key: string, value: unknown, policy: ValuePolicy): unknown {
+function showValue(key: string, value: unknown, policy: AllowsValue): unknown {
   return isPlain(key, value) || policy(key) ? value : WITHHELD;
 }
 

@@ -1,6 +1,7 @@
 import type { JsonObject } from '../../../../../../lib/json.ts';
 import { readNumber, readObject, readObjects, readText } from '../../fields.ts';
 import { joinParts } from '../../node-tool.ts';
+import { formatSome } from '../render.ts';
 import { formatFields, formatReason, listProblems, type Summarizers, type Summary, toSummary } from './summary.ts';
 
 export const WORKLOAD_SUMMARIES: Summarizers = {
@@ -12,7 +13,11 @@ export const WORKLOAD_SUMMARIES: Summarizers = {
   'daemonsets.apps': { summarize: summarizeDaemonSet },
   'jobs.batch': {
     summarize: (job) => ({
-      text: joinParts([formatFields(job, 'status', 'active', 'succeeded', 'failed'), ...listProblems(job)]),
+      text: joinParts([
+        formatFields(job, 'status', 'active', 'succeeded', 'failed'),
+        formatHostAliases(readObject(job, 'spec.template')),
+        ...listProblems(job),
+      ]),
       isUnhealthy: readNumber(job, 'status.failed') > 0 && readNumber(job, 'status.succeeded') === 0,
     }),
   },
@@ -20,7 +25,9 @@ export const WORKLOAD_SUMMARIES: Summarizers = {
     summarize: (job) =>
       toSummary([
         formatFields(job, 'spec', 'schedule', 'suspend'),
+        `timeZone ${readText(job, 'spec.timeZone') || 'unset (that of the controller manager, usually UTC)'}`,
         formatFields(job, 'status', 'lastScheduleTime', 'lastSuccessfulTime'),
+        formatHostAliases(readObject(job, 'spec.jobTemplate.spec.template')),
       ]),
   },
 };
@@ -44,6 +51,7 @@ function summarizePod(pod: JsonObject): Summary {
     unscheduled && formatReason(unscheduled),
     ...troubles,
     formatFields(pod, 'spec', 'nodeName'),
+    formatHostAliases(pod),
   ]);
   return { text, isUnhealthy: phase !== 'Succeeded' && (ready < total || troubles.length > 0) };
 }
@@ -85,10 +93,18 @@ function summarizeWorkload(workload: JsonObject, ready: number, wanted: number):
       surplus > 0 && `${surplus} surplus`,
       unavailable > 0 && `${unavailable} unavailable`,
       formatImages(readObject(workload, 'spec.template')),
+      formatHostAliases(readObject(workload, 'spec.template')),
     ],
     listProblems(workload),
   );
   return { text, isUnhealthy: isUnhealthy === true || ready < wanted || unavailable > 0 };
+}
+
+function formatHostAliases(pod: JsonObject): string {
+  const aliases = readObjects(pod, 'spec.hostAliases').flatMap(({ ip, hostnames = [] }) =>
+    [hostnames].flat().map((name) => `${name} is ${ip}`),
+  );
+  return aliases.length === 0 ? '' : `hostAliases override DNS [${formatSome(aliases)}]`;
 }
 
 export function formatImages(template: JsonObject): string {
