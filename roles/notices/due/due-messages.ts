@@ -10,7 +10,7 @@ import { buildNotice } from '../messages/event-notice.ts';
 import { buildResultNotice } from '../messages/result-notice.ts';
 import { buildDeadLetterNotice } from '../messages/waiting-notice.ts';
 import { isAlertNotification, loadAlertThread } from './alert-thread.ts';
-import { getModelResult, isInvestigation, listRankings } from './investigations.ts';
+import { isInvestigation, listRankings, pickRanking } from './investigations.ts';
 import { hasResults } from './recent-events.ts';
 import { listOpenRequests } from './waiting.ts';
 
@@ -57,7 +57,7 @@ function listTaskMessages(
     if (!wantsResult || done.at < since || passed !== undefined || leftOut !== undefined) return [];
     if (rankings.includes(task)) return [];
     const updatesRoot = isInvestigation(task);
-    const ranking = updatesRoot ? rankings.map(getModelResult).find((each) => each?.cluster === cluster) : undefined;
+    const ranking = updatesRoot ? pickRanking(rankings, cluster) : undefined;
     const notice = withDetails(buildResultNotice(event, done.result, ranking), event.id, dashboardUrl);
     return [{ ...place, name: `${channel.name} result ${slot}`, notice, updatesRoot }];
   }

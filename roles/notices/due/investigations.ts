@@ -14,8 +14,14 @@ export function listRankings({ event, tasks }: EventHistory): readonly Task[] {
   return tasks.filter((task) => hasTrait(task.general, 'answers-alerts') && !isInvestigation(task));
 }
 
+/** Prefers the ranking from a cluster. It needs only the alert's text, so one from elsewhere is as valid. */
+export function pickRanking(rankings: readonly Task[], cluster: Result['cluster']): Result | undefined {
+  const results = rankings.flatMap((task) => getModelResult(task) ?? []);
+  return results.find((result) => result.cluster === cluster) ?? results[0];
+}
+
 /** Returns the result of a task if a model wrote its answer. */
-export function getModelResult({ done }: Task): Result | undefined {
+function getModelResult({ done }: Task): Result | undefined {
   const result = done?.result;
   const isAnswered =
     result?.engine === 'model' && result.passed === undefined && result.incomplete?.state !== 'not-done';

@@ -1,6 +1,7 @@
 import type { Notice } from '../../../protocols/effects/notice.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { isAtLeast, SEVERITIES } from '../../../protocols/events/event-constants.ts';
+import { hasTrait } from '../../../protocols/generals.ts';
 import { MAX_COUNTED_MISSES, parseCronRoute } from '../../../protocols/work/cron.ts';
 import { formatCause } from '../../../protocols/work/incomplete.ts';
 import type { Finding, Result } from '../../../protocols/work/result.ts';
@@ -24,8 +25,8 @@ export function buildResultNotice(event: MeshEvent, result: Result, ranking?: Re
   const shortfall = describeShortfall(result);
   const head = [...shortfall, summary, ...describeMissedTimes(event)];
   const findings = answer.findings.toSorted(compareWorstFirst).map((each) => toItem(formatFinding(each)));
-  const steps = answer.recommendations.map((each) => toItem(`Next: ${each}`));
-  const ranks = ranking ? [{ text: `Priority: ${shorten(ranking.answer.summary, MAX_RANKING_CHARACTERS)}` }] : [];
+  const steps = answer.recommendations.map((each) => toItem(formatStep(each, event, result)));
+  const ranks = ranking ? [{ text: formatRanking(ranking) }] : [];
   const items = [...findings, ...steps, ...ranks];
   const kept = pickFitting([...steps.slice(0, 1), ...findings, ...steps.slice(1), ...ranks], head.join('\n').length);
   const shown = items.filter((item) => kept.has(item)).map(({ text }) => text);
@@ -38,6 +39,18 @@ export function buildResultNotice(event: MeshEvent, result: Result, ranking?: Re
     colour: isSerious ? COLOURS.red : shortfall.length > 0 ? COLOURS.grey : COLOURS.blue,
     ...linkTo(event),
   };
+}
+
+/** Names the cluster of a `kubectl` command. A partial answer may come from another cluster than the alert's. */
+function formatStep(step: string, { data }: MeshEvent, { general, cluster, incomplete, lentBy }: Result): string {
+  const isInvestigation = data.alert !== undefined && hasTrait(general, 'investigates-alerts');
+  const isLocal = isInvestigation && incomplete === undefined && lentBy === undefined;
+  return isLocal && step.includes('kubectl ') ? `Next, in cluster ${cluster}: ${step}` : `Next: ${step}`;
+}
+
+/** The priority general's template asks for the same prefix. */
+function formatRanking({ answer }: Result): string {
+  return `Priority: ${shorten(answer.summary.replace(/^Priority: /, ''), MAX_RANKING_CHARACTERS)}`;
 }
 
 /** A rule-based result is never presented as a model's (W9). */

@@ -379,6 +379,15 @@ for (const { id, order, text } of RANKINGS) {
   });
 }
 
+test('notices / the priority of an alert is in the reply although another cluster ranked it', async () => {
+  const scene = await startScene();
+  await scene.boot();
+  const task = await scene.alert(1, 'firing', [PRIORITY, TRIAGE]);
+  await scene.answer(task, PRIORITY, 'Priority: critical.', { cluster: 'elsewhere' });
+  await scene.answer(task, TRIAGE, 'The disk is full.');
+  assert.match(scene.notices()[1]?.text ?? '', /^The disk is full\.\nPriority: critical\.\n/);
+});
+
 test('notices / the priority of an alert is a reply once its investigation has failed permanently', async () => {
   const scene = await startScene();
   await scene.boot();

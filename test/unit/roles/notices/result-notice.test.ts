@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import type { Finding, Result } from '../../../../protocols/work/result.ts';
 import { buildResultNotice } from '../../../../roles/notices/messages/result-notice.ts';
 import { meshEvent } from '../../../fakes/events.ts';
@@ -45,4 +46,16 @@ test('notices / a result says first what was not done', () => {
   assert.equal(render({}, {})[0], 'Only fixed rules were applied; no model was used.');
   const incomplete = { state: 'not-done', cause: 'model' } as const;
   assert.equal(render({}, { incomplete })[0], 'Not done, because the model was not available.');
+});
+
+test('notices / a kubectl command names the cluster in which the alert was investigated', () => {
+  const base = meshEvent();
+  const event = { ...base, data: { alert: { name: 'Down', status: 'firing', summary: '', labels: {} } } } as MeshEvent;
+  const plain = resultOf('It is down.');
+  const answer = { ...plain.answer, findings: [], recommendations: ['Run `kubectl get pods`.', 'Wait.'] };
+  const result: Result = { ...plain, general: 'triage-general', cluster: 'eu', engine: 'model', answer };
+  const listSteps = (each: Result) => buildResultNotice(event, each).text.split('\n').slice(-2);
+  assert.deepEqual(listSteps(result), ['Next, in cluster eu: Run `kubectl get pods`.', 'Next: Wait.']);
+  const partial: Result = { ...result, incomplete: { state: 'partial', cause: 'text-only' } };
+  assert.equal(listSteps(partial)[0], 'Next: Run `kubectl get pods`.');
 });
