@@ -2,12 +2,14 @@ import type { UsageLine, UsageView } from '../../../protocols/api/usage.ts';
 import type { Display, Rendering } from '../output/rendering.ts';
 import { type Column, renderTable } from '../output/table.ts';
 
+const UNPRICED_NOTE = 'no price: the price of the model is unknown, or it is free. Set `prices` in model.catalog.';
+
 const FIGURE_COLUMNS: readonly Column<UsageLine>[] = [
   { head: 'CALLS', right: true, cell: ({ calls }) => String(calls) },
   { head: 'INPUT', right: true, cell: ({ promptTokens }) => groupDigits(promptTokens) },
   { head: 'OUTPUT', right: true, cell: ({ completionTokens }) => groupDigits(completionTokens) },
-  { head: 'COST', right: true, cell: ({ costNanoUsd }) => formatDollars(costNanoUsd, 4) },
-  { head: 'EXACT COST', wide: true, right: true, cell: ({ costNanoUsd }) => formatDollars(costNanoUsd, 9) },
+  { head: 'COST', right: true, cell: (line) => formatCost(line, 4) },
+  { head: 'EXACT COST', wide: true, right: true, cell: (line) => formatCost(line, 9) },
 ];
 
 export const usageRendering: Rendering<UsageView> = {
@@ -21,7 +23,17 @@ function renderUsageTable({ by, since, lines, total }: UsageView, display: Displ
     ...FIGURE_COLUMNS,
   ];
   const all = lines.length > 1 ? [...lines, { name: 'all', ...total }] : lines;
-  return `since ${since}, tokens as counted by the providers\n${renderTable(all, columns, display)}`;
+  const note = lines.some(isUnpriced) ? `${UNPRICED_NOTE}\n` : '';
+  return `since ${since}, tokens as counted by the providers\n${note}${renderTable(all, columns, display)}`;
+}
+
+/** A call of a model without a price is recorded with a cost of 0. */
+function isUnpriced({ promptTokens, completionTokens, costNanoUsd }: UsageLine): boolean {
+  return costNanoUsd === 0 && promptTokens + completionTokens > 0;
+}
+
+function formatCost(line: UsageLine, digits: number): string {
+  return isUnpriced(line) ? 'no price' : formatDollars(line.costNanoUsd, digits);
 }
 
 /** `1234567` → `1 234 567`. */
