@@ -165,7 +165,10 @@ function formatMatches(matches: readonly Match[], hasContext: (match: Match) => 
 }
 
 function formatLine({ time, source, text }: Excerpt, count = 1): string {
-  return joinParts([formatSecond(time), source, count > 1 && `(×${count})`, text], ' ');
+  const second = formatSecond(time);
+  // The line's own time replaces the kubelet's only if it is the same second, in UTC.
+  const hasOwnTime = /^\[?([\d-]{10}T[\d:]{8})(?:\.\d+)?Z/.exec(text)?.[1] === second.slice(0, -1);
+  return joinParts([!hasOwnTime && second, source, count > 1 && `(×${count})`, text], ' ');
 }
 
 function showShapes(all: readonly Shape[], { first, last }: Span, budget: number): Section {

@@ -294,3 +294,9 @@ test('kube_logs / rejects a pattern that would block the node, and invalid argum
   ];
   for (const [given, reason] of refusals) assert.match(await search([`${'a'.repeat(80)}!`], given), reason);
 });
+
+test('kube_logs / omits the time of the kubelet only before a line that begins with the same time', async () => {
+  const log = ['2026-01-02T03:00:00.120Z same', '2026-01-02T02:00:01Z earlier', '2026-01-02T03:00:02+01:00 local'];
+  const lines = (await search(log)).split('\n').filter((line) => /same|earlier|local/.test(line));
+  assert.deepEqual(lines, [log[0], `2026-01-02T03:00:01Z ${log[1]}`, `2026-01-02T03:00:02Z ${log[2]}`]);
+});
