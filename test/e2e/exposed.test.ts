@@ -50,9 +50,9 @@ describe('e2e / exposed', { timeout: 120_000 }, () => {
       org,
     });
   const createInvite = async (...args: string[]): Promise<InviteView> => {
-    const { code, text } = await issuer.cli('org', 'invite', '--roles', 'general', ...args, '-o', 'json');
+    const { code, text, out } = await issuer.cli('org', 'invite', '--roles', 'general', ...args, '-o', 'json');
     assert.equal(code, 0, text);
-    return JSON.parse(text);
+    return JSON.parse(out);
   };
 
   before(async () => {
@@ -96,10 +96,14 @@ describe('e2e / exposed', { timeout: 120_000 }, () => {
     await assert.rejects(issuer.start(), /mesh\.expose: requires credentials; add `org: { requireCredentials: true }`/);
     await configureIssuer({ requireCredentials: true });
     await issuer.start();
-    assert.match(await issuer.text('org', 'invite', '--roles', 'general'), /not in effect yet[\s\S]*org nodes/);
+    assert.match(
+      await issuer.text('org', 'invite', '--roles', 'general'),
+      /not in effect yet.*to\s+plain,.*org\s+nodes/s,
+    );
 
     assert.equal((await issuer.cli('org', 'revoke', 'plain')).code, 0);
-    await waitFor('an invite', createInvite);
+    const text = await issuer.text('org', 'invite', '--roles', 'general');
+    assert.match(text, /cluster +home\n.*mindmesh join .*home cluster home\. For another one, pass --cluster/s);
   });
 
   test('the exposed port serves /enrol and nothing else', async () => {

@@ -85,10 +85,12 @@ export class OrgNode {
     this.#daemon = undefined;
   }
 
-  async cli(...args: readonly string[]): Promise<{ readonly code: number; readonly text: string }> {
+  async cli(
+    ...args: readonly string[]
+  ): Promise<{ readonly code: number; readonly text: string; readonly out: string }> {
     const terminal = fakeTerminal({ cwd: this.dir, env: { XDG_RUNTIME_DIR: this.dir } });
     const code = await runCli(args, { ...terminal, now: Date.now });
-    return { code, text: terminal.out() + terminal.err() };
+    return { code, text: terminal.out() + terminal.err(), out: terminal.out() };
   }
 
   async text(...args: readonly string[]): Promise<string> {

@@ -1,6 +1,7 @@
 import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os';
+import { setTimeout as delay } from 'node:timers/promises';
 import { DEFAULT_ASKED_GENERAL } from '../../../../protocols/api/ask.ts';
-import type { PeerView } from '../../../../protocols/api/operator.ts';
+import { NODE_REVOKED, type PeerView } from '../../../../protocols/api/operator.ts';
 import { MeshError } from '../../../../protocols/errors.ts';
 import { computeKeyId } from '../../../../protocols/orgs/credential.ts';
 import { ENROLMENT_PATH, toEnrolmentPort } from '../../../../protocols/orgs/enrolment.ts';
@@ -14,9 +15,14 @@ import { OperatorClient } from '../../client/client.ts';
 import type { CommandHandler } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';
+import type { Terminal } from '../../terminal.ts';
 import { buildInstallCommands } from './install-commands.ts';
 import { loadOrgContext, parseRights } from './location.ts';
 import { inviteRendering } from './org-view.ts';
+
+/** An issuer checks every 10 seconds, and after a restart it must replicate first. */
+const REQUIREMENT_TIMEOUT_MS = 60_000;
+const POLL_MS = 1_000;
 
 /** Writes an invite where the running issuer finds it. */
 export const run: CommandHandler = async (args, terminal) => {
@@ -29,29 +35,47 @@ export const run: CommandHandler = async (args, terminal) => {
   const { dir, issuerFile, settings, now } = await loadOrgContext(args, terminal);
   const { org, keys } = await loadValidIssuer(dir, issuerFile, now);
   const url = parseIssuerUrl(getString(args, 'url') ?? resolveIssuerUrl(settings));
-  const nodes = settings.mesh.expose && (await new OperatorClient(settings.node.socket).peers({ all: true }));
-  if (nodes) assertCredentialsRequired(nodes);
+  const nodes = settings.mesh.expose && (await awaitCredentialsRequired(settings, terminal));
+  // compat: 17d5b54b. Without mesh.expose, the default stays `local`.
+  const cluster = getString(args, 'cluster') ?? (nodes ? settings.node.cluster : given.cluster);
+  const isForGenerals = given.roles.every((role) => role === 'general');
   const addsCluster =
-    getString(args, 'cluster') !== undefined &&
-    given.roles.every((role) => role === 'general') &&
-    nodes?.every(({ cluster, roles }) => cluster !== given.cluster || !roles.includes('orchestrator'));
+    isForGenerals && nodes?.every((node) => node.cluster !== cluster || !node.roles.includes('orchestrator'));
   // That cluster has no forge credential, and would still get its share of the reviews.
   const isLimited = addsCluster && getList(args, 'generals').length === 0;
-  const rights = isLimited ? { ...given, generals: [DEFAULT_ASKED_GENERAL] } : given;
+  const rights = { ...given, cluster, ...(isLimited && { generals: [DEFAULT_ASKED_GENERAL] }) };
   const token = await createInvite(dir, rights, now + ms / 1_000);
   const invite = formatInvite({ url, token, root: computeKeyId(keys[0] ?? '') });
-  const install = addsCluster && buildInstallCommands({ org, cluster: rights.cluster, invite }, settings.jobs.image);
+  const install = addsCluster && buildInstallCommands({ org, cluster, invite }, settings.jobs.image);
   const commands = { server: `mindmesh join ${invite}`, ...install };
   await print({ org, invite, ...rights, endsAt: terminal.now() + ms, commands }, inviteRendering, args, terminal);
+  if (nodes && isForGenerals && !addsCluster)
+    terminal.stderr.write(`\nThis adds a node to the home cluster ${cluster}. For another one, pass --cluster NAME.\n`);
   return EXIT.ok;
 };
 
-/** The setting takes effect only when every node has a credential. */
-function assertCredentialsRequired(nodes: readonly PeerView[]): void {
-  if (nodes.some(({ credential }) => credential?.required)) return;
-  const problem = 'org.requireCredentials is not in effect yet, so an invited node could claim any role';
-  const fix = 'Run `mindmesh org nodes`, and give each node a credential or revoke it. Retry 10 seconds later.';
-  throw new MeshError('usage', { problem }, { fix });
+/** Returns the nodes once the setting is in effect, which is when every node has a credential. */
+async function awaitCredentialsRequired({ node }: Settings, terminal: Terminal): Promise<readonly PeerView[]> {
+  const client = new OperatorClient(node.socket);
+  for (let waitedMs = 0; ; waitedMs += POLL_MS) {
+    const nodes = await client.peers({ all: true });
+    if (nodes.some(({ credential }) => credential?.required)) return nodes;
+    const lacking = nodes.filter(({ credential }) => credential?.problem && credential.problem !== NODE_REVOKED);
+    // Waiting does not give an offline node a credential.
+    if (waitedMs >= REQUIREMENT_TIMEOUT_MS || lacking.some(({ live }) => !live)) {
+      const problem = 'org.requireCredentials is not in effect yet, so an invited node could claim any role';
+      const fix =
+        lacking.length > 0
+          ? `Give a credential to ${lacking.map(({ name }) => name).join(', ')}, or revoke what is gone for good: see \`mindmesh org nodes\`.`
+          : 'Run `mindmesh status`: this node must be ready. Its log says what the setting waits for.';
+      throw new MeshError('usage', { problem }, { fix });
+    }
+    if (waitedMs === 0)
+      terminal.stderr.write(
+        `Waiting up to ${REQUIREMENT_TIMEOUT_MS / 1_000} s for org.requireCredentials to take effect…\n`,
+      );
+    await delay(POLL_MS);
+  }
 }
 
 function parseIssuerUrl(text: string): string {
