@@ -49,7 +49,11 @@ export function checkGitHubCredentials({ self, members, servesGitHub }: ConcernF
     .map(({ presence }) => presence.card)
     .filter(({ org, asksGitHub, generals }) => org === self.org && !asksGitHub && generals.some(needsForge));
   if (withoutCredential.length === 0) return [];
-  const names = withoutCredential.map(({ name }) => name).sort();
+  // Every cluster shows this warning, and their Pods have the same names.
+  const hasClusters = members.some(({ presence: { card } }) => card.org === self.org && card.cluster !== self.cluster);
+  const names = withoutCredential
+    .map(({ name, cluster }) => (hasClusters ? `${name} (cluster ${cluster})` : name))
+    .sort();
   const problem = `there is no GitHub credential on ${names.join(', ')}: generals there cannot read diffs or write to GitHub`;
   return [
     warning('github', problem, 'Set github.app or github.token on those nodes, and restart them. See docs/github.md.'),

@@ -35,6 +35,21 @@ test('operator / concerns / a healthy node has none', () => {
   assert.deepEqual(findConcerns(HEALTHY), []);
 });
 
+test('operator / concerns / a node without a GitHub credential is named with its cluster, if there are several', () => {
+  const health = { boot: 'first', concerns: [] };
+  const presence = { ...general.presence, health, card: { ...general.presence.card, asksGitHub: undefined } };
+  const members = [...HEALTHY.members.slice(0, 2), { ...general, presence }];
+  const describe = (...others: typeof members) =>
+    findConcerns({ ...HEALTHY, servesGitHub: true, members: [...members, ...others] })
+      .map(({ problem }) => problem)
+      .join();
+  assert.match(describe(), /no GitHub credential on gen:/);
+  assert.match(
+    describe(memberOf('far', { cluster: 'eu' })),
+    new RegExp(`on gen \\(cluster ${presence.card.cluster}\\):`),
+  );
+});
+
 const WAITING = new Map([['security-general', 12]]);
 
 function restingOn(name: string, service?: string) {
