@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { describe, it } from 'node:test';
+import { parse, stringify } from 'yaml';
 import { REAL_FILE_SYSTEM } from '../../../daemon/config/files.ts';
 import { loadSettings } from '../../../daemon/config/load.ts';
 import { asMeshError } from '../../../protocols/errors.ts';
@@ -85,13 +86,20 @@ async function problemOf(block: string): Promise<string | undefined> {
   }
 }
 
+/** Helm's values hold one configuration for each part. */
+function splitHelmValues(block: string): string[] {
+  return /^settings:/m.test(block) ? Object.values(parse(block).settings).map((part) => stringify(part)) : [block];
+}
+
 describe('the manual', () => {
   for (const [page, text] of TEXTS) {
     it(`docs / ${page} / every link leads to a page and a heading that exist`, () => {
       assert.deepEqual(brokenIn(page, text), []);
     });
 
-    const blocks = blocksOf(text, 'yaml').filter((block) => !OF_OTHERS.test(block));
+    const blocks = blocksOf(text, 'yaml')
+      .filter((block) => !OF_OTHERS.test(block))
+      .flatMap(splitHelmValues);
     if (blocks.length > 0) {
       it(`docs / ${page} / every configuration that it shows is valid`, async () => {
         const problems = await Promise.all(blocks.map(problemOf));
