@@ -99,7 +99,7 @@ export class Issuer {
     const issuer = await loadValidIssuer(dir, issuerFile, this.#now());
     const revocations = record.lists(issuer.org).map((list) => list.signed);
     const isNew = claimed !== undefined || pod !== undefined;
-    if (isNew && record.revoked(issuer.org).peers.has(peer))
+    if ((isNew || verifyAt !== undefined) && record.revoked(issuer.org).peers.has(peer))
       throw enrolmentRefused('this node is revoked', 'Move the node’s data directory aside, and join as a new node.');
     if (claimed !== undefined) {
       const invite = await redeemInvite(dir, claimed, { peer, now: this.#now() });

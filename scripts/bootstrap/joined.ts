@@ -46,8 +46,9 @@ export function addJoinContainer(workload: Workload): void {
   const { ports: _ports, startupProbe: _s, livenessProbe: _l, readinessProbe: _r, ...node } = containerOf(workload);
   const invite = { name: 'INVITE', valueFrom: { secretKeyRef: { name: INVITE_SECRET, key: 'invite' } } };
   const join = { ...node, name: 'join', args: ['join', '$(INVITE)'], env: [...(node.env ?? []), invite] };
-  const pod = workload.spec.template.spec;
+  const { metadata, spec: pod } = workload.spec.template;
   pod.initContainers = [...(pod.initContainers ?? []), join];
+  metadata.annotations = { ...metadata.annotations, 'kubectl.kubernetes.io/default-container': node.name };
 }
 
 /**

@@ -47,7 +47,10 @@ export async function smokeTest(nodes: readonly ConfiguredNode[], orchestrator: 
     return [...gaps, 'The Job test was skipped, because the image is older than this script: pass a newer --image.'];
   // A new org has no model yet. The summary reports that.
   const hasRun = job.state === 'ok' || getCode(job) === 'no-model';
-  if (!hasRun) throw new Error(`coding agents cannot run: ${job.about}\n${job.fix}`);
+  if (!hasRun) {
+    const rest = 'Everything else is installed and usable. After the fix, run this script again.';
+    throw new Error([`coding agents cannot run: ${job.about}`, job.fix, ...gaps, rest].join('\n'));
+  }
   // A Job also starts where agents are not isolated, or where code runs would wait for a workspace.
   const unmet = checks.filter(({ name, state }) => ['NetworkPolicies', 'volumes'].includes(name) && state !== 'ok');
   return [...gaps, ...unmet.map(({ name, about, fix }) => `${name}: ${about}. ${fix}`)];

@@ -3,6 +3,7 @@ import type { Concern, StatusView } from '../../../protocols/api/operator.ts';
 import { formatBuild } from '../../../protocols/build.ts';
 import { describeAssumedContext } from '../../../protocols/display/context-text.ts';
 import { formatPercent } from '../../../protocols/display/percent.ts';
+import { MeshError } from '../../../protocols/errors.ts';
 import type { GeneralLoad } from '../../../protocols/presence.ts';
 import { renderFacts } from '../output/facts.ts';
 import { formatElapsed, formatShortDuration } from '../output/humanize.ts';
@@ -25,8 +26,16 @@ export const statusRendering: Rendering<StatusView> = {
       .join('\n'),
 };
 
-function renderHeadline({ name, ready, roles, uptimeMs }: StatusView, { paint }: Display): string {
-  const state = ready ? paint.green('ready') : paint.red('not ready');
+/** A revoked node still passes its readiness checks. */
+function isRevoked({ name, org, concerns }: StatusView): boolean {
+  const { message } = new MeshError('node-revoked', { org });
+  return concerns.some(({ problem, nodes = [name] }) => problem === message && nodes.includes(name));
+}
+
+function renderHeadline(view: StatusView, { paint }: Display): string {
+  const { name, ready, roles, uptimeMs } = view;
+  const readiness = ready ? paint.green('ready') : paint.red('not ready');
+  const state = isRevoked(view) ? paint.red('revoked') : readiness;
   return `${paint.bold(sanitize(name))} is ${state}: ${roles.join(', ')}, up ${formatShortDuration(uptimeMs)}\n`;
 }
 

@@ -55,9 +55,9 @@ export function checkGitHubCredentials({ self, members, servesGitHub }: ConcernF
     .map(({ name, cluster }) => (hasClusters ? `${name} (cluster ${cluster})` : name))
     .sort();
   const problem = `there is no GitHub credential on ${names.join(', ')}: generals there cannot read diffs or write to GitHub`;
-  return [
-    warning('github', problem, 'Set github.app or github.token on those nodes, and restart them. See docs/github.md.'),
-  ];
+  const fix =
+    'Set github.app or github.token on those nodes, and restart them. See docs/github.md. If you do not use GitHub, remove its webhook secret (ingest.github.secrets) from the aggregators.';
+  return [warning('github', problem, fix)];
 }
 
 /** Checked by the aggregators that have a Gitea token, because only they know that the org uses Gitea. */

@@ -35,6 +35,9 @@ spec:
       annotations:
         {{- /* Only a changed template restarts Pods. */}}
         mindmesh.dev/checksum: {{ list (get $v.config $w.namespace) $secrets $v.issuer.keys (and (eq $w.role "general") $v.generals) | toJson | sha256sum | quote }}
+        {{- if $v.org.invite }}
+        kubectl.kubernetes.io/default-container: mindmesh
+        {{- end }}
     spec: {{- include (empty $v.org.invite | ternary "mindmesh.pod" "mindmesh.joinedPod") (list $ $w) | indent 6 }}
 {{- if not $w.isCustom }}
 ---

@@ -3,6 +3,7 @@ import { copyFile, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promi
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { enrol } from '../../../../daemon/credentials/enrol.ts';
 import { createInvite, type InviteLink, parseInvite } from '../../../../daemon/credentials/invites.ts';
 import { signRevocations } from '../../../../daemon/credentials/issue.ts';
 import { Issuer, type PodReview } from '../../../../daemon/credentials/issuer.ts';
@@ -150,6 +151,8 @@ test('enrolment / a member renews its credential at half-life, until it is revok
   assert.match(membership.facts()?.problem ?? '', /the node \w+ is revoked/);
   assert.equal(runtime.lines.filter(({ level }) => level === 'warn').length, 1);
   await assert.rejects(joinOrg(await invite(), fakeIdentity(PEER)), refused(/this node is revoked/));
+  const verification = { credential: membership.credentials.own(), verifyAt: NOW };
+  await assert.rejects(enrol((await invite()).url, verification, fakeIdentity(PEER)), { fix: /join as a new node/ });
 });
 
 test('enrolment / a credential that ended while no issuer was there is renewed within 7 days', async (t) => {
