@@ -156,7 +156,11 @@ const MAX_DESCRIBED_CHARS = 12_000;
 function formatSummary(payload: JsonObject, { alerts, firing }: AlertGroup, clip: EventTruncator): string {
   const shared = listTexts(getObject(payload, 'commonAnnotations'));
   const [only = {}] = alerts;
-  if (alerts.length === 1) return [...shared, formatValues(only)].filter((text) => text !== '').join('\n\n');
+  if (alerts.length === 1) {
+    // A sender other than Alertmanager may not repeat the alert's annotations as shared ones.
+    const texts = new Set([...shared, ...listTexts(getObject(only, 'annotations')), formatValues(only)]);
+    return [...texts].filter((text) => text !== '').join('\n\n');
+  }
   const common = getObject(payload, 'commonLabels');
   const lines = clip.list([...new Set([...firing, ...alerts])], LIST_LIMITS.paths, 'alert.summary', (alert) => {
     const texts = listTexts(getObject(alert, 'annotations'));

@@ -81,6 +81,10 @@ test('aggregator / alerts / a group has what its alerts share once, their descri
   assert.equal(labels.runbook, 'http://wiki.test/0');
 });
 
+test('aggregator / alerts / a single alert has its description, although it is not among the shared annotations', () => {
+  assert.equal(describedGroup(1).summary, 'A volume fills up.\n\n0 % is free.');
+});
+
 test('aggregator / alerts / a label named runbook does not replace the annotation', () => {
   const readRunbook = (commonAnnotations: object) =>
     eventOf(notification([{}], { commonLabels: { runbook: 'errors' }, commonAnnotations })).data.alert?.labels.runbook;
