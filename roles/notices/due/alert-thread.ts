@@ -1,5 +1,5 @@
 import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { compareText } from '../../../protocols/ids.ts';
+import { compareText, EventIdSchema } from '../../../protocols/ids.ts';
 import type { Result } from '../../../protocols/work/result.ts';
 import { FLAP_WINDOW_MS } from '../../policy/alerts.ts';
 import { loadEventHistory } from '../../replica/queries/event-histories.ts';
@@ -19,6 +19,19 @@ export function isAlertNotification(eventId: string): boolean {
   return /^(?:alertmanager|grafana):/.test(eventId);
 }
 
+function isReplay(eventId: string): boolean {
+  return eventId.startsWith('replay:');
+}
+
+/** Returns the notification that an event is or replays, if any. */
+export async function findNotification(event: MeshEvent, scope: MessageScope): Promise<MeshEvent | undefined> {
+  if (isAlertNotification(event.id)) return event;
+  if (!isReplay(event.id) || event.data.alert === undefined) return undefined;
+  const causeId = EventIdSchema.safeParse(event.causationid).data;
+  const cause = causeId && (await loadEventHistory(causeId, scope)).event;
+  return cause && findNotification(cause, scope);
+}
+
 /**
  * Returns the messages of the thread that a notification belongs to: the root, and the recent replies that are not
  * posted yet. Empty if the channel does not announce the alert.
@@ -26,7 +39,8 @@ export function isAlertNotification(eventId: string): boolean {
 export async function loadAlertThread(event: MeshEvent, scope: MessageScope): Promise<readonly Message[]> {
   const { channel, since, tables } = scope;
   const findMessageRow = ({ eventId }: EventRow) => getMessageRow({ eventId, name: channel.name }, tables);
-  const thread = splitThreads(await loadNotifications(event.subject, scope)).find((rows) =>
+  const all = await loadSubjectRows(event.subject, scope);
+  const thread = splitThreads(all.filter(({ eventId }) => isAlertNotification(eventId))).find((rows) =>
     rows.some(({ eventId }) => eventId === event.id),
   );
   const opensThread = (row: EventRow) =>
@@ -35,7 +49,7 @@ export async function loadAlertThread(event: MeshEvent, scope: MessageScope): Pr
   const opening = first && (await loadEventHistory(first.eventId, scope)).event;
   if (thread === undefined || first === undefined || opening === undefined) return [];
   // The latest state and diagnosis, whichever reply carries them, because logs arrive in any order.
-  const diagnosis = await findDiagnosis(thread, scope);
+  const diagnosis = await findDiagnosis(thread, all, scope);
   const latest = buildRootNotice(opening, isResolved(thread.at(-1) ?? first) ? 'resolved' : 'firing', diagnosis);
   const root = { eventId: opening.id, name: channel.name, notice: buildRootNotice(opening, 'firing'), latest };
   const messages: Message[] = [root];
@@ -50,22 +64,31 @@ export async function loadAlertThread(event: MeshEvent, scope: MessageScope): Pr
   return messages;
 }
 
-/** Returns the newest investigation of a thread, if the channel gets results. */
-async function findDiagnosis(thread: readonly EventRow[], scope: MessageScope): Promise<Result | undefined> {
-  const firings = thread.filter((row) => !isResolved(row) && scope.channel.results.includes(row.kind));
+/** Returns the newest investigation of a thread or of a replay of it, if the channel gets results. */
+async function findDiagnosis(
+  thread: readonly EventRow[],
+  all: readonly EventRow[],
+  scope: MessageScope,
+): Promise<Result | undefined> {
+  const ids = new Set(thread.map(({ eventId }) => eventId));
+  const firings = all
+    .filter(({ eventId }) => ids.has(eventId) || isReplay(eventId))
+    .filter((row) => !isResolved(row) && scope.channel.results.includes(row.kind));
   for (const { eventId } of firings.slice(-MAX_SEARCHED_FIRINGS).reverse()) {
-    const diagnosis = pickDiagnosis(await loadEventHistory(eventId, scope));
-    if (diagnosis !== undefined) return diagnosis;
+    const history = await loadEventHistory(eventId, scope);
+    const diagnosis = pickDiagnosis(history);
+    if (diagnosis === undefined) continue;
+    const notification = history.event && (await findNotification(history.event, scope));
+    if (ids.has(notification?.id ?? eventId)) return diagnosis;
   }
   return undefined;
 }
 
 /** Returns the oldest first. */
-async function loadNotifications(subject: string, { tables }: MessageScope): Promise<readonly EventRow[]> {
+async function loadSubjectRows(subject: string, { tables }: MessageScope): Promise<readonly EventRow[]> {
   // Open ones first: an event that is decided and settled in between is then in the second list.
   const open = await loadOpenSubjectEventIds(subject, tables);
   return [...new Set([...open, ...(await loadDecidedEventIds(subject, tables))])]
-    .filter(isAlertNotification)
     .flatMap((id) => getEventRow(id, tables) ?? [])
     .sort((a, b) => a.at - b.at || compareText(a.eventId, b.eventId));
 }

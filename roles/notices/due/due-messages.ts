@@ -9,7 +9,7 @@ import { withDetails } from '../messages/details.ts';
 import { buildNotice } from '../messages/event-notice.ts';
 import { buildResultNotice } from '../messages/result-notice.ts';
 import { buildDeadLetterNotice } from '../messages/waiting-notice.ts';
-import { isAlertNotification, loadAlertThread } from './alert-thread.ts';
+import { findNotification, loadAlertThread } from './alert-thread.ts';
 import { isInvestigation, listRankings, pickRanking } from './investigations.ts';
 import { hasResults } from './recent-events.ts';
 import { listOpenRequests } from './waiting.ts';
@@ -28,7 +28,8 @@ export async function listDueMessages(history: EventHistory, scope: MessageScope
 async function listAnnouncements(event: MeshEvent, at: number, scope: MessageScope): Promise<readonly Message[]> {
   const { channel, since, tables } = scope;
   const hasThreads = channel.id !== undefined;
-  if (hasThreads && isAlertNotification(event.id)) return loadAlertThread(event, scope);
+  const notification = hasThreads ? await findNotification(event, scope) : undefined;
+  if (notification !== undefined) return loadAlertThread(notification, scope);
   // Replays and retries are not announced.
   const isDerived = hasThreads && event.causationid !== undefined;
   if (!channel.events.includes(event.kind) || isDerived || isFromOtherOrg(event)) return [];

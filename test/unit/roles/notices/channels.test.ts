@@ -330,6 +330,28 @@ test('notices / the first message links the runbook, and keeps the newest diagno
   expectRoot('Resolved', 'Partial diagnosis: The disk is full.');
 });
 
+test('notices / the answer to a replay is a reply in the thread of its alert, and the newest diagnosis', async () => {
+  const scene = await startScene();
+  await scene.boot();
+  const data = { alert: { name: 'CrashLoop', status: 'firing', summary: 'It restarts.', labels: {} } } as const;
+  const fields = { type: 'io.prometheus.alertmanager.firing', kind: 'needs_attention', subject: ALERT, data } as const;
+  const replay = (unique: string, { eventId }: { eventId: EventId }) =>
+    scene.receive({ ...fields, id: buildEventId('replay', unique), causationid: eventId }, [TRIAGE]);
+  const readRoot = () => scene.notices()[0]?.text.split('\n')[0];
+  const first = await scene.alert(1, 'firing', [TRIAGE]);
+  await scene.answer(first, TRIAGE, 'It is unclear.', PARTIAL);
+  const second = await replay('a', first);
+  await scene.answer(second, TRIAGE, 'The disk is full.');
+  assert.equal(readRoot(), 'Diagnosis: The disk is full.');
+  await scene.alert(2, 'resolved');
+  await scene.answer(await replay('b', second), TRIAGE, 'The disk was full.');
+  assert.deepEqual([scene.titles()[0], readRoot()], ['- Resolved: CrashLoop', 'Diagnosis: The disk was full.']);
+  assert.deepEqual(
+    scene.titles().map((title) => title[0]),
+    ['-', '1', '1', '1', '1'],
+  );
+});
+
 test('notices / each cluster has its reply, and the complete investigation is the diagnosis', async () => {
   const scene = await startScene();
   await scene.boot();
