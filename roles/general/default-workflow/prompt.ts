@@ -60,7 +60,8 @@ export async function buildPrompt(
   const prompts = await renderPrompts(step, { names, maxTokens, isReview, hasDiff: isReview || small !== '' });
   const directory = names.includes('ask_general') ? transcript.directory : undefined;
   const documents = formatDocuments(step.task.documents ?? [], maxTokens * DOCUMENT_SHARE * BYTES_PER_TOKEN);
-  const earlier = [documents, formatEarlier(transcript), directory].filter(Boolean).join('\n\n');
+  const place = formatPlace(transcript, step.parts.self.cluster, directory !== undefined);
+  const earlier = [documents, formatEarlier(transcript), place, directory].filter(Boolean).join('\n\n');
   const fixed = arrangeMessages(prompts, small, earlier);
   const affordable = remainingBudget(transcript, step) - countPromptTokens(fixed, tools);
   const tokens = Math.min(spareTokens(fixed), affordable) - PAGE_FRAME_TOKENS;
@@ -95,6 +96,13 @@ function arrangeMessages({ system, user, task }: ReviewPrompts, change: string, 
     { role: 'user', text: join(user, change), isShared: true },
     { role: 'user', text: join(task, earlier) },
   ];
+}
+
+/** Is not stored with the directory, because a takeover changes it. */
+function formatPlace({ beganIn, turns }: AnalysisState, cluster: string, hasDirectory: boolean): string {
+  const here = `You are in cluster ${cluster}.`;
+  if (beganIn === undefined || beganIn === cluster || turns === 0) return hasDirectory ? here : '';
+  return `${here} You took this task over from cluster ${beganIn}: tool results from before the takeover come from there, and your tools may differ now.`;
 }
 
 function formatEarlier({ memory, reviewing }: AnalysisState): string {

@@ -25,6 +25,8 @@ const StateSchema = TranscriptSchema.extend({
   round: RoundSchema.optional(),
   /** The generals that it can ask, as known at the start. */
   directory: z.string().optional(),
+  /** The cluster in which the task began. Another may take it over. */
+  beganIn: z.string().optional(),
   /** The last prompt and those before it do not hold the whole diff. */
   hasUnread: z.boolean().optional(),
   batches: BatchesSchema.optional(),

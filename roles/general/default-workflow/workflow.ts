@@ -164,7 +164,8 @@ async function openTranscript(before: AnalysisState, step: StepContext): Promise
   const { assignment, event } = task;
   const began = parts.runtime.wall();
   const directory = await describeDirectory(step);
-  const transcript = { ...before, leftAt: undefined, readsOnly: await hasUntrustedAuthor(step), directory };
+  const readsOnly = await hasUntrustedAuthor(step);
+  const transcript = { ...before, leftAt: undefined, readsOnly, directory, beganIn: parts.self.cluster };
   // For a pull request, the review state already contains more than the memory.
   if (assignment === undefined || transcript.reviewing !== undefined) return { ...transcript, began };
   const { eventId, slot } = assignment;

@@ -140,6 +140,7 @@ export function buildPromptContext(
     about: toTopicFlags(event),
     tools: tools.join(', '),
     files: tools.includes('read_file'),
+    kubernetes: tools.some((tool) => tool.startsWith('kube_')),
     metrics: tools.some((tool) => tool.startsWith('prometheus_')),
     diff: hasDiff,
     review,

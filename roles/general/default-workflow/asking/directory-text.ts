@@ -28,7 +28,7 @@ export async function describeDirectory(step: StepContext): Promise<string | und
     ),
   ];
   const list = formatTextResult('GENERALS', lines.join('\n'), toolContext.redact, [], MAX_DIRECTORY_CHARS);
-  return `The generals available through ask_general. You are in cluster ${parts.self.cluster}. Ask only for what you cannot see or judge yourself:\n${list}`;
+  return `The generals available through ask_general. Ask only for what you cannot see or judge yourself:\n${list}`;
 }
 
 function formatGeneral(places: readonly Addressee[], clusters: number): string[] {

@@ -6,13 +6,14 @@ import type { MeshEvent } from '../../../../../../protocols/events/event.ts';
 import { buildEventId } from '../../../../../../protocols/ids.ts';
 import { HOUR_MS, MINUTE_MS } from '../../../../../../protocols/time.ts';
 import { createReplayEvent } from '../../../../../../roles/operator/events/replay.ts';
-import type { PrometheusReader } from '../../../../../../roles/ports/node-tools.ts';
+import type { NodeTools, PrometheusReader } from '../../../../../../roles/ports/node-tools.ts';
 import { cardOf } from '../../../../../fakes/cards.ts';
 import { meshEvent, pullRequestEvent } from '../../../../../fakes/events.ts';
+import { until } from '../../../../../fakes/general-node.ts';
 import { MemoryForge } from '../../../../../fakes/memory-forge.ts';
 import { ANSWER, ScriptedModel } from '../../../../../fakes/scripted-model.ts';
 import { alertEvent } from '../../../../../support/alerting/alert-event.ts';
-import { answerAlert, bootInvestigator, TRIAGE } from './alert-node.ts';
+import { answerAlert, awaitResult, bootInvestigator, offerAlert, TRIAGE } from './alert-node.ts';
 
 const LOOK = { text: '', calls: [{ id: 'call-1', name: 'recent_changes', arguments: '{"service":"api"}' }] };
 const SAID = { value: { ...ANSWER, labels: [] } };
@@ -44,11 +45,36 @@ for (const { id, labels, turns, cause, tools = ['prometheus'], prometheus = UP }
 
 test('investigator / the model is told to investigate, and where the alert fires', async () => {
   const model = new ScriptedModel(SAID);
-  await answerAlert(await bootInvestigator({ model, templates, manifests }), alertEvent([{ cluster: 'us' }]));
+  const nodeTools = { cluster: {} as NodeTools['cluster'] };
+  const node = await bootInvestigator({ model, templates, manifests, nodeTools });
+  await answerAlert(node, alertEvent([{ cluster: 'us' }]));
   const [system, user] = model.requests[0]?.messages ?? [];
   assert.match(system?.text ?? '', /You investigate an alert[\s\S]*show cluster eu and no other/);
   assert.doesNotMatch(system?.text ?? '', /You do not solve things|read the diff/);
   assert.match(user?.text ?? '', /"firesIn": "us"[\s\S]*EVENT \w+>>>/);
+});
+
+test('investigator / a node without tools for Kubernetes does not claim to see its cluster', async () => {
+  const model = new ScriptedModel(SAID);
+  const card = cardOf('node', { cluster: 'eu', tools: [], offers: [TRIAGE] });
+  await answerAlert(await bootInvestigator({ card, model, templates, manifests }), alertEvent([{}]));
+  const system = model.requests[0]?.messages[0]?.text ?? '';
+  assert.match(system, /You have no tools for Kubernetes/);
+  assert.doesNotMatch(system, /show cluster|You can read any kind/);
+});
+
+test('investigator / in another cluster, the model is told where the earlier tool results come from', async () => {
+  const event = alertEvent([{ cluster: 'eu' }]);
+  const before = new ScriptedModel(LOOK, 'hang');
+  const first = await bootInvestigator({ model: before, templates, manifests });
+  await offerAlert(first, event);
+  await until('the tool has answered', async () => before.requests.length === 2);
+  const model = new ScriptedModel(SAID);
+  const card = cardOf('node', { cluster: 'home', tools: [], offers: [TRIAGE] });
+  await awaitResult(await bootInvestigator({ card, model, templates, manifests, disk: first.kill() }), event);
+  const prompt = model.requests[0]?.messages.map(({ text }) => text).join('\n') ?? '';
+  assert.match(prompt, /You are in cluster home\. You took this task over from cluster eu/);
+  assert.doesNotMatch(prompt, /You are in cluster eu/);
 });
 
 const FLAPS = [
