@@ -119,6 +119,8 @@ export const StatusViewSchema = z.object({
   pid: z.int(),
   uptimeMs: z.number(),
   ready: z.boolean(),
+  /** A revoked node still passes its readiness checks. */
+  isRevoked: z.literal(true).optional(),
   dataDir: z.string(),
   addresses: z.array(z.string()),
   http: z.record(z.string(), z.string()),

@@ -8,6 +8,7 @@ export interface SelfFacts extends Pick<StatusView, 'pid' | 'uptimeMs' | 'ready'
   readonly card: NodeCard;
   readonly log: StatusView['log'];
   readonly events: StatusView['events'];
+  readonly isRevoked?: true;
   readonly pendingBodies?: number;
   readonly generals: readonly GeneralLoad[];
   readonly rssBytes: number;

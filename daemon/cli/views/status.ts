@@ -3,7 +3,6 @@ import type { Concern, StatusView } from '../../../protocols/api/operator.ts';
 import { formatBuild } from '../../../protocols/build.ts';
 import { describeAssumedContext } from '../../../protocols/display/context-text.ts';
 import { formatPercent } from '../../../protocols/display/percent.ts';
-import { MeshError } from '../../../protocols/errors.ts';
 import type { GeneralLoad } from '../../../protocols/presence.ts';
 import { renderFacts } from '../output/facts.ts';
 import { formatElapsed, formatShortDuration } from '../output/humanize.ts';
@@ -26,16 +25,9 @@ export const statusRendering: Rendering<StatusView> = {
       .join('\n'),
 };
 
-/** A revoked node still passes its readiness checks. */
-function isRevoked({ name, org, concerns }: StatusView): boolean {
-  const { message } = new MeshError('node-revoked', { org });
-  return concerns.some(({ problem, nodes = [name] }) => problem === message && nodes.includes(name));
-}
-
-function renderHeadline(view: StatusView, { paint }: Display): string {
-  const { name, ready, roles, uptimeMs } = view;
+function renderHeadline({ name, ready, isRevoked, roles, uptimeMs }: StatusView, { paint }: Display): string {
   const readiness = ready ? paint.green('ready') : paint.red('not ready');
-  const state = isRevoked(view) ? paint.red('revoked') : readiness;
+  const state = isRevoked ? paint.red('revoked') : readiness;
   return `${paint.bold(sanitize(name))} is ${state}: ${roles.join(', ')}, up ${formatShortDuration(uptimeMs)}\n`;
 }
 

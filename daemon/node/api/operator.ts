@@ -29,6 +29,7 @@ import type { Core } from '../core.ts';
 import { createApprovalPredicate } from '../forges/approvers.ts';
 import { loadOrgHealth } from '../health/health.ts';
 import type { HealthParts } from '../health/parts.ts';
+import { findOwnRevocation } from '../orgs/retirement.ts';
 import { composeDoctor } from './doctor.ts';
 import { composePeers } from './peers.ts';
 import { composeRunsApi } from './runs.ts';
@@ -145,6 +146,7 @@ async function collectSelfFacts({ loaded, core, roles, queries, servers }: Opera
     pid: process.pid,
     uptimeMs: Math.round(process.uptime() * 1_000),
     ready: core.isReady(),
+    isRevoked: findOwnRevocation(core) && true,
     ...(core.bodies?.pending ? { pendingBodies: core.bodies.pending } : {}),
     dataDir: config.node.dataDir,
     addresses: [...mesh.addresses()],

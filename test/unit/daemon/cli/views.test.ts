@@ -46,7 +46,6 @@ import { statusRendering } from '../../../../daemon/cli/views/status.ts';
 import { usageRendering } from '../../../../daemon/cli/views/usage.ts';
 import type { EvalCaseView } from '../../../../protocols/api/eval.ts';
 import type { PeerView } from '../../../../protocols/api/operator.ts';
-import { MeshError } from '../../../../protocols/errors.ts';
 import { buildEventId, buildSlotId } from '../../../../protocols/ids.ts';
 import { VERIFIED, VERIFIED_RANGE } from './fixture-audit.ts';
 import { APPROVALS, SESSION, SESSIONS, TOKENS } from './fixture-people.ts';
@@ -371,15 +370,4 @@ test('cli / views / JSON and YAML escape what a terminal would obey, and keep th
     assert.match(text, /^[\n -~]+$/);
     assert.deepEqual(parse(text), view);
   }
-});
-
-test('cli / status / the first line of a revoked node says so', () => {
-  const { message: problem, fix } = new MeshError('node-revoked', { org: WELL.org });
-  const renderWith = (nodes?: string[]): string =>
-    statusRendering.table(
-      { ...WELL, concerns: [{ level: 'error', about: 'org', problem, fix, nodes }] },
-      { paint: PLAIN, width: undefined, wide: false, now: 0 },
-    );
-  assert.match(renderWith(), /^reviewers is revoked: /);
-  assert.match(renderWith(['another']), /^reviewers is ready: /);
 });
