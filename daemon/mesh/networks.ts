@@ -31,6 +31,7 @@ export function createNetworks(blocks: readonly string[]): Networks {
   };
 }
 
+/** Valid on a single link only. */
 export const LINK_LOCAL = createNetworks(['169.254.0.0/16', 'fe80::/10']);
 
 /** Every address but the link-local ones, at which clouds serve credentials. */

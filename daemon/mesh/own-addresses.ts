@@ -21,7 +21,6 @@ const MAX_OBSERVED = 3;
 
 /** Bridges of containers and virtual machines: other machines use the same addresses for their own bridges. */
 const BRIDGE_INTERFACE = /^(docker|br-|virbr|cni|podman|lxc|veth|flannel|cilium)/;
-/** Valid on a single link only. */
 
 /** Returns the multiaddrs that a node announces to its peers, the most likely to work first. */
 export function computeOwnAddresses({ listen, announce, interfaces, observed }: AddressSources): readonly string[] {
