@@ -109,6 +109,8 @@ describe('the editor of a run', { timeout: 2 * LONG_MS }, () => {
     await signIn(page, 'sesame');
     await page.getByText('Incorrect password').waitFor();
     await signIn(page, password);
+    // This dialog opens seconds after the files are shown, and blocks every click.
+    await page.getByRole('button', { name: "No, I don't trust the authors" }).click();
     await page.getByRole('treeitem', { name: 'repository' }).click();
     await page.getByRole('treeitem', { name: 'README.md' }).dblclick();
     await page.locator('.view-lines', { hasText: '# An API' }).click();
