@@ -5,7 +5,7 @@ import { plural } from '../../lib/plural.ts';
 import { sumBy } from '../../lib/sum.ts';
 import { abortable } from '../../lib/timeout.ts';
 import type { ReviewProgress, ReviewRequest, ReviewView } from '../../protocols/api/review.ts';
-import { asMeshError } from '../../protocols/errors.ts';
+import { asMeshError, MeshError } from '../../protocols/errors.ts';
 import { parsePeerId } from '../../protocols/ids.ts';
 import type { AssumedContext } from '../../protocols/work/context-window.ts';
 import { createDefaultParts } from '../../roles/general/handlers.ts';
@@ -14,7 +14,7 @@ import { OwnSecrets } from '../../roles/text/secrets/own-secrets.ts';
 import { createRedactor, redactJson } from '../../roles/text/secrets/redact.ts';
 import type { Config } from '../config/config.ts';
 import { composeCodeReaders } from '../node/forges/repository-access.ts';
-import { listConfiguredProviders } from '../node/models/model-plan.ts';
+import { buildModelPlan, listConfiguredProviders } from '../node/models/model-plan.ts';
 import { collectSecrets } from '../node/secrets.ts';
 import { createRuntime } from '../runtime.ts';
 import { loadGenerals } from '../templates/generals.ts';
@@ -81,6 +81,10 @@ async function reviewIn(dir: string, request: ReviewRequest, options: ReviewOpti
   const onProgress = (line: string) => signal.aborted || options.onProgress(redact(line));
   const log = new MemoryLog(PEER, runtime.ulid(), redact);
   const providers = listConfiguredProviders(config.model);
+  if (request.requireModel && buildModelPlan(config.model, providers).classes.small.length === 0) {
+    const fix = 'Set OPENAI_API_KEY, or AI_MODEL_PROVIDER=anthropic and AI_API_KEY. An empty variable counts as unset.';
+    throw new MeshError('usage', { problem: '--require-model is set, but no model is configured' }, { fix });
+  }
   const targetParts = { config, env, dir, runtime, redact, learnSecret: secrets.learn, signal };
   // Loads the model client while git runs.
   const [target, models] = await Promise.all([
@@ -104,8 +108,8 @@ async function reviewIn(dir: string, request: ReviewRequest, options: ReviewOpti
       target.change.kind === 'uncommitted' ? ['To review commits, pass their base, such as --base main.'] : [];
     const notes = [...target.notes, ...hint];
     return finish({
-      state: 'complete',
-      verdict: 'No changes to review.',
+      state: target.isUnknown ? 'not-done' : 'complete',
+      verdict: target.isUnknown ? 'Not reviewed.' : 'No changes to review.',
       advice: [],
       findings: [],
       generals: [],

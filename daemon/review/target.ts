@@ -5,6 +5,7 @@ import type { ReviewThreads } from '../../roles/ports/forge/review-threads.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { Redact } from '../../roles/text/secrets/redact.ts';
 import type { Config } from '../config/config.ts';
+import type { GitCredentialProvider } from '../workspace/git-workspaces.ts';
 import type { GitDirectories } from '../workspace/reader/git-directories.ts';
 
 /** A change to review, in the form that generals expect: a pull request on a forge. */
@@ -14,9 +15,21 @@ export interface ReviewTarget {
   readonly forge: Forge;
   /** Where git finds its commits. */
   readonly directories: GitDirectories;
+  readonly source?: WorkspaceSource;
+  /** Set if the change cannot be determined. The diff is then empty, and a note says why. */
+  readonly isUnknown?: boolean;
   /** Set if the review is to be published. */
   readonly destination?: ReviewDestination;
   readonly notes: readonly string[];
+}
+
+/** Where a workspace gets the commits of a change. */
+export interface WorkspaceSource {
+  /** The git server of the repository and its public submodules. Default: the configured GitHub. */
+  readonly siteUrl?: string;
+  readonly credentials?: GitCredentialProvider;
+  /** Set for a local change, whose commits no server has. */
+  readonly checkout?: { readonly root: string; readonly objectsDir: string };
 }
 
 export interface ReviewDestination {

@@ -10,10 +10,14 @@ export interface ReviewRequest {
   readonly base?: string;
   /** Default: `HEAD`. */
   readonly head?: string;
+  /** Reviews the index alone: what `git commit` would record. */
+  readonly staged?: boolean;
   /** Empty: the generals that the routes assign to a new pull request. */
   readonly generals: readonly string[];
   /** Publishes the review on the pull request. */
   readonly post: boolean;
+  /** Fails before any work if no model is configured, instead of applying the fixed rules. */
+  readonly requireModel?: boolean;
 }
 
 export interface ReviewedChange {

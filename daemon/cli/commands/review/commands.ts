@@ -10,6 +10,7 @@ export const REVIEW_COMMANDS: CommandTable = [
       'Requires a model API key (OPENAI_API_KEY) but no daemon. Without a key, only the fixed rules run. If the context window of the model is unknown, a small one is assumed: set AI_CONTEXT_TOKENS. Never modifies the checkout. Exits with 1 if a defect meets --fail-on, and with 6 if the review is incomplete. See docs/review-command.md.',
     operands: [{ name: 'url', help: 'URL of a pull request (default: the changes in this checkout)' }],
     options: [
+      { name: 'staged', type: 'switch', help: 'review only what is staged for the next commit' },
       { name: 'base', type: 'text', value: 'REF', help: 'review the commits that are not in this branch or commit' },
       { name: 'head', type: 'text', value: 'REF', help: 'last commit to review with --base', fallback: 'HEAD' },
       { name: 'post', type: 'switch', help: 'post the review on the pull request; requires a token' },
@@ -19,6 +20,11 @@ export const REVIEW_COMMANDS: CommandTable = [
         value: 'SEVERITY',
         choices: SEVERITIES,
         help: 'exit with 1 if a defect has at least this severity',
+      },
+      {
+        name: 'require-model',
+        type: 'switch',
+        help: 'exit with 2 if no model is configured, as with an empty API key',
       },
       {
         name: 'general',

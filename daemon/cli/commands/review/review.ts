@@ -17,8 +17,10 @@ export const run: CommandHandler = async (args, terminal) => {
     url: getString(args, 'url'),
     base: getString(args, 'base'),
     head: getString(args, 'head'),
+    staged: isOn(args, 'staged'),
     generals: getList(args, 'general').flatMap((text) => text.split(',')),
     post: isOn(args, 'post'),
+    requireModel: isOn(args, 'require-model'),
   };
   const signal = terminal.interrupted();
   const progress = createStepProgress(terminal);

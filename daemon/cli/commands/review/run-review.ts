@@ -21,9 +21,11 @@ export async function runReview(
   terminal: Terminal,
   control: ReviewControl,
 ): Promise<ReviewView> {
-  const { url, base, head, post } = request;
+  const { url, base, head, staged, post } = request;
   if (url !== undefined && base !== undefined) throw usageError('pass either a pull request or --base, not both');
   if (head !== undefined && base === undefined) throw usageError('--head requires --base');
+  if (staged && (url !== undefined || base !== undefined))
+    throw usageError('--staged cannot be combined with --base or a pull request');
   if (post && url === undefined) throw usageError('--post requires the URL of a pull request');
   useNetwork(terminal);
   // As a configuration flag, `--general` would set the generals that a node offers.
