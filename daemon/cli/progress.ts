@@ -1,5 +1,5 @@
 import { formatShortDuration } from './output/humanize.ts';
-import { sanitize } from './output/sanitize.ts';
+import { defuseCommands, sanitize } from './output/sanitize.ts';
 import type { Terminal } from './terminal.ts';
 
 /** Time between two updates: short enough to see progress. */
@@ -40,7 +40,8 @@ export interface StepProgress {
 
 /** Writes a line for each step. A terminal also gets a running clock below them. */
 export function createStepProgress({ stderr, now }: Pick<Terminal, 'stderr' | 'now'>): StepProgress {
-  if (!stderr.isTTY) return { step: (text) => stderr.write(`${sanitize(text)}\n`), end: () => undefined };
+  const toLine = (text: string) => `${defuseCommands(sanitize(text))}\n`;
+  if (!stderr.isTTY) return { step: (text) => stderr.write(toLine(text)), end: () => undefined };
   const startedAt = now();
   const clear = '\r\u001b[K';
   const timer = setInterval(() => stderr.write(`${clear}… ${formatShortDuration(now() - startedAt)}`), 1_000);
@@ -48,7 +49,7 @@ export function createStepProgress({ stderr, now }: Pick<Terminal, 'stderr' | 'n
   return {
     step: (text) => {
       hasSteps = true;
-      stderr.write(`${clear}${sanitize(text)}\n`);
+      stderr.write(`${clear}${toLine(text)}`);
     },
     end: () => {
       clearInterval(timer);

@@ -1,7 +1,7 @@
 import { asMeshError, ERRORS } from '../../protocols/errors.ts';
 import { toExitCode } from './exit-codes.ts';
 import { selectPaint } from './output/paint.ts';
-import { sanitize } from './output/sanitize.ts';
+import { defuseCommands, escapeUnsafe, sanitize } from './output/sanitize.ts';
 import type { Terminal } from './terminal.ts';
 
 /** An error as a command reports it. */
@@ -28,12 +28,11 @@ export function reportError(error: unknown, { json, listedBy }: ReportErrorOptio
   const { stderr } = terminal;
   if (json) {
     const { code, detail, fix } = report;
-    stderr.write(`${JSON.stringify({ type: `urn:mindmesh:problem:${code}`, code, detail, fix })}\n`);
+    stderr.write(`${escapeUnsafe(JSON.stringify({ type: `urn:mindmesh:problem:${code}`, code, detail, fix }))}\n`);
   } else {
     const paint = selectPaint(stderr, terminal.env);
-    stderr.write(
-      `${paint.red('error:')} ${sanitize(report.detail, '\n')}\n${paint.bold('fix:')} ${sanitize(report.fix)}\n`,
-    );
+    const text = `${paint.red('error:')} ${sanitize(report.detail, '\n')}\n${paint.bold('fix:')} ${sanitize(report.fix)}\n`;
+    stderr.write(defuseCommands(text));
   }
   return report.exit;
 }

@@ -1,5 +1,5 @@
 import type { Display, Format, Rendering } from './rendering.ts';
-import { escapeUnsafe, sanitize } from './sanitize.ts';
+import { defuseCommands, escapeUnsafe, sanitize } from './sanitize.ts';
 
 /** Renders a view in the given format. The text ends with a newline unless it is empty. */
 export async function render<T>(
@@ -10,9 +10,9 @@ export async function render<T>(
 ): Promise<string> {
   switch (format) {
     case 'table':
-      return rendering.table(view, { ...display, wide: false });
+      return defuseCommands(rendering.table(view, { ...display, wide: false }));
     case 'wide':
-      return rendering.table(view, { ...display, width: undefined, wide: true });
+      return defuseCommands(rendering.table(view, { ...display, width: undefined, wide: true }));
     case 'json':
       return `${escapeUnsafe(JSON.stringify(view, null, 2))}\n`;
     case 'yaml':
@@ -20,7 +20,7 @@ export async function render<T>(
     case 'name':
       return rendering
         .names(view)
-        .map((name) => `${sanitize(name)}\n`)
+        .map((name) => `${defuseCommands(sanitize(name))}\n`)
         .join('');
   }
 }
