@@ -10,16 +10,18 @@ export interface DiffFile {
 /** Why a file needs no review: a program generated it from others. */
 export type GeneratedKind = 'lock file' | 'generated' | 'vendored';
 
+/** Directories into which package managers install. Names that sources also use, such as `deps`, are not among them. */
+const PACKAGE_DIRECTORY =
+  /(^|\/)(node_modules|bower_components|jspm_packages|\.pnpm-store|\.yarn\/(cache|releases|unplugged)|(site|dist)-packages|__pypackages__|\.(venv|tox|nox|eggs|terraform|pub-cache|dart_tool)|\.m2\/repository|\.gradle\/caches|\.cargo\/registry|\.nuget\/packages|pkg\/mod(?=\/(cache\/download\/|.*@v\d))|(Carthage\/C|\.build\/c)heckouts|(?<=^|(ios|macos)\/)Pods|renv\/library|vcpkg_installed|elm-stuff)\//;
+
 const GENERATED_PATTERNS: readonly (readonly [GeneratedKind, RegExp])[] = [
   [
     'lock file',
     /(^|\/)(package-lock\.json|npm-shrinkwrap\.json|(yarn|poetry|uv|Cargo|Gemfile|composer|flake)\.lock|pnpm-lock\.yaml|bun\.lockb?|go\.sum|gradle\.lockfile)$/,
   ],
+  ['vendored', PACKAGE_DIRECTORY],
   // Under a source folder, `vendor` and `dist` are ordinary names.
-  [
-    'vendored',
-    /(^|\/)(node_modules|\.yarn\/releases)\/|^(?!(.*\/)?(src|app|lib|internal|pkg)\/(.*\/)?vendor\/)(.*\/)?(vendor|third_party)\//,
-  ],
+  ['vendored', /^(?!(.*\/)?(src|app|lib|internal|pkg)\/(.*\/)?vendor\/)(.*\/)?(vendor|third_party)\//],
   ['generated', /^(?!(.*\/)?(src|app|lib)\/(.*\/)?dist\/)(.*\/)?dist\/.*\.([cm]?js|css|html|d\.[cm]?ts)$/],
   [
     'generated',
@@ -52,6 +54,12 @@ const SIZE_WEIGHT = 1 / 8;
 
 export function classifyGenerated(path: string): GeneratedKind | undefined {
   return GENERATED_PATTERNS.find(([, form]) => form.test(path))?.[0];
+}
+
+/** Returns the directory of installed packages that contains a file, with a final slash. */
+export function findPackageDirectory(path: string): string | undefined {
+  const match = PACKAGE_DIRECTORY.exec(path);
+  return match === null ? undefined : path.slice(0, match.index + match[0].length);
 }
 
 /**

@@ -59,10 +59,16 @@ const MADE = {
   'vendor/github.com/x/y.go': 'vendored',
   'services/api/vendor/lib/x.rb': 'vendored',
   'src/node_modules/x/index.js': 'vendored',
+  'env/lib/python3.12/site-packages/six.py': 'vendored',
+  'ios/Pods/Alamofire/Source/Session.swift': 'vendored',
+  '.go/pkg/mod/golang.org/x/net@v0.1.0/idna.go': 'vendored',
+  'infra/.terraform/modules/vpc/main.tf': 'vendored',
   'yarn.lock': 'lock file',
   // Sources in folders of those names.
   'mathlib/dist/normal.py': undefined,
   'dist/gamma.go': undefined,
+  'pkg/mod/parse.go': undefined,
+  'Controllers/Pods/List.cs': undefined,
   'src/stats/dist/normal.js': undefined,
   'app/models/vendor/invoice.rb': undefined,
 };
