@@ -1,5 +1,6 @@
 import { isAtLeast } from '../../../protocols/events/event-constants.ts';
 import type { RepositorySettings } from '../../../protocols/repositories/repository-settings.ts';
+import type { Proof } from '../../../protocols/work/proof.ts';
 import type { Advice } from './advice.ts';
 import { isOpenRemark, type Remark } from './remarks.ts';
 import type { Suggestion } from './suggestion.ts';
@@ -18,6 +19,9 @@ export interface RemarkAtForge extends Remark {
   readonly isClosed: boolean;
   /** Node id of its unresolved thread. */
   readonly thread?: string;
+  readonly proof?: Proof;
+  /** Set if its inline comment shows the proof. */
+  readonly isProofOnLine?: true;
 }
 
 export interface ReviewPlanInput {

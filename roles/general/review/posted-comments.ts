@@ -10,6 +10,7 @@ import { findCommentableLines } from '../diff/lines.ts';
 import type { RecordedEffect } from './history.ts';
 import { createFileReader } from './note.ts';
 import type { RemarkAtForge } from './plan.ts';
+import { selectProof } from './proofs.ts';
 import type { PullRecords } from './pull-records.ts';
 import { hasId, isOpenRemark, type Remark } from './remarks.ts';
 import { mapRemarkLine, type ReadFile } from './repeats.ts';
@@ -35,11 +36,11 @@ export function deriveReviewKey(subject: string, head: string, event: MeshEvent)
 
 /**
  * Adds the current state to remarks: whether a review contains them, whether people closed them, where their lines
- * are now, and whether their fixes apply there.
+ * are now, whether their fixes apply there, and their proofs.
  */
 export async function withForgeState(
   remarks: readonly Remark[],
-  { written }: Pick<PullRecords, 'written'>,
+  { written, proofs }: Pick<PullRecords, 'written' | 'proofs'>,
   { pull, threads, forge, syntax, redact, signal }: ForgeState,
 ): Promise<readonly RemarkAtForge[]> {
   if (remarks.length === 0) return [];
@@ -60,6 +61,7 @@ export async function withForgeState(
       isClosed: isOpenRemark(remark) && thread?.isResolved === true,
       thread: thread?.isResolved === false ? thread.id : undefined,
       lineNow: isOpenRemark(remark) ? await findCommentLine(remark, files, pull.head.sha, read) : undefined,
+      proof: selectProof(remark, proofs),
     };
     result.push(await withSuggestion(current, source));
   }

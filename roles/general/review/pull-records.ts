@@ -2,6 +2,7 @@ import type { MeshEvent } from '../../../protocols/events/event.ts';
 import type { EventId } from '../../../protocols/ids.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../replica/queries/event-histories.ts';
 import { loadJudgements, type RecordedJudgement } from '../../replica/queries/judgements.ts';
+import { loadProofs, type RecordedProof } from '../../replica/queries/proofs.ts';
 import { loadDecidedEventIds } from '../../replica/queries/subject-events.ts';
 import type { EventHistory } from '../../replica/tables/event-history.ts';
 import { loadDetachedChecks } from './detached-checks.ts';
@@ -28,6 +29,8 @@ export interface PullRecords {
   readonly judgements: readonly RecordedJudgement[];
   /** The verdicts of `judgements` that apply. */
   readonly verdicts: readonly Decision[];
+  /** Oldest first. */
+  readonly proofs: readonly RecordedProof[];
 }
 
 /** @param except an event that is being processed: its own results are not earlier ones */
@@ -61,7 +64,8 @@ export async function loadPullRecords(
   const relevant = dropRedundantPasses(entries);
   const at = Math.max(0, ...relevant.map((each) => each.at));
   const judged = await loadVerdicts(subject, parts);
-  return { reviews: relevant.map(({ review }) => review), event, at, open, written, ...judged };
+  const proofs = await loadProofs(subject, parts.tables);
+  return { reviews: relevant.map(({ review }) => review), event, at, open, written, proofs, ...judged };
 }
 
 export async function loadVerdicts(subject: string, { tables }: EventHistoryParts) {

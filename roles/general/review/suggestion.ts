@@ -63,7 +63,7 @@ export async function validateSuggestion(
 }
 
 /** A final line break ends the last line, and adds none. */
-function splitReplacement(replacement: string): readonly string[] {
+export function splitReplacement(replacement: string): readonly string[] {
   return replacement === '' ? [] : replacement.replace(/\r?\n$/, '').split(/\r?\n/);
 }
 

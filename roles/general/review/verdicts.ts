@@ -1,6 +1,6 @@
 import { computeDigest, type EventId, type SlotId } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
-import { ACTION_PAYLOAD_BYTES } from '../../../protocols/records/agent-records.ts';
+import { ACTION_PAYLOAD_BYTES, type ActionRecord } from '../../../protocols/records/agent-records.ts';
 import { timestamp } from '../../../protocols/time.ts';
 import { type Judgement, REMARKS_JUDGED, type Verdict } from '../../../protocols/work/verdicts.ts';
 import type { Runtime } from '../../ports/runtime.ts';
@@ -38,11 +38,17 @@ export function withdrawRemark(
 }
 
 /** @param name deduplicates judgements: of several with the same name on a pull request, the first applies */
-export async function recordJudgement(
+export function recordJudgement(judge: Judge, name: string, judgement: Judgement, parts: VerdictParts): Promise<void> {
+  const actionId = `${JUDGEMENT_ID_PREFIX}${computeDigest([judge.subject, name], 20)}`;
+  const payload = fitJudgement(judgement, parts.redact);
+  return recordRemarkAction(judge, { actionId, actionType: REMARKS_JUDGED, payload }, parts);
+}
+
+/** Records an action on the pull request's subject, where the publisher finds it. */
+export async function recordRemarkAction(
   { subject, eventId, slot, general, actor }: Judge,
-  name: string,
-  judgement: Judgement,
-  { journal, runtime, redact }: VerdictParts,
+  action: Pick<ActionRecord, 'actionId' | 'actionType' | 'payload'>,
+  { journal, runtime }: VerdictParts,
 ): Promise<void> {
   await journal.append({
     v: WIRE_VERSION,
@@ -50,12 +56,10 @@ export async function recordJudgement(
     type: 'action',
     eventId,
     slot,
-    actionId: `${JUDGEMENT_ID_PREFIX}${computeDigest([subject, name], 20)}`,
     conversationId: subject,
     agentType: general,
-    actionType: REMARKS_JUDGED,
-    payload: fitJudgement(judgement, redact),
     actor,
+    ...action,
   });
 }
 

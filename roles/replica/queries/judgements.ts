@@ -1,28 +1,16 @@
 import type { EventId } from '../../../protocols/ids.ts';
 import { type Judgement, JudgementSchema, REMARKS_JUDGED } from '../../../protocols/work/verdicts.ts';
-import { KEY_SEPARATOR, sortable, type Tables, tableKey } from '../../ports/store/tables.ts';
-import { getRow } from '../tables/rows.ts';
+import type { Tables } from '../../ports/store/tables.ts';
+import { loadRecordedActions, type Recorded } from './subject-actions.ts';
 
-/** Prefix of the ids of these actions, so that a subject's other actions need not be read. */
 export const JUDGEMENT_ID_PREFIX = 'verdict-';
 
-export interface RecordedJudgement extends Judgement {
-  /** Wall clock. */
-  readonly at: number;
-  readonly eventId?: EventId;
-}
+export type RecordedJudgement = Recorded<Judgement>;
 
-/** Returns what was decided about the remarks of a pull request, oldest first: the same order on every node. */
-export async function loadJudgements(subject: string, tables: Tables): Promise<readonly RecordedJudgement[]> {
-  const index = await tables.range('agent_actions_subject', { prefix: tableKey(subject, '') });
-  return index.flatMap(([key]): RecordedJudgement[] => {
-    const id = key.slice(key.lastIndexOf(KEY_SEPARATOR) + 1);
-    const row = id.startsWith(JUDGEMENT_ID_PREFIX) ? getRow(tables, 'agent_actions', id) : undefined;
-    const judgement = row?.action_type === REMARKS_JUDGED ? JudgementSchema.safeParse(row.payload).data : undefined;
-    if (row === undefined || judgement === undefined) return [];
-    const by = getRow(tables, 'agent_actions_created_at', tableKey(sortable(row.created_at), id));
-    return [{ ...judgement, at: row.created_at, ...(typeof by === 'object' && { eventId: by.eventId }) }];
-  });
+/** Returns what was decided about the remarks of a pull request, oldest first. */
+export function loadJudgements(subject: string, tables: Tables): Promise<readonly RecordedJudgement[]> {
+  const kind = { idPrefix: JUDGEMENT_ID_PREFIX, type: REMARKS_JUDGED, schema: JudgementSchema };
+  return loadRecordedActions(subject, kind, tables);
 }
 
 /** Returns the finished checks and the withdrawals that were recorded with one event. */

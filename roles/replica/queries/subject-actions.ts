@@ -1,5 +1,6 @@
 import type * as z from 'zod';
-import { KEY_SEPARATOR, type Tables, tableKey } from '../../ports/store/tables.ts';
+import type { EventId } from '../../../protocols/ids.ts';
+import { KEY_SEPARATOR, sortable, type Tables, tableKey } from '../../ports/store/tables.ts';
 import { getRow } from '../tables/rows.ts';
 
 /** Returns the payloads of a subject's actions of one type, oldest first. Skips those that do not match the schema. */
@@ -12,4 +13,31 @@ export async function loadSubjectActions<T>(
   return keys
     .map(([key]) => getRow(tables, 'agent_actions', key.slice(key.lastIndexOf(KEY_SEPARATOR) + 1)))
     .flatMap((row) => (row?.action_type === type && schema.safeParse(row.payload).data) || []);
+}
+
+/** The payload of an action, with its wall-clock time and its event. */
+export type Recorded<T> = T & { readonly at: number; readonly eventId?: EventId };
+
+interface ActionKind<T> {
+  /** Prefix of the ids of these actions, so that a subject's other actions need not be read. */
+  readonly idPrefix: string;
+  readonly type: string;
+  readonly schema: z.ZodType<T>;
+}
+
+/** Returns a subject's valid actions of one kind, oldest first: the same order on every node. */
+export async function loadRecordedActions<T extends object>(
+  subject: string,
+  { idPrefix, type, schema }: ActionKind<T>,
+  tables: Tables,
+): Promise<readonly Recorded<T>[]> {
+  const index = await tables.range('agent_actions_subject', { prefix: tableKey(subject, '') });
+  return index.flatMap(([key]): Recorded<T>[] => {
+    const id = key.slice(key.lastIndexOf(KEY_SEPARATOR) + 1);
+    const row = id.startsWith(idPrefix) ? getRow(tables, 'agent_actions', id) : undefined;
+    const payload = row?.action_type === type ? schema.safeParse(row.payload).data : undefined;
+    if (row === undefined || payload === undefined) return [];
+    const by = getRow(tables, 'agent_actions_created_at', tableKey(sortable(row.created_at), id));
+    return [{ ...payload, at: row.created_at, ...(typeof by === 'object' && { eventId: by.eventId }) }];
+  });
 }
