@@ -1,4 +1,5 @@
 import type { Severity } from '../events/event.ts';
+import type { Proof } from '../work/proof.ts';
 import type { Incomplete } from '../work/result.ts';
 
 /** What `mindmesh review` reviews. Nothing set: the uncommitted changes of the checkout. */
@@ -57,7 +58,12 @@ export interface ReviewFinding {
   readonly kind: 'defect' | 'test';
   readonly generals: readonly string[];
   readonly engine: 'model' | 'offline-rules';
+  /** With `prove`. */
+  readonly proof?: FindingProof;
 }
+
+/** `replacement` is tested only if the proof passed with the `suggestion`. */
+export type FindingProof = Omit<Proof, 'remark' | 'head'>;
 
 export interface GeneralReview {
   readonly name: string;
