@@ -144,6 +144,8 @@ export const LAYER_RULES: LayerRules = {
     { path: 'daemon/cli/commands/policy/', imports: [...COMMAND, 'daemon/orgs/'], pure: false },
     { path: 'daemon/cli/commands/generals/eval.ts', imports: [...COMMAND, 'daemon/offline/evaluate.ts'], pure: false },
     { path: 'daemon/cli/commands/backup-keys.ts', imports: [...COMMAND, 'daemon/backup/'], pure: false },
+    // reviewdog posts their texts as comments.
+    { path: 'daemon/cli/views/reports/', imports: [...COMMAND, 'roles/general/markdown/outgoing.ts'], pure: false },
     { path: 'daemon/cli/', imports: COMMAND, pure: false },
     { path: 'daemon/main.ts', imports: COMMAND, pure: false },
     { path: 'daemon/runtime.ts', imports: [...ADAPTER, 'daemon/clock.ts'], pure: false },

@@ -1,0 +1,39 @@
+import type { ReviewView } from '../../../../protocols/api/review.ts';
+import type { Severity } from '../../../../protocols/events/event.ts';
+import { renderBlocks } from '../../../../roles/general/markdown/outgoing.ts';
+import { type Annotation, toAnnotations } from './annotations.ts';
+
+const SEVERITY_NAMES: Readonly<Record<Severity, string>> = {
+  critical: 'ERROR',
+  high: 'ERROR',
+  medium: 'WARNING',
+  low: 'INFO',
+  info: 'INFO',
+};
+
+/** GitLab runs such a line of a comment, for example `/merge`, with the permissions of reviewdog's token. */
+const QUICK_ACTION = /^(?=\/[a-z])/gim;
+
+/** Returns reviewdog's `DiagnosticResult`. https://github.com/reviewdog/reviewdog/tree/master/proto/rdf */
+export function toRdjson(view: ReviewView): object {
+  return { source: { name: 'mindmesh' }, diagnostics: toAnnotations(view).map(toDiagnostic) };
+}
+
+function toDiagnostic({ finding, rule, severity, path, line, endLine, title }: Annotation): object {
+  const { detail, replacement } = finding;
+  // Without columns, a range consists of whole lines.
+  const range = { start: { line }, end: { line: endLine } };
+  return {
+    message: toComment(`${title}\n\n${detail}`),
+    location: { path: path.toWellFormed(), range },
+    severity: SEVERITY_NAMES[severity],
+    code: { value: rule },
+    suggestions: replacement === undefined ? [] : [{ range, text: replacement }],
+  };
+}
+
+/** reviewdog posts a message unchanged, so it is sanitized like a remark (T7). Its secrets are already masked. */
+function toComment(text: string): string {
+  const markdown = renderBlocks(text.toWellFormed(), (masked) => masked);
+  return markdown.replaceAll(QUICK_ACTION, ' ');
+}
