@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import type { EffectKey } from '../../protocols/effects/effects.ts';
 import { parseEffectKey, parseRemarkId } from '../../protocols/effects/marker.ts';
+import { withoutNote } from '../../protocols/effects/remark-note.ts';
 import type { IssueRef } from '../../roles/ports/forge/forge.ts';
 import type { ReviewThread, ReviewThreads } from '../../roles/ports/forge/review-threads.ts';
 import { listOwnComments } from '../forge/effects/comment.ts';
@@ -71,7 +72,7 @@ function toReviewThread({ root, replies, sha }: Thread, remark: string, self: st
     path: root.path,
     ...(root.position > 0 && { line: root.position }),
     head: sha,
-    text: splitMarker(root.body).text.replace(RESOLVED_NOTE, ''),
+    text: splitMarker(withoutNote(root.body)).text.replace(RESOLVED_NOTE, ''),
   };
 }
 

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import type { EffectKey } from '../../protocols/effects/effects.ts';
 import { parseRemarkId } from '../../protocols/effects/marker.ts';
+import { withoutNote } from '../../protocols/effects/remark-note.ts';
 import type { IssueRef } from '../../roles/ports/forge/forge.ts';
 import type { ReviewThread, ReviewThreads } from '../../roles/ports/forge/review-threads.ts';
 import { listOwnComments } from '../forge/effects/comment.ts';
@@ -116,7 +117,7 @@ function toThread(thread: Thread, self: string | undefined): ReviewThread[] {
   const remark = parseRemarkId(first?.body ?? '');
   if (first === undefined || remark === undefined || !isOurs(first, self)) return [];
   const isAnswered = replies.some((each) => !isOurs(each, self));
-  const text = first.body.slice(0, first.body.lastIndexOf('<!--')).trim();
+  const text = withoutNote(first.body.slice(0, first.body.lastIndexOf('<!--'))).trim();
   const head = first.originalCommit?.oid ?? '';
   const state = { isResolved, isAnswered, ...readFeedback(thread, self) };
   return [{ id, remark, ...state, path, head, text, ...(originalLine && { line: originalLine }) }];

@@ -15,6 +15,7 @@ const PHRASES: Readonly<Record<string, Phrase>> = {
   'pull-request': ['open', 'opened', 'a pull request from'],
   reaction: ['react', 'reacted', 'to'],
   'ready-for-review': ['remove', 'removed', 'the draft status of'],
+  'remark-note': ['update', 'updated', 'a remark on'],
   reply: ['reply', 'replied', 'to'],
   'resolved-thread': ['resolve', 'resolved', 'a review thread on'],
   review: ['post', 'posted', 'a review on'],

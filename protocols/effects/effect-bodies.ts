@@ -45,6 +45,9 @@ export const LabelBodySchema = z.object({
 });
 export type LabelBody = z.input<typeof LabelBodySchema>;
 
+/** Short id by which later texts refer to a remark. */
+const RemarkIdSchema = z.string().regex(/^[0-9a-f]{6}$/, 'is not six hex digits');
+
 /**
  * A comment on a line of the new file (`RIGHT`, the default) or of the old one. If the diff does not show the line, the
  * comment becomes part of the review's text.
@@ -56,11 +59,7 @@ const LineCommentSchema = z.object({
   startLine: z.int().positive().optional(),
   side: z.enum(['LEFT', 'RIGHT']).default('RIGHT'),
   text: z.string(),
-  /** Short id by which later texts refer to the remark. */
-  remark: z
-    .string()
-    .regex(/^[0-9a-f]{6}$/, 'is not six hex digits')
-    .optional(),
+  remark: RemarkIdSchema.optional(),
 });
 
 /** A review of one commit of a pull request. `sha`: the reviewed head. */
@@ -71,6 +70,9 @@ export const ReviewBodySchema = z.object({
   comments: z.array(LineCommentSchema).default([]),
 });
 export type ReviewBody = z.input<typeof ReviewBodySchema>;
+
+/** Markdown to add to the inline comment of a remark, in place of an earlier note. */
+export const RemarkNoteBodySchema = z.object({ remark: RemarkIdSchema, text: z.string().min(1) });
 
 /** A review thread on a pull request, by its node id. */
 export const ThreadBodySchema = z.object({ thread: z.string().min(1) });

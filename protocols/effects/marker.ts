@@ -95,6 +95,7 @@ export function stripHtmlComments(text: string): string {
   return stripped.trim() === '' ? text : stripped;
 }
 
-function escapeMarkers(text: string): string {
+/** Disables whatever looks like one of the mesh's hidden lines. */
+export function escapeMarkers(text: string): string {
   return text.replaceAll(/<!--(?=\s*mindmesh:)/g, '&lt;!--');
 }

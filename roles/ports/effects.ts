@@ -26,6 +26,8 @@ export const EFFECT_CLASSES = {
   status: 'exact',
   /** A review thread is either resolved or not. */
   'resolved-thread': 'exact',
+  /** The inline comment of a remark has one note, so a repeat changes nothing. */
+  'remark-note': 'exact',
   /** A review that requests changes is either dismissed or not. */
   dismissal: 'exact',
   /** An account can add each reaction to a comment only once. */

@@ -1,8 +1,9 @@
+import { RemarkNoteBodySchema } from '../../protocols/effects/effect-bodies.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import type { Finding } from '../../protocols/work/result.ts';
 import { assembleEffects } from '../../roles/effects/assemble.ts';
 import { ReviewPublisher, type ReviewPublisherParts } from '../../roles/general/review/publisher.ts';
-import type { EffectAdapters, EffectKind } from '../../roles/ports/effects.ts';
+import type { CreationOutcome, EffectAdapters, EffectKind } from '../../roles/ports/effects.ts';
 import type { ForgePullRequest } from '../../roles/ports/forge/forge.ts';
 import type { ReviewThread, ReviewThreads } from '../../roles/ports/forge/review-threads.ts';
 import { maskSecrets } from '../../roles/text/secrets/redact.ts';
@@ -22,6 +23,8 @@ export class PullWorld {
   readonly written = { comment: new OutsideWorld(), review: new OutsideWorld(), 'check-run': new OutsideWorld() };
   readonly resolved = new OutsideWorld();
   readonly dismissed = new OutsideWorld();
+  /** Every edit of an inline comment, oldest first. */
+  readonly notes: { readonly remark: string; readonly text: string }[] = [];
   readonly pull: { -readonly [K in keyof ForgePullRequest]?: ForgePullRequest[K] } = {
     head: { ref: 'work', sha: HEADS[0], repository: 'acme/app' },
   };
@@ -47,10 +50,21 @@ export class PullWorld {
       comment: comment.adapter(door),
       review: review.adapter(door),
       'check-run': this.written['check-run'].adapter(door),
+      'remark-note': {
+        class: 'exact',
+        create: async (_target, _marker, body) => door?.pass('create', () => this.#note(body)) ?? this.#note(body),
+      },
       'resolved-thread': this.resolved.exact(door),
       dismissal: this.dismissed.exact(door),
     };
     return Object.fromEntries(Object.entries(all).filter(([kind]) => kinds.includes(kind as EffectKind)));
+  }
+
+  #note(body: unknown): CreationOutcome {
+    const note = RemarkNoteBodySchema.parse(body);
+    const isThere = this.notes.findLast(({ remark }) => remark === note.remark)?.text === note.text;
+    if (!isThere) this.notes.push(note);
+    return { outcome: isThere ? 'exists' : 'created', ref: { id: note.remark } };
   }
 
   /** Returns the texts that people read, by kind. */
@@ -79,7 +93,7 @@ export interface ReviewNodeOptions {
 /** Starts a node that writes to pull requests, with the real log and the real effects. */
 export async function reviewNode(name: string, options: ReviewNodeOptions) {
   const { clock, world, disk = new MemoryDisk(), door, writers = [name] } = options;
-  const kinds = options.kinds ?? ['comment', 'review', 'resolved-thread'];
+  const kinds = options.kinds ?? ['comment', 'review', 'remark-note', 'resolved-thread'];
   const runtime = manualRuntime({ clock });
   const node = await startedNode(name, { disk, runtime });
   const parts = { journal: node.replica, tables: disk, runtime };

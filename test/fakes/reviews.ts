@@ -1,4 +1,5 @@
 import { buildSlotId } from '../../protocols/ids.ts';
+import type { Proof } from '../../protocols/work/proof.ts';
 import type { Answer, Finding, Result, ReviewNote } from '../../protocols/work/result.ts';
 import type { RemarkAtForge } from '../../roles/general/review/plan.ts';
 import type { Review } from '../../roles/general/review/remarks.ts';
@@ -14,6 +15,21 @@ export const FAULT: Finding = {
   where: 'src/login.ts',
   line: 2,
 };
+
+/** Reproduces `knownRemark`. */
+export const PROOF = {
+  remark: 'aaaaaa',
+  head: HEADS[0],
+  result: 'reproduced',
+  reason: '',
+  test: {
+    patch: '--- /dev/null\n+++ b/web/login.test.ts\n@@ -0,0 +1 @@\n+test(compares);\n',
+    command: 'node --test login.test.ts',
+    directory: 'web',
+    output: 'not ok 1 compares',
+  },
+  passedWith: { kind: 'suggestion', line: 2, endLine: 2, replacement: 'safe(a, b)' },
+} as const satisfies Proof;
 
 export interface ReviewFields
   extends Partial<Pick<Answer, 'settled' | 'confidence' | 'summary' | 'recommendations' | 'rollout'>>,

@@ -4,7 +4,7 @@ import type { Config } from '../../config/config.ts';
 /** The effect kinds on a forge, grouped by the `effects` key that enables them. */
 const KINDS_BY_KEY = [
   ['comments', ['comment', 'reply', 'reaction']],
-  ['reviews', ['review', 'resolved-thread', 'dismissal']],
+  ['reviews', ['review', 'remark-note', 'resolved-thread', 'dismissal']],
   ['labels', ['label']],
   ['issues', ['issue', 'sub-issue']],
   ['checks', ['check-run', 'status']],

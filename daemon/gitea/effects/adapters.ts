@@ -6,10 +6,12 @@ import { selectAllowed } from '../../forge/effects/allowed.ts';
 import { CheckStatusEffect } from '../../forge/effects/check-status.ts';
 import { CommentEffect } from '../../forge/effects/comment.ts';
 import { IssueEffect } from '../../forge/effects/issue.ts';
+import { RemarkNoteEffect } from '../../forge/effects/remark-note.ts';
 import { StatusEffect } from '../../forge/effects/status.ts';
 import type { OwnAccount } from '../../forge/own-account.ts';
 import { BranchEffect } from './branch.ts';
 import { LabelEffect } from './label.ts';
+import { createLineCommentRoutes } from './line-comments.ts';
 import { MergeEffect } from './merge.ts';
 import { PullRequestEffect } from './pull-request.ts';
 import { ReactionEffect } from './reaction.ts';
@@ -38,6 +40,7 @@ export function createGiteaEffects(
     reply: new ThreadReplyEffect(api, writer),
     reaction: new ReactionEffect(api),
     review: new ReviewEffect({ verdicts: effects.reviews === 'verdicts' }, { ...parts, writer }),
+    'remark-note': new RemarkNoteEffect(createLineCommentRoutes(api), parts),
     'resolved-thread': new ReviewThreadEffect(api),
     dismissal: new ReviewDismissalEffect(parts),
     label: new LabelEffect(api),

@@ -4,6 +4,7 @@ import { selectAllowed } from '../../forge/effects/allowed.ts';
 import { CheckStatusEffect } from '../../forge/effects/check-status.ts';
 import { CommentEffect } from '../../forge/effects/comment.ts';
 import { IssueEffect } from '../../forge/effects/issue.ts';
+import { RemarkNoteEffect } from '../../forge/effects/remark-note.ts';
 import { StatusEffect } from '../../forge/effects/status.ts';
 import { toSiteUrl } from '../addresses.ts';
 import type { OwnParts } from '../own-login.ts';
@@ -11,6 +12,7 @@ import { toOwnAccount } from '../own-login.ts';
 import { BranchEffect } from './branch.ts';
 import { CheckRunEffect } from './check-run.ts';
 import { LabelEffect } from './label.ts';
+import { createLineCommentRoutes } from './line-comments.ts';
 import { MergeEffect } from './merge.ts';
 import { PullRequestEffect } from './pull-request.ts';
 import { ReactionEffect } from './reaction.ts';
@@ -34,6 +36,7 @@ export function createGitHubEffects(
     reply: new ThreadReplyEffect(parts),
     reaction: new ReactionEffect(parts),
     review: new ReviewEffect({ verdicts: effects.reviews === 'verdicts' }, parts),
+    'remark-note': new RemarkNoteEffect(createLineCommentRoutes(account.api), account),
     'resolved-thread': new ReviewThreadEffect(parts),
     dismissal: new ReviewDismissalEffect(parts),
     label: new LabelEffect(parts),

@@ -29,7 +29,12 @@ export function renderBlocks(text: string, redact: Redact): string {
 
 /** Renders a text as blocks of a list item that starts with `- `. The result belongs below that item. */
 export function renderIndented(text: string, redact: Redact): string {
-  return renderBlocks(text, redact)
+  return indentBlocks(renderBlocks(text, redact));
+}
+
+/** Indents Markdown that is made of these results, like `renderIndented`. */
+export function indentBlocks(markdown: string): string {
+  return markdown
     .split('\n')
     .map((line, at) => (line === '' ? '' : `  ${at === 0 ? withoutDelimiterRow(line) : line}`))
     .join('\n');
@@ -49,8 +54,8 @@ export function renderCode(text: string, redact: Redact): string {
 }
 
 /** Renders lines as a plain code block. */
-export function renderCodeBlock(code: string, redact: Redact): string {
-  return fenceCode(sanitizeBlock(`${splitLines(redact(code)).join('\n').replace(/\n$/, '')}\n`), '');
+export function renderCodeBlock(code: string, redact: Redact, language: '' | 'diff' = ''): string {
+  return fenceCode(sanitizeBlock(`${splitLines(redact(code)).join('\n').replace(/\n$/, '')}\n`), language);
 }
 
 /**

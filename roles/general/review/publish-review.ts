@@ -9,7 +9,7 @@ import { formatCause } from '../../../protocols/work/incomplete.ts';
 import type { Syntax } from '../../ports/code/syntax.ts';
 import type { Effect, EffectResult, EffectService } from '../../ports/effects.ts';
 import type { Forge, ForgePullRequest } from '../../ports/forge/forge.ts';
-import type { ReviewThreads } from '../../ports/forge/review-threads.ts';
+import type { ReviewThread, ReviewThreads } from '../../ports/forge/review-threads.ts';
 import { withCurrentName } from '../../replica/tables/connections.ts';
 import { getSubjectNumber } from '../../replica/tables/pulls.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
@@ -25,9 +25,10 @@ import { isLagging } from './lag.ts';
 import { countOutcomes, type OutcomeParts } from './outcomes/count-outcomes.ts';
 import { isUnresolved, planReview, type RemarkAtForge, type ReviewPlan } from './plan.ts';
 import { deriveReviewKey, encodeRemarks, withForgeState } from './posted-comments.ts';
+import { formatProofNote } from './proof-text.ts';
 import { isOpening, readPublished } from './published.ts';
 import { loadVerdicts, type PullRecords } from './pull-records.ts';
-import { collectRemarks } from './remarks.ts';
+import { collectRemarks, hasId } from './remarks.ts';
 import { collectAllRemarks } from './restore-remarks.ts';
 import { formatLineComment, formatReviewSummary, formatReviewText, type SummaryFacts } from './summary.ts';
 import { encodeCoverage, summaryKey } from './summary-coverage.ts';
@@ -53,9 +54,9 @@ const SHIPPED_TITLES = GENERALS.map(({ name, title }) => [name, title] as const)
 
 /**
  * Checks new findings, and updates a pull request from the records: one review of its newest commit with remarks on
- * lines, resolved threads for settled remarks, and the summary last. Each is an effect, so a node that is interrupted
- * can start again without duplicates. A closed or locked pull request gets nothing, and neither does one whose newest
- * commit has no review yet.
+ * lines, their proofs, resolved threads for settled remarks, and the summary last. Each is an effect, so a node that is
+ * interrupted can start again without duplicates. A closed or locked pull request gets nothing, and neither does one
+ * whose newest commit has no review yet.
  * @returns `lagging` if the forge does not show the reviewed commit yet
  */
 export async function publishReview(
@@ -127,6 +128,7 @@ export async function publishReview(
   };
   const publication: Publication = { subject, at, head, key, facts, plan, recorded, perform };
   const isPosted = plan.summary === 'review' || (await writeReview(publication));
+  const noted = await writeProofs(publication, remarks, threads, parts, signal);
   await resolveThreads(publication);
   if (options.verdicts) await dismissReviews(publication, parts, signal);
   if (allowed.check) {
@@ -135,7 +137,13 @@ export async function publishReview(
   }
   // The summary only lists remarks that are on lines by now.
   const lines = new Set(isPosted ? plan.lines : []);
-  const open = plan.open.map((each): RemarkAtForge => (lines.has(each) ? { ...each, posted: 'on its line' } : each));
+  const open = plan.open.map(
+    (each): RemarkAtForge => ({
+      ...each,
+      ...(lines.has(each) && { posted: 'on its line' }),
+      ...(noted.has(each) && { isProofOnLine: true }),
+    }),
+  );
   // Counted before the summary, because no node publishes again once the summary is written.
   const pullFacts = { subject, repository: at.repository, remarks, reviews, threads };
   await countOutcomes(pullFacts, plan.summary === 'review' ? [] : [...lines], parts);
@@ -205,6 +213,36 @@ function buildReviewBody(text: string, sha: string, { lines, blocking }: ReviewP
     ];
   });
   return { sha, verdict: isBlocking ? 'request-changes' : 'comment', text, comments };
+}
+
+/**
+ * Adds proofs to the inline comments of their remarks.
+ * @param earlier the threads before the review was written
+ * @returns the remarks whose comments show their proofs. The summary shows the others.
+ */
+async function writeProofs(
+  { subject, at, facts, plan, recorded, perform }: Publication,
+  remarks: readonly RemarkAtForge[],
+  earlier: readonly ReviewThread[],
+  parts: PublishReviewParts,
+  signal: AbortSignal,
+): Promise<ReadonlySet<RemarkAtForge>> {
+  const noted = new Set<RemarkAtForge>();
+  const hasNewThread = plan.lines.some(({ proof }) => proof !== undefined);
+  const threads = hasNewThread ? await unlessRefused(parts.threads?.ours(at, signal), signal) : earlier;
+  for (const remark of remarks) {
+    const thread = threads?.find((each) => hasId(remark, each.remark));
+    if (thread === undefined || remark.proof === undefined || !parts.service.serves('remark-note')) continue;
+    const body = { remark: thread.remark, text: formatProofNote(remark, remark.proof, thread, facts) };
+    const name = `proof-${thread.remark}`;
+    const key = sharedKey(subject, name);
+    const says = computeDigest([body.text], 12);
+    const write = () => perform({ name, kind: 'remark-note', target: at, body, key, isStanding: true, says });
+    // The effect itself knows only what was written for the same event.
+    const isWritten = recorded.written.findLast((each) => each.key === key)?.says === says;
+    if (isWritten || (await unlessRefused(write(), signal)) !== undefined) noted.add(remark);
+  }
+  return noted;
 }
 
 /** Resolves the threads of settled and dismissed remarks. */

@@ -3,6 +3,7 @@ import { asMeshError } from '../../../protocols/errors.ts';
 import type { EventId, PeerId } from '../../../protocols/ids.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { HOUR_MS } from '../../../protocols/time.ts';
+import { REMARK_PROVED } from '../../../protocols/work/proof.ts';
 import { JudgementSchema, REMARKS_JUDGED } from '../../../protocols/work/verdicts.ts';
 import { StandbyRunner, type Turn } from '../../policy/standby-runner.ts';
 import type { Roster } from '../../ports/mesh/roster.ts';
@@ -115,14 +116,14 @@ export class ReviewPublisher {
     const refreshed = records
       .filter(isRefreshedCheck)
       .flatMap(({ eventId }) => getEventRow(eventId, this.#parts.tables)?.subject ?? []);
-    const dismissed = [...records.flatMap(extractWithdrawalSubjects), ...refreshed];
-    if (events.size + dismissed.length === 0 || this.#turns.isStopped) return;
+    const changed = [...records.flatMap(extractJudgedSubjects), ...refreshed];
+    if (events.size + changed.length === 0 || this.#turns.isStopped) return;
     const named = records.flatMap((record) => (record.type === 'done' ? (record.result.review?.subject ?? []) : []));
     const cancel = this.#parts.runtime.after(DEBOUNCE_MS, () => {
       this.#debounceTimers.delete(cancel);
       const { tables } = this.#parts;
       const affected = [...events].flatMap((id) => findAffectedPull(getEventRow(id, tables), tables) ?? []);
-      for (const subject of new Set([...affected, ...named, ...dismissed])) this.#update(subject);
+      for (const subject of new Set([...affected, ...named, ...changed])) this.#update(subject);
     });
     this.#debounceTimers.add(cancel);
   }
@@ -173,10 +174,11 @@ export class ReviewPublisher {
   }
 }
 
-/** A verification of findings needs no update: the node that ran it publishes next. */
-function extractWithdrawalSubjects(record: MeshRecord): readonly string[] {
-  if (record.type !== 'action' || record.actionType !== REMARKS_JUDGED || record.conversationId === undefined)
-    return [];
+/** Pull requests with a proof or a withdrawal. A verification needs no update: the node that ran it publishes next. */
+function extractJudgedSubjects(record: MeshRecord): readonly string[] {
+  if (record.type !== 'action' || record.conversationId === undefined) return [];
+  if (record.actionType === REMARK_PROVED) return [record.conversationId];
+  if (record.actionType !== REMARKS_JUDGED) return [];
   const { verdicts = [] } = JudgementSchema.safeParse(record.payload).data ?? {};
   return verdicts.some(({ outcome }) => outcome === 'withdrawn') ? [record.conversationId] : [];
 }

@@ -2,14 +2,14 @@ import { sharedKey } from '../../../protocols/effects/effects.ts';
 import type { RecordedEffect } from './history.ts';
 import type { PullRecords } from './pull-records.ts';
 
-type Reviews = Pick<PullRecords, 'at' | 'reviews'> & Partial<Pick<PullRecords, 'judgements'>>;
+type Reviews = Pick<PullRecords, 'at' | 'reviews'> & Partial<Pick<PullRecords, 'judgements' | 'proofs'>>;
 
 export function summaryKey(subject: string) {
   return sharedKey(subject, 'summary');
 }
 
 /**
- * Encodes which reviews and verdicts a summary covers: the time of the newest, and their count. The write time is not
+ * Encodes which reviews, verdicts and proofs a summary covers: the time of the newest, and their count. The write time is not
  * enough, because reviews arrive while the request to the forge is in flight.
  */
 export function encodeCoverage(recorded: Reviews): string {
@@ -17,8 +17,8 @@ export function encodeCoverage(recorded: Reviews): string {
   return `@${at}/${count}`;
 }
 
-function measureCoverage({ at, reviews, judgements = [] }: Reviews) {
-  const times = judgements.filter(({ verdicts }) => verdicts.length > 0).map((each) => each.at);
+function measureCoverage({ at, reviews, judgements = [], proofs = [] }: Reviews) {
+  const times = [...judgements.filter(({ verdicts }) => verdicts.length > 0), ...proofs].map((each) => each.at);
   return { at: Math.max(at, ...times), count: reviews.length + times.length };
 }
 

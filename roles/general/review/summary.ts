@@ -2,6 +2,7 @@ import { plural } from '../../../lib/plural.ts';
 import { isAtLeast } from '../../../protocols/events/event-constants.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
 import {
+  indentBlocks,
   renderBlocks,
   renderCode,
   renderCodeBlock,
@@ -15,6 +16,8 @@ import type { Advice } from './advice.ts';
 import type { ReviewGap } from './gaps.ts';
 import { chooseOpeningSentence, type OpeningFacts } from './opening-sentence.ts';
 import { bySeverityDesc, type RemarkAtForge, type ReviewPlan } from './plan.ts';
+import { formatProof, formatProofResult } from './proof-text.ts';
+import { isSuggestionTested } from './proofs.ts';
 import type { Review } from './remarks.ts';
 import { formatItemMarker, formatSummaryMarker, type MarkedRemark, toMarkedRemark } from './summary-marker.ts';
 
@@ -50,18 +53,21 @@ const MAX_BYTES = 58_000;
 interface SummaryLimits {
   readonly detailChars: number;
   readonly remarks: number;
+  /** Proofs that are shown with their tests. */
+  readonly tests: number;
 }
 
-/** Tried in this order until the summary fits: details are dropped before remarks. */
+/** Tried in this order until the summary fits: details and tests are dropped before remarks. */
 const TRUNCATION_LEVELS: readonly SummaryLimits[] = [
-  { detailChars: Number.POSITIVE_INFINITY, remarks: 300 },
-  { detailChars: 1_000, remarks: 300 },
-  { detailChars: 250, remarks: 300 },
-  { detailChars: 0, remarks: 300 },
-  { detailChars: 0, remarks: 150 },
-  { detailChars: 0, remarks: 100 },
-  { detailChars: 0, remarks: 30 },
-  { detailChars: 0, remarks: MAX_UNFOLDED },
+  { detailChars: Number.POSITIVE_INFINITY, remarks: 300, tests: 300 },
+  { detailChars: 1_000, remarks: 300, tests: 10 },
+  { detailChars: 1_000, remarks: 300, tests: 3 },
+  { detailChars: 250, remarks: 300, tests: 1 },
+  { detailChars: 0, remarks: 300, tests: 0 },
+  { detailChars: 0, remarks: 150, tests: 0 },
+  { detailChars: 0, remarks: 100, tests: 0 },
+  { detailChars: 0, remarks: 30, tests: 0 },
+  { detailChars: 0, remarks: MAX_UNFOLDED, tests: 0 },
 ];
 
 /** Returns a headline with the number of remarks about defects, and whether the commit was fully reviewed. */
@@ -95,9 +101,11 @@ function renderWithin(facts: SummaryFacts, limits: SummaryLimits): string {
   const gapNotes = [...Map.groupBy(gaps, ({ text }) => text)].map(
     ([text, same]) => `> ${same.map(({ title }) => renderInline(title, redact)).join(', ')}: ${text}`,
   );
-  const sorted = open.toSorted(bySeverityDesc);
+  const sorted = open.toSorted((a, b) => Number(isReproduced(b)) - Number(isReproduced(a)) || bySeverityDesc(a, b));
+  const withTest = sorted.filter(({ proof, isProofOnLine }) => proof?.test && !isProofOnLine).slice(0, limits.tests);
   const [defects, testSuggestions] = [sorted.filter(({ isWish }) => !isWish), sorted.filter(({ isWish }) => isWish)];
-  const format = (remarks: readonly RemarkAtForge[]) => remarks.map((remark) => formatItem(remark, facts, limits));
+  const format = (remarks: readonly RemarkAtForge[]) =>
+    remarks.map((remark) => formatItem(remark, facts, { ...limits, hasEvidence: withTest.includes(remark) }));
   const items = format(defects.slice(0, limits.remarks));
   const folded = items.splice(MAX_UNFOLDED);
   const suggestionItems = format(testSuggestions.slice(0, Math.max(0, limits.remarks - defects.length)));
@@ -122,6 +130,10 @@ function renderWithin(facts: SummaryFacts, limits: SummaryLimits): string {
       ? ''
       : formatSummaryMarker([...items, ...folded, ...suggestionItems].flatMap(({ marked }) => marked ?? [])),
   ]);
+}
+
+function isReproduced({ proof }: RemarkAtForge): boolean {
+  return proof?.result === 'reproduced';
 }
 
 function formatAdvice({ title, head, text }: Advice, { head: current, redact }: SummaryFacts): string {
@@ -150,9 +162,14 @@ function fold(label: string, items: readonly ListItem[]): string {
   return items.length === 0 ? '' : joinBlocks([`<details><summary>${label}</summary>`, joinItems(items), '</details>']);
 }
 
+interface ItemLimits extends Pick<SummaryLimits, 'detailChars'> {
+  /** Whether its proof is shown with the test. */
+  readonly hasEvidence: boolean;
+}
+
 /** compat: 17d5b54b parses the visible form of an item, as `legacy.ts` does. */
-function formatItem(remark: RemarkAtForge, facts: SummaryFacts, { detailChars }: SummaryLimits): ListItem {
-  const { severity, title, posted, isOfChecks, isWish } = remark;
+function formatItem(remark: RemarkAtForge, facts: SummaryFacts, { detailChars, hasEvidence }: ItemLimits): ListItem {
+  const { severity, title, posted, isOfChecks, isWish, proof } = remark;
   const { redact, repositoryUrl } = facts;
   const location = formatLocation(remark, repositoryUrl, redact);
   const mark = isOfChecks === true ? '' : ` <sub>${formatFinders(remark, facts)}</sub> ${formatItemMarker(remark)}`;
@@ -160,7 +177,8 @@ function formatItem(remark: RemarkAtForge, facts: SummaryFacts, { detailChars }:
   const isBrief = posted === 'on its line' || detailChars === 0;
   const withFix = joinBlocks([remark.detail, formatPlainFix(remark, redact)]);
   const detail = isBrief ? '' : withFix.length <= detailChars ? withFix : remark.detail;
-  const isBlock = hasCodeBlock(detail) && detail.length <= detailChars;
+  // compat: 17d5b54b takes the lines below an item for its whole detail.
+  const isBlock = (hasCodeBlock(detail) || (proof !== undefined && detail !== '')) && detail.length <= detailChars;
   const inlineDetail =
     detail === '' || isBlock ? '' : `: ${truncateMarkdown(renderInline(detail, redact), detailChars)}`;
   const below = isBlock ? `\n${renderIndented(detail, redact)}` : '';
@@ -170,7 +188,22 @@ function formatItem(remark: RemarkAtForge, facts: SummaryFacts, { detailChars }:
   const range: MarkedRemark['detail'] = isBlock
     ? [text.length - below.length, text.length]
     : [start.length + ': '.length, start.length + inlineDetail.length];
-  return { text, marked: toMarkedRemark(remark, detail === '' ? undefined : range, redact) };
+  const proofBlocks = formatItemProof(remark, { showsFix: isBlock && detail === withFix, hasEvidence }, facts);
+  return {
+    text: proofBlocks === '' ? text : `${text}${isBlock ? '\n\n' : '\n'}${indentBlocks(proofBlocks)}`,
+    marked: toMarkedRemark(remark, detail === '' ? undefined : range, redact),
+  };
+}
+
+function formatItemProof(
+  remark: RemarkAtForge,
+  { showsFix, hasEvidence }: { readonly showsFix: boolean; readonly hasEvidence: boolean },
+  facts: SummaryFacts,
+): string {
+  const { proof, isProofOnLine } = remark;
+  if (proof === undefined) return '';
+  if (isProofOnLine) return formatProofResult(proof, facts);
+  return formatProof(proof, { isTested: showsFix && isSuggestionTested(remark, proof), hasEvidence }, facts);
 }
 
 function formatFinders({ by, isByRules }: RemarkAtForge, { titles, redact }: Pick<SummaryFacts, 'titles' | 'redact'>) {

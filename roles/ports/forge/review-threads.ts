@@ -19,7 +19,7 @@ export interface ReviewThread {
   /** Line in the file at `head`, the commit that the remark is about. */
   readonly line?: number;
   readonly head: string;
-  /** The remark, without its marker. */
+  /** The remark, without its marker and its note. */
   readonly text: string;
 }
 

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseEffectKey, withMarker, withRemarkMarker } from '../../../protocols/effects/marker.ts';
+import { withNote } from '../../../protocols/effects/remark-note.ts';
 import { hasCategory } from '../../../protocols/errors.ts';
-import { type ForgeLab, openChange } from '../../support/forge-lab.ts';
+import { type ForgeLab, type ForgeNode, openChange } from '../../support/forge-lab.ts';
 import { idsOf, keyNumber } from '../converging.suite.ts';
 import { MARKER } from '../exact.suite.ts';
 
@@ -69,6 +70,33 @@ export function reviewsSuite(lab: ForgeLab): void {
       { ...first, isResolved: true },
       { ...second, isAnswered: true },
     ]);
+  });
+
+  test('remarks / get one note, which changes nothing else and no copy of another account', async () => {
+    const { at, sha } = await open();
+    const copy = { path: 'src/a.ts', line: 3, body: withRemarkMarker('Mine.', MARKER, '000002') };
+    await lab.as('bob').review(at.number, { event: 'COMMENT', body: 'Mine.', comments: [copy] });
+    const text = '**Why?**\n\n```suggestion\ntwo\n```\n\n<sub>high · Security</sub>';
+    await effects.review.write(at, MARKER, { sha, text: 'See.', comments: [{ ...remarkOn(2), text }] }, SIGNAL);
+    const readBodies = async () =>
+      (await forge.reviewComments(at, SIGNAL)).items
+        .toSorted((a, b) => Number(a.id) - Number(b.id))
+        .map(({ body }) => body);
+    const [[thread], [, posted = '']] = [await threads.ours(at, SIGNAL), await readBodies()];
+    const note = async (node: ForgeNode, text: string, remark = '000002') =>
+      (await node.effects['remark-note'].create(at, { hops: 2, key: keyNumber(2) }, { remark, text }, SIGNAL)).outcome;
+
+    assert.deepEqual(
+      [await note(lab, 'First.'), await note(lab.peer, 'First.'), await note(lab, 'Deleted.', 'abcdef')],
+      ['created', 'exists', 'exists'],
+    );
+    assert.deepEqual(await readBodies(), [copy.body, withNote(posted, 'First.')]);
+    assert.deepEqual(await threads.ours(at, SIGNAL), [thread]);
+
+    await effects['resolved-thread'].create(at, MARKER, { thread: thread?.id }, SIGNAL);
+    assert.equal(await note(lab, 'Second.'), 'created');
+    assert.match((await readBodies())[1] ?? '', /two\n```\n\n<!--.*\n\nSecond\.\n\n<!--.*\n\n<sub>high/);
+    assert.deepEqual(await threads.ours(at, SIGNAL), [{ ...thread, isResolved: true }]);
   });
 
   test('reviews / a remark on a line that does not exist moves into the text, which can be rewritten', async () => {

@@ -112,6 +112,8 @@ export class Reviews {
       },
       'GET /repos/{owner}/{repo}/pulls/comments/{comment_id}': async (ask) =>
         ok((await this.#shownComments([this.#comment(ask)]))[0]),
+      'PATCH /repos/{owner}/{repo}/pulls/comments/{comment_id}': async (ask) =>
+        ok((await this.#shownComments([this.#edit(ask)]))[0]),
       'DELETE /repos/{owner}/{repo}/pulls/comments/{comment_id}': (ask) => {
         writerOf(ask);
         this.comments.splice(this.comments.indexOf(this.#comment(ask)), 1);
@@ -221,6 +223,22 @@ export class Reviews {
     const reply = this.#comments(review, place, { in_reply_to_id: Number(first.id) });
     this.#submit(review, 'COMMENTED');
     return reply;
+  }
+
+  /**
+   * Its author and people with write permission may edit a comment.
+   * https://docs.github.com/rest/pulls/comments#update-a-review-comment-for-a-pull-request
+   */
+  #edit(ask: Ask): LabReviewComment {
+    const [comment, by, body] = [this.#comment(ask), accountOf(ask), textOf(ask.body.body)];
+    if (by.login !== comment.by.login) writerOf(ask);
+    if (body === '') throw unprocessable('Body is missing');
+    if (body.length > 65_536) throw unprocessable('Body is too long (maximum is 65536 characters)');
+    const changes = { body: { from: comment.body } };
+    Object.assign(comment, { body, updated_at: new Date().toISOString() });
+    const more = async () => ({ action: 'edited', changes, comment: (await this.#shownComments([comment]))[0] });
+    this.#pulls.tell(comment.repository, comment.number, by, more, 'pull_request_review_comment');
+    return comment;
   }
 
   /** Authors cannot approve or reject their own pull requests. */

@@ -4,6 +4,7 @@ import type { PeerId } from '../../../../protocols/ids.ts';
 import type { NodeCard } from '../../../../protocols/presence.ts';
 import type { MeshRecord } from '../../../../protocols/records/record.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../../protocols/time.ts';
+import { REMARK_PROVED } from '../../../../protocols/work/proof.ts';
 import { REVIEW_CHECK } from '../../../../protocols/work/review-state.ts';
 import { REMARKS_JUDGED } from '../../../../protocols/work/verdicts.ts';
 import { isPullRequestChange, isThreadChange } from '../../../policy/forges/forges.ts';
@@ -199,7 +200,7 @@ export class MergeChecks {
 const TASK_RECORDS: ReadonlySet<string> = new Set(['distribution', 'failed', 'done', 'dead', 'superseded', 'retried']);
 
 function isRelevant(record: MeshRecord): boolean {
-  if (record.type === 'action') return record.actionType === REMARKS_JUDGED;
+  if (record.type === 'action') return record.actionType === REMARKS_JUDGED || record.actionType === REMARK_PROVED;
   if (record.type !== 'event') return TASK_RECORDS.has(record.type);
   const { event } = record;
   const isComment = event.hops === 0 && (event.kind === 'pr_commented' || event.kind === 'review_commented');

@@ -20,8 +20,8 @@ test('node / effects / each switch allows its own kinds of effects; by default n
   const cases: [effects: string, kinds: string[]][] = [
     ['{}', []],
     ['{comments: on}', ['comment', 'reaction', 'reply']],
-    ['{reviews: on}', ['dismissal', 'resolved-thread', 'review']],
-    ['{reviews: verdicts}', ['dismissal', 'resolved-thread', 'review']],
+    ['{reviews: on}', ['dismissal', 'remark-note', 'resolved-thread', 'review']],
+    ['{reviews: verdicts}', ['dismissal', 'remark-note', 'resolved-thread', 'review']],
     ['{labels: on}', ['label']],
     ['{issues: on}', ['issue', 'sub-issue']],
     ['{checks: on}', ['check-run', 'status']],
