@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { PROOF_RESULTS } from '../display/proof-text.ts';
 import { REMARK_OUTCOMES, type RemarkOutcome } from '../records/outcome-records.ts';
 import type { Endpoints } from './endpoint.ts';
 import { DaySchema } from './usage.ts';
@@ -19,6 +20,8 @@ const OutcomeFiguresSchema = z.object({
   ...(Object.fromEntries(REMARK_OUTCOMES.map((name) => [name, z.int()])) as Record<RemarkOutcome, z.ZodInt>),
   /** `fixed` divided by `posted`; absent if none was posted. */
   fixedShare: z.number().optional(),
+  /** Each remark with a proof counts once, with its most conclusive result. Absent if none has a proof. */
+  proofs: z.record(z.enum(PROOF_RESULTS), z.int()).optional(),
 });
 
 const OutcomesViewSchema = z.object({

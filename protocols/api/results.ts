@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { PROOF_RESULTS } from '../display/proof-text.ts';
 import { SUBJECT_STATUSES } from '../display/results-text.ts';
 import { KindSchema, SeveritySchema } from '../events/event.ts';
 import { EventIdSchema } from '../ids.ts';
@@ -40,6 +41,17 @@ const SubjectLineSchema = z.object({
 });
 export type SubjectLine = z.infer<typeof SubjectLineSchema>;
 
+const FindingProofSchema = z.object({
+  result: z.enum(PROOF_RESULTS),
+  /** Commit at which the test ran. */
+  head: z.string(),
+  /** What the test shows, or why the finding was not reproduced. May be empty. */
+  reason: z.string(),
+  /** If reproduced: the test passed with the remark's suggestion, with another fix, or at the base. */
+  passedWith: z.enum(['suggestion', 'fix', 'base']).optional(),
+});
+export type FindingProof = z.infer<typeof FindingProofSchema>;
+
 const SubjectFindingSchema = z.object({
   severity: SeveritySchema,
   title: z.string(),
@@ -55,6 +67,7 @@ const SubjectFindingSchema = z.object({
   code: z.object({ firstLine: z.int(), lines: z.array(z.string()).readonly() }).optional(),
   /** Why a finding with a line has no code. */
   codeProblem: z.string().optional(),
+  proof: FindingProofSchema.optional(),
 });
 export type SubjectFinding = z.infer<typeof SubjectFindingSchema>;
 
@@ -90,7 +103,7 @@ const SubjectViewSchema = SubjectLineSchema.extend({
   /** Of an open pull request. */
   review: ReviewViewSchema.optional(),
   links: z.array(z.object({ name: z.string(), url: z.string() })),
-  /** Unfixed ones first, then by severity. */
+  /** Unfixed ones first, then reproduced ones, then by severity. */
   findings: z.array(SubjectFindingSchema),
   /** Oldest first. */
   timeline: z.array(TimelineEntrySchema),

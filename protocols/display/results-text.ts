@@ -1,11 +1,14 @@
 import type { SeverityCounts } from '../api/operator.ts';
-import type { SubjectFinding } from '../api/results.ts';
+import type { FindingProof, SubjectFinding } from '../api/results.ts';
 import type { Severity } from '../events/event.ts';
 import { SEVERITIES } from '../events/event-constants.ts';
+import { PROOF_LABELS } from './proof-text.ts';
 
 /** Shared by the node, the CLI and the dashboard. Loads no schema. */
 
 export const SUBJECT_STATUSES = ['open', 'draft', 'merged', 'closed', 'firing', 'resolved'] as const;
+
+const PASSED_WITH = { suggestion: 'with the suggestion', fix: 'with a fix', base: 'without this change' } as const;
 
 export function isUnfixed({ state }: Pick<SubjectFinding, 'state'>): boolean {
   return state === 'open' || state === 'reported';
@@ -13,6 +16,12 @@ export function isUnfixed({ state }: Pick<SubjectFinding, 'state'>): boolean {
 
 export function isDismissed({ state }: Pick<SubjectFinding, 'state'>): boolean {
   return state === 'rejected' || state === 'withdrawn';
+}
+
+/** `Proof at 1a2b3c4: not reproduced. The test passes.` */
+export function describeProof({ result, head, reason, passedWith }: FindingProof): string {
+  const evidence = passedWith && `A new test fails, and passes ${PASSED_WITH[passedWith]}.`;
+  return [`Proof at ${head.slice(0, 7)}: ${PROOF_LABELS[result]}.`, evidence, reason].filter(Boolean).join(' ');
 }
 
 export function countBySeverity(findings: readonly Pick<SubjectFinding, 'severity'>[]): SeverityCounts {

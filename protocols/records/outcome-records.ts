@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { PROOF_RESULTS, type ProofResult } from '../display/proof-text.ts';
 import { WIRE_VERSION } from '../names.ts';
 import { TrialSchema } from './trial-records.ts';
 
@@ -35,12 +36,17 @@ export const RemarkOutcomesSchema = z.object({
   model: z.string(),
   language: z.string(),
   repository: z.string(),
-  /** Names of `REMARK_OUTCOMES`, or of a later version. */
+  /** Names of `REMARK_OUTCOMES`, of `PROOF_RESULTS`, or of a later version. */
   outcomes: z.array(z.string()),
   /** Wall clock of the last closing of the pull request after which its thread was read. */
   closedAt: at.optional(),
 });
 export type RemarkOutcomes = z.infer<typeof RemarkOutcomesSchema>;
+
+/** A remark that was proved more than once counts with its most conclusive result. */
+export function findProofResult({ outcomes }: RemarkOutcomes): ProofResult | undefined {
+  return PROOF_RESULTS.find((result) => outcomes.includes(result));
+}
 
 /** Records about one remark are merged, so any node may repeat what another has recorded. */
 export const OutcomesRecordSchema = z.object({

@@ -1,35 +1,51 @@
 import type { OutcomeGroup, OutcomeLine, OutcomesView } from '../../protocols/api/outcomes.ts';
 import { compareText } from '../../protocols/ids.ts';
-import { buildOutcomeCounts, type OutcomeCounts } from '../../protocols/records/outcome-records.ts';
+import { buildOutcomeCounts, findProofResult, type OutcomeCounts } from '../../protocols/records/outcome-records.ts';
 import { KEY_SEPARATOR, type Tables } from '../ports/store/tables.ts';
-import { OUTCOME_KEY } from '../replica/tables/outcomes.ts';
-import { eachRow } from '../replica/tables/rows.ts';
+import { OUTCOME_KEY, toSumKey } from '../replica/tables/outcomes.ts';
+import { eachRow, getRow } from '../replica/tables/rows.ts';
 import { computeDefaultSince, type UsageFilter } from './usage-view.ts';
 
 export interface OutcomesFilter extends Omit<UsageFilter, 'by'> {
   readonly by: OutcomeGroup;
 }
 
+type Figures = OutcomesView['total'];
+
+const NO_PROOFS = { reproduced: 0, 'not-reproduced': 0, 'not-run': 0 } as const;
+
 /** Returns the outcomes of the org's remarks since a day, as far as this node knows. */
 export async function loadOutcomesView({ by, since, now }: OutcomesFilter, tables: Tables): Promise<OutcomesView> {
   const first = since ?? computeDefaultSince(now);
-  const sums = new Map<string, OutcomeCounts>();
-  let total = buildOutcomeCounts(() => 0);
-  for await (const [key, row] of eachRow(tables, 'outcomes', { after: first })) {
+  const none = buildOutcomeCounts(() => 0);
+  const sums = new Map<string, Figures>();
+  let total: Figures = none;
+  const count = (key: string, add: (sum: Figures) => Figures) => {
     const name = key.split(KEY_SEPARATOR)[OUTCOME_KEY.indexOf(by)] ?? '';
-    sums.set(name, addCounts(row, sums.get(name)));
-    total = addCounts(row, total);
+    sums.set(name, add(sums.get(name) ?? none));
+    total = add(total);
+  };
+  for await (const [key, row] of eachRow(tables, 'outcomes', { after: first }))
+    count(key, (sum) => addCounts(row, sum));
+  for await (const [key] of eachRow(tables, 'proved_remarks')) {
+    const remark = getRow(tables, 'remarks', key)?.remark;
+    const result = remark && findProofResult(remark);
+    if (remark === undefined || result === undefined || toSumKey(remark) < first) continue;
+    count(toSumKey(remark), ({ proofs = NO_PROOFS, ...sum }) => ({
+      ...sum,
+      proofs: { ...proofs, [result]: proofs[result] + 1 },
+    }));
   }
-  const lines = [...sums].map(([name, counts]) => ({ name, ...withFixedShare(counts) }));
+  const lines = [...sums].map(([name, figures]) => ({ name, ...withFixedShare(figures) }));
   return { by, since: first, lines: lines.sort(by === 'day' ? newestFirst : mostFirst), total: withFixedShare(total) };
 }
 
-function addCounts(row: OutcomeCounts, sum: OutcomeCounts | undefined): OutcomeCounts {
-  return buildOutcomeCounts((name) => row[name] + (sum?.[name] ?? 0));
+function addCounts(row: OutcomeCounts, sum: OutcomeCounts): OutcomeCounts {
+  return buildOutcomeCounts((name) => row[name] + sum[name]);
 }
 
-function withFixedShare(counts: OutcomeCounts): OutcomesView['total'] {
-  return { ...counts, ...(counts.posted > 0 && { fixedShare: counts.fixed / counts.posted }) };
+function withFixedShare(figures: Figures): Figures {
+  return { ...figures, ...(figures.posted > 0 && { fixedShare: figures.fixed / figures.posted }) };
 }
 
 function newestFirst(a: OutcomeLine, b: OutcomeLine): number {

@@ -326,25 +326,29 @@ describe('sim / what outlives the retention', () => {
 
   test('outcomes that two nodes saw count once, reach new nodes without their events, and go with the usage', async () => {
     const { sim, sweeps, a } = await meshOf('a', 'b');
-    await sim.append('a', outcomesRecord({ outcomes: ['posted', 'thumbsUp'] }));
-    await sim.append('b', outcomesRecord({ outcomes: ['posted', 'fixed'] }), outcomesRecord({ id: 'bbbbbb' }));
+    await sim.append('a', outcomesRecord({ outcomes: ['posted', 'thumbsUp', 'reproduced'] }));
+    await sim.append(
+      'b',
+      outcomesRecord({ outcomes: ['posted', 'fixed', 'reproduced'] }),
+      outcomesRecord({ id: 'bbbbbb' }),
+    );
     const countAt = async ({ disk }: SimReplica) => {
       const { total } = await loadOutcomesView({ by: 'general', now: records.AT }, disk);
-      return [total.posted, total.fixed, total.thumbsUp];
+      return [total.posted, total.fixed, total.thumbsUp, total.proofs?.reproduced];
     };
     await sweeps.later();
     const length = lengthAt(a);
     await sweeps.later(0);
     assert.equal(lengthAt(a), length, 'they are recorded again once');
     await join(sim, 'c');
-    for (const node of sim.nodes) assert.deepEqual(await countAt(node), [2, 1, 1]);
+    for (const node of sim.nodes) assert.deepEqual(await countAt(node), [2, 1, 1, 1]);
     for (const name of ['a', 'b']) await sim.kill(name);
     await sweeps.later(2 * KEEP_MS);
     const d = await join(sim, 'd');
     await sim.append('d', outcomesRecord());
-    assert.deepEqual(await countAt(d), [2, 1, 1]);
+    assert.deepEqual(await countAt(d), [2, 1, 1, 1]);
     await expireOutcomes(Number.POSITIVE_INFINITY, records.AT + 402 * DAY_MS, { tables: d.disk, replica: d.replica });
-    assert.deepEqual([d.disk.rows('outcomes'), d.disk.rows('remarks')], [[], []]);
+    assert.deepEqual([d.disk.rows('outcomes'), d.disk.rows('remarks'), d.disk.rows('proved_remarks')], [[], [], []]);
   });
 
   test('a lesson outlives the retention and its writer, and a node that was away does not bring it back', async () => {

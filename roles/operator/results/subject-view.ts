@@ -134,5 +134,10 @@ function listLinks({ data: { pullRequest, issue, alert } }: MeshEvent): SubjectV
 }
 
 function compareFindings(a: SubjectFinding, b: SubjectFinding): number {
-  return Number(isUnfixed(b)) - Number(isUnfixed(a)) || SEVERITIES.indexOf(b.severity) - SEVERITIES.indexOf(a.severity);
+  const isReproduced = ({ proof }: SubjectFinding) => proof?.result === 'reproduced';
+  return (
+    Number(isUnfixed(b)) - Number(isUnfixed(a)) ||
+    Number(isReproduced(b)) - Number(isReproduced(a)) ||
+    SEVERITIES.indexOf(b.severity) - SEVERITIES.indexOf(a.severity)
+  );
 }

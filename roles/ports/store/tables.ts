@@ -123,6 +123,8 @@ export const PROJECTION_TABLES = {
   outcomes: 'outcomes',
   /** (subject of a pull request, id of a remark) → its outcomes that are counted. */
   remarks: 'remarks',
+  /** Key of `remarks` → nothing, if the result of a proof is among its outcomes. */
+  provedRemarks: 'proved_remarks',
   /** (route, subject, event id) → the variant that got the event, and the outcome of its tasks. */
   trials: 'trials',
   /** (repository in lower case, id) → a lesson or its tombstone. */

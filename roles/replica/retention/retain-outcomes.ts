@@ -4,7 +4,7 @@ import type { TableOp } from '../../ports/store/tables.ts';
 import { appendOutcomes } from '../tables/append-outcomes.ts';
 import type { ExpireParts } from '../tables/expire-events.ts';
 import { remove } from '../tables/projection.ts';
-import { eachRow } from '../tables/rows.ts';
+import { eachRow, getRow } from '../tables/rows.ts';
 import { toUtcDay } from '../tables/usage.ts';
 import { computeFirstKeptDay } from './expire-usage.ts';
 import { findCopyBlocker, isOrchestrator } from './holds.ts';
@@ -21,6 +21,11 @@ export async function expireOutcomes(cutoff: number, now: number, { tables, repl
   const expire = async (op: TableOp) => {
     if (ops.push(op) === PAGE_SIZE) await replica.note(ops.splice(0));
   };
+  for await (const [key] of eachRow(tables, 'proved_remarks')) {
+    // An older version may have expired the remark.
+    const since = getRow(tables, 'remarks', key)?.remark.since ?? 0;
+    if (toUtcDay(since) < first) await expire(remove('proved_remarks', key));
+  }
   for await (const [key, { remark }] of eachRow(tables, 'remarks')) {
     if (toUtcDay(remark.since) < first) await expire(remove('remarks', key));
   }

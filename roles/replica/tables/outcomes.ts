@@ -1,6 +1,7 @@
 import { compareText } from '../../../protocols/ids.ts';
 import {
   buildOutcomeCounts,
+  findProofResult,
   type OutcomeCounts,
   type OutcomesRecord,
   REMARK_OUTCOMES,
@@ -22,6 +23,23 @@ export const OUTCOMES: Projection = {
   // They outlive their records. `expireOutcomes` removes them.
   keeps: () => true,
   project: byType({ outcomes: ({ record }, rows) => projectOutcomes(record, rows) }),
+};
+
+/**
+ * An index of the few remarks with a proof, which are counted when they are read. compat: 17d5b54b rejects a row of
+ * `outcomes` with further counts, so it would lose the sums after a downgrade.
+ */
+export const PROVED_REMARKS: Projection = {
+  name: 'proved-remarks',
+  version: 1,
+  tables: ['proved_remarks'],
+  keeps: () => true,
+  project: byType({
+    outcomes: ({ record }) =>
+      record.remarks
+        .filter((remark) => findProofResult(remark) !== undefined)
+        .map(({ subject, id }) => put('proved_remarks', tableKey(subject, id), true)),
+  }),
 };
 
 /** Parts of a key of `outcomes`, in this order. */
@@ -69,6 +87,7 @@ function uniteOutcomes(a: RemarkOutcomes, b: RemarkOutcomes): RemarkOutcomes {
   return { ...rest, outcomes, ...(closedAt > 0 && { closedAt }) };
 }
 
-function toSumKey(remark: RemarkOutcomes): string {
+/** Returns the key of the row of `outcomes` in which a remark counts. */
+export function toSumKey(remark: RemarkOutcomes): string {
   return tableKey(...OUTCOME_KEY.map((name) => (name === 'day' ? toUtcDay(remark.since) : remark[name])));
 }

@@ -7,7 +7,7 @@ import { EVENTS, UNREADABLE } from './events.ts';
 import { KEPT } from './kept.ts';
 import { LESSONS } from './lessons.ts';
 import { CARDS, GENERALS } from './nodes.ts';
-import { OUTCOMES } from './outcomes.ts';
+import { OUTCOMES, PROVED_REMARKS } from './outcomes.ts';
 import { PENDING_REVIEWS } from './pending-reviews.ts';
 import { APPROVALS, SESSION_ORDERS } from './people.ts';
 import type { Projection } from './projection.ts';
@@ -46,6 +46,7 @@ export const PROJECTIONS: readonly Projection[] = [
   SESSION_ORDERS,
   USAGE,
   OUTCOMES,
+  PROVED_REMARKS,
   TRIALS,
   LESSONS,
   GENERALS,

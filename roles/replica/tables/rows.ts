@@ -318,6 +318,7 @@ export const ROWS = {
   outcomes: OutcomeCountsSchema,
   /** `at`: time of the newest record about it. */
   remarks: z.object({ remark: RemarkOutcomesSchema, at }),
+  proved_remarks: z.literal(true),
   /** `at`: time of the newest record about it. */
   trials: z.object({ trial: TrialSchema, at }),
   lessons: z.object({ ...positionFields, at, lesson: LessonSchema, forgotten: LessonRecordSchema.shape.forgotten }),

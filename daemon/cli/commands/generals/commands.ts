@@ -92,7 +92,7 @@ export const AGENTS_COMMANDS: CommandTable = [
     name: 'outcomes',
     summary: 'Show the outcomes of remarks on pull requests',
     about:
-      'Counts the remarks of the whole organisation that were posted, fixed, resolved by people, objected to, withdrawn, or got a thumbs up or down. See docs/outcomes.md.',
+      'Counts the remarks of the whole organisation that were posted, fixed, resolved by people, objected to, withdrawn, or got a thumbs up or down, and the results of their proofs. See docs/outcomes.md.',
     options: [
       { name: 'by', type: 'text', choices: OUTCOME_GROUPS, value: 'WHAT', help: 'group by', fallback: 'general' },
       { name: 'since', type: 'text', value: 'DAY', help: 'start date (UTC), or a duration', fallback: '30d' },

@@ -1,5 +1,6 @@
 import type { OutcomeLine, OutcomesView } from '../../../../protocols/api/outcomes.ts';
 import { formatPercent } from '../../../../protocols/display/percent.ts';
+import { PROOF_LABELS, PROOF_RESULTS } from '../../../../protocols/display/proof-text.ts';
 import type { RemarkOutcome } from '../../../../protocols/records/outcome-records.ts';
 import type { Display, Rendering } from '../../output/rendering.ts';
 import { type Column, renderTable } from '../../output/table.ts';
@@ -16,18 +17,30 @@ const FIGURE_COLUMNS: readonly Column<OutcomeLine>[] = [
   { ...buildCountColumn('REJECTED', 'rejected'), wide: true },
 ];
 
+const PROOF_COLUMNS = PROOF_RESULTS.map(
+  (result): Column<OutcomeLine> => ({
+    head: PROOF_LABELS[result].toUpperCase(),
+    right: true,
+    cell: ({ proofs }) => String(proofs?.[result] ?? 0),
+  }),
+);
+
 export const outcomesRendering: Rendering<OutcomesView> = {
   names: ({ lines }) => lines.flatMap(({ name }) => (name === '' ? [] : [name])),
   table: renderOutcomesTable,
 };
 
 function renderOutcomesTable({ by, since, lines, total }: OutcomesView, display: Display): string {
-  const columns: readonly Column<OutcomeLine>[] = [
-    { head: by.toUpperCase(), flexible: true, cell: ({ name }) => name || '(unknown)' },
-    ...FIGURE_COLUMNS,
-  ];
-  const all = lines.length > 1 ? [...lines, { name: 'all', ...total }] : lines;
-  return `remarks since ${since}; SHARE is FIXED divided by POSTED\n${renderTable(all, columns, display)}`;
+  const group: Column<OutcomeLine> = {
+    head: by.toUpperCase(),
+    flexible: true,
+    cell: ({ name }) => name || '(unknown)',
+  };
+  const render = (rows: readonly OutcomeLine[], columns: readonly Column<OutcomeLine>[]) =>
+    renderTable(rows.length > 1 ? [...rows, { name: 'all', ...total }] : rows, [group, ...columns], display);
+  const proved = lines.filter(({ proofs }) => proofs !== undefined);
+  const proofs = proved.length === 0 ? '' : `\nremarks with a proof\n${render(proved, PROOF_COLUMNS)}`;
+  return `remarks since ${since}; SHARE is FIXED divided by POSTED\n${render(lines, FIGURE_COLUMNS)}${proofs}`;
 }
 
 function buildCountColumn(head: string, outcome: RemarkOutcome): Column<OutcomeLine> {

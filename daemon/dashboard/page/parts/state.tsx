@@ -28,6 +28,7 @@ const TONES: Readonly<Record<string, string>> = {
     'Locked',
     'open',
     'needs_clarification',
+    'reproduced',
   ),
   ...assignTone(
     'bad',

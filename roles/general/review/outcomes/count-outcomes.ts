@@ -1,3 +1,4 @@
+import type { ProofResult } from '../../../../protocols/display/proof-text.ts';
 import type { RemarkOutcome, RemarkOutcomes } from '../../../../protocols/records/outcome-records.ts';
 import { timestamp } from '../../../../protocols/time.ts';
 import type { ReviewThread } from '../../../ports/forge/review-threads.ts';
@@ -21,6 +22,8 @@ export interface PullFacts {
   readonly reviews: readonly Review[];
   readonly threads: readonly ReviewThread[];
 }
+
+type Outcome = RemarkOutcome | ProofResult;
 
 /** Only an objection leads to a withdrawal. */
 const WITHDRAWAL = ['objected', 'withdrawn'] as const;
@@ -65,7 +68,7 @@ export async function countObjection(
     await appendOutcomes([united], timestamp(parts.runtime), parts.journal);
 }
 
-export function addOutcomes(known: RemarkOutcomes, outcomes: readonly RemarkOutcome[]): RemarkOutcomes {
+export function addOutcomes(known: RemarkOutcomes, outcomes: readonly Outcome[]): RemarkOutcomes {
   return { ...known, outcomes: [...new Set([...known.outcomes, ...outcomes])] };
 }
 
@@ -78,12 +81,13 @@ export function listFeedback(thread: ReviewThread | undefined): readonly RemarkO
   ];
 }
 
-function listPostedOutcomes(remark: Remark, thread: ReviewThread | undefined): readonly RemarkOutcome[] {
+function listPostedOutcomes(remark: RemarkAtForge, thread: ReviewThread | undefined): readonly Outcome[] {
   return [
     'posted',
     ...(remark.isSettled ? (['fixed'] as const) : []),
     ...(remark.dismissal === 'withdrawn' ? WITHDRAWAL : []),
     ...listFeedback(thread),
+    ...(remark.proof === undefined ? [] : [remark.proof.result]),
   ];
 }
 

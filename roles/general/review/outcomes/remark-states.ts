@@ -1,7 +1,9 @@
-import type { SubjectFinding } from '../../../../protocols/api/results.ts';
+import type { FindingProof, SubjectFinding } from '../../../../protocols/api/results.ts';
 import type { EventId } from '../../../../protocols/ids.ts';
+import type { Proof } from '../../../../protocols/work/proof.ts';
 import type { EventHistoryParts } from '../../../replica/queries/event-histories.ts';
 import { loadRemarkOutcomes } from '../../../replica/tables/outcomes.ts';
+import { isSuggestionTested, selectProof } from '../proofs.ts';
 import { loadPullRecords } from '../pull-records.ts';
 import { collectRemarks, hasId, isFoundIn, type Remark } from '../remarks.ts';
 
@@ -10,7 +12,7 @@ export async function loadRemarkStates(
   subject: string,
   parts: EventHistoryParts,
 ): Promise<ReadonlyMap<EventId, readonly SubjectFinding[]>> {
-  const { reviews, verdicts } = await loadPullRecords(subject, parts);
+  const { reviews, verdicts, proofs } = await loadPullRecords(subject, parts);
   const resolved = (await loadRemarkOutcomes(subject, parts.tables)).filter(({ outcomes }) =>
     outcomes.includes('resolved'),
   );
@@ -21,14 +23,23 @@ export async function loadRemarkStates(
     const finding = toFinding(
       remark,
       resolved.some(({ id }) => hasId(remark, id)),
+      selectProof(remark, proofs),
     );
     byEvent.set(first.eventId, [...(byEvent.get(first.eventId) ?? []), finding]);
   }
   return byEvent;
 }
 
-function toFinding(remark: Remark, isResolved: boolean): SubjectFinding {
+function toFinding(remark: Remark, isResolved: boolean, proof: Proof | undefined): SubjectFinding {
   const { severity, title, detail, path, line, head, by, dismissal, isSettled } = remark;
   const state = dismissal ?? (isSettled ? 'fixed' : isResolved ? 'resolved' : 'open');
-  return { severity, title, detail, path, line, head, generals: [...by], state };
+  const finding: SubjectFinding = { severity, title, detail, path, line, head, generals: [...by], state };
+  return proof === undefined ? finding : { ...finding, proof: toFindingProof(proof, remark) };
+}
+
+function toFindingProof(proof: Proof, remark: Remark): FindingProof {
+  const { result, head, reason, passedWith } = proof;
+  // The remark may have another suggestion by now.
+  const isOtherFix = passedWith?.kind === 'suggestion' && !isSuggestionTested(remark, proof);
+  return { result, head, reason, passedWith: isOtherFix ? 'fix' : passedWith?.kind };
 }

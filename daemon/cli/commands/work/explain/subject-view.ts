@@ -1,6 +1,11 @@
 import { plural } from '../../../../../lib/plural.ts';
 import type { SubjectFinding, SubjectView, TimelineEntry, TimelineTask } from '../../../../../protocols/api/results.ts';
-import { countBySeverity, formatSeverityCounts, isUnfixed } from '../../../../../protocols/display/results-text.ts';
+import {
+  countBySeverity,
+  describeProof,
+  formatSeverityCounts,
+  isUnfixed,
+} from '../../../../../protocols/display/results-text.ts';
 import { renderFacts } from '../../../output/facts.ts';
 import { formatElapsed, formatTimestamp } from '../../../output/humanize.ts';
 import type { Display, Rendering } from '../../../output/rendering.ts';
@@ -40,12 +45,14 @@ function renderSubject(view: SubjectView, display: Display): string {
 
 function formatFinding(finding: SubjectFinding, display: Display): string[] {
   const { paint } = display;
-  const { severity, state, title, detail, generals, codeProblem } = finding;
+  const { severity, state, title, detail, generals, codeProblem, proof } = finding;
   const head = `${severity}  ${sanitize(title)} (${state})`;
   if (!isUnfixed(finding)) return [paint.dim(head)];
   const origin = sanitize([formatLocation(finding), generals.join(', ')].filter(Boolean).join(' · '));
   const code = codeProblem ? [paint.dim(`code unavailable: ${sanitize(codeProblem)}`)] : formatCode(finding, paint);
-  return [paint.bold(head), ...indentLines([origin, ...code, ...formatDetail(detail, textWidth(display))])];
+  const width = textWidth(display);
+  const proved = proof === undefined ? [] : wrap(sanitize(describeProof(proof)), width);
+  return [paint.bold(head), ...indentLines([origin, ...code, ...formatDetail(detail, width), ...proved])];
 }
 
 function formatEntry(

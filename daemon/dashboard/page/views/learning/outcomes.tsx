@@ -1,25 +1,48 @@
-import type { OutcomesView } from '../../../../../protocols/api/outcomes.ts';
+import type { OutcomeLine, OutcomesView } from '../../../../../protocols/api/outcomes.ts';
 import { Empty } from '../../parts/query-result.tsx';
 import { Table } from '../../parts/table.tsx';
 import { buildHref } from '../../router.ts';
 
-const COLUMNS = [
-  ['posted', 'Posted'],
-  ['fixed', 'Fixed'],
-  ['resolved', 'Resolved'],
-  ['objected', 'Objected'],
-  ['withdrawn', 'Withdrawn'],
-] as const;
+type Columns = Readonly<Record<string, (line: OutcomeLine) => number | undefined>>;
+
+const OUTCOME_COLUMNS: Columns = {
+  Posted: ({ posted }) => posted,
+  Fixed: ({ fixed }) => fixed,
+  Resolved: ({ resolved }) => resolved,
+  Objected: ({ objected }) => objected,
+  Withdrawn: ({ withdrawn }) => withdrawn,
+};
+
+const PROOF_COLUMNS: Columns = {
+  Reproduced: ({ proofs }) => proofs?.reproduced,
+  'Not reproduced': ({ proofs }) => proofs?.['not-reproduced'],
+  'Could not be run': ({ proofs }) => proofs?.['not-run'],
+};
 
 export function Outcomes({ view: { since, lines } }: { readonly view: OutcomesView }) {
   if (lines.length === 0) return <Empty title={`No remarks since ${since}.`} />;
+  const proved = lines.filter(({ proofs }) => proofs !== undefined);
+  return (
+    <>
+      <Counts lines={lines} columns={OUTCOME_COLUMNS} />
+      {proved.length > 0 && (
+        <>
+          <h2>Proofs of remarks</h2>
+          <Counts lines={proved} columns={PROOF_COLUMNS} />
+        </>
+      )}
+    </>
+  );
+}
+
+function Counts({ lines, columns }: { readonly lines: readonly OutcomeLine[]; readonly columns: Columns }) {
   return (
     <Table>
       <thead>
         <tr>
           <th>Last 30 days</th>
-          {COLUMNS.map(([key, title]) => (
-            <th key={key} class="number">
+          {Object.keys(columns).map((title) => (
+            <th key={title} class="number">
               {title}
             </th>
           ))}
@@ -29,9 +52,9 @@ export function Outcomes({ view: { since, lines } }: { readonly view: OutcomesVi
         {lines.map((line) => (
           <tr key={line.name}>
             <td>{line.name ? <a href={buildHref('generals', line.name)}>{line.name}</a> : 'unknown general'}</td>
-            {COLUMNS.map(([key]) => (
-              <td key={key} class="number">
-                {line[key]}
+            {Object.entries(columns).map(([title, count]) => (
+              <td key={title} class="number">
+                {count(line)}
               </td>
             ))}
           </tr>

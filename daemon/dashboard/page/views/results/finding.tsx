@@ -1,5 +1,6 @@
 import type { SubjectFinding } from '../../../../../protocols/api/results.ts';
-import { isUnfixed } from '../../../../../protocols/display/results-text.ts';
+import { PROOF_LABELS } from '../../../../../protocols/display/proof-text.ts';
+import { describeProof, isUnfixed } from '../../../../../protocols/display/results-text.ts';
 import { sanitizeText } from '../../parts/format.ts';
 import { Markdown } from '../../parts/markdown.tsx';
 import { SeverityTag } from '../../parts/severity.tsx';
@@ -8,7 +9,7 @@ import { Text } from '../../parts/text.tsx';
 
 /** A finding with its code. Collapsed when it needs no more action. */
 export function FindingCard({ finding }: { readonly finding: SubjectFinding }) {
-  const { severity, title, detail, state, generals, path, line, head, code, codeProblem } = finding;
+  const { severity, title, detail, state, generals, path, line, head, code, codeProblem, proof } = finding;
   const place = line === undefined ? path : `${path}:${line}${head ? ` at ${head.slice(0, 7)}` : ''}`;
   return (
     <details class="card finding" open={isUnfixed(finding)}>
@@ -17,6 +18,7 @@ export function FindingCard({ finding }: { readonly finding: SubjectFinding }) {
         <strong>
           <Text>{title}</Text>
         </strong>{' '}
+        {proof?.result === 'reproduced' && <State is={PROOF_LABELS.reproduced} />}{' '}
         {!isUnfixed(finding) && <State is={state} />}
       </summary>
       <p class="quiet">
@@ -39,6 +41,7 @@ export function FindingCard({ finding }: { readonly finding: SubjectFinding }) {
         </p>
       )}
       <Markdown>{detail}</Markdown>
+      {proof && <Markdown>{describeProof(proof)}</Markdown>}
     </details>
   );
 }

@@ -441,7 +441,7 @@ function randomRecord(random: () => number): MeshRecord {
     () => usageTotalsRecord(number, fields),
     () => lessonRecord({ ...fields, id: `${below(3)}`, ...(random() < 0.3 && { forgotten: { by: 'ada', at: AT } }) }),
     () => {
-      const outcomes = [['posted', 'fixed', 'thumbsUp'][below(3)] ?? ''];
+      const outcomes = [['posted', 'fixed', 'reproduced'][below(3)] ?? ''];
       const whose = { since: AT + below(2), model: `m${below(2)}` };
       return outcomesRecord({ id: `${below(2)}`, ...whose, outcomes, closedAt: below(3) }, fields);
     },
