@@ -5,7 +5,7 @@ import { formatUnreadFiles } from '../../../protocols/work/incomplete.ts';
 import { formatElapsed } from '../output/humanize.ts';
 import type { Paint } from '../output/paint.ts';
 import type { Display, Rendering } from '../output/rendering.ts';
-import { sanitize } from '../output/sanitize.ts';
+import { defuseCommands, sanitize } from '../output/sanitize.ts';
 import { wrap, wrapHanging } from '../output/wrap.ts';
 
 /** Longer lines of prose are hard to read. */
@@ -33,7 +33,7 @@ export function formatOutcome(view: ReviewView, display: Display): string {
 
 function joinBlocks(blocks: readonly (readonly string[])[]): string {
   const texts = blocks.filter(({ length }) => length > 0).map((lines) => lines.join('\n'));
-  return `${texts.join('\n\n')}\n`;
+  return defuseCommands(`${texts.join('\n\n')}\n`);
 }
 
 function formatVerdict({ verdict, advice, state, findings }: ReviewView, display: Display): string[] {

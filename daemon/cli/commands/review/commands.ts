@@ -39,7 +39,7 @@ export const REVIEW_COMMANDS: CommandTable = [
         name: 'output',
         short: 'o',
         type: 'text',
-        choices: [...FORMATS, 'sarif'],
+        choices: [...FORMATS, 'sarif', 'rdjson', 'codequality'],
         help: 'output format',
         fallback: 'table',
       },

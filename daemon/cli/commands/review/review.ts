@@ -1,4 +1,3 @@
-import packageJson from '../../../../package.json' with { type: 'json' };
 import type { ReviewView } from '../../../../protocols/api/review.ts';
 import { isAtLeast, SEVERITIES } from '../../../../protocols/events/event-constants.ts';
 import { getList, getString, isOn } from '../../args.ts';
@@ -7,9 +6,9 @@ import { EXIT, REVIEW_EXIT } from '../../exit-codes.ts';
 import { createDisplay, print } from '../../format.ts';
 import { PLAIN } from '../../output/paint.ts';
 import { createStepProgress } from '../../progress.ts';
+import { toReport } from '../../views/reports/reports.ts';
 import { formatOutcome, reviewRendering } from '../../views/review.ts';
 import { runReview } from './run-review.ts';
-import { toSarif } from './sarif.ts';
 
 export const run: CommandHandler = async (args, terminal) => {
   const request = {
@@ -33,8 +32,8 @@ export const run: CommandHandler = async (args, terminal) => {
   } finally {
     progress.end();
   }
-  if (getString(args, 'output') === 'sarif')
-    await print(toSarif(view, packageJson.version), { table: () => '', names: () => [] }, { output: 'json' }, terminal);
+  const report = toReport(view, getString(args, 'output'));
+  if (report) await print(report, { table: () => '', names: () => [] }, { output: 'json' }, terminal);
   else await print(view, reviewRendering, args, terminal);
   // The output is for a program, but its log should still show the outcome.
   if (!['table', 'wide'].includes(getString(args, 'output') ?? 'table'))
