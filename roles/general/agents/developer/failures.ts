@@ -18,9 +18,18 @@ const MAX_LINE_CHARS = 200;
  */
 export function extractFailures(output: string): string[] {
   const lines = output.split('\n').map(normalizeLine);
-  const failed = lines.filter((line) => FAILURE_LINE.test(line) && !line.includes('Tests run: '));
+  const failed = lines.filter(isFailureLine);
   const relevant = failed.length > 0 ? failed : lines.filter((line) => line !== '');
   return [...new Set(relevant)].slice(0, MAX_LINES);
+}
+
+/** Returns the lines that name a failed test, as they were printed. */
+export function listFailureLines(output: string): string[] {
+  return output.split('\n').filter((line) => isFailureLine(normalizeLine(line)));
+}
+
+function isFailureLine(line: string): boolean {
+  return FAILURE_LINE.test(line) && !line.includes('Tests run: ');
 }
 
 /** Returns the failures that did not occur before. */

@@ -104,7 +104,8 @@ export async function runSuitesOnBase(
   return runs;
 }
 
-async function runSuite(
+/** Runs a suite on the files that the workspace has now. */
+export async function runSuite(
   suite: TestSuite,
   { limits, signal }: Omit<TestPlan, 'suites'>,
   { workspace, redact }: Pick<WorkbenchParts, 'workspace' | 'redact'>,
@@ -195,9 +196,17 @@ export async function applyToWorkspaceBase(
   return { base, ...(await applyChanges(changes, { base: async (path) => base.get(path)?.read(), syntax, redact })) };
 }
 
-/** Writes the files to a clean workspace, so that nothing remains of an earlier test run. */
-export async function writeFiles(files: ReadonlyMap<string, string | null>, workspace: Workspace): Promise<void> {
+/**
+ * Writes the files to a clean workspace, so that nothing remains of an earlier test run.
+ * @param hidden files that commands must not see
+ */
+export async function writeFiles(
+  files: ReadonlyMap<string, string | null>,
+  workspace: Workspace,
+  hidden: readonly string[] = [],
+): Promise<void> {
   await workspace.reset();
+  for (const path of hidden) await workspace.remove(path);
   for (const [path, text] of files) {
     if (text === null) await workspace.remove(path);
     else await workspace.write(path, text);

@@ -125,6 +125,16 @@ interface RunSummary {
 
 /** Sums the results that test runners report in this output; undefined if no line reports any. */
 export function parseTestCounts(output: string): TestTotals | undefined {
+  const runs = parseSummaries(output);
+  return runs.length === 0 ? undefined : sumRuns(runs);
+}
+
+/** Counts the summaries of runners that print exactly one. */
+export function countSummaries(output: string): number {
+  return parseSummaries(output).filter(({ runner }) => RUNNERS[runner]?.isOneOfMany !== true).length;
+}
+
+function parseSummaries(output: string): RunSummary[] {
   const runs: RunSummary[] = [];
   let files = 0;
   for (const line of separateTasks(output)) {
@@ -143,7 +153,7 @@ export function parseTestCounts(output: string): TestTotals | undefined {
     addCounts(text, counts);
     runs.push({ runner, counts });
   }
-  return runs.length === 0 ? undefined : sumRuns(runs);
+  return runs;
 }
 
 /** The prefixes that pnpm, Turborepo and Yarn add to the output of parallel scripts. */

@@ -11,43 +11,61 @@ const MAX_OUTPUT_CHARS = 12_000;
 const KEEP_BYTES = 65_536;
 const MAX_LIST_CHARS = 4_000;
 
+export type CommandContext = Omit<WorkContext, 'hasSeen' | 'noteWritten'>;
+
+const CommandSchema = z.strictObject({
+  command: z
+    .string()
+    .min(1)
+    .max(4_000)
+    .refine((text) => !text.includes('\0'), { message: 'contains NUL' }),
+  folder: z.string().max(1_000).optional(),
+});
+
 export const RUN_COMMAND = defineTool({
   access: 'write',
   description:
     'Runs a shell command in a fresh copy of the repository with your changes and its packages, without network and without .git. Returns the start and the end of long output. Use it for one test, the formatter, the linter or a snapshot update. keepChanges: whether the text files that it changes become part of your change; false for tests. To add a dependency, edit its manifest: it is installed for you, and the lock file is updated.',
-  arguments: z.strictObject({
-    command: z
-      .string()
-      .min(1)
-      .max(4_000)
-      .refine((text) => !text.includes('\0'), { message: 'contains NUL' }),
-    folder: z.string().max(1_000).optional(),
-    keepChanges: z.boolean(),
-  }),
-  run: async ({ command, folder = '', keepChanges }, context: WorkContext) => {
-    const { copy, redact, signal } = context;
-    const timeoutMs = Math.floor(context.remainingMs());
-    if (timeoutMs <= 0) return { refusal: 'There is no time left for commands.' };
-    const workspace = await copy.checkOut();
-    // Models write the root in many ways. The workspace rejects a directory outside it.
-    const below = folder.replace(/^\.?(\/|$)|\/$/g, '');
-    const where = below === '' ? {} : { folder: below };
-    const argv = ['sh', '-c', `PATH="$PWD/node_modules/.bin:$PATH"\n${command}`];
-    const limits = { timeoutMs, keepBytes: KEEP_BYTES, keepStartBytes: KEEP_BYTES };
-    const result = await workspace.run({ argv, ...where, ...limits, returnsChanges: keepChanges }, signal);
-    // The command was killed by a shutdown, and runs again when the task continues.
-    if (signal.aborted) throw shutdownError();
-    const output = formatTextResult(
-      'OUTPUT',
-      stripTerminalCodes(result.output),
-      redact,
-      [describeEnd(result)],
-      MAX_OUTPUT_CHARS,
-    );
-    if (!keepChanges) return { text: output };
-    return { text: `${output}\n${await adoptChanges(result, context)}`, wrote: true };
+  arguments: CommandSchema.extend({ keepChanges: z.boolean() }),
+  run: async ({ keepChanges, ...command }, context: WorkContext) => {
+    const ran = await runCommand(command, keepChanges, context);
+    if ('refusal' in ran) return ran;
+    if (!keepChanges) return { text: ran.text };
+    return { text: `${ran.text}\n${await adoptChanges(ran.result, context)}`, wrote: true };
   },
 });
+
+/** `run_command` for agents that may not change files. */
+export const TRY_COMMAND = defineTool({
+  access: 'read',
+  description:
+    'Runs a shell command in a fresh copy of the repository with its packages, without network and without .git. What it writes is discarded.',
+  arguments: CommandSchema,
+  run: async (command, context: CommandContext) => {
+    const ran = await runCommand(command, false, context);
+    return 'refusal' in ran ? ran : { text: ran.text };
+  },
+});
+
+async function runCommand(
+  { command, folder = '' }: z.infer<typeof CommandSchema>,
+  returnsChanges: boolean,
+  { copy, redact, signal, remainingMs }: CommandContext,
+): Promise<{ readonly text: string; readonly result: SandboxResult } | { readonly refusal: string }> {
+  const timeoutMs = Math.floor(remainingMs());
+  if (timeoutMs <= 0) return { refusal: 'There is no time left for commands.' };
+  const workspace = await copy.checkOut();
+  // Models write the root in many ways. The workspace rejects a directory outside it.
+  const below = folder.replace(/^\.?(\/|$)|\/$/g, '');
+  const where = below === '' ? {} : { folder: below };
+  const argv = ['sh', '-c', `PATH="$PWD/node_modules/.bin:$PATH"\n${command}`];
+  const limits = { timeoutMs, keepBytes: KEEP_BYTES, keepStartBytes: KEEP_BYTES };
+  const result = await workspace.run({ argv, ...where, ...limits, returnsChanges }, signal);
+  // The command was killed by a shutdown, and runs again when the task continues.
+  if (signal.aborted) throw shutdownError();
+  const output = stripTerminalCodes(result.output);
+  return { text: formatTextResult('OUTPUT', output, redact, [describeEnd(result)], MAX_OUTPUT_CHARS), result };
+}
 
 function describeEnd({ exitCode, timedOut, over }: SandboxResult): string {
   if (timedOut) return 'The command timed out.';

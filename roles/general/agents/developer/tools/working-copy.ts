@@ -19,16 +19,16 @@ export const TOO_LARGE = `the file has more than ${MAX_FILE_BYTES} bytes`;
 export class WorkingCopy {
   readonly #base: ReadonlyMap<string, BaseFile>;
   readonly #files: Map<string, string | null>;
-  readonly #parts: WorkbenchParts;
+  readonly #parts: WorkingCopyParts;
   #draft: Draft;
   #isCheckedOut = false;
 
-  static async open(changes: readonly Change[], draft: Draft, parts: WorkbenchParts): Promise<WorkingCopy> {
+  static async open(changes: readonly Change[], draft: Draft, parts: WorkingCopyParts): Promise<WorkingCopy> {
     const { base, files } = await applyToWorkspaceBase([...changes, ...toChanges(draft, '')], parts);
     return new WorkingCopy({ base, files, draft }, parts);
   }
 
-  private constructor({ base, files, draft }: WorkingCopyContent, parts: WorkbenchParts) {
+  private constructor({ base, files, draft }: WorkingCopyContent, parts: WorkingCopyParts) {
     this.#base = base;
     this.#files = new Map(files);
     this.#draft = draft;
@@ -83,7 +83,7 @@ export class WorkingCopy {
 
   /** Returns the workspace with exactly these files in its directory. */
   async checkOut(): Promise<Workspace> {
-    if (!this.#isCheckedOut) await writeFiles(this.#files, this.#parts.workspace);
+    if (!this.#isCheckedOut) await writeFiles(this.#files, this.#parts.workspace, this.#parts.hidden);
     this.#isCheckedOut = true;
     return this.#parts.workspace;
   }
@@ -111,6 +111,11 @@ export class WorkingCopy {
     this.#draft = draft;
     return undefined;
   }
+}
+
+interface WorkingCopyParts extends WorkbenchParts {
+  /** Files that commands must not see. */
+  readonly hidden?: readonly string[];
 }
 
 interface WorkingCopyContent {

@@ -1,0 +1,52 @@
+import type { BaseFile } from '../../../../ports/code/workspace.ts';
+import type { ChangedFile, Listing } from '../../../../ports/forge/forge.ts';
+import type { Model } from '../../../../ports/models/model.ts';
+import type { AgentParts } from '../../../context/agent-parts.ts';
+import { createReadableFilter } from '../../../context/reviewed-paths.ts';
+import type { StepContext } from '../../../context/step-context.ts';
+import { viewCommit } from '../../../tools/files/view-files.ts';
+import { loadRepositoryFacts } from '../context.ts';
+import type { RepositoryFacts } from '../testing/facts.ts';
+import type { TestSuite } from '../testing/suite.ts';
+import { detectTestSuites } from '../testing/suites.ts';
+import type { WorkbenchParts } from '../workbench.ts';
+
+/** Pinned to the head and the base of the change, with a workspace at the head. */
+export type ProofStep = StepContext<AgentParts & WorkbenchParts & { readonly model: Model }>;
+
+/** The head of the change, without the files that the repository's settings exclude. */
+export interface Checkout {
+  readonly facts: RepositoryFacts;
+  readonly suites: readonly TestSuite[];
+  /** What differs from the base. */
+  readonly changes: Listing<ChangedFile>;
+  /** Paths of the excluded files. */
+  readonly hidden: readonly string[];
+  isReadable(path: string): boolean;
+  /** Returns undefined if there is no such file. */
+  read(path: string): Promise<string | undefined>;
+}
+
+export async function loadCheckout(step: ProofStep): Promise<Checkout> {
+  const { toolContext, parts } = step;
+  const { files, hidden, isReadable } = await listFiles(step);
+  const facts = await loadRepositoryFacts([...files.values()]);
+  const { tests } = (await parts.settings(toolContext)).settings;
+  const { items, cut } = await viewCommit(toolContext).listChanges();
+  const changed = items.filter(({ path, previousPath = path }) => isReadable(path) && isReadable(previousPath));
+  const texts = new Map<string, Promise<string | undefined>>();
+  const read = (path: string) => texts.getOrInsertComputed(path, async () => files.get(path)?.read());
+  return { facts, suites: detectTestSuites(facts, tests), changes: { items: changed, cut }, hidden, isReadable, read };
+}
+
+/** Separates the files of the head into those that a proof may see, and the paths of the others. */
+export async function listFiles({ toolContext, parts }: ProofStep) {
+  const isReadable = await createReadableFilter(toolContext);
+  const files = new Map<string, BaseFile>();
+  const hidden: string[] = [];
+  for (const file of await parts.workspace.baseFiles()) {
+    if (isReadable(file.path)) files.set(file.path, file);
+    else hidden.push(file.path);
+  }
+  return { files, hidden, isReadable };
+}

@@ -1,0 +1,126 @@
+import { MAX_PROOF_TEST_BYTES, type Proof } from '../../../../../protocols/work/proof.ts';
+import { shutdownError } from '../../../../policy/failure.ts';
+import type { FileEdit } from '../form.ts';
+import type { TestSuite } from '../testing/suite.ts';
+import { EMPTY_DRAFT } from '../tools/conversation.ts';
+import { WorkingCopy } from '../tools/working-copy.ts';
+import { runSuite, type WorkbenchParts, writeFiles } from '../workbench.ts';
+import { type Checkout, loadCheckout, type ProofStep } from './checkout.ts';
+import { narrowSuite, selectSuite } from './commands.ts';
+import type { ProofAnswer, ProposedTest } from './form.ts';
+import { notRun } from './runs.ts';
+import type { ProofState } from './state.ts';
+import { findTestProblem, placeTest } from './test-file.ts';
+import { runTrial, type TrialParts } from './trial.ts';
+import { applySuggestion, findChangedTests, type Overlay, revertProduct, type Version } from './versions.ts';
+
+export interface Judgement extends Pick<Proof, 'result' | 'reason' | 'test' | 'passedWith'> {
+  /** Output that helps the model with its next attempt. */
+  readonly output?: string;
+  /** There is no further attempt. */
+  readonly isFinal?: boolean;
+}
+
+const MAX_FIX_BYTES = 4_000;
+const KEEP_BYTES = 262_144;
+
+/**
+ * Runs the model's test, and decides what it shows. May be interrupted at any point and repeated.
+ * @param deadline wall-clock milliseconds
+ */
+export async function judgeTest(
+  { test, fix }: { readonly test: ProposedTest; readonly fix: ProofAnswer['fix'] },
+  { claim, commits }: ProofState,
+  deadline: number,
+  step: ProofStep,
+): Promise<Judgement> {
+  const { parts } = step;
+  const checkout = await loadCheckout(step);
+  const patch =
+    (await findTestProblem(test, claim.path, checkout, parts.syntax)) ?? (await addTest(test, checkout, parts));
+  if (typeof patch === 'string') return notRun(`The test was rejected: ${patch}.`);
+  const suite = selectSuite(checkout.suites, test.path);
+  if (suite === undefined) return notRun('The test was rejected: no test command covers its path.');
+  const own = await applyFix(fix, claim.path, checkout, parts);
+  if (typeof own === 'string') return { result: 'not-reproduced', reason: `The proposed fix was rejected: ${own}.` };
+  const candidates = [await applySuggestion(claim, checkout), own, await revertProduct(commits.base, checkout)];
+  const versions = candidates.filter((each) => each !== undefined);
+  const narrow = narrowSuite(suite, test, checkout.facts);
+  const trial = await runTrial({ test, versions, suite, narrow }, createTrialParts(checkout, deadline, step));
+  const { command, failing } = trial;
+  const masked = parts.redact(patch.text);
+  const shown = {
+    patch: masked,
+    ...(masked !== patch.text && { isAltered: true as const }),
+    command: command.shown,
+    directory: command.folder,
+    output: failing.output.trim(),
+  };
+  if (trial.result === 'reproduced')
+    return { result: 'reproduced', reason: '', test: shown, passedWith: trial.version.passedWith };
+  const { result, reason, about = failing, isFinal } = trial;
+  return { result, reason, test: shown, output: about.output, isFinal };
+}
+
+/** Returns the test as a patch, or why it is rejected. */
+async function addTest(test: ProposedTest, checkout: Checkout, parts: WorkbenchParts) {
+  const code = placeTest(await checkout.read(test.path), test);
+  const edited = await applyEdits([{ path: test.path, code, edits: [], madeBy: 'command' }], parts);
+  if (typeof edited === 'string') return edited;
+  if (edited.patch === '') return 'git ignores its path';
+  const isTooLarge = Buffer.byteLength(edited.patch) > MAX_PROOF_TEST_BYTES;
+  return isTooLarge ? `its patch exceeds the limit of ${MAX_PROOF_TEST_BYTES} bytes` : { text: edited.patch };
+}
+
+/** Returns the head with the model's fix, or why that is rejected; undefined if there is no fix. */
+async function applyFix(
+  fix: ProofAnswer['fix'],
+  subject: string,
+  checkout: Checkout,
+  parts: WorkbenchParts,
+): Promise<Version | string | undefined> {
+  if (fix.length === 0) return undefined;
+  if (!fix.every(({ path }) => checkout.isReadable(path))) return 'it changes an excluded file';
+  const byPath = Map.groupBy(fix, ({ path }) => path);
+  const edits = [...byPath].map(([path, replacements]) => ({ path, code: null, edits: replacements }));
+  const edited = await applyEdits(edits, parts);
+  if (typeof edited === 'string') return edited;
+  const { files, patch } = edited;
+  const other = await findChangedTests(files, checkout);
+  if (other !== undefined) return `it changes tests, their support files or configuration in ${other}`;
+  if (!files.has(subject)) return 'it does not change the file of the finding';
+  if (Buffer.byteLength(patch) > MAX_FIX_BYTES) return `its patch exceeds the limit of ${MAX_FIX_BYTES} bytes`;
+  return { passedWith: { kind: 'fix', patch: parts.redact(patch) }, files };
+}
+
+/** Applies edits to the head under the developer's guards. Nothing runs here, and the patch has only these files. */
+async function applyEdits(
+  edits: readonly FileEdit[],
+  parts: WorkbenchParts,
+): Promise<{ readonly files: Overlay; readonly patch: string } | string> {
+  const copy = await WorkingCopy.open([], EMPTY_DRAFT, parts);
+  const files = new Map<string, string | null>();
+  for (const edit of edits) {
+    const problem = await copy.edit(edit);
+    if (problem !== undefined) return problem;
+    files.set(edit.path, (await copy.read(edit.path)) ?? null);
+  }
+  return { files, patch: await (await copy.checkOut()).diff() };
+}
+
+function createTrialParts({ read, hidden }: Checkout, deadline: number, { task, parts }: ProofStep): TrialParts {
+  const { runtime, workspace } = parts;
+  const startedAt = runtime.monotonic();
+  const run = async (command: TestSuite, files: Overlay, maxMs = Number.POSITIVE_INFINITY) => {
+    await writeFiles(files, workspace, hidden);
+    const limits = {
+      timeoutMs: Math.max(1, Math.floor(Math.min(maxMs, deadline - runtime.wall()))),
+      keepBytes: KEEP_BYTES,
+    };
+    const outcome = await runSuite(command, { limits, signal: task.signal }, parts);
+    // The command was killed by a shutdown, and runs again when the task continues.
+    if (task.signal.aborted) throw shutdownError();
+    return outcome;
+  };
+  return { read, run, elapsedMs: () => runtime.monotonic() - startedAt };
+}

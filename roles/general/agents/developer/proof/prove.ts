@@ -1,0 +1,162 @@
+import { plural } from '../../../../../lib/plural.ts';
+import { truncate } from '../../../../../lib/truncate.ts';
+import type { Budget } from '../../../../../protocols/manifest.ts';
+import { formatCause } from '../../../../../protocols/work/incomplete.ts';
+import type { Proof } from '../../../../../protocols/work/proof.ts';
+import { isUnavailable } from '../../../../policy/failure.ts';
+import { act } from '../../../loop/act.ts';
+import { ANSWER_DEADLINE_SHARE } from '../../../loop/budget.ts';
+import { type StopReason, think } from '../../../loop/think.ts';
+import { bindTools } from '../../../loop/toolbox.ts';
+import { appendMessages, resumeTranscript } from '../../../loop/transcript.ts';
+import type { Tool } from '../../../tools/tool.ts';
+import { formatTextResult } from '../../../tools/tool-result.ts';
+import { TOOLS } from '../../../tools/tools.ts';
+import { isWait } from '../../../workflow/waits.ts';
+import type { AuditedAction } from '../../../workflow/workflow.ts';
+import { EMPTY_DRAFT } from '../tools/conversation.ts';
+import { type CommandContext, TRY_COMMAND } from '../tools/run-command.ts';
+import { viewWorkingCopy } from '../tools/work-context.ts';
+import { WorkingCopy } from '../tools/working-copy.ts';
+import { listFiles, loadCheckout, type ProofStep } from './checkout.ts';
+import { selectSuite } from './commands.ts';
+import { isProductFile } from './file-roles.ts';
+import { PROOF_FORM, type ProofAnswer } from './form.ts';
+import { type Judgement, judgeTest } from './judge.ts';
+import { buildProofPrompt } from './prompt.ts';
+import { notRun } from './runs.ts';
+import type { ProofState } from './state.ts';
+
+/** Limits of one proof. The time includes that of its commands. */
+export const PROOF_BUDGET: Budget = { turns: 10, tokens: 100_000, seconds: 1_200, perBatch: false };
+/** Tests that the model may submit for one finding. */
+const MAX_ATTEMPTS = 3;
+const MAX_REASON_CHARS = 600;
+const MAX_OUTPUT_CHARS = 4_000;
+
+/** None of them changes a file: the test and the fix are part of the answer. */
+const PROOF_TOOLS: ReadonlyMap<string, Tool<CommandContext>> = new Map(
+  Object.entries({ read_file: TOOLS.read_file, grep: TOOLS.grep, run_command: TRY_COMMAND }),
+);
+
+type ProofProgress = ({ readonly state: ProofState } | { readonly proof: Proof }) & {
+  readonly actions: readonly AuditedAction[];
+};
+
+/**
+ * Takes one step: a turn of the model, its tool calls, or the runs of its test. A step has no effects, so it may be
+ * repeated. The caller must ensure that no untrusted author wrote the head (T6).
+ * @throws MeshError of the workspace, `exclusions-unknown`, or while the model is unavailable
+ */
+export function advanceProof(state: ProofState, step: ProofStep): Promise<ProofProgress> {
+  if (state.next === 'act') return callTools(state, step);
+  return state.next === 'judge' && state.answer !== undefined ? judge(state.answer, state, step) : ask(state, step);
+}
+
+/** Ends a proof as "could not be run". */
+export function abandonProof(state: ProofState, reason: string): Proof {
+  return toProof(state, notRun(reason));
+}
+
+async function ask(before: ProofState, step: ProofStep): Promise<ProofProgress> {
+  const prompt = before.prompt.length > 0 ? before.prompt : await preparePrompt(before, step);
+  if (typeof prompt === 'string') return { proof: abandonProof(before, prompt), actions: [] };
+  const agent = {
+    form: PROOF_FORM,
+    prompt: async () => ({ messages: prompt }),
+    tools: async () => [...PROOF_TOOLS].map(([name, { spec }]) => ({ name, ...spec })),
+    budget: PROOF_BUDGET,
+    isLong: true,
+  };
+  const turn = await think(before.transcript, agent, step, step.parts.model);
+  const { actions } = turn;
+  if (turn.next === 'stop') {
+    if (isUnavailable(turn.error)) throw turn.error;
+    return { proof: toProof(before, before.last ?? notRun(explainStop(turn))), actions };
+  }
+  const state = { ...before, prompt, transcript: turn.transcript };
+  if (turn.next !== 'answer') return { state: { ...state, next: turn.next }, actions };
+  return { state: { ...state, next: 'judge', answer: turn.answer, model: turn.model }, actions };
+}
+
+/** Returns the first prompt, or why no test can reproduce the finding. */
+async function preparePrompt({ claim }: ProofState, step: ProofStep): Promise<ProofState['prompt'] | string> {
+  const checkout = await loadCheckout(step);
+  if (!checkout.facts.paths.includes(claim.path)) return 'The file of the finding is excluded, or does not exist.';
+  if (!isProductFile(claim.path)) return 'The finding is about a test, configuration or documentation, not about code.';
+  const suite = selectSuite(checkout.suites, claim.path);
+  if (suite === undefined) return 'No test command was detected for this file. Set `tests` in `.mindmesh.yaml`.';
+  return buildProofPrompt(claim, suite, checkout, step);
+}
+
+function explainStop(stop: StopReason): string {
+  if (stop.error !== undefined) return `No test was written, because ${formatCause(stop)}.`;
+  const { turns, tokens, seconds } = PROOF_BUDGET;
+  return `No test was written within the limits of ${turns} turns, ${tokens} tokens and ${seconds / 60} minutes.`;
+}
+
+async function callTools(state: ProofState, step: ProofStep): Promise<ProofProgress> {
+  const { toolContext, parts } = step;
+  const { number, commits } = toolContext;
+  const copy = await WorkingCopy.open([], EMPTY_DRAFT, { ...parts, hidden: (await listFiles(step)).hidden });
+  const base = { sha: state.commits.head, pull: number === undefined ? undefined : { number, commits } };
+  const { began } = resumeTranscript(state.transcript, parts.runtime.wall());
+  const remainingMs = () => began + ANSWER_DEADLINE_SHARE * PROOF_BUDGET.seconds * 1_000 - parts.runtime.wall();
+  const context = { ...toolContext, copy, workingFiles: viewWorkingCopy(copy, base, toolContext), remainingMs };
+  const acted = await act(state.transcript, bindTools(PROOF_TOOLS, context), step);
+  if (isWait(acted)) return { proof: abandonProof(state, 'A tool requires an approval.'), actions: [] };
+  return { state: { ...state, next: 'think', transcript: acted.transcript }, actions: acted.actions };
+}
+
+async function judge(answer: ProofAnswer, state: ProofState, step: ProofStep): Promise<ProofProgress> {
+  const { runtime, redact } = step.parts;
+  const { verdict, test, fix } = answer;
+  const said = redact(answer.reason);
+  if (verdict !== 'test') return { proof: toProof(state, concede(verdict, said, state.last)), actions: [] };
+  const transcript = resumeTranscript(state.transcript, runtime.wall());
+  const deadline = transcript.began + PROOF_BUDGET.seconds * 1_000;
+  const judged: Judgement =
+    test === null ? notRun('The answer has no test.') : await judgeTest({ test, fix }, state, deadline, step);
+  const { result, output = '', isFinal } = judged;
+  const reason = result === 'reproduced' ? said : redact(judged.reason);
+  const proof = toProof(state, { ...judged, reason });
+  const attempts = state.attempts + 1;
+  const payload = { result, reason: proof.reason, command: proof.test?.command };
+  const actions = [{ type: 'test-judged', name: `test-${attempts}`, payload }];
+  if (result === 'reproduced' || isFinal || attempts >= MAX_ATTEMPTS) return { proof, actions };
+  const report = [reason, proof.test && `$ ${proof.test.command}`, output].filter(Boolean).join('\n');
+  const text = `${formatTextResult('RESULT', report, redact, [], MAX_OUTPUT_CHARS)}
+Nothing of that answer was kept. If the test or the fix had a mistake, send both again (${plural(MAX_ATTEMPTS - attempts, 'attempt')} left). If the code behaves as it should, answer "wrong".`;
+  const continued = { ...appendMessages(transcript, { role: 'user', text }), leftAt: runtime.wall() };
+  return {
+    state: { ...state, next: 'think', answer: undefined, transcript: continued, attempts, last: proof },
+    actions,
+  };
+}
+
+/** The model's opinion is labelled as such, and follows what its last test showed. */
+function concede(verdict: 'wrong' | 'untestable', said: string, last: Proof | undefined): Judgement {
+  const opinion = verdict === 'wrong' ? 'The model considers the finding wrong' : 'The model found no way to test it';
+  const result = verdict === 'wrong' ? 'not-reproduced' : (last?.result ?? 'not-run');
+  return { result, reason: `${last?.reason ?? ''} ${opinion}: ${said}`.trim(), test: last?.test };
+}
+
+function toProof({ claim, commits, model, transcript }: ProofState, judgement: Judgement): Proof {
+  const { result, reason, test, passedWith } = judgement;
+  return {
+    remark: claim.id,
+    head: commits.head,
+    result,
+    reason: truncate(reason, MAX_REASON_CHARS),
+    test: test && { ...test, output: truncateMiddle(test.output, MAX_OUTPUT_CHARS) },
+    passedWith,
+    model,
+    usage: transcript.usage,
+  };
+}
+
+/** Failures are at the start of some outputs, and at the end of others. */
+function truncateMiddle(text: string, maxChars: number): string {
+  if (text.length <= maxChars) return text;
+  return `${truncate(text, maxChars / 4)}\n${text.slice(1 - 0.75 * maxChars).toWellFormed()}`;
+}

@@ -1,0 +1,91 @@
+import type { Proof } from '../../../../../protocols/work/proof.ts';
+import { splitLines } from '../../../code/hunks.ts';
+import { revertChange } from '../../../tools/files/base-file.ts';
+import type { Checkout } from './checkout.ts';
+import { isProductFile } from './file-roles.ts';
+import type { Claim } from './state.ts';
+
+/** Files that differ from the head; null: the file does not exist. */
+export type Overlay = ReadonlyMap<string, string | null>;
+
+/** Product code with which the test should pass. */
+export interface Version {
+  readonly passedWith: NonNullable<Proof['passedWith']>;
+  readonly files: Overlay;
+}
+
+type Source = Pick<Checkout, 'read'>;
+
+const RUST_TESTS = /#\[cfg\(test\)\]\s*mod \w+\s*\{.*/s;
+const RUST_TEST_ATTRIBUTE = /cfg!?\(.*\btest\b|#\[(?:\w+::)?test\b/g;
+
+/** Returns undefined if the finding has no suggestion, or if that changes tests. */
+export async function applySuggestion({ path, suggestion }: Claim, source: Source): Promise<Version | undefined> {
+  const text = await source.read(path);
+  if (suggestion === undefined || text === undefined) return undefined;
+  const { line, endLine, replacement } = suggestion;
+  const lines = text.split('\n').toSpliced(line - 1, endLine - line + 1, ...splitLines(replacement));
+  const files = new Map([[path, lines.join('\n')]]);
+  const isAllowed = (await findChangedTests(files, source)) === undefined;
+  return isAllowed ? { passedWith: { kind: 'suggestion', ...suggestion }, files } : undefined;
+}
+
+/** Returns a file in which a fix changes something other than product code. */
+export async function findChangedTests(files: Overlay, source: Source): Promise<string | undefined> {
+  for (const [path, text] of files) {
+    if (!isProductFile(path)) return path;
+    if (path.endsWith('.rs') && extractRustTests(text) !== extractRustTests(await source.read(path))) return path;
+  }
+  return undefined;
+}
+
+function extractRustTests(text: string | null | undefined): string {
+  return JSON.stringify([text?.match(RUST_TESTS), text?.match(RUST_TEST_ATTRIBUTE)]);
+}
+
+/**
+ * Returns the product code of the base. Tests, fixtures and configuration stay as at the head, so they cannot be why
+ * the test passes. Undefined if the diff is incomplete, or changes no product code.
+ */
+export async function revertProduct(
+  sha: string,
+  { changes, read }: Pick<Checkout, 'changes' | 'read'>,
+): Promise<Version | undefined> {
+  const files = new Map<string, string | null>();
+  for (const file of changes.items.filter(({ path }) => isProductFile(path))) {
+    const { path, status } = file;
+    const oldPath = (status === 'renamed' && file.previousPath) || path;
+    const text = status === 'added' ? null : revertChange(file, (await read(path)) ?? '');
+    if (text === undefined) return undefined;
+    files.set(path, files.get(path) ?? null);
+    if (isProductFile(oldPath)) files.set(oldPath, text);
+  }
+  return changes.cut || files.size === 0 ? undefined : { passedWith: { kind: 'base', sha }, files };
+}
+
+const COMMENT_STARTS: readonly (readonly [RegExp, string])[] = [
+  [/\.(?:[cm]?[jt]sx?|go|rs|java|kts?|scala|cs|swift|dart|c|cc|cpp|h|hpp|php)$/, '//'],
+  [/\.(?:py|rb|exs?|sh|pl)$/, '#'],
+];
+
+/**
+ * Returns the head and a version, each with the other's lines as comments. Both behave as before, but a test that
+ * searches the source text gets another result.
+ */
+export async function addDecoys({ files }: Version, source: Source): Promise<readonly [Overlay, Overlay]> {
+  const [failing, passing] = [new Map<string, string>(), new Map(files)];
+  for (const [path, fixed] of files) {
+    const head = await source.read(path);
+    const start = COMMENT_STARTS.find(([pattern]) => pattern.test(path))?.[1];
+    if (head === undefined || fixed === null || start === undefined) continue;
+    failing.set(path, appendComments(head, fixed, start));
+    passing.set(path, appendComments(fixed, head, start));
+  }
+  return [failing, passing];
+}
+
+function appendComments(text: string, other: string, start: string): string {
+  const known = new Set(splitLines(text));
+  const comments = splitLines(other).flatMap((line) => (known.has(line) ? [] : `${start} ${line.trim()}`.trimEnd()));
+  return `${[...splitLines(text), ...comments].join('\n')}\n`;
+}

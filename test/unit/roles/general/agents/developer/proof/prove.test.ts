@@ -1,0 +1,281 @@
+import assert from 'node:assert/strict';
+import { suite, test } from 'node:test';
+import { MeshError } from '../../../../../../../protocols/errors.ts';
+import type { SandboxResult, Workspace } from '../../../../../../../roles/ports/code/workspace.ts';
+import { answerWithTest, BASE, type ProofScene, prove } from '../../../../../../fakes/prover.ts';
+
+const RIGHT = 'export const double = (n) => n * 2;';
+const WRONG = 'export const double = (n) => n + 2;';
+const FILES = {
+  'package.json': '{"scripts":{"test":"node --test"}}',
+  'double.js': `${WRONG}\n`,
+  'other.js': 'export const one = 1;\n',
+  'double.test.js': "import { double } from './double.js';\n",
+  'vitest.config.js': 'export default { one: 1 };\n',
+  'fixtures/numbers.js': 'export const one = 1;\n',
+  'private/key.js': 'export const one = 1;\n',
+  'README.md': 'Doubles.\n',
+  'Cargo.toml': '[package]\n',
+  'src/lib.rs': 'fn one() -> u8 { 2 }\n\n#[cfg(test)]\nmod tests {\n    const OLD: u8 = 1;\n}\n',
+};
+const CLAIM = { path: 'double.js', line: 1, suggestion: { line: 1, endLine: 1, replacement: `${RIGHT}\n` } };
+const TEST = { path: 'new.test.js', name: 'doubles', code: "test('doubles', () => equal(double(3), 6));" };
+const CHANGE = { path: 'double.js', status: 'modified', additions: 1, deletions: 1 } as const;
+const CHANGED = [{ ...CHANGE, patch: `@@ -1 +1 @@\n-${RIGHT}\n+${WRONG}` }];
+const FIX = { path: 'double.js', search: 'n + 2', replace: 'n * 2' };
+const EXCLUDING = 'reviews:\n  paths: ["!private/**"]\n';
+const TOKEN = `ghp_${'a1B2c3'.repeat(6)}`;
+
+type Run = Partial<SandboxResult>;
+type Runner = (files: ReadonlyMap<string, string>, index: number) => Run;
+
+const summarise = (pass: number, fail: number, skipped = 0) =>
+  `ℹ tests ${pass + fail + skipped}\nℹ pass ${pass}\nℹ fail ${fail}\nℹ skipped ${skipped}\n`;
+const passing = (pass = 1, skipped = 0): Run => ({ exitCode: 0, output: summarise(pass, 0, skipped) });
+const failing = (lines = '✖ doubles (1ms)', pass = 0, fail = 1): Run => ({
+  output: `${lines}\n${summarise(pass, fail)}`,
+});
+const hasTest = (files: ReadonlyMap<string, string>) => [...files.values()].some((text) => text.includes("'doubles'"));
+const isFixed = (files: ReadonlyMap<string, string>) => files.get('double.js')?.startsWith(RIGHT) === true;
+
+/** What the command gives at the head, with the fix, and without the new test. */
+function script({
+  head = failing(),
+  fixed = passing(),
+  control = { output: 'Could not find' },
+}: Record<string, Run> = {}): Runner {
+  return (files) => (hasTest(files) ? (isFixed(files) ? fixed : head) : control);
+}
+
+async function proveWith(runner: Runner, scene: Partial<ProofScene> = {}) {
+  const committed = new Map(Object.entries(FILES));
+  let files = new Map(committed);
+  const runs: { readonly command?: string; readonly files: ReadonlyMap<string, string> }[] = [];
+  const workspace: Partial<Workspace> = {
+    baseSha: 'b'.repeat(40),
+    baseFiles: async () =>
+      [...committed].map(([path, text]) => ({ path, hash: path, executable: false, read: async () => text })),
+    reset: async () => {
+      files = new Map(committed);
+    },
+    write: async (path, text) => void files.set(path, text),
+    remove: async (path) => void files.delete(path),
+    diff: async () => [...files].flatMap(([path, text]) => (committed.get(path) === text ? [] : text)).join(''),
+    run: async ({ argv }) => {
+      runs.push({ command: argv.at(-1), files: new Map(files) });
+      return { exitCode: 1, timedOut: false, output: '', ...runner(files, runs.length - 1) };
+    },
+  };
+  return { ...(await prove(workspace as Workspace, { claim: CLAIM, turns: [answerWithTest(TEST)], ...scene })), runs };
+}
+
+const withTest = (more: Partial<typeof TEST>) => ({ turns: [answerWithTest({ ...TEST, ...more })] });
+const withFix = (path: string, search: string) => ({
+  turns: [answerWithTest(TEST, [FIX, { path, search, replace: `${search} ` }])],
+});
+const inRust = (code: string, fix: (typeof FIX)[] = []) => ({
+  claim: { path: 'src/lib.rs' },
+  turns: [answerWithTest({ path: 'src/lib.rs', name: 'is_one', code }, fix)],
+});
+const RUST_MODULE = '#[cfg(test)]\nmod proof {\n    #[test]\n    fn is_one() {}\n}';
+
+const NOT_RUN: Readonly<Record<string, readonly [Runner, RegExp]>> = {
+  'does not compile': [
+    () => ({ output: 'new.test.js(1,1): error TS2304: Cannot find name' }),
+    /does not compile or load: .*TS2304/,
+  ],
+  'requires a missing package': [() => failing("Error: Cannot find package 'chai'"), /requires chai/],
+  'imports a name that only the fix adds': [
+    script({ head: failing('✖ doubles\nImportError: cannot import name') }),
+    /import error/,
+  ],
+  'crashes its file, which has its name': [
+    script({ head: failing('✖ /work/new.test.js (9ms)') }),
+    /does not report the new test/,
+  ],
+  'crashes the runner': [script({ head: { exitCode: null, output: 'Segmentation fault' } }), /Segmentation fault/],
+  'times out': [script({ head: { ...failing(), timedOut: true } }), /timed out/],
+  'exceeds the timeout of the runner': [
+    script({ head: failing("✖ doubles\n'test timed out after 5ms'") }),
+    /timeout of its runner/,
+  ],
+  'runs out of memory': [script({ head: { ...failing(), over: 'memory' } }), /memory limit/],
+  'is skipped': [script({ head: passing(0, 1) }), /is skipped/],
+  'is not counted': [script({ head: { exitCode: 0, output: 'done' } }), /does not report how many/],
+  'only prints that it fails': [script({ head: { ...failing(), exitCode: 0 } }), /exits with 0/],
+  'prints a summary': [
+    script({ head: failing(`✖ doubles\n${summarise(0, 1)}`), fixed: passing(2) }),
+    /prints a summary/,
+  ],
+  'passes beside an old failing test': [
+    script({ head: failing('✔ doubles\n✖ old', 1), fixed: passing(2) }),
+    /does not report the new test/,
+  ],
+};
+
+const NOT_REPRODUCED: Readonly<Record<string, readonly [Runner, RegExp]>> = {
+  passes: [script({ head: passing() }), /passes with the reviewed code/],
+  'always fails': [script({ fixed: failing() }), /with the suggestion, it fails too; at the base, it fails too/],
+  'has the name of an old failing test': [script({ control: failing() }), /same way without the new test/],
+  'fails beside a test that the fix leaves failing': [
+    script({ head: failing('✖ doubles\n✖ old', 0, 2), fixed: failing('✖ old', 1), control: failing('✖ old') }),
+    /as 1 test did without the new one/,
+  ],
+  'contradicts an existing test': [
+    (files, at) => (isFixed(files) && !hasTest(files) ? failing('✖ old') : script()(files, at)),
+    /suggestion, it passes, but that breaks 1 existing test; at the base, it passes, but/,
+  ],
+  'is skipped with the fix': [script({ fixed: passing(1, 1) }), /a test is skipped/],
+  'disappears with the fix': [script({ head: failing('✖ doubles', 1) }), /fewer tests run/],
+  'does not compile with the fix': [script({ fixed: { output: 'error: could not compile' } }), /it does not compile/],
+  'fails only the first time': [
+    (files, at) => (at === 0 || !hasTest(files) ? script()(files, at) : passing()),
+    /flaky/,
+  ],
+  'passes only the first time': [(files, at) => (at > 2 ? failing() : script()(files, at)), /flaky/],
+  'searches the source for the fix': [
+    (files) => (hasTest(files) && !files.get('double.js')?.includes('n * 2') ? failing() : passing()),
+    /depends on the source text/,
+  ],
+  'searches the source for the bug': [
+    (files) => (hasTest(files) && files.get('double.js')?.includes('n + 2') ? failing() : passing()),
+    /depends on the source text/,
+  ],
+};
+
+const REJECTED: Readonly<Record<string, readonly [Partial<ProofScene>, RegExp]>> = {
+  'an answer without a test': [{ turns: [answerWithTest(null)] }, /has no test/],
+  'a test in product code': [withTest({ path: 'other.js' }), /not that of a test file/],
+  'a test in the configuration': [withTest({ path: 'tests/conftest.py' }), /not that of a test file/],
+  'a path with a command': [withTest({ path: 'a;false;.test.js' }), /its path must be/],
+  'a path that is an option': [withTest({ path: 'web/--help.test.js' }), /its path must be/],
+  'an excluded path': [{ ...withTest({ path: 'private/a.test.js' }), settings: EXCLUDING }, /excluded/],
+  'the name of another test': [withTest({ name: 'old' }), /name does not occur/],
+  'a syntax error': [withTest({ code: "test('doubles', (" }), /rejected: line 1/],
+  'a test that exits': [withTest({ code: "test('doubles', () => process.exit(1));" }), /ends the process/],
+  'a test that reads the source': [
+    withTest({ code: "test('doubles', () => readFileSync('double.js'));" }),
+    /reads the source/,
+  ],
+  'a long test': [withTest({ code: TEST.code.repeat(200) }), /limit of 6000 bytes/],
+  'a test with a secret': [withTest({ code: `${TEST.code} // ${TOKEN}` }), /must not be committed/],
+  'Rust outside a test module': [inRust('fn is_one() {}'), /only get one/],
+  'Rust after a test module': [inRust(`${RUST_MODULE}\nfn two() {}`), /only get one/],
+  'a fix of a Rust test': [
+    inRust(RUST_MODULE, [{ path: 'src/lib.rs', search: '= 1', replace: '= 2' }]),
+    /changes tests/,
+  ],
+  'a fix of the test': [withFix('new.test.js', '6'), /fix was rejected/],
+  'a fix of another test': [withFix('double.test.js', 'import'), /changes tests/],
+  'a fix of a fixture': [withFix('fixtures/numbers.js', 'one'), /changes tests/],
+  'a fix of the runner’s configuration': [withFix('vitest.config.js', 'one'), /changes tests/],
+  'a fix of the test script': [withFix('package.json', '--test'), /changes tests/],
+  'a fix of an excluded file': [{ ...withFix('private/key.js', 'one'), settings: EXCLUDING }, /excluded/],
+  'a fix elsewhere': [
+    { turns: [answerWithTest(TEST, [{ path: 'other.js', search: '1', replace: '2' }])] },
+    /file of the finding/,
+  ],
+};
+
+suite('developer / proof', () => {
+  for (const [result, table] of Object.entries({ 'not-run': NOT_RUN, 'not-reproduced': NOT_REPRODUCED })) {
+    for (const [name, [runner, reason]] of Object.entries(table)) {
+      test(`${result}: a test that ${name}`, async () => {
+        const { proof } = await proveWith(runner, { changed: CHANGED });
+        assert.deepEqual([proof.result, proof.passedWith], [result, undefined], proof.reason);
+        assert.match(proof.reason, reason);
+      });
+    }
+  }
+
+  for (const [name, [scene, reason]] of Object.entries(REJECTED)) {
+    test(`nothing runs for ${name}`, async () => {
+      const { proof, runs, requests } = await proveWith(script(), scene);
+      assert.match(proof.reason, reason);
+      assert.notEqual(proof.result, 'reproduced');
+      assert.deepEqual([runs.length, requests.length], [0, 3]);
+    });
+  }
+
+  test('one call is enough, and its prompt has the finding, the code, the change and the nearest test', async () => {
+    const { proof, requests, runs } = await proveWith(script(), { changed: CHANGED });
+    assert.partialDeepStrictEqual(proof, {
+      result: 'reproduced',
+      reason: 'It is documented.',
+      passedWith: { kind: 'suggestion', ...CLAIM.suggestion },
+      test: { command: 'node --test new.test.js', directory: '' },
+      usage: { promptTokens: 10 },
+    });
+    assert.equal(requests.length, 1);
+    assert.equal(runs[2]?.files.get('double.js'), `${RIGHT}\n`);
+    for (const part of ['It is too small.', `1: ${WRONG}`, `-${RIGHT}`, 'npm test', '1: import { double }'])
+      assert.ok(requests[0]?.messages[1]?.text.includes(part), part);
+  });
+
+  test('a suggestion that does not help is not marked as tested: the own fix comes next, then the base', async () => {
+    const claim = { ...CLAIM, suggestion: { ...CLAIM.suggestion, replacement: 'export const double = 1;' } };
+    const own = await proveWith(script(), { claim, changed: CHANGED, turns: [answerWithTest(TEST, [FIX])] });
+    assert.equal(own.proof.passedWith?.kind, 'fix');
+    const { proof } = await proveWith(script(), { claim, changed: CHANGED });
+    assert.deepEqual(proof.passedWith, { kind: 'base', sha: BASE });
+  });
+
+  test('a test cannot pass at the base because a fixture differs there', async () => {
+    const patch = '@@ -1 +1 @@\n-export const one = 2;\n+export const one = 1;';
+    const changed = [{ ...CHANGE, path: 'fixtures/numbers.js', patch }];
+    const { proof } = await proveWith(script(), { claim: { path: 'double.js' }, changed });
+    assert.match(proof.reason, /no fix or base to compare with/);
+  });
+
+  test('the whole suite decides if one test misses a coverage threshold', async () => {
+    const narrow = script({ fixed: { ...passing(), exitCode: 1 } });
+    const { proof } = await proveWith((files, at) => (at < 3 ? narrow : script())(files, at));
+    assert.deepEqual([proof.result, proof.test?.command], ['reproduced', 'npm test']);
+  });
+
+  test('the model gets the masked output of a rejected test, and may try again', async () => {
+    const broken = { output: `SyntaxError: ${TOKEN}` };
+    const head = failing(`✖ doubles\n${TOKEN}`);
+    const { proof, requests } = await proveWith((files, at) => (at < 2 ? broken : script({ head })(files, at)));
+    assert.equal(proof.result, 'reproduced');
+    assert.match(requests[1]?.messages.at(-1)?.text ?? '', /SyntaxError.*2 attempts left/s);
+    assert.ok(!JSON.stringify([proof, requests.map(({ messages }) => messages)]).includes(TOKEN));
+  });
+
+  test('neither a tool nor a test sees an excluded file', async () => {
+    const calls = Object.entries({ run_command: { command: 'ls' }, read_file: { path: 'private/key.js' } }).map(
+      ([name, args]) => ({ id: name, name, arguments: JSON.stringify(args) }),
+    );
+    const turns = [{ text: '', calls }, answerWithTest(TEST)];
+    const { proof, runs, requests } = await proveWith(script(), { settings: EXCLUDING, turns });
+    assert.equal(proof.result, 'reproduced');
+    assert.match(runs[0]?.command ?? '', /\nls$/);
+    assert.match(requests[1]?.messages.at(-1)?.text ?? '', /is excluded/);
+    assert.ok(runs.every(({ files }) => files.has('other.js') && !files.has('private/key.js')));
+  });
+
+  test('the model’s word runs nothing, and reproduces nothing', async () => {
+    for (const [verdict, result] of Object.entries({ wrong: 'not-reproduced', untestable: 'not-run' })) {
+      const turns = [{ value: { verdict, reason: 'I saw it fail.', test: TEST, fix: [] } }];
+      const { proof, runs } = await proveWith(script(), { turns });
+      assert.deepEqual([proof.result, runs], [result, []]);
+      assert.match(proof.reason, /^The model .*: I saw it fail\.$/);
+    }
+  });
+
+  test('no model is asked about a file that no test can cover', async () => {
+    for (const path of ['README.md', 'double.test.js', 'private/key.js', 'missing.js']) {
+      const { proof, requests } = await proveWith(script(), { claim: { path }, settings: EXCLUDING });
+      assert.deepEqual([proof.result, requests], ['not-run', []], path);
+    }
+  });
+
+  test('an outage of the model is left to the caller, and a useless answer ends the proof', async () => {
+    const facts = { model: 'scripted', problem: 'no' };
+    await assert.rejects(proveWith(script(), { turns: [new MeshError('model-unavailable', facts)] }), {
+      code: 'model-unavailable',
+    });
+    const { proof } = await proveWith(script(), { turns: [new MeshError('model-nonsense', facts)] });
+    assert.match(proof.reason, /^No test was written/);
+  });
+});
