@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { OutcomeGroup } from '../../../../../protocols/api/outcomes.ts';
+import { describeProof } from '../../../../../protocols/display/results-text.ts';
 import { buildSlotId } from '../../../../../protocols/ids.ts';
 import { countObjection } from '../../../../../roles/general/review/outcomes/count-outcomes.ts';
+import { loadRemarkStates } from '../../../../../roles/general/review/outcomes/remark-states.ts';
+import { recordProof } from '../../../../../roles/general/review/proofs.ts';
 import { listRemarkIds } from '../../../../../roles/general/review/remarks.ts';
 import { recordJudgement, withdrawRemark } from '../../../../../roles/general/review/verdicts.ts';
 import { loadOutcomesView } from '../../../../../roles/operator/outcomes-view.ts';
@@ -111,6 +114,26 @@ test('outcomes / a withdrawn remark was objected to, and is neither fixed nor re
   await withdrawRemark(withdrawal, { journal: node.replica, runtime: node.runtime, redact: maskSecrets });
   await clock.advance(GATHERED);
   assert.deepEqual(await count(), [{ name: GENERAL, posted: 1, objected: 1, withdrawn: 1 }]);
+});
+
+test('outcomes / a proof counts once for its remark, and the finding explains it', async () => {
+  const { clock, disk, node, remark, setThread, count } = await reviewed();
+  setThread({});
+  const parts = { journal: node.replica, tables: disk, runtime: node.runtime, redact: maskSecrets };
+  const prove = async (number: number, result: 'not-run' | 'not-reproduced', reason: string) => {
+    await recordProof({ ...JUDGE, eventId: eventId(number) }, { remark, head: FIRST, result, reason }, parts);
+    await clock.advance(GATHERED);
+    const [finding] = [...(await loadRemarkStates(SUBJECT, parts)).values()].flat();
+    return [(await count())[0]?.proofs, finding?.proof && describeProof(finding.proof)];
+  };
+  assert.deepEqual(await prove(2, 'not-run', 'No tests were found.'), [
+    { reproduced: 0, 'not-reproduced': 0, 'not-run': 1 },
+    `Proof at ${FIRST.slice(0, 7)}: could not be run. No tests were found.`,
+  ]);
+  assert.deepEqual(await prove(3, 'not-reproduced', 'The test passes.'), [
+    { reproduced: 0, 'not-reproduced': 1, 'not-run': 0 },
+    `Proof at ${FIRST.slice(0, 7)}: not reproduced. The test passes.`,
+  ]);
 });
 
 test('outcomes / objections count once for a remark, also after the merge, and not for an unknown one', async () => {
