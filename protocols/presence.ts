@@ -21,6 +21,8 @@ export type OfferedGeneral = z.infer<typeof OfferedGeneralSchema>;
 const FEATURE_LEVELS = {
   /** Answers a mention of the mesh's account. compat: 17d5b54b would treat it as a request for a review. */
   mentions: 1,
+  /** Proves findings. compat: 17d5b54b would answer `/mindmesh prove` with a plan. */
+  proofs: 2,
 } as const;
 
 /** The `level` on the card of this version. */

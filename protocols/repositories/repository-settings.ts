@@ -58,7 +58,7 @@ const paths = patternListSchema(
 const labels = patternListSchema(/^!?\s*[^,\s][^,]*$/, 'is not a label; write each on its own line');
 const authors = patternListSchema(/^!?\s*@?[\w*.-]+(?:\[bot\])?$/, 'is not a login', (text) => text.replace(/^@/, ''));
 
-/** Spellings that disable reviews or pausing. */
+/** Spellings that disable reviews, proofs or pausing. */
 const NEVER = /^(?:off|no|never|false)$/i;
 const isNever = (value: unknown) => value === false || (typeof value === 'string' && NEVER.test(value));
 
@@ -87,6 +87,8 @@ const ReviewsSchema = z.strictObject({
   /** Findings below this severity are hidden. */
   severity: z.enum(SEVERITIES).default('low'),
   show: z.enum(['summary', 'lines', 'both']).default('both'),
+  /** Findings of this severity or higher are proved with a test. Absent: only on request. */
+  prove: z.preprocess((value) => (isNever(value) ? undefined : value), z.enum(SEVERITIES).optional()),
   /** 0: never. */
   pauseAfterCommits: z.preprocess((value) => (isNever(value) ? 0 : value), z.int().nonnegative().default(0)),
   instructions: listOf(InstructionSchema).prefault([]),

@@ -24,9 +24,10 @@ export type RouteStrategy = z.infer<typeof RouteStrategySchema>;
  * - reviewed: an authorised person commented on the developer's pull request.
  * - approved: an authorised person approved it, which may merge it.
  * - fix: an authorised person commented `/mindmesh fix` on any other pull request.
+ * - prove: an authorised person commented `/mindmesh prove`, or `reviews.prove` requests proofs.
  * - repair: the records suggest that the developer's pull request needs a repair.
  */
-export const DevelopmentStepSchema = z.enum(['begins', 'reviewed', 'approved', 'fix', 'repair']);
+export const DevelopmentStepSchema = z.enum(['begins', 'reviewed', 'approved', 'fix', 'prove', 'repair']);
 export type DevelopmentStep = z.infer<typeof DevelopmentStepSchema>;
 
 /**

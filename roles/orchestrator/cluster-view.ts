@@ -2,7 +2,7 @@ import type { MeshEvent } from '../../protocols/events/event.ts';
 import { findGeneralKind, hasTrait } from '../../protocols/generals.ts';
 import { type PeerId, SlotIdSchema } from '../../protocols/ids.ts';
 import { borrowedName, parseRequestingOrg } from '../../protocols/orgs/lent-work.ts';
-import type { NodeCard, OfferedGeneral } from '../../protocols/presence.ts';
+import { hasFeature, type NodeCard, type OfferedGeneral } from '../../protocols/presence.ts';
 import { DAY_MS } from '../../protocols/time.ts';
 import { isQuestionSubject } from '../../protocols/work/question.ts';
 import { filterByForge, hasForgeAccess } from '../policy/forge-access.ts';
@@ -283,6 +283,7 @@ export class ClusterView {
       opensTexts,
       answersQuestions,
       ...(tools.length > 0 && { hasTools: true }),
+      ...(hasFeature(card, 'proofs') && { proves: true as const }),
       knowsAsking,
       models,
       asksGitHub,
@@ -302,9 +303,10 @@ function formatTarget({ cluster, opensTexts, knowsAsking, answersQuestions }: Of
   return answersQuestions === true ? `${build} with answers` : build;
 }
 
-/** A cluster's first node with a model or a forge counts as a change for the tasks that wait for one. */
-function listEquipment({ cluster, models = [], forges = [], asksGitHub }: Offering): string[] {
-  return [...models, ...forges, ...(asksGitHub ? ['GitHub'] : [])].map((each) => `${each} in ${cluster}`);
+/** A cluster's first node with a model, a forge or proofs counts as a change for the tasks that wait for one. */
+function listEquipment({ cluster, models = [], forges = [], asksGitHub, proves }: Offering): string[] {
+  const equipment = [...models, ...forges, ...(asksGitHub ? ['GitHub'] : []), ...(proves ? ['proofs'] : [])];
+  return equipment.map((each) => `${each} in ${cluster}`);
 }
 
 function isSlot(general: string, cluster: string): boolean {

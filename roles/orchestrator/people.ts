@@ -6,7 +6,7 @@ import type { DistributionRecord, MeshRecord } from '../../protocols/records/rec
 import type { AuthorPermission } from '../../protocols/repositories/permission.ts';
 import { matchesApprovalCode } from '../policy/approval-code.ts';
 import type { ApproverOptions } from '../policy/approvers.ts';
-import { type CommentCommand, parseCommands } from '../policy/commands.ts';
+import { type AgentRequest, type CommentCommand, isAgentRequest, parseCommands } from '../policy/commands.ts';
 import { computeEventTextHash, decideDevelopment } from '../policy/development.ts';
 import { isPolled } from '../policy/forges/forges.ts';
 import { computePlanHash, parseSplit } from '../policy/issue-plan.ts';
@@ -27,6 +27,7 @@ import {
   getNewCommentOrReview,
   isAddedByNonApprover,
 } from '../replica/queries/permissions.ts';
+import { isProofRequest } from '../replica/queries/proof-request.ts';
 import { selectTasksForOrder } from '../replica/queries/session-orders.ts';
 import { buildStopRecords, isIssueClosing } from '../replica/queries/stop-work.ts';
 import { findNewestHead, loadOpenSubjectEventIds } from '../replica/queries/subject-events.ts';
@@ -104,9 +105,7 @@ export class PeopleCommands {
     for (const relay of findRelays(event, this.#parts.tables))
       records.push(...(await buildRelayRecords(relay, { cause: event, at }, this.#parts)));
     for (const command of this.parseCommands(event)) {
-      // Commands about reviews and fixes are left to the planner.
-      if (command.name === 'review' || command.name === 'why' || command.name === 'ask' || command.name === 'fix')
-        continue;
+      if (isAgentRequest(command)) continue;
       if (command.name === 'forget') records.push(...this.#buildForgetRecords(event, command.id, at));
       else if (command.name === 'ok' || command.name === 'deny')
         records.push(...(await this.#buildApprovalRecords(event, command, at)));
@@ -144,6 +143,7 @@ export class PeopleCommands {
     const { tables } = this.#parts;
     const trust = decideTrust(event, tables);
     if (isFixRequest(event, tables, this.#options)) return { trust, development: 'fix' };
+    if (isProofRequest(event, tables, this.#options)) return { trust, development: 'prove' };
     if (isRepairEvent(event)) return { trust, development: 'repair' };
     const { review, issue } = event.data;
     // Comments on lines arrive once more, with their review.
@@ -331,7 +331,7 @@ export class PeopleCommands {
   /** Applies a command to all open events of the subject except the comment's own. */
   async #buildSessionOrders(
     { id, subject, actor: by }: MeshEvent,
-    command: Exclude<CommentCommand, { name: 'ok' | 'deny' | 'review' | 'why' | 'ask' | 'fix' | 'forget' }>,
+    command: Exclude<CommentCommand, AgentRequest | { name: 'ok' | 'deny' | 'forget' }>,
     at: number,
   ): Promise<MeshRecord[]> {
     const order = { order: command.name, by, at, ...(command.name === 'steer' && { text: command.text }) };

@@ -1,9 +1,11 @@
 import type { RouteTestView } from '../../protocols/api/operator.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
+import { hasTrait } from '../../protocols/generals.ts';
 import type { SlotId } from '../../protocols/ids.ts';
 import { isMonitoringAlert } from '../../protocols/node-tools.ts';
 import type { DistributionRecord } from '../../protocols/records/record.ts';
 import { timestamp } from '../../protocols/time.ts';
+import { asksForProofs } from '../policy/proof.ts';
 import { getHeadToReview, parseReviewCommand, type ReviewedHead } from '../policy/review.ts';
 import { getTrustLevel } from '../policy/trust.ts';
 import type { Runtime } from '../ports/runtime.ts';
@@ -211,12 +213,18 @@ export class Planner {
 
   #buildOutlook(event: MeshEvent, isQuestion = false): MeshView {
     const { clusterView, isShared } = this.#parts;
+    const listOfferings = (general: string) => {
+      const offerings = clusterView.eligibleOfferings(event, general, isQuestion);
+      // compat: 17d5b54b cannot prove findings.
+      const isProof = hasTrait(general, 'develops') && asksForProofs(event);
+      return isProof ? offerings.filter(({ proves }) => proves) : offerings;
+    };
     return {
       isShared: isShared && ((org, general) => isShared(org, general, event)),
       org: clusterView.org,
       region: clusterView.region,
       nearFirst: this.#options.nearFirst,
-      offerings: (general: string) => clusterView.eligibleOfferings(event, general, isQuestion),
+      offerings: listOfferings,
       cursor: (general: string) => this.#cursors.get(general) ?? 0,
     };
   }

@@ -41,6 +41,7 @@ const COMMANDS: readonly (readonly [usage: string, effect: string, only?: Place]
   ['why', 'Shows the state of the review, and why a reviewer was skipped', 'pull request'],
   ['ask QUESTION', 'Answers a question. You can also mention this account in your question', 'pull request'],
   ['fix [WHAT]', 'Pushes a fix, or suggests one', 'pull request'],
+  ['prove', 'Writes and runs a test for the finding in this thread, or for all open findings', 'pull request'],
   ['ok [HASH]', 'Allows what an agent is waiting to do. HASH selects a request or a commit', 'pull request'],
   ['ok [CODE]', 'Approves this issue for development', 'issue'],
   ['deny [REASON]', 'Denies or withdraws an approval'],

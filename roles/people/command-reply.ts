@@ -1,4 +1,4 @@
-import type { CommentCommand } from '../policy/commands.ts';
+import { type CommentCommand, isAgentRequest } from '../policy/commands.ts';
 
 /** Reply to a comment with commands: a reaction if they were understood and executed, else a text. */
 export type CommandReply = { readonly react: '+1' | 'eyes' } | { readonly say: string };
@@ -20,7 +20,7 @@ export interface CommentCommands {
 }
 
 const COMMAND_LIST =
-  '`ok CODE`, `deny`, `pause`, `resume`, `cancel`, `steer TEXT`, `review`, `review full`, `why`, `ask QUESTION`, `fix [WHAT]`, `forget ID`, `help`';
+  '`ok CODE`, `deny`, `pause`, `resume`, `cancel`, `steer TEXT`, `review`, `review full`, `why`, `ask QUESTION`, `fix [WHAT]`, `prove`, `forget ID`, `help`';
 
 /** For someone who runs the mesh with a token of their personal account. */
 export const OWN_ACCOUNT_REPLY: CommandReply = {
@@ -52,9 +52,7 @@ function chooseCommandReply({
     const ids = unforgotten.map((id) => `\`${id}\``).join(', ');
     return { say: `Lesson not found: ${ids}. Run \`mindmesh lessons\` to list this repository’s lessons.` };
   }
-  // Answers to these follow later.
-  const isQuestion = commands.every(({ name }) => ['review', 'why', 'ask', 'fix'].includes(name));
-  return { react: isQuestion ? 'eyes' : '+1' };
+  return { react: commands.every(isAgentRequest) ? 'eyes' : '+1' };
 }
 
 function describeNextStep(code: string | undefined): string {

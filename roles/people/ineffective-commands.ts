@@ -3,6 +3,7 @@ import { hasTrait } from '../../protocols/generals.ts';
 import type { DistributionRecord } from '../../protocols/records/record.ts';
 import type { CommentCommand } from '../policy/commands.ts';
 import { computeEventTextHash, READY_LABEL } from '../policy/development.ts';
+import { hasProveCommand } from '../policy/proof.ts';
 import { tableKey } from '../ports/store/tables.ts';
 import { countDevelopments, loadDevelopmentState } from '../replica/queries/developments.ts';
 import type { EventHistoryParts } from '../replica/queries/event-histories.ts';
@@ -48,6 +49,8 @@ async function explainUnmet(name: CommentCommand['name'], comment: DecidedCommen
       return `No agent is working on this now, so there is nothing to ${name}.`;
     case 'fix':
       return explainFix(event, generals, parts);
+    case 'prove':
+      return explainProof(comment);
     case 'review':
     case 'why':
     case 'ask':
@@ -66,6 +69,15 @@ function explainFix(event: MeshEvent, generals: readonly string[], { tables }: E
   const comesLater = event.kind === 'review_commented' && isFeedbackOnOwnPull(event, tables);
   if (generals.some((general) => hasTrait(general, 'develops')) || comesLater) return undefined;
   return describeNoAgent('fix', event);
+}
+
+function explainProof({ event, distribution: { slots, waiting } }: DecidedComment) {
+  if (event.kind === 'issue_commented') return '`/mindmesh prove` works on pull requests, not on issues.';
+  if (!hasProveCommand(event)) return 'Nothing was proved. Post `/mindmesh prove` as a separate comment.';
+  const isProver = ({ general }: { readonly general: string }) => hasTrait(general, 'develops');
+  if (slots.some(isProver)) return undefined;
+  const missing = describeNoAgent('prove', event);
+  return waiting.some(isProver) ? `${missing} The request is queued until an agent is available.` : missing;
 }
 
 function describeNoAgent(command: string, { id }: MeshEvent): string {

@@ -16,15 +16,21 @@ export type CommentCommand =
   | { readonly name: 'ask' }
   /** Asks for a change to the pull request. The request is the whole comment; `hasText`: this line has some of it. */
   | { readonly name: 'fix'; readonly hasText: boolean }
+  /** Asks for a test that shows the finding of this thread, or each open finding. */
+  | { readonly name: 'prove' }
   /** Deletes a lesson of the repository. */
   | { readonly name: 'forget'; readonly id: string };
+
+/** Commands that the routes send to a general, which answers later. */
+const REQUESTS = ['review', 'why', 'ask', 'fix', 'prove'] as const;
+export type AgentRequest = Extract<CommentCommand, { name: (typeof REQUESTS)[number] }>;
 
 /** A comment with more commands than this is not meant for the mesh. */
 const MAX_COMMANDS = 5;
 const MAX_TEXT_CHARS = 4_000;
 
 const COMMAND =
-  /^\/mindmesh[ \t]+(ok|deny|pause|resume|cancel|steer|review|why|ask|fix|forget)(?:[ \t]+(\S.*?))?[ \t]*$/;
+  /^\/mindmesh[ \t]+(ok|deny|pause|resume|cancel|steer|review|why|ask|fix|prove|forget)(?:[ \t]+(\S.*?))?[ \t]*$/;
 const HELP = /^\/mindmesh[ \t]+help\s*$/;
 const LESSON_ID = new RegExp(`^[0-9a-f]{${LESSON_ID_DIGITS}}$`, 'i');
 
@@ -36,6 +42,10 @@ export function parseCommands(text: string): readonly CommentCommand[] {
   return findCommandLines(text)
     .flatMap((line) => parseCommand(line) ?? [])
     .slice(0, MAX_COMMANDS);
+}
+
+export function isAgentRequest(command: CommentCommand): command is AgentRequest {
+  return REQUESTS.some((name) => name === command.name);
 }
 
 /** Whether the comment addresses the mesh, with a valid command or not. */
@@ -70,6 +80,7 @@ function parseCommand(line: string): CommentCommand | undefined {
     case 'resume':
     case 'cancel':
     case 'why':
+    case 'prove':
       return args === '' ? { name } : undefined;
     case 'steer':
       return args === '' ? undefined : { name, text: args.slice(0, MAX_TEXT_CHARS) };

@@ -52,7 +52,7 @@ const MatchSchema = z
     development: listOf(DevelopmentStepSchema)
       .optional()
       .describe(
-        'begins: an issue now has both the label ready-for-dev and an approved text (docs/people.md). reviewed: an authorised person commented on a pull request of the developer general. approved: an authorised person approved such a pull request, and `approvals.autoMerge` lists the repository. fix: an authorised person commented `/mindmesh fix` on any other pull request. repair: a pull request of the developer general has a failed check, a blocking finding, or an updated base branch.',
+        'begins: an issue now has both the label ready-for-dev and an approved text (docs/people.md). reviewed: an authorised person commented on a pull request of the developer general. approved: an authorised person approved such a pull request, and `approvals.autoMerge` lists the repository. fix: an authorised person commented `/mindmesh fix` on any other pull request. prove: an authorised person commented `/mindmesh prove`, or `reviews.prove` of the repository requests proofs. repair: a pull request of the developer general has a failed check, a blocking finding, or an updated base branch.',
       ),
     review: listOf(ReviewStepSchema)
       .optional()

@@ -4,6 +4,7 @@ import { buildEventId, computeDigest } from '../../../protocols/ids.ts';
 import { parseIssueSubject } from '../../../protocols/repositories/subject-name.ts';
 import { DAY_MS } from '../../../protocols/time.ts';
 import { isPush, isThreadChange } from '../../policy/forges/forges.ts';
+import { PROOF_TYPE, PROOFS_WANTED } from '../../policy/proof.ts';
 import { CHECKS_ENDED, type ChecksEnd, REPAIR_TYPE } from '../../policy/repair.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../replica/queries/event-histories.ts';
 import { loadJudgements } from '../../replica/queries/judgements.ts';
@@ -16,7 +17,7 @@ import { pickNewestHead } from '../../replica/tables/reviews.ts';
 import { getRow } from '../../replica/tables/rows.ts';
 
 /** Older causes are ignored, for example after an upgrade. */
-const MAX_CAUSE_AGE_MS = DAY_MS;
+export const MAX_CAUSE_AGE_MS = DAY_MS;
 /** A general may see the end of a review a little later than the owner, and is then asked again. */
 const MAX_EARLY_LOOKS = 3;
 
@@ -59,6 +60,24 @@ export async function findDueEvents(
   return [...due, ...(await createLookEvents(checks, [subject, head, reviews.state, `${looks}`], parts))];
 }
 
+/** Returns an event for each request of `reviews.prove`. The developer checks whether it is still wanted. */
+export async function findProofEvents(
+  subject: string,
+  now: number,
+  parts: EventHistoryParts,
+): Promise<readonly MeshEvent[]> {
+  const due: MeshEvent[] = [];
+  for (const { eventId, head, remarks } of await loadSubjectActions(subject, PROOFS_WANTED, parts.tables)) {
+    const { event } = await loadEventHistory(eventId, parts);
+    if (event === undefined) continue;
+    const { pullRequest, issue, defaultBranch, knownAs } = event.data;
+    const data = { pullRequest, issue, defaultBranch, knownAs, facts: { head, remarks: remarks.join(' ') } };
+    const name = `proof-${computeDigest([subject, head, ...remarks], 24)}`;
+    due.push(deriveEvent(event, { name, type: PROOF_TYPE, data }, now));
+  }
+  return due;
+}
+
 /** `state` differs whenever the open remarks may differ. */
 async function summarizeReviews(subject: string, parts: EventHistoryParts) {
   const { tables } = parts;
@@ -79,21 +98,29 @@ async function summarizeReviews(subject: string, parts: EventHistoryParts) {
   return { ...summary, state: `${summary.count} ${judged.length} ${lines.filter(isThreadChange).length}` };
 }
 
-/** compat: b05bbc6. Older owners route this kind to nobody, and older developers ignore events from bots. */
 function createRepairEvent(newest: MeshEvent, causes: readonly string[], now: number): MeshEvent {
-  const { dataref: _dataref, severity: _severity, data, ...envelope } = newest;
-  const { action: _action, label: _label, facts: _facts, asked: _asked, ...about } = data;
+  const { action: _action, label: _label, facts: _facts, asked: _asked, ...data } = newest.data;
+  const name = `repair-${computeDigest([newest.subject, ...causes], 24)}`;
+  return deriveEvent(newest, { name, type: REPAIR_TYPE, data }, now);
+}
+
+/** compat: 17d5b54b. Older owners route this kind to nobody, and older developers ignore events from bots. */
+function deriveEvent(
+  { dataref: _dataref, severity: _severity, ...cause }: MeshEvent,
+  { name, type, data }: Pick<MeshEvent, 'type' | 'data'> & { readonly name: string },
+  now: number,
+): MeshEvent {
   return {
-    ...envelope,
-    id: buildEventId('replay', `repair-${computeDigest([newest.subject, ...causes], 24)}`),
-    causationid: newest.id,
-    type: REPAIR_TYPE,
+    ...cause,
+    id: buildEventId('replay', name),
+    causationid: cause.id,
+    type,
     kind: 'status_changed',
     time: new Date(now).toISOString(),
     actor: 'mindmesh',
     actortype: 'bot',
     authorassociation: 'NONE',
-    data: about,
+    data,
   };
 }
 

@@ -3,6 +3,7 @@ import { WIRE_VERSION } from '../../../protocols/names.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { timestamp } from '../../../protocols/time.ts';
 import { REMARKS_JUDGED } from '../../../protocols/work/verdicts.ts';
+import { PROOFS_WANTED } from '../../policy/proof.ts';
 import { CHECKS_ENDED, isRepairEvent } from '../../policy/repair.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { CommittedRecord, Journal } from '../../ports/store/journal.ts';
@@ -11,7 +12,7 @@ import { getEventRow } from '../../replica/queries/subject-events.ts';
 import { getRow, rangeRows } from '../../replica/tables/rows.ts';
 import { DelayQueue } from '../delay-queue.ts';
 import type { RouteRule } from '../routing/rule.ts';
-import { findDueEvents } from './due-events.ts';
+import { findDueEvents, findProofEvents, MAX_CAUSE_AGE_MS } from './due-events.ts';
 
 export interface PullWatchParts extends EventHistoryParts {
   readonly journal: EventHistoryParts['journal'] & Pick<Journal, 'append'>;
@@ -28,12 +29,13 @@ const START_WAIT_MS = 15_000;
 const STANDBY_POLL_MS = 60_000;
 
 /**
- * Watches the open pull requests of developers, and writes the events that are due for them. Stateless: another owner,
- * or this one after a restart, finds the same events.
+ * Watches the open pull requests of developers and those that want proofs, and writes the events that are due for them.
+ * Stateless: another owner, or this one after a restart, finds the same events.
  */
 export class PullWatch {
   readonly #parts: PullWatchParts;
   readonly #isRepairRouted: boolean;
+  readonly #isProofRouted: boolean;
   readonly #open = new Set<string>();
   readonly #due: DelayQueue;
   /** One subject at a time, so that no event is written twice. */
@@ -42,7 +44,9 @@ export class PullWatch {
 
   constructor({ rules }: { readonly rules: readonly RouteRule[] }, parts: PullWatchParts) {
     this.#parts = parts;
-    this.#isRepairRouted = rules.some(({ match }) => [match.development].flat().includes('repair'));
+    const steps = rules.flatMap(({ match }) => match.development ?? []);
+    this.#isRepairRouted = steps.includes('repair');
+    this.#isProofRouted = steps.includes('prove');
     this.#due = new DelayQueue(parts.runtime, (subject) => {
       this.#working = this.#working.then(() => this.#inspect(subject));
     });
@@ -52,6 +56,10 @@ export class PullWatch {
     this.#isRunning = true;
     for (const [, row] of await rangeRows(this.#parts.tables, 'code_generations')) {
       this.#track({ conversationId: row.conversation_id, prNumber: row.pr_number, status: row.status }, START_WAIT_MS);
+    }
+    const since = this.#parts.runtime.wall() - MAX_CAUSE_AGE_MS;
+    for (const [, row] of await rangeRows(this.#parts.tables, 'agent_actions', { prefix: PROOFS_WANTED.idPrefix })) {
+      if (row.conversation_id !== null && row.created_at > since) this.#schedule(row.conversation_id, START_WAIT_MS);
     }
   }
 
@@ -63,9 +71,12 @@ export class PullWatch {
 
   onCommit({ decoded }: CommittedRecord): void {
     if (!decoded.ok) return;
-    if (decoded.record.type === 'code-generation') this.#track(decoded.record, DEBOUNCE_MS);
+    const { record } = decoded;
+    if (record.type === 'code-generation') this.#track(record, DEBOUNCE_MS);
+    if (record.type === 'action' && record.actionType === PROOFS_WANTED.type && record.conversationId !== undefined)
+      this.#schedule(record.conversationId, DEBOUNCE_MS);
     if (this.#open.size === 0) return;
-    for (const subject of this.#listAffected(decoded.record)) {
+    for (const subject of this.#listAffected(record)) {
       if (subject !== undefined && this.#open.has(subject)) this.#schedule(subject, DEBOUNCE_MS);
     }
   }
@@ -107,7 +118,8 @@ export class PullWatch {
     try {
       const due = await findDueEvents(subject, timestamp(runtime), this.#parts);
       if (due === undefined) this.#open.delete(subject);
-      for (const event of due ?? []) {
+      const proofs = this.#isProofRouted ? await findProofEvents(subject, timestamp(runtime), this.#parts) : [];
+      for (const event of [...(due ?? []), ...proofs]) {
         if (getRow(tables, 'ids', event.id) !== undefined || (isRepairEvent(event) && !this.#isRepairRouted)) continue;
         if (isOwner(subject)) await journal.append({ v: WIRE_VERSION, type: 'event', at: timestamp(runtime), event });
         else this.#schedule(subject, STANDBY_POLL_MS);
@@ -115,7 +127,7 @@ export class PullWatch {
     } catch (error) {
       runtime.log.error(
         { subject, problem: errorMessage(error) },
-        'cannot check whether a pull request needs a repair; will retry',
+        'cannot check whether a pull request needs a repair or proofs; will retry',
       );
       this.#schedule(subject, STANDBY_POLL_MS);
     }

@@ -312,6 +312,13 @@ export const DEFAULT_ROUTES: readonly RouteRule[] = [
     strategy: 'round_robin',
     priority: 'high',
   },
+  {
+    name: 'proof-asked',
+    match: { development: 'prove' },
+    generals: ['developer-general'],
+    strategy: 'round_robin',
+    priority: 'normal',
+  },
   // The owner of a developer's pull request writes this event: a check failed, a finding blocks, or the base moved.
   {
     name: 'development-repair',

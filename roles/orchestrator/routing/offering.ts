@@ -30,6 +30,8 @@ export interface Offering extends ForgeAccess {
   readonly opensTexts?: boolean;
   /** The node can answer questions on pull requests. */
   readonly answersQuestions?: boolean;
+  /** The node can prove findings. */
+  readonly proves?: true;
   /** The node has tools that see its cluster. */
   readonly hasTools?: boolean;
   /** The node can read the questions of operators and generals. */

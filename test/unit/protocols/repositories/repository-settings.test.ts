@@ -59,6 +59,8 @@ const CASES: readonly Case[] = [
   { id: 'off for a switch', text: 'reviews:\n  enabled: Off', reviews: { enabled: false } },
   { id: 'off for all reviews', text: 'reviews: off', reviews: { enabled: false } },
   { id: 'off for the pause', text: 'reviews:\n  pauseAfterCommits: off' },
+  { id: 'a severity for proofs', text: 'reviews:\n  prove: High', reviews: { prove: 'high' } },
+  { id: 'off for proofs', text: 'reviews:\n  prove: off', reviews: { prove: undefined } },
   { id: 'a number in quotes', text: 'reviews:\n  pauseAfterCommits: "3"', reviews: { pauseAfterCommits: 3 } },
   { id: 'capitals', text: 'reviews:\n  severity: High', reviews: { severity: 'high' } },
   { id: 'one text for a list', text: 'reviews:\n  labels: ready', reviews: { labels: ['ready'] } },

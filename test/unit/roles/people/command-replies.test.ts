@@ -78,6 +78,7 @@ const UNMET: readonly (readonly [command: string, reply: RegExp])[] = [
   ['steer use a table', /nothing to steer/],
   ['deny 0123abcd', /^Nothing was denied/],
   ['review', /works on pull requests, not on issues/],
+  ['prove', /pull requests.*issues/],
   ['why', /pull requests.*issues/],
   ['ask why?', /pull requests.*issues/],
 ];
@@ -106,7 +107,10 @@ test('people / replies / help lists the commands that work there, and a stranger
     return [...new Set(rows.map(([, name]) => name))].join(' ');
   };
   assert.equal(await listHelp({}), 'ok deny steer pause resume cancel forget');
-  assert.equal(await listHelp({ kind: 'pr_commented' }), 'review why ask fix ok deny steer pause resume cancel forget');
+  assert.equal(
+    await listHelp({ kind: 'pr_commented' }),
+    'review why ask fix prove ok deny steer pause resume cancel forget',
+  );
   assert.equal(await listHelp({ authorassociation: 'NONE' }), '');
 });
 

@@ -1,13 +1,11 @@
-import { isAtLeast } from '../../../../../protocols/events/event-constants.ts';
 import { parseCommands } from '../../../../policy/commands.ts';
 import type { ForgePullRequest } from '../../../../ports/forge/forge.ts';
-import { unlessRefused } from '../../../context/unless-refused.ts';
 import { loadPullRecords } from '../../../review/pull-records.ts';
-import { collectRemarks, hasId, isOpenRemark } from '../../../review/remarks.ts';
 import type { AssignedTask, ReviewParts } from '../publish.ts';
 import { loadConversation } from '../pull/conversation.ts';
 import { describeFailedChecks, FIX_CHECKS_PROMPT, listFailedChecks } from '../pull/failed-checks.ts';
 import type { Remark, ReviewFeedback } from '../pull/feedback.ts';
+import { loadOpenRemarks } from './remarks.ts';
 
 export type FixRequest = Pick<ReviewFeedback, 'remarks' | 'talk' | 'omissions' | 'isInThreads' | 'checks'>;
 
@@ -57,7 +55,8 @@ export async function loadFixRequest(
   };
 }
 
-function isBare(comment: string): boolean {
+/** Whether the comment is only `/mindmesh fix`. */
+export function isBare(comment: string): boolean {
   const isOneLine = !comment.trim().includes('\n');
   return isOneLine && parseCommands(comment).some((command) => command.name === 'fix' && !command.hasText);
 }
@@ -65,19 +64,14 @@ function isBare(comment: string): boolean {
 /** Returns the findings without a resolved thread, most severe first. */
 async function loadOpenFindings(
   pull: ForgePullRequest,
-  { event, signal }: AssignedTask,
+  work: AssignedTask,
   parts: ReviewParts,
 ): Promise<readonly Remark[]> {
-  const { reviews, verdicts } = await loadPullRecords(event.subject, parts);
-  const threads = (await unlessRefused(parts.threads?.ours(pull, signal), signal)) ?? [];
-  return collectRemarks(reviews, [], verdicts)
-    .filter((remark) => isOpenRemark(remark) && remark.isOfChecks !== true)
-    .filter((remark) => !threads.some((thread) => thread.isResolved && hasId(remark, thread.remark)))
-    .toSorted((a, b) => Number(isAtLeast(b.severity, a.severity)) - Number(isAtLeast(a.severity, b.severity)))
-    .map(({ by, title, detail, path, line, head }) => ({
-      by: by.join(', '),
-      text: `${title}\n${detail}`.slice(0, MAX_FINDING_CHARS).toWellFormed(),
-      // The line of an earlier commit may have moved.
-      ...(path !== undefined && { place: line === undefined || head !== pull.head.sha ? path : `${path}:${line}` }),
-    }));
+  const recorded = await loadPullRecords(work.event.subject, parts);
+  return (await loadOpenRemarks(pull, recorded, work, parts)).map(({ by, title, detail, path, line, head }) => ({
+    by: by.join(', '),
+    text: `${title}\n${detail}`.slice(0, MAX_FINDING_CHARS).toWellFormed(),
+    // The line of an earlier commit may have moved.
+    ...(path !== undefined && { place: line === undefined || head !== pull.head.sha ? path : `${path}:${line}` }),
+  }));
 }

@@ -2,12 +2,9 @@ import * as z from 'zod';
 import { MAX_HOPS } from '../../../../../protocols/effects/marker.ts';
 import { hasCategory } from '../../../../../protocols/errors.ts';
 import { formatCause } from '../../../../../protocols/work/incomplete.ts';
-import { scopeApprovers } from '../../../../policy/approvers.ts';
 import { issueTextHash } from '../../../../policy/text-hash.ts';
-import { canWrite, isTrustedAssociation } from '../../../../policy/trust.ts';
 import type { ForgePullRequest } from '../../../../ports/forge/forge.ts';
 import { createStepContext, pinToHead } from '../../../context/step-context.ts';
-import { unlessRefused } from '../../../context/unless-refused.ts';
 import { recordAction } from '../../../development/record-action.ts';
 import { type Analysis, createNoteAnalysis } from '../../../workflow/analysis.ts';
 import { isWait } from '../../../workflow/waits.ts';
@@ -22,9 +19,12 @@ import { type AskedPlaces, type PullAnswer, toAskedPlaces } from '../pull/places
 import { countRounds, MAX_ROUNDS, toRoundAction } from '../pull/rounds.ts';
 import { type DeveloperState, DeveloperStateSchema } from '../state.ts';
 import { type FixAgents, RunStateSchema } from './agents.ts';
+import { findPushObstacle } from './obstacles.ts';
 import { offerSuggestions } from './offer.ts';
 import { type SuggestionState, SuggestionStateSchema } from './proposal.ts';
 import { propose } from './propose.ts';
+import { addProvenTests, loadProvenTests, requestTest } from './proven-tests.ts';
+import { locateComment } from './remarks.ts';
 import { loadFixRequest } from './request.ts';
 
 const StateSchema = z.union([SuggestionStateSchema, RunStateSchema, DeveloperStateSchema]).nullable();
@@ -94,7 +94,9 @@ async function begin(fix: Fix): Promise<StepResult<State>> {
   const description = pull.body.slice(0, MAX_DESCRIPTION_CHARS).toWellFormed();
   const body = `This is a person's pull request. Change only what the review asks for. The beginning of its description:\n\n${description}`;
   const issue = { number, title, body, textHash: issueTextHash({ title, body }) };
-  const task = fix.agents.buildTask({ pull, issue, review }, event);
+  const tests = await loadProvenTests(pull, work, parts);
+  const remarks = [...review.remarks, ...tests.map((test) => requestTest(test, parts.redact))];
+  const task = fix.agents.buildTask({ pull, issue, review: { ...review, remarks } }, event);
   if (task !== undefined) return { to: 'delegate', state: { task, branch: pull.head.ref } };
   if (!canDevelop(parts))
     return toSuggestions(
@@ -102,8 +104,10 @@ async function begin(fix: Fix): Promise<StepResult<State>> {
       pull,
       'mindmesh is not configured to test and push (this needs a sandbox and `effects.pullRequests: on`)',
     );
-  const state = await createStateFromPull({ ...pull, generationId: '' }, { issue, ...request }, parts.forge, signal);
-  return { to: 'write', state };
+  const added = await addProvenTests(tests, pull, work, parts);
+  const feedback = { issue, ...request, remarks: [...request.remarks, ...added.remarks] };
+  const state = await createStateFromPull({ ...pull, generationId: '' }, feedback, parts.forge, signal);
+  return { to: 'write', state: { ...state, changes: added.changes } };
 }
 
 /** Runs the steps of a coding agent's run, one at a time. */
@@ -167,11 +171,8 @@ async function suggest(state: State, fix: Fix): Promise<StepResult<State>> {
 }
 
 function decline(why: string, fix: Fix, more: Partial<Analysis> = {}): Promise<StepResult<State>> {
-  const { kind, data } = fix.work.event;
-  const thread = kind === 'review_commented' ? (data.comment?.inReplyTo ?? data.comment?.id) : undefined;
-  const places = thread === undefined ? { threads: [] } : { threads: [thread], isInThreads: true };
   const lead = `No changes were made. ${why}`;
-  return endWith({ lead }, places, { ...createNoteAnalysis(lead), ...more }, fix);
+  return endWith({ lead }, locateComment(fix.work.event), { ...createNoteAnalysis(lead), ...more }, fix);
 }
 
 async function endWith(
@@ -191,22 +192,4 @@ function loadPull({ work, parts }: Fix): Promise<ForgePullRequest> {
 
 function getNumber({ event: { data } }: AssignedTask): number {
   return (data.pullRequest ?? data.issue)?.number ?? 0;
-}
-
-/**
- * Returns why the head of a pull request may not be run or pushed to, as a clause that follows "because", or undefined.
- * A member's request does not make an external contributor's code safe to run.
- */
-export async function findPushObstacle(
-  { repository, head, author, association }: ForgePullRequest,
-  { event, signal }: Pick<AssignedTask, 'event' | 'signal'>,
-  parts: ReviewParts,
-): Promise<string | undefined> {
-  if (head.repository !== repository) return 'the branch is in a fork';
-  if (author.endsWith('[bot]') || scopeApprovers(parts.approvers, repository).isOwn?.(author) === true)
-    return 'a bot opened this pull request';
-  const permission = await unlessRefused(parts.forge.permission({ repository, login: author }, signal), signal);
-  const mayWrite = permission === undefined ? isTrustedAssociation(association) : canWrite(permission);
-  if (!mayWrite) return 'the author of the pull request has no write permission';
-  return head.ref === event.data.defaultBranch ? 'the source branch is the default branch' : undefined;
 }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { loadTemplates } from '../../../../../../../daemon/templates/templates.ts';
 import type { Permission } from '../../../../../../../protocols/repositories/permission.ts';
-import { findPushObstacle } from '../../../../../../../roles/general/agents/developer/fix/workflow.ts';
+import { findPushObstacle } from '../../../../../../../roles/general/agents/developer/fix/obstacles.ts';
 import type { ForgePullRequest } from '../../../../../../../roles/ports/forge/forge.ts';
 import { defaultParts } from '../../../../../../fakes/agent-parts.ts';
 import { issueEvent } from '../../../../../../fakes/events.ts';
