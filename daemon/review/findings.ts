@@ -28,6 +28,8 @@ export interface FindingsSource {
 export interface CollectedFindings {
   /** The remarks that the publisher would list as open, most severe first. */
   readonly findings: readonly ReviewFinding[];
+  /** The same, as remarks. */
+  readonly remarks: readonly RemarkAtForge[];
   /** Number of open remarks that `reviews.severity` hides. */
   readonly hidden: number;
   readonly advice: readonly Advice[];
@@ -63,11 +65,11 @@ export async function collectFindings(
   const { open } = planReview({ remarks, settings, allowed, isReviewed: false, hasPublished: false });
   const read = createFileReader({ forge, repository, signal });
   const findings: ReviewFinding[] = [];
-  for (const remark of open.toSorted(bySeverityAndPlace))
-    findings.push(await toFinding(remark, head.sha, read, redact));
+  const sorted = open.toSorted(bySeverityAndPlace);
+  for (const remark of sorted) findings.push(await toFinding(remark, head.sha, read, redact));
   const unresolved = remarks.filter(isUnresolved);
   const advice = selectAdvice(recorded.reviews, unresolved);
-  return { findings, hidden: unresolved.length - open.length, advice, recorded };
+  return { findings, remarks: sorted, hidden: unresolved.length - open.length, advice, recorded };
 }
 
 function bySeverityAndPlace(a: RemarkAtForge, b: RemarkAtForge): number {

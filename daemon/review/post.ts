@@ -1,3 +1,4 @@
+import { asMeshError } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import { assembleEffects } from '../../roles/effects/assemble.ts';
@@ -18,11 +19,20 @@ export interface PostOptions {
   readonly signal: AbortSignal;
 }
 
+/** Returns why the review was not posted. A review that was paid for is shown even then. */
+export function tryPostReview(...args: Parameters<typeof postReview>): Promise<string | undefined> {
+  return postReview(...args).then(
+    (isPosted) =>
+      isPosted ? undefined : 'the pull request was updated or closed during the review. Run the command again.',
+    (error: unknown) => `${asMeshError(error).message}. ${asMeshError(error).fix}`,
+  );
+}
+
 /**
  * Publishes as a node does, under the same keys.
  * @returns false if the pull request was closed, locked or updated since it was read
  */
-export async function postReview(
+async function postReview(
   recorded: PullRecords & { readonly event: MeshEvent },
   { self, pull, destination, verdicts, signal }: PostOptions,
   parts: HandlerParts,

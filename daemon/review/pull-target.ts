@@ -42,16 +42,15 @@ export async function openPullTarget(url: string, post: boolean, parts: TargetPa
     threads: await client.loadThreads(),
     adapters: await client.loadEffects(),
   };
-  const clones = new CloneCache(
-    { dir: join(dir, 'sources'), siteUrlOf: () => siteUrl },
-    { credentials: toReadCredentials(client.git, isAnonymous), clock: runtime },
-  );
+  const credentials = toReadCredentials(client.git, isAnonymous);
+  const clones = new CloneCache({ dir: join(dir, 'sources'), siteUrlOf: () => siteUrl }, { credentials, clock: runtime });
   const name = `${repository}#${number}`;
   return {
     change: { kind: 'pull-request', name, repository, url: pull.url, base: base.sha, head: head.sha },
     pull,
     forge,
     directories: clones,
+    source: { siteUrl, credentials },
     ...(destination && { destination }),
     notes: post && author.note !== undefined ? [author.note] : [],
   };

@@ -76,7 +76,9 @@ export function formatVerdict(
     const { length } = defects.filter((each) => each.severity === severity);
     return length === 0 ? [] : [`${length} ${severity}`];
   });
-  const count = `${plural(defects.length, 'defect')}: ${counts.join(', ')}`;
+  const reproduced = defects.filter(({ proof }) => proof?.result === 'reproduced').length;
+  const proved = defects.some(({ proof }) => proof) ? `; ${reproduced} reproduced` : '';
+  const count = `${plural(defects.length, 'defect')}: ${counts.join(', ')}${proved}`;
   const isByModel = generals.some(({ engine }) => engine === 'model');
   const state = combineStates(generals);
   if (state === 'not-done') return defects.length === 0 ? 'Not reviewed.' : `Not reviewed; fixed rules found ${count}.`;

@@ -1,11 +1,9 @@
-import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { plural } from '../../lib/plural.ts';
 import { sumBy } from '../../lib/sum.ts';
 import { abortable } from '../../lib/timeout.ts';
 import type { ReviewProgress, ReviewRequest, ReviewView } from '../../protocols/api/review.ts';
-import { asMeshError, MeshError } from '../../protocols/errors.ts';
+import { MeshError } from '../../protocols/errors.ts';
 import { parsePeerId } from '../../protocols/ids.ts';
 import type { AssumedContext } from '../../protocols/work/context-window.ts';
 import { createDefaultParts } from '../../roles/general/handlers.ts';
@@ -33,6 +31,7 @@ import {
   toGeneralReview,
   wasSplit,
 } from './report.ts';
+import { withTemporaryDirectory } from './temporary-directory.ts';
 
 export interface ReviewOptions {
   readonly config: Config;
@@ -47,32 +46,35 @@ const ignore = () => undefined;
 const SILENT_LOG: Logger = { debug: ignore, info: ignore, warn: ignore, error: ignore, child: () => SILENT_LOG };
 const SILENT_METER = { count: ignore, observe: ignore };
 
+interface Reviewed {
+  readonly view: ReviewView;
+  /** With `prove`: returns the view with its proofs. If the signal aborts, with those that are finished. */
+  readonly prove?: () => Promise<ReviewView>;
+}
+
 /**
- * Reviews a change in this process, with the code of a node. Stores nothing, and stops as soon as the signal aborts.
- * @throws MeshError `usage`, `not-found`, `git-failed`, `general-invalid`, or a forge error
+ * Reviews a change in this process, with the code of a node. Stops as soon as the signal aborts, but returns a review
+ * that was only waiting for its proofs.
+ * @throws MeshError `usage`, `not-found`, `git-failed`, `general-invalid`, `sandbox-missing`, or a forge error
  */
 export async function reviewChange(request: ReviewRequest, options: ReviewOptions): Promise<ReviewView> {
   options.signal.throwIfAborted();
-  const dir = mkdtempSync(join(tmpdir(), 'mindmesh-review-'));
-  const remove = () => rmSync(dir, { recursive: true, force: true, maxRetries: 5 });
-  // Also removes what a killed git wrote last.
-  process.once('exit', remove);
-  // The timers of a runtime do not keep the process alive.
-  const keepAlive = setInterval(ignore, 60_000);
-  const ended = new AbortController();
-  const signal = AbortSignal.any([options.signal, ended.signal]);
-  try {
-    const view = await abortable(reviewIn(dir, request, { ...options, signal }), signal);
-    process.off('exit', remove);
-    return view;
-  } finally {
-    ended.abort();
-    clearInterval(keepAlive);
-    remove();
-  }
+  return withTemporaryDirectory(tmpdir(), async (dir) => {
+    // The timers of a runtime do not keep the process alive.
+    const keepAlive = setInterval(ignore, 60_000);
+    const ended = new AbortController();
+    const signal = AbortSignal.any([options.signal, ended.signal]);
+    try {
+      const { view, prove } = await abortable(reviewIn(dir, request, { ...options, signal }), signal);
+      return (await prove?.()) ?? view;
+    } finally {
+      ended.abort();
+      clearInterval(keepAlive);
+    }
+  });
 }
 
-async function reviewIn(dir: string, request: ReviewRequest, options: ReviewOptions): Promise<ReviewView> {
+async function reviewIn(dir: string, request: ReviewRequest, options: ReviewOptions): Promise<Reviewed> {
   const { config, env, signal } = options;
   const runtime = createRuntime(SILENT_LOG);
   const startedAt = runtime.monotonic();
@@ -81,9 +83,10 @@ async function reviewIn(dir: string, request: ReviewRequest, options: ReviewOpti
   const onProgress = (line: string) => signal.aborted || options.onProgress(redact(line));
   const log = new MemoryLog(PEER, runtime.ulid(), redact);
   const providers = listConfiguredProviders(config.model);
-  if (request.requireModel && buildModelPlan(config.model, providers).classes.small.length === 0) {
+  if ((request.requireModel || request.prove) && buildModelPlan(config.model, providers).classes.small.length === 0) {
     const fix = 'Set OPENAI_API_KEY, or AI_MODEL_PROVIDER=anthropic and AI_API_KEY. An empty variable counts as unset.';
-    throw new MeshError('usage', { problem: '--require-model is set, but no model is configured' }, { fix });
+    const flag = request.prove ? '--prove' : '--require-model';
+    throw new MeshError('usage', { problem: `${flag} is set, but no model is configured` }, { fix });
   }
   const targetParts = { config, env, dir, runtime, redact, learnSecret: secrets.learn, signal };
   // Loads the model client while git runs.
@@ -93,6 +96,7 @@ async function reviewIn(dir: string, request: ReviewRequest, options: ReviewOpti
       : import('./pull-target.ts').then((each) => each.openPullTarget(request.url ?? '', request.post, targetParts)),
     providers.length > 0 ? import('./attended-model.ts') : undefined,
   ]);
+  const prover = request.prove ? await (await import('./proof/prover.ts')).openProver(target, targetParts) : undefined;
   const { pull, forge, destination } = target;
   const { repository, number, base, head } = pull;
   const changed = await forge.changedFiles({ repository, number, commits: { base: base.sha, head: head.sha } }, signal);
@@ -107,7 +111,7 @@ async function reviewIn(dir: string, request: ReviewRequest, options: ReviewOpti
     const hint =
       target.change.kind === 'uncommitted' ? ['To review commits, pass their base, such as --base main.'] : [];
     const notes = [...target.notes, ...hint];
-    return finish({
+    const view = finish({
       state: target.isUnknown ? 'not-done' : 'complete',
       verdict: target.isUnknown ? 'Not reviewed.' : 'No changes to review.',
       advice: [],
@@ -115,6 +119,7 @@ async function reviewIn(dir: string, request: ReviewRequest, options: ReviewOpti
       generals: [],
       notes,
     });
+    return { view };
   }
 
   const loaded = await loadGenerals({ own: config.node.generalsDir });
@@ -154,7 +159,7 @@ async function reviewIn(dir: string, request: ReviewRequest, options: ReviewOpti
   const generals = outcomes.map(toReview);
 
   const onCheck = () => onProgress('Checking the findings against the code');
-  const { findings, hidden, recorded, ...collected } = await collectFindings({ pull, event, signal, onCheck }, parts);
+  const { findings, remarks, hidden, recorded, ...collected } = await collectFindings({ pull, event, signal, onCheck }, parts);
   const advice = collected.advice.map(({ title, text }) => `${title}: ${text}`);
   const notes = model === undefined ? [NO_MODEL_NOTE] : listCheckNotes(recorded);
   const assumedNotes = (model?.assumedContexts ?? []).map((each) => formatAssumedNote(each, wasSplit(log.records)));
@@ -163,18 +168,28 @@ async function reviewIn(dir: string, request: ReviewRequest, options: ReviewOpti
     notes.push(`Findings hidden by reviews.severity in .mindmesh.yaml, and ignored by --fail-on: ${hidden}.`);
   const verdict = formatVerdict(findings, generals, hidden);
   const view = { state: combineStates(generals), verdict, advice: maskTexts(advice), findings, generals };
-  if (destination === undefined) return finish({ ...view, ...maskTexts({ generals, notes }) });
+  const post = async (records: typeof recorded) => {
+    if (destination === undefined) return undefined;
+    onProgress(`Posting to ${pull.url}`);
+    const posting = { self: PEER, pull, destination, verdicts: config.effects.reviews === 'verdicts', signal };
+    const problem = await (await import('./post.ts')).tryPostReview(records, posting, parts);
+    if (problem !== undefined) notes.push(`Not posted: ${problem}`);
+    return problem === undefined;
+  };
+  // Proofs never delay the review on a pull request.
+  let posted = await post(recorded);
+  const toView = (more: Partial<ReviewView> = {}) => finish({ ...view, ...maskTexts({ generals, notes }), posted, ...more });
+  if (prover === undefined) return { view: toView() };
 
-  onProgress(`Posting to ${pull.url}`);
-  const posting = { self: PEER, pull, destination, verdicts: config.effects.reviews === 'verdicts', signal };
-  // A review that was paid for is shown even if it cannot be posted.
-  const problem = await (await import('./post.ts')).postReview(recorded, posting, parts).then(
-    (isPosted) =>
-      isPosted ? undefined : 'the pull request was updated or closed during the review. Run the command again.',
-    (error: unknown) => `${asMeshError(error).message}. ${asMeshError(error).fix}`,
-  );
-  if (problem !== undefined) notes.push(`Not posted: ${problem}`);
-  return finish({ ...view, ...maskTexts({ generals, notes }), posted: problem === undefined });
+  const prove = async () => {
+    const { length: reviewRecords } = log.records;
+    const { proofs, ...proved } = await prover({ event, remarks, findings, onProgress }, parts);
+    notes.push(...proved.notes);
+    if (posted && proofs.length > 0) posted = !signal.aborted && (await post({ ...recorded, proofs }));
+    const proofUsage = sumUsage(log.records.slice(reviewRecords), providers);
+    return toView({ verdict: formatVerdict(proved.findings, generals, hidden), findings: proved.findings, proofUsage });
+  };
+  return { view: toView(), prove };
 
   function maskTexts<T>(texts: T): T {
     return redactJson(texts, redact) as T;

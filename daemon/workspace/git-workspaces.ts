@@ -11,7 +11,7 @@ import { Installer, type PackageKinds } from './packages/installer.ts';
 import { PackageCache } from './packages/package-cache.ts';
 import { toBranchRef, toCloneUrl, validateSha } from './refs.ts';
 import type { Sandbox } from './sandbox.ts';
-import { checkOut } from './shallow-clone.ts';
+import { assertWithinBounds, checkOut } from './shallow-clone.ts';
 import { DEFAULT_WORKSPACE_BOUNDS, type WorkspaceBounds } from './workspace-bounds.ts';
 
 export interface WorkspacesOptions {
@@ -19,6 +19,10 @@ export interface WorkspacesOptions {
   readonly dir: string;
   /** Returns the git server of a repository's forge, e.g. `https://github.com`. */
   readonly siteUrlOf: (repository: string) => string;
+  /** A git object directory that has the commits, which are then not fetched. Requires `baseSha`. */
+  readonly objectsDir?: string;
+  /** On the file system of `dir`. Default: `cache` there. */
+  readonly cacheDir?: string;
   readonly bounds?: Partial<WorkspaceBounds>;
   /** Languages whose packages are installed for the tests of a repository. Default: `none`. */
   readonly packages?: PackageKinds;
@@ -54,7 +58,7 @@ export class GitWorkspaces implements Workspaces {
     this.#options = options;
     this.#bounds = { ...DEFAULT_WORKSPACE_BOUNDS, ...options.bounds };
     this.#parts = parts;
-    this.#cache = new PackageCache(join(options.dir, 'cache'));
+    this.#cache = new PackageCache(options.cacheDir ?? join(options.dir, 'cache'));
   }
 
   async open(spec: WorkspaceSpec, signal: AbortSignal): Promise<GitWorkspace> {
@@ -87,18 +91,31 @@ export class GitWorkspaces implements Workspaces {
     return new Git({ home, gitDir: join(dir, 'git'), workTree: join(dir, 'tree'), protocol });
   }
 
-  async #clone({ spec, url, ref, dir, git }: CloneRequest, signal: AbortSignal): Promise<string> {
+  async #clone(request: CloneRequest, signal: AbortSignal): Promise<string> {
+    const { spec, dir } = request;
     // Left by a process that was killed during the clone, or by work on another base.
     for (const part of ['state.json', 'git', 'tree', 'installed', 'submodules'])
       await rm(join(dir, part), { recursive: true, force: true });
     await mkdir(join(dir, 'tree'), { mode: 0o700 });
-    await git.run(['init', '--quiet'], { signal });
-    const credential = await this.#credential(spec.repository, url, signal);
-    const baseSha = await checkOut({ repository: spec.repository, url, ref, credential }, git, this.#bounds, signal);
+    const baseSha = await this.#checkOut(request, signal);
     const state = join(dir, 'state.json');
     await writeFile(`${state}.new`, JSON.stringify({ repository: spec.repository, base: spec.base, baseSha }));
     await rename(`${state}.new`, state);
     return baseSha;
+  }
+
+  async #checkOut({ spec: { repository }, url, ref, dir, git }: CloneRequest, signal: AbortSignal): Promise<string> {
+    const { objectsDir } = this.#options;
+    if (objectsDir === undefined) {
+      await git.run(['init', '--quiet'], { signal });
+      const credential = await this.#credential(repository, url, signal);
+      return checkOut({ repository, url, ref, credential }, git, this.#bounds, signal);
+    }
+    await git.run(['init', '--quiet', `--object-format=${ref.length === 64 ? 'sha256' : 'sha1'}`], { signal });
+    await writeFile(join(dir, 'git/objects/info/alternates'), `${objectsDir}\n`);
+    await assertWithinBounds(repository, { git, sha: ref }, this.#bounds);
+    await git.run(['read-tree', '--reset', '-u', ref], { signal });
+    return ref;
   }
 
   async #credential(repository: string, url: string, signal: AbortSignal): Promise<GitCredential | undefined> {

@@ -19,6 +19,8 @@ export interface ReviewRequest {
   readonly post: boolean;
   /** Fails before any work if no model is configured, instead of applying the fixed rules. */
   readonly requireModel?: boolean;
+  /** Proves the defects with tests, which runs the code in the sandbox. Only a flag of the user may set it. */
+  readonly prove?: boolean;
 }
 
 export interface ReviewedChange {
@@ -97,7 +99,7 @@ export interface ReviewView {
   /** What generals say about the change as a whole, such as `Deployment: Hold: …`. */
   readonly advice: readonly string[];
   readonly change: ReviewedChange;
-  /** Defects by severity, then suggested tests. */
+  /** Reproduced defects, then the others by severity, then suggested tests. */
   readonly findings: readonly ReviewFinding[];
   readonly generals: readonly GeneralReview[];
   /** Further notes for the reader, such as skipped files. */
@@ -105,6 +107,8 @@ export interface ReviewView {
   /** With `post`: whether the pull request shows this review. */
   readonly posted?: boolean;
   readonly usage: ReviewUsage;
+  /** With `prove`: the part of `usage` that the proofs took. */
+  readonly proofUsage?: ReviewUsage;
   readonly durationMs: number;
 }
 

@@ -7,6 +7,7 @@ import type { Paint } from '../output/paint.ts';
 import type { Display, Rendering } from '../output/rendering.ts';
 import { defuseCommands, sanitize } from '../output/sanitize.ts';
 import { wrap, wrapHanging } from '../output/wrap.ts';
+import { formatProof, toVisibleCode } from './review-proof.ts';
 
 /** Longer lines of prose are hard to read. */
 const MAX_WIDTH = 100;
@@ -64,7 +65,9 @@ function formatFinding(finding: ReviewFinding, { generals }: ReviewView, display
   const titles = finding.generals.map((name) => generals.find((each) => each.name === name)?.title ?? name);
   const by = sanitize(`${titles.join(', ')}${finding.engine === 'model' ? '' : ' (fixed rules)'}`);
   const origin = [sanitize(formatLocation(finding)), paint.dim(by)].filter(Boolean).join(' · ');
-  const body = [origin, ...formatCode(finding, paint), ...formatDetail(detail, widthOf(display) - 2)];
+  const width = widthOf(display) - 2;
+  const proof = finding.proof ? formatProof(finding.proof, display, width) : [];
+  const body = [origin, ...formatCode(finding, paint), ...formatDetail(detail, width), ...proof];
   const mark = kind === 'test' ? paint.dim('test') : colour(severity);
   return [`${mark}  ${paint.bold(sanitize(title))}`, ...body.map((line) => `  ${line}`.trimEnd())];
 }
@@ -92,10 +95,6 @@ export function formatCode({ code, line = 0, endLine = line, replacement }: Code
   });
 }
 
-function toVisibleCode(line: string): string {
-  return sanitize(line.replaceAll('\t', '    '));
-}
-
 /** Wraps prose, and leaves fenced code as it is. */
 export function formatDetail(markdown: string, width: number): string[] {
   let isCode = false;
@@ -116,7 +115,7 @@ function formatSuggestedTests(tests: readonly ReviewFinding[], display: Display)
 }
 
 function formatFooter(view: ReviewView, display: Display): string[] {
-  const { generals, notes, posted, change, usage, durationMs } = view;
+  const { generals, notes, posted, change, usage, proofUsage, durationMs } = view;
   const passed = generals.filter(({ state }) => state === 'passed');
   const sentences = [
     ...(passed.length > 0 ? [`Skipped without calling a model: ${listTitles(passed)}.`] : []),
@@ -126,7 +125,8 @@ function formatFooter(view: ReviewView, display: Display): string[] {
   return [
     ...formatGaps(generals, display),
     ...sentences.flatMap((text) => wrap(sanitize(text), widthOf(display))),
-    ...(generals.length > 0 ? [display.paint.dim(`${formatCost(usage)} · ${formatElapsed(durationMs)}`)] : []),
+    ...(generals.length > 0 ? [display.paint.dim(`Cost: ${formatCost(usage)} · ${formatElapsed(durationMs)}`)] : []),
+    ...(proofUsage?.calls ? [display.paint.dim(`Of that, proofs: ${formatCost(proofUsage)}`)] : []),
   ];
 }
 
@@ -152,12 +152,12 @@ function listTitles(generals: readonly GeneralReview[]): string {
 }
 
 function formatCost({ calls, promptTokens, completionTokens, costUsd, models, unpriced }: ReviewUsage): string {
-  if (calls === 0) return 'Cost: $0';
+  if (calls === 0) return '$0';
   const dollars = `$${costUsd.toFixed(costUsd < 0.1 ? 4 : 2)}`;
   const note = `no price for ${unpriced.join(', ')}`;
   const cost = unpriced.length === 0 ? dollars : costUsd === 0 ? `unknown (${note})` : `over ${dollars} (${note})`;
   const tokens = `${promptTokens} tokens in, ${completionTokens} out`;
-  return sanitize(`Cost: ${cost} · ${plural(calls, 'call')} to ${models.join(', ')} · ${tokens}`);
+  return sanitize(`${cost} · ${plural(calls, 'call')} to ${models.join(', ')} · ${tokens}`);
 }
 
 /** A terminal without a window, as in CI, reports no columns. */

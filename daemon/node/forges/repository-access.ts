@@ -11,7 +11,7 @@ import type { GitDirectories } from '../../workspace/reader/git-directories.ts';
 import type { Sandbox } from '../../workspace/sandbox.ts';
 
 /** Maps the values of `sandbox.packages`. */
-const PACKAGE_ACCESS = { on: 'all', npm: 'npm', off: 'none' } as const;
+export const PACKAGE_ACCESS = { on: 'all', npm: 'npm', off: 'none' } as const;
 
 export type RepositoryAccess = Pick<HandlerParts, 'search' | 'git' | 'workspaces' | 'syntax'>;
 
@@ -71,14 +71,9 @@ export async function composeCodeReaders(
 }
 
 /** Undefined if this node opens no pull requests, the sandbox is disabled, or the machine does not support it. */
-export async function composeSandbox(
-  { effects, sandbox: { enabled, time, memory, disk, processes }, node }: Config,
-  log: Logger,
-): Promise<Sandbox | undefined> {
-  if (effects.pullRequests !== 'on' || enabled === 'off') return undefined;
-  const { Sandbox: Bubblewrap } = await import('../../workspace/sandbox.ts');
-  const limits = { timeMs: time, memoryBytes: memory, diskBytes: disk, processes };
-  const sandbox = new Bubblewrap({ limits, hidden: [node.dataDir] });
+export async function composeSandbox(config: Config, log: Logger): Promise<Sandbox | undefined> {
+  if (config.effects.pullRequests !== 'on' || config.sandbox.enabled === 'off') return undefined;
+  const sandbox = await createSandbox(config);
   try {
     await sandbox.check();
     return sandbox;
@@ -89,6 +84,13 @@ export async function composeSandbox(
     );
     return undefined;
   }
+}
+
+/** @param hidden directories that no command may see, besides the node's data */
+export async function createSandbox({ sandbox, node }: Config, hidden: readonly string[] = []): Promise<Sandbox> {
+  const { Sandbox: Bubblewrap } = await import('../../workspace/sandbox.ts');
+  const { time: timeMs, memory: memoryBytes, disk: diskBytes, processes } = sandbox;
+  return new Bubblewrap({ limits: { timeMs, memoryBytes, diskBytes, processes }, hidden: [node.dataDir, ...hidden] });
 }
 
 /** OpenAI's URL, the default of `model.baseUrl`. */

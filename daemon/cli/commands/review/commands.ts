@@ -13,6 +13,7 @@ export const REVIEW_COMMANDS: CommandTable = [
       { name: 'staged', type: 'switch', help: 'review only what is staged for the next commit' },
       { name: 'base', type: 'text', value: 'REF', help: 'review the commits that are not in this branch or commit' },
       { name: 'head', type: 'text', value: 'REF', help: 'last commit to review with --base', fallback: 'HEAD' },
+      { name: 'prove', type: 'switch', help: 'try to reproduce the most severe defects with tests, in the sandbox' },
       { name: 'post', type: 'switch', help: 'post the review on the pull request; requires a token' },
       {
         name: 'fail-on',
@@ -48,6 +49,7 @@ export const REVIEW_COMMANDS: CommandTable = [
     examples: [
       ['mindmesh review', 'Review uncommitted changes'],
       ['mindmesh review --base main --fail-on high', 'Review this branch, and fail on a high-severity defect'],
+      ['mindmesh review --prove', 'Review uncommitted changes, and write a failing test for each defect'],
       ['mindmesh review https://github.com/acme/app/pull/7 --post', 'Review a pull request, and post the review'],
     ],
     load: () => import('./review.ts'),

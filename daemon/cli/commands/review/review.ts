@@ -19,6 +19,7 @@ export const run: CommandHandler = async (args, terminal) => {
     staged: isOn(args, 'staged'),
     generals: getList(args, 'general').flatMap((text) => text.split(',')),
     post: isOn(args, 'post'),
+    prove: isOn(args, 'prove'),
     requireModel: isOn(args, 'require-model'),
   };
   const signal = terminal.interrupted();
@@ -38,7 +39,7 @@ export const run: CommandHandler = async (args, terminal) => {
   // The output is for a program, but its log should still show the outcome.
   if (!['table', 'wide'].includes(getString(args, 'output') ?? 'table'))
     terminal.stderr.write(formatOutcome(view, { ...createDisplay(terminal), paint: PLAIN, wide: false }));
-  return toExitCode(view, getString(args, 'fail-on'));
+  return signal.aborted ? REVIEW_EXIT.interrupted : toExitCode(view, getString(args, 'fail-on'));
 };
 
 /** A defect fails even an incomplete review: another run would not make it go away. */

@@ -1,0 +1,103 @@
+import { plural } from '../../../lib/plural.ts';
+import { abortable } from '../../../lib/timeout.ts';
+import type { ReviewProgress } from '../../../protocols/api/review.ts';
+import { PROOF_LABELS } from '../../../protocols/display/proof-text.ts';
+import { asMeshError } from '../../../protocols/errors.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
+import { DEVELOPER } from '../../../protocols/generals.ts';
+import { buildSlotId } from '../../../protocols/ids.ts';
+import type { Proof } from '../../../protocols/work/proof.ts';
+import type { ProofStep } from '../../../roles/general/agents/developer/proof/checkout.ts';
+import { openProofWorkspace } from '../../../roles/general/agents/developer/proof/open-workspace.ts';
+import { abandonProof, advanceProof } from '../../../roles/general/agents/developer/proof/prove.ts';
+import { type Claim, createProofState } from '../../../roles/general/agents/developer/proof/state.ts';
+import { createStepContext, pinToHead } from '../../../roles/general/context/step-context.ts';
+import { selectProvable } from '../../../roles/general/development/proof-requests.ts';
+import type { HandlerParts } from '../../../roles/general/handlers.ts';
+import { recordProof } from '../../../roles/general/review/proofs.ts';
+import type { Remark } from '../../../roles/general/review/remarks.ts';
+import { loadSettingsWithProblems } from '../../../roles/general/settings/repository-settings.ts';
+import { MAX_PROOFS } from '../../../roles/policy/proof.ts';
+import type { Workspaces } from '../../../roles/ports/code/workspace.ts';
+import type { ForgePullRequest } from '../../../roles/ports/forge/forge.ts';
+import type { WithWorkspaces } from './workspaces.ts';
+
+export interface ProofRun {
+  readonly pull: ForgePullRequest;
+  readonly event: MeshEvent;
+  readonly remarks: readonly Remark[];
+  readonly withWorkspaces: WithWorkspaces;
+  readonly signal: AbortSignal;
+  readonly onProgress: ReviewProgress;
+}
+
+type ProofParts = HandlerParts & Pick<ProofStep['parts'], 'model' | 'syntax'>;
+
+/**
+ * Proves the most severe defects one after the other, and records each proof. Never throws, because the review must
+ * still be shown.
+ * @returns notes on the defects that got no proof
+ */
+export async function proveFindings(run: ProofRun, parts: ProofParts): Promise<readonly string[]> {
+  const { signal } = run;
+  const provable = selectProvable(run.remarks);
+  if (provable.length === 0) return ['Nothing to prove: no model found a defect in a file.'];
+  const selected = provable.slice(0, MAX_PROOFS);
+  const skipped = provable.length - selected.length;
+  const notes = skipped > 0 ? [`Less severe defects beyond the limit of ${MAX_PROOFS} proofs: ${skipped}.`] : [];
+  try {
+    await run.withWorkspaces((workspaces) => abortable(proveEach(selected, workspaces, run, parts), signal));
+    return notes;
+  } catch (error) {
+    return [...notes, signal.aborted ? 'The proofs were interrupted.' : `The proofs failed: ${formatFailure(error)}`];
+  }
+}
+
+async function proveEach(remarks: readonly Remark[], workspaces: Workspaces, run: ProofRun, parts: ProofParts) {
+  const { pull, event, signal, onProgress } = run;
+  const general = { name: DEVELOPER, specialisations: [], concurrency: 1, capacity: 1 };
+  const task = { eventId: event.id, slot: buildSlotId(DEVELOPER) };
+  const context = { general, event, signal, assignment: { ...task, attempt: 1, isRepeat: false } };
+  const unpinned = createStepContext(context, { ...parts, settings: loadSettingsWithProblems });
+  const pinned = pinToHead(unpinned, { head: pull.head.sha, base: pull.base });
+  onProgress(`Proving ${plural(remarks.length, 'defect')} in the sandbox; Ctrl-C shows the review at once`);
+  const workspace = await openProofWorkspace(workspaces, { key: event.id, branch: pull.head.ref }, pinned);
+  const step = { ...pinned, parts: { ...unpinned.parts, workspace } };
+  const judge = { ...task, subject: event.subject, general: DEVELOPER, actor: event.actor };
+  for (const [index, remark] of remarks.entries()) {
+    const report = (text: string) => onProgress(`Proof ${index + 1} of ${remarks.length}: ${text}`);
+    report(remark.title);
+    const proof = await prove(toClaim(remark, pull.head.sha), pull, step, report);
+    await recordProof(judge, proof, parts);
+    report(PROOF_LABELS[proof.result]);
+  }
+}
+
+async function prove(claim: Claim, pull: ForgePullRequest, step: ProofStep, report: ReviewProgress): Promise<Proof> {
+  const { signal } = step.task;
+  let state = createProofState(claim, { head: pull.head.sha, base: pull.base.sha });
+  try {
+    for (;;) {
+      if (state.next === 'judge' && state.answer?.verdict === 'test') report('running the test');
+      const progress = await advanceProof(state, step);
+      // An interrupted command looks like a failed one.
+      signal.throwIfAborted();
+      if ('proof' in progress) return progress.proof;
+      state = progress.state;
+    }
+  } catch (error) {
+    signal.throwIfAborted();
+    return abandonProof(state, `The proof failed: ${asMeshError(error).message}.`);
+  }
+}
+
+function toClaim({ id, title, detail, path = '', fix, ...remark }: Remark, head: string): Claim {
+  const line = remark.head === head ? remark.line : undefined;
+  const suggestion = fix && line !== undefined ? { line, endLine: fix.endLine, replacement: fix.replacement } : undefined;
+  return { id, title, detail, path, line, suggestion };
+}
+
+function formatFailure(error: unknown): string {
+  const { message, fix } = asMeshError(error);
+  return `${message}. ${fix}`;
+}
