@@ -3,6 +3,7 @@ import type { DiffRequest } from '../../../roles/ports/forge/diffs.ts';
 import type { ChangedFile, Listing } from '../../../roles/ports/forge/forge.ts';
 import { rankFiles } from '../../../roles/text/diff/rank.ts';
 import type { ScratchClone } from './scratch-clone.ts';
+import { storeAsUtf8 } from './utf16.ts';
 
 export interface ChangeBounds {
   /** Number of files that are listed. */
@@ -13,8 +14,8 @@ export interface ChangeBounds {
   readonly patchBytes: number;
 }
 
-/** A source without `fetch` already has both commits and their files. */
-type DiffSource = Pick<ScratchClone, 'run'> & Partial<Pick<ScratchClone, 'fetch'>>;
+/** A source without `fetch` already has both commits and their files. Without `read`, UTF-16 counts as binary. */
+type DiffSource = Pick<ScratchClone, 'run'> & Partial<Pick<ScratchClone, 'fetch' | 'read'>>;
 
 /** A file in one commit. */
 interface FileVersion {
@@ -35,6 +36,7 @@ const STATUSES: Readonly<Record<string, ChangedFile['status']>> = {
   R: 'renamed',
 };
 const SUBMODULE_MODE = '160000';
+const BINARY_OUTPUT = /(^|\n)Binary files /;
 /** One NUL makes git treat a file as binary, while an interpreter may still run it. */
 const SOURCE_FILE =
   /\.(c|cc|cpp|cs|go|h|hpp|html?|java|[cm]?[jt]sx?|kts?|lua|php|pl|ps1|py|rb|rs|sh|sql|swift|vue|ya?ml)$/i;
@@ -51,10 +53,13 @@ export async function computeChanges(
   const wanted = ranked.filter((change) => hasNewContent(change) && isWanted(change));
   const compared = new Map<RawChange, Partial<ChangedFile>>();
   let remainingBytes = bounds.patchBytes;
-  for (const batch of splitIntoBatches(wanted, await fetchSizes(clone, wanted), bounds.fileBytes)) {
+  const sizes = await fetchSizes(clone, wanted);
+  for (const batch of splitIntoBatches(wanted, sizes, bounds.fileBytes)) {
     const outputs = await runDiffBatch(clone, batch);
+    const binaries = batch.filter((_, i) => BINARY_OUTPUT.test(outputs[i] ?? ''));
+    const decoded = await compareDecoded(clone, binaries, sizes);
     for (const [i, change] of batch.entries()) {
-      const { patch, ...rest } = parseOutput(change.path, outputs[i] ?? '');
+      const { patch, ...rest } = decoded.get(change) ?? parseOutput(change.path, outputs[i] ?? '');
       // A copy, because a slice would keep all of git's output in memory.
       const copy = Buffer.from(patch ?? '');
       const fits = copy.length <= remainingBytes;
@@ -165,10 +170,32 @@ async function runDiffBatch(clone: DiffSource, changes: readonly RawChange[]): P
   return outputs;
 }
 
+/** Compares the files that git takes for binary, but whose versions are all text. */
+async function compareDecoded(
+  clone: DiffSource,
+  binaries: readonly RawChange[],
+  sizes: ReadonlyMap<string, number>,
+): Promise<ReadonlyMap<RawChange, Partial<ChangedFile>>> {
+  if (binaries.length === 0 || clone.read === undefined) return new Map();
+  const toFile = (hash: string) => ({ path: hash, hash, bytes: sizes.get(hash) ?? 0, executable: false });
+  const ids = await storeAsUtf8(clone, await clone.read(binaries.flatMap(getBlobIds).map(toFile)));
+  const texts = binaries.filter((change) => getBlobIds(change).every((id) => ids.has(id)));
+  if (texts.length === 0) return new Map();
+  const toUtf8 = (version: FileVersion | undefined) => version && { ...version, id: ids.get(version.id) ?? version.id };
+  const outputs = await runDiffBatch(
+    clone,
+    texts.map((change) => ({ ...change, before: toUtf8(change.before), after: toUtf8(change.after) })),
+  );
+  // No forge shows these lines, and a suggestion in UTF-8 would corrupt the file.
+  return new Map(
+    texts.map((change, i) => [change, { ...parseOutput(change.path, outputs[i] ?? ''), isFromGit: true }]),
+  );
+}
+
 function parseOutput(path: string, output: string): Partial<ChangedFile> {
   if (output === '') return {};
   const lines = output.slice(0, -1).split('\n');
-  if (lines.some((line) => line.startsWith('Binary files '))) {
+  if (BINARY_OUTPUT.test(output)) {
     // A binary that became a link has hunks too.
     return SOURCE_FILE.test(path) || lines.length > 1 ? { isOmitted: true } : { isBinary: true };
   }

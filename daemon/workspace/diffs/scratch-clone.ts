@@ -4,6 +4,8 @@ import { MeshError } from '../../../protocols/errors.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import { Git, type GitCredential } from '../git.ts';
 import { measureBytes } from '../measure-bytes.ts';
+import { readBlobs } from '../reader/blobs.ts';
+import type { TreeFile } from '../shallow-clone.ts';
 
 export interface ScratchCloneOptions {
   /** Directory of the clone. Existing content is deleted. */
@@ -20,6 +22,8 @@ export interface ScratchClone {
   run(args: readonly [string, ...string[]], input?: string): Promise<string>;
   /** Fetches objects by their ids, from the server and with the options given. */
   fetch(ids: readonly string[], ...options: readonly string[]): Promise<void>;
+  /** Returns the contents of fetched files by path. */
+  read(files: readonly TreeFile[]): Promise<ReadonlyMap<string, Buffer>>;
 }
 
 const DISK_POLL_MS = 500;
@@ -77,7 +81,7 @@ export async function withScratchClone<T>(
     await run(['config', 'remote.origin.url', url]);
     // Otherwise the server omits the files of commits that we already have, although we fetched them without files.
     await run(['config', 'fetch.negotiationAlgorithm', 'noop']);
-    return await work({ run, fetch });
+    return await work({ run, fetch, read: (files) => readBlobs(git, files, signal) });
   } catch (error) {
     throw controller.signal.aborted ? controller.signal.reason : error;
   } finally {
