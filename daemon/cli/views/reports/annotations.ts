@@ -1,4 +1,5 @@
-import type { ReviewFinding, ReviewView } from '../../../../protocols/api/review.ts';
+import type { FindingProof, ReviewFinding, ReviewView } from '../../../../protocols/api/review.ts';
+import { PROOF_LABELS } from '../../../../protocols/display/proof-text.ts';
 import type { Severity } from '../../../../protocols/events/event.ts';
 import { computeDigest } from '../../../../protocols/ids.ts';
 
@@ -12,8 +13,10 @@ export interface Annotation {
   readonly path: string;
   readonly line: number;
   readonly endLine: number;
-  /** Includes the finding's own location, if that is not in the change. */
+  /** Includes the finding's own location, if that is not in the change, and the result of its proof. */
   readonly title: string;
+  /** Markdown. */
+  readonly detail: string;
   /** Unique within a review, and independent of line numbers and of a model's wording. */
   readonly fingerprint: string;
 }
@@ -32,7 +35,7 @@ export function toAnnotations({ findings, change }: Pick<ReviewView, 'findings' 
 }
 
 function locate(finding: ReviewFinding, mainPath: string): Annotation {
-  const { kind, title, generals, isInChange, line, endLine = line, code } = finding;
+  const { kind, title, detail, generals, isInChange, line, endLine = line, code, replacement, proof } = finding;
   const rule = generals[0] ?? 'mindmesh';
   const path = (isInChange ? finding.path : undefined) ?? mainPath;
   const elsewhere = isInChange || finding.path === undefined ? '' : ` (${finding.path}${line ? `:${line}` : ''})`;
@@ -45,9 +48,17 @@ function locate(finding: ReviewFinding, mainPath: string): Annotation {
     path,
     line: (isInChange && line) || 1,
     endLine: (isInChange && endLine) || 1,
-    title: `${title}${elsewhere}`,
+    title: `${title}${elsewhere}${proof ? ` (${PROOF_LABELS[proof.result]})` : ''}`,
+    detail: `${detail}\n\n${proof ? describeProof(proof, replacement !== undefined) : ''}`.trim(),
     fingerprint: computeDigest([rule, path, anchor], FINGERPRINT_CHARS),
   };
+}
+
+/** The test and its output are too long for these tools; `-o json` has them. */
+function describeProof({ result, reason, passedWith }: FindingProof, hasSuggestion: boolean): string {
+  if (result !== 'reproduced') return `Proof: ${PROOF_LABELS[result]}. ${reason}`;
+  const isTested = hasSuggestion && passedWith?.kind === 'suggestion';
+  return `Proof: a new test fails on this code${isTested ? ', and passes with the suggestion' : ''}. ${reason}`;
 }
 
 /** Numbers the findings on identical lines. The review's own order, by severity, changes from run to run. */

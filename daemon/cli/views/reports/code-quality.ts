@@ -12,17 +12,15 @@ const SEVERITY_NAMES: Readonly<Record<Severity, string>> = {
 
 /** Returns GitLab's Code Quality report. https://docs.gitlab.com/ci/testing/code_quality/#code-quality-report-format */
 export function toCodeQuality(view: ReviewView): object {
-  return toAnnotations(view).map(
-    ({ finding: { detail }, rule, severity, path, line, endLine, title, fingerprint }) => ({
-      type: 'issue',
-      check_name: rule,
-      description: toDescription(title, detail),
-      content: { body: detail.toWellFormed() },
-      fingerprint,
-      severity: SEVERITY_NAMES[severity],
-      location: { path: path.toWellFormed(), lines: { begin: line, end: endLine } },
-    }),
-  );
+  return toAnnotations(view).map(({ rule, severity, path, line, endLine, title, detail, fingerprint }) => ({
+    type: 'issue',
+    check_name: rule,
+    description: toDescription(title, detail),
+    content: { body: detail.toWellFormed() },
+    fingerprint,
+    severity: SEVERITY_NAMES[severity],
+    location: { path: path.toWellFormed(), lines: { begin: line, end: endLine } },
+  }));
 }
 
 /** A merge request shows only the description, as one line of plain text. */

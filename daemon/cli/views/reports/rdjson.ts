@@ -1,6 +1,7 @@
 import type { ReviewView } from '../../../../protocols/api/review.ts';
 import type { Severity } from '../../../../protocols/events/event.ts';
 import { renderBlocks } from '../../../../roles/general/markdown/outgoing.ts';
+import { defuseCommands } from '../../output/sanitize.ts';
 import { type Annotation, toAnnotations } from './annotations.ts';
 
 const SEVERITY_NAMES: Readonly<Record<Severity, string>> = {
@@ -19,8 +20,8 @@ export function toRdjson(view: ReviewView): object {
   return { source: { name: 'mindmesh' }, diagnostics: toAnnotations(view).map(toDiagnostic) };
 }
 
-function toDiagnostic({ finding, rule, severity, path, line, endLine, title }: Annotation): object {
-  const { detail, replacement } = finding;
+function toDiagnostic({ finding, rule, severity, path, line, endLine, title, detail }: Annotation): object {
+  const { replacement } = finding;
   // Without columns, a range consists of whole lines.
   const range = { start: { line }, end: { line: endLine } };
   return {
@@ -32,8 +33,8 @@ function toDiagnostic({ finding, rule, severity, path, line, endLine, title }: A
   };
 }
 
-/** reviewdog posts a message unchanged, so it is sanitized like a remark (T7). Its secrets are already masked. */
+/** reviewdog posts and logs a message unchanged, so it is sanitized like a remark (T7). Secrets are already masked. */
 function toComment(text: string): string {
   const markdown = renderBlocks(text.toWellFormed(), (masked) => masked);
-  return markdown.replaceAll(QUICK_ACTION, ' ');
+  return defuseCommands(markdown.replaceAll(QUICK_ACTION, ' '));
 }

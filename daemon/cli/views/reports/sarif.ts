@@ -48,8 +48,8 @@ export function toSarif(view: ReviewView): object {
   };
 }
 
-function toResult({ finding, severity, path, line, endLine, title, fingerprint }: Annotation): object {
-  const { kind, detail, replacement, generals } = finding;
+function toResult({ finding, severity, path, line, endLine, title, detail, fingerprint }: Annotation): object {
+  const { kind, replacement, generals, proof } = finding;
   const region = { startLine: line, endLine };
   const artifactLocation = {
     uri: path.toWellFormed().split('/').map(encodeURIComponent).join('/'),
@@ -64,7 +64,7 @@ function toResult({ finding, severity, path, line, endLine, title, fingerprint }
     locations: [{ physicalLocation: { artifactLocation, region } }],
     partialFingerprints: { 'mindmesh/v1': fingerprint },
     ...(replacement !== undefined && { fixes: [{ artifactChanges: [{ artifactLocation, replacements }] }] }),
-    properties: { severity: finding.severity, kind, generals },
+    properties: { severity: finding.severity, kind, generals, proof: proof?.result },
   };
 }
 

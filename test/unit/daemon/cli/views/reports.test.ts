@@ -66,10 +66,10 @@ test('cli / reports / rdjson suggests a replacement or a deletion of whole lines
   assert.deepEqual(plain.suggestions, []);
 });
 
-test('cli / reports / an rdjson message has no mention, image, quick action or unchecked suggestion', () => {
-  const detail = 'Ask @all ![a](http://127.0.0.1/a) \ud800\n/merge\n\n```suggestion\n// keep\n```';
+test('cli / reports / an rdjson message has no mention, image, command or unchecked suggestion', () => {
+  const detail = 'Ask @all ![a](http://127.0.0.1/a) \ud800\n/merge\n::error::x\n\n```suggestion\n// keep\n```';
   const [{ message }] = report('rdjson', findingAt(2, { title: '/approve', detail })).diagnostics;
-  assert.doesNotMatch(message, /@all|!\[|\]\(|^\/\w|suggestion/m);
+  assert.doesNotMatch(message, /@all|!\[|\]\(|^\/\w|^::|suggestion/m);
   assert.match(message, /^\/\/ keep$/m);
   assert.ok(message.isWellFormed());
 });
@@ -96,4 +96,19 @@ test('cli / reports / a finding outside the change is put on the main file, and 
     ['Loose comparison (old.ts:40)', 'info', { path: 'main.ts', lines: { begin: 1, end: 1 } }],
   );
   assert.equal(report('rdjson', outside).diagnostics[0].severity, 'INFO');
+});
+
+test('cli / reports / show the result of a proof, which does not change the fingerprint', () => {
+  const suggestion = { kind: 'suggestion', line: 2, endLine: 2, replacement: 'a' } as const;
+  const reproduced = { result: 'reproduced', reason: '' } as const;
+  const tested = findingAt(2, { replacement: 'a', proof: { ...reproduced, passedWith: suggestion } });
+  const untested = findingAt(3, { replacement: 'a', proof: { ...reproduced, passedWith: { kind: 'fix', patch: '' } } });
+  const notRun = findingAt(4, { proof: { result: 'not-run', reason: 'The repository has no tests.' } });
+  const [first, second, third] = report('rdjson', tested, untested, notRun).diagnostics;
+  assert.match(first.message, /^Loose comparison \(reproduced\)\n.*passes with the suggestion\.$/s);
+  assert.match(second.message, /\(reproduced\).*fails on this code\.$/s);
+  assert.match(third.message, /\(could not be run\).*has no tests\.$/s);
+  assert.match(report('codequality', tested)[0].description, /^Loose comparison \(reproduced\): /);
+  assert.equal(report('sarif', notRun).runs[0].results[0].properties.proof, 'not-run');
+  assert.deepEqual(listFingerprints(tested), listFingerprints(findingAt(2)));
 });
