@@ -15,10 +15,12 @@ const DIGITS = 7;
 export function findCommit(root: string = ROOT): string | undefined {
   // An archive may have been unpacked inside another repository.
   if (!existsSync(join(root, '.git'))) return undefined;
+  // In a git hook, these variables describe the repository that is being committed to.
+  const env = { ...process.env, GIT_DIR: undefined, GIT_INDEX_FILE: undefined, GIT_WORK_TREE: undefined };
   const git = (...args: string[]): string | undefined => {
     // Builds under sudo run in a clone of another user, whose index must not become root's.
     const options = ['-c', `safe.directory=${root}`, '--no-optional-locks'];
-    const { status, stdout } = spawnSync('git', [...options, ...args], { cwd: root, encoding: 'utf8' });
+    const { status, stdout } = spawnSync('git', [...options, ...args], { cwd: root, env, encoding: 'utf8' });
     return status === 0 ? stdout : undefined;
   };
   const head = git('rev-parse', 'HEAD')?.slice(0, DIGITS);

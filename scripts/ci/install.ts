@@ -8,6 +8,8 @@ import { agentImage } from '../images/agent-image.ts';
 import { daemonImage } from '../images/daemon-image.ts';
 import { installLlamaServer } from '../llama-server/install.ts';
 import { installActionlint, installCompose, installRipgrep } from '../packages/programs.ts';
+import { installPreCommit } from '../pre-commit/install.ts';
+import { installReviewdog } from '../reviewdog/install.ts';
 import { daemonOfRelease } from '../surface/daemon-of-release.ts';
 import { NEWEST_RELEASE, RELEASES } from '../surface/releases.ts';
 import { tailnetPrograms } from '../tailnet/tailnet.ts';
@@ -19,8 +21,9 @@ const PROGRAMS: Partial<Record<SuiteName, readonly (() => unknown)[]>> = {
   journeys: [installGitea, installActionlint, installRipgrep, () => daemonOfRelease(NEWEST_RELEASE)],
   host: [installCollector, installMcpGrafana],
   gitea: [installGitea],
+  developer: [installGitea],
   agents: [installAgents, installFormerPi, installOtherAgents, installLlamaServer],
-  packages: [installCompose, daemonImage, agentImage],
+  packages: [installCompose, installActionlint, installPreCommit, installReviewdog, daemonImage, agentImage],
   releases: RELEASES.map((release) => () => daemonOfRelease(release)),
   tailnet: [tailnetPrograms],
 };

@@ -78,9 +78,18 @@ const TABLE = {
     tools: ['bwrap', 'ssh', '/usr/sbin/sshd', '/usr/share/keyrings/debian-archive-keyring.gpg'],
   },
   packages: {
-    about: 'packages, images and compose; the README and the server manual as typed',
-    tests: inHost('packages', 'images', 'compose', 'readme', 'running'),
-    tools: ['bwrap', 'caddy', 'ip', 'openssl', 'skopeo', 'systemd-nspawn'],
+    about: 'packages, images and compose; the README, the server manual and the CI recipes as typed',
+    tests: inHost('packages', 'images', 'compose', 'readme', 'review-in-ci/', 'running'),
+    tools: [
+      'bwrap',
+      'caddy',
+      'ip',
+      'openssl',
+      'python3',
+      'skopeo',
+      'systemd-nspawn',
+      '/usr/lib/python3/dist-packages/pip',
+    ],
     // Each unpacks and builds hundreds of megabytes on all processors.
     isSerial: true,
   },

@@ -24,7 +24,7 @@ const OF_REPOSITORIES = /^(?:reviews|tests):/m;
 /** Top-level key of `orgs.yaml`. */
 const OF_POLICIES = /^orgs:/m;
 /** Settings of other programs. */
-const OF_OTHERS = /^(?:apiVersion|on|receivers|scrape_configs):/m;
+const OF_OTHERS = /^(?:apiVersion|on|receivers|repos|review|scrape_configs):/m;
 
 /** Fenced blocks of a language, without the indentation of a list that they stand in. */
 function blocksOf(text: string, language: string): string[] {
