@@ -5,6 +5,7 @@ import { DEVELOPER, hasTrait } from '../../../../protocols/generals.ts';
 import { type EventId, generalOfSlot, type PeerId, type SlotId } from '../../../../protocols/ids.ts';
 import { HOUR_MS } from '../../../../protocols/time.ts';
 import { formatCause, type IncompleteCause } from '../../../../protocols/work/incomplete.ts';
+import { asksForProofs, parseProofEvent } from '../../../policy/proof.ts';
 import { rendezvousOrder } from '../../../policy/rendezvous.ts';
 import { isRepairEvent } from '../../../policy/repair.ts';
 import { StandbyRunner } from '../../../policy/standby-runner.ts';
@@ -111,8 +112,9 @@ export class DevelopmentFailureNotifier {
     const { repository, number, since } = locateEvent(event);
     if (number === undefined) return;
     const effect = { eventId, slot, name: 'unbuilt', kind: 'comment', hops: event.hops + 1, isRepeat: true } as const;
-    // Every push to the base may trigger another repair event.
-    const once = isRepairEvent(event) && { key: sharedKey(event.subject, 'unrepaired') };
+    // Every push may trigger another repair or proof event.
+    const name = isRepairEvent(event) ? 'unrepaired' : parseProofEvent(event) && 'unproved';
+    const once = name !== undefined && { key: sharedKey(event.subject, name) };
     const target = { repository, number, ...(!once && { since }) };
     await this.#parts.service.perform({ ...effect, ...once, target, body: this.#formatNotice(event, task) }, signal);
   }
@@ -127,7 +129,7 @@ export class DevelopmentFailureNotifier {
       isDead &&
       isApproved &&
       event.hops + 1 <= MAX_HOPS &&
-      (hasFixCommand(event) || isDevelopment(context, this.#parts))
+      (hasFixCommand(event) || asksForProofs(event) || isDevelopment(context, this.#parts))
     );
   }
 
@@ -141,9 +143,11 @@ export class DevelopmentFailureNotifier {
       : `This ${data.review === undefined ? 'request' : 'review'} could not be answered automatically`;
     const cause = PUBLIC_CAUSES[findLastFailure(task)?.code ?? ''];
     const because = cause === undefined ? '' : `, because ${formatCause({ cause })}`;
-    const text = isIssue
+    const unproved = `The findings could not be proved${because}. Comment \`/mindmesh prove\` to try again.`;
+    const undone = isIssue
       ? `This issue could not be implemented automatically${because}. Implement it manually, or ask a mindmesh operator to retry.`
       : `${failure}${because}. Make the changes manually, or ask a mindmesh operator to retry.`;
+    const text = asksForProofs(event) ? unproved : undone;
     return joinBlocks([formatHeading({ general: DEVELOPER, cluster, redact: this.#parts.redact }), text]);
   }
 }
