@@ -11,7 +11,9 @@ const TEST_SUPPORT = new RegExp(
   ].join('|'),
   'i',
 );
-const TEST_NAME = /[._-](?:test|spec)\.\w+$|(?:^|\/)(?:test_[^/]+|tests?)\.\w+$|(?:Tests?|Spec)\.\w+$/;
+/** By language, because `PodSpec.ts` and `openapi_spec.py` are product code. */
+const TEST_NAME =
+  /[._-]test\.\w+$|\.spec\.[cm]?[jt]sx?$|_spec\.(?:rb|lua)$|(?:^|\/)(?:test_[^/]+\.(?:py|rb)|tests?\.(?:py|rs|[cm]?js))$|Tests?\.(?:java|kt|scala|cs|swift|php)$/;
 /** Their runners take every file of a test directory, whatever its name. */
 const IN_TEST_DIRECTORY =
   /(?:^|\/)(?:tests?|__tests__)\/(?:.*\/)?(?!setup|helper|util|mod\.)[^/]+\.(?:[cm]?[jt]sx?|rs)$/;

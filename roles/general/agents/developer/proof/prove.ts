@@ -28,7 +28,7 @@ import { notRun } from './runs.ts';
 import type { ProofState } from './state.ts';
 
 /** Limits of one proof. The time includes that of its commands. */
-export const PROOF_BUDGET: Budget = { turns: 10, tokens: 100_000, seconds: 1_200, perBatch: false };
+const PROOF_BUDGET: Budget = { turns: 10, tokens: 100_000, seconds: 1_200, perBatch: false };
 /** Tests that the model may submit for one finding. */
 const MAX_ATTEMPTS = 3;
 const MAX_REASON_CHARS = 600;

@@ -146,6 +146,7 @@ const NOT_REPRODUCED: Readonly<Record<string, readonly [Runner, RegExp]>> = {
 const REJECTED: Readonly<Record<string, readonly [Partial<ProofScene>, RegExp]>> = {
   'an answer without a test': [{ turns: [answerWithTest(null)] }, /has no test/],
   'a test in product code': [withTest({ path: 'other.js' }), /not that of a test file/],
+  'a test in product code with a similar name': [withTest({ path: 'PodSpec.ts' }), /not that of a test file/],
   'a test in the configuration': [withTest({ path: 'tests/conftest.py' }), /not that of a test file/],
   'a path with a command': [withTest({ path: 'a;false;.test.js' }), /its path must be/],
   'a path that is an option': [withTest({ path: 'web/--help.test.js' }), /its path must be/],
