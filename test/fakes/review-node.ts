@@ -37,7 +37,9 @@ export class PullWorld {
         .filter(({ body }) => Object(body).verdict === 'request-changes')
         .map(({ id }) => `${id}`),
   };
+  readonly files: Record<string, string> = {};
   readonly forge = new MemoryForge({
+    files: this.files,
     pullRequest: this.pull,
     changed: [
       { path: 'src/login.ts', status: 'added', additions: 3, deletions: 0, patch: '@@ -0,0 +1,3 @@\n+a\n+b\n+c' },

@@ -25,6 +25,7 @@ import { isLagging } from './lag.ts';
 import { countOutcomes, type OutcomeParts } from './outcomes/count-outcomes.ts';
 import { isUnresolved, planReview, type RemarkAtForge, type ReviewPlan } from './plan.ts';
 import { deriveReviewKey, encodeRemarks, withForgeState } from './posted-comments.ts';
+import { requestProofs } from './proof-requests.ts';
 import { formatProofNote } from './proof-text.ts';
 import { isOpening, readPublished } from './published.ts';
 import { loadVerdicts, type PullRecords } from './pull-records.ts';
@@ -144,9 +145,11 @@ export async function publishReview(
       ...(noted.has(each) && { isProofOnLine: true }),
     }),
   );
-  // Counted before the summary, because no node publishes again once the summary is written.
+  // Counted and requested before the summary, because no node publishes again once the summary is written.
   const pullFacts = { subject, repository: at.repository, remarks, reviews, threads };
   await countOutcomes(pullFacts, plan.summary === 'review' ? [] : [...lines], parts);
+  const shown = open.filter(({ posted }) => plan.summary !== undefined || posted !== undefined);
+  await requestProofs({ event, subject, pull, least: settings.prove, remarks: shown }, parts);
   await writeSummary({ ...publication, facts: { ...facts, open } });
   if (plan.summary !== undefined) await countOutcomes(pullFacts, open, parts);
   return undefined;

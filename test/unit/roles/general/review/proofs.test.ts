@@ -5,7 +5,9 @@ import { ACTION_PAYLOAD_BYTES } from '../../../../../protocols/records/agent-rec
 import { MAX_PROOF_TEST_BYTES, type Proof } from '../../../../../protocols/work/proof.ts';
 import { recordProof, selectProof } from '../../../../../roles/general/review/proofs.ts';
 import { listRemarkIds } from '../../../../../roles/general/review/remarks.ts';
+import { PROOFS_WANTED } from '../../../../../roles/policy/proof.ts';
 import { loadProofs } from '../../../../../roles/replica/queries/proofs.ts';
+import { loadSubjectActions } from '../../../../../roles/replica/queries/subject-actions.ts';
 import { maskSecrets } from '../../../../../roles/text/secrets/redact.ts';
 import { type Door, refused } from '../../../../fakes/effect-world.ts';
 import { ManualClock } from '../../../../fakes/manual-runtime.ts';
@@ -133,6 +135,23 @@ test('review / proofs / a standby adds the proof if the first writer is stopped'
     for (const node of nodes) await prove(node);
     await clock.advance(120_000);
     assert.deepEqual([world.notes.length, world.texts('comment').length], [1, 1], `${stopped}`);
+  }
+});
+
+test('review / proofs / are requested with the review, only if `reviews.prove` covers the remark', async () => {
+  for (const [least, wanted] of [
+    ['high', [REMARK]],
+    ['critical', []],
+    [undefined, []],
+  ] as const) {
+    const [clock, world] = [new ManualClock(), new PullWorld()];
+    if (least !== undefined) world.files['.mindmesh.yaml'] = `reviews: {prove: ${least}}`;
+    const node = await reviewNode('a', { clock, world });
+    await asks(node, 1, ['security']);
+    await says(node, 1, 'security', {}, true);
+    await clock.advance(GATHERED);
+    const requests = await loadSubjectActions(SUBJECT, PROOFS_WANTED, node.disk);
+    assert.deepEqual([requests.flatMap(({ remarks }) => remarks), world.texts('comment').length], [wanted, 1]);
   }
 });
 
