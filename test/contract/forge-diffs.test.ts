@@ -122,6 +122,27 @@ describe('forge / diffs', () => {
     for (const path of Object.keys(gaps)) assert.equal(shown[path], 'omitted', `${path} without commits`);
   });
 
+  test('forge / diffs / files in UTF-16 are compared as text', async () => {
+    const encode = (text: string) => Buffer.from(`\uFEFF${text}`, 'utf16le');
+    const at = await opened({
+      'deploy.ps1': encode('Größe\r\n'),
+      'strings.rc': encode('価格\n').swap16(),
+      tool: encode('x\ny\n'),
+      'wide.sql': encode('a\0b\n'),
+    });
+    const { items } = await forgeWith().forge.changedFiles(at, SIGNAL);
+    assert.deepEqual(sourcesOf(items), {
+      'deploy.ps1': 'git',
+      'strings.rc': 'git',
+      tool: 'git',
+      'wide.sql': 'omitted',
+    });
+    assert.deepEqual(
+      items.map(({ patch }) => patch),
+      ['@@ -0,0 +1 @@\n+Größe\r', '@@ -0,0 +1 @@\n+価格', '@@ -1 +1,2 @@\n x\n+y', undefined],
+    );
+  });
+
   test('forge / diffs / where GitHub takes too long, git gives what GitHub would have given', async () => {
     const at = await opened({
       'src/my "größe" 価格.ts': 'a\r\nb\rdiff --git a/0 b/0\r\n',

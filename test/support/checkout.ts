@@ -29,6 +29,7 @@ export class Checkout implements Disposable {
       env,
       input,
       encoding: 'utf8',
+      stdio: 'pipe',
       maxBuffer: 2 ** 26,
     });
   }

@@ -16,6 +16,7 @@ import { computeChanges } from '../../workspace/diffs/changes.ts';
 import { DEFAULT_DIFF_BOUNDS } from '../../workspace/diffs/git-diffs.ts';
 import { listCommitsBetween } from '../../workspace/diffs/history.ts';
 import { Git } from '../../workspace/git.ts';
+import { readBlobs } from '../../workspace/reader/blobs.ts';
 import type { Checkout } from './checkout.ts';
 
 const MAX_FILE_BYTES = 2 ** 20;
@@ -126,6 +127,6 @@ export class CheckoutForge implements Forge {
     const git = new Git(this.#checkout.scratch);
     const run = (args: readonly [string, ...string[]], input = '') => git.run(args, { input, signal });
     const request = { repository: this.#pull.repository, base, head, isWanted: () => true };
-    return computeChanges({ run }, request, DEFAULT_DIFF_BOUNDS);
+    return computeChanges({ run, read: (files) => readBlobs(git, files, signal) }, request, DEFAULT_DIFF_BOUNDS);
   }
 }

@@ -1,5 +1,5 @@
 import { existsSync, realpathSync } from 'node:fs';
-import { basename } from 'node:path';
+import { basename, join } from 'node:path';
 import type { ReviewRequest } from '../../../protocols/api/review.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import { truncateAtLine } from '../../../roles/general/briefing/document.ts';
@@ -11,11 +11,14 @@ import { withCache } from '../cached-forge.ts';
 import type { ReviewTarget, TargetParts } from '../target.ts';
 import { Checkout } from './checkout.ts';
 import { CheckoutForge } from './checkout-forge.ts';
-import { commitEmptyTree, commitWorkingTree } from './snapshot.ts';
+import { describeStaleBase, findMergeBase } from './merge-base.ts';
+import { replayOperation } from './operation.ts';
+import { commitEmptyTree, commitIndex, commitWorkingTree, listDifferences } from './snapshot.ts';
 
 interface CheckoutChange extends Pick<ForgePullRequest, 'base' | 'head' | 'title' | 'body'> {
   readonly change: Omit<ReviewTarget['change'], 'repository'>;
   readonly baseTip: string;
+  readonly isUnknown?: boolean;
   readonly notes: readonly string[];
 }
 
@@ -26,13 +29,13 @@ const MAX_NAMED_FILES = 20;
 
 /** @throws MeshError `not-found` for an unknown commit, `usage`, `git-failed` */
 export async function openCheckoutTarget(
-  { cwd, base, head = 'HEAD' }: ReviewRequest,
+  { cwd, staged = false, base, head = 'HEAD' }: ReviewRequest,
   parts: TargetParts,
 ): Promise<ReviewTarget> {
   const checkout = await Checkout.open({ ...parts, cwd });
-  const [repository, { change, baseTip, notes, ...fields }] = await Promise.all([
-    findRepositoryName(checkout),
-    base === undefined ? readUncommitted(checkout, parts.config.node) : readCommits(checkout, base, head),
+  const [{ repository, siteUrl }, { change, baseTip, isUnknown, notes, ...fields }] = await Promise.all([
+    findOrigin(checkout),
+    base === undefined ? readUncommitted(checkout, staged, parts.config.node) : readCommits(checkout, base, head),
   ]);
   const pull: ForgePullRequest = {
     ...fields,
@@ -53,56 +56,79 @@ export async function openCheckoutTarget(
     use: async (request, signal, work) =>
       scratch.use({ ...request, ref: await forge.tip({ branch: request.ref }) }, signal, work),
   };
-  return { change: { ...change, repository }, pull, forge: withCache(forge), directories, notes };
+  const source = { siteUrl, checkout: { root: checkout.root, objectsDir: join(checkout.scratch.gitDir, 'objects') } };
+  return { change: { ...change, repository }, pull, forge: withCache(forge), directories, source, isUnknown, notes };
 }
 
-async function readUncommitted(checkout: Checkout, { dataDir, keyFile }: Config['node']): Promise<CheckoutChange> {
-  const last = await checkout.query(['rev-parse', '--verify', '--quiet', 'HEAD^{commit}']);
-  const base = last ?? (await commitEmptyTree(checkout));
+async function readUncommitted(
+  checkout: Checkout,
+  isStaged: boolean,
+  { dataDir, keyFile }: Config['node'],
+): Promise<CheckoutChange> {
+  const last = await checkout.findCommit('HEAD');
+  const baseTip = last ?? (await commitEmptyTree(checkout));
+  const operation = await replayOperation(checkout, baseTip);
+  const base = operation?.result ?? baseTip;
   // A node that runs in this directory stores its keys there.
-  const isNodeHere = existsSync(keyFile) && existsSync(dataDir);
-  const { sha, leftOut, secretFiles } = await commitWorkingTree(
-    checkout,
-    base,
-    isNodeHere ? realpathSync(dataDir) : undefined,
-  );
+  const privateDir = existsSync(keyFile) && existsSync(dataDir) ? realpathSync(dataDir) : undefined;
+  const { sha, skipped, submodules } = await (isStaged
+    ? commitIndex(checkout, base)
+    : commitWorkingTree(checkout, base, privateDir));
+  const changed = await listDifferences(checkout, ['diff-tree', base, sha]);
   const notes = [
-    leftOut.length > 0 &&
-      `Skipped untracked paths that are larger than 8 MiB, nested repositories or node data: ${formatNames(leftOut)}.`,
-    secretFiles.length > 0 &&
-      `Skipped untracked files that usually contain secrets: ${formatNames(secretFiles)}. To review one, stage it with \`git add\`.`,
+    operation &&
+      `A ${operation.name} is in progress. Only conflict resolutions and other edits are reviewed, not the changes that git applied.`,
+    isStaged && changed.paths.length === 0 && 'To review unstaged changes, run `mindmesh review` without --staged.',
+    formatSkipped('untracked paths that are larger than 8 MiB, nested repositories or node data', skipped?.data),
+    formatSkipped(
+      'untracked files that usually contain secrets',
+      skipped?.secrets,
+      'To review one, stage it with `git add`.',
+    ),
+    formatSkipped('installed packages', skipped?.packages, 'Add them to .gitignore.'),
+    formatSkipped('paths without read permission', skipped?.unreadable),
+    formatSubmodules([...submodules, ...changed.submodules]),
   ];
   return {
-    change: { kind: 'uncommitted', name: 'uncommitted changes', base: last },
-    title: 'Uncommitted changes',
-    body: '',
+    change: { kind: 'uncommitted', name: isStaged ? 'staged changes' : 'uncommitted changes', base: last },
+    title: isStaged ? 'Staged changes' : 'Uncommitted changes',
+    body: operation
+      ? `A ${operation.name} is in progress. The old side of the diff is git's automatic result, with conflict markers where it failed. The new side is the author's resolution.`
+      : '',
     base: { ref: await findBranchName(checkout, 'HEAD'), sha: base },
     head: { ref: 'working-tree', sha },
-    baseTip: base,
-    notes: notes.filter((note) => note !== false),
+    baseTip,
+    notes: notes.filter((note) => typeof note === 'string'),
   };
 }
 
-function formatNames(paths: readonly string[]): string {
+function formatSkipped(what: string, paths: readonly string[] = [], fix = ''): string | undefined {
+  if (paths.length === 0) return undefined;
   const more = paths.length > MAX_NAMED_FILES ? [`and ${paths.length - MAX_NAMED_FILES} more`] : [];
-  return [...paths.slice(0, MAX_NAMED_FILES), ...more].join(', ');
+  return `Skipped ${what}: ${[...paths.slice(0, MAX_NAMED_FILES), ...more].join(', ')}. ${fix}`.trimEnd();
+}
+
+function formatSubmodules(paths: readonly string[]): string | undefined {
+  return formatSkipped('changes inside submodules', [...new Set(paths)], 'Run `mindmesh review` in each of them.');
 }
 
 async function readCommits(checkout: Checkout, baseName: string, headName: string): Promise<CheckoutChange> {
   const baseTip = await resolveCommit(checkout, baseName);
   const head = await resolveCommit(checkout, headName);
-  const [mergeBase, baseRef, headRef, log, status] = await Promise.all([
-    checkout.query(['merge-base', baseTip, head]),
+  const [mergeBase, baseRef, headRef, log, status, staleBase] = await Promise.all([
+    findMergeBase(checkout, baseTip, head),
     findBranchName(checkout, baseName),
     findBranchName(checkout, headName),
     checkout.run(['rev-list', '--no-merges', `--max-count=${MAX_MESSAGES}`, '--format=%B%x00', head, `^${baseTip}`]),
     headName === 'HEAD' ? checkout.query(['status', '--porcelain', '--untracked-files=no']) : undefined,
+    describeStaleBase(checkout, baseName, baseTip, head),
   ]);
   if (mergeBase === undefined && !checkout.isShallow) {
     const problem = `${baseName} and ${headName} have no common ancestor`;
     throw new MeshError('usage', { problem }, { fix: 'Set --base to the branch that the change started from.' });
   }
-  const base = mergeBase ?? baseTip;
+  // A comparison of the two tips would blame the branch for undoing every newer commit of the base.
+  const base = mergeBase ?? head;
   const messages = log
     .split('\0')
     .slice(0, -1)
@@ -111,23 +137,26 @@ async function readCommits(checkout: Checkout, baseName: string, headName: strin
   const [title = headRef, ...rest] = messages.join('\n\n').split('\n');
   const notes = [
     mergeBase === undefined &&
-      `This shallow clone does not contain the merge base of ${headName} and ${baseName}, so newer changes on ${baseName} appear as removals. Run \`git fetch --unshallow\`.`,
+      `This shallow clone does not contain the merge base of ${headName} and ${baseName}, so the changes of the branch are unknown. Run \`git fetch --unshallow\`, or clone with the full history.`,
+    staleBase,
+    formatSubmodules((await listDifferences(checkout, ['diff-tree', base, head])).submodules),
     Boolean(status) && 'Uncommitted changes are not included. To review them, run `mindmesh review` without --base.',
   ];
   return {
-    change: { kind: 'commits', name: `${baseName}...${headName}`, base, head },
+    change: { kind: 'commits', name: `${baseName}...${headName}`, base: mergeBase, head },
     title,
     body: truncateAtLine(rest.join('\n').trim(), MAX_BODY_CHARS),
     base: { ref: baseRef, sha: base },
     head: { ref: headRef, sha: head },
     baseTip,
-    notes: notes.filter((note) => note !== false),
+    isUnknown: mergeBase === undefined,
+    notes: notes.filter((note) => typeof note === 'string'),
   };
 }
 
 async function resolveCommit(checkout: Checkout, name: string): Promise<string> {
-  const sha = await checkout.query(['rev-parse', '--verify', '--quiet', '--end-of-options', `${name}^{commit}`]);
-  if (sha !== undefined && /^[0-9a-f]+$/.test(sha)) return sha;
+  const sha = await checkout.findCommit(name);
+  if (sha !== undefined) return sha;
   const fetch = checkout.isShallow
     ? 'This clone is shallow and may not contain the ref: fetch'
     : 'If the ref exists only on the remote, fetch';
@@ -141,9 +170,13 @@ async function findBranchName(checkout: Checkout, name: string): Promise<string>
   return /^refs\/(?:heads|remotes\/[^/]+)\/(.+)$/.exec(full ?? '')?.[1] ?? name;
 }
 
-/** Returns `owner/name` of the remote `origin`, for routes and budgets; without one, `local/FOLDER`. */
-async function findRepositoryName(checkout: Checkout): Promise<string> {
+/** Returns `owner/name` of the remote `origin`, for routes and budgets; without one, `local/DIRECTORY`. */
+async function findOrigin(checkout: Checkout): Promise<{ readonly repository: string; readonly siteUrl?: string }> {
   const url = (await checkout.query(['config', 'remote.origin.url'])) ?? '';
   const name = /^[^/.].*[:/]([A-Za-z0-9][A-Za-z0-9-]*\/[\w.-]+?)(?:\.git)?\/?$/.exec(url)?.[1];
-  return name ?? `local/${basename(checkout.root).replaceAll(/[^\w-]/g, '-') || 'repository'}`;
+  const host = URL.parse(url)?.hostname || /^(?:[^@/]+@)?([\w.-]+):(?!\/\/)/.exec(url)?.[1];
+  const directory = basename(checkout.root)
+    .replaceAll(/[^\w-]/g, '-')
+    .replace(/^-+/, '');
+  return { repository: name ?? `local/${directory || 'repository'}`, siteUrl: host && `https://${host}` };
 }

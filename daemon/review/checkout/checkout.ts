@@ -16,7 +16,7 @@ export interface CheckoutOptions {
   readonly signal: AbortSignal;
 }
 
-interface CheckoutCall {
+export interface CheckoutCall {
   readonly input?: string;
   readonly env?: Environment;
 }
@@ -38,6 +38,9 @@ const MAX_OUTPUT_BYTES = 256 * 2 ** 20;
  */
 export class Checkout {
   readonly root: string;
+  /** Of a linked worktree, its own directory. */
+  readonly gitDir: string;
+  /** In a hook, the index that git is about to commit, such as the temporary one of `git commit -a`. */
   readonly indexFile: string;
   readonly isShallow: boolean;
   /** Location of the scratch repository. Neither the user's git config nor `.gitattributes` applies there. */
@@ -54,14 +57,20 @@ export class Checkout {
         { fix: 'Run the command in a git checkout.' },
       );
     const paths = ['objects', 'index', 'shallow'].flatMap((name) => ['--git-path', name]);
-    const found = await runGit(['rev-parse', '--show-toplevel', '--show-object-format', ...paths], options);
+    const found = await runGit(
+      ['rev-parse', '--show-toplevel', '--absolute-git-dir', '--show-object-format', ...paths],
+      options,
+    );
     if (found.code !== 0) {
       const fix = 'Run the command in a git checkout, or pass the URL of a pull request.';
       throw new MeshError('usage', { problem: `cannot review ${cwd}: ${found.problem}` }, { fix });
     }
-    const [root = '', format = '', ...relative] = found.stdout.toString().split('\n');
+    const [root = '', ownDir = '', format = '', ...relative] = found.stdout.toString().split('\n');
     const [objects = '', indexFile = '', shallow = ''] = relative.map((path) => resolve(cwd, path));
-    const checkout = new Checkout({ ...options, cwd: root }, indexFile, existsSync(shallow));
+    // Git may pass these to a hook as relative paths, and all further commands run in the root.
+    const located = options.env.GIT_DIR === undefined ? {} : { GIT_DIR: ownDir, GIT_WORK_TREE: root };
+    const env = { ...options.env, ...located, GIT_INDEX_FILE: indexFile };
+    const checkout = new Checkout({ ...options, cwd: root, env }, ownDir, indexFile, existsSync(shallow));
     const { home, workTree, gitDir } = checkout.scratch;
     for (const each of [dir, home, workTree]) await mkdir(each, { recursive: true });
     await new Git(checkout.scratch).run(['init', '--quiet', '--template=', `--object-format=${format}`], { signal });
@@ -70,9 +79,10 @@ export class Checkout {
     return checkout;
   }
 
-  private constructor(options: CheckoutOptions, indexFile: string, isShallow: boolean) {
+  private constructor(options: CheckoutOptions, gitDir: string, indexFile: string, isShallow: boolean) {
     const { cwd, dir } = options;
     this.root = cwd;
+    this.gitDir = gitDir;
     this.indexFile = indexFile;
     this.isShallow = isShallow;
     this.scratch = {
@@ -90,18 +100,25 @@ export class Checkout {
   }
 
   async runForBytes(args: GitArgs, call: CheckoutCall = {}): Promise<Buffer> {
-    const { code, stdout, problem } = await this.#run(args, call);
+    const { code, stdout, problem } = await this.attempt(args, call);
     if (code === 0) return stdout;
     throw new MeshError('git-failed', { what: args[0], problem }, { fix: `Check \`git status\` in ${this.root}.` });
   }
 
   /** Returns the trimmed output; undefined if git exits with an error. */
   async query(args: GitArgs): Promise<string | undefined> {
-    const { code, stdout } = await this.#run(args, {});
+    const { code, stdout } = await this.attempt(args);
     return code === 0 ? stdout.toString().trim() : undefined;
   }
 
-  #run(args: GitArgs, { input, env }: CheckoutCall): Promise<GitOutcome> {
+  /** Returns the sha of the commit that a revision names, if any. */
+  async findCommit(revision: string): Promise<string | undefined> {
+    const sha = await this.query(['rev-parse', '--verify', '--quiet', '--end-of-options', `${revision}^{commit}`]);
+    return sha !== undefined && /^[0-9a-f]+$/.test(sha) ? sha : undefined;
+  }
+
+  /** Returns the exit code instead of throwing for a command that fails. */
+  attempt(args: GitArgs, { input, env }: CheckoutCall = {}): Promise<GitOutcome> {
     const objects = { GIT_OBJECT_DIRECTORY: join(this.scratch.gitDir, 'objects') };
     return runGit(args, { ...this.#options, env: { ...this.#options.env, ...objects, ...env } }, input);
   }
@@ -110,6 +127,7 @@ export class Checkout {
 interface GitOutcome {
   readonly code: number;
   readonly stdout: Buffer;
+  readonly stderr: string;
   readonly problem: string;
 }
 
@@ -125,7 +143,7 @@ function runGit(args: GitArgs, { cwd, env, signal }: CheckoutOptions, input = ''
         .replace(/^fatal: /, '')
         .replaceAll(/\s+/g, ' ')
         .slice(0, 500);
-      if (typeof code === 'number') return done({ code, stdout, problem });
+      if (typeof code === 'number') return done({ code, stdout, stderr: stderr.toString(), problem });
       const facts = { what: args[0], problem: error?.message ?? '' };
       reject(new MeshError('git-failed', facts, { fix: 'Check that git is installed and on the PATH.' }));
     });

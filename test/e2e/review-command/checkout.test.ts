@@ -92,7 +92,7 @@ test('e2e / review command / works in a linked worktree, and in shallow, partial
     return view;
   };
   assert.equal((await reviewIn('linked', '--base', 'main')).change.files, 1);
-  assert.match((await reviewIn('shallow', '--base', 'origin/main')).notes.join(), /git fetch --unshallow/);
+  assert.equal((await reviewIn('shallow', '--base', 'origin/main')).change.base, rig.git('rev-parse', 'main').trim());
   assert.equal((await reviewIn('partial', '--base', 'origin/main')).change.deletions, 1);
   assert.deepEqual(listContents(join(rig.home, 'partial')), partial);
   assert.equal((await reviewIn('sparse')).change.files, 2);

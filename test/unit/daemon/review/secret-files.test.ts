@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isSecretFile } from '../../../../daemon/review/checkout/snapshot.ts';
+import { isSecretFile } from '../../../../daemon/review/checkout/skipped-paths.ts';
 
 test('review command / files that usually hold secrets are known by their names', () => {
   const paths = `.env .env.prod api/.ENV.Production.local .env_old prod.env .envrc .dev.vars id_ed25519 tls/server.key ca.pem
