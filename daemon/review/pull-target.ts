@@ -43,7 +43,10 @@ export async function openPullTarget(url: string, post: boolean, parts: TargetPa
     adapters: await client.loadEffects(),
   };
   const credentials = toReadCredentials(client.git, isAnonymous);
-  const clones = new CloneCache({ dir: join(dir, 'sources'), siteUrlOf: () => siteUrl }, { credentials, clock: runtime });
+  const clones = new CloneCache(
+    { dir: join(dir, 'sources'), siteUrlOf: () => siteUrl },
+    { credentials, clock: runtime },
+  );
   const name = `${repository}#${number}`;
   return {
     change: { kind: 'pull-request', name, repository, url: pull.url, base: base.sha, head: head.sha },

@@ -159,7 +159,10 @@ async function reviewIn(dir: string, request: ReviewRequest, options: ReviewOpti
   const generals = outcomes.map(toReview);
 
   const onCheck = () => onProgress('Checking the findings against the code');
-  const { findings, remarks, hidden, recorded, ...collected } = await collectFindings({ pull, event, signal, onCheck }, parts);
+  const { findings, remarks, hidden, recorded, ...collected } = await collectFindings(
+    { pull, event, signal, onCheck },
+    parts,
+  );
   const advice = collected.advice.map(({ title, text }) => `${title}: ${text}`);
   const notes = model === undefined ? [NO_MODEL_NOTE] : listCheckNotes(recorded);
   const assumedNotes = (model?.assumedContexts ?? []).map((each) => formatAssumedNote(each, wasSplit(log.records)));
@@ -178,7 +181,8 @@ async function reviewIn(dir: string, request: ReviewRequest, options: ReviewOpti
   };
   // Proofs never delay the review on a pull request.
   let posted = await post(recorded);
-  const toView = (more: Partial<ReviewView> = {}) => finish({ ...view, ...maskTexts({ generals, notes }), posted, ...more });
+  const toView = (more: Partial<ReviewView> = {}) =>
+    finish({ ...view, ...maskTexts({ generals, notes }), posted, ...more });
   if (prover === undefined) return { view: toView() };
 
   const prove = async () => {

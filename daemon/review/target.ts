@@ -15,7 +15,7 @@ export interface ReviewTarget {
   readonly forge: Forge;
   /** Where git finds its commits. */
   readonly directories: GitDirectories;
-  readonly source?: WorkspaceSource;
+  readonly source: WorkspaceSource;
   /** Set if the change cannot be determined. The diff is then empty, and a note says why. */
   readonly isUnknown?: boolean;
   /** Set if the review is to be published. */

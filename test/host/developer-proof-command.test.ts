@@ -101,7 +101,10 @@ test('review --prove / --post posts the review first, and then adds the proof to
   const { code, out, err } = await rig.review([url, '--prove', '--post'], { cwd: rig.home, env });
   assert.equal(code, 0, out + err);
   assert.match(out, /^Found 2 defects: 1 high, 1 medium; 1 reproduced\./);
-  assert.match(out, /Reproduced: The test fails, and passes with the fix above[\s\S]*Test:[\s\S]*Command:[\s\S]*2 !== 3/);
+  assert.match(
+    out,
+    /Reproduced: The test fails, and passes with the fix above[\s\S]*Test:[\s\S]*Command:[\s\S]*2 !== 3/,
+  );
   assert.match(err, /Proof 2 of 2: running the test\nProof 2 of 2: reproduced\n/);
   assert.deepEqual([reviewsAtProof, lab.reviews.reviews.length], [[1, 1], 1]);
   const remarks = await alice.all('GET /repos/{owner}/{repo}/pulls/{pull_number}/comments', { pull_number: number });

@@ -12,8 +12,8 @@ import { openProofWorkspace } from '../../../roles/general/agents/developer/proo
 import { abandonProof, advanceProof } from '../../../roles/general/agents/developer/proof/prove.ts';
 import { type Claim, createProofState } from '../../../roles/general/agents/developer/proof/state.ts';
 import { createStepContext, pinToHead } from '../../../roles/general/context/step-context.ts';
-import { selectProvable } from '../../../roles/general/development/proof-requests.ts';
 import type { HandlerParts } from '../../../roles/general/handlers.ts';
+import { selectProvable } from '../../../roles/general/review/proof-requests.ts';
 import { recordProof } from '../../../roles/general/review/proofs.ts';
 import type { Remark } from '../../../roles/general/review/remarks.ts';
 import { loadSettingsWithProblems } from '../../../roles/general/settings/repository-settings.ts';
@@ -93,7 +93,8 @@ async function prove(claim: Claim, pull: ForgePullRequest, step: ProofStep, repo
 
 function toClaim({ id, title, detail, path = '', fix, ...remark }: Remark, head: string): Claim {
   const line = remark.head === head ? remark.line : undefined;
-  const suggestion = fix && line !== undefined ? { line, endLine: fix.endLine, replacement: fix.replacement } : undefined;
+  const suggestion =
+    fix && line !== undefined ? { line, endLine: fix.endLine, replacement: fix.replacement } : undefined;
   return { id, title, detail, path, line, suggestion };
 }
 

@@ -15,7 +15,7 @@ export type WithWorkspaces = <T>(work: (workspaces: Workspaces) => Promise<T>) =
  * Checks that the sandbox works, so that nobody pays for a review whose findings cannot be proved.
  * @throws MeshError `sandbox-missing`
  */
-export async function prepareWorkspaces({ source = {} }: ReviewTarget, parts: TargetParts): Promise<WithWorkspaces> {
+export async function prepareWorkspaces({ source }: ReviewTarget, parts: TargetParts): Promise<WithWorkspaces> {
   const { config, env } = parts;
   const { siteUrl = toSiteUrl(config.github.baseUrl), credentials = async () => undefined, checkout } = source;
   if (config.sandbox.enabled === 'off') {
