@@ -9,6 +9,7 @@ import type { DeploymentParts } from './agents/deployment/parts.ts';
 import { selectFixCommand } from './agents/developer/fix/handler.ts';
 import { selectDeveloper } from './agents/developer/handler.ts';
 import type { DevelopmentParts } from './agents/developer/parts.ts';
+import { selectProofs } from './agents/developer/proof/mesh/handler.ts';
 import { createFixAgents } from './agents/developer/runs/fix-run.ts';
 import { selectCodingRun } from './agents/developer/runs/handler.ts';
 import { createLentRun, isLentRun } from './agents/developer/runs/lent-run.ts';
@@ -64,6 +65,7 @@ export function createAgentHandler(nodeParts: HandlerParts): AgentHandler {
       selectQuestion(parts),
       selectSample(nodeParts),
       selectFixCommand(createFixAgents(parts), parts),
+      selectProofs(parts),
       selectWhyCommand(parts),
       selectConversation(parts),
       selectCodingRun(parts),

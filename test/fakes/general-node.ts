@@ -43,6 +43,7 @@ export interface BootOptions {
   readonly world?: OutsideWorld;
   /** Forge that generals read. Default: none. */
   readonly forge?: Forge;
+  readonly threads?: AgentParts['threads'];
   readonly nodeTools?: AgentParts['nodeTools'];
   /** Tools of a developer. */
   readonly workshop?: Pick<HandlerParts, 'workspaces' | 'syntax'>;
@@ -110,6 +111,7 @@ export async function bootGeneral(options: BootOptions = {}) {
       borrowed: options.borrowed?.({ journal, tables: disk, runtime }),
       effects: effects?.service,
       forge: options.forge,
+      threads: options.threads,
       nodeTools: options.nodeTools,
       ...options.workshop,
       blobs: options.blobs,

@@ -141,6 +141,23 @@ test('people / replies / a question that goes to nobody is not acknowledged', as
   assert.match(String(effects.done[0]?.body), /^No agent .*`\/mindmesh ask`/);
 });
 
+test('people / replies / a request for a proof that no developer takes gets the reason', async () => {
+  const { waiting: none } = records.distributionRecord(1, []);
+  const queued = [{ general: 'developer-general', reason: 'nobody offers it' }];
+  for (const [body, waiting, reply] of [
+    ['/mindmesh prove', none, /^No agent .*`\/mindmesh prove`.*`\.$/],
+    ['/mindmesh prove', queued, /^No agent .* queued/],
+    ['/mindmesh prove\n/mindmesh fix', none, /as a separate comment/],
+  ] as const) {
+    const { effects, replies, takeIn, replica, runtime } = await world();
+    replies();
+    await takeIn(replyEvent(body, { id: ID }));
+    await replica.append(records.distributionRecord(1, [], { at: runtime.wall(), slots: [], waiting }));
+    await runtime.advance(1);
+    assert.match(String(effects.done[0]?.body), reply);
+  }
+});
+
 for (const isAsked of [false, true]) {
   test(`people / replies / the approval of a commit gets ${isAsked ? 'a reaction' : 'the reason'} if ${isAsked ? 'an' : 'no'} agent waits for it`, async () => {
     const { effects, replies, takeIn, decide, replica, runtime } = await world();
