@@ -90,7 +90,7 @@ const TimelineEntrySchema = z.object({
   eventId: EventIdSchema,
   at: z.int(),
   kind: KindSchema,
-  /** Where the kind would mislead: a retry, a replay, an alert. */
+  /** Where the kind would mislead: a retry, a replay, proofs, an alert. */
   label: z.string().optional(),
   actor: z.string(),
   tasks: z.array(TimelineTaskSchema),

@@ -8,6 +8,7 @@ import { hasTrait } from '../../../protocols/generals.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
 import { formatCause } from '../../../protocols/work/incomplete.ts';
 import type { Result } from '../../../protocols/work/result.ts';
+import { parseProofEvent } from '../../policy/proof.ts';
 import { parseReviewRetry } from '../../policy/review.ts';
 import { loadEventHistory } from '../../replica/queries/event-histories.ts';
 import type { ReviewStateParts } from '../../replica/queries/review-state.ts';
@@ -99,6 +100,7 @@ async function loadStep({ line: { eventId, at, kind, actor }, isRoutine }: Event
 function describeOrigin(actor: string, event: MeshEvent | undefined): Pick<TimelineEntry, 'actor' | 'label'> {
   if (event === undefined) return { actor };
   if (parseReviewRetry(event) !== undefined) return { actor: '', label: 'review retried' };
+  if (parseProofEvent(event) !== undefined) return { actor: '', label: 'proofs requested by reviews.prove' };
   if (event.id.startsWith('replay:')) return { actor: '', label: 'replayed' };
   const { alert } = event.data;
   return alert ? { actor: '', label: [alert.status, alert.summary].filter(Boolean).join(': ') } : { actor };

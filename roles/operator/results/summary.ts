@@ -4,6 +4,7 @@ import { countBySeverity, isDismissed } from '../../../protocols/display/results
 import type { EventData, Kind, MeshEvent } from '../../../protocols/events/event.ts';
 import type { DistributionRecord } from '../../../protocols/records/record.ts';
 import { toDisplayState } from '../../../protocols/work/incomplete.ts';
+import { parseProofEvent } from '../../policy/proof.ts';
 import { parseReviewRetry } from '../../policy/review.ts';
 import type { EventHistory, Task } from '../../replica/tables/event-history.ts';
 import type { Row } from '../../replica/tables/rows.ts';
@@ -81,7 +82,10 @@ export function summarizeEvent(
     ...(standing.length > 0 && { findings: countBySeverity(standing) }),
   };
   const tasks = summarizeTasks(history);
+  // The publisher posts a proof, so the task that ran it has no effects.
+  const isProof = event !== undefined && parseProofEvent(event) !== undefined;
   const isUneventful =
+    !isProof &&
     findings.length === 0 &&
     tasks.every(({ state, isReview }) => state === 'done' && !isReview) &&
     history.tasks.every(({ effects }) => effects.length === 0);

@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import type { SubjectsQuery } from '../../../../../protocols/api/results.ts';
+import { buildEventId } from '../../../../../protocols/ids.ts';
 import { DAY_MS } from '../../../../../protocols/time.ts';
 import { loadOverview } from '../../../../../roles/operator/results/overview.ts';
 import { searchEvents, searchSubjects } from '../../../../../roles/operator/results/search.ts';
 import { SummaryCache } from '../../../../../roles/operator/results/summary-cache.ts';
+import { PROOF_TYPE } from '../../../../../roles/policy/proof.ts';
 import { peerNamed } from '../../../../fakes/cards.ts';
 import { pullRequestEvent } from '../../../../fakes/events.ts';
 import { manualRuntime } from '../../../../fakes/manual-runtime.ts';
@@ -119,6 +121,18 @@ test('results / an echo is hidden, unless its work failed', async (t) => {
   const echoes = [1, 2].map((number) => eventRecord(number, {}, { kind: 'review_submitted', hops: 1 }));
   await append(...echoes, distributionRecord(2, [SELF]), deadRecord(2));
   assert.deepEqual([await find(''), await find('', { all: true })], [[eventId(2)], [2, 1].map(eventId)]);
+});
+
+test('results / the event of reviews.prove is not hidden as housekeeping', async (t) => {
+  const { append, find } = await open(t);
+  const id = buildEventId('replay', 'proof-1');
+  const own = {
+    kind: 'status_changed',
+    actortype: 'bot',
+    data: { facts: { head: 'abc', remarks: 'aaaaaa' } },
+  } as const;
+  await append(eventRecord(1, {}, { ...own, id, type: PROOF_TYPE }), eventRecord(2, {}, own));
+  assert.deepEqual(await find(''), [id]);
 });
 
 test('results / only a later review makes up for a partial one', async (t) => {
