@@ -20,7 +20,7 @@ import { OutsideWorld } from '../fakes/effect-world.ts';
 import { pullRequestEvent } from '../fakes/events.ts';
 import { type BootOptions, bootGeneral, type GeneralNode } from '../fakes/general-node.ts';
 import { MemoryForge } from '../fakes/memory-forge.ts';
-import { distributionRecord, doneRecord, eventId, eventRecord, settledRecord, SLOT } from '../fakes/records.ts';
+import { distributionRecord, doneRecord, eventId, eventRecord, SLOT, settledRecord } from '../fakes/records.ts';
 import { replyEvent } from '../fakes/replies.ts';
 import { reviewOf } from '../fakes/reviews.ts';
 import { bareBranchEffect } from '../support/bare-branch-effect.ts';

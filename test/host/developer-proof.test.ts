@@ -64,14 +64,22 @@ test('host / proof / a finding is reproduced once per commit, and its fix is com
     { value: { verdict: 'test', reason: 'No refund.', test: written, fix: [] } },
     { value: { files, tests: [], remove: [], commitMessage: 'Clamp the fee', notes: 'Done.', confidence: 0.9 } },
   );
-  const threads = { ownLogin: async () => 'mesh', ours: async () => [], summary: async () => undefined, requestsForChanges: async () => [] };
+  const threads = {
+    ownLogin: async () => 'mesh',
+    ours: async () => [],
+    summary: async () => undefined,
+    requestsForChanges: async () => [],
+  };
   const { run, comment, replies, results } = await start({ model, threads });
   await run(comment(PROVE));
   await run(comment(PROVE));
   assert.deepEqual([await results(), model.requests.length], [['reproduced'], 1]);
   assert.match(replies()[0] ?? '', /^Reproduced at `\w{7}`: The fee is negative\.$/);
   assert.match(replies()[1] ?? '', /already has a result at this commit: reproduced/);
-  assert.deepEqual((await readdir(join(repository.dir, 'workspaces'))).filter((name) => name !== 'cache'), []);
+  assert.deepEqual(
+    (await readdir(join(repository.dir, 'workspaces'))).filter((name) => name !== 'cache'),
+    [],
+  );
 
   await run(comment('/mindmesh fix'));
   const { git } = repository;
@@ -146,7 +154,13 @@ test('host / proof / the setting stops at its limit silently, and a person gets 
   assert.deepEqual([await results(), comments()], [['not-reproduced'], []]);
   await run(comment(PROVE, { kind: 'pr_commented' }));
   assert.equal((await results()).length, 2);
-  assert.deepEqual(comments().join().match(/Not reproduced at [^.]+/g)?.map((line) => line.split(': ')[1]), ['Rounding is missing']);
+  assert.deepEqual(
+    comments()
+      .join()
+      .match(/Not reproduced at [^.]+/g)
+      ?.map((line) => line.split(': ')[1]),
+    ['Rounding is missing'],
+  );
 });
 
 for (const [change, reply] of [

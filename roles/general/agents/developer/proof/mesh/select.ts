@@ -1,5 +1,5 @@
-import { isAtLeast } from '../../../../../../protocols/events/event-constants.ts';
 import { PROOF_LABELS } from '../../../../../../protocols/display/proof-text.ts';
+import { isAtLeast } from '../../../../../../protocols/events/event-constants.ts';
 import { parseProofEvent } from '../../../../../policy/proof.ts';
 import type { ForgePullRequest } from '../../../../../ports/forge/forge.ts';
 import { createStepContext } from '../../../../context/step-context.ts';
