@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Severity } from '../../../../../protocols/events/event.ts';
 import { MINUTE_MS } from '../../../../../protocols/time.ts';
-import { requestProofs } from '../../../../../roles/general/development/proof-requests.ts';
+import { requestProofs } from '../../../../../roles/general/review/proof-requests.ts';
 import { PullWatch } from '../../../../../roles/orchestrator/repairs/pull-watch.ts';
 import { DEFAULT_ROUTES } from '../../../../../roles/orchestrator/routing/default-routes.ts';
 import { routeEvent } from '../../../../../roles/orchestrator/routing/routes.ts';

@@ -3,7 +3,7 @@ import { isAtLeast } from '../../../../../../protocols/events/event-constants.ts
 import { parseProofEvent } from '../../../../../policy/proof.ts';
 import type { ForgePullRequest } from '../../../../../ports/forge/forge.ts';
 import { createStepContext } from '../../../../context/step-context.ts';
-import { selectProvable } from '../../../../development/proof-requests.ts';
+import { selectProvable } from '../../../../review/proof-requests.ts';
 import { selectProof } from '../../../../review/proofs.ts';
 import { loadPullRecords } from '../../../../review/pull-records.ts';
 import { hasId, type Remark } from '../../../../review/remarks.ts';
