@@ -1,7 +1,7 @@
 import { after } from 'node:test';
-import type { LLMock } from '@copilotkit/aimock';
+import type { FixtureMatch, LLMock } from '@copilotkit/aimock';
 import { changeFor } from '../../e2e/issue-story.ts';
-import { scriptedGenerals } from '../../e2e/scripted-generals.ts';
+import { hasBeenTold, scriptedGenerals } from '../../e2e/scripted-generals.ts';
 
 export const PATH = 'src/discount.js';
 export const CODE = `import { total } from './total.js';
@@ -23,9 +23,10 @@ export const REPLY = 'Right. Please round down, in favour of the customer.';
 export const FIX_NOTE = 'The result is rounded down now: 999 cents become 899.';
 
 const DEVELOPER = 'You write code and its tests for an issue';
+const PROVER = 'You check one finding of a code review by writing one test.';
 const REVIEW = { summary: 'Adds a discount of a tenth.', findings: [], recommendations: [], confidence: 0.9 };
 
-type Step = 'review' | 'build';
+type Step = 'review' | 'build' | 'prove';
 
 interface Pause {
   readonly step: Step;
@@ -97,12 +98,22 @@ export class ScriptedModel {
     return this.#pause;
   }
 
-  /** Makes the reviewer find this in the pull requests that are opened from now on. */
-  find(finding: object): void {
-    this.#script(
-      { userMessage: /^Event of kind pr_created.*\nYou are code-review-general/s },
-      { ...REVIEW, findings: [finding] },
-    );
+  /** Makes the reviewer find these in the pull requests that are opened from now on. */
+  find(...findings: readonly object[]): void {
+    this.#script({ userMessage: /^Event of kind pr_created.*\nYou are code-review-general/s }, { ...REVIEW, findings });
+  }
+
+  /** Makes the developer answer with this test, however often it is asked to prove the finding. */
+  prove({ title }: { readonly title: string }, test: object): void {
+    const answer = { verdict: 'test', reason: 'The test checks the returned amount.', test, fix: [] };
+    this.#script({ systemMessage: PROVER, predicate: hasBeenTold(new RegExp(title)) }, answer, 'prove');
+  }
+
+  /** Makes the developer fix the finding by its suggestion, without writing a test. */
+  fix(): void {
+    const edits = [{ search: CODE.split('\n')[FINDING.line - 1], replace: FINDING.replacement }];
+    const change = { files: [{ path: PATH, code: null, edits }], tests: [], remove: [], notes: '', confidence: 0.9 };
+    this.#script({ systemMessage: DEVELOPER }, { ...change, commitMessage: 'Round the discount' });
   }
 
   /** Makes the reviewer find that the next commit settles its remark. */
@@ -113,7 +124,7 @@ export class ScriptedModel {
     );
   }
 
-  #script(match: { systemMessage?: string; userMessage: RegExp }, answer: object, step?: Step): void {
+  #script(match: FixtureMatch, answer: object, step?: Step): void {
     const response = async () => {
       if (step !== undefined && this.#pause?.step === step) {
         this.#pause.isReached = true;

@@ -23,6 +23,7 @@ export interface Entry {
   readonly label: { readonly name: string } | null;
   readonly path?: string;
   readonly position?: number;
+  readonly pull_request_review_id?: number;
 }
 
 /** What a user has before `mindmesh init`: a private repository at a real Gitea, a token, a model and a terminal. */
