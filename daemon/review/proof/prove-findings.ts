@@ -8,18 +8,20 @@ import { DEVELOPER } from '../../../protocols/generals.ts';
 import { buildSlotId } from '../../../protocols/ids.ts';
 import type { Proof } from '../../../protocols/work/proof.ts';
 import type { ProofStep } from '../../../roles/general/agents/developer/proof/checkout.ts';
+import { toClaim } from '../../../roles/general/agents/developer/proof/mesh/claim.ts';
 import { openProofWorkspace } from '../../../roles/general/agents/developer/proof/open-workspace.ts';
 import { abandonProof, advanceProof } from '../../../roles/general/agents/developer/proof/prove.ts';
 import { type Claim, createProofState } from '../../../roles/general/agents/developer/proof/state.ts';
 import { createStepContext, pinToHead } from '../../../roles/general/context/step-context.ts';
 import type { HandlerParts } from '../../../roles/general/handlers.ts';
+import { createFileReader } from '../../../roles/general/review/note.ts';
 import { selectProvable } from '../../../roles/general/review/proof-requests.ts';
 import { recordProof } from '../../../roles/general/review/proofs.ts';
 import type { Remark } from '../../../roles/general/review/remarks.ts';
 import { loadSettingsWithProblems } from '../../../roles/general/settings/repository-settings.ts';
 import { MAX_PROOFS } from '../../../roles/policy/proof.ts';
 import type { Workspaces } from '../../../roles/ports/code/workspace.ts';
-import type { ForgePullRequest } from '../../../roles/ports/forge/forge.ts';
+import type { Forge, ForgePullRequest } from '../../../roles/ports/forge/forge.ts';
 import type { WithWorkspaces } from './workspaces.ts';
 
 export interface ProofRun {
@@ -31,7 +33,7 @@ export interface ProofRun {
   readonly onProgress: ReviewProgress;
 }
 
-type ProofParts = HandlerParts & Pick<ProofStep['parts'], 'model' | 'syntax'>;
+type ProofParts = HandlerParts & Pick<ProofStep['parts'], 'model' | 'syntax'> & { readonly forge: Forge };
 
 /**
  * Proves the most severe defects one after the other, and records each proof. Never throws, because the review must
@@ -63,11 +65,12 @@ async function proveEach(remarks: readonly Remark[], workspaces: Workspaces, run
   onProgress(`Proving ${plural(remarks.length, 'defect')} in the sandbox; Ctrl-C shows the review at once`);
   const workspace = await openProofWorkspace(workspaces, { key: event.id, branch: pull.head.ref }, pinned);
   const step = { ...pinned, parts: { ...unpinned.parts, workspace } };
+  const read = createFileReader({ forge: parts.forge, repository: pull.repository, signal });
   const judge = { ...task, subject: event.subject, general: DEVELOPER, actor: event.actor };
   for (const [index, remark] of remarks.entries()) {
     const report = (text: string) => onProgress(`Proof ${index + 1} of ${remarks.length}: ${text}`);
     report(remark.title);
-    const proof = await prove(toClaim(remark, pull.head.sha), pull, step, report);
+    const proof = await prove(await toClaim(remark, pull.head.sha, read), pull, step, report);
     await recordProof(judge, proof, parts);
     report(PROOF_LABELS[proof.result]);
   }
@@ -89,13 +92,6 @@ async function prove(claim: Claim, pull: ForgePullRequest, step: ProofStep, repo
     signal.throwIfAborted();
     return abandonProof(state, `The proof failed: ${asMeshError(error).message}.`);
   }
-}
-
-function toClaim({ id, title, detail, path = '', fix, ...remark }: Remark, head: string): Claim {
-  const line = remark.head === head ? remark.line : undefined;
-  const suggestion =
-    fix && line !== undefined ? { line, endLine: fix.endLine, replacement: fix.replacement } : undefined;
-  return { id, title, detail, path, line, suggestion };
 }
 
 function formatFailure(error: unknown): string {

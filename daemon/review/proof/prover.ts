@@ -29,7 +29,7 @@ export async function openProver(target: ReviewTarget, targetParts: TargetParts)
   return async ({ findings, ...review }: CheckedReview, parts: HandlerParts) => {
     const { model, syntax } = parts;
     if (!model || !syntax) throw new MeshError('internal', { problem: 'a proof requires a model and the parsers' });
-    const notes = await proveFindings({ ...review, pull, withWorkspaces, signal }, { ...parts, model, syntax });
+    const notes = await proveFindings({ ...review, pull, withWorkspaces, signal }, { ...parts, forge, model, syntax });
     const proofs = await loadProofs(review.event.subject, parts.tables);
     return { findings: addProofs(findings, proofs), proofs, notes };
   };
