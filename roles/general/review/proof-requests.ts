@@ -3,11 +3,13 @@ import { isAtLeast } from '../../../protocols/events/event-constants.ts';
 import { computeDigest, generalOfSlot } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import { timestamp } from '../../../protocols/time.ts';
+import { isNewHead } from '../../policy/forges/forges.ts';
 import { MAX_AUTOMATIC_PROOFS, PROOF_STARTED, PROOFS_WANTED } from '../../policy/proof.ts';
 import type { ForgePullRequest } from '../../ports/forge/forge.ts';
-import type { Tables } from '../../ports/store/tables.ts';
+import { type EventHistoryParts, loadEventHistory } from '../../replica/queries/event-histories.ts';
 import { loadProofs } from '../../replica/queries/proofs.ts';
 import { loadSubjectActions } from '../../replica/queries/subject-actions.ts';
+import { loadDecidedEvents } from '../../replica/queries/subject-events.ts';
 import { SUMMARY_SLOT } from './history.ts';
 import { bySeverityDesc } from './plan.ts';
 import { hasId, isOpenRemark, type Remark } from './remarks.ts';
@@ -35,7 +37,7 @@ export function selectProvable<R extends Remark>(remarks: readonly R[]): readonl
 /** Records which remarks `reviews.prove` wants proved. A remark that has a proof gets no second one after a push. */
 export async function requestProofs(
   { subject, event, pull, least, remarks }: PublishedReview,
-  { journal, tables, runtime }: Pick<VerdictParts, 'journal' | 'runtime'> & { readonly tables: Tables },
+  { journal, tables, runtime }: EventHistoryParts & Pick<VerdictParts, 'runtime'>,
 ): Promise<void> {
   // Only saves an event: the developer decides whose code may run.
   if (least === undefined || pull.head.repository !== pull.repository || pull.author.endsWith('[bot]')) return;
@@ -48,7 +50,7 @@ export async function requestProofs(
     .filter((each) => isAtLeast(each.severity, least) && !known.some((id) => hasId(each, id)))
     .slice(0, Math.max(0, MAX_AUTOMATIC_PROOFS - requested.length))
     .map(({ id }) => id);
-  if (ids.length === 0) return;
+  if (ids.length === 0 || (await isPushedByBot(subject, head, { journal, tables }))) return;
   await journal.append({
     v: WIRE_VERSION,
     at: timestamp(runtime),
@@ -62,4 +64,13 @@ export async function requestProofs(
     payload: { eventId: event.id, head, remarks: ids },
     actor: event.actor,
   });
+}
+
+/** Reads the events of the pushes: the reviewed event may be a later one, or one that the mesh derived. */
+async function isPushedByBot(subject: string, head: string, parts: EventHistoryParts): Promise<boolean> {
+  for (const { eventId } of (await loadDecidedEvents(subject, parts.tables)).filter(isNewHead)) {
+    const { event } = await loadEventHistory(eventId, parts);
+    if (event?.actortype === 'bot' && event.data.pullRequest?.head.sha === head) return true;
+  }
+  return false;
 }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { MeshEvent } from '../../../../../protocols/events/event.ts';
 import { buildSlotId } from '../../../../../protocols/ids.ts';
 import { ACTION_PAYLOAD_BYTES } from '../../../../../protocols/records/agent-records.ts';
 import { MAX_PROOF_TEST_BYTES, type Proof } from '../../../../../protocols/work/proof.ts';
@@ -10,8 +11,9 @@ import { loadProofs } from '../../../../../roles/replica/queries/proofs.ts';
 import { loadSubjectActions } from '../../../../../roles/replica/queries/subject-actions.ts';
 import { maskSecrets } from '../../../../../roles/text/secrets/redact.ts';
 import { type Door, refused } from '../../../../fakes/effect-world.ts';
+import { pullRequestEvent } from '../../../../fakes/events.ts';
 import { ManualClock } from '../../../../fakes/manual-runtime.ts';
-import { eventId } from '../../../../fakes/records.ts';
+import { distributionRecord, eventId, eventRecord, settledRecord } from '../../../../fakes/records.ts';
 import { asks, PullWorld, type ReviewNode, reviewNode, says } from '../../../../fakes/review-node.ts';
 import { FAULT, HEADS, PROOF, reviewOf } from '../../../../fakes/reviews.ts';
 
@@ -128,6 +130,22 @@ test('review / proofs / killed at any request, before or after it arrived: the n
   }
 });
 
+test('review / proofs / killed between the record of a proof and the first request: the next boots make one edit', async () => {
+  const { clock, world, node } = await published();
+  let last = node;
+  await prove(node);
+  for (const edits of [0, 1]) {
+    assert.equal(world.notes.length, edits);
+    const disk = last.disk.crash();
+    await last.publisher.stop();
+    last = await reviewNode('a', { clock, world, disk });
+    last.publisher.start();
+    await clock.advance(GATHERED);
+  }
+  assert.equal(world.notes.length, 1);
+  assert.match(world.texts('comment').join(), /Reproduced/);
+});
+
 test('review / proofs / a standby adds the proof if the first writer is stopped', async () => {
   for (const stopped of [0, 1, undefined]) {
     const { clock, world, nodes } = await published({ writers: ['a', 'b'] });
@@ -152,6 +170,30 @@ test('review / proofs / are requested with the review, only if `reviews.prove` c
     await clock.advance(GATHERED);
     const requests = await loadSubjectActions(SUBJECT, PROOFS_WANTED, node.disk);
     assert.deepEqual([requests.flatMap(({ remarks }) => remarks), world.texts('comment').length], [wanted, 1]);
+  }
+});
+
+test('review / proofs / are not requested for a head that a bot pushed, whichever event was reviewed', async () => {
+  const type = 'com.github.pull_request.synchronize';
+  const cases: readonly (readonly [sha: string, earlier: Partial<MeshEvent>, requests: number])[] = [
+    [HEADS[0], { type, actortype: 'bot' }, 0],
+    [HEADS[0], { type, actortype: 'user' }, 1],
+    [HEADS[1], { type, actortype: 'bot' }, 1],
+    [HEADS[0], { type: 'com.github.pull_request.labeled', actortype: 'bot' }, 1],
+    [HEADS[0], { type: 'com.github.pull_request.reconciled', actortype: 'bot' }, 1],
+  ];
+  for (const [sha, earlier, requests] of cases) {
+    const [clock, world] = [new ManualClock(), new PullWorld()];
+    world.files['.mindmesh.yaml'] = 'reviews: {prove: high}';
+    const node = await reviewNode('a', { clock, world });
+    const event = pullRequestEvent({ head: { ref: 'work', sha } }, { id: eventId(1), ...earlier });
+    for (const record of [eventRecord(1, { event }), distributionRecord(1, [], { slots: [] }), settledRecord(1)])
+      await node.replica.append(record);
+    await asks(node, 2, ['security']);
+    await says(node, 2, 'security', {}, true);
+    await clock.advance(GATHERED);
+    const recorded = await loadSubjectActions(SUBJECT, PROOFS_WANTED, node.disk);
+    assert.deepEqual([recorded.length, world.texts('comment').length], [requests, 1], JSON.stringify([sha, earlier]));
   }
 });
 
