@@ -1,10 +1,11 @@
 import { createHash } from 'node:crypto';
-import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, rename, rm, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as z from 'zod';
 import { parseJson } from '../../lib/json.ts';
 import { withoutHost } from '../../protocols/repositories/repository-name.ts';
 import type { WorkspaceSpec, Workspaces } from '../../roles/ports/code/workspace.ts';
+import { removeAbandoned } from './abandoned.ts';
 import { Git, type GitCredential } from './git.ts';
 import { GitWorkspace } from './git-workspace.ts';
 import { Installer, type PackageKinds } from './packages/installer.ts';
@@ -67,6 +68,9 @@ export class GitWorkspaces implements Workspaces {
     const dir = join(this.#options.dir, createHash('sha256').update(spec.key).digest('hex').slice(0, 32));
     const state = await readState(dir);
     const git = await this.#createGit(dir, url);
+    // A task that waits longer than a day clones again, as it would on another node.
+    await utimes(dir, new Date(), new Date());
+    if (state === undefined) await removeAbandoned(this.#options.dir, /^[0-9a-f]{32}$/);
     const isSame = state?.repository === spec.repository && state.base === spec.base;
     const isReusable = isSame && (spec.baseSha ?? state.baseSha) === state.baseSha;
     const baseSha = isReusable ? state.baseSha : await this.#clone({ spec, url, ref, dir, git }, signal);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { lstat, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import { lstat, mkdir, mkdtemp, readdir, readFile, rm, symlink, utimes, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
@@ -53,6 +53,21 @@ const tipOf = (bare: string, branch: string) =>
   execFileSync('git', ['-C', bare, 'rev-parse', '--verify', '--quiet', branch], { encoding: 'utf8' }).trim();
 
 describe('a workspace', () => {
+  test('host / workspace / a new one removes those that nobody has opened for a day, but not the cache', async () => {
+    await withForge(async ({ dir, open }) => {
+      const parent = join(dir, 'workspaces');
+      await open('abandoned');
+      await (await open('resumed')).write('kept.txt', 'kept');
+      await mkdir(join(parent, 'cache'));
+      for (const name of await readdir(parent)) await utimes(join(parent, name), 0, 0);
+      const resumed = await open('resumed');
+      await (await open('new')).close();
+      assert.equal(await resumed.read('kept.txt'), 'kept');
+      await resumed.close();
+      assert.deepEqual(await readdir(parent), ['cache']);
+    });
+  });
+
   test('host / workspace / a change is committed and pushed; the same content gives the same sha, and a repeat changes nothing', async () => {
     await withForge(async ({ bare, open }) => {
       const workspace = await open();
