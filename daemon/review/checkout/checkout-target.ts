@@ -160,7 +160,10 @@ async function resolveCommit(checkout: Checkout, name: string): Promise<string> 
   const fetch = checkout.isShallow
     ? 'This clone is shallow and may not contain the ref: fetch'
     : 'If the ref exists only on the remote, fetch';
-  const fix = `List the branches with \`git branch --all\`. ${fetch} it first.`;
+  const fix =
+    (await checkout.findCommit(`refs/remotes/origin/${name}`)) === undefined
+      ? `List the branches with \`git branch --all\`. ${fetch} it first.`
+      : `This clone has no local branch of that name. Use origin/${name}.`;
   throw new MeshError('not-found', { what: 'branch, tag or commit', id: name }, { fix });
 }
 

@@ -33,6 +33,13 @@ async function readChange(repository: Checkout, request: Partial<ReviewRequest> 
   return { added: Object.fromEntries(added), notes: notes.join('\n') };
 }
 
+test('review command / a base that is only a remote-tracking branch is named in the fix', async () => {
+  using repository = new Checkout();
+  repository.git(['commit', '--allow-empty', '--message', 'First']);
+  repository.git(['update-ref', 'refs/remotes/origin/stable', 'HEAD']);
+  await assert.rejects(readChange(repository, { base: 'stable' }), { fix: /Use origin\/stable\.$/ });
+});
+
 test('review command / --staged reads the index alone, also before the first commit', async () => {
   using repository = new Checkout();
   write(repository, { 'a.ts': 'staged\n', 'intended.ts': 'disk\n', 'untracked.ts': 'disk\n' });
