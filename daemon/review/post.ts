@@ -10,7 +10,7 @@ import type { PullRecords } from '../../roles/general/review/pull-records.ts';
 import type { ForgePullRequest } from '../../roles/ports/forge/forge.ts';
 import type { ReviewDestination } from './target.ts';
 
-export interface PostOptions {
+interface PostOptions {
   readonly self: PeerId;
   readonly pull: ForgePullRequest;
   readonly destination: ReviewDestination;

@@ -171,16 +171,16 @@ async function reviewIn(dir: string, request: ReviewRequest, options: ReviewOpti
     notes.push(`Findings hidden by reviews.severity in .mindmesh.yaml, and ignored by --fail-on: ${hidden}.`);
   const verdict = formatVerdict(findings, generals, hidden);
   const view = { state: combineStates(generals), verdict, advice: maskTexts(advice), findings, generals };
-  const post = async (records: typeof recorded) => {
+  const post = async (records: typeof recorded, what: string, failure: string) => {
     if (destination === undefined) return undefined;
-    onProgress(`Posting to ${pull.url}`);
+    onProgress(`Posting ${what} to ${pull.url}`);
     const posting = { self: PEER, pull, destination, verdicts: config.effects.reviews === 'verdicts', signal };
     const problem = await (await import('./post.ts')).tryPostReview(records, posting, parts);
-    if (problem !== undefined) notes.push(`Not posted: ${problem}`);
+    if (problem !== undefined) notes.push(`${failure}: ${problem}`);
     return problem === undefined;
   };
   // Proofs never delay the review on a pull request.
-  let posted = await post(recorded);
+  const posted = await post(recorded, 'the review', 'Not posted');
   const toView = (more: Partial<ReviewView> = {}) =>
     finish({ ...view, ...maskTexts({ generals, notes }), posted, ...more });
   if (prover === undefined) return { view: toView() };
@@ -189,7 +189,10 @@ async function reviewIn(dir: string, request: ReviewRequest, options: ReviewOpti
     const { length: reviewRecords } = log.records;
     const { proofs, ...proved } = await prover({ event, remarks, findings, onProgress }, parts);
     notes.push(...proved.notes);
-    if (posted && proofs.length > 0) posted = !signal.aborted && (await post({ ...recorded, proofs }));
+    if (posted && proofs.length > 0) {
+      if (signal.aborted) notes.push('The review was posted without its proofs.');
+      else await post({ ...recorded, proofs }, 'the proofs', 'The review was posted, but not its proofs');
+    }
     const proofUsage = sumUsage(log.records.slice(reviewRecords), providers);
     return toView({ verdict: formatVerdict(proved.findings, generals, hidden), findings: proved.findings, proofUsage });
   };

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readdirSync } from 'node:fs';
+import { mkdirSync, readdirSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { finding, startRig } from '../e2e/review-command/rig.ts';
@@ -48,6 +48,9 @@ test('review --prove / reproduces a staged defect with the base’s settings, an
   rig.write({ 'total.js': TOTAL });
   const describeCheckout = () => [rig.git('status', '--porcelain', '--ignored'), rig.git('count-objects', '-v')];
   const before = describeCheckout();
+  const workspaces = join(rig.home, '.cache/mindmesh/workspaces');
+  for (const name of ['killed', 'active']) mkdirSync(join(workspaces, `mindmesh-review-${name}`), { recursive: true });
+  utimesSync(join(workspaces, 'mindmesh-review-killed'), 0, 0);
 
   const { code, findings, usage, proofUsage } = await rig.json(['--staged', '--prove']);
   assert.deepEqual(
@@ -61,44 +64,49 @@ test('review --prove / reproduces a staged defect with the base’s settings, an
   assert.match(findings[0]?.proof?.test?.output ?? '', /2 !== 3/);
   assert.deepEqual([code, usage.calls, proofUsage?.calls], [0, rig.asked.length, 2]);
   assert.deepEqual(describeCheckout(), before);
-  const kept = readdirSync(join(rig.home, '.cache/mindmesh/workspaces')).filter((name) => name !== 'cache');
-  assert.deepEqual([kept, rig.leftovers()], [[], []]);
+  const kept = readdirSync(workspaces).filter((name) => name !== 'cache');
+  assert.deepEqual([kept, rig.leftovers()], [['mindmesh-review-active'], []]);
 });
 
-test('review --prove / Ctrl-C shows the review with the proofs that are finished', async (t) => {
+/** Opens a pull request with the defect. */
+async function openPull(t: TestContext, rig: Awaited<ReturnType<typeof startRig>>) {
+  const lab = await startGitHubLab({ repositories: [{ name: 'acme/app', files: FILES }] });
+  t.after(() => lab.stop());
+  rig.write({ 'mindmesh.yaml': `github: {baseUrl: "${lab.url}", throttle: false}\n` }, rig.home);
+  const alice = lab.as('alice');
+  await alice.push({ branch: 'faster', files: { 'total.js': BROKEN_TOTAL } });
+  const number = await alice.openPull({ head: 'faster' });
+  const env = { ...rig.env, MINDMESH_CONFIG: 'mindmesh.yaml', GITHUB_TOKEN: ACCOUNTS['mesh-bot'].token };
+  return { lab, alice, number, url: `${lab.url}/acme/app/pull/${number}`, options: { cwd: rig.home, env } };
+}
+
+test('review --prove / Ctrl-C shows the review with the proofs that are finished, and says what was posted', async (t) => {
   const asked = Promise.withResolvers<void>();
   const rig = await startProvingRig(t, (question) => {
     if (!question.text.includes(REAL.title)) return writeTest(question);
     asked.resolve();
     return new Promise(() => {});
   });
-  rig.commit(FILES);
-  rig.write({ 'total.js': BROKEN_TOTAL });
-  const { child, ended } = rig.start(['--prove']);
+  const { lab, url, options } = await openPull(t, rig);
+  const { child, ended } = rig.start([url, '--prove', '--post'], options);
   await Promise.race([asked.promise, ended]);
   child.kill('SIGINT');
   const { code, out, err } = await ended;
   assert.equal(code, 130, out + err);
   assert.match(out, /Empty carts crash[\s\S]*Not reproduced: [\s\S]*first price is skipped[\s\S]*were interrupted/);
-  assert.deepEqual(rig.leftovers(), []);
+  assert.match(out, /posted without its proofs[\s\S]*is up to date/);
+  assert.deepEqual([lab.reviews.reviews.length, rig.leftovers()], [1, []]);
 });
 
 test('review --prove / --post posts the review first, and then adds the proof to the remark', async (t) => {
-  const lab = await startGitHubLab({ repositories: [{ name: 'acme/app', files: FILES }] });
-  t.after(() => lab.stop());
   const reviewsAtProof: number[] = [];
   const rig = await startProvingRig(t, (asked) => {
     reviewsAtProof.push(lab.reviews.reviews.length);
     return writeTest(asked);
   });
-  rig.write({ 'mindmesh.yaml': `github: {baseUrl: "${lab.url}", throttle: false}\n` }, rig.home);
-  const alice = lab.as('alice');
-  await alice.push({ branch: 'faster', files: { 'total.js': BROKEN_TOTAL } });
-  const number = await alice.openPull({ head: 'faster' });
-  const env = { ...rig.env, MINDMESH_CONFIG: 'mindmesh.yaml', GITHUB_TOKEN: ACCOUNTS['mesh-bot'].token };
+  const { lab, alice, number, url, options } = await openPull(t, rig);
 
-  const url = `${lab.url}/acme/app/pull/${number}`;
-  const { code, out, err } = await rig.review([url, '--prove', '--post'], { cwd: rig.home, env });
+  const { code, out, err } = await rig.review([url, '--prove', '--post'], options);
   assert.equal(code, 0, out + err);
   assert.match(out, /^Found 2 defects: 1 high, 1 medium; 1 reproduced\./);
   assert.match(

@@ -4,9 +4,10 @@ import { MeshError } from '../../../protocols/errors.ts';
 import type { Workspaces } from '../../../roles/ports/code/workspace.ts';
 import { toSiteUrl } from '../../github/addresses.ts';
 import { createSandbox, PACKAGE_ACCESS } from '../../node/forges/repository-access.ts';
+import { removeAbandoned } from '../../workspace/abandoned.ts';
 import { GitWorkspaces } from '../../workspace/git-workspaces.ts';
 import type { ReviewTarget, TargetParts } from '../target.ts';
-import { withTemporaryDirectory } from '../temporary-directory.ts';
+import { TEMPORARY_PREFIX, withTemporaryDirectory } from '../temporary-directory.ts';
 
 /** Provides workspaces that are removed when the work ends. */
 export type WithWorkspaces = <T>(work: (workspaces: Workspaces) => Promise<T>) => Promise<T>;
@@ -25,9 +26,10 @@ export async function prepareWorkspaces({ source }: ReviewTarget, parts: TargetP
   // A checkout below /usr, as in many images, would be visible with its ignored and excluded files.
   const sandbox = await createSandbox(config, checkout ? [checkout.root] : []);
   await sandbox.check();
-  return (work) => {
+  return async (work) => {
     // Workspaces hold hard links to cached packages, so both must be on one file system.
     const parent = openCacheDirectory(env) ?? parts.dir;
+    await removeAbandoned(parent, new RegExp(`^${TEMPORARY_PREFIX}`));
     const options = {
       siteUrlOf: () => siteUrl,
       objectsDir: checkout?.objectsDir,
