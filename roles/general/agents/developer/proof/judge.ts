@@ -42,9 +42,10 @@ export async function judgeTest(
   const suite = selectSuite(checkout.suites, test.path);
   if (suite === undefined) return notRun('The test was rejected: no test command covers its path.');
   const own = await applyFix(fix, claim.path, checkout, parts);
-  if (typeof own === 'string') return { result: 'not-reproduced', reason: `The proposed fix was rejected: ${own}.` };
+  const rejection = typeof own === 'string' ? `The proposed fix was rejected: ${own}.` : undefined;
   const candidates = [await applySuggestion(claim, checkout), own, await revertProduct(commits.base, checkout)];
-  const versions = candidates.filter((each) => each !== undefined);
+  const versions = candidates.filter((each) => typeof each === 'object');
+  if (rejection !== undefined && versions.length === 0) return notRun(rejection);
   const narrow = narrowSuite(suite, test, checkout.facts);
   const trial = await runTrial({ test, versions, suite, narrow }, createTrialParts(checkout, deadline, step));
   const { command, failing } = trial;
@@ -58,7 +59,8 @@ export async function judgeTest(
   };
   if (trial.result === 'reproduced')
     return { result: 'reproduced', reason: '', test: shown, passedWith: trial.version.passedWith };
-  const { result, reason, about = failing, isFinal } = trial;
+  const { result, about = failing, tried, isFinal } = trial;
+  const reason = tried !== undefined && rejection !== undefined ? `${rejection} ${trial.reason}` : trial.reason;
   return { result, reason, test: shown, output: about.output, isFinal };
 }
 

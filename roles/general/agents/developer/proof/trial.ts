@@ -4,7 +4,18 @@ import type { TestSuite } from '../testing/suite.ts';
 import type { Checkout } from './checkout.ts';
 import type { NarrowCommand } from './commands.ts';
 import type { ProposedTest } from './form.ts';
-import { checkControl, checkFailure, countOf, explainNoPass, type Objection } from './runs.ts';
+import {
+  checkFailure,
+  countOf,
+  exceedsLimit,
+  explainNoPass,
+  explainNoResult,
+  type HeadRuns,
+  hasPassed,
+  isReportedFailed,
+  notRun,
+  type Objection,
+} from './runs.ts';
 import { placeTest } from './test-file.ts';
 import { addDecoys, type Overlay, type Version } from './versions.ts';
 
@@ -28,6 +39,8 @@ export type Trial = { readonly command: TestSuite; readonly failing: SuiteOutcom
   | (Objection & {
       /** The run that the objection is about, if that is not the failing one. */
       readonly about?: SuiteOutcome;
+      /** The runs of the test with each version, if all were tried in vain. */
+      readonly tried?: readonly SuiteOutcome[];
       /** Another attempt would only be another throw of the dice. */
       readonly isFinal?: boolean;
     })
@@ -38,6 +51,11 @@ const CHEAP_MS = 60_000;
 /** Limits a run of the existing tests. A slower suite objects to nothing. */
 const MAX_SUITE_MS = 180_000;
 const HEAD: Overlay = new Map();
+const UNSTABLE = {
+  result: 'not-reproduced',
+  reason: 'The result changed in a repeated run: the test is flaky, or depends on the source text.',
+  isFinal: true,
+} as const;
 const PLACES: Readonly<Record<Version['passedWith']['kind'], string>> = {
   suggestion: 'with the suggestion',
   fix: 'with the proposed fix',
@@ -52,14 +70,14 @@ export async function runTrial(plan: TrialPlan, parts: TrialParts): Promise<Tria
   if (!needsWholeSuite(first, narrow)) return first;
   const second = await tryCommand(suite, plan, parts);
   // The suite also passes if it does not find the test.
-  return second.failing.report.end === 'passed' ? first : second;
+  return second.result === 'not-run' && second.failing.report.end === 'passed' ? first : second;
 }
 
 function needsWholeSuite(trial: Trial, { skipsScript = false }: NarrowCommand): boolean {
   if (trial.result === 'reproduced') return false;
-  const { failing, about } = trial;
-  // One test does not reach a coverage threshold.
-  if (about?.report.end === 'failed' && countOf(about).failed === 0) return true;
+  const { failing, tried = [] } = trial;
+  // The test may fail for lack of the script's settings, and one test does not reach a coverage threshold.
+  if (tried.some((run) => run.report.end === 'failed' && (skipsScript || countOf(run).failed === 0))) return true;
   const { end } = failing.report;
   if (end === 'broken' || end === 'missing') return skipsScript;
   return end === 'uncounted' || (end === 'none' && countOf(failing).skipped === 0);
@@ -72,28 +90,30 @@ async function tryCommand(command: TestSuite, { test, versions, suite }: TrialPl
   };
   const failing = await runTest(HEAD);
   const common = { command, failing };
-  const invalid = checkFailure(failing, test);
+  const problem = explainNoResult(failing);
+  if (problem !== undefined) return { ...common, ...notRun(`The test ${problem}.`) };
+  const head = { test, failing, control: await parts.run(command, HEAD) };
+  const invalid = checkFailure(head);
   if (invalid !== undefined) return { ...common, ...invalid };
-  const control = await parts.run(command, HEAD);
-  const unrelated = checkControl(failing, control);
-  if (unrelated !== undefined) return { ...common, ...unrelated };
   const misses: Miss[] = [];
+  const tried: SuiteOutcome[] = [];
   for (const version of versions) {
     const run = await runTest(version.files);
-    const why = explainNoPass(run, failing, control);
-    // The whole suite has passed already if it is the command.
+    const why = explainNoPass(run, head);
+    // The existing tests have run already if the whole suite is the command.
     const checkSuite = () => (command === suite ? undefined : findRegression(version, suite, parts));
     const miss = why === undefined ? await checkSuite() : { why, run };
     if (miss === undefined) {
-      if (await isStable(version, runTest, parts)) return { ...common, result: 'reproduced', version };
-      const reason = 'The result changed in a repeated run: the test is flaky, or depends on the source text.';
-      return { ...common, result: 'not-reproduced', reason, isFinal: true };
+      const unstable = await checkRepeats(version, head, runTest, parts);
+      return { ...common, ...(unstable ?? { result: 'reproduced', version }) };
     }
+    tried.push(run);
     misses.push({ ...miss, why: `${PLACES[version.passedWith.kind]}, ${miss.why}` });
   }
   const why = misses.map((miss) => miss.why).join('; ') || 'there is no fix or base to compare with';
   const reason = `The test fails, but that does not show a defect: ${why}.`;
-  return { ...common, result: 'not-reproduced', reason, about: misses[0]?.run };
+  const result = misses.some(({ run }) => exceedsLimit(run)) ? 'not-run' : 'not-reproduced';
+  return { ...common, result, reason, about: misses[0]?.run, tried };
 }
 
 /** Why a version does not confirm the test. */
@@ -105,19 +125,33 @@ interface Miss {
 /** Any behaviour can be "fixed". If existing tests require it, it is intended. */
 async function findRegression({ files }: Version, suite: TestSuite, parts: TrialParts): Promise<Miss | undefined> {
   const run = await parts.run(suite, files, MAX_SUITE_MS);
-  if (countOf(run).failed === 0) return undefined;
-  const more = countOf(run).failed - countOf(await parts.run(suite, HEAD, MAX_SUITE_MS)).failed;
-  return more > 0 ? { why: `it passes, but that breaks ${plural(more, 'existing test')}`, run } : undefined;
+  const { end } = run.report;
+  if (end === 'passed' || (end === 'late' && countOf(run).failed === 0)) return undefined;
+  const before = await parts.run(suite, HEAD, MAX_SUITE_MS);
+  const more = countOf(run).failed - countOf(before).failed;
+  if (more > 0) return { why: `it passes, but that breaks ${plural(more, 'existing test')}`, run };
+  const problem = end === 'late' || end === before.report.end ? undefined : explainNoResult(run);
+  return problem === undefined ? undefined : { why: `it passes, but the existing suite ${problem}`, run };
 }
 
-/** Only the opposite result counts: a linter in the test command may reject the decoys. */
-async function isStable(
+/** Objects unless the test fails at the head and passes with the version again. */
+async function checkRepeats(
   version: Version,
+  head: HeadRuns,
   runTest: (files: Overlay) => Promise<SuiteOutcome>,
   parts: TrialParts,
-): Promise<boolean> {
-  const repeat = async (failing: Overlay, passing: Overlay) =>
-    (await runTest(failing)).report.end !== 'passed' && countOf(await runTest(passing)).failed === 0;
-  if (!(await repeat(...(await addDecoys(version, parts))))) return false;
-  return parts.elapsedMs() >= CHEAP_MS || repeat(HEAD, version.files);
+): Promise<Objection | undefined> {
+  let isConfirmed = false;
+  for (const [headFiles, fixedFiles] of [await addDecoys(version, parts), [HEAD, version.files] as const]) {
+    const [failing, passing] = [await runTest(headFiles), await runTest(fixedFiles)];
+    const limited = [failing, passing].find(exceedsLimit);
+    if (limited !== undefined) return notRun(`A repeated run ${explainNoResult(limited)}.`);
+    const hasNewFailure =
+      isReportedFailed(head.test, passing) || countOf(passing).failed > countOf(head.control).failed;
+    if (failing.report.end === 'passed' || hasPassed(failing, head) || hasNewFailure) return UNSTABLE;
+    // A linter in the test command may reject the decoys. Then the plain runs decide.
+    isConfirmed = checkFailure({ ...head, failing }) === undefined && explainNoPass(passing, head) === undefined;
+    if (isConfirmed && parts.elapsedMs() >= CHEAP_MS) break;
+  }
+  return isConfirmed ? undefined : UNSTABLE;
 }

@@ -47,6 +47,17 @@ function script({
   return (files) => (hasTest(files) ? (isFixed(files) ? fixed : head) : control);
 }
 
+/** Replaces the results of some runs, by their number. */
+const replacing =
+  (runs: Record<number, Run>, runner = script()): Runner =>
+  (files, at) =>
+    runs[at] ?? runner(files, at);
+const BUILD_FAILED: Run = { output: 'FAIL\texample.com/a [build failed]' };
+const OLD_FAILURE = '✖ old\nImportError: old\ntest timed out';
+const inMocha = (title: string): Run => ({
+  output: `  0 passing (2ms)\n  1 failing\n\n  1) numbers\n       small\n         ${title}:\n     Error: doubles\n`,
+});
+
 async function proveWith(runner: Runner, scene: Partial<ProofScene> = {}) {
   const committed = new Map(Object.entries(FILES));
   let files = new Map(committed);
@@ -71,6 +82,7 @@ async function proveWith(runner: Runner, scene: Partial<ProofScene> = {}) {
 
 const withTest = (more: Partial<typeof TEST>) => ({ turns: [answerWithTest({ ...TEST, ...more })] });
 const withFix = (path: string, search: string) => ({
+  claim: { path: 'double.js' },
   turns: [answerWithTest(TEST, [FIX, { path, search, replace: `${search} ` }])],
 });
 const inRust = (code: string, fix: (typeof FIX)[] = []) => ({
@@ -101,6 +113,18 @@ const NOT_RUN: Readonly<Record<string, readonly [Runner, RegExp]>> = {
   ],
   'runs out of memory': [script({ head: { ...failing(), over: 'memory' } }), /memory limit/],
   'is skipped': [script({ head: passing(0, 1) }), /is skipped/],
+  'is not collected': [script({ head: passing(2), control: passing(2) }), /not found by the runner/],
+  'is skipped in an existing file': [script({ head: passing(2, 1), control: passing(2) }), /is skipped/],
+  'times out with the fix': [script({ fixed: { timedOut: true } }), /with the suggestion, it timed out/],
+  'times out when it is repeated': [
+    (files, at) => (at % 7 === 5 ? { timedOut: true } : script()(files, at)),
+    /repeated run timed out/,
+  ],
+  'is named only in the message of a Mocha failure': [script({ head: inMocha('old') }), /does not report the new test/],
+  'has a failing Mocha hook': [
+    script({ head: inMocha('"before each" hook for "doubles"') }),
+    /does not report the new test/,
+  ],
   'is not counted': [script({ head: { exitCode: 0, output: 'done' } }), /does not report how many/],
   'only prints that it fails': [script({ head: { ...failing(), exitCode: 0 } }), /exits with 0/],
   'prints a summary': [
@@ -117,10 +141,19 @@ const NOT_REPRODUCED: Readonly<Record<string, readonly [Runner, RegExp]>> = {
   passes: [script({ head: passing() }), /passes with the reviewed code/],
   'always fails': [script({ fixed: failing() }), /with the suggestion, it fails too; at the base, it fails too/],
   'has the name of an old failing test': [script({ control: failing() }), /same way without the new test/],
-  'fails beside a test that the fix leaves failing': [
-    script({ head: failing('✖ doubles\n✖ old', 0, 2), fixed: failing('✖ old', 1), control: failing('✖ old') }),
-    /as 1 test did without the new one/,
+  'passes beside a test that fails without it too': [
+    script({ head: failing('✖ old', 1), control: failing('✖ old') }),
+    /passes with the reviewed code/,
   ],
+  'still fails when the fix repairs an old test': [
+    script({ head: failing('✖ doubles\n✖ old', 0, 2), fixed: failing('✖ doubles', 1), control: failing('✖ old') }),
+    /it fails too/,
+  ],
+  'passes with a fix with which existing tests do not compile': [
+    (files, at) => (isFixed(files) && !hasTest(files) ? BUILD_FAILED : script({ control: passing(0) })(files, at)),
+    /suggestion, it passes, but the existing suite does not compile.*base, it passes, but/,
+  ],
+  'does not load when it is repeated': [(files, at) => (at > 2 ? BUILD_FAILED : script()(files, at)), /flaky/],
   'contradicts an existing test': [
     (files, at) => (isFixed(files) && !hasTest(files) ? failing('✖ old') : script()(files, at)),
     /suggestion, it passes, but that breaks 1 existing test; at the base, it passes, but/,
@@ -140,6 +173,24 @@ const NOT_REPRODUCED: Readonly<Record<string, readonly [Runner, RegExp]>> = {
   'searches the source for the bug': [
     (files) => (hasTest(files) && files.get('double.js')?.includes('n + 2') ? failing() : passing()),
     /depends on the source text/,
+  ],
+};
+
+const REPRODUCED: Readonly<Record<string, readonly [Runner, command: string]>> = {
+  'fails beside an old failure of any kind': [
+    script({
+      head: failing(`✖ doubles\n${OLD_FAILURE}`, 0, 2),
+      fixed: failing(OLD_FAILURE, 1),
+      control: failing(OLD_FAILURE),
+    }),
+    'node --test new.test.js',
+  ],
+  'Mocha names on a later line': [script({ head: inMocha('doubles') }), 'node --test new.test.js'],
+  'repeats only without the decoys': [replacing({ 5: BUILD_FAILED, 6: BUILD_FAILED }), 'node --test new.test.js'],
+  'needs the settings of the test script': [replacing({ 2: failing(), 3: failing() }), 'npm test'],
+  'misses a coverage threshold with the second version': [
+    replacing({ 2: BUILD_FAILED, 3: { ...passing(), exitCode: 1 } }),
+    'npm test',
   ],
 };
 
@@ -173,7 +224,7 @@ const REJECTED: Readonly<Record<string, readonly [Partial<ProofScene>, RegExp]>>
   'a fix of the test script': [withFix('package.json', '--test'), /changes tests/],
   'a fix of an excluded file': [{ ...withFix('private/key.js', 'one'), settings: EXCLUDING }, /excluded/],
   'a fix elsewhere': [
-    { turns: [answerWithTest(TEST, [{ path: 'other.js', search: '1', replace: '2' }])] },
+    { claim: { path: 'double.js' }, turns: [answerWithTest(TEST, [{ path: 'other.js', search: '1', replace: '2' }])] },
     /file of the finding/,
   ],
 };
@@ -189,11 +240,26 @@ suite('developer / proof', () => {
     }
   }
 
+  for (const [name, [runner, command]] of Object.entries(REPRODUCED)) {
+    test(`reproduced: a test that ${name}`, async () => {
+      const { proof, requests } = await proveWith(runner, { changed: CHANGED });
+      assert.deepEqual([proof.result, proof.test?.command, requests.length], ['reproduced', command, 1], proof.reason);
+    });
+  }
+
+  test('a rejected fix is dropped, and mentioned only if no other version passes', async () => {
+    const { turns } = withFix('double.test.js', 'import');
+    const { proof } = await proveWith(script(), { turns });
+    assert.deepEqual([proof.passedWith?.kind, proof.reason], ['suggestion', 'It is documented.']);
+    const failed = await proveWith(script({ fixed: failing() }), { turns });
+    assert.match(failed.proof.reason, /fix was rejected: it changes tests.*with the suggestion, it fails too/);
+  });
+
   for (const [name, [scene, reason]] of Object.entries(REJECTED)) {
     test(`nothing runs for ${name}`, async () => {
       const { proof, runs, requests } = await proveWith(script(), scene);
       assert.match(proof.reason, reason);
-      assert.notEqual(proof.result, 'reproduced');
+      assert.equal(proof.result, 'not-run');
       assert.deepEqual([runs.length, requests.length], [0, 3]);
     });
   }
