@@ -101,13 +101,14 @@ for (const [runner, repository] of Object.entries(REPOSITORIES)) {
       const index = await startEmptyIndex();
       t.after(() => index.close());
       const { files, path, name, write, command } = repository;
-      const turns = [write('double(2)', '4'), write('double(3)', '6')].map((code) =>
-        answerWithTest({ path, name, code }),
-      );
       await withEnv({ PIP_INDEX_URL: index.url }, () =>
         withBuilds(files, async ({ open }) => {
-          const { proof, requests } = await prove(await open(), { claim: toClaim(repository), turns });
-          assert.match(requests[1]?.messages.at(-1)?.text ?? '', /The test passes with the reviewed code/);
+          const workspace = await open();
+          const proveWith = async (code: string) =>
+            (await prove(workspace, { claim: toClaim(repository), turns: [answerWithTest({ path, name, code })] }))
+              .proof;
+          assert.equal((await proveWith(write('double(2)', '4'))).reason, 'The test passes with the reviewed code.');
+          const proof = await proveWith(write('double(3)', '6'));
           const expected = { result: 'reproduced', passedWith: { kind: 'suggestion' }, test: { command } };
           assert.partialDeepStrictEqual(proof, expected, JSON.stringify(proof));
           assert.match(proof.test?.patch ?? '', /^diff --git .*^\+.*double\(3\)/ms);

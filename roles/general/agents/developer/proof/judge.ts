@@ -57,8 +57,10 @@ export async function judgeTest(
     directory: command.folder,
     output: failing.output.trim(),
   };
-  if (trial.result === 'reproduced')
-    return { result: 'reproduced', reason: '', test: shown, passedWith: trial.version.passedWith };
+  if (trial.result === 'reproduced') {
+    const reason = trial.failsAtBase ? 'It also fails without this change.' : '';
+    return { result: 'reproduced', reason, test: shown, passedWith: trial.version.passedWith };
+  }
   const { result, about = failing, tried, isFinal } = trial;
   const reason = tried !== undefined && rejection !== undefined ? `${rejection} ${trial.reason}` : trial.reason;
   return { result, reason, test: shown, output: about.output, isFinal };

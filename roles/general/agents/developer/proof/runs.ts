@@ -9,6 +9,8 @@ import type { ProposedTest } from './form.ts';
 export interface Objection {
   readonly result: Exclude<ProofResult, 'reproduced'>;
   readonly reason: string;
+  /** Another attempt would only search for a test that happens to fail. */
+  readonly isFinal?: boolean;
 }
 
 /** The new test, and the runs of one command at the head: with that test, and without it. */
@@ -31,7 +33,7 @@ const MOCHA_TITLE = /^ {2}\d+\) (?:.*[^:\n]\n {7,}(?=\S))+.*:$/gm;
 export function checkFailure({ test, failing, control }: HeadRuns): Objection | undefined {
   if (exceedsLimit(control)) return notRun(`Without the new test, the command ${explainNoResult(control)}.`);
   if (hasPassed(failing, { test, control }))
-    return { result: 'not-reproduced', reason: 'The test passes with the reviewed code.' };
+    return { result: 'not-reproduced', reason: 'The test passes with the reviewed code.', isFinal: true };
   if (failing.report.end === 'passed') return notRun('The test is skipped, or is not found by the runner.');
   const isNew = (pattern: RegExp) =>
     (failing.output.match(pattern)?.length ?? 0) > (control.output.match(pattern)?.length ?? 0);

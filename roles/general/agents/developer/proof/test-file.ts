@@ -16,10 +16,11 @@ const FILE_READ = /\b(?:read_?File|read_(?:text|bytes|to_string)|readString|incl
 const SOURCE_READ = /\bgetsource(?:lines)?\(/;
 
 /** Returns the text of the test's file. The test is appended, so it cannot change what the file already has. */
-export function placeTest(current: string | undefined, { code }: ProposedTest): string {
+export function placeTest(current: string | undefined, { path, code }: ProposedTest): string {
   const text = `${code.replace(/^\n+/, '').trimEnd()}\n`;
   if (current === undefined || current === '') return text;
-  const addition = `${current.endsWith('\n') ? '' : '\n'}\n${text}`;
+  const blankLines = path.endsWith('.py') ? '\n\n' : '\n';
+  const addition = `${current.endsWith('\n') ? '' : '\n'}${blankLines}${text}`;
   return current + (current.includes('\r\n') ? addition.replaceAll(/\r?\n/g, '\r\n') : addition);
 }
 

@@ -35,14 +35,12 @@ export interface TrialParts extends Pick<Checkout, 'read'> {
 }
 
 export type Trial = { readonly command: TestSuite; readonly failing: SuiteOutcome } & (
-  | { readonly result: 'reproduced'; readonly version: Version }
+  | { readonly result: 'reproduced'; readonly version: Version; readonly failsAtBase: boolean }
   | (Objection & {
       /** The run that the objection is about, if that is not the failing one. */
       readonly about?: SuiteOutcome;
       /** The runs of the test with each version, if all were tried in vain. */
       readonly tried?: readonly SuiteOutcome[];
-      /** Another attempt would only be another throw of the dice. */
-      readonly isFinal?: boolean;
     })
 );
 
@@ -105,7 +103,10 @@ async function tryCommand(command: TestSuite, { test, versions, suite }: TrialPl
     const miss = why === undefined ? await checkSuite() : { why, run };
     if (miss === undefined) {
       const unstable = await checkRepeats(version, head, runTest, parts);
-      return { ...common, ...(unstable ?? { result: 'reproduced', version }) };
+      if (unstable !== undefined) return { ...common, ...unstable };
+      const base = versions.find((each) => each !== version && each.passedWith.kind === 'base');
+      const failsAtBase = base !== undefined && failsAgain(await runTest(base.files), head);
+      return { ...common, result: 'reproduced', version, failsAtBase };
     }
     tried.push(run);
     misses.push({ ...miss, why: `${PLACES[version.passedWith.kind]}, ${miss.why}` });
@@ -114,6 +115,10 @@ async function tryCommand(command: TestSuite, { test, versions, suite }: TrialPl
   const reason = `The test fails, but that does not show a defect: ${why}.`;
   const result = misses.some(({ run }) => exceedsLimit(run)) ? 'not-run' : 'not-reproduced';
   return { ...common, result, reason, about: misses[0]?.run, tried };
+}
+
+function failsAgain(run: SuiteOutcome, head: HeadRuns): boolean {
+  return run.report.end === 'failed' && checkFailure({ ...head, failing: run }) === undefined;
 }
 
 /** Why a version does not confirm the test. */
@@ -150,7 +155,7 @@ async function checkRepeats(
       isReportedFailed(head.test, passing) || countOf(passing).failed > countOf(head.control).failed;
     if (failing.report.end === 'passed' || hasPassed(failing, head) || hasNewFailure) return UNSTABLE;
     // A linter in the test command may reject the decoys. Then the plain runs decide.
-    isConfirmed = checkFailure({ ...head, failing }) === undefined && explainNoPass(passing, head) === undefined;
+    isConfirmed = failsAgain(failing, head) && explainNoPass(passing, head) === undefined;
     if (isConfirmed && parts.elapsedMs() >= CHEAP_MS) break;
   }
   return isConfirmed ? undefined : UNSTABLE;

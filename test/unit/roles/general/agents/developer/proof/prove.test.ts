@@ -247,6 +247,25 @@ suite('developer / proof', () => {
     });
   }
 
+  test('a test that passes at the head is the result, and the model cannot search for another', async () => {
+    const { proof, requests } = await proveWith(script({ head: passing() }));
+    assert.deepEqual(
+      [proof.result, proof.test?.command, requests.length],
+      ['not-reproduced', 'node --test new.test.js', 1],
+    );
+  });
+
+  test('a proof says so if its test fails at the base too, but not if it cannot load there', async () => {
+    const changed = [{ ...CHANGE, patch: `@@ -1 +1 @@\n-export const double = (n) => n;\n+${WRONG}` }];
+    const { proof } = await proveWith(script(), { changed });
+    assert.deepEqual(
+      [proof.result, proof.reason],
+      ['reproduced', 'It also fails without this change. It is documented.'],
+    );
+    const broken = await proveWith(replacing({ 9: BUILD_FAILED }), { changed });
+    assert.equal(broken.proof.reason, 'It is documented.');
+  });
+
   test('a rejected fix is dropped, and mentioned only if no other version passes', async () => {
     const { turns } = withFix('double.test.js', 'import');
     const { proof } = await proveWith(script(), { turns });
